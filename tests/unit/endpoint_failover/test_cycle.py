@@ -65,6 +65,8 @@ class FakeEnvironment:
         place: DNS server → site of the name; None: it does not answer.
         views: checker → sites that it reports as down. Each reading has a new version.
         silent: checkers that no longer write reports.
+        standby: whether the node of the checker is a standby.
+        stalled: whether pings succeed at all sites, whatever `outcomes` has for writes.
         holds: site → hold.
         lease: lease of every name, and its version.
         leased: whether a lease can be taken.
@@ -80,6 +82,8 @@ class FakeEnvironment:
     silent: set[str] = field(default_factory=set)
     holds: dict[str, Hold] = field(default_factory=dict)
     lease: tuple[Lease | None, int] = (None, 0)
+    standby: bool = True
+    stalled: bool = False
     leased: bool = True
     readable: bool = True
     reply: UpdateReply = GOOD
@@ -112,7 +116,7 @@ class FakeEnvironment:
             case Observe():
                 result = self.look(effect, settings)
             case PublishView():
-                result = EPOCH + self.now
+                result = EPOCH + self.now if any(self.outcomes[site] == OK for site in effect.via) else None
             case ReadSharedState():
                 result = self.shared(settings, effect) if self.readable else None
             case WriteLease():
@@ -127,7 +131,7 @@ class FakeEnvironment:
         return result
 
     def look(self, effect: Observe, settings: Settings) -> Observation:
-        found = {site: self.outcomes[site] for site in effect.sites}
+        found = {site: OK if self.stalled and effect.view is None else self.outcomes[site] for site in effect.sites}
         answers = {
             name: tuple(
                 DnsAnswer(server, error="no answer") if site is None else DnsAnswer(server, (settings.sites[site].address,))
@@ -135,8 +139,8 @@ class FakeEnvironment:
             )
             for name in effect.names
         }
-        stamp = EPOCH + self.now if any(each.kind is ProbeStatus.OK for each in found.values()) else None
-        return Observation({name.name: found for name in settings.names} if effect.sites else {}, answers, stamp)
+        stamp = EPOCH + self.now if effect.view and any(each.kind is ProbeStatus.OK for each in found.values()) else None
+        return Observation({name.name: found for name in settings.names} if effect.sites else {}, answers, stamp, self.standby)
 
     def shared(self, settings: Settings, effect: ReadSharedState) -> SharedState:
         self.reads += 1
@@ -223,7 +227,31 @@ def test_without_faults_the_next_check_is_due_after_the_interval(env: FakeEnviro
 def test_without_faults_the_cluster_is_read_every_shared_interval(env: FakeEnvironment, checker: Checker) -> None:
     effects = env.pass_checks(checker, 30)
 
-    assert (len(only(ReadSharedState, effects)), len(only(PublishView, effects))) == (2, 0)  # 60 s
+    assert len(only(ReadSharedState, effects)) == 2  # 60 s
+
+
+def test_without_faults_a_standbys_checker_writes_in_each_third_check(env: FakeEnvironment, checker: Checker) -> None:
+    effects = env.pass_checks(checker, 30)
+
+    assert [look.sites for look in only(Observe, effects) if look.view] == [SITES, SITES]  # each idle_interval
+    assert len(only(PublishView, effects)) == 8
+
+
+def test_pings_do_not_delay_the_stop_of_an_active_node_that_cannot_write(env: FakeEnvironment, checker: Checker) -> None:
+    env.standby = False
+    env.pass_checks(checker, 1)
+    env.stalled, env.outcomes = True, dict.fromkeys(SITES, STANDBY) | {"iisas": ACTIVE}
+
+    assert only(Fence, env.pass_checks(checker, checker.settings.rules.fence_after))
+
+
+def test_a_site_that_only_answers_pings_goes_down_and_stays_down(env: FakeEnvironment, checker: Checker) -> None:
+    env.stalled, env.outcomes["ifca"] = True, STANDBY
+    env.pass_checks(checker, 20)
+
+    for _ in range(20):
+        env.pass_checks(checker, 1)
+        assert checker.view().status(NAME, "ifca") is SiteStatus.DOWN
 
 
 def test_after_a_new_failure_the_other_sites_are_probed_at_once(env: FakeEnvironment, checker: Checker) -> None:
@@ -601,7 +629,8 @@ def test_a_checker_that_the_cluster_refuses_raises_an_alarm_and_moves_nothing(
     effects = env.pass_checks(checker, 20)
 
     assert ["refuses this checker" in text for text in reported(effects, "alarm")] == [True]
-    assert not only(WriteLease, effects) + only(SendUpdate, effects) + only(PublishView, effects)
+    assert not only(WriteLease, effects) + only(SendUpdate, effects)
+    assert len(only(PublishView, effects)) <= 1  # the write that shows the refusal
 
 
 # --- fencing

@@ -11,14 +11,14 @@ import pytest
 from endpoint_failover import probe
 from endpoint_failover.https import tls_context
 from endpoint_failover.model import ProbeStatus
-from endpoint_failover.probe import SiteProbe, WriteRequest
+from endpoint_failover.probe import SiteProbe, ProbeRequest
 from endpoint_failover.settings import Name
 
 from tests.unit.endpoint_failover import servers
 from tests.unit.endpoint_failover.servers import PATIENT, Authority, Behaviour, Request, TcpServer, given_time, in_time
 from tests.unit.endpoint_failover.sites import NAME, SECOND, name_of
 
-WRITE = WriteRequest("/v1/operations/data/failover/views/iisas", {"X-Vault-Token": "s.token"}, b'{"data": {}}')
+WRITE = ProbeRequest("/v1/operations/data/failover/views/iisas", {"X-Vault-Token": "s.token"}, b'{"data": {}}')
 WRITTEN = {"data": {"created_time": "2026-11-23T18:00:47.5Z", "version": 7}}
 ACTIVE, STANDBY, UNINITIALISED, SEALED = 200, 429, 501, 503
 

@@ -23,7 +23,7 @@ from .cycle import SharedState
 from .errors import IdentityError, UnreachableError
 from .https import Connection, Response, printable
 from .model import Hold, Lease, Phase, SiteStatus, View
-from .probe import FORBIDDEN, OK, WriteRequest
+from .probe import FORBIDDEN, OK, ProbeRequest
 from .settings import Settings
 
 T = TypeVar("T")
@@ -149,13 +149,13 @@ class ClusterClient:
 
     # --- writing
 
-    def heartbeat(self, view: View) -> WriteRequest:
+    def heartbeat(self, view: View) -> ProbeRequest:
         """Return the request that writes this checker's report."""
         path = self._path("data", f"failover/views/{self._settings.observer}")
         # As one string: the audit log stores a hash of 64 characters for each value.
         names = json.dumps({name: dict(sites) for name, sites in view.names.items()}, separators=(",", ":"))
         body = json.dumps({"data": {"names": names}}).encode()
-        return WriteRequest(path, self._headers(), body)
+        return ProbeRequest(path, self._headers(), body)
 
     def publish(self, view: View, via: Sequence[str]) -> float | None:
         """Write the report. Return the cluster's time, s since the epoch; None if that failed."""

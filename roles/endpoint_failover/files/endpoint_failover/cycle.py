@@ -45,11 +45,11 @@ MAX_STEPS = 8
 
 @dataclass(frozen=True, slots=True)
 class Observe:
-    """Probe sites, each with a write of `view`, and look up names on their DNS servers, all in parallel."""
+    """Probe sites, and look up names on their DNS servers, all in parallel. A probe writes `view`; None: it is a ping."""
 
     sites: tuple[str, ...]
     names: tuple[str, ...]
-    view: View
+    view: View | None
 
 
 @dataclass(frozen=True, slots=True)
@@ -60,11 +60,13 @@ class Observation:
         outcomes: name → site → result of the probe.
         answers: name → answers of its DNS servers.
         stamp: the cluster's time of the last write, s since the epoch; None if no write succeeded.
+        standby: whether this site's node is known to be a standby. It is only asked together with pings.
     """
 
     outcomes: Mapping[str, Mapping[str, ProbeResult]]
     answers: Mapping[str, tuple[DnsAnswer, ...]]
     stamp: float | None = None
+    standby: bool = False
 
 
 @dataclass(frozen=True, slots=True)
@@ -166,7 +168,7 @@ class Memory:
     Args:
         scores: name → site → probe history.
         outcomes: name → site → last probe result.
-        checked: site → when it was last probed.
+        checked: site → when it was last probed with a write.
         views: site → report of its checker.
         holds: site → hold, as last read.
         leases: name → lease, as last read.
@@ -226,6 +228,8 @@ class Checker:
     requested_sites: Mapping[str, str] = field(default_factory=dict)
     run_alarms: Iterable[Alarm] = ()
     _cluster_read: bool = False
+    _reported: View | None = None
+    _reported_at: float = float("-inf")
     _outcomes: dict[str, dict[str, ProbeResult]] = field(default_factory=dict)
 
     def check(self) -> Generator[Effect, Any, float]:
@@ -271,11 +275,18 @@ class Checker:
         memory = self.memory
         due = self._due_sites(now)
         self._outcomes = {}
-        yield from self._look(due, tuple(name.name for name in self.settings.names))
+        ping = self._may_ping(now)
+        observation = yield from self._look(due, tuple(name.name for name in self.settings.names), ping=ping)
+        if ping and not self._has_new_failure() and self._is_report_due(now, standby=observation.standby):
+            stamp = yield PublishView(self.view(), self._usable_sites()[:1])
+            self._record_write(stamp)
+            if stamp is None:  # the active node answers, but may be unable to write
+                due, ping = tuple(self.settings.sites), False
+                yield from self._look(due, ())
         rest = tuple(site for site in self.settings.sites if site not in due)
         if rest and (self._has_new_failure() or not self._usable_sites()):
             # Only a comparison with the other sites shows whether one site is at fault, or the whole cluster.
-            yield from self._look(rest, ())
+            yield from self._look(rest, (), ping=ping)
         if any(outcome.serves for _, outcome in self._results()):
             memory.served_at = now
         elif now - memory.served_at > self.settings.rules.view_ttl:
@@ -284,26 +295,49 @@ class Checker:
             old = memory.scores.get(name, {})
             memory.scores[name] = decide.score(old, outcomes, self.settings.rules, self.clock())
             memory.outcomes.setdefault(name, {}).update(outcomes)
-            memory.checked.update(dict.fromkeys(outcomes, now))
+            if not ping:
+                memory.checked.update(dict.fromkeys(outcomes, now))
         memory.identity = any(outcome.kind is ProbeStatus.FORBIDDEN for _, outcome in self._results())
 
-    def _look(self, sites: tuple[str, ...], names: tuple[str, ...]) -> Generator[Effect, Any, None]:
+    def _may_ping(self, now: float) -> bool:
+        """Whether pings are enough: all is well, and each site has committed a write within `idle_interval`."""
+        memory = self.memory
+        return not (memory.alert or memory.identity) and all(
+            self._status(name.name, site) is SiteStatus.UP and not self._is_write_due(site, now)
+            for name in self.settings.names
+            for site in self.settings.sites
+        )
+
+    def _is_write_due(self, site: str, now: float) -> bool:
+        return now - self.memory.checked.get(site, float("-inf")) >= self.settings.rules.idle_interval
+
+    def _is_report_due(self, now: float, *, standby: bool) -> bool:
+        """Whether a check with pings must write the report. The active node's checker always does, for `_fence`."""
+        rules = self.settings.rules
+        age_at_next_check = now + rules.interval - self._reported_at
+        return not standby or self.view() != self._reported or age_at_next_check > rules.view_ttl / 2
+
+    def _look(
+        self, sites: tuple[str, ...], names: tuple[str, ...], *, ping: bool = False
+    ) -> Generator[Effect, Any, Observation]:
         """Probe sites and look up names. Record the results."""
-        observation: Observation = yield Observe(sites, names, self.view())
+        observation: Observation = yield Observe(sites, names, None if ping else self.view())
         for name, outcomes in observation.outcomes.items():
             self._outcomes.setdefault(name, {}).update(outcomes)
         for name, answers in observation.answers.items():
             primary = self.settings.name(name).primary
             self.memory.places[name] = decide.place_of(answers, self.settings.site_of, primary)
-        self._set_clock(observation.stamp)
+        self._record_write(observation.stamp)
+        return observation
 
     def _results(self) -> list[tuple[str, ProbeResult]]:
         """Return the results of this check's probes, one for each name: site, result."""
         return [each for outcomes in self._outcomes.values() for each in outcomes.items()]
 
-    def _set_clock(self, stamp: float | None) -> None:
+    def _record_write(self, stamp: float | None) -> None:
         if stamp is not None:
             self.memory.cluster_offset = stamp - self.clock()
+            self._reported, self._reported_at = self.view(), self.clock()
 
     def _due_sites(self, now: float) -> tuple[str, ...]:
         memory = self.memory
@@ -314,7 +348,7 @@ class Checker:
             if memory.alert
             or site in with_name
             or any(self._status(name.name, site) is SiteStatus.DOWN for name in self.settings.names)
-            or now - memory.checked.get(site, float("-inf")) >= self.settings.rules.idle_interval
+            or self._is_write_due(site, now)
         )
 
     def _has_new_failure(self) -> bool:
@@ -344,8 +378,8 @@ class Checker:
         if not self._usable_sites() or self._is_outdated():
             return
         if self._is_unclear():
-            # The probes have written the report from before this check.
-            self._set_clock((yield PublishView(self.view(), self._usable_sites())))
+            # The cluster has the report from before this check.
+            self._record_write((yield PublishView(self.view(), self._usable_sites())))
         elif now - self.memory.shared_at < self._shared_interval():
             return
         yield from self._read_cluster()

@@ -32,7 +32,7 @@ from .cycle import (
 from .errors import FailoverError, SettingsError
 from .https import tls_context
 from .model import Alarm, DnsAnswer, ProbeResult, ProbeStatus
-from .probe import SiteProbe, probe
+from .probe import PING, SiteProbe, node_role, probe
 from .settings import Settings
 from .state import StateFile, without_removed
 
@@ -208,7 +208,7 @@ class Run:
 
     def _observe(self, effect: Observe) -> Observation:
         settings, rules = self.settings, self.settings.rules
-        write = self.cluster.heartbeat(effect.view)
+        write = PING if effect.view is None else self.cluster.heartbeat(effect.view)
         probes = {
             site: self._pool.submit(
                 probe, settings.sites[site].address, settings.names, write, self._site_tls, rules.timeout
@@ -222,6 +222,8 @@ class Run:
             }
             for name in effect.names
         }
+        own_address = settings.sites[settings.observer].address
+        standby = write is PING and node_role(own_address, settings.names[0], self._site_tls) == "standby"
         found = {site: _probe_result(attempt, settings) for site, attempt in probes.items()}
         answers = {
             name: tuple(_dns_answer(attempt, server) for server, attempt in attempts.items())
@@ -234,7 +236,7 @@ class Run:
         if any(each.kind is ProbeStatus.FORBIDDEN for sites in outcomes.values() for each in sites.values()):
             self._refused = True
         stamps = [commit_time(each.answer) for each in found.values() if each.answer is not None]
-        return Observation(outcomes, answers, max((stamp for stamp in stamps if stamp is not None), default=None))
+        return Observation(outcomes, answers, max((stamp for stamp in stamps if stamp is not None), default=None), standby)
 
     def _send(self, effect: SendUpdate) -> Any:  # noqa: ANN401
         where = self.settings.name(effect.name).dyndns

@@ -23,7 +23,7 @@ class ProbeStatus(enum.StrEnum):
     """Result of a test write through a site."""
 
     OK = "ok"
-    """The write was committed."""
+    """The write was committed, or the active node answered the ping."""
     FORBIDDEN = "forwarded"
     """HTTP 403 in time: the request reached the active node, which refuses this checker. The site serves."""
     SITE_FAULT = "local"

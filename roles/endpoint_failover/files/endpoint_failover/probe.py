@@ -1,8 +1,9 @@
 """Tests whether a site serves, as a user would need it: TLS verified for the generic name, and a write that is committed.
 
-A standby that has lost the active node still passes health checks and answers reads with old data. Only a write, which it
-must forward, shows the fault. So each probe writes this checker's report, which the other checkers need anyway. Each probe
-opens a new connection, because an open one does not show which certificate the next user gets.
+A standby that has lost the active node still passes health checks and answers reads with old data. Only a request that it
+must forward shows the fault. A probe sends one of two: a write of this checker's report, or a ping of the active node, which
+is not in the audit log. Each probe opens a new connection, because an open one does not show which certificate the next user
+gets.
 """
 
 from __future__ import annotations
@@ -21,23 +22,30 @@ from .settings import Name
 # s, to read the role of a node after a failed write.
 HEALTH_TIMEOUT = 0.5
 OK = range(200, 300)
-FORBIDDEN, NOT_FOUND, SEALED = 403, 404, 503
+FORBIDDEN, NOT_FOUND, WRONG_METHOD = 403, 404, 405
 ROLES = {200: "active", 429: "standby", 472: "standby", 473: "standby", 501: "uninitialised", 503: "sealed"}
 
 
 @dataclass(frozen=True, slots=True)
-class WriteRequest:
-    """The test write.
+class ProbeRequest:
+    """The request of a probe.
 
     Args:
         path: quoted.
         headers: with the token.
         body: JSON.
+        method: of HTTP.
     """
 
     path: str
     headers: Mapping[str, str]
     body: bytes
+    method: str = "PUT"
+
+
+# Each standby forwards this path, also with standby reads. The active node refuses GET with 405 before it writes to its audit
+# log. Nothing steps down: that needs PUT and an operator's token.
+PING = ProbeRequest("/v1/sys/step-down", {}, b"", "GET")
 
 
 @dataclass(frozen=True, slots=True)
@@ -53,13 +61,13 @@ class SiteProbe:
     answer: Response | None = None
 
 
-def probe(address: str, names: Sequence[Name], write: WriteRequest, context: SSLContext, timeout: float) -> SiteProbe:
+def probe(address: str, names: Sequence[Name], write: ProbeRequest, context: SSLContext, timeout: float) -> SiteProbe:
     """Probe one site: it must have a valid certificate for each generic name, and commit one write.
 
     Args:
         address: of the site.
         names: the generic names.
-        write: the test write.
+        write: the test write, or PING.
         context: TLS context with the trusted CAs.
         timeout: s. Reading the node's role after a failed write takes additional time.
 
@@ -78,7 +86,10 @@ def probe(address: str, names: Sequence[Name], write: WriteRequest, context: SSL
         left = max(timeout - (time.monotonic() - began), HEALTH_TIMEOUT)
         answers[writer] = _request(address, names[writer], context, left, write)
     written = answers[writer]
-    verdict = _write_result(written, lambda: _node_role(address, names[writer], context))
+    if write is PING and isinstance(written, Response) and written.status in (WRONG_METHOD, FORBIDDEN, NOT_FOUND):
+        verdict = ProbeResult(ProbeStatus.OK)
+    else:
+        verdict = _write_result(written, lambda: node_role(address, names[writer], context))
     verdict = replace(verdict, ms=round((time.monotonic() - began) * 1000, 1))
     outcomes = {
         name.name: verdict if at == writer else _result_without_write(verdict, answer)
@@ -88,14 +99,14 @@ def probe(address: str, names: Sequence[Name], write: WriteRequest, context: SSL
 
 
 def _request(
-    address: str, name: Name, context: SSLContext, timeout: float, write: WriteRequest | None
+    address: str, name: Name, context: SSLContext, timeout: float, write: ProbeRequest | None
 ) -> Response | UnreachableError:
     """Send the test write, or read the node's health. Return the response, or why there is none."""
     try:
         connection = Connection(address, name.port, name.name, context, timeout)
         if write is None:
             return connection.request("GET", "/v1/sys/health", {})
-        return connection.request("PUT", write.path, write.headers, write.body)
+        return connection.request(write.method, write.path, write.headers, write.body)
     except UnreachableError as error:
         return error
 
@@ -130,7 +141,7 @@ def _result_without_write(verdict: ProbeResult, answer: Response | UnreachableEr
     return verdict
 
 
-def _node_role(address: str, name: Name, context: SSLContext) -> str:
+def node_role(address: str, name: Name, context: SSLContext) -> str:
     """Return a node's role by sys/health; empty if it does not answer."""
     answer = _request(address, name, context, HEALTH_TIMEOUT, None)
     return ROLES.get(answer.status, "") if isinstance(answer, Response) else ""

@@ -24,7 +24,7 @@ class Rules:
 
     Args:
         interval: between checks of sites with a name, and of those that are down.
-        idle_interval: between checks of the other sites, if all is well.
+        idle_interval: between test writes through all sites, if all is well.
         retry: between checks while the state of a site is unclear.
         timeout: for each probe and each request to the cluster.
         fall: failures in a row after which a site is down.

@@ -223,14 +223,14 @@ class SimulatedService:
         peers = sum(self.is_voter(other) and self.linked(site, other) for other in self.sites)
         return self.is_voter(site) and 2 * peers > len(self.sites)
 
-    def commits(self, site: str) -> bool:
-        """Whether a write through a site would be committed in time."""
+    def commits(self, site: str, *, or_stalls: bool = False) -> bool:
+        """Whether a write through a site would be committed in time. `or_stalls`: or only reach the active node."""
         leader = self.leader
         return (
             bool(leader)
             and self.is_voter(site)
             and self.sites[site].server != "slow"
-            and self.sites[leader].server in ("ok", "laggy")
+            and self.sites[leader].server in (("ok", "laggy", "stalled") if or_stalls else ("ok", "laggy"))
             and self.linked(site, leader)
         )
 
@@ -390,7 +390,7 @@ class SimulatedService:
             took, outcome = self._probe(observer, site, effect.view)
             longest = max(longest, took)
             found[site] = outcome
-            if outcome.kind is ProbeStatus.OK:
+            if outcome.kind is ProbeStatus.OK and effect.view is not None:
                 stamp = self.cluster_now()
         answers = {}
         for name in effect.names:
@@ -410,14 +410,16 @@ class SimulatedService:
                     both.append(DnsAnswer(server, (), "no answer"))
             answers[name] = tuple(both)
         outcomes = {name.name: dict(found) for name in settings.names} if effect.sites else {}
-        return longest, Observation(outcomes, answers, stamp)
+        return longest, Observation(outcomes, answers, stamp, standby=self.is_voter(observer) and observer != self.leader)
 
-    def _probe(self, observer: str, site: str, view: View) -> tuple[float, ProbeResult]:
+    def _probe(self, observer: str, site: str, view: View | None) -> tuple[float, ProbeResult]:
         timeout = self.settings[observer].rules.timeout
         fault = self._fault(observer, site, timeout)
         if fault is not None:
             return fault
         role = "active" if site == self.leader else "standby"
+        if view is None and self.commits(site, or_stalls=True):
+            return self._answer_time(site, timeout), ProbeResult(ProbeStatus.OK)
         if not self.commits(site):
             took = 0.05 if self.leader and self.sites[self.leader].server == "stalled" else self.rng.choice((0.02, timeout))
             return took, ProbeResult(ProbeStatus.WRITE_FAILED, "write failed", role)
