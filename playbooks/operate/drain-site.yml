@@ -24,10 +24,27 @@
             name: vault_cluster
             tasks_from: lock
 
-        - name: Drain the site
+        - name: Hold the site, and move names and leadership to other sites
           ansible.builtin.import_role:
             name: endpoint_failover
             tasks_from: drain
+
+        - name: Report that the site can be stopped
+          ansible.builtin.debug:
+            msg: >-
+              {{ site }} is drained and can be stopped. No generic name points to it, and {{ endpoint_failover_step_down.leader }} is the
+              active node. The site is held until {{ '%Y-%m-%d %H:%M:%S UTC' | strftime(end, utc=true) if end else 'it is released' }}.
+              After the maintenance run playbooks/operate/restore-site.yml -e site={{ site }}.
+          vars:
+            end: "{{ endpoint_failover_hold.hold.until }}"
+          run_once: true
+          when: not ansible_check_mode
+
+        - name: Report what would be done
+          ansible.builtin.debug:
+            msg: "{{ site }} can be drained. Nothing was changed."
+          run_once: true
+          when: ansible_check_mode
 
       always:
         - name: Release the lock

@@ -22,6 +22,11 @@
             name: vault_cluster
             tasks_from: lock
 
+        - name: Read the checkers' reports
+          ansible.builtin.import_role:
+            name: endpoint_failover
+            tasks_from: read-status
+
         - name: Move the names
           ansible.builtin.import_role:
             name: endpoint_failover

@@ -20,10 +20,17 @@
             name: vault_cluster
             tasks_from: lock
 
-        - name: Release the site
+        - name: Wait until the site serves, and release it
           ansible.builtin.import_role:
             name: endpoint_failover
             tasks_from: restore
+
+        - name: Report that the site is released
+          ansible.builtin.debug:
+            msg: >-
+              {{ site }} {{ 'would be' if ansible_check_mode else 'is' }} released. Names stay where they are while that site serves. To
+              move them, run playbooks/operate/move-endpoint.yml.
+          run_once: true
 
       always:
         - name: Release the lock

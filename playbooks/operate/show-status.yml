@@ -87,11 +87,6 @@
         - name: Continue without them
           ansible.builtin.meta: noop
 
-    - name: Read the clocks and the lock
-      ansible.builtin.import_role:
-        name: vault_cluster
-        tasks_from: read-clocks-and-lock
-
     - name: Compare the configuration, if there is a login and an active node
       when: vault_cluster_can_ask
       block:
@@ -103,19 +98,34 @@
         - name: Continue, because the status contains the error
           ansible.builtin.meta: noop
 
-    - name: Write the status to a file
+    - name: Read the clocks and the lock, and combine all results
       ansible.builtin.import_role:
         name: vault_cluster
-        tasks_from: write-status
+        tasks_from: status
+
+    - name: Write the status to a file, for scripts
+      ansible.builtin.copy:
+        content: "{{ vault_cluster_status.json }}"
+        dest: "{{ vault_cluster_status_file }}"
+        mode: "0600"
+      delegate_to: localhost
+      run_once: true
+      become: false
+      check_mode: false
+      changed_when: false  # this file is not part of the service
+      diff: false
+      vars:
+        ansible_connection: local
+        ansible_python_interpreter: "{{ ansible_playbook_python }}"
       when: output == 'json'
 
     - name: Print the status
       ansible.builtin.debug:
-        msg: "{{ 'See ' ~ vault_cluster_status_file ~ '.' if output == 'json' else vault_cluster_status | egi.secrets.status_screen }}"
+        msg: "{{ 'See ' ~ vault_cluster_status_file ~ '.' if output == 'json' else vault_cluster_status.screen }}"
       run_once: true
 
     - name: Fail if something needs doing
       ansible.builtin.fail:
-        msg: "{{ vault_cluster_status | egi.secrets.status_todo | join('\n') }}"
+        msg: "{{ vault_cluster_status.todo | join('\n') }}"
       run_once: true
       when: vault_cluster_status.todo | length > 0

@@ -16,6 +16,8 @@ class ActionModule(Operation):
 
     def operate(self, given: dict[str, Any]) -> dict[str, Any]:
         """Run the operation."""
+        if not given["site"] and given["state"] != "read":
+            return {"failed": True, "msg": "site is empty. Set it to the name of a site, such as ifca."}
         lasts = holds.seconds(given["lasts"]) if given["lasts"] else 0
         leader, health = active_node(arguments.connection(given))
         site, now = given["site"], health.second

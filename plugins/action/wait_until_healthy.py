@@ -17,7 +17,9 @@ class ActionModule(Operation):
         """Run the operation."""
         began = time.monotonic()
         apis = arguments.connection(given)
-        health = gate.wait_until_healthy(given, apis, given["versions"], given["patience"], tolerance=given["tolerance"])
+        health = gate.wait_until_healthy(
+            given, apis, given["versions"], given["voter_timeout"], tolerance=given["tolerance"]
+        )
         waited = round(time.monotonic() - began, 2)
         if health.problems:
             sentence = f"The cluster is not healthy after {waited:g} s: {' '.join(health.problems)}"

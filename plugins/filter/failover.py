@@ -7,7 +7,6 @@ from collections.abc import Callable, Iterable, Mapping
 from pathlib import Path
 from typing import Any
 
-from ansible_collections.egi.secrets.plugins.module_utils.members import Member
 from ansible_collections.egi.secrets.plugins.module_utils.operate import planned
 
 # The program that runs on the nodes also validates its settings here.
@@ -92,51 +91,18 @@ def failover_secret_files(secrets: Mapping[str, str], directory: str) -> list[di
     ]
 
 
-def failover_report(hosts: Iterable[HostVars], except_site: str = "") -> dict[str, Any]:
+def failover_report(hosts: Iterable[HostVars]) -> dict[str, Any]:
     """Return the most reliable report of a checker; empty if there is none.
 
     Args:
         hosts: variables of the hosts, with the result of read-status.yml.
-        except_site: site whose report is ignored.
     """
-    return dict(planned.freshest(planned.checker_reports(hosts), except_site=except_site) or {})
+    return dict(planned.freshest(planned.checker_reports(hosts)) or {})
 
 
 def checker_report(result: Mapping[str, Any]) -> dict[str, Any]:
     """Return the checker's report from a task result; empty if there is none."""
     return dict(planned.report_in(result) or {})
-
-
-def held_sites(report: Mapping[str, Any]) -> list[str]:
-    """Return the sites on hold; none without a report."""
-    return [name for name, site in report.get("sites", {}).items() if site["hold"]]
-
-
-def drain_problems(report: Mapping[str, Any], site: str, hosts: Iterable[HostVars] | None) -> list[str]:
-    """Return why a site cannot be drained, as sentences.
-
-    Args:
-        report: a checker's report.
-        site: the site.
-        hosts: variables of the members, with the result of vault_cluster's read-member-state.yml. None: all were just found
-            to be healthy.
-    """
-    members = None
-    if hosts is not None:
-        members = {
-            host["site_name"]: Member.from_node_state(host["vault_node_id"], host.get("vault_cluster_member"))
-            for host in hosts
-        }
-    return planned.drain_problems(report, site, members)
-
-
-def restore_problems(report: Mapping[str, Any], site: str, hosts: Iterable[HostVars] | None) -> list[str]:
-    """Return why a site cannot be released yet, as sentences. `hosts`: see drain_problems."""
-    if hosts is None:
-        return planned.serving_problems(report, site)
-    servers = {host["site_name"]: (host.get("vault_cluster_member") or {}).get("server") or {} for host in hosts}
-    indexes = {place: server.get("applied_index") for place, server in servers.items()}
-    return planned.restore_problems(report, site, indexes)
 
 
 class FilterModule:
@@ -150,14 +116,5 @@ class FilterModule:
             "failover_secret_files": failover_secret_files,
             "failover_report": failover_report,
             "checker_report": checker_report,
-            "silent_checkers": planned.silent_checkers,
-            "names_have_left": planned.has_left,
-            "silent_dns_servers": planned.silent_dns_servers,
-            "leaving_problems": planned.leaving_problems,
-            "held_sites": held_sites,
-            "ttl_left": planned.ttl_left,
             "move_problems": planned.move_problems,
-            "drain_problems": drain_problems,
-            "restore_problems": restore_problems,
-            "serving_problems": planned.serving_problems,
         }

@@ -12,7 +12,7 @@ from ansible_collections.egi.secrets.plugins.module_utils.products import produc
 HostVars = Mapping[str, Any]
 
 
-def rolling_nodes(hosts: Iterable[HostVars], report: Mapping[str, Any] | None = None) -> list[rolling.Node]:
+def _nodes(hosts: Iterable[HostVars], report: Mapping[str, Any] | None = None) -> list[rolling.Node]:
     """Return the members, with what they run and what they should run.
 
     Args:
@@ -49,18 +49,19 @@ def rolling_problems(hosts: Iterable[HostVars], product: str, min_free: float | 
 
     `min_free` is text if it was given on the command line.
     """
-    nodes = rolling_nodes(hosts)
+    nodes = _nodes(hosts)
     return rolling.version_problems(product_named(product), nodes) + rolling.disk_problems(nodes, float(min_free))
 
 
 def rolling_version_problems(hosts: Iterable[HostVars], product: str) -> list[str]:
     """Return why hosts cannot run the version in the inventory. See rolling.version_problems."""
-    return rolling.version_problems(product_named(product), rolling_nodes(hosts))
+    return rolling.version_problems(product_named(product), _nodes(hosts))
 
 
-def newest_running(hosts: Iterable[HostVars]) -> str:
-    """Return the newest version that any host's server runs. See rolling.newest."""
-    return rolling.newest(rolling_nodes(hosts))
+def rolling_plan(hosts: Iterable[HostVars], report: Mapping[str, Any] | None = None) -> dict[str, Any]:
+    """Return the `order` of the restarts, its `description`, and the `newest` running version. Arguments: see `_nodes`."""
+    nodes = _nodes(hosts, report)
+    return {"order": rolling.order(nodes), "description": rolling.plan(nodes), "newest": rolling.newest(nodes)}
 
 
 def holds_of_others(holds: Mapping[str, Mapping[str, Any]], holder: str, sites: Collection[str]) -> list[str]:
@@ -84,12 +85,9 @@ class FilterModule:
     def filters(self) -> dict[str, Callable[..., object]]:
         """Return the filters by name."""
         return {
-            "rolling_nodes": rolling_nodes,
             "rolling_problems": rolling_problems,
             "rolling_version_problems": rolling_version_problems,
-            "newest_running": newest_running,
-            "rolling_order": rolling.order,
-            "rolling_plan": rolling.plan,
+            "rolling_plan": rolling_plan,
             "rolling_moves": planned.destinations,
             "holds_of_others": holds_of_others,
         }

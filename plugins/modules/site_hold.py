@@ -14,7 +14,7 @@ options:
   site:
     description: Name of the site, such as V(ifca). With O(state=read), an empty string means all sites.
     type: str
-    required: true
+    default: ""
   state:
     description:
       - V(held) holds the site. Holding it again extends the hold and never shortens it. If another operator holds it, the

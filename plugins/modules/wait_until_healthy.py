@@ -10,10 +10,10 @@ short_description: Wait until the cluster is healthy enough to restart the next 
 description:
   - The cluster is healthy when every member is unsealed, autopilot reports each as a healthy voter that is up to date, Raft
     has no other member, and the cluster survives the loss of O(tolerance) members.
-  - Fails with all problems where this takes longer than O(patience). Changes nothing.
+  - Fails with all problems where this takes longer than O(voter_timeout). Changes nothing.
 options:
   versions: {description: Version that each of these nodes must run., type: dict, default: {}}
-  patience: {description: Seconds to wait at most., type: float, default: 60.0}
+  voter_timeout: {description: Time limit in s. Default is C(vault_cluster_voter_timeout)., type: float, default: 300}
   tolerance: {description: Members that the cluster must be able to lose., type: int, default: 1}
 extends_documentation_fragment: [egi.secrets.operation, egi.secrets.operation.login]
 """

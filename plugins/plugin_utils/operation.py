@@ -39,6 +39,11 @@ VARIABLES = {
     "key_min_days": "vault_cluster_key_min_days",
     "bundle_file": "vault_cluster_bundle_file",
     "gnupg_homes": "vault_cluster_gnupg_homes",
+    "join_timeout": "vault_cluster_join_timeout",
+    "voter_timeout": "vault_cluster_voter_timeout",
+    "generic_names": "endpoint_failover_names",
+    "dns_servers": "endpoint_failover_dns_servers",
+    "checker_settings": "endpoint_failover_check",
 }
 
 # Variables that are not read any more, with what replaces them.
@@ -102,6 +107,10 @@ class Operation(ActionBase):
         masked: dict[str, Any] = remove_values(_plain(result), secrets)
         return masked
 
+    def hosts(self, names: Iterable[str] | None = None) -> list[Mapping[str, Any]]:
+        """Return the variables of the hosts with these inventory names; without any, of the group vault."""
+        return [self.variables["hostvars"][name] for name in names or self.variables["groups"]["vault"]]
+
     def warn(self, sentence: str) -> None:
         """Show a warning."""
         Display().warning(sentence)
@@ -146,15 +155,14 @@ class Operation(ActionBase):
             raise AnsibleActionFail(f"{self._task.action}: {' '.join(validated.error_messages)}")
         options: dict[str, Any] = validated.validated_parameters
         if "members" in specification:
-            options["nodes"] = self._nodes(options["members"] or self.variables["groups"]["vault"])
+            options["nodes"] = self._nodes(options["members"])
         options["token"] = os.environ.get("VAULT_TOKEN", "").strip()
         options["jwt"] = os.environ.get("OIDC_ACCESS_TOKEN", "").strip()
         return options
 
-    def _nodes(self, members: list[str]) -> list[dict[str, str]]:
+    def _nodes(self, members: list[str] | None) -> list[dict[str, str]]:
         variables = {"name": "vault_node_id", "url": "vault_api_address", "connect_address": "vault_connect_address"}
-        hosts: list[dict[str, Any]] = [self.variables["hostvars"][name] for name in members]
-        return [{field: str(host[variable]) for field, variable in variables.items()} for host in hosts]
+        return [{field: str(host[variable]) for field, variable in variables.items()} for host in self.hosts(members)]
 
 
 def _documented_options(documentation: str) -> dict[str, Any]:

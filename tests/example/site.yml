@@ -8,10 +8,10 @@
   hosts: vault
   become: true
   tasks:
-    - name: Wait until every member is a healthy voter
+    - name: Check that all members take part
       ansible.builtin.include_role:
         name: egi.secrets.vault_cluster
-        tasks_from: wait-until-healthy
+        tasks_from: require-all-members
 
     - name: Make vault-ifca step down
       egi.secrets.step_down:

@@ -71,7 +71,7 @@ def run_plugin(name: str, *, check_mode: bool = False, token: str = "", jwt: str
         token: for VAULT_TOKEN.
         jwt: for OIDC_ACCESS_TOKEN.
         arguments: as in a task. For an operation also `nodes`, the members as the inventory describes them (name, url,
-            connect_address).
+            connect_address, and further variables).
     """
     run = _run_operation if (REPOSITORY / f"plugins/action/{name}.py").exists() else _run_module
     printed = io.StringIO()
@@ -84,7 +84,7 @@ def run_plugin(name: str, *, check_mode: bool = False, token: str = "", jwt: str
 def _run_operation(name: str, arguments: dict[str, Any], check_mode: bool) -> dict[str, Any]:
     addresses = {"vault_node_id": "name", "vault_api_address": "url", "vault_connect_address": "connect_address"}
     hosts = {
-        node["name"]: {variable: node.get(key, "") for variable, key in addresses.items()}
+        node["name"]: {variable: node.get(key, "") for variable, key in addresses.items()} | node
         for node in arguments.pop("nodes", [])
     }
     variables = {"hostvars": hosts, "groups": {"vault": list(hosts)}, "vault_product": "openbao"}

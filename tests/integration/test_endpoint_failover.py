@@ -14,6 +14,7 @@ from concurrent.futures import ThreadPoolExecutor
 from contextlib import ExitStack, contextmanager, suppress
 from dataclasses import asdict, dataclass, field, replace
 from pathlib import Path
+from types import SimpleNamespace
 from typing import Any
 from urllib.parse import parse_qs, urlsplit
 
@@ -23,13 +24,15 @@ from endpoint_failover.cluster import ClusterClient
 from endpoint_failover.https import tls_context
 from endpoint_failover.loop import Run
 from endpoint_failover.model import Hold, Lease, Phase, ProbeResult, ProbeStatus, SiteStatus, View
-from endpoint_failover.probe import probe
+from endpoint_failover.probe import PING, probe
 from endpoint_failover.settings import ClusterLogin, DnsServer, Dyndns, Name, Rules, Settings, Site
 from endpoint_failover.state import StateFile
 
+from ansible_collections.egi.secrets.plugins.action import wait_for_site
+from ansible_collections.egi.secrets.plugins.module_utils.operate import drain_server
 from plugins.filter.config import service_roles
 from tests.integration.configured import Configured, declared
-from tests.integration.plugins import run_plugin
+from tests.integration.plugins import Result, run_plugin
 from tests.integration.servers import Authority, Cluster
 from tests.unit.endpoint_failover import servers
 from tests.unit.endpoint_failover.servers import PATIENT, TcpServer, eventually, in_time, saying
@@ -499,3 +502,53 @@ def test_an_operator_moves_a_name_from_the_command_line(
         assert main(["--settings", str(file), "move", "--to", "ifca", "--timeout", "60"]) == 0  # and again
     assert [address for address, _ in made.updates] == [SITES["ifca"]]
     assert StateFile(given.state_dir).load()[0].names[NAME].target == ""
+
+
+def test_a_ping_is_not_in_the_audit_log(service: Service) -> None:
+    settings, size = service.settings(), service.audit.stat().st_size
+
+    found = probe(SITES["infn"], settings.names, PING, tls_context(settings.ca_file), PATIENT)
+
+    assert found.outcomes[NAME].kind is ProbeStatus.OK
+    assert service.audit.stat().st_size == size
+
+
+def wait_for_infn(service: Service, state: str, *dns_ports: int, patience: float = 0) -> Result:
+    cluster = service.configured.cluster
+    return run_plugin(
+        "wait_for_site",
+        nodes=[cluster.arguments[0] | {"site_name": "infn", "endpoint_address": SITES["infn"]}],
+        ca_file=str(cluster.ca_file),
+        jwt=service.configured.operator_token,
+        generic_names=[{"name": NAME, "candidates": ["infn", "ifca"]}],
+        dns_servers=[{"name": f"ns{at}", "address": "127.0.0.1", "port": port} for at, port in enumerate(dns_ports)],
+        site="infn",
+        state=state,
+        patience=patience,
+    )
+
+
+def test_a_drain_asks_each_dns_server_and_waits_for_the_ttl(service: Service, monkeypatch: pytest.MonkeyPatch) -> None:
+    lease = Lease("ifca", Phase.FAILED, "infn", "ifca", "held")
+    service.configured.client().write(f"operations/data/failover/lease/{NAME}", {"data": asdict(lease)})
+    waits: list[float] = []
+    monkeypatch.setattr(wait_for_site, "time", SimpleNamespace(sleep=waits.append))
+    with servers.DnsServer(saying(SITES["infn"])) as old, servers.DnsServer(saying(SITES["ifca"])) as new:
+        assert f"{NAME} is still at infn" in wait_for_infn(service, "drained", new.port, old.port).refused()
+        assert "ns1 does not answer" in wait_for_infn(service, "drained", new.port, 9).succeeded().warnings
+    assert waits == [61]
+
+
+def test_a_drain_waits_for_a_dns_server_that_is_slow(service: Service) -> None:
+    moved = saying(SITES["ifca"], ttl=0)
+    with servers.DnsServer(moved) as fast, servers.DnsServer(moved) as slow:
+        slow.answer = lambda question: moved(question) if len(fast.questions) > 1 else None
+        assert wait_for_infn(service, "drained", fast.port, slow.port, patience=90).succeeded()["warnings"] == []
+
+
+def test_a_drain_ignores_old_reports(service: Service, monkeypatch: pytest.MonkeyPatch) -> None:
+    service.look(service.checker("infn"))
+    assert "No checker reports" not in wait_for_infn(service, "drainable").refused()
+
+    monkeypatch.setattr(drain_server, "FRESH", 0)
+    eventually(lambda: "No checker reports" in wait_for_infn(service, "drainable").refused())

@@ -59,7 +59,7 @@ def given(ceremony: Ceremony) -> dict[str, Any]:
 
 
 def gate(ceremony: Ceremony, patience: float = 30.0, **arguments: Any) -> Result:
-    return run_plugin("wait_until_healthy", patience=patience, **given(ceremony), **arguments)
+    return run_plugin("wait_until_healthy", voter_timeout=patience, **given(ceremony), **arguments)
 
 
 def snapshot_options(ceremony: Ceremony, *names: str) -> dict[str, Any]:
@@ -210,7 +210,7 @@ def test_the_wait_ends_when_the_cluster_can_lose_a_node(healthy: Ceremony) -> No
 @pytest.mark.long
 def test_the_wait_continues_with_a_new_active_node(healthy: Ceremony) -> None:
     before = gate(healthy).succeeded()["leader"]
-    waiting = start_plugin("wait_until_healthy", patience=40.0, versions={}, **given(healthy))
+    waiting = start_plugin("wait_until_healthy", voter_timeout=40.0, versions={}, **given(healthy))
     healthy.cluster[before].restart()
     healthy.unseal("alice", "bob").succeeded()
 

@@ -1273,14 +1273,14 @@
 
 - fault: A host on which a task failed is shown as unreachable.
   promise: docs/runbooks/show-status.md
-  file: plugins/filter/cluster.py
+  file: plugins/plugin_utils/service_status.py
   old: '"missing": "failed"'
   new: '"missing": "unreachable"'
   test: tests/unit/test_filters.py::test_the_reason_for_a_missing_report_is_shown
 
 - fault: After a refused login, show-status says that nobody is changing the service.
   promise: docs/runbooks/show-status.md
-  file: plugins/filter/cluster.py
+  file: plugins/plugin_utils/service_status.py
   old: if not result or result.get("skipped") or result.get("messages")
   new: if result is not None
   test: tests/unit/test_filters.py::test_an_unreadable_lock_does_not_count_as_free
@@ -1301,9 +1301,9 @@
 
 - fault: The status for scripts is not JSON.
   promise: docs/runbooks/show-status.md, for scripts
-  file: plugins/filter/cluster.py
-  old: return json.dumps(dataclasses.asdict(status))
-  new: return str(dataclasses.asdict(status))
+  file: plugins/action/status.py
+  old: 'json.dumps(asdict'
+  new: 'str(asdict'
   test: tests/integration/test_show_status.py::test_json_is_written_to_the_given_file
 
 - fault: show-status ends with status 0 although something needs doing.

@@ -33,7 +33,7 @@
 - fault: A standby that lost its leader counts as serving, because it answers health checks.
   promise: docs/failover.md, Serving
   file: roles/endpoint_failover/files/endpoint_failover/probe.py
-  old: return connection.request("PUT", write.path, write.headers, write.body)
+  old: return connection.request(write.method, write.path, write.headers, write.body)
   new: return connection.request("GET", "/v1/sys/health", {})
   test: tests/unit/endpoint_failover/test_probe.py::test_a_site_serves_if_the_write_is_committed
 - fault: A site with a certificate for another name counts as serving.
@@ -534,7 +534,7 @@
   old: if refused or not movable
   new: if False
   test: tests/unit/module_utils/test_planned.py::test_names_are_not_moved_to_unsuitable_sites
-- fault: A report from before a checker stopped decides whether a site can be drained.
+- fault: A report from before a checker stopped decides whether a name can be moved.
   promise: docs/runbooks/move-endpoint.md, What can go wrong
   file: plugins/module_utils/operate/planned.py
   old: and each["age"] <= FRESH
@@ -548,46 +548,46 @@
   test: tests/unit/module_utils/test_planned.py::test_the_report_of_a_refused_checker_is_used_last
 - fault: drain-site.yml takes the site that the cluster needs for its quorum.
   promise: docs/runbooks/drain-site.md, What can go wrong
-  file: plugins/module_utils/operate/planned.py
-  old: if len(remaining) < quorum
-  new: if False
-  test: tests/unit/module_utils/test_planned.py::test_without_an_active_node_the_state_of_each_node_counts
+  file: plugins/module_utils/operate/drain.py
+  old: 'if remaining < quorum'
+  new: 'if False'
+  test: tests/unit/module_utils/test_drain.py::test_a_site_that_is_needed_cannot_be_drained
 - fault: drain-site.yml counts a node that is cut off from the leader as ready to take over.
   promise: docs/runbooks/drain-site.md, What it refuses
-  file: plugins/module_utils/operate/planned.py
-  old: and not member.sealed and healthy[other]
-  new: and not member.sealed
-  test: tests/unit/module_utils/test_planned.py::test_a_node_that_lost_the_active_node_does_not_count_for_the_quorum
+  file: plugins/module_utils/operate/drain.py
+  old: 'peer and peer.healthy'
+  new: 'peer'
+  test: tests/unit/module_utils/test_drain.py::test_a_site_that_is_needed_cannot_be_drained
 - fault: drain-site.yml drains the only site that can serve a name.
   promise: docs/runbooks/drain-site.md, What can go wrong
-  file: plugins/module_utils/operate/planned.py
-  old: if not any(other in remaining and
-  new: if False and any(
-  test: tests/unit/module_utils/test_planned.py::test_only_names_are_checked_if_all_members_are_healthy
+  file: plugins/module_utils/operate/drain.py
+  old: 'all(obstacles.values())'
+  new: 'False'
+  test: tests/unit/module_utils/test_drain.py::test_a_site_that_is_needed_cannot_be_drained
 - fault: drain-site.yml takes a name of which no DNS server says anything for one that has left.
   promise: docs/runbooks/drain-site.md, What it does
-  file: plugins/module_utils/operate/planned.py
-  old: return all(answer.get("error") for answer in name["servers"].values())
-  new: return False
-  test: tests/unit/module_utils/test_planned.py::test_a_name_without_dns_answers_may_be_at_any_candidate
+  file: plugins/module_utils/operate/drain.py
+  old: 'return _dns_problems(service, site) + ['
+  new: 'return ['
+  test: tests/unit/module_utils/test_drain.py::test_a_name_has_left_if_no_dns_server_has_it_at_the_site
 - fault: drain-site.yml does not wait for a DNS server that is slow to answer.
   promise: docs/runbooks/drain-site.md, What it does
-  file: plugins/module_utils/operate/planned.py
-  old: return not at_site(report, site) and not silent_dns_servers(report, site)
-  new: return not at_site(report, site)
-  test: tests/unit/module_utils/test_planned.py::test_a_name_without_dns_answers_may_be_at_any_candidate
+  file: plugins/action/wait_for_site.py
+  old: 'if not errors + warnings'
+  new: 'if not errors'
+  test: tests/integration/test_endpoint_failover.py::test_a_drain_waits_for_a_dns_server_that_is_slow
 - fault: drain-site.yml does not name a DNS server that may still send users to the drained site.
   promise: docs/runbooks/drain-site.md, What it does
-  file: plugins/module_utils/operate/planned.py
-  old: if answer.get("error")}
-  new: if False}
-  test: tests/unit/module_utils/test_planned.py::test_dns_servers_that_do_not_answer_are_listed
+  file: plugins/module_utils/operate/drain.py
+  old: 'if answer is None}'
+  new: 'if False}'
+  test: tests/unit/module_utils/test_drain.py::test_a_name_has_left_if_no_dns_server_has_it_at_the_site
 - fault: drain-site.yml says that a site may be stopped while resolvers still send users there.
   promise: docs/runbooks/drain-site.md, What it does
-  file: plugins/module_utils/operate/planned.py
-  old: since = change["at"] if change["phase"] == "done" else report["cluster_time"]
-  new: since = change["at"]
-  test: tests/unit/module_utils/test_planned.py::test_the_ttl_starts_when_the_name_leaves_the_site
+  file: plugins/module_utils/operate/drain.py
+  old: 'each.last_move["phase"] == "done"'
+  new: 'True'
+  test: tests/unit/module_utils/test_drain.py::test_the_ttl_starts_when_the_name_leaves_the_site
 - fault: Planned work waits for a fixed time and not for the TTL that DNS tells.
   promise: docs/dns.md, TTL
   file: roles/endpoint_failover/files/endpoint_failover/dns_lookup.py
@@ -602,16 +602,16 @@
   test: tests/unit/module_utils/test_planned.py::test_names_move_to_a_site_that_is_not_stopped_next
 - fault: restore-site.yml releases a site that does not serve.
   promise: docs/runbooks/restore-site.md, What can go wrong
-  file: plugins/module_utils/operate/planned.py
-  old: if each["serving"] is not True or each["why"]
-  new: if False
-  test: tests/unit/module_utils/test_planned.py::test_a_site_is_released_if_it_serves_and_has_caught_up
+  file: plugins/module_utils/operate/drain.py
+  old: 'if checker != site'
+  new: 'if checker'
+  test: tests/unit/module_utils/test_drain.py::test_a_site_is_only_released_if_it_serves_and_has_caught_up
 - fault: restore-site.yml releases a site whose node lags behind the leader.
   promise: docs/runbooks/restore-site.md, What can go wrong
-  file: plugins/module_utils/operate/planned.py
-  old: elif newest - own > BEHIND
-  new: elif False
-  test: tests/unit/module_utils/test_planned.py::test_a_site_is_released_if_it_serves_and_has_caught_up
+  file: plugins/module_utils/operate/drain.py
+  old: 'newest - own > BEHIND'
+  new: 'False'
+  test: tests/unit/module_utils/test_drain.py::test_a_site_is_only_released_if_it_serves_and_has_caught_up
 - fault: A second run of drain-site.yml with a shorter time cuts the hold short.
   promise: docs/runbooks/drain-site.md, If a run is interrupted
   file: plugins/module_utils/operate/holds.py
@@ -751,8 +751,31 @@
   playbook: playbooks/deploy/failover.yml
 - fault: drain-site.yml does not wait for the TTL, and users meet the stopped site.
   promise: docs/runbooks/drain-site.md, What it does
-  file: roles/endpoint_failover/tasks/drain.yml
-  old: __endpoint_failover_ttl_left | int > 0
-  new: 'false'
-  test: molecule/failover/tests/test_planned.py::test_sites_are_drained_stopped_started_and_released_in_turn
-  playbook: playbooks/deploy/failover.yml
+  file: plugins/action/wait_for_site.py
+  old: 'time.sleep(seconds)'
+  new: 'pass'
+  test: tests/integration/test_endpoint_failover.py::test_a_drain_asks_each_dns_server_and_waits_for_the_ttl
+- fault: A report from before a checker stopped decides whether a site can be drained.
+  promise: docs/runbooks/drain-site.md
+  file: plugins/module_utils/operate/drain_server.py
+  old: timestamp() >= oldest
+  new: timestamp()
+  test: tests/integration/test_endpoint_failover.py::test_a_drain_ignores_old_reports
+- fault: The checkers fill the audit log with test writes.
+  promise: docs/failover.md
+  file: roles/endpoint_failover/files/endpoint_failover/cycle.py
+  old: ping = self._may_ping(now)
+  new: ping = False
+  test: tests/unit/endpoint_failover/test_cycle.py::test_without_faults_a_standbys_checker_writes_in_each_third_check
+- fault: An active node that cannot write is stopped late, because it answers pings.
+  promise: docs/failover.md
+  file: roles/endpoint_failover/files/endpoint_failover/cycle.py
+  old: return not standby or
+  new: return
+  test: tests/unit/endpoint_failover/test_cycle.py::test_pings_do_not_delay_the_stop_of_an_active_node_that_cannot_write
+- fault: A site that cannot write is up again, because it answers pings.
+  promise: docs/failover.md
+  file: roles/endpoint_failover/files/endpoint_failover/cycle.py
+  old: is SiteStatus.UP and not self._is_write_due
+  new: and not self._is_write_due
+  test: tests/unit/endpoint_failover/test_cycle.py::test_a_site_that_only_answers_pings_goes_down_and_stays_down

@@ -9,14 +9,15 @@ import pytest
 
 from ansible_collections.egi.secrets.plugins.module_utils.bundle import Bundle, RootToken
 from ansible_collections.egi.secrets.plugins.module_utils.keys import Pending, RecordedAttempt, Share
-from plugins.filter import cluster, failover, products, rolling
+from ansible_collections.egi.secrets.plugins.plugin_utils.service_status import service_status
+from plugins.filter import cluster, products, rolling
 
 
 @pytest.mark.parametrize(("names", "told"), [([{"name": "vault.example"}], True), ([], False), (None, False)])
 def test_checkers_are_expected_where_the_inventory_has_names(names: object, told: bool) -> None:
     host = {"vault_node_id": "vault-infn", "site_name": "infn", "endpoint_failover_names": names}
-    assert cluster.service_status([host]).nodes[0].state == "not asked"
-    status = cluster.service_status([host])
+    assert service_status([host]).nodes[0].state == "not asked"
+    status = service_status([host])
     assert any("No checker made a check" in todo.what for todo in status.todo) is told
 
 
@@ -34,7 +35,7 @@ LOST = {"unreachable": True, "msg": "Failed to connect to the host via ssh: No r
 )
 def test_the_reason_for_a_missing_report_is_shown(said: dict[str, object], state: str, why: str) -> None:
     host = {"vault_node_id": "vault-infn", "site_name": "infn", **said}
-    (node,) = cluster.service_status([host]).nodes
+    (node,) = service_status([host]).nodes
     assert (node.state, node.why) == (state, why)
 
 
@@ -46,7 +47,7 @@ def test_a_rekey_in_progress_has_its_own_page(damaged: bool, page: str) -> None:
     begun = replace(bundle, serial=1, pending=Pending(RecordedAttempt("a1", 1, bundle.keys.holders), "2026-11-23T00:00:00Z"))
     content = "{}" if damaged else begun.render()
     host = {"vault_node_id": "vault-infn", "site_name": "infn", "vault_cluster_member": {"bundle": content}}
-    todo = cluster.service_status([host]).todo
+    todo = service_status([host]).todo
     assert [each.runbook for each in todo if each.runbook == page] == [page], todo
 
 
@@ -62,7 +63,7 @@ def test_a_rekey_in_progress_has_its_own_page(damaged: bool, page: str) -> None:
     ],
 )
 def test_an_unreadable_lock_does_not_count_as_free(told: dict[str, object] | None, lock: str | None, noted: bool) -> None:
-    status = cluster.service_status([], {}, told)
+    status = service_status([], {}, told)
     assert status.lock == lock
     assert any("could not be read" in note for note in status.notes) is noted
 
@@ -104,7 +105,7 @@ def test_a_new_member_may_not_be_older_than_the_others() -> None:
     assert len(problems) == 1
     assert "which is older" in problems[0]
     assert rolling.rolling_version_problems([member(None), member("2.6.0")], "openbao") == []
-    assert rolling.newest_running([member("2.6.0"), member("2.7.2")]) == "2.7.2"
+    assert rolling.rolling_plan([member("2.6.0"), member("2.7.2")])["newest"] == "2.7.2"
 
 
 @pytest.mark.parametrize(
@@ -139,7 +140,3 @@ def test_the_next_start_runs_what_the_node_has_until_its_turn(
 ) -> None:
     state = {"versions": {"installed": installed, "current": current, "running": running}}
     assert products.next_release(state, "2.7.2") == starts
-
-
-def test_a_site_is_not_released_without_a_report_of_a_checker() -> None:
-    assert "No checker made a check" in " ".join(failover.restore_problems({}, "infn", None))

@@ -14,7 +14,7 @@ from ansible_collections.egi.secrets.plugins.module_utils.status import ServiceF
 from ansible_collections.egi.secrets.plugins.module_utils.status_screen import WIDTH, clock, duration, screen
 from ansible_collections.egi.secrets.plugins.module_utils.status_tls import tls_todo
 from ansible_collections.egi.secrets.plugins.module_utils.todo import CEREMONY, UNSEAL, Todo
-from plugins.filter.cluster import service_status
+from ansible_collections.egi.secrets.plugins.plugin_utils.service_status import service_status
 
 NOW = 1_800_000_000.0
 NODES = ("vault-iisas", "vault-infn", "vault-ifca")

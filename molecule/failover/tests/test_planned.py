@@ -97,7 +97,7 @@ def drain_stop_start_and_release(stage: Stage, site: str, jwt: str) -> None:
         assert "infn is held by alice (new disks)" in refused(stage, "move-endpoint", "to=infn")
     with stage.faults.host_stopped(f"vault-{site}"):
         stage.user.await_success(time.monotonic(), 60)
-    assert f"{site} is a candidate again" in play(stage, "restore-site", f"site={site}", jwt=jwt).text
+    assert f"{site} is released" in play(stage, "restore-site", f"site={site}", jwt=jwt).text
 
 
 @pytest.mark.long
@@ -109,3 +109,12 @@ def test_a_hold_with_a_time_limit_expires(stage: Stage, jwt: str) -> None:
     time.sleep(6)  # longer than the hold
     stage.lab.ssh(f"vault-{here}", "runuser -u endpoint-failover -- endpoint-failover nudge")
     assert f"is answered by {other}" in play(stage, "move-endpoint", f"to={other}").text
+
+
+@pytest.mark.long
+def test_a_site_is_drained_and_released_without_ssh(stage: Stage, jwt: str) -> None:
+    stage.ready()
+    site = stage.site_of(stage.names[0])
+    play(stage, "drain-site", f"site={site}", "ansible_port=1", jwt=jwt)
+    assert site not in {stage.site_of(name) for name in stage.names}
+    assert f"{site} is released" in play(stage, "restore-site", f"site={site}", "ansible_port=1", jwt=jwt).text

@@ -13,4 +13,3 @@ endpoint_failover_only: []  # names to move; empty: all that have the site among
 endpoint_failover_lasts: ""  # duration of the hold, such as 2h; empty: until it is released
 endpoint_failover_why: ""  # reason, for other operators
 endpoint_failover_by: ""  # operator; empty: the display name of the login
-endpoint_failover_gated: false  # true: the caller has just checked that all members are healthy voters that have caught up

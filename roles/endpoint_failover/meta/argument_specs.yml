@@ -74,9 +74,6 @@ argument_specs:
         type: bool
         default: true
         description: Whether the run waits for the first check.
-  read-holds:
-    short_description: Reads the holds from the cluster
-    description: Changes nothing. Registers C(endpoint_failover_holds), the result of the module C(site_hold).
   move:
     short_description: Moves the generic names to a site
     options:
@@ -93,10 +90,6 @@ argument_specs:
       endpoint_failover_lasts: {type: str, default: "", description: "Duration, such as 30m, 2h or 1d. If empty, until it is released."}
       endpoint_failover_why: {type: str, default: "", description: Reason.}
       endpoint_failover_by: {type: str, default: "", description: "Operator. If empty, the display name of the login."}
-      endpoint_failover_gated:
-        type: bool
-        default: false
-        description: Whether the caller has just checked that all members are healthy voters that have caught up.
   release-unknown-sites:
     short_description: Releases sites that are not in the inventory
   restore:
@@ -104,7 +97,3 @@ argument_specs:
     description: A held site that is not in the inventory is released without these checks.
     options:
       endpoint_failover_site: {type: str, required: true, description: The site.}
-      endpoint_failover_gated:
-        type: bool
-        default: false
-        description: Whether the caller has just checked that all members are healthy voters that have caught up.

@@ -1,7 +1,4 @@
-# Needs: endpoint_failover_to, endpoint_failover_only (names; empty: all that have this site among their candidates).
-- name: Read the checkers' reports
-  ansible.builtin.import_tasks: read-status.yml
-
+# Needs the reports from read-status.yml.
 - name: Check that the names can be moved
   ansible.builtin.assert:
     that: __endpoint_failover_objections | length == 0

@@ -1,5 +1,5 @@
 # Reads only. Hosts that are down or have no checker give no report. On a terminal, `raw` would mix messages of sudo into the report.
-- name: Read the checkers' reports
+- name: Trigger a check, and read the checker's report
   ansible.builtin.raw: "{{ __endpoint_failover_status_command }}"
   vars: { ansible_ssh_use_tty: false }
   register: endpoint_failover_status

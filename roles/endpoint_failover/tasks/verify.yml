@@ -31,8 +31,8 @@
   changed_when: false
   failed_when: false  # a checker that does not report must not stop the deployment of the others; show-status lists it
   until: >-
-    __endpoint_failover_joined_status | egi.secrets.checker_report | egi.secrets.silent_checkers
-    | intersect(ansible_play_hosts | map('extract', hostvars, 'site_name')) | length == 0
+    (__endpoint_failover_joined_status | egi.secrets.checker_report).alarms | default([]) | map(attribute='key')
+    | intersect(ansible_play_hosts | map('extract', hostvars, 'site_name') | map('regex_replace', '^', 'observer ')) | length == 0
   retries: 30
   delay: 2
   when: endpoint_failover_verify and __endpoint_failover_first_status is not skipped and __endpoint_failover_changed

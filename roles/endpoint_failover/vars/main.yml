@@ -35,21 +35,10 @@ __endpoint_failover_new_identity: "{{ __endpoint_failover_issued.issued[inventor
 # Whether the running checker still uses the old files.
 __endpoint_failover_changed: "{{ __endpoint_failover_files_written is changed or __endpoint_failover_credentials_stored is changed }}"
 
-# Planned moves. To drain or release a site, its own checker's report is not used.
+# Planned moves.
 __endpoint_failover_members: "{{ groups['vault'] | map('extract', hostvars) }}"
-# None: the caller has just checked that all members are healthy.
-__endpoint_failover_member_state: "{{ none if endpoint_failover_gated else __endpoint_failover_members }}"
 __endpoint_failover_sites: "{{ __endpoint_failover_members | map(attribute='site_name') | list }}"
 __endpoint_failover_report: "{{ __endpoint_failover_members | egi.secrets.failover_report }}"
-__endpoint_failover_report_of_others: "{{ __endpoint_failover_members | egi.secrets.failover_report(endpoint_failover_site) }}"
 __endpoint_failover_reporting_host: >-
   {{ __endpoint_failover_members | selectattr('site_name', 'eq', __endpoint_failover_report.observer)
      | map(attribute='inventory_hostname') | first }}
-__endpoint_failover_other_host: >-
-  {{ __endpoint_failover_members | selectattr('site_name', 'eq', __endpoint_failover_report_of_others.observer | default(''))
-     | map(attribute='inventory_hostname') | first | default(groups['vault'] | first) }}
-__endpoint_failover_drain_report: >-
-  {{ hostvars[__endpoint_failover_other_host].__endpoint_failover_drain_status | egi.secrets.checker_report }}
-__endpoint_failover_hold_end: >-
-  {{ ('until ' ~ '%Y-%m-%d %H:%M:%S UTC' | strftime(endpoint_failover_hold.hold.until | int, utc=true))
-     if endpoint_failover_hold.hold.until else 'until it is released' }}

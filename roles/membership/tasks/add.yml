@@ -14,13 +14,20 @@
     name: vault_cluster
     tasks_from: lock
 
-- name: Join the new host to the cluster
+- name: Copy the newest unseal bundle to the controller and all nodes
   ansible.builtin.include_role:
     name: vault_cluster
-    tasks_from: join
+    tasks_from: compare-bundles
   vars:
     vault_cluster_hosts: "{{ __membership_participants }}"
   when: inventory_hostname in __membership_participants
+
+- name: Join the new host to the cluster, and submit the operator's shares
+  egi.secrets.unseal:
+    members: "{{ __membership_participants }}"
+    bundle: "{{ hostvars[__membership_participants | first].vault_cluster_init.bundle }}"
+  run_once: true
+  register: membership_unseal
 
 # The new host has Raft data now.
 - name: Read the state of the hosts again
@@ -32,12 +39,12 @@
 - name: End the run if shares of other operators are missing
   when: __membership_sealed | length > 0
   vars:
-    __membership_sealed: "{{ vault_cluster_unseal.nodes | default([]) | selectattr('sealed', 'true') | map(attribute='name') }}"
+    __membership_sealed: "{{ membership_unseal.nodes | default([]) | selectattr('sealed', 'true') | map(attribute='name') }}"
   block:
     - name: Print who must continue
       ansible.builtin.debug:
         msg: >-
-          NOT FINISHED: {{ vault_cluster_unseal.messages | join(' ') | replace('playbooks/operate/unseal.yml', __membership_playbook) }}
+          NOT FINISHED: {{ membership_unseal.messages | join(' ') | replace('playbooks/operate/unseal.yml', __membership_playbook) }}
           Use the same options. That run unseals {{ __membership_sealed | join(' and ') }} and continues.
       run_once: true
 

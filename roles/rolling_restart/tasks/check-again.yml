@@ -23,7 +23,5 @@
   run_once: true
 
 - name: Check that the cluster can lose a node
-  ansible.builtin.include_role:
-    name: vault_cluster
-    tasks_from: wait-until-healthy
+  egi.secrets.wait_until_healthy:
   run_once: true

@@ -2,7 +2,7 @@
 - name: Print who must continue
   ansible.builtin.debug:
     msg: >-
-      NOT FINISHED: {{ vault_cluster_unseal.messages | join(' ') | replace('playbooks/operate/unseal.yml', __rolling_restart_playbook) }}
+      NOT FINISHED: {{ rolling_restart_unseal.messages | join(' ') | replace('playbooks/operate/unseal.yml', __rolling_restart_playbook) }}
       That run unseals {{ __rolling_restart_sealed | join(' and ') }} and continues. Until then, the cluster cannot lose another node.
   run_once: true
 

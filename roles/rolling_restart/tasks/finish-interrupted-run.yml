@@ -19,10 +19,10 @@
   when: not __rolling_restart_server_answers and not ansible_check_mode
 
 - name: Submit shares to sealed nodes
-  ansible.builtin.include_role:
-    name: vault_cluster
-    tasks_from: submit-shares-only
+  egi.secrets.unseal:
+    bundle: "{{ vault_cluster_init.bundle }}"
   run_once: true
+  register: rolling_restart_unseal
 
 - name: Stop if a node was rolled back
   ansible.builtin.include_tasks: stop-after-rollback.yml
@@ -30,15 +30,6 @@
 - name: End the run if shares of other operators are missing
   ansible.builtin.include_tasks: end-for-next-operator.yml
   when: __rolling_restart_sealed | length > 0
-
-- name: Wait until the finished node has caught up
-  ansible.builtin.include_role:
-    name: vault_cluster
-    tasks_from: wait-until-healthy
-  run_once: true
-  when:
-    - __rolling_restart_has_names
-    - __rolling_restart_held | length > 0
 
 - name: End the drain of the finished node's site
   ansible.builtin.include_role:
@@ -48,4 +39,3 @@
     endpoint_failover_site: "{{ rolling_restart_site }}"
   loop: "{{ __rolling_restart_held }}"
   loop_control: { loop_var: rolling_restart_site }
-  when: __rolling_restart_has_names

@@ -5,25 +5,21 @@
 #   3. submits the operator's shares, and waits until the node has caught up
 #   4. releases its site
 # Between the steps it renews the lock, and checks that the cluster can lose the node.
-#
-# All hosts take part, because their checkers are read. The steps use `rolespec_validate: false`: preflight.yml has validated
-# the arguments, and validating them at each step took a quarter of the time of an upgrade.
 - name: Renew the lock
   ansible.builtin.include_role:
     name: vault_cluster
     tasks_from: renew-lock
-    rolespec_validate: false
   run_once: true
 
 - name: Check that the cluster can lose the node
-  ansible.builtin.include_role:
-    name: vault_cluster
-    tasks_from: wait-until-healthy
-    rolespec_validate: false
+  egi.secrets.wait_until_healthy:
+    versions: "{{ rolling_restart_done }}"
   run_once: true
-  vars:
-    vault_cluster_versions: "{{ rolling_restart_done }}"
-  when: __rolling_restart_has_names
+
+- name: Read where the generic names are
+  ansible.builtin.include_role:
+    name: endpoint_failover
+    tasks_from: read-status
 
 # Otherwise a checker may move a name to a site that is restarted later, and the name moves twice.
 - name: Move names to a site that needs no further restart
@@ -32,7 +28,6 @@
       ansible.builtin.include_role:
         name: endpoint_failover
         tasks_from: move
-        rolespec_validate: false
       vars:
         endpoint_failover_to: "{{ rolling_restart_move.key }}"
         endpoint_failover_only: "{{ rolling_restart_move.value }}"
@@ -48,44 +43,26 @@
   ansible.builtin.include_role:
     name: endpoint_failover
     tasks_from: drain
-    rolespec_validate: false
   vars:
     endpoint_failover_site: "{{ hostvars[rolling_restart_node].site_name }}"
     endpoint_failover_lasts: "{{ rolling_restart_hold }}"
     endpoint_failover_why: "{{ rolling_restart_node }} is restarted"
     endpoint_failover_by: "{{ __rolling_restart_holder }}"
-    endpoint_failover_gated: true
-  when: __rolling_restart_has_names
-
-- name: Make the node step down if it is active
-  ansible.builtin.include_role:
-    name: vault_cluster
-    tasks_from: step-down
-    rolespec_validate: false
-  run_once: true
-  vars:
-    vault_cluster_step_down_node: "{{ hostvars[rolling_restart_node].vault_node_id }}"
-  when: not __rolling_restart_has_names
 
 - name: Install the updates of Debian packages
   ansible.builtin.include_tasks: install-updates.yml
   when: rolling_restart_update_hosts and inventory_hostname == rolling_restart_node
 
 - name: Check that the cluster can lose the node
-  ansible.builtin.include_role:
-    name: vault_cluster
-    tasks_from: wait-until-healthy
-    rolespec_validate: false
+  egi.secrets.wait_until_healthy:
+    versions: "{{ rolling_restart_done }}"
   run_once: true
-  vars:
-    vault_cluster_versions: "{{ rolling_restart_done }}"
 
 # Even if it was renewed a moment ago: if another run has taken it over, two nodes could be restarted at the same time.
 - name: Renew the lock
   ansible.builtin.include_role:
     name: vault_cluster
     tasks_from: lock
-    rolespec_validate: false
   run_once: true
 
 - name: Restart the node, or roll it back if it does not start
@@ -99,11 +76,10 @@
   when: rolling_restart_update_hosts and inventory_hostname == rolling_restart_node and vault_server_rolled_back is not defined
 
 - name: Submit shares to the node
-  ansible.builtin.include_role:
-    name: vault_cluster
-    tasks_from: submit-shares-only
-    rolespec_validate: false
+  egi.secrets.unseal:
+    bundle: "{{ vault_cluster_init.bundle }}"
   run_once: true
+  register: rolling_restart_unseal
 
 - name: Stop if the node was rolled back
   ansible.builtin.include_tasks: stop-after-rollback.yml
@@ -119,38 +95,26 @@
   run_once: true
 
 - name: Wait until the node has caught up
-  ansible.builtin.include_role:
-    name: vault_cluster
-    tasks_from: wait-until-healthy
-    rolespec_validate: false
+  egi.secrets.wait_until_healthy:
+    versions: "{{ rolling_restart_done }}"
   run_once: true
-  vars:
-    vault_cluster_versions: "{{ rolling_restart_done }}"
 
 - name: Renew the lock
   ansible.builtin.include_role:
     name: vault_cluster
     tasks_from: renew-lock
-    rolespec_validate: false
   run_once: true
 
 # After a step-down, a node needs ten seconds before it can stop. They pass while the site is released.
 - name: Make the active node step down if it is restarted next
-  ansible.builtin.include_role:
-    name: vault_cluster
-    tasks_from: step-down
-    rolespec_validate: false
+  egi.secrets.step_down:
+    node: "{{ hostvars[rolling_restart_order | last].vault_node_id }}"
   run_once: true
-  vars:
-    vault_cluster_step_down_node: "{{ hostvars[rolling_restart_order | last].vault_node_id }}"
   when: __rolling_restart_active_node_is_next
 
 - name: Release the node's site
   ansible.builtin.include_role:
     name: endpoint_failover
     tasks_from: restore
-    rolespec_validate: false
   vars:
     endpoint_failover_site: "{{ hostvars[rolling_restart_node].site_name }}"
-    endpoint_failover_gated: true
-  when: __rolling_restart_has_names

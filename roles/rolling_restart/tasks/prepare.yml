@@ -1,10 +1,9 @@
 ---
 - name: Read which sites are held
-  ansible.builtin.include_role:
-    name: endpoint_failover
-    tasks_from: read-holds
+  egi.secrets.site_hold:
+    state: read
   run_once: true
-  when: __rolling_restart_has_names
+  register: rolling_restart_holds
 
 - name: Refuse to restart nodes while another operator has drained a site
   ansible.builtin.assert:
@@ -14,7 +13,6 @@
       operator, or release the site first (playbooks/operate/restore-site.yml -e site=<site>). Nothing was changed.
     quiet: true
   run_once: true
-  when: __rolling_restart_has_names
 
 - name: Copy the newest unseal bundle to the controller and all nodes
   ansible.builtin.include_role:

@@ -4,7 +4,6 @@
   ansible.builtin.include_role:
     name: endpoint_failover
     tasks_from: read-status
-  when: __rolling_restart_has_names
 
 - name: Set the order of the restarts
   ansible.builtin.set_fact:
@@ -14,7 +13,7 @@
 
 - name: Print the plan
   ansible.builtin.debug:
-    msg: "{{ __rolling_restart_nodes | egi.secrets.rolling_plan }}"
+    msg: "{{ __rolling_restart_plan.description }}"
   run_once: true
 
 - name: Restart one node after the other

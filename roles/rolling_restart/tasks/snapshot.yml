@@ -6,5 +6,5 @@
   vars:
     vault_cluster_proof_binary: "{{ vault_server_release.path }}"
     # The version that wrote the data: an older server cannot read it.
-    vault_cluster_snapshot_label: "before-restart-of-{{ __rolling_restart_members | egi.secrets.newest_running }}"
+    vault_cluster_snapshot_label: "before-restart-of-{{ __rolling_restart_plan.newest }}"
   when: __rolling_restart_pending | length > 0

@@ -16,19 +16,17 @@
   when: not ansible_check_mode
 
 - name: Wait until all members are healthy
-  ansible.builtin.include_role:
-    name: vault_cluster
-    tasks_from: wait-until-healthy
+  egi.secrets.wait_until_healthy:
+    versions: "{{ dict(__rolling_restart_members | map(attribute='vault_node_id') | product([vault_version])) }}"
   run_once: true
-  vars:
-    vault_cluster_versions: "{{ dict(__rolling_restart_members | map(attribute='vault_node_id') | product([vault_version])) }}"
-  when: not ansible_check_mode and rolling_restart_order | length > 0
+  register: rolling_restart_health
+  when: not ansible_check_mode
 
 - name: Print the result
   ansible.builtin.debug:
     msg: >-
       {{ rolling_restart_order | length }} of {{ groups['vault'] | length }} nodes were restarted. All run
-      {{ vault_product }} {{ vault_version }} and the configuration of the inventory. {{ vault_cluster_gate.leader }} is the active
+      {{ vault_product }} {{ vault_version }} and the configuration of the inventory. {{ rolling_restart_health.leader }} is the active
       node, and all members are healthy voters that have caught up.
   run_once: true
   when: not ansible_check_mode

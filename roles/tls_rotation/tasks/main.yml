@@ -41,10 +41,9 @@
   when: not ansible_check_mode
 
 - name: Wait until all members are healthy
-  ansible.builtin.include_role:
-    name: vault_cluster
-    tasks_from: wait-until-healthy
-  vars: { vault_cluster_tolerance: 0 }
+  egi.secrets.wait_until_healthy:
+    tolerance: 0
+  run_once: true
   when: tls_rotation_plan.nodes | length > 0 and not ansible_check_mode
 
 - name: Remove the backups of the old certificates

@@ -6,10 +6,9 @@
 
 # No spare node is needed, because a reload does not restart the server.
 - name: Wait until all members are healthy
-  ansible.builtin.include_role:
-    name: vault_cluster
-    tasks_from: wait-until-healthy
-  vars: { vault_cluster_tolerance: 0 }
+  egi.secrets.wait_until_healthy:
+    tolerance: 0
+  run_once: true
 
 - name: Renew the node's certificate
   ansible.builtin.include_role:

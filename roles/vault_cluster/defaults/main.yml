@@ -26,10 +26,8 @@ vault_cluster_snapshots_kept: 10  # of each label
 # The JSON file of show-status, on the controller.
 vault_cluster_status_file: "{{ output_file | default(vault_cluster_bundle_file | dirname ~ '/status.json') | realpath }}"
 
-# The lock of a run, and the checks between its steps.
+# The lock of a run.
 vault_cluster_lock_lease: 600  # seconds after which the lock expires unless it is renewed
 vault_cluster_lock_required: true  # whether to fail if the lock cannot be taken without a login or an active node
 vault_cluster_lock_take_over: "{{ take_over | default('') }}"  # label of a dead run's lock, from the message about it
-vault_cluster_versions: {}  # node → version that it must run now
-vault_cluster_tolerance: 1  # number of members that the cluster must be able to lose; 0 if no node is restarted
 vault_cluster_rekey_anew: false  # make new shares even if they match the inventory

@@ -110,27 +110,10 @@ argument_specs:
   compare-bundles:
     short_description: Copies the newest unseal bundle to the controller and to every node
     options: *cluster_options
-  submit-shares-only:
-    short_description: Submits the operator's shares to sealed nodes of an initialised cluster
-    options: *cluster_options
-  join:
-    short_description: Makes new hosts join an initialised cluster, and submits the operator's shares to them
-    options: *cluster_options
-  wait-until-healthy:
-    short_description: Waits until every member is a healthy voter and has caught up, and the cluster can lose a member
-    options: &gate_options
-      vault_cluster_versions:
-        type: dict
-        default: {}
-        description: Node → version that it must run now.
-      vault_cluster_tolerance:
-        type: int
-        default: 1
-        description: Number of members that the cluster must be able to lose. 1 before a restart, 0 before a reload.
   lock:
     short_description: Takes or renews the lock that a run holds while it changes the service
     description: Fails if another run holds the lock, or has taken it since. The message says who that is.
-    options: &lock_options
+    options:
       vault_cluster_lock_lease:
         type: int
         default: 600
@@ -147,28 +130,15 @@ argument_specs:
           Label of another run's lock, from the message about it, to take that lock because the run is dead. Default: C(-e take_over=…).
   require-all-members:
     short_description: Fails if a member is missing. Also validates the variables of the following steps
-    options:
-      <<: [*cluster_options, *gate_options, *lock_options]
-  renew-lock:
-    short_description: Renews the lock after a third of its lease. Fails if another run has taken it
-    options: *lock_options
-  read-clocks-and-lock:
-    short_description: Compares the clocks, and with a login finds out who holds the lock. For show-status
-    options:
-      vault_cluster_snapshot_dir:
-        type: path
-        description: "On the controller, the directory for snapshots. Default: snapshots/ beside the unseal bundle."
-  write-status:
-    short_description: Writes the result of show-status to a JSON file on the controller
+    options: *cluster_options
+  status:
+    short_description: Reads clocks and lock, and combines them with the results of the other tasks of show-status
     options:
       vault_cluster_status_file:
         type: path
         description: >-
           On the controller, the file that show-status writes with C(-e output=json). Default: C(-e output_file=…), or
           status.json beside the unseal bundle.
-  unlock:
-    short_description: Releases the lock if this run holds it
-    options: *lock_options
   rekey:
     short_description: Replaces the key shares, or continues a rekey, with the operator's shares
     description: Used by C(playbooks/operate/rekey.yml). The options of C(main) apply here too.
@@ -180,10 +150,6 @@ argument_specs:
   rotate-encryption-key:
     short_description: Encrypts new data with a new key
     description: Used by C(playbooks/operate/rotate-encryption-key.yml).
-  step-down:
-    short_description: Makes the active node step down
-    options:
-      vault_cluster_step_down_node: {type: str, required: true, description: The node that must not be active.}
   snapshot:
     short_description: Stores a snapshot on the controller, and tests it by restoring it to a temporary server there
     options:

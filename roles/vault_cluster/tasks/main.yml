@@ -12,11 +12,5 @@
 - name: Write the unseal bundle to each node
   ansible.builtin.import_tasks: write-bundle.yml
 
-- name: Submit shares to sealed nodes
+- name: Submit shares to sealed nodes, and verify the members
   ansible.builtin.import_tasks: submit-shares.yml
-
-- name: Report what is left to do
-  ansible.builtin.import_tasks: report.yml
-
-- name: Verify the members
-  ansible.builtin.import_tasks: verify-members.yml

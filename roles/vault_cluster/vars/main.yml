@@ -38,12 +38,6 @@ __vault_cluster_people: >-
 vault_cluster_can_ask: >-
   {{ query('ansible.builtin.env', 'OIDC_ACCESS_TOKEN', 'VAULT_TOKEN') | select | length > 0
      and __vault_cluster_leader | length > 0 }}
-vault_cluster_status: >-
-  {{ groups['vault'] | map('extract', hostvars)
-     | egi.secrets.service_status(__vault_cluster_clocks, __vault_cluster_lock_result, __vault_cluster_backups, __vault_cluster_alerts) }}
-__vault_cluster_alerts: >-
-  {{ groups['monitoring'] | default([]) | map('extract', hostvars) | map(attribute='monitoring_server_alerts.json', default=[]) | flatten }}
-__vault_cluster_backups: "{{ (groups['vault'] + groups['backup'] | default([])) | unique | map('extract', hostvars) }}"
 
 # Messages at the end of each run.
 __vault_cluster_root_valid: "{{ vault_cluster_init.root_token.state | default('') == 'valid' }}"

@@ -140,7 +140,9 @@ class FakeEnvironment:
             for name in effect.names
         }
         stamp = EPOCH + self.now if effect.view and any(each.kind is ProbeStatus.OK for each in found.values()) else None
-        return Observation({name.name: found for name in settings.names} if effect.sites else {}, answers, stamp, self.standby)
+        return Observation(
+            {name.name: found for name in settings.names} if effect.sites else {}, answers, stamp, self.standby
+        )
 
     def shared(self, settings: Settings, effect: ReadSharedState) -> SharedState:
         self.reads += 1

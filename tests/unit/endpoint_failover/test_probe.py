@@ -11,7 +11,7 @@ import pytest
 from endpoint_failover import probe
 from endpoint_failover.https import tls_context
 from endpoint_failover.model import ProbeStatus
-from endpoint_failover.probe import SiteProbe, ProbeRequest
+from endpoint_failover.probe import ProbeRequest, SiteProbe
 from endpoint_failover.settings import Name
 
 from tests.unit.endpoint_failover import servers

@@ -43,8 +43,8 @@ class ProbeRequest:
     method: str = "PUT"
 
 
-# Each standby forwards this path, also with standby reads. The active node refuses GET with 405 before it writes to its audit
-# log. Nothing steps down: that needs PUT and an operator's token.
+# Each standby forwards this path, also with standby reads. The active node refuses GET with 405 before it writes to its
+# audit log. Nothing steps down: that needs PUT and an operator's token.
 PING = ProbeRequest("/v1/sys/step-down", {}, b"", "GET")
 
 

@@ -16,3 +16,10 @@
   register: __vault_cluster_lock_result
   failed_when: false  # the access token may have expired
   when: vault_cluster_can_ask
+
+- name: Combine the results of all hosts
+  egi.secrets.status:
+    clocks: "{{ __vault_cluster_clocks | combine({'exception': omit}) }}"
+    lock: "{{ __vault_cluster_lock_result | combine({'exception': omit}) }}"
+  run_once: true
+  register: vault_cluster_status

@@ -1,0 +1,29 @@
+"""Combine the results of the tasks of show-status.yml."""
+
+from __future__ import annotations
+
+import json
+from dataclasses import asdict
+from typing import Any
+
+from ansible_collections.egi.secrets.plugins.module_utils.status_screen import screen
+from ansible_collections.egi.secrets.plugins.plugin_utils.operation import Operation
+from ansible_collections.egi.secrets.plugins.plugin_utils.service_status import service_status
+
+
+class ActionModule(Operation):
+    """See plugins/modules/status.py."""
+
+    def operate(self, given: dict[str, Any]) -> dict[str, Any]:
+        """Run the operation."""
+        groups, hostvars = self.variables["groups"], self.variables["hostvars"]
+        backups = self.hosts([*groups["vault"], *groups.get("backup", [])])
+        answers = [hostvars[host].get("monitoring_server_alerts", {}) for host in groups.get("monitoring", [])]
+        alerts = [alert for answer in answers for alert in answer.get("json", [])]
+        status = service_status(self.hosts(), given["clocks"], given["lock"], backups, alerts)
+        return {
+            "changed": False,
+            "screen": screen(status),
+            "json": json.dumps(asdict(status)),
+            "todo": [str(todo) for todo in status.todo],
+        }

@@ -1,0 +1,72 @@
+"""Wait until a site can be drained, is drained, or serves again."""
+
+from __future__ import annotations
+
+import sys
+import time
+from collections.abc import Callable
+from functools import partial
+from typing import Any
+
+from ansible_collections.egi.secrets.plugins.module_utils import arguments
+from ansible_collections.egi.secrets.plugins.module_utils.cluster import observe_nodes
+from ansible_collections.egi.secrets.plugins.module_utils.errors import HoldError
+from ansible_collections.egi.secrets.plugins.module_utils.operate import drain
+from ansible_collections.egi.secrets.plugins.module_utils.operate.drain_server import read_service
+from ansible_collections.egi.secrets.plugins.module_utils.operate.session import ActiveNode
+from ansible_collections.egi.secrets.plugins.module_utils.waiting import Wait
+from ansible_collections.egi.secrets.plugins.plugin_utils.operation import Operation
+
+Check = Callable[[drain.Service, str], list[str]]
+
+NO_ACTIVE_NODE = "No active node answers. See playbooks/operate/show-status.yml."
+STILL_HELD = (
+    "The site stays held, and the checkers keep trying. `endpoint-failover status --now` on a node shows the reason. Then "
+    "run this playbook again."
+)
+PAUSE = 0.5  # s
+
+
+class ActionModule(Operation):
+    """See plugins/modules/wait_for_site.py."""
+
+    def operate(self, given: dict[str, Any]) -> dict[str, Any]:
+        """Run the operation."""
+        site = given["site"]
+        given["sites"] = {
+            str(host["site_name"]): {"node": str(host["vault_node_id"]), "address": host.get("endpoint_address")}
+            for host in self.hosts(given["members"])
+        }
+        if site not in given["sites"]:
+            raise HoldError(
+                f"site is '{site}'. Set it to one of the sites {', '.join(given['sites'])}. Nothing was changed."
+            )
+        if given["state"] == "drainable":
+            self._wait(given, drain.drain_problems, lambda *_: [], "The site was not drained.")
+        elif given["state"] == "serving":
+            self._wait(given, drain.release_problems, drain.doubting_checkers, "The site stays held.")
+        elif not self.check_mode:
+            service = self._wait(given, drain.leaving_problems, drain.silent_dns_servers, STILL_HELD)
+            if seconds := drain.ttl_left(service, site):
+                sys.stderr.write(f"The names have left {site}. Waiting {seconds} s: resolvers may still send users there.\n")
+                time.sleep(seconds)
+        return {"changed": False}
+
+    def _wait(self, given: dict[str, Any], errors_of: Check, warnings_of: Check, consequence: str) -> drain.Service:
+        """Wait until there are no errors. Warnings are waited for too, but only for a third of the time."""
+        apis, site = arguments.connection(given), given["site"]
+        wait = Wait(given["patience"], stuck_timeout=given["patience"] / 3)
+        with ActiveNode(given) as active:
+            while True:
+                states = observe_nodes(apis)
+                service = active.read(apis, states, partial(read_service, given, apis, states))
+                errors = errors_of(service, site) if service else [str(active.refusal or NO_ACTIVE_NODE)]
+                warnings = warnings_of(service, site) if service else []
+                if not errors + warnings or wait.is_over(" ".join(errors or warnings), possible=bool(errors)):
+                    break
+                time.sleep(PAUSE)
+        if errors or not service:
+            raise HoldError(" ".join([*errors, consequence]))
+        for sentence in warnings:
+            self.warn(sentence)
+        return service

@@ -1,0 +1,175 @@
+"""Decides whether a site can be drained, has lost its names, or can be released. drain_server.py reads the facts."""
+
+from __future__ import annotations
+
+import math
+from collections.abc import Collection, Mapping, Sequence
+from dataclasses import dataclass
+from typing import Any
+
+from ..raft import BEHIND
+from .gate import AutopilotState
+
+NO_REPORT = (
+    "No checker reports to the cluster, so it is unknown which sites serve. See `endpoint-failover status` on the nodes, "
+    "and run playbooks/deploy/failover.yml."
+)
+
+
+@dataclass(frozen=True)
+class Site:
+    """A site.
+
+    Attributes:
+        node: Raft node id.
+        role: of its node: active, standby, sealed, uninitialised or unreachable.
+        held: whether it is held.
+        report: of its checker: generic name → site → up, down or doubt. None if there is no recent one.
+    """
+
+    node: str
+    role: str
+    held: bool
+    report: Mapping[str, Mapping[str, str]] | None
+
+
+@dataclass(frozen=True)
+class Name:
+    """A generic name.
+
+    Attributes:
+        candidates: sites that it can point to.
+        answers: DNS server → sites that it has for the name; None if it does not answer.
+        ttl: of its record, s.
+        last_move: its lease, with `source`, `phase` and `at`; empty if it was never moved.
+    """
+
+    candidates: Sequence[str]
+    answers: Mapping[str, Collection[str] | None]
+    ttl: int
+    last_move: Mapping[str, Any]
+
+
+@dataclass(frozen=True)
+class Service:
+    """The state of the service.
+
+    Attributes:
+        sites: by name.
+        names: by name.
+        raft: the members, as the active node reports them.
+        now: the cluster's clock, s since the epoch.
+    """
+
+    sites: Mapping[str, Site]
+    names: Mapping[str, Name]
+    raft: AutopilotState
+    now: float
+
+    def node_problem(self, site: str) -> str:
+        """Return why the node of a site does not work, in a few words; empty if it does."""
+        role, peer = self.sites[site].role, self.raft.peers.get(self.sites[site].node)
+        if role not in ("active", "standby"):
+            return role
+        return "" if peer and peer.healthy else "it has lost the active node"
+
+    def verdicts(self, name: str, site: str) -> dict[str, bool]:
+        """Return for each checker that reports whether it sees a site serve a name."""
+        return {at: each.report.get(name, {}).get(site) == "up" for at, each in self.sites.items() if each.report}
+
+
+def drain_problems(service: Service, site: str) -> list[str]:
+    """Return why a site cannot be drained, as sentences."""
+    found = _quorum_problems(service, site) + _dns_problems(service, site)
+    if service.names and not any(each.report for each in service.sites.values()):
+        return [*found, NO_REPORT]
+    for name, each in service.names.items():
+        obstacles = {other: _obstacle(service, name, other) for other in each.candidates if other != site}
+        if site in each.candidates and all(obstacles.values()):
+            reasons = "; ".join(f"{other}: {why}" for other, why in obstacles.items()) or "there is no other candidate"
+            found.append(f"No other site could take {name} ({reasons}). Repair or release another candidate first.")
+    return found
+
+
+def _quorum_problems(service: Service, site: str) -> list[str]:
+    failed = [other for other in service.sites if other != site and service.node_problem(other)]
+    members = len(service.sites)
+    remaining, quorum = members - 1 - len(failed), members // 2 + 1
+    if remaining < quorum:
+        advice = f"Repair {', '.join(failed)}" if failed else "Add a member"
+        return [
+            f"Without {site} only {remaining} of {members} members would be left, and {quorum} are needed. {advice} first "
+            "(playbooks/operate/show-status.yml)."
+        ]
+    if not service.node_problem(site) and service.raft.tolerance < 1:
+        return [
+            f"The cluster survives the loss of {service.raft.tolerance} members, so {site} cannot be drained. A member is "
+            "unhealthy or not a voter yet: see playbooks/operate/show-status.yml."
+        ]
+    return []
+
+
+def _obstacle(service: Service, name: str, site: str) -> str:
+    """Return why a name cannot move to a site, in a few words; empty if it can."""
+    if site not in service.sites:
+        return "not in the inventory"
+    if service.sites[site].held:
+        return "held"
+    verdicts = service.verdicts(name, site).values()
+    return service.node_problem(site) or ("" if 2 * sum(verdicts) >= len(verdicts) else "the checkers do not see it serve")
+
+
+def _dns_problems(service: Service, site: str) -> list[str]:
+    return [
+        f"No DNS server answers for {name}. Check that {' and '.join(each.answers)} run, and that your computer can reach "
+        "their DNS port."
+        for name, each in service.names.items()
+        if site in each.candidates and all(answer is None for answer in each.answers.values())
+    ]
+
+
+def leaving_problems(service: Service, site: str) -> list[str]:
+    """Return which names may still be at a site, as sentences."""
+    return _dns_problems(service, site) + [
+        f"{name} is still at {site}."
+        for name, each in service.names.items()
+        if any(site in (answer or ()) for answer in each.answers.values())
+    ]
+
+
+def silent_dns_servers(service: Service, site: str) -> list[str]:
+    """Return a sentence for each DNS server that does not answer for a name that may be at a site."""
+    names = [each for each in service.names.values() if site in each.candidates]
+    silent = {server for each in names for server, answer in each.answers.items() if answer is None}
+    return [f"DNS server {server} does not answer, and may still have the address of {site}." for server in sorted(silent)]
+
+
+def ttl_left(service: Service, site: str) -> int:
+    """Return how long resolvers may still send users to a site that all names have left, s."""
+    left = 0.0
+    for each in service.names.values():
+        if each.last_move.get("source") == site:
+            # Before the lease says "done", or after a failed move, the time of the change in DNS is unknown: assume now.
+            since = each.last_move["at"] if each.last_move["phase"] == "done" else service.now
+            left = max(left, since + each.ttl + 1 - service.now)
+    return math.ceil(left)
+
+
+def release_problems(service: Service, site: str) -> list[str]:
+    """Return why a site cannot be released yet, as sentences. The report of its own checker does not count."""
+    if why := service.node_problem(site):
+        return [f"{site} does not serve ({why}). Start its server if it is stopped, then run playbooks/operate/unseal.yml."]
+    own, newest = service.raft.peers[service.sites[site].node].index, max(each.index for each in service.raft.peers.values())
+    if newest - own > BEHIND:
+        return [f"{site} has applied entry {own} of {newest} and is catching up. Wait, then run this playbook again."]
+    return [
+        f"No checker of another site sees {site} serve {name}. Run `endpoint-failover status --now` on another node."
+        for name in service.names
+        if not any(up for checker, up in service.verdicts(name, site).items() if checker != site)
+    ]
+
+
+def doubting_checkers(service: Service, site: str) -> list[str]:
+    """Return a sentence for each checker that does not see a site serve all names."""
+    doubting = {checker for name in service.names for checker, up in service.verdicts(name, site).items() if not up}
+    return [f"The checker at {checker} does not see {site} serve." for checker in sorted(doubting)]

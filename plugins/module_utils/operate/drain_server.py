@@ -1,0 +1,84 @@
+"""Reads what drain.py decides on: nodes, holds and the checkers' reports from the cluster, and the names from DNS."""
+
+from __future__ import annotations
+
+import json
+from collections.abc import Mapping, Sequence
+from contextlib import suppress
+from datetime import datetime
+from typing import Any
+
+import dns.exception
+import dns.flags
+import dns.message
+import dns.query
+import dns.rcode
+
+from ..api import Api
+from ..cluster import NodeState, applied_indexes
+from ..reconcile.server import Server
+from . import holds
+from .drain import Name, Service, Site
+from .gate import AUTOPILOT, AutopilotState
+
+FRESH = 20.0  # s. Older reports are ignored, unless the checkers have a longer `view_ttl`.
+DNS_TIMEOUT = 2.0  # s
+
+
+def read_service(options: Mapping[str, Any], apis: list[Api], states: Sequence[NodeState], server: Server) -> Service:
+    """Return the state of the service.
+
+    Args:
+        options: those of the operation wait_for_site, and `sites`: site → `node` (Raft node id) and `address` (in DNS).
+        apis: APIs of all members.
+        states: their current states.
+        server: API of the active node, logged in as an operator.
+
+    Raises:
+        RefusedError, UnreachableError: the active node did not answer a request.
+    """
+    names = {each["name"]: _name(options, server, each) for each in options["generic_names"]}
+    now = next(api for api in apis if api.node == server.node).health().second
+    oldest = now - max(FRESH, float(options["checker_settings"].get("view_ttl", 0)))
+    roles, held = {state.name: state.role for state in states}, holds.active(server, now)
+    sites = {
+        site: Site(each["node"], roles[each["node"]], site in held, _report(server, site, oldest))
+        for site, each in options["sites"].items()
+    }
+    raft = AutopilotState.from_answer(server.read(AUTOPILOT) or {}).with_indexes(applied_indexes(apis, states))
+    return Service(sites, names, raft, now)
+
+
+def _report(server: Server, site: str, oldest: float) -> dict[str, dict[str, str]] | None:
+    """Return a checker's report; None if it is missing, unreadable, or from before `oldest` (s since the epoch)."""
+    key = server.read(f"{holds.MOUNT}/data/failover/views/{site}") or {}
+    with suppress(KeyError, TypeError, ValueError):
+        if datetime.fromisoformat(key["metadata"]["created_time"]).timestamp() >= oldest:
+            return dict(json.loads(key["data"]["names"]))
+    return None
+
+
+def _name(options: Mapping[str, Any], server: Server, declared: Mapping[str, Any]) -> Name:
+    records = {
+        each["name"]: _lookup(declared["name"], each) for each in declared.get("dns_servers") or options["dns_servers"]
+    }
+    answers = {
+        dns_server: None if found is None else [site for site, each in options["sites"].items() if each["address"] in found]
+        for dns_server, found in records.items()
+    }
+    ttl = max((ttl for found in records.values() if found for ttl in found.values()), default=0)
+    # After DNS: a checker writes the lease first, so it belongs to the move that DNS shows.
+    lease = server.read(f"{holds.MOUNT}/data/failover/lease/{declared['name']}") or {}
+    return Name(declared["candidates"], answers, ttl, lease.get("data") or {})
+
+
+def _lookup(name: str, dns_server: Mapping[str, Any]) -> dict[str, int] | None:
+    """Return address → TTL in s; None without an authoritative answer. Some networks pass only one of UDP and TCP."""
+    query = dns.message.make_query(name, "A", flags=0)
+    for send in (dns.query.udp, dns.query.tcp):
+        with suppress(OSError, EOFError, dns.exception.DNSException):
+            answer = send(query, dns_server["address"], DNS_TIMEOUT, int(dns_server.get("port", 53)))
+            complete = answer.flags & (dns.flags.AA | dns.flags.TC) == dns.flags.AA
+            if complete and answer.rcode() in (dns.rcode.NOERROR, dns.rcode.NXDOMAIN):
+                return {str(record): records.ttl for records in answer.answer for record in records}
+    return None

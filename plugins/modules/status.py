@@ -1,0 +1,29 @@
+# Copyright: EGI Foundation and contributors
+# SPDX-License-Identifier: Apache-2.0
+"""Documentation of the operation in plugins/action."""
+
+from __future__ import annotations
+
+DOCUMENTATION = r"""
+module: status
+short_description: Combine the results of the tasks of show-status.yml
+description:
+  - Reads the results that these tasks have registered for each host. Contacts no host, and changes nothing.
+options:
+  clocks: {description: Result of M(egi.secrets.clocks)., type: dict}
+  lock: {description: Result of M(egi.secrets.run_lock)., type: dict}
+author: EGI Cloud secret management
+"""
+
+EXAMPLES = r"""
+- name: Combine the results of all hosts
+  egi.secrets.status:
+  run_once: true
+  register: status
+"""
+
+RETURN = r"""
+screen: {description: The status for operators., returned: always, type: str}
+json: {description: The status for scripts., returned: always, type: str}
+todo: {description: "The problems, a sentence each.", returned: always, type: list, elements: str}
+"""

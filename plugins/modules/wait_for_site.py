@@ -1,0 +1,40 @@
+# Copyright: EGI Foundation and contributors
+# SPDX-License-Identifier: Apache-2.0
+"""Documentation of the operation in plugins/action."""
+
+from __future__ import annotations
+
+DOCUMENTATION = r"""
+module: wait_for_site
+short_description: Wait until a site can be drained, is drained, or serves again
+description:
+  - Reads the nodes, the holds and the checkers' reports from the cluster, and asks the DNS servers. Changes nothing.
+  - Fails with all problems where this takes longer than O(patience). A single DNS server that does not answer, or a single
+    checker that disagrees, only causes a warning.
+options:
+  site: {description: "Name of the site, such as V(ifca).", type: str, required: true}
+  state:
+    description:
+      - V(drainable) means that the other nodes are a quorum, and that another site can take each name.
+      - V(drained) means that no DNS server has a name at the site, and that the TTL of the old records has passed. It is
+        not waited for in check mode.
+      - V(serving) means that the node has caught up, and that checkers of other sites see it serve.
+    type: str
+    choices: [drainable, drained, serving]
+    required: true
+  patience: {description: "Seconds to wait at most, without the TTL.", type: float, default: 90.0}
+  generic_names: {description: Default is C(endpoint_failover_names)., type: list, elements: dict, default: []}
+  dns_servers: {description: Default is C(endpoint_failover_dns_servers)., type: list, elements: dict, default: []}
+  checker_settings: {description: Default is C(endpoint_failover_check)., type: dict, default: {}}
+extends_documentation_fragment: [egi.secrets.operation, egi.secrets.operation.login]
+"""
+
+EXAMPLES = r"""
+- name: Wait until no user is sent to a held site
+  egi.secrets.wait_for_site:
+    site: ifca
+    state: drained
+  run_once: true
+"""
+
+RETURN = ""

@@ -1,0 +1,131 @@
+"""Combines the results of the tasks of show-status.yml."""
+
+from __future__ import annotations
+
+import dataclasses
+from collections.abc import Iterable, Mapping
+from typing import Any
+
+from ansible_collections.egi.secrets.plugins.filter.cluster import backup_reports, node_bundles, root_records
+from ansible_collections.egi.secrets.plugins.module_utils import bundle as bundles
+from ansible_collections.egi.secrets.plugins.module_utils import rekey_progress
+from ansible_collections.egi.secrets.plugins.module_utils.errors import BundleError
+from ansible_collections.egi.secrets.plugins.module_utils.operate import root_status
+from ansible_collections.egi.secrets.plugins.module_utils.operate.planned import checker_reports
+from ansible_collections.egi.secrets.plugins.module_utils.operate.rolling import HostUpdates
+from ansible_collections.egi.secrets.plugins.module_utils.status import ServiceFacts, Status, status_of
+from ansible_collections.egi.secrets.plugins.module_utils.todo import CEREMONY, GENERATE_ROOT, REKEY, Todo
+
+HostVars = Mapping[str, Any]
+
+_SSH = "Failed to connect to the host via ssh: "  # Ansible's prefix of the reason
+
+
+def _root_todo(hosts: Iterable[HostVars]) -> list[Todo]:
+
+    known = list(hosts)
+    attempts = [(host.get("vault_cluster_member", {}).get("root") or {}).get("attempt") for host in known]
+    times = [float(host["vault_server_state"]["time"]) for host in known if host.get("vault_server_state")]
+    sentences = root_status.todo(root_records(known), [attempt for attempt in attempts if attempt], max(times, default=0.0))
+    return [Todo(sentence, GENERATE_ROOT) for sentence in sentences]
+
+
+def _lock_error(result: Mapping[str, Any]) -> str:
+    """Return why the lock could not be read although there is a login; empty if it was read."""
+    if not result or result.get("skipped") or result.get("messages"):
+        return ""
+    return " ".join(str(result.get("msg") or "no reason given").split())
+
+
+def _configuration(result: Mapping[str, Any]) -> dict[str, Any]:
+    """Return the result of comparing the configuration, as fields of `ServiceFacts`; empty if it was not compared."""
+    if not result or result.get("skipped"):
+        return {}
+    if result.get("failed"):
+        return {"drift_error": _sentence(str(result.get("msg") or "no reason given"))}
+    changes = [f"{step['action']} {step['id']}" for step in result["plan"]]
+    return {"drift": changes, "foreign": result["foreign"]}
+
+
+def _read_error(host: HostVars) -> dict[str, str]:
+    """Return `missing` and `why` of a host, as `status_of` expects them; empty if the host was read."""
+    answers = [host[each] for each in ("vault_server_state_result", "vault_cluster_member") if host.get(each)]
+    for answer in answers:
+        if answer.get("unreachable"):
+            return {"missing": "unreachable", "why": _sentence(str(answer.get("msg") or "").removeprefix(_SSH))}
+    if "vault_cluster_read_error" in host:
+        return {"missing": "failed", "why": _sentence(str(host["vault_cluster_read_error"]))}
+    return {} if answers else {"missing": "not asked"}
+
+
+def _sentence(text: str) -> str:
+    """Return an error message on one line, without its full stop."""
+    return " ".join(text.split()).rstrip(".")
+
+
+def service_status(
+    hosts: Iterable[HostVars],
+    clocks: Mapping[str, Any] | None = None,
+    lock: Mapping[str, Any] | None = None,
+    backups: Iterable[HostVars] = (),
+    alerts: Iterable[Mapping[str, Any]] = (),
+) -> Status:
+    """Return the status of the service.
+
+    Args:
+        hosts: variables of the hosts, with the results of read-state.yml and read-member-state.yml. Reports of checkers are
+            expected if they have endpoint_failover_names.
+        clocks: result of the module clocks.
+        lock: result of the module run_lock; None or skipped if there was no login.
+        backups: variables of the hosts that store backups, with the result of read-status.yml of the role backup.
+        alerts: what Alertmanager sends now.
+    """
+    known, copies, problems = list(hosts), {}, []
+    for copy in node_bundles(known):
+        try:
+            if copy["content"].strip():
+                copies[copy["node"]] = bundles.parse(copy["content"], f"on {copy['node']}")
+        except BundleError as error:
+            problems.append(str(error))
+    try:
+        kept = bundles.reconcile(copies) if copies else None
+    except BundleError as error:
+        problems.append(str(error))
+        kept = next(iter(copies.values()))
+    todo = [Todo(each, CEREMONY) for each in problems]
+    todo += [Todo(each, REKEY) for each in rekey_progress.todo(kept)] if kept else []
+    states = [
+        {
+            "node_id": host["vault_node_id"],
+            "site": host["site_name"],
+            "state": host.get("vault_server_state"),
+            "address_error": _sentence(host.get("vault_server_firewall_error") or ""),
+        }
+        | _read_error(host)
+        for host in known
+    ]
+    simulations = {host["vault_node_id"]: host.get("rolling_restart_updates", {}) for host in known}
+    facts = ServiceFacts(
+        clocks={
+            name: (float(offset), float(error)) for name, (offset, error) in ((clocks or {}).get("clocks") or {}).items()
+        },
+        clocks_error=str((clocks or {}).get("msg") or ""),
+        checkers=checker_reports(known),
+        backups=backup_reports(backups),
+        alerts=[
+            f"{each['labels']['alertname']}: {each['annotations']['summary']}"
+            for each in alerts
+            if each["labels"]["severity"] != "none"
+        ],
+        lock=next(iter((lock or {}).get("messages") or []), None),
+        lock_error=_lock_error(lock or {}),
+        names=sorted({each["name"] for host in known for each in host.get("endpoint_failover_names") or []}),
+        updates={
+            name: HostUpdates.from_simulation(each["stdout_lines"]) if each["rc"] == 0 else None
+            for name, each in simulations.items()
+            if "rc" in each
+        },
+        **_configuration(next((host["vault_config_outcome"] for host in known if "vault_config_outcome" in host), {})),
+    )
+    status = status_of(states, kept.root_token if kept else None, todo, facts)
+    return dataclasses.replace(status, todo=[*status.todo, *_root_todo(known)])

@@ -1,0 +1,112 @@
+"""Whether a site can be drained, has lost its names, or can be released."""
+
+from __future__ import annotations
+
+from collections.abc import Collection
+from dataclasses import replace
+from typing import Any
+
+import pytest
+
+from ansible_collections.egi.secrets.plugins.module_utils.operate import drain
+from ansible_collections.egi.secrets.plugins.module_utils.operate.gate import AutopilotState, Peer
+
+SITES = ("iisas", "infn", "ifca")
+PEER = Peer(healthy=True, voter=True, index=100_000)
+HEALTHY = drain.Service(
+    sites={site: drain.Site(site, "standby", held=False, report={"a": dict.fromkeys(SITES, "up")}) for site in SITES},
+    names={"a": drain.Name(("infn", "ifca"), {"ns0": ["infn"]}, ttl=60, last_move={})},
+    raft=AutopilotState(1, dict.fromkeys(SITES, PEER)),
+    now=1000.0,
+)
+
+
+def with_sites(*sites: str, **changes: Any) -> drain.Service:
+    return replace(HEALTHY, sites={**HEALTHY.sites, **{site: replace(HEALTHY.sites[site], **changes) for site in sites}})
+
+
+def with_peer(site: str, **changes: Any) -> drain.Service:
+    return replace(HEALTHY, raft=AutopilotState(0, {**HEALTHY.raft.peers, site: replace(PEER, **changes)}))
+
+
+def with_name(**changes: Any) -> drain.Service:
+    return replace(HEALTHY, names={"a": replace(HEALTHY.names["a"], **changes)})
+
+
+@pytest.mark.parametrize(
+    "service",
+    [
+        HEALTHY,
+        with_peer("infn", healthy=False),
+        with_sites("iisas", "infn", report=None),
+        with_sites("infn", report={"a": {"ifca": "down"}}),
+        with_name(answers={"ns0": None, "ns1": ["infn"]}),
+        replace(with_sites(*SITES, report=None), names={}),
+    ],
+)
+def test_a_site_can_be_drained(service: drain.Service) -> None:
+    assert drain.drain_problems(service, "infn") == []
+
+
+@pytest.mark.parametrize(
+    ("service", "reason"),
+    [
+        (with_sites("iisas", role="sealed"), "only 1 of 3 members would be left, and 2 are needed. Repair iisas first"),
+        (with_peer("iisas", healthy=False), "only 1 of 3 members would be left"),
+        (with_peer("iisas", voter=False), "survives the loss of 0 members"),
+        (with_sites("ifca", held=True), "No other site could take a (ifca: held)"),
+        (with_sites("iisas", "infn", report={"a": {"ifca": "down"}}), "(ifca: the checkers do not see it serve)"),
+        (with_name(candidates=["infn"]), "there is no other candidate"),
+        (with_name(answers={"ns0": None}), "No DNS server answers for a"),
+        (with_sites(*SITES, report=None), "No checker reports"),
+    ],
+)
+def test_a_site_that_is_needed_cannot_be_drained(service: drain.Service, reason: str) -> None:
+    (problem,) = drain.drain_problems(service, "infn")
+    assert reason in problem
+
+
+@pytest.mark.parametrize(
+    ("first", "second", "problems", "silent"),
+    [
+        (["ifca"], ["ifca"], [], 0),
+        (["ifca"], ["ifca", "infn"], ["a is still at infn"], 0),
+        (None, ["ifca"], [], 1),
+        (None, None, ["No DNS server answers for a"], 2),
+    ],
+)
+def test_a_name_has_left_if_no_dns_server_has_it_at_the_site(
+    first: Collection[str] | None, second: Collection[str] | None, problems: list[str], silent: int
+) -> None:
+    service = with_name(answers={"ns0": first, "ns1": second})
+    assert [each.partition(".")[0] for each in drain.leaving_problems(service, "infn")] == problems
+    assert len(drain.silent_dns_servers(service, "infn")) == silent
+    assert drain.leaving_problems(service, "iisas") + drain.silent_dns_servers(service, "iisas") == [], "it is no candidate"
+
+
+@pytest.mark.parametrize(
+    ("phase", "at", "left"), [("done", 990, 51), ("done", 930, 0), ("moving", 900, 61), ("failed", 900, 61)]
+)
+def test_the_ttl_starts_when_the_name_leaves_the_site(phase: str, at: float, left: int) -> None:
+    service = with_name(last_move={"source": "ifca", "phase": phase, "at": at})
+    assert [drain.ttl_left(service, site) for site in ("ifca", "iisas")] == [left, 0]
+
+
+@pytest.mark.parametrize(
+    ("service", "reason"),
+    [
+        (with_sites("infn", role="sealed"), "infn does not serve (sealed)"),
+        (with_peer("infn", index=10), "infn has applied entry 10 of 100000"),
+        (with_sites("iisas", "ifca", report={"a": {"infn": "doubt"}}), "No checker of another site sees infn serve a"),
+        (with_sites(*SITES, report=None), "No checker of another site"),
+    ],
+)
+def test_a_site_is_only_released_if_it_serves_and_has_caught_up(service: drain.Service, reason: str) -> None:
+    (problem,) = drain.release_problems(service, "infn")
+    assert reason in problem
+
+
+def test_one_checker_that_disagrees_does_not_prevent_the_release() -> None:
+    service = with_sites("ifca", report={"a": {"infn": "down"}})
+    assert drain.release_problems(service, "infn") == []
+    assert drain.doubting_checkers(service, "infn") == ["The checker at ifca does not see infn serve."]
