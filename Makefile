@@ -25,6 +25,8 @@ export PATH := $(VENV)/bin:$(PATH)
 export ANSIBLE_CONFIG := $(CURDIR)/ansible.cfg
 # Without buffering, logs show at once what a run waits for.
 export PYTHONUNBUFFERED := 1
+# Without bytecode, each test process compiles the tests and the plugins of pytest again.
+unexport PYTHONDONTWRITEBYTECODE
 PLAY := ansible-playbook
 
 TOOL_PACKAGES := gnupg openssh-client python3-venv scdaemon
@@ -183,6 +185,8 @@ $(VENV)/ready: $(requirements) | $(CACHE)/tool-packages
 	$(PYTHON) -m venv $(VENV)
 	# Without --no-deps, pip looks for newer releases of pinned packages, and fails if there is one.
 	pip="$(VENV)/bin/python -m pip --quiet --quiet --disable-pip-version-check"
-	$$pip install --no-deps --only-binary :all: --require-hashes --requirement $<
+	$$pip install --no-compile --no-deps --only-binary :all: --require-hashes --requirement $<
 	$$pip check
+	# pip would compile the collections too, which takes a minute. Ansible does not use their bytecode.
+	$(VENV)/bin/python -m compileall -qq -j 0 -x '/ansible_(collections|test)/' $(VENV)/lib
 	touch $@

@@ -52,7 +52,7 @@ def run(copy: Path, *command: str) -> subprocess.CompletedProcess[str]:
 
 def tests(copy: Path, *names: str) -> subprocess.CompletedProcess[str]:
     """Run tests, those that are marked long as well."""
-    return run(copy, "pytest", "--quiet", "-p", "no:cacheprovider", *names)
+    return run(copy, "pytest", "--quiet", "--exitfirst", "-p", "no:cacheprovider", *names)
 
 
 def play(mutation: Mutation, copy: Path) -> str:

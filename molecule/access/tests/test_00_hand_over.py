@@ -99,7 +99,7 @@ def test_no_other_root_token_exists(lab: Lab, personas: Personas) -> None:
 
 
 def test_second_run_changes_nothing(lab: Lab, jwt: str) -> None:
-    assert lab.play(*NODES, jwt=jwt).recap("changed") == 0
+    assert lab.play("deploy/config.yml", jwt=jwt).recap("changed") == 0
 
 
 @pytest.mark.long

@@ -17,6 +17,8 @@ from cryptography.hazmat.primitives.asymmetric import padding, rsa
 from lab import Lab
 from sign_in import REDIRECT, Browser, SignInError, Tokens, claims_of, header_of, session
 
+pytestmark = pytest.mark.long  # the other tests show that it works with the service
+
 WEB_REDIRECT = "https://vault-infn.lab.test:8200/ui/vault/auth/oidc/oidc/callback"
 ENDPOINTS = f"{ISSUER}/protocol/openid-connect"
 

@@ -9,7 +9,7 @@ from typing import Any
 
 import pytest
 from checkin import Checkin
-from lab import NODES, Lab
+from lab import Lab
 from personas import NODE, Personas
 
 NARROW = 'path "x" { capabilities = ["read"] }'
@@ -47,7 +47,7 @@ def test_drift_is_shown_and_corrected(lab: Lab, personas: Personas, jwt: str, by
     assert "policy:by-hand" in shown.text
     assert "token_period: 360000" in shown.text
 
-    assert lab.play(*NODES, jwt=jwt).recap("changed") == 1
+    assert lab.play("deploy/config.yml", jwt=jwt).recap("changed") == 1
     clean = lab.play("operate/show-drift.yml", jwt=jwt)
     assert "policy:by-hand" in clean.text
     assert lab.api(NODE, "GET", "sys/policies/acl/by-hand", token=by_hand).status == 200

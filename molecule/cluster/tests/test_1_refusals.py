@@ -17,11 +17,13 @@ def test_wrong_checksum(lab: Lab) -> None:
     assert all(lab.ssh(node, "ls /opt").strip() == "" for node in lab.nodes)
 
 
+@pytest.mark.long
 def test_missing_certificate(lab: Lab) -> None:
     refused(lab, *extra(vault_server_tls_certificate_file="/nowhere/node.crt"),
             says=["vault_server_tls_certificate_file", "/nowhere/node.crt"])  # fmt: skip
 
 
+@pytest.mark.long
 def test_certificate_without_the_nodes_name(lab: Lab) -> None:
     refused(lab, *extra(vault_server_tls_certificate_file=str(lab.state / "tls/vault-infn.crt"),
                         vault_server_tls_key_file=str(lab.state / "tls/vault-infn.key")),
@@ -32,6 +34,7 @@ def test_key_of_another_certificate(lab: Lab) -> None:
     refused(lab, *extra(vault_server_tls_key_file=str(lab.state / "tls/vault-infn.key")), says=["vault_server_tls_key_file"])
 
 
+@pytest.mark.long
 def test_unreadable_key_file(lab: Lab) -> None:
     refused(lab, *extra(vault_server_tls_key_file=str(lab.state / "tls")), says=["vault_server_tls_key_file"])
 

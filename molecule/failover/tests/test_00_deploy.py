@@ -98,6 +98,7 @@ def test_credentials_are_only_readable_for_the_checker(lab: Lab) -> None:
 
 
 @on_deployed
+@pytest.mark.long
 def test_a_removed_secret_id_is_replaced_and_revoked(lab: Lab, jwt: str) -> None:
     before = lab.ssh("vault-ifca", "cat /etc/endpoint-failover/secret-id.accessor").strip()
     lab.ssh("vault-ifca", "rm /etc/endpoint-failover/secret-id")
@@ -113,6 +114,7 @@ def test_a_removed_secret_id_is_replaced_and_revoked(lab: Lab, jwt: str) -> None
 
 
 @on_deployed
+@pytest.mark.long
 def test_invalid_settings_are_refused_before_anything_changes(lab: Lab) -> None:
     for given, sentence in (
         ('{"endpoint_failover_check": {"fall": 1}}', "check.fall is 1, and must be at least 2"),

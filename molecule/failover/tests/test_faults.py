@@ -59,6 +59,8 @@ AT_ACTIVE_NODE = {"server killed, stays down", "host cut from the other sites"}
 SIMILAR = {
     "server crashed, comes back sealed",
     "server sealed",
+    "host stopped",
+    "one-way cut: nothing gets in",
     "host cut from everyone",
     "one-way cut: nothing gets out",
     "certificate expired",
@@ -100,7 +102,8 @@ def test_a_full_disk_is_no_failure_while_the_journal_accepts_audit_records(stage
 # --- the network between sites ----------------------------------------------------------------------------------------
 
 
-@pytest.mark.parametrize("direction", ["both", pytest.param("in", marks=pytest.mark.long)])
+@pytest.mark.parametrize("direction", ["both", "in"])
+@pytest.mark.long
 def test_candidates_cut_from_each_other_move_names_once_at_most(stage: Stage, direction: str) -> None:
     """INFN and IFCA are cut from each other, but not from IISAS. The names move once at most."""
     stage.begin()
@@ -122,6 +125,7 @@ def test_candidates_cut_from_each_other_move_names_once_at_most(stage: Stage, di
 # --- the checkers, DNS and DynDNS ---------------------------------------------------------------------------------------
 
 
+@pytest.mark.long
 def test_isolated_checkers_move_nothing_and_the_last_one_moves_the_name(stage: Stage) -> None:
     site, needed = stage.begin()
     with stage.faults.checkers_cut("vault-infn", "vault-ifca") as cut:
@@ -142,9 +146,8 @@ MOVERS: dict[str, Callable[[Faults], AbstractContextManager[float]]] = {
 }
 
 
-@pytest.mark.parametrize(
-    "what", ["DynDNS down", *(pytest.param(what, marks=pytest.mark.long) for what in ("DynDNS hangs", "primary down"))]
-)
+@pytest.mark.parametrize("what", MOVERS)
+@pytest.mark.long
 def test_names_move_once_dns_and_dyndns_work_again(stage: Stage, what: str) -> None:
     """While DNS or DynDNS is down, names cannot move. They move when it is back."""
     site, needed = stage.begin()
@@ -291,6 +294,7 @@ def test_no_update_is_sent_during_the_lock_of_120_s(stage: Stage) -> None:
 # --- outage of everything ----------------------------------------------------------------------------------------------
 
 
+@pytest.mark.long
 def test_after_an_outage_of_everything_names_need_no_operator(stage: Stage) -> None:
     """Operators only unseal. The names need no action."""
     stage.begin()

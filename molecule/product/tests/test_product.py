@@ -82,6 +82,11 @@ def test_users_log_in_and_keep_secrets(lab: Lab) -> None:
         assert lab.api(node, "GET", path, token=token).body["data"] == {"password": "correct horse"}
 
 
+def test_the_checkers_ping_is_answered_and_not_audited(lab: Lab) -> None:
+    assert {lab.api(node, "GET", "sys/step-down").status for node in lab.nodes} == {405}
+    assert '"sys/step-down"' not in lab.ssh(lab.active(), "cat /var/log/vault/audit.log")
+
+
 def test_the_operators_policy_has_the_paths_of_vault(lab: Lab, product: tuple[str, str], jwt: str) -> None:
     leader = lab.active()
     login = lab.api(leader, "POST", "auth/jwt/login", {"jwt": jwt, "role": "operator"}).body["auth"]

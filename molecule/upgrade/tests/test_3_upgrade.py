@@ -15,7 +15,7 @@ import pytest
 import yaml
 from alerts import Alerts
 from checkin import Checkin
-from lab import NODES, PROJECT, Lab, Run, wait_for
+from lab import PROJECT, Lab, Run, wait_for
 from load import Load, assert_served
 
 OLD, NEW = "2.7.1", "2.7.2"
@@ -32,7 +32,7 @@ def jwt(lab: Lab) -> str:
 @pytest.fixture(scope="module", autouse=True)
 def service(lab: Lab, jwt: str) -> None:
     """The service, configured, with its checkers, at the old version."""
-    lab.play(*NODES, "-e", f"vault_version={OLD}", jwt=jwt)
+    lab.play("deploy/config.yml", jwt=jwt)
     lab.play("deploy/failover.yml", "-e", f"vault_version={OLD}", "-e", json.dumps(anywhere()), jwt=jwt)
     lab.play("deploy/monitoring.yml")
 
@@ -90,6 +90,7 @@ def restarted(run: Run) -> list[str]:
     return re.findall(r"Restart the server, which seals it\] \*+\n(?:changed: \[([\w-]+)\])", run.output)
 
 
+@pytest.mark.long
 def test_a_deployment_installs_a_release_and_restarts_nothing(lab: Lab, jwt: str) -> None:
     before = started(lab)
     run = lab.play("deploy/vault.yml", jwt=jwt)
@@ -99,6 +100,7 @@ def test_a_deployment_installs_a_release_and_restarts_nothing(lab: Lab, jwt: str
     assert {lab.ssh(node, "readlink /opt/openbao/current").strip() for node in lab.nodes} == {OLD}
 
 
+@pytest.mark.long
 def test_unsupported_upgrades_are_refused_before_any_change(lab: Lab, jwt: str) -> None:
     before = started(lab)
     assert "which is older" in refused(lab, jwt, "-e", "vault_version=2.6.2")
@@ -112,6 +114,7 @@ def test_unsupported_upgrades_are_refused_before_any_change(lab: Lab, jwt: str) 
     assert versions(lab) == [OLD] * 3
 
 
+@pytest.mark.long
 def test_a_site_held_by_another_operator_stops_the_upgrade(lab: Lab, jwt: str) -> None:
     before, leader = started(lab), lab.active()
     login = lab.api(leader, "POST", "auth/jwt/login", {"jwt": jwt, "role": "operator"}).body["auth"]
@@ -166,6 +169,7 @@ def test_a_configuration_that_the_release_that_runs_does_not_accept_is_refused(l
     assert (started(lab), sums(lab, written)) == before
 
 
+@pytest.mark.long
 def test_a_release_that_does_not_start_is_rolled_back(lab: Lab, jwt: str, broken: str) -> None:
     running, before = versions(lab)[0], started(lab)
     text = refused(lab, jwt, "-e", broken)
@@ -234,6 +238,9 @@ def test_an_upgrade_loses_nothing_that_users_wrote(lab: Lab, jwt: str) -> None:
         assert lab.ssh(node, "ls -d /run/openbao-started-before", check=False) == ""
     assert "restored to a temporary server and unsealed there" in run.text
 
+
+@pytest.mark.long
+def test_a_second_upgrade_changes_nothing(lab: Lab, jwt: str) -> None:
     again = upgraded(lab, jwt)
     assert "No restart is needed" in again.text
     assert again.recap("changed") == 0

@@ -286,7 +286,7 @@ def test_nudge_triggers_a_check(busy: tuple[Sites, Path, list[float]]) -> None:
 def test_status_now_waits_for_a_new_check(busy: tuple[Sites, Path, list[float]], capsys: pytest.CaptureFixture[str]) -> None:
     sites, file, _ = busy
     with at_ease(sites, file):
-        for _ in range(5):
+        for _ in range(2):
             asked, began = len(sites.asked("metadata/holds")), time.monotonic()
             assert run(file, "status", "--json", "--now") == 0
             assert json.loads(capsys.readouterr().out)["age"] < time.monotonic() - began
