@@ -185,7 +185,7 @@ $(VENV)/ready: $(requirements) | $(CACHE)/tool-packages
 	$(PYTHON) -m venv $(VENV)
 	# Without --no-deps, pip looks for newer releases of pinned packages, and fails if there is one.
 	pip="$(VENV)/bin/python -m pip --quiet --quiet --disable-pip-version-check"
-	$$pip install --no-compile --no-deps --only-binary :all: --require-hashes --requirement $<
+	$$pip install --no-deps --no-compile --only-binary :all: --require-hashes --requirement $<
 	$$pip check
 	# pip would compile the collections too, which takes a minute. Ansible does not use their bytecode.
 	$(VENV)/bin/python -m compileall -qq -j 0 -x '/ansible_(collections|test)/' $(VENV)/lib

@@ -60,7 +60,9 @@ class ActionModule(Operation):
             while True:
                 states = observe_nodes(apis)
                 service = active.read(apis, states, partial(read_service, given, apis, states))
-                errors = errors_of(service, site) if service else [str(active.refusal or NO_ACTIVE_NODE)]
+                errors = (
+                    errors_of(service, site) if service else [str(active.refusal or active.read_error or NO_ACTIVE_NODE)]
+                )
                 warnings = warnings_of(service, site) if service else []
                 if not errors + warnings or wait.is_over(" ".join(errors or warnings), possible=bool(errors)):
                     break

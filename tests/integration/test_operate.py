@@ -5,16 +5,20 @@ from __future__ import annotations
 import shutil
 import time
 from collections.abc import Iterator
+from contextlib import suppress
 from pathlib import Path
 from typing import Any
 
 import pytest
+from endpoint_failover.errors import UnreachableError
+from endpoint_failover.https import Connection, tls_context
+from endpoint_failover.probe import PING
 
 from ansible_collections.egi.secrets.plugins.module_utils.errors import RefusedError
 from tests.integration.ceremony import Ceremony
 from tests.integration.configured import Configured, declared
 from tests.integration.plugins import Result, run_plugin
-from tests.integration.servers import Authority, Cluster
+from tests.integration.servers import Authority, Cluster, wait_for
 
 POLICIES = Path(__file__).resolve().parents[2] / "files/policies"
 ROLE = "auth/approle/role/backup"
@@ -175,3 +179,19 @@ def test_leadership_is_handed_over(ceremony: Ceremony) -> None:
     assert done["changed"]
     assert done["leader"] in {"n2", "n3"}
     assert not run_plugin("step_down", node="n1", **given).succeeded()["changed"]
+
+
+def test_a_standby_cannot_answer_the_checkers_ping_by_itself(ceremony: Ceremony) -> None:
+    ceremony.stand_up()
+    standby = ceremony.cluster["n2"]
+
+    def is_answered() -> bool:
+        connection = Connection("127.0.0.1", standby.port, standby.fqdn, tls_context(str(standby.ca_file)), 10)
+        with suppress(UnreachableError):
+            return connection.request(PING.method, PING.path, PING.headers).status in (403, 404, 405)
+        return False
+
+    wait_for(is_answered, 60)
+    ceremony.cluster["n3"].kill()
+    ceremony.cluster["n1"].kill()
+    assert not is_answered()

@@ -39,7 +39,7 @@ class Name:
 
     Attributes:
         candidates: sites that it can point to.
-        answers: DNS server → sites that it has for the name; None if it does not answer.
+        answers: DNS server → sites, or addresses of no site, that it has for the name; None if it does not answer.
         ttl: of its record, s.
         last_move: its lease, with `source`, `phase` and `at`; empty if it was never moved.
     """
@@ -103,7 +103,7 @@ def _quorum_problems(service: Service, site: str) -> list[str]:
         ]
     if not service.node_problem(site) and service.raft.tolerance < 1:
         return [
-            f"The cluster survives the loss of {service.raft.tolerance} members, so {site} cannot be drained. A member is "
+            f"The cluster cannot lose a member, so {site} cannot be drained. A member is "
             "unhealthy or not a voter yet: see playbooks/operate/show-status.yml."
         ]
     return []
@@ -116,7 +116,7 @@ def _obstacle(service: Service, name: str, site: str) -> str:
     if service.sites[site].held:
         return "held"
     verdicts = service.verdicts(name, site).values()
-    return service.node_problem(site) or ("" if 2 * sum(verdicts) >= len(verdicts) else "the checkers do not see it serve")
+    return service.node_problem(site) or ("" if 2 * sum(verdicts) >= len(verdicts) else "it fails the checkers' tests")
 
 
 def _dns_problems(service: Service, site: str) -> list[str]:
@@ -131,9 +131,10 @@ def _dns_problems(service: Service, site: str) -> list[str]:
 def leaving_problems(service: Service, site: str) -> list[str]:
     """Return which names may still be at a site, as sentences."""
     return _dns_problems(service, site) + [
-        f"{name} is still at {site}."
+        f"{name} is still at {place}."
         for name, each in service.names.items()
-        if any(site in (answer or ()) for answer in each.answers.values())
+        for place in sorted({place for answer in each.answers.values() for place in answer or ()})
+        if place == site or place not in service.sites  # an unknown address may be the site's previous one
     ]
 
 
@@ -158,12 +159,13 @@ def ttl_left(service: Service, site: str) -> int:
 def release_problems(service: Service, site: str) -> list[str]:
     """Return why a site cannot be released yet, as sentences. The report of its own checker does not count."""
     if why := service.node_problem(site):
-        return [f"{site} does not serve ({why}). Start its server if it is stopped, then run playbooks/operate/unseal.yml."]
+        playbook = "unseal" if why == "sealed" else "show-status"
+        return [f"{site} does not serve ({why}). Run playbooks/operate/{playbook}.yml."]
     own, newest = service.raft.peers[service.sites[site].node].index, max(each.index for each in service.raft.peers.values())
     if newest - own > BEHIND:
-        return [f"{site} has applied entry {own} of {newest} and is catching up. Wait, then run this playbook again."]
+        return [f"{site} has applied Raft entry {own} of {newest} and is catching up. Wait, then run this playbook again."]
     return [
-        f"No checker of another site sees {site} serve {name}. Run `endpoint-failover status --now` on another node."
+        f"No other site reports that {site} serves {name}. Run `endpoint-failover status --now` on another node."
         for name in service.names
         if not any(up for checker, up in service.verdicts(name, site).items() if checker != site)
     ]
@@ -172,4 +174,4 @@ def release_problems(service: Service, site: str) -> list[str]:
 def doubting_checkers(service: Service, site: str) -> list[str]:
     """Return a sentence for each checker that does not see a site serve all names."""
     doubting = {checker for name in service.names for checker, up in service.verdicts(name, site).items() if not up}
-    return [f"The checker at {checker} does not see {site} serve." for checker in sorted(doubting)]
+    return [f"{site} fails the tests of the checker at {checker}." for checker in sorted(doubting)]

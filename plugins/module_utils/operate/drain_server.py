@@ -13,6 +13,7 @@ import dns.flags
 import dns.message
 import dns.query
 import dns.rcode
+import dns.rdatatype
 
 from ..api import Api
 from ..cluster import NodeState, applied_indexes
@@ -62,8 +63,9 @@ def _name(options: Mapping[str, Any], server: Server, declared: Mapping[str, Any
     records = {
         each["name"]: _lookup(declared["name"], each) for each in declared.get("dns_servers") or options["dns_servers"]
     }
+    site_of = {each["address"]: site for site, each in options["sites"].items()}
     answers = {
-        dns_server: None if found is None else [site for site, each in options["sites"].items() if each["address"] in found]
+        dns_server: None if found is None else [site_of.get(address, address) for address in found]
         for dns_server, found in records.items()
     }
     ttl = max((ttl for found in records.values() if found for ttl in found.values()), default=0)
@@ -76,9 +78,10 @@ def _lookup(name: str, dns_server: Mapping[str, Any]) -> dict[str, int] | None:
     """Return address → TTL in s; None without an authoritative answer. Some networks pass only one of UDP and TCP."""
     query = dns.message.make_query(name, "A", flags=0)
     for send in (dns.query.udp, dns.query.tcp):
-        with suppress(OSError, EOFError, dns.exception.DNSException):
+        with suppress(OSError, EOFError, ValueError, dns.exception.DNSException):
             answer = send(query, dns_server["address"], DNS_TIMEOUT, int(dns_server.get("port", 53)))
             complete = answer.flags & (dns.flags.AA | dns.flags.TC) == dns.flags.AA
             if complete and answer.rcode() in (dns.rcode.NOERROR, dns.rcode.NXDOMAIN):
-                return {str(record): records.ttl for records in answer.answer for record in records}
+                addresses = [each for each in answer.answer if each.rdtype == dns.rdatatype.A]
+                return {str(record): each.ttl for each in addresses for record in each}
     return None

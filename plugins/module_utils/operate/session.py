@@ -42,11 +42,13 @@ class ActiveNode:
     Attributes:
         name: Raft node id; empty if there is none.
         refusal: why the last login failed. A node that has just become active refuses some.
+        read_error: why the last failed request of `read` failed; empty if none has.
     """
 
     def __init__(self, options: Mapping[str, Any]) -> None:
         self.name = ""
         self.refusal: ReconcileError | None = None
+        self.read_error = ""
         self._options = options
         self._stack = ExitStack()
         self._server: Server | None = None
@@ -82,7 +84,8 @@ class ActiveNode:
             self.name = active[0]
         try:
             return reader(self._server) if self._server else None
-        except (RefusedError, UnreachableError):  # it may have stepped down
+        except (RefusedError, UnreachableError) as error:  # it may have stepped down
+            self.read_error = str(error)
             self._log_out()
         except (KeyError, TypeError, ValueError):
             pass

@@ -1,9 +1,12 @@
 # Moves the generic names and the active node away from a site. A held site gets no name until it is released.
+- name: Let the checkers test all sites at once
+  ansible.builtin.import_tasks: read-status.yml
+
 - name: Check that the other sites can take over
   egi.secrets.wait_for_site:
     site: "{{ endpoint_failover_site }}"
     state: drainable
-    patience: 30  # a new active node needs ten seconds to know the state of the others
+    patience: 30  # seconds, enough for the cluster to recover from an election
   run_once: true
 
 - name: Hold the site
@@ -15,7 +18,7 @@
   run_once: true
   register: endpoint_failover_hold
 
-# Checkers that cannot be reached by SSH read it within 30 s.
+# Checkers that cannot be reached by SSH read the hold within 30 s.
 - name: Let the checkers read the hold at once
   ansible.builtin.import_tasks: read-status.yml
 

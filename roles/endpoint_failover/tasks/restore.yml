@@ -1,3 +1,4 @@
+# Ends the hold of a site, so that it can get generic names again.
 - name: Let the checkers test the site at once
   ansible.builtin.import_tasks: read-status.yml
 
@@ -6,15 +7,14 @@
     state: read
   run_once: true
   register: __endpoint_failover_held
-  when: endpoint_failover_site not in __endpoint_failover_sites
 
-# A held site that was removed from the inventory is released without this.
+# A held site that was removed from the inventory cannot be checked.
 - name: Wait until the site serves and its node has caught up
   egi.secrets.wait_for_site:
     site: "{{ endpoint_failover_site }}"
     state: serving
   run_once: true
-  when: endpoint_failover_site not in __endpoint_failover_held.holds | default({})
+  when: endpoint_failover_site not in __endpoint_failover_held.holds | difference(__endpoint_failover_sites)
 
 - name: Release the site
   egi.secrets.site_hold:

@@ -1,4 +1,5 @@
 ---
+# Adds one host. __membership_participants are this host and the members that can be reached.
 - name: Install the new host and open the members' firewalls to it
   ansible.builtin.include_role:
     name: vault_server
@@ -8,7 +9,7 @@
     vault_server_allow_empty_disk: "{{ vault_node_id == membership_plan.next.name }}"
   when: inventory_hostname in __membership_participants
 
-# The installation may take longer than the lease of the lock.
+# The lock may expire during a long installation.
 - name: Renew the lock
   ansible.builtin.include_role:
     name: vault_cluster
@@ -45,7 +46,7 @@
       ansible.builtin.debug:
         msg: >-
           NOT FINISHED: {{ membership_unseal.messages | join(' ') | replace('playbooks/operate/unseal.yml', __membership_playbook) }}
-          Use the same options. That run unseals {{ __membership_sealed | join(' and ') }} and continues.
+          Use the same options. Their run unseals {{ __membership_sealed | join(' and ') }} and continues.
       run_once: true
 
     - name: Release the lock

@@ -3,7 +3,7 @@
   ansible.builtin.debug:
     msg: >-
       NOT FINISHED: {{ rolling_restart_unseal.messages | join(' ') | replace('playbooks/operate/unseal.yml', __rolling_restart_playbook) }}
-      That run unseals {{ __rolling_restart_sealed | join(' and ') }} and continues. Until then, the cluster cannot lose another node.
+      Their run unseals {{ __rolling_restart_sealed | join(' and ') }} and continues. Until then, the cluster cannot lose another node.
   run_once: true
 
 - name: Release the lock

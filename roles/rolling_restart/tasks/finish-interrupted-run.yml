@@ -31,6 +31,11 @@
   ansible.builtin.include_tasks: end-for-next-operator.yml
   when: __rolling_restart_sealed | length > 0
 
+- name: Wait until the finished node has caught up
+  egi.secrets.wait_until_healthy:
+  run_once: true
+  when: __rolling_restart_held | length > 0
+
 - name: End the drain of the finished node's site
   ansible.builtin.include_role:
     name: endpoint_failover

@@ -3,7 +3,7 @@
 #   1. moves the DNS names to other sites, and makes another node active
 #   2. restarts the server, which seals it. If it does not start, its previous release is restored
 #   3. submits the operator's shares, and waits until the node has caught up
-#   4. releases its site
+#   4. ends the hold of its site
 # Between the steps it renews the lock, and checks that the cluster can lose the node.
 - name: Renew the lock
   ansible.builtin.include_role:
@@ -58,8 +58,8 @@
     versions: "{{ rolling_restart_done }}"
   run_once: true
 
-# Even if it was renewed a moment ago: if another run has taken it over, two nodes could be restarted at the same time.
-- name: Renew the lock
+# Two runs must never restart two nodes at the same time.
+- name: Check that this run still has the lock
   ansible.builtin.include_role:
     name: vault_cluster
     tasks_from: lock
@@ -105,14 +105,14 @@
     tasks_from: renew-lock
   run_once: true
 
-# After a step-down, a node needs ten seconds before it can stop. They pass while the site is released.
+# A node cannot stop in the first ten seconds after a step-down. An early step-down saves this time.
 - name: Make the active node step down if it is restarted next
   egi.secrets.step_down:
     node: "{{ hostvars[rolling_restart_order | last].vault_node_id }}"
   run_once: true
   when: __rolling_restart_active_node_is_next
 
-- name: Release the node's site
+- name: End the hold of the node's site
   ansible.builtin.include_role:
     name: endpoint_failover
     tasks_from: restore

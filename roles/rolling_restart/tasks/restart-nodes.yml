@@ -16,6 +16,16 @@
     msg: "{{ __rolling_restart_plan.description }}"
   run_once: true
 
+- name: Check that each site can be drained, before the first restart
+  egi.secrets.wait_for_site:
+    site: "{{ hostvars[item].site_name }}"
+    state: drainable
+  loop: "{{ rolling_restart_order }}"
+  loop_control: { break_when: [__rolling_restart_drainable is failed] }
+  run_once: true
+  register: __rolling_restart_drainable
+  when: not (ansible_check_mode and __rolling_restart_held)  # check mode has not ended the hold of an interrupted run
+
 - name: Restart one node after the other
   ansible.builtin.include_tasks: node.yml
   loop: "{{ rolling_restart_order }}"

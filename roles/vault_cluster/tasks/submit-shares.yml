@@ -1,5 +1,5 @@
 ---
-# An interrupted upgrade leaves the previous release for a rollback. It must not run after this release has opened the data.
+# An interrupted upgrade leaves the previous release for a rollback. After the unseal, a rollback could damage the data.
 - name: Remove the previous release of sealed nodes
   ansible.builtin.include_role:
     name: vault_server
@@ -21,7 +21,7 @@
   run_once: true
   when: __vault_cluster_messages | length > 0
 
-# Autopilot makes a new member a voter after ten stable seconds.
+# Autopilot makes a new member a voter when it has been healthy for ten seconds.
 - name: Wait until every member is a healthy voter
   ansible.builtin.include_tasks: read-member-state.yml
   vars:

@@ -53,9 +53,9 @@ def test_a_site_can_be_drained(service: drain.Service) -> None:
     [
         (with_sites("iisas", role="sealed"), "only 1 of 3 members would be left, and 2 are needed. Repair iisas first"),
         (with_peer("iisas", healthy=False), "only 1 of 3 members would be left"),
-        (with_peer("iisas", voter=False), "survives the loss of 0 members"),
+        (with_peer("iisas", voter=False), "cannot lose a member"),
         (with_sites("ifca", held=True), "No other site could take a (ifca: held)"),
-        (with_sites("iisas", "infn", report={"a": {"ifca": "down"}}), "(ifca: the checkers do not see it serve)"),
+        (with_sites("iisas", "infn", report={"a": {"ifca": "down"}}), "(ifca: it fails the checkers' tests)"),
         (with_name(candidates=["infn"]), "there is no other candidate"),
         (with_name(answers={"ns0": None}), "No DNS server answers for a"),
         (with_sites(*SITES, report=None), "No checker reports"),
@@ -96,9 +96,9 @@ def test_the_ttl_starts_when_the_name_leaves_the_site(phase: str, at: float, lef
     ("service", "reason"),
     [
         (with_sites("infn", role="sealed"), "infn does not serve (sealed)"),
-        (with_peer("infn", index=10), "infn has applied entry 10 of 100000"),
-        (with_sites("iisas", "ifca", report={"a": {"infn": "doubt"}}), "No checker of another site sees infn serve a"),
-        (with_sites(*SITES, report=None), "No checker of another site"),
+        (with_peer("infn", index=10), "infn has applied Raft entry 10 of 100000"),
+        (with_sites("iisas", "ifca", report={"a": {"infn": "doubt"}}), "No other site reports that infn serves a"),
+        (with_sites(*SITES, report=None), "No other site reports"),
     ],
 )
 def test_a_site_is_only_released_if_it_serves_and_has_caught_up(service: drain.Service, reason: str) -> None:
@@ -109,4 +109,8 @@ def test_a_site_is_only_released_if_it_serves_and_has_caught_up(service: drain.S
 def test_one_checker_that_disagrees_does_not_prevent_the_release() -> None:
     service = with_sites("ifca", report={"a": {"infn": "down"}})
     assert drain.release_problems(service, "infn") == []
-    assert drain.doubting_checkers(service, "infn") == ["The checker at ifca does not see infn serve."]
+    assert drain.doubting_checkers(service, "infn") == ["infn fails the tests of the checker at ifca."]
+
+
+def test_a_name_at_an_unknown_address_may_still_be_at_the_site() -> None:
+    assert drain.leaving_problems(with_name(answers={"ns0": ["192.0.2.1"]}), "infn") == ["a is still at 192.0.2.1."]

@@ -228,6 +228,7 @@ class Checker:
     requested_sites: Mapping[str, str] = field(default_factory=dict)
     run_alarms: Iterable[Alarm] = ()
     _cluster_read: bool = False
+    _turn: int = 0
     _reported: View | None = None
     _reported_at: float = float("-inf")
     _outcomes: dict[str, dict[str, ProbeResult]] = field(default_factory=dict)
@@ -278,7 +279,7 @@ class Checker:
         ping = self._may_ping(now)
         observation = yield from self._look(due, tuple(name.name for name in self.settings.names), ping=ping)
         if ping and not self._has_new_failure() and self._is_report_due(now, standby=observation.standby):
-            stamp = yield PublishView(self.view(), self._usable_sites()[:1])
+            stamp = yield PublishView(self.view(), self._next_site())
             self._record_write(stamp)
             if stamp is None:  # the active node answers, but may be unable to write
                 due, ping = tuple(self.settings.sites), False
@@ -307,6 +308,12 @@ class Checker:
             for name in self.settings.names
             for site in self.settings.sites
         )
+
+    def _next_site(self) -> tuple[str, ...]:
+        """Return the site for the next report, or none. The pinged sites take turns, so that each is tested with writes."""
+        sites = self._usable_sites()
+        self._turn += 1
+        return (sites[self._turn % len(sites)],) if sites else ()
 
     def _is_write_due(self, site: str, now: float) -> bool:
         return now - self.memory.checked.get(site, float("-inf")) >= self.settings.rules.idle_interval
