@@ -515,9 +515,10 @@ def test_a_ping_is_not_in_the_audit_log(service: Service) -> None:
 
 def wait_for_infn(service: Service, state: str, *dns_ports: int, patience: float = 0) -> Result:
     cluster = service.configured.cluster
+    nodes = {"infn": cluster.arguments[0], "ifca": {"name": "down", "url": "https://localhost:9"}}
     return run_plugin(
         "wait_for_site",
-        nodes=[cluster.arguments[0] | {"site_name": "infn", "endpoint_address": SITES["infn"]}],
+        nodes=[node | {"site_name": site, "endpoint_address": SITES[site]} for site, node in nodes.items()],
         ca_file=str(cluster.ca_file),
         jwt=service.configured.operator_token,
         generic_names=[{"name": NAME, "candidates": ["infn", "ifca"]}],

@@ -78,7 +78,7 @@ def test_each_host_is_given_an_identity_once(service: Configured) -> None:
     assert (again["changed"], again["issued"], again["role_id"]) == (False, {}, made["role_id"])
 
 
-def test_what_no_host_holds_is_taken_back(service: Configured) -> None:
+def test_a_secret_id_that_no_host_has_is_revoked(service: Configured) -> None:
     held = {"a": identities(service, {"a": ""}).succeeded()["issued"]["a"]["accessor"]}
     stray = service.client().write(f"{ROLE}/secret-id", {})["data"]
 

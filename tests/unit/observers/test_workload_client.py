@@ -141,7 +141,7 @@ def test_every_key_is_read_by_every_patient_lane_and_its_own_right_after_writing
 
 
 class Register:
-    """What holds the values, without a network: each request takes effect at once, and the last writes can be taken back.
+    """What holds the values, without a network: each request takes effect at once, and the last writes can be undone.
 
     Args:
         outage: number of acknowledged writes before one gets no answer and the last ones are lost.
