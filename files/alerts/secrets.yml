@@ -97,11 +97,13 @@ groups:
 
       # Audit log
       - alert: SecretsAuditFails
+        # The last part: mtail runs on the active node, but reads nothing. Its counter of lines only exists after the first line.
         expr: >-
           increase(vault_audit_log_request_failure[10m]) > 0
           or increase(vault_audit_log_response_failure[10m]) > 0
-          or rate(mtail_log_lines_total[5m]) == 0 and on (instance) vault_core_active == 1
-        for: 1m
+          or secrets_logins_failed_total and on (instance) vault_core_active == 1
+             unless on (instance) rate(mtail_log_lines_total[5m]) > 0
+        for: 2m
         labels: { severity: critical }
         annotations:
           summary: The active node {{ $labels.instance }} does not write its audit log.

@@ -39,11 +39,12 @@ class Alerts:
     def expect(self, *alerts: str, within: float = 300) -> None:
         """Wait until exactly these alerts are sent, and none beside them for 30 s."""
         wanted = set(alerts)
-        wait_for(lambda: wanted <= self.sent(), within, f"the alerts {sorted(wanted)}; there are {self.sent()}")
-        wait_for(lambda: wanted == self.sent(), within, f"no other alert than {sorted(wanted)}; there are {self.sent()}")
+        with suppress(AssertionError):  # the assertion below shows the difference
+            wait_for(lambda: wanted <= self.sent(), within, "the alerts")
+            wait_for(lambda: wanted == self.sent(), within, "the end of other alerts")
         end = time.monotonic() + 30
         while time.monotonic() < end:
-            assert self.sent() == wanted
+            assert (sent := self.sent()) == wanted, f"Expected the alerts {sorted(wanted)}, but there are {sorted(sent)}."
             time.sleep(2)
 
     @contextmanager

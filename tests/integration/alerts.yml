@@ -53,6 +53,19 @@ tests:
               summary: No node is active, so nobody can read or write secrets.
               runbook: docs/runbooks/show-status.md
 
+  - name: a node that becomes active writes its first audit entries (a), or never does (b)
+    interval: 1m
+    input_series:
+      - { series: 'vault_core_active{instance="a"}', values: 1x10 }
+      - { series: 'vault_core_active{instance="b"}', values: 1x10 }
+      - { series: 'secrets_logins_failed_total{instance="a"}', values: 0x10 }
+      - { series: 'secrets_logins_failed_total{instance="b"}', values: 0x10 }
+      - { series: 'mtail_log_lines_total{instance="a"}', values: _ 1+60x9 }
+    promql_expr_test:
+      - expr: count by (alertname, instance) (max_over_time(ALERTS{alertstate="firing"}[10m]))
+        eval_time: 10m
+        exp_samples: [{ labels: '{alertname="SecretsAuditFails", instance="b"}', value: 1 }]
+
   - name: counters, times and ratios at their limits
     interval: 1m
     input_series:

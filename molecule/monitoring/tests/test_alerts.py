@@ -136,6 +136,7 @@ def test_services_that_stop_beside_the_server(lab: Lab, quiet: Alerts) -> None:
     )
     lab.ssh("monitor", "systemctl start unbound")
     lab.ssh(active, f"rmdir {AUDIT_LOG} && mv {AUDIT_LOG}.old {AUDIT_LOG} && systemctl reload openbao")
+    lab.ssh(active, "systemctl restart mtail")  # as in docs/runbooks/full-disk.md
     lab.ssh(metrics, "systemctl start mtail")
     lab.ssh(checker, "systemctl start cron")
     quiet.expect(within=900)
