@@ -12,7 +12,8 @@
     trust: ""
     lab_ca: "{{ lab_state_dir }}/ca/ca"
     lab_next: "{{ lab_state_dir }}/ca/next"
-    lab_trusted: "{{ lookup('ansible.builtin.file', lab_ca ~ '.crt', rstrip=false) | egi.secrets.pem_certificates }}"
+    lab_trusted: >-
+      {{ lookup('ansible.builtin.file', lab_ca ~ '.crt', rstrip=false) | regex_findall('(?s)-----BEGIN .+?-----END CERTIFICATE-----\n') }}
   tasks:
     - name: Validate the variable trust
       ansible.builtin.assert:

@@ -15,40 +15,41 @@
   hosts: vault
   gather_facts: false
   become: true
-  vars:
-    operators: "{{ vault_config_operators | default([]) }}"
-    options:
-      path: "{{ path | default('') }}"
-      person: "{{ person | default('') }}"
-      policy: "{{ policy | default('') }}"
-      changes: "{{ changes | default(false) | bool }}"
-      refused: "{{ refused | default(false) | bool }}"
-      tokens: "{{ tokens | default(false) | bool }}"
-      since: "{{ since | default('') }}"
-      before: "{{ before | default('') }}"
-    question: "{{ options | egi.secrets.audit_question(operators) }}"
   tasks:
     - name: Check the question
-      ansible.builtin.assert:
-        that: question.problem == ''
-        fail_msg: "{{ question.problem }}"
-        quiet: true
+      egi.secrets.audit_question:
+        path: "{{ path | default(omit) }}"
+        person: "{{ person | default(omit) }}"
+        policy: "{{ policy | default(omit) }}"
+        changes: "{{ changes | default(omit) }}"
+        refused: "{{ refused | default(omit) }}"
+        tokens: "{{ tokens | default(omit) }}"
+        since: "{{ since | default(omit) }}"
+        before: "{{ before | default(omit) }}"
+        people: "{{ vault_config_operators | default([]) }}"
       run_once: true
+      register: question
 
-    - name: Search the audit log of the node
-      block:
-        - name: Search the audit file and its rotated files
-          ansible.builtin.import_role:
-            name: vault_server
-            tasks_from: read-audit-log
-          vars:
-            vault_server_audit_search: "{{ question.search }}"
-          ignore_unreachable: true
-      rescue:
-        - name: Continue, because the answer names nodes that could not be searched
-          ansible.builtin.meta: noop
+    - name: Look up the audit files
+      ansible.builtin.import_role:
+        name: vault_server
+        tasks_from: declare-audit
+
+    # All audit files of a node have the same entries, so one is enough.
+    - name: Search the audit file and its rotated files
+      egi.secrets.audit_log: "{{ question.search | combine({'file': vault_server_audit_files | first}) }}"
+      register: audit_log
+      failed_when: false  # the answer names nodes that could not be searched
+      ignore_unreachable: true
+
+    - name: Combine the results of all nodes
+      egi.secrets.audit_answer:
+        search: "{{ question.search }}"
+        people: "{{ vault_config_operators | default([]) }}"
+      run_once: true
+      register: answer
 
     - name: Print the answer
       ansible.builtin.debug:
-        msg: "{{ groups['vault'] | map('extract', hostvars) | egi.secrets.audit_screen(question.search, operators) }}"
+        msg: "{{ answer.screen }}"
       run_once: true

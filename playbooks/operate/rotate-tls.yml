@@ -38,17 +38,21 @@
             name: tls_rotation
             tasks_from: decide
 
+        # No reload is needed: the server reads this file when it joins the cluster.
         - name: Update the nodes' CA files
-          ansible.builtin.include_role:
-            name: vault_server
-            tasks_from: write-ca
+          ansible.builtin.copy:
+            content: "{{ lookup('egi.secrets.pem', vault_server_tls_ca_file, variable='vault_server_tls_ca_file') }}"
+            dest: "{{ (vault_product | egi.secrets.product_profile).paths.tls_dir }}/ca.crt"
+            owner: root
+            group: root
+            mode: "0644"
           when: tls_rotation_plan.phase != 'certificates'
 
         - name: Update the checkers' CA files
           ansible.builtin.include_role:
             name: endpoint_failover
             tasks_from: trust
-          when: tls_rotation_plan.phase != 'certificates'
+          when: tls_rotation_plan.phase != 'certificates' and tls_rotation_checker_ca.content is defined
 
       always:
         - name: Release the lock

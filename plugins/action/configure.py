@@ -9,7 +9,7 @@ from ansible_collections.egi.secrets.plugins.module_utils import arguments, bund
 from ansible_collections.egi.secrets.plugins.module_utils.api import Secret
 from ansible_collections.egi.secrets.plugins.module_utils.cluster import active_node
 from ansible_collections.egi.secrets.plugins.module_utils.errors import ReconcileError
-from ansible_collections.egi.secrets.plugins.module_utils.reconcile import audit, declare
+from ansible_collections.egi.secrets.plugins.module_utils.reconcile import audit, declare, settings
 from ansible_collections.egi.secrets.plugins.module_utils.reconcile.apply import Result, Run
 from ansible_collections.egi.secrets.plugins.module_utils.reconcile.login import (
     Credentials,
@@ -31,10 +31,13 @@ class ActionModule(Operation):
 
     def operate(self, given: dict[str, Any]) -> dict[str, Any]:
         """Run the operation."""
-        declaration = declare.read(given["declared"], Path(given["policy_dir"]), given["remove"])
+        declared = given["declared"]
+        declared["policies"] = [*declared["policies"], *settings.service_policies(declared["services"])]
+        declared["roles"] = [*declared["roles"], *settings.service_roles(declared["services"])]
+        declaration = declare.read(declared, Path(given["policy_dir"]), given["remove"])
         if given["concurrency"] < 1:
             raise ReconcileError(f"concurrency is {given['concurrency']}: set it to 1 or more.")
-        devices, audited = given["declared"]["audit"], audit.AuditChanges()
+        devices, audited = declared["audit"], audit.AuditChanges()
         leader, _ = active_node(arguments.connection(given))
         server = Server(leader.node, given["ca_file"], given["timeout"], given["concurrency"])
         try:

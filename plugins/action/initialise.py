@@ -17,10 +17,9 @@ class ActionModule(Operation):
         plan = initialise.Plan(
             given["cluster_name"], arguments.operators(given), given["threshold"], given["root_token_operator"]
         )
-        copies = {each["node"]: each["content"] for each in given["node_bundles"]}
         try:
             outcome = initialise.run(
-                arguments.connection(given), plan, given["bundle_file"], copies, check_mode=self.check_mode
+                arguments.connection(given), plan, given["bundle_file"], given["node_bundles"], check_mode=self.check_mode
             )
         except BundleNotWrittenError as error:
             return {"failed": True, "msg": str(error), "bundle": error.content}

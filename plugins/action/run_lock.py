@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-import time
 from dataclasses import asdict
 from typing import Any
 
@@ -20,19 +19,18 @@ class ActionModule(Operation):
 
     def operate(self, given: dict[str, Any]) -> dict[str, Any]:
         """Run the operation."""
-        asked, kept = time.time(), given["kept"]
+        kept = given["kept"]
         try:
             outcome = {"held": self._take, "released": self._release, "read": self._read}[given["state"]](given)
         except SecretsError as error:
             # A run that held the lock may hold it still, and must try to release it.
-            told = {"held": kept > 0, "version": kept, "until": 0, "asked": asked, "messages": []}
+            told = {"held": kept > 0, "version": kept, "until": 0, "messages": []}
             return {"failed": True, "msg": str(error), **told}
         return {
             "changed": outcome.before != outcome.after,
             "held": outcome.version > 0,
             "version": outcome.version,
             "until": outcome.until,
-            "asked": asked,
             "messages": list(outcome.messages),
             "diff": arguments.diff(_shown(outcome.before), _shown(outcome.after), "lock"),
         }

@@ -5,7 +5,7 @@ Other code does not compare product names. It reads the attributes of a `Product
 
 from __future__ import annotations
 
-from collections.abc import Iterable, Mapping
+from collections.abc import Mapping
 from dataclasses import asdict, dataclass, field
 
 # For messages: the log that shows who started a rekey or a root token attempt.
@@ -77,12 +77,6 @@ class Product:
         """Return whether a release is older than `oldest`."""
         return tuple(map(int, version.split(".")[: len(self.oldest)])) < self.oldest
 
-    def checkers(self, versions: Iterable[str]) -> list[list[str]]:
-        """Return the commands that check a configuration file (`%s`), one for each release. Empty without such a command."""
-        if not self.validate:
-            return []
-        return [[f"{self.paths['install_dir']}/{version}/{self.binary}", *self.validate] for version in versions]
-
 
 def _paths(name: str, config_dir: str) -> Mapping[str, str]:
     return {
@@ -95,6 +89,9 @@ def _paths(name: str, config_dir: str) -> Mapping[str, str]:
         "socket": f"/run/{name}/{name}.sock",
         # Outside runtime_dir, because the server must not be able to change these files of root.
         "started_dir": f"/run/{name}-started",
+        # Backups for a rollback.
+        "previous_dir": f"/run/{name}-started-before",
+        "previous_tls_dir": f"/run/{name}-started-tls",
     }
 
 

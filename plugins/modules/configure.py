@@ -97,6 +97,15 @@ options:
           name: {description: Its name., type: str, required: true}
           settings: {description: Its fields. Others are reset to their defaults., type: dict, required: true}
           access: {description: Whether operators need it to log in., type: bool, default: false}
+      services:
+        description: Services and orchestrators. Each gets an AppRole and its policies.
+        type: list
+        elements: dict
+        default: []
+        suboptions:
+          name: {description: Its name., type: str, required: true}
+          addresses: {description: IP addresses or CIDR blocks that it logs in from., type: list, elements: str}
+          secrets: {description: Paths that an orchestrator delivers to VMs., type: list, elements: str}
       quotas:
         description: Rate limits.
         type: list

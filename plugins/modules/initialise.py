@@ -17,14 +17,7 @@ description:
 options:
   cluster_name: {description: Name of the cluster in the bundle., type: str, required: true}
   root_token_operator: {description: The operator whom the first root token is encrypted to., type: str, required: true}
-  node_bundles:
-    description: The copies of the bundle on the nodes.
-    type: list
-    elements: dict
-    default: []
-    suboptions:
-      node: {description: Name of the node., type: str, required: true}
-      content: {description: Text of its copy. Empty where it has none., type: str, default: ""}
+  node_bundles: {description: Text of each node's copy of the bundle. Empty where it has none., type: dict, default: {}}
 extends_documentation_fragment: [egi.secrets.operation, egi.secrets.operation.keys, egi.secrets.operation.operators]
 """
 
@@ -33,7 +26,7 @@ EXAMPLES = r"""
   egi.secrets.initialise:
     cluster_name: egi-secrets
     root_token_operator: alice
-    node_bundles: [{node: vault-iisas, content: ""}]
+    node_bundles: {vault-iisas: ""}
   run_once: true
 """
 

@@ -16,7 +16,10 @@ options:
     description: Days that an operator's key must stay valid. C(vault_cluster_key_min_days) changes the default.
     type: float
     default: 90.0
-  max_clock_offset: {description: Seconds that the clocks of two members may differ., type: float, default: 1.0}
+  max_clock_offset:
+    description: Seconds that the clocks of two members may differ. C(vault_cluster_max_clock_offset) changes the default.
+    type: float
+    default: 1.0
 extends_documentation_fragment: [egi.secrets.operation, egi.secrets.operation.operators]
 """
 

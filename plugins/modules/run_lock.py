@@ -47,6 +47,5 @@ RETURN = r"""
 held: {description: "Whether this run holds the lock, or may still hold it after a failure.", returned: always, type: bool}
 version: {description: The value for O(kept) next time. 0 without the lock., returned: always, type: int}
 until: {description: "Expiry in seconds since the epoch by the cluster's clock, or 0.", returned: always, type: int}
-asked: {description: "Start of the request, in seconds since the epoch on the controller.", returned: always, type: float}
 messages: {description: "What the operator should know, a sentence each.", returned: always, type: list, elements: str}
 """

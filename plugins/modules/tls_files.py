@@ -11,22 +11,11 @@ description:
   - Returns a sentence for each problem. It does not fail for them, because a task with a private key has C(no_log), which
     would hide the reason.
 options:
-  servers:
-    description: The servers whose TLS files to check.
-    type: list
-    elements: dict
-    required: true
-    suboptions:
-      name: {description: Name of the server for messages., type: str, required: true}
-      certificate_file: {description: "PEM file, with the server's own certificate first.", type: str, required: true}
-      ca_file: {description: "PEM file with the clients' CAs. Empty for the system's CAs.", type: str, required: true}
-      key_file: {description: File of the key for messages., type: str, required: true}
-      names: {description: DNS names that the certificate must have., type: list, elements: str, required: true}
-  keys:
-    description: The servers' keys in the same order, as the lookup P(egi.secrets.pem#lookup) returns them.
-    type: list
-    elements: str
-    required: true
+  certificate_file: {description: "PEM file, with the server's own certificate first.", type: str, required: true}
+  ca_file: {description: "PEM file with the clients' CAs. Empty for the system's CAs.", type: str, required: true}
+  key_file: {description: File of the key for messages., type: str, required: true}
+  names: {description: DNS names that the certificate must have., type: list, elements: str, required: true}
+  key: {description: The key from the lookup P(egi.secrets.pem#lookup)., type: str, required: true}
   variables:
     description: Variables of the certificate, key and CA files for messages.
     type: list
@@ -40,14 +29,11 @@ author: EGI Cloud secret management
 EXAMPLES = r"""
 - name: Check the TLS files
   egi.secrets.tls_files:
-    servers:
-      - name: vault-infn
-        certificate_file: "{{ vault_server_tls_certificate_file }}"
-        key_file: "{{ vault_server_tls_key_file }}"
-        ca_file: "{{ vault_server_tls_ca_file }}"
-        names: [vault.example.org]
-    keys: "{{ query('egi.secrets.pem', vault_server_tls_key_file, variable='vault_server_tls_key_file', key=true) }}"
-  run_once: true
+    certificate_file: "{{ vault_server_tls_certificate_file }}"
+    key_file: "{{ vault_server_tls_key_file }}"
+    ca_file: "{{ vault_server_tls_ca_file }}"
+    names: [vault.example.org]
+    key: "{{ lookup('egi.secrets.pem', vault_server_tls_key_file, variable='vault_server_tls_key_file', key=true) }}"
   register: checked
   no_log: true
 
@@ -59,9 +45,9 @@ EXAMPLES = r"""
 
 RETURN = r"""
 problems: {description: "What is wrong and what to do, a sentence each.", returned: always, type: list, elements: str}
-certificates:
+certificate:
   description:
-    - C(sha256), C(serial), C(issuer), C(not_before), C(not_after) and C(days_left) of each server's certificate, or null
+    - C(sha256), C(serial), C(issuer), C(not_before), C(not_after) and C(days_left) of the server's certificate, or null
       where it cannot be read. C(trust) has the CA file's certificates, C(authorities) the SHA-256 of those that the
       certificate is valid with.
   returned: always

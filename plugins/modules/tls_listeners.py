@@ -7,6 +7,7 @@ from __future__ import annotations
 
 import time
 from concurrent.futures import ThreadPoolExecutor
+from typing import Any
 
 from ansible.module_utils.basic import AnsibleModule
 
@@ -64,6 +65,7 @@ problems:
   returned: success
   type: list
   elements: str
+served: {description: A line about the certificate of each listener., returned: success, type: list, elements: str}
 listeners:
   description:
     - "For each listener: C(node), C(port), C(certificate) (sha256, serial, issuer, not_before, not_after, days_left; null if
@@ -107,7 +109,18 @@ def main() -> None:
             if not problems or time.monotonic() > deadline:
                 break
             time.sleep(POLL_SECONDS)
-    module.exit_json(changed=False, problems=problems, listeners=[each.as_dict() for each in seen])
+    states = [each.as_dict() for each in seen]
+    module.exit_json(changed=False, problems=problems, listeners=states, served=_served(states))
+
+
+def _served(states: list[dict[str, Any]]) -> list[str]:
+    """Return a line about the certificate of each listener."""
+    return [
+        f"{each['node']}:{each['port']} serves {each['certificate']['serial']} of {each['certificate']['issuer']}, "
+        f"{each['certificate']['days_left']:.0f} days left"
+        for each in states
+        if each["certificate"]
+    ]
 
 
 if __name__ == "__main__":

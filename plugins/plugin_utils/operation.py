@@ -18,11 +18,11 @@ from collections.abc import Iterable, Iterator, Mapping
 from types import FrameType
 from typing import Any
 
-import yaml
 from ansible import constants as C  # noqa: N812 - as in Ansible itself
 from ansible.errors import AnsibleActionFail
 from ansible.module_utils.common.arg_spec import ArgumentSpecValidator
 from ansible.module_utils.common.parameters import remove_values
+from ansible.module_utils.common.yaml import yaml_load
 from ansible.plugins.action import ActionBase
 from ansible.utils.display import Display
 
@@ -37,6 +37,7 @@ VARIABLES = {
     "operators": "vault_cluster_operators",
     "threshold": "vault_cluster_threshold",
     "key_min_days": "vault_cluster_key_min_days",
+    "max_clock_offset": "vault_cluster_max_clock_offset",
     "bundle_file": "vault_cluster_bundle_file",
     "gnupg_homes": "vault_cluster_gnupg_homes",
     "join_timeout": "vault_cluster_join_timeout",
@@ -111,6 +112,10 @@ class Operation(ActionBase):
         """Return the variables of the hosts with these inventory names; without any, of the group vault."""
         return [self.variables["hostvars"][name] for name in names or self.variables["groups"]["vault"]]
 
+    def variable(self, name: str) -> Any:  # noqa: ANN401
+        """Return the value of a variable of the task. Unlike `hosts`, this includes the variables of its role."""
+        return self._templar.template(self.variables[name])
+
     def warn(self, sentence: str) -> None:
         """Show a warning."""
         Display().warning(sentence)
@@ -146,7 +151,7 @@ class Operation(ActionBase):
         documentation = importlib.import_module(type(self).__module__.replace(".action.", ".modules.")).DOCUMENTATION
         specification = _specification(_documented_options(documentation))
         given = {
-            option: self._templar.template(self.variables[variable])
+            option: self.variable(variable)
             for option, variable in VARIABLES.items()
             if option in specification and variable in self.variables
         }
@@ -167,12 +172,12 @@ class Operation(ActionBase):
 
 def _documented_options(documentation: str) -> dict[str, Any]:
     """Return the options that a plugin documents, with those of the fragments that it names."""
-    documented = yaml.safe_load(documentation)
+    documented = yaml_load(documentation)
     options: dict[str, Any] = {}
     for fragment in documented.get("extends_documentation_fragment", []):
         _, _, file, *part = fragment.split(".")
         shared = importlib.import_module(f"ansible_collections.egi.secrets.plugins.doc_fragments.{file}").ModuleDocFragment
-        options |= yaml.safe_load(getattr(shared, part[0].upper() if part else "DOCUMENTATION"))["options"]
+        options |= yaml_load(getattr(shared, part[0].upper() if part else "DOCUMENTATION"))["options"]
     options |= documented.get("options", {})
     return options
 

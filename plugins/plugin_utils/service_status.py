@@ -3,10 +3,11 @@
 from __future__ import annotations
 
 import dataclasses
+import json
 from collections.abc import Iterable, Mapping
 from typing import Any
 
-from ansible_collections.egi.secrets.plugins.filter.cluster import backup_reports, node_bundles, root_records
+from ansible_collections.egi.secrets.plugins.filter.hosts import root_records
 from ansible_collections.egi.secrets.plugins.module_utils import bundle as bundles
 from ansible_collections.egi.secrets.plugins.module_utils import rekey_progress
 from ansible_collections.egi.secrets.plugins.module_utils.errors import BundleError
@@ -19,6 +20,16 @@ from ansible_collections.egi.secrets.plugins.module_utils.todo import CEREMONY, 
 HostVars = Mapping[str, Any]
 
 _SSH = "Failed to connect to the host via ssh: "  # Ansible's prefix of the reason
+
+
+def backup_reports(hosts: Iterable[HostVars]) -> dict[str, Any]:
+    """Return what `secrets-backup status` printed on each host that was reached; None if it printed nothing."""
+    results = {host["inventory_hostname"]: host.get("backup_status") or {} for host in hosts}
+    return {
+        host: json.loads(result["stdout"]) if result["rc"] == 0 else None
+        for host, result in results.items()
+        if "rc" in result
+    }
 
 
 def _root_todo(hosts: Iterable[HostVars]) -> list[Todo]:
@@ -81,10 +92,11 @@ def service_status(
         alerts: what Alertmanager sends now.
     """
     known, copies, problems = list(hosts), {}, []
-    for copy in node_bundles(known):
+    for host in known:
+        node, content = host["vault_node_id"], host.get("vault_cluster_member", {}).get("bundle", "")
         try:
-            if copy["content"].strip():
-                copies[copy["node"]] = bundles.parse(copy["content"], f"on {copy['node']}")
+            if content.strip():
+                copies[node] = bundles.parse(content, f"on {node}")
         except BundleError as error:
             problems.append(str(error))
     try:

@@ -87,7 +87,12 @@ def _run_operation(name: str, arguments: dict[str, Any], check_mode: bool) -> di
         node["name"]: {variable: node.get(key, "") for variable, key in addresses.items()} | node
         for node in arguments.pop("nodes", [])
     }
-    variables = {"hostvars": hosts, "groups": {"vault": list(hosts)}, "vault_product": "openbao"}
+    variables = {
+        "hostvars": hosts,
+        "groups": {"vault": list(hosts)},
+        "ansible_play_hosts": list(hosts),
+        "vault_product": "openbao",
+    }
     task = SimpleNamespace(args=arguments, check_mode=check_mode, diff=True, async_val=0, action=name)
     connection, loader, warnings = SimpleNamespace(_shell=SimpleNamespace(tmpdir="")), DataLoader(), list[str]()
     plugin = importlib.import_module(f"{PLUGINS}.action.{name}")

@@ -8,15 +8,14 @@ import shutil
 import subprocess
 import sys
 import time
-from collections import defaultdict
 from collections.abc import Iterator
 from pathlib import Path
+from typing import Any
 
 import pytest
 
 from ansible_collections.egi.secrets.plugins.module_utils.api import session_with
 from ansible_collections.egi.secrets.plugins.module_utils.errors import RefusedError
-from plugins.filter.audit import audit_question, audit_screen
 from tests.integration.configured import Configured
 from tests.integration.plugins import REPOSITORY, run_plugin
 from tests.integration.servers import Authority, Cluster
@@ -80,11 +79,11 @@ def use(service: Configured) -> None:
         late.write("sys/wrapping/unwrap", {})
 
 
-def search(log_dir: Path, **question: str) -> list[str]:
+def search(log_dir: Path, **question: Any) -> list[str]:
     """Search the log as the playbook does. Return the lines of the answer."""
-    wanted = audit_question(defaultdict(str, question), [])["search"]
+    wanted = run_plugin("audit_question", **question)["search"]
     found = run_plugin("audit_log", file=str(log_dir / "audit.log"), **wanted).succeeded()
-    answer = audit_screen([{"vault_node_id": "one", "vault_server_audit_log": found.values}], wanted, [])
+    answer: str = run_plugin("audit_answer", nodes=[{"name": "one", "audit_log": found.values}], search=wanted)["screen"]
     return answer.splitlines()
 
 

@@ -131,7 +131,7 @@ def test_lost_answer_of_init_is_recognised(ceremony: Ceremony) -> None:
     assert "n1 is initialised, but neither the controller" in sentence
     assert "empty its Raft directory" in sentence
 
-    kept_by_node = ceremony.init(node_bundles=[{"node": "n1", "content": made}]).succeeded()
+    kept_by_node = ceremony.init(node_bundles={"n1": made}).succeeded()
     assert kept_by_node["changed"]
     assert ceremony.bundle_file.read_text() == made
 
@@ -214,7 +214,7 @@ def test_another_clusters_bundle_and_two_clusters_are_refused(
         wrong = ceremony.unseal("alice", "bob", bundle_file=str(other.bundle_file)).refused()
         assert "n3 does not accept the shares" in wrong
 
-        differing = [{"node": "n1", "content": other.bundle_file.read_text()}]
+        differing = {"n1": other.bundle_file.read_text()}
         assert "copies of the unseal bundle differ" in ceremony.init(node_bundles=differing).refused()
     finally:
         stray.stop()
@@ -239,7 +239,7 @@ def hand_over(ceremony: Ceremony) -> Result:
 
 
 def test_check_mode_uses_the_nodes_bundle_if_the_controller_has_none(ceremony: Ceremony) -> None:
-    nodes = [{"node": "n1", "content": ceremony.init().succeeded()["bundle"]}]
+    nodes = {"n1": ceremony.init().succeeded()["bundle"]}
     ceremony.bundle_file.unlink()
     found = ceremony.init(node_bundles=nodes, check_mode=True).succeeded()["bundle"]
     assert any("n1 needs" in text for text in ceremony.unseal(bundle=found, check_mode=True).succeeded()["messages"])
@@ -267,7 +267,7 @@ def test_first_root_token_is_revoked_once(ceremony: Ceremony) -> None:
     assert not ceremony.revoke_root("bob").succeeded()["changed"]
 
     # The nodes still have the previous copy. The newer one counts.
-    behind = [{"node": "n1", "content": valid}]
+    behind = {"n1": valid}
     assert ceremony.init(node_bundles=behind).succeeded()["root_token"]["state"] == "revoked"
 
     # After an interruption before the revocation was recorded, the next run uses the operators' own logins.

@@ -15,7 +15,6 @@ from typing import Any
 import pytest
 import yaml
 
-from plugins.filter.config import service_policies, service_roles
 from tests.integration.configured import Configured, declared
 from tests.integration.plugins import REPOSITORY
 from tests.integration.servers import Authority, Cluster, wait_for
@@ -37,8 +36,7 @@ def service(tmp_path_factory: pytest.TempPathFactory) -> Iterator[Configured]:
     try:
         made = Configured.start(cluster, REPOSITORY / "files/policies")
         declaration = declared(made.provider)
-        declaration["policies"].extend(service_policies(ORCHESTRATORS))
-        declaration["roles"].extend(service_roles(ORCHESTRATORS))
+        declaration["services"] = ORCHESTRATORS
         made.run(declaration).succeeded()
         root = made.client()
         root.write(f"secrets/users/{ADA}/app/db", {"password": PASSWORD, "port": 5432})

@@ -30,7 +30,6 @@ from endpoint_failover.state import StateFile
 
 from ansible_collections.egi.secrets.plugins.action import wait_for_site
 from ansible_collections.egi.secrets.plugins.module_utils.operate import drain_server
-from plugins.filter.config import service_roles
 from tests.integration.configured import Configured, declared
 from tests.integration.plugins import Result, run_plugin
 from tests.integration.servers import Authority, Cluster
@@ -158,8 +157,7 @@ def service(tmp_path_factory: pytest.TempPathFactory) -> Iterator[Service]:
     try:
         made = Configured.start(cluster, Path(shutil.copytree(POLICIES, directory / "policies")))
         declaration = declared(made.provider)
-        declaration["policies"].append({"name": "service-checker", "file": "service-checker.hcl"})
-        declaration["roles"].extend(service_roles([{"name": "checker", "addresses": ["127.0.0.1"]}]))
+        declaration["services"] = [{"name": "checker", "addresses": ["127.0.0.1"]}]
         made.run(declaration).succeeded()
         service = Service(made, directory, servers.free_port(list(SITES.values())))
         with ExitStack() as stack:

@@ -48,8 +48,7 @@ class Rekey:
 
     def compare(self, **arguments: Any) -> Result:
         """Compare the copies of the bundle, and copy the newest one to the nodes, as every playbook does first."""
-        copies = [{"node": name, "content": text} for name, text in self.copies.items()]
-        result = self.ceremony.init(node_bundles=copies, operators=self.operators, **arguments).succeeded()
+        result = self.ceremony.init(node_bundles=self.copies, operators=self.operators, **arguments).succeeded()
         self.copies = dict.fromkeys(self.copies, result["bundle"])
         return result
 
@@ -413,7 +412,7 @@ def test_older_copies_are_updated_and_those_of_other_clusters_refused(rekey: Rek
 
     other = json.loads(behind["n3"])
     other["created"] = "2020-01-01T00:00:00Z"
-    copies = [{"node": "n1", "content": rekey.copies["n1"]}, {"node": "n3", "content": json.dumps(other)}]
+    copies = {"n1": rekey.copies["n1"], "n3": json.dumps(other)}
     assert "copies of the unseal bundle differ" in rekey.ceremony.init(node_bundles=copies).refused()
 
 

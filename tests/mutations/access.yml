@@ -133,19 +133,19 @@
   test: tests/integration/test_access.py::test_lifetime_of_the_role_configurator
 - fault: A star among the operators or clients lets anybody in
   promise: docs/variables.md, vault_config_operators
-  file: plugins/filter/config.py
+  file: plugins/module_utils/reconcile/settings.py
   old: '"*" in value or not value.strip()'
   new: not value.strip()
   test: tests/unit/test_config.py::test_login_for_nobody_or_everybody_is_refused
 - fault: With no client named, tokens of every service are accepted
   promise: docs/variables.md, vault_config_client_ids
-  file: plugins/filter/config.py
+  file: plugins/module_utils/reconcile/settings.py
   old: if not client_ids
   new: if client_ids is None
   test: tests/unit/test_config.py::test_login_for_nobody_or_everybody_is_refused
 - fault: Subjects of any form become names of folders
   promise: docs/security.md, "It must match vault_config_subjects"
-  file: plugins/filter/config.py
+  file: plugins/module_utils/reconcile/settings.py
   old: '\*@[A-Za-z0-9.-]+'
   new: ".*"
   test: tests/unit/test_config.py::test_login_for_nobody_or_everybody_is_refused
@@ -189,13 +189,13 @@
   test: tests/integration/test_access.py::test_lifetimes_of_logins
 - fault: Nobody signs in to the web page on port 443
   promise: docs/runbooks/stand-up.md
-  file: plugins/filter/config.py
+  file: plugins/filter/hosts.py
   old: '"" if int(port) == _HTTPS else '
   new: ""
   test: tests/unit/test_config.py::test_redirect_uris_for_every_name_and_port
 - fault: Nobody signs in at a generic name that the inventory has in capitals
   promise: docs/runbooks/stand-up.md
-  file: plugins/filter/config.py
+  file: plugins/filter/hosts.py
   old: name.lower()
   new: name
   test: tests/unit/test_config.py::test_redirect_uris_for_every_name_and_port
@@ -257,19 +257,19 @@
   test: tests/integration/test_access.py::test_access_matrix[checker]
 - fault: Services can do what every person's token can
   promise: docs/access.md, "Each has the rights for one task"
-  file: plugins/filter/config.py
+  file: plugins/module_utils/reconcile/settings.py
   old: '"token_no_default_policy": True'
   new: '"token_no_default_policy": False'
   test: tests/unit/test_config.py::test_service_logs_in_from_its_addresses_only
 - fault: The token of a service works from anywhere
   promise: docs/access.md, "from declared addresses only"
-  file: plugins/filter/config.py
+  file: plugins/module_utils/reconcile/settings.py
   old: '"token_bound_cidrs": _blocks(service["name"], service["addresses"])'
   new: '"token_bound_cidrs": []'
   test: tests/unit/test_config.py::test_service_logs_in_from_its_addresses_only
 - fault: A service with an empty list of addresses logs in from anywhere
   promise: docs/access.md, "from declared addresses only"
-  file: plugins/filter/config.py
+  file: plugins/module_utils/reconcile/settings.py
   old: if not listed
   new: if listed is None
   test: tests/unit/test_config.py::test_invalid_addresses_are_refused
@@ -541,28 +541,28 @@
   test: tests/unit/fedcloud_client/test_wrapper.py::test_tokens_are_refused_as_settings
 - fault: A VM goes on trusting a CA that is declared no longer
   promise: docs/client.md, What the role puts on a VM
-  file: roles/fedcloud_client/files/read_state.py
-  old: if path.stem not in declared]
-  new: if not path.stem]
-  test: tests/unit/fedcloud_client/test_trust.py::test_all_files_are_removed_without_declared_cas
+  file: roles/fedcloud_client/tasks/trust.yml
+  old: "state: absent"
+  new: "state: file"
+  test: tests/integration/test_vm.py::test_a_vm_trusts_the_declared_cas_also_after_an_interrupted_run
 - fault: A run that was cut off while it changed a VM's CAs is taken for one that was done
   promise: docs/client.md, What the role puts on a VM
-  file: roles/fedcloud_client/files/read_state.py
-  old: recorded == "".join(declared.values())
-  new: "True"
-  test: tests/unit/fedcloud_client/test_trust.py::test_interrupted_run_is_completed_by_the_next
+  file: roles/fedcloud_client/tasks/trust.yml
+  old: "  register: __fedcloud_client_store\n"
+  new: "  register: __fedcloud_client_store\n  when: __fedcloud_client_old_cas.matched > 0\n"
+  test: tests/integration/test_vm.py::test_a_vm_trusts_the_declared_cas_also_after_an_interrupted_run
 - fault: rotate-tls ends where a user's VM is down
   promise: docs/runbooks/rotate-tls.md
   file: roles/fedcloud_client/tasks/read-trusted-cas.yml
   old: "ignore_unreachable: true"
   new: "ignore_unreachable: false"
-  test: tests/unit/fedcloud_client/test_trusted.py::test_playbook_continues_without_the_vm
+  test: tests/integration/test_vm.py::test_playbook_continues_without_the_vm
 - fault: With UMASK 027 on a VM only root can run the client, and no run repairs it
   promise: The client works for all users when the host has UMASK 027
-  file: roles/fedcloud_client/files/read_state.py
-  old: OTHERS_ENTER = 0o005
-  new: OTHERS_ENTER = 0o000
-  test: tests/unit/fedcloud_client/test_trust.py::test_environment_that_only_root_can_use_is_not_complete
+  file: roles/python_environment/tasks/main.yml
+  old: "-u, nobody"
+  new: "-u, root"
+  test: tests/integration/test_vm.py::test_environment_that_only_root_can_use_is_not_complete
 
 # --- secrets for VMs
 - fault: A service on a VM starts without its secrets
@@ -597,7 +597,7 @@
   test: tests/integration/test_delivery.py::test_an_orchestrator_may_do_nothing_else
 - fault: An orchestrator can be given the secrets of all VOs, or of people
   promise: docs/orchestrators.md, "The members of the VO decide"
-  file: plugins/filter/config.py
+  file: plugins/module_utils/reconcile/settings.py
   old: if not _VO_SECRET.fullmatch(path)
   new: if not path
   test: tests/unit/test_config.py::test_orchestrators_get_secrets_of_named_vos_only

@@ -151,7 +151,7 @@
   file: roles/fedcloud_client/tasks/read-trusted-cas.yml
   old: "ignore_unreachable: true"
   new: "ignore_unreachable: false"
-  test: tests/unit/fedcloud_client/test_trusted.py::test_playbook_continues_without_the_vm
+  test: tests/integration/test_vm.py::test_playbook_continues_without_the_vm
 
 - fault: site.yml goes to another CA in one go, and locks users out.
   promise: docs/architecture.md, a new CA takes three runs
@@ -162,45 +162,45 @@
 
 - fault: site.yml puts a new certificate on all nodes at once, untried.
   promise: docs/runbooks/stand-up.md
-  file: plugins/filter/tls.py
-  old: return not error and served["sha256"] != new["sha256"]
-  new: return False
-  test: tests/unit/test_tls_filters.py::test_certificates_that_are_left_to_rotate_tls
+  file: roles/vault_server/vars/main/internal.yml
+  old: "(not vault_server_state.tls.error and"
+  new: "(false and"
+  test: tests/unit/test_role_variables.py::test_certificates_that_are_left_to_rotate_tls
 
 - fault: An older checkout puts older certificates back without a word.
   promise: docs/runbooks/rotate-tls.md, what it refuses
-  file: plugins/filter/tls.py
+  file: plugins/plugin_utils/tls_rotation.py
   old: if declared["not_before_seconds"] < served["not_before_seconds"]
   new: if not declared
-  test: tests/unit/test_tls_filters.py::test_older_certificate_is_refused
+  test: tests/unit/test_tls_rotation.py::test_older_certificate_is_refused
 
 - fault: Where a certificate has ended, site.yml refuses to bring a new one.
   promise: docs/runbooks/rotate-tls.md, if a run is interrupted
-  file: plugins/filter/tls.py
+  file: plugins/plugin_utils/tls_rotation.py
   old: if not tls["served"] or tls["served"]["days_left"] < 0
   new: if not tls["served"]
-  test: tests/unit/test_tls_filters.py::test_expired_certificate_can_be_replaced_in_one_step
+  test: tests/unit/test_tls_rotation.py::test_expired_certificate_can_be_replaced_in_one_step
 
 - fault: Where a CA has ended and its certificates have not, site.yml refuses to bring new ones.
   promise: docs/runbooks/rotate-tls.md, when it stops halfway
-  file: plugins/filter/tls.py
+  file: plugins/plugin_utils/tls_rotation.py
   old: if issuers and all(
   new: if not issuers and all(
-  test: tests/unit/test_tls_filters.py::test_certificate_of_an_expired_ca_can_be_replaced_in_one_step
+  test: tests/unit/test_tls_rotation.py::test_certificate_of_an_expired_ca_can_be_replaced_in_one_step
 
 - fault: A new certificate is blamed for a listener that did not answer before.
   promise: docs/runbooks/rotate-tls.md, what it refuses
-  file: plugins/filter/tls.py
+  file: plugins/plugin_utils/tls_rotation.py
   old: if each["certificate"] is None
   new: if each["certificate"] == {}
-  test: tests/unit/test_tls_filters.py::test_listener_that_does_not_answer
+  test: tests/unit/test_tls_rotation.py::test_listener_that_does_not_answer
 
 - fault: The active node gets its new certificate before the standbys.
   promise: docs/runbooks/rotate-tls.md, new certificates of the same CA
-  file: plugins/filter/tls.py
+  file: plugins/plugin_utils/tls_rotation.py
   old: ", key=_is_active)"
   new: ", key=_is_active, reverse=True)"
-  test: tests/unit/test_tls_filters.py::test_active_node_is_last
+  test: tests/unit/test_tls_rotation.py::test_active_node_is_last
 
 - fault: A run that is killed while it puts an old certificate back loses the old key.
   promise: docs/runbooks/rotate-tls.md, when it stops halfway
@@ -305,10 +305,10 @@
 
 - fault: A configuration that the release that runs does not accept is written, and a node that crashes does not start again.
   promise: docs/runbooks/upgrade-cluster.md, what can go wrong
-  file: plugins/filter/products.py
-  old: sorted(current | {version})
-  new: "[version]"
-  test: tests/unit/test_filters.py::test_releases_that_check_a_new_configuration
+  file: roles/vault_server/vars/main/internal.yml
+  old: "(__vault_server_current_if_installed + [vault_version])"
+  new: "[vault_version]"
+  test: tests/unit/test_role_variables.py::test_releases_that_check_a_new_configuration
 
 - fault: A host joins with an older release than members run.
   promise: docs/runbooks/replace-site.md, what it refuses
@@ -326,17 +326,17 @@
 
 - fault: A crash upgrades a node before its turn.
   promise: docs/runbooks/upgrade-cluster.md
-  file: plugins/filter/products.py
-  old: current if current in versions["installed"] else
-  new: ""
-  test: tests/unit/test_filters.py::test_the_next_start_runs_what_the_node_has_until_its_turn
+  file: roles/vault_server/vars/main/internal.yml
+  old: "__vault_server_current_if_installed[0]"
+  new: "[][0]"
+  test: tests/unit/test_role_variables.py::test_the_next_start_runs_what_the_node_has_until_its_turn
 
 - fault: A server does not start after a reboot, since the link to its release leads nowhere.
   promise: A server starts again after a reboot
-  file: plugins/filter/products.py
-  old: current if current in versions["installed"] else
-  new: current or
-  test: tests/unit/test_filters.py::test_the_next_start_runs_what_the_node_has_until_its_turn
+  file: roles/vault_server/vars/main/internal.yml
+  old: "intersect(__vault_server_versions.installed)"
+  new: "select"
+  test: tests/unit/test_role_variables.py::test_the_next_start_runs_what_the_node_has_until_its_turn
 
 # What the inventory says of the nodes, and what hosts must have
 
@@ -432,10 +432,10 @@
 
 - fault: HashiCorp Vault cannot be deployed, since a command that it does not have is to judge its configuration.
   promise: docs/architecture.md, product differences in one file
-  file: plugins/module_utils/products.py
-  old: if not self.validate
-  new: if self.validate is None
-  test: tests/unit/module_utils/test_products.py::test_vault_has_no_command_that_checks_a_configuration
+  file: roles/vault_server/vars/main/internal.yml
+  old: "if __vault_server_profile.validate else []"
+  new: ""
+  test: tests/unit/test_role_variables.py::test_vault_has_no_command_that_checks_a_configuration
 
 - fault: HashiCorp Vault does not start, since its configuration has OpenBao's audit devices.
   promise: docs/security.md, audit
@@ -951,13 +951,6 @@
   new: 'if not given["lease"]:'
   test: tests/integration/test_lock.py::test_a_lock_that_cannot_be_renewed_is_released
 
-- fault: On a controller east or west of UTC, the lock expires before it is renewed.
-  promise: docs/runbooks/two-operators.md, how it works
-  file: roles/vault_cluster/vars/main.yml
-  old: now().timestamp()
-  new: now(utc=true).timestamp()
-  test: tests/unit/test_told.py::test_a_lock_is_renewed_after_a_third_of_its_lease_wherever_the_controller_is
-
 # Upgrades and rolling restarts
 
 - fault: An older server opens data that a newer one has written.
@@ -1018,24 +1011,24 @@
 
 - fault: Nodes are restarted while another operator works on a site.
   promise: docs/runbooks/upgrade-cluster.md
-  file: plugins/filter/rolling.py
-  old: if site in sites and hold["by"] != holder
-  new: if site in sites and hold["by"] == holder
-  test: tests/unit/test_filters.py::test_the_holds_of_others
+  file: roles/rolling_restart/vars/main.yml
+  old: "rejectattr('value.by'"
+  new: "selectattr('value.by'"
+  test: tests/unit/test_role_variables.py::test_only_holds_of_others_on_present_sites_stop_a_restart
 
 - fault: The hold of a site that was removed keeps upgrades from running.
   promise: docs/runbooks/replace-site.md, when it stops halfway
-  file: plugins/filter/rolling.py
-  old: if site in sites and hold["by"] != holder
-  new: if hold["by"] != holder
-  test: tests/unit/test_filters.py::test_the_hold_of_a_removed_site_is_ignored
+  file: roles/rolling_restart/vars/main.yml
+  old: " | selectattr('key', 'in', __rolling_restart_sites)"
+  new: ""
+  test: tests/unit/test_role_variables.py::test_only_holds_of_others_on_present_sites_stop_a_restart
 
 - fault: A server process that does not answer is neither waited for nor rolled back.
   promise: upgrade-cluster.yml waits for a server process that does not answer, or rolls it back
   file: roles/rolling_restart/vars/main.yml
   old: "(vault_server_state.server or {}).get('health') is mapping"
   new: "vault_server_state.running"
-  test: tests/unit/test_rolling_restart.py::test_a_process_that_does_not_answer_counts_as_stopped
+  test: tests/unit/test_role_variables.py::test_a_process_that_does_not_answer_counts_as_stopped
 
 - fault: The active node is stopped before another one is active.
   promise: docs/runbooks/upgrade-cluster.md, what it does

@@ -632,10 +632,10 @@
   test: tests/integration/test_operate.py::test_a_hold_lasts_and_is_not_cut_short
 - fault: The hold of a site that was removed keeps upgrade-cluster.yml from running.
   promise: docs/runbooks/replace-site.md, When it stops halfway
-  file: plugins/filter/rolling.py
-  old: if site in sites and hold["by"] != holder
-  new: if hold["by"] != holder
-  test: tests/unit/test_filters.py::test_the_hold_of_a_removed_site_is_ignored
+  file: roles/rolling_restart/vars/main.yml
+  old: " | selectattr('key', 'in', __rolling_restart_sites)"
+  new: ""
+  test: tests/unit/test_role_variables.py::test_only_holds_of_others_on_present_sites_stop_a_restart
 
 # --- Connection limits
 - fault: One address can use up all TCP connections of a DNS server, and no name can be moved.

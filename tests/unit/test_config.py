@@ -1,24 +1,25 @@
-"""Filters of the role vault_config, and reports of a plan."""
+"""Settings of the role vault_config, and reports of a plan."""
 
 from __future__ import annotations
 
 import pytest
-from ansible.errors import AnsibleFilterError
 
+from ansible_collections.egi.secrets.plugins.module_utils.errors import DeclarationError
+from ansible_collections.egi.secrets.plugins.module_utils.reconcile import settings
 from ansible_collections.egi.secrets.plugins.module_utils.reconcile.objects import DeclaredObject, Ident
 from ansible_collections.egi.secrets.plugins.module_utils.reconcile.plan import Plan, Step
 from ansible_collections.egi.secrets.plugins.module_utils.reconcile.report import diff_of, kept_objects, steps_of
-from plugins.filter import config
+from plugins.filter.hosts import web_redirect_uris
 
 SERVICES = [{"name": "backup", "addresses": ["192.0.2.1", "192.0.2.128/25", "2001:db8::1"]}]
 
 
 def test_service_has_one_policy() -> None:
-    assert config.service_policies(SERVICES) == [{"name": "service-backup", "file": "service-backup.hcl"}]
+    assert [policy["file"] for policy in settings.service_policies(SERVICES)] == ["service-backup.hcl"]
 
 
 def test_service_logs_in_from_its_addresses_only() -> None:
-    [role] = config.service_roles(SERVICES)
+    [role] = settings.service_roles(SERVICES)
     blocks = ["192.0.2.1/32", "192.0.2.128/25", "2001:db8::1/128"]
     assert (role["auth"], role["name"]) == ("approle", "backup")
     assert role["settings"]["token_policies"] == ["service-backup"]
@@ -27,25 +28,25 @@ def test_service_logs_in_from_its_addresses_only() -> None:
 
 
 def test_invalid_addresses_are_refused() -> None:
-    with pytest.raises(AnsibleFilterError, match="Write IP addresses"):
-        config.service_roles([{"name": "backup", "addresses": ["nowhere"]}])
-    with pytest.raises(AnsibleFilterError, match="has no addresses, so it could log in from anywhere"):
-        config.service_roles([{"name": "backup", "addresses": []}])
+    with pytest.raises(DeclarationError, match="Write IP addresses"):
+        settings.service_roles([{"name": "backup", "addresses": ["nowhere"]}])
+    with pytest.raises(DeclarationError, match="has no addresses, so it could log in from anywhere"):
+        settings.service_roles([{"name": "backup", "addresses": []}])
 
 
 @pytest.mark.parametrize(
     "path", ["secrets/*", "secrets/vos/*", "secrets/vos/+/app", "secrets/users/ada@egi.eu/app", "secrets/vos/vo.one"]
 )
 def test_orchestrators_get_secrets_of_named_vos_only(path: str) -> None:
-    with pytest.raises(AnsibleFilterError, match="Write secrets/vos/<vo>/<path>"):
-        config.service_policies([{"name": "im", "secrets": [path]}])
+    with pytest.raises(DeclarationError, match="Write secrets/vos/<vo>/<path>"):
+        settings.service_policies([{"name": "im", "secrets": [path]}])
 
 
 def test_lifetimes_have_bounds() -> None:
     sound = [["vault_config_configurator_ttl", "20m", "5m", "1h"]]
-    assert config.lifetime_problems(sound) == []
+    assert settings.lifetime_problems(sound) == []
     for given, words in (("0", "Set it to 5m to 1h"), ("8760h", "Set it to 5m to 1h"), ("soon", "Set it to a duration")):
-        assert words in " ".join(config.lifetime_problems([["vault_config_configurator_ttl", given, "5m", "1h"]]))
+        assert words in " ".join(settings.lifetime_problems([["vault_config_configurator_ttl", given, "5m", "1h"]]))
 
 
 def test_redirect_uris_for_every_name_and_port() -> None:
@@ -58,7 +59,7 @@ def test_redirect_uris_for_every_name_and_port() -> None:
             "vault_server_extra_ports": [8200, 8443],
         },
     ]
-    addresses = [uri.removesuffix("/ui/vault/auth/oidc/oidc/callback") for uri in config.web_redirect_uris(members)]
+    addresses = [uri.removesuffix("/ui/vault/auth/oidc/oidc/callback") for uri in web_redirect_uris(members)]
     assert sorted(addresses) == [
         "http://localhost:8250/oidc/callback",
         "https://one.test:8200",
@@ -76,7 +77,7 @@ ISSUER = "https://aai.egi.eu/auth/realms/egi"
 
 
 def test_valid_login_has_no_problems() -> None:
-    assert config.login_problems(OPERATORS, ISSUER, ["cli"], "*@egi.eu") == []
+    assert settings.login_problems(OPERATORS, ISSUER, ["cli"], "*@egi.eu") == []
 
 
 @pytest.mark.parametrize(
@@ -96,7 +97,7 @@ def test_valid_login_has_no_problems() -> None:
 def test_login_for_nobody_or_everybody_is_refused(
     operators: list[dict[str, str]], issuer: str, clients: list[str], subjects: str, words: str
 ) -> None:
-    assert words in " ".join(config.login_problems(operators, issuer, clients, subjects))
+    assert words in " ".join(settings.login_problems(operators, issuer, clients, subjects))
 
 
 PLAN = Plan(

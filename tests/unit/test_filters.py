@@ -10,7 +10,8 @@ import pytest
 from ansible_collections.egi.secrets.plugins.module_utils.bundle import Bundle, RootToken
 from ansible_collections.egi.secrets.plugins.module_utils.keys import Pending, RecordedAttempt, Share
 from ansible_collections.egi.secrets.plugins.plugin_utils.service_status import service_status
-from plugins.filter import cluster, products, rolling
+from plugins.filter.hosts import raft_members
+from tests.integration.plugins import run_plugin
 
 
 @pytest.mark.parametrize(("names", "told"), [([{"name": "vault.example"}], True), ([], False), (None, False)])
@@ -76,67 +77,22 @@ def test_a_host_without_a_server_is_not_the_active_node() -> None:
         {"vault_node_id": name, "vault_api_address": f"https://{name}:8200", "vault_server_state": state}
         for name, state in states.items()
     ]
-    unlisted_members = cluster.unlisted_members
-    assert unlisted_members(hosts[:2]) == ["https://c:8200"]
-    assert unlisted_members(hosts) == [], "e was not reached and may be the active node"
-
-
-def test_the_holds_of_others() -> None:
-    holds = {"infn": {"by": "alice", "why": ""}, "ifca": {"by": "bob", "why": "new disks"}, "iisas": {"by": "", "why": ""}}
-    sites = ["iisas", "infn", "ifca"]
-    assert rolling.holds_of_others(holds, "alice", sites) == [
-        "ifca is held by bob (new disks).",
-        "iisas is held by somebody (no reason given).",
-    ]
-
-
-def test_the_hold_of_a_removed_site_is_ignored() -> None:
-    holds = {"infn": {"by": "alice", "why": ""}, "ifca": {"by": "bob", "why": "it moves"}}
-    assert rolling.holds_of_others(holds, "alice", ["iisas", "infn"]) == []
+    assert raft_members(hosts[:2])["unlisted"] == ["https://c:8200"]
+    assert raft_members(hosts)["unlisted"] == [], "e was not reached and may be the active node"
 
 
 def member(running: str | None) -> dict[str, object]:
     state: dict[str, object] = {"versions": {"running": running}, "server": None, "restart_pending": [], "filesystems": {}}
-    return {"inventory_hostname": "infn", "site_name": "infn", "vault_version": "2.7.1", "vault_server_state": state}
+    return {
+        "name": str(running),
+        "inventory_hostname": "infn",
+        "site_name": "infn",
+        "vault_version": "2.7.1",
+        "vault_server_state": state,
+    }
 
 
 def test_a_new_member_may_not_be_older_than_the_others() -> None:
-    problems = rolling.rolling_version_problems([member(None), member("2.7.2")], "openbao")
-    assert len(problems) == 1
-    assert "which is older" in problems[0]
-    assert rolling.rolling_version_problems([member(None), member("2.6.0")], "openbao") == []
-    assert rolling.rolling_plan([member("2.6.0"), member("2.7.2")])["newest"] == "2.7.2"
-
-
-@pytest.mark.parametrize(
-    ("installed", "current", "checkers"),
-    [
-        ([], None, ["2.7.2"]),
-        (["2.7.2"], "2.7.2", ["2.7.2"]),
-        (["2.6.2", "2.7.2"], "2.6.2", ["2.6.2", "2.7.2"]),  # the next start runs 2.6.2 until the rolling restart
-        (["2.7.2"], "2.6.2", ["2.7.2"]),  # 2.6.2 was removed by hand
-    ],
-)
-def test_releases_that_check_a_new_configuration(installed: list[str], current: str | None, checkers: list[str]) -> None:
-    state = {"versions": {"installed": installed, "current": current, "running": None}}
-
-    commands = products.product_checkers("openbao", state, "2.7.2")
-
-    assert [command[0] for command in commands] == [f"/opt/openbao/{version}/bao" for version in checkers]
-
-
-@pytest.mark.parametrize(
-    ("installed", "current", "running", "starts"),
-    [
-        ([], None, None, "2.7.2"),
-        (["2.6.2", "2.7.2"], "2.6.2", "2.6.2", "2.6.2"),
-        (["2.6.2", "2.7.2"], "2.6.2", None, "2.6.2"),  # after a crash, too
-        (["2.6.2", "2.7.2"], "nowhere", "2.6.2", "2.6.2"),
-        (["2.7.2"], "nowhere", None, "2.7.2"),
-    ],
-)
-def test_the_next_start_runs_what_the_node_has_until_its_turn(
-    installed: list[str], current: str | None, running: str | None, starts: str
-) -> None:
-    state = {"versions": {"installed": installed, "current": current, "running": running}}
-    assert products.next_release(state, "2.7.2") == starts
+    assert "which is older" in run_plugin("validate", what="versions", nodes=[member(None), member("2.7.2")]).refused()
+    run_plugin("validate", what="versions", nodes=[member(None), member("2.6.0")]).succeeded()
+    assert run_plugin("plan_restarts", nodes=[member("2.6.0"), member("2.7.2")])["newest"] == "2.7.2"

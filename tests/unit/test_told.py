@@ -2,8 +2,6 @@
 
 from __future__ import annotations
 
-import time
-from collections.abc import Iterator
 from pathlib import Path
 from typing import Any
 
@@ -81,24 +79,6 @@ def test_discarding_reports_a_cancelled_attempt(cancelled: bool, check_mode: boo
 def test_discarding_reports_what_the_next_run_will_revoke() -> None:
     message = discarded(cancelled=False, check_mode=False)[0]
     assert "To revoke the token, run playbooks/operate/generate-root.yml" in message
-
-
-@pytest.fixture(params=["Asia/Tokyo", "America/New_York"])
-def abroad(request: pytest.FixtureRequest) -> Iterator[None]:
-    """A controller east or west of UTC."""
-    with pytest.MonkeyPatch.context() as patch:
-        patch.setenv("TZ", request.param)
-        time.tzset()
-        yield
-    time.tzset()
-
-
-@pytest.mark.usefixtures("abroad")
-@pytest.mark.parametrize(("age", "old"), [(10, False), (300, True)])
-def test_a_lock_is_renewed_after_a_third_of_its_lease_wherever_the_controller_is(age: int, old: bool) -> None:
-    lock = {"held": True, "asked": time.time() - age}
-    text = variables_of("vault_cluster")["__vault_cluster_lock_renewal_due"]
-    assert told(text, vault_cluster_lock=lock, vault_cluster_lock_lease=600) is old
 
 
 UNSEALED, SEALED = {"health": {"sealed": False}, "leader": {"is_self": False}}, {"health": {"sealed": True}, "leader": None}

@@ -4,16 +4,11 @@
   ansible.builtin.import_tasks: read-status.yml
 
 - name: Choose the backup
-  ansible.builtin.set_fact:
-    __backup_to_open: "{{ ansible_play_hosts | map('extract', hostvars) | egi.secrets.backup_to_open(backup_folder, backup_before) }}"
+  egi.secrets.choose_backup:
+    folder: "{{ backup_folder }}"
+    before: "{{ backup_before }}"
   run_once: true
-
-- name: Check that there is a backup to open
-  ansible.builtin.assert:
-    that: not __backup_to_open.problem
-    fail_msg: "{{ __backup_to_open.problem }}"
-    quiet: true
-  run_once: true
+  register: __backup_to_open
 
 # Its log says why it failed. It ends when it was used, or after a day.
 - name: Restore the backup to a temporary server

@@ -20,4 +20,4 @@
         group: bind
         mode: "0640"
         validate: [[named-checkzone, -i, local, "{{ dns_zone }}", "%s"]]
-  when: __dns_server_state.installed or not ansible_check_mode
+  when: __dns_server_installed or not ansible_check_mode

@@ -5,23 +5,31 @@
       - path: /etc/systemd/system/named.service.d/hardening.conf
         content: "{{ lookup('ansible.builtin.template', 'hardening.conf.j2') }}"
 
+# A host that has its packages can be repaired while no Debian mirror can be reached.
+- name: List the installed packages
+  ansible.builtin.package_facts:
+
 - name: Install missing packages
   ansible.builtin.apt:
-    name: [bind9, bind9-dnsutils, python3-dnspython]
+    name: "{{ __dns_server_packages }}"
     update_cache: true  # always: a new host can have recent but empty package lists
     install_recommends: false
-  when: not __dns_server_state.installed
+  when: not __dns_server_installed
 
 - name: Create the TSIG key for this role's own updates
   ansible.builtin.command:
     argv:
       - sh
       - -c
-      - umask 077 && head -c 32 /dev/urandom | base64 -w 0 > "$0.part" && mv "$0.part" "$0" && cat "$0"
+      - umask 077 && head -c 32 /dev/urandom | base64 -w 0 > "$0.part" && mv "$0.part" "$0"
       - /etc/bind/operator.key
+    creates: /etc/bind/operator.key
   register: __dns_server_new_key
-  changed_when: true
+  when: __dns_server_is_primary
+
+- name: Read that key
+  ansible.builtin.slurp:
+    src: /etc/bind/operator.key
+  register: __dns_server_key_file
   no_log: "{{ hide_secrets }}"
-  when:
-    - __dns_server_is_primary
-    - __dns_server_state.operator_key | length == 0
+  when: __dns_server_is_primary and not (ansible_check_mode and __dns_server_new_key is changed)

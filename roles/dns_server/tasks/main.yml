@@ -13,7 +13,7 @@
         mode: "0640"
         validate: [[named-checkconf, "%s"]]
   register: __dns_server_configured
-  when: __dns_server_state.installed or not ansible_check_mode
+  when: __dns_server_installed or not ansible_check_mode
 
 - name: Create missing zones on the primary
   ansible.builtin.include_tasks: create-zone.yml

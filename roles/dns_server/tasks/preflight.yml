@@ -33,14 +33,15 @@
   loop_control: { label: "{{ item.1 }}" }
   run_once: true
 
-- name: Read the state of the host
-  ansible.builtin.command:
-    argv: [/usr/bin/python3, "-", "{{ dns_server_kind }}", "{{ __dns_server_zone_names | to_json }}"]
-    stdin: "{{ lookup('ansible.builtin.file', 'read_state.py') }}"
-  register: __dns_server_read
-  changed_when: false
-  check_mode: false
-  no_log: "{{ hide_secrets }}"
+- name: Look for the zone files
+  ansible.builtin.stat:
+    path: "{{ '/var/lib/bind' if __dns_server_is_primary else '/var/cache/bind' }}/{{ item }}.db"
+  loop: "{{ __dns_server_zone_names }}"
+  register: __dns_server_zone_files
+
+- name: Remember which zones the host has
+  ansible.builtin.set_fact:
+    __dns_server_has_zones: "{{ __dns_server_zone_files.results | selectattr('stat.exists') | map(attribute='item') }}"
 
 - name: Require all DNS servers before zones are created
   ansible.builtin.assert:

@@ -13,7 +13,7 @@
     state: "{{ 'restarted' if __dns_server_unit.stdout == 'yes' else 'started' }}"
     daemon_reload: "{{ __dns_server_unit.stdout == 'yes' }}"
   throttle: 1  # one server at a time, so that the others answer
-  when: __dns_server_state.installed or not ansible_check_mode
+  when: __dns_server_installed or not ansible_check_mode
 
 # In each run, because an interrupted one can have written the configuration without loading it.
 - name: Load the configuration

@@ -5,12 +5,13 @@ __dns_server_secondaries: "{{ __dns_server_hosts | selectattr('dns_server_kind',
 __dns_server_is_primary: "{{ dns_server_kind == 'primary' }}"
 __dns_server_zone_names: "{{ dns_server_zones | map(attribute='name') }}"
 
-__dns_server_state: "{{ __dns_server_read.stdout | from_json }}"
+__dns_server_packages: [bind9, bind9-dnsutils, python3-dnspython]
+__dns_server_installed: "{{ __dns_server_packages is subset(ansible_facts.packages) }}"  # before this run
 # TSIG key for the updates of this role. It is created on the primary and stays there.
-__dns_server_operator_key: "{{ __dns_server_new_key.stdout | default(__dns_server_state.operator_key, true) }}"
-__dns_server_missing_zones: "{{ __dns_server_zone_names | difference(__dns_server_state.zones) if __dns_server_is_primary else [] }}"
+__dns_server_operator_key: "{{ __dns_server_key_file.content | default('') | b64decode | trim }}"
+__dns_server_missing_zones: "{{ __dns_server_zone_names | difference(__dns_server_has_zones) if __dns_server_is_primary else [] }}"
 __dns_server_unreachable: "{{ groups['dns'] | difference(ansible_play_hosts) }}"
 # Addresses of the secondaries that have the zone dns_zone.
 __dns_server_holders: >-
   {{ ansible_play_hosts | map('extract', hostvars) | selectattr('dns_server_kind', 'eq', 'secondary')
-     | selectattr('__dns_server_read.stdout', 'search', '"' ~ dns_zone ~ '"') | map(attribute='dns_server_address') }}
+     | selectattr('__dns_server_has_zones', 'contains', dns_zone) | map(attribute='dns_server_address') }}

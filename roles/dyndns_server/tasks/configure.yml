@@ -14,7 +14,7 @@
         content: "{{ lookup('ansible.builtin.file', 'dyndns_gunicorn.py', rstrip=false) }}"
       - { path: /etc/dyndns, state: directory, group: dyndns, mode: "0750" }
       - { path: /var/backups/dyndns, state: directory, owner: dyndns, mode: "0700" }
-      - { path: "{{ __dyndns_server_current }}", state: link, target: "{{ __dyndns_server_environment }}" }
+      - { path: "{{ __dyndns_server_current }}", state: link, target: "{{ python_environment_home | basename }}" }
       - path: /etc/systemd/system/dyndns.service
         content: "{{ lookup('ansible.builtin.template', 'dyndns.service.j2') }}"
       - { path: /etc/systemd/system/nginx.service.d, state: directory }
@@ -57,7 +57,7 @@
     mode: "0644"
     validate: nginx -t -q -c %s
   register: __dyndns_server_nginx
-  when: __dyndns_server_state.nginx or not ansible_check_mode
+  when: ansible_facts.packages.nginx is defined or not ansible_check_mode
 
 - name: Create Django's secret key
   ansible.builtin.command:

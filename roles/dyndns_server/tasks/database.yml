@@ -3,7 +3,7 @@
     name: postgresql.service
     enabled: true
     state: started
-  when: __dyndns_server_state.packages or not ansible_check_mode
+  when: ansible_facts.packages.postgresql is defined or not ansible_check_mode
 
 - name: Create the database and its role
   ansible.builtin.command:

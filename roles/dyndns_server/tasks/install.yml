@@ -1,9 +1,13 @@
+# A host that has its packages can be repaired while no Debian mirror can be reached.
+- name: List the installed packages
+  ansible.builtin.package_facts:
+
 - name: Install missing packages
   ansible.builtin.apt:
     name: [postgresql, python3-venv]
     update_cache: true  # always: a new host can have recent but empty package lists
     install_recommends: false
-  when: not __dyndns_server_state.packages
+  when: "['postgresql', 'python3-venv'] is not subset(ansible_facts.packages)"
 
 - name: Install nginx, without starting Debian's example site
   ansible.builtin.apt:
@@ -11,7 +15,7 @@
     update_cache: true
     install_recommends: false
     policy_rc_d: 101
-  when: not __dyndns_server_state.nginx
+  when: ansible_facts.packages.nginx is not defined
 
 - name: Create the service's user
   ansible.builtin.user:
@@ -27,9 +31,7 @@
   ansible.builtin.include_role:
     name: python_environment
   vars:
-    python_environment_home: "{{ dyndns_server_install_dir }}/{{ __dyndns_server_environment }}"
+    python_environment_dir: "{{ dyndns_server_install_dir }}"
     python_environment_requirements: "{{ __dyndns_server_requirements }}"
-    python_environment_tarball: "{{ dyndns_server_cache_dir }}/packages-{{ __dyndns_server_environment }}.tar"
-    python_environment_tags: "{{ __dyndns_server_state.tags }}"
+    python_environment_cache_dir: "{{ dyndns_server_cache_dir }}"
     python_environment_source_packages: [nsupdate, django-referrer-policy]  # packages without wheels
-  when: not __dyndns_server_installed

@@ -1,4 +1,4 @@
-- name: Validate the settings, and read the state of the host
+- name: Validate the settings
   ansible.builtin.import_tasks: preflight.yml
 
 - name: Install the packages and the program

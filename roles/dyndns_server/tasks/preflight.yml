@@ -32,13 +32,11 @@
 
 - name: Check the certificate and the key
   egi.secrets.tls_files:
-    servers:
-      - name: "{{ inventory_hostname }}"
-        certificate_file: "{{ dyndns_server_certificate_file }}"
-        key_file: "{{ dyndns_server_key_file }}"
-        ca_file: "{{ __dyndns_server_ca_file }}"
-        names: ["{{ dyndns_server_name }}"]
-    keys: ["{{ __dyndns_server_key }}"]
+    certificate_file: "{{ dyndns_server_certificate_file }}"
+    key_file: "{{ dyndns_server_key_file }}"
+    ca_file: "{{ __dyndns_server_ca_file }}"
+    names: ["{{ dyndns_server_name }}"]
+    key: "{{ __dyndns_server_key }}"
     variables: [dyndns_server_certificate_file, dyndns_server_key_file, endpoint_failover_dyndns_ca_file]
   register: __dyndns_server_checked
   no_log: "{{ hide_secrets }}"
@@ -48,11 +46,3 @@
     that: __dyndns_server_checked.problems | length == 0
     fail_msg: "{{ __dyndns_server_checked.problems | join(' ') }} Nothing was changed."
     quiet: true
-
-- name: Read the state of the host
-  ansible.builtin.command:
-    argv: [/usr/bin/python3, "-", "{{ dyndns_server_install_dir }}"]
-    stdin: "{{ lookup('ansible.builtin.file', 'read_state.py') }}"
-  register: __dyndns_server_read
-  changed_when: false
-  check_mode: false

@@ -33,6 +33,6 @@
 
 - name: Remove old versions of the program
   ansible.builtin.file:
-    path: "{{ dyndns_server_install_dir }}/{{ item }}"
+    path: "{{ item }}"
     state: absent
-  loop: "{{ __dyndns_server_state.environments | difference([__dyndns_server_environment]) }}"
+  loop: "{{ python_environment_others.files | map(attribute='path') }}"

@@ -2,13 +2,9 @@
 
 # The included role python_environment reads this variable too, and has another role_path.
 __dyndns_server_requirements: "{{ role_path | dirname }}/dyndns_server/files/requirements.txt"
-__dyndns_server_state: "{{ __dyndns_server_read.stdout | from_json }}"
 # One directory for each version of the program and of Python. The link `current` selects one.
-__dyndns_server_environment: >-
-  {{ (lookup('ansible.builtin.file', __dyndns_server_requirements) ~ __dyndns_server_state.tags | join(' '))
-     | hash('sha256') | truncate(12, true, '') }}
 __dyndns_server_current: "{{ dyndns_server_install_dir }}/current"
-__dyndns_server_installed: "{{ __dyndns_server_environment in __dyndns_server_state.complete }}"
+__dyndns_server_installed: "{{ python_environment_check is not changed }}"  # before this run
 
 __dyndns_server_domains_without_key: >-
   {{ dyndns_server_domains | map(attribute='name')

@@ -1,25 +1,17 @@
 # Needs the reports from read-status.yml.
 - name: Check that the names can be moved
-  ansible.builtin.assert:
-    that: __endpoint_failover_objections | length == 0
-    fail_msg: "{{ __endpoint_failover_objections | join(' ') }} Nothing was changed."
-    quiet: true
-  vars:
-    __endpoint_failover_objections: >-
-      {{ __endpoint_failover_report | egi.secrets.move_problems(endpoint_failover_to, endpoint_failover_only) }}
+  egi.secrets.plan_moves:
+    to: "{{ endpoint_failover_to }}"
+    names: "{{ endpoint_failover_only }}"
   run_once: true
+  register: __endpoint_failover_plan
 
 - name: Move the names
   ansible.builtin.command:
     argv: >-
       {{ ['runuser', '-u', 'endpoint-failover', '--', '/usr/local/bin/endpoint-failover', 'move', '--to', endpoint_failover_to]
-         + (__endpoint_failover_moved_names | map('regex_replace', '^', '--name=') | list) }}
-  vars:
-    __endpoint_failover_movable: >-
-      {{ __endpoint_failover_report.names | dict2items | selectattr('value.candidates', 'contains', endpoint_failover_to)
-         | map(attribute='key') }}
-    __endpoint_failover_moved_names: "{{ endpoint_failover_only or __endpoint_failover_movable }}"
-  delegate_to: "{{ __endpoint_failover_reporting_host }}"
+         + (__endpoint_failover_plan.moves[endpoint_failover_to] | map('regex_replace', '^', '--name=') | list) }}
+  delegate_to: "{{ __endpoint_failover_plan.checker }}"
   run_once: true
   register: __endpoint_failover_move
   changed_when: __endpoint_failover_move.stdout_lines | length > 1  # the last line is the result, those before it the progress
@@ -37,7 +29,7 @@
 - name: Send a request to each name
   ansible.builtin.command:
     argv: [runuser, -u, endpoint-failover, --, /usr/local/bin/endpoint-failover, reach]
-  delegate_to: "{{ __endpoint_failover_reporting_host }}"
+  delegate_to: "{{ __endpoint_failover_plan.checker }}"
   run_once: true
   register: __endpoint_failover_reach
   changed_when: false

@@ -18,11 +18,9 @@
   run_once: true
 
 - name: Validate the settings of the checker
-  ansible.builtin.assert:
-    that: __endpoint_failover_problems | length == 0
-    fail_msg: >-
-      {{ __endpoint_failover_problems | join(' ') }} These settings come from endpoint_failover_names, endpoint_failover_check and
-      the other variables endpoint_failover_*. The checkers were not changed.
-    quiet: true
-  vars:
-    __endpoint_failover_problems: "{{ __endpoint_failover_settings | egi.secrets.failover_problems }}"
+  egi.secrets.validate:
+    what: checker
+    settings: "{{ __endpoint_failover_settings }}"
+    note: >-
+      These settings come from endpoint_failover_names, endpoint_failover_check and the other variables endpoint_failover_*. The checkers
+      were not changed.

@@ -2,7 +2,6 @@
   egi.secrets.host_files:
     files: "{{ __endpoint_failover_ca_files }}"
   register: __endpoint_failover_ca_files_written
-  when: endpoint_failover_trusted.content is defined
 
 - name: Start the checker with the new files
   ansible.builtin.include_tasks: start-run.yml

@@ -5,18 +5,7 @@
 __endpoint_failover_status_command: runuser -u endpoint-failover -- /usr/local/bin/endpoint-failover status --json --now
 
 # Settings.
-__endpoint_failover_settings: >-
-  {{ __endpoint_failover_variables | egi.secrets.failover_settings(__endpoint_failover_members) }}
-__endpoint_failover_variables:
-  site_name: "{{ site_name }}"
-  endpoint_failover_names: "{{ endpoint_failover_names }}"
-  endpoint_failover_dns_servers: "{{ endpoint_failover_dns_servers }}"
-  endpoint_failover_dns_primary: "{{ endpoint_failover_dns_primary }}"
-  endpoint_failover_dyndns_url: "{{ endpoint_failover_dyndns_url }}"
-  endpoint_failover_dyndns_address: "{{ endpoint_failover_dyndns_address }}"
-  endpoint_failover_dyndns_ca_file: "{{ endpoint_failover_dyndns_ca_file }}"
-  endpoint_failover_check: "{{ endpoint_failover_check }}"
-  endpoint_failover_fence: "{{ endpoint_failover_fence | bool }}"
+__endpoint_failover_settings: "{{ lookup('ansible.builtin.template', 'settings.json.j2') | from_json }}"
 __endpoint_failover_ca_files:
   - path: /etc/endpoint-failover/ca.crt
     content: "{{ lookup('egi.secrets.pem', vault_cluster_ca_file, variable='vault_cluster_ca_file') }}"
@@ -38,7 +27,3 @@ __endpoint_failover_changed: "{{ __endpoint_failover_files_written is changed or
 # Planned moves.
 __endpoint_failover_members: "{{ groups['vault'] | map('extract', hostvars) }}"
 __endpoint_failover_sites: "{{ __endpoint_failover_members | map(attribute='site_name') | list }}"
-__endpoint_failover_report: "{{ __endpoint_failover_members | egi.secrets.failover_report }}"
-__endpoint_failover_reporting_host: >-
-  {{ __endpoint_failover_members | selectattr('site_name', 'eq', __endpoint_failover_report.observer)
-     | map(attribute='inventory_hostname') | first }}

@@ -1,7 +1,6 @@
 - name: Write the corrections, the settings and the command
   egi.secrets.host_files:
     files:
-      - {path: "{{ fedcloud_client_install_dir }}", state: directory}
       - {path: "{{ __fedcloud_client_packages }}/fedcloudclient_mend", state: directory}
       - path: "{{ __fedcloud_client_packages }}/fedcloudclient_mend/__init__.py"
         content: "{{ lookup('ansible.builtin.file', 'fedcloudclient_mend/__init__.py') }}"
@@ -9,7 +8,7 @@
         content: "{{ lookup('ansible.builtin.file', 'fedcloudclient_mend/__main__.py') }}"
       - path: "{{ __fedcloud_client_packages }}/fedcloudclient_mend.pth"
         content: "{{ lookup('ansible.builtin.file', 'fedcloudclient_mend.pth') }}"
-      - {path: "{{ __fedcloud_client_current }}", state: link, target: "{{ __fedcloud_client_environment }}"}
+      - {path: "{{ __fedcloud_client_current }}", state: link, target: "{{ python_environment_home | basename }}"}
       - path: "{{ __fedcloud_client_profile }}"
         content: "{{ lookup('ansible.builtin.template', 'profile.sh.j2') }}"
       - path: /usr/local/bin/fedcloud
@@ -23,8 +22,8 @@
 - name: Update the trusted CAs
   ansible.builtin.import_tasks: trust.yml
 
-- name: Remove old environments and installation packages
+- name: Remove old environments
   ansible.builtin.file:
-    path: "{{ fedcloud_client_install_dir }}/{{ item }}"
+    path: "{{ item }}"
     state: absent
-  loop: "{{ __fedcloud_client_outdated + ([__fedcloud_client_environment ~ '/packages'] if not __fedcloud_client_installed else []) }}"
+  loop: "{{ python_environment_others.files | map(attribute='path') }}"

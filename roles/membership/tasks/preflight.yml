@@ -3,12 +3,9 @@
 
 # A host that joins gets the data of the active node, which an older release may not be able to read.
 - name: Refuse a version that is older than that of the members
-  ansible.builtin.assert:
-    that: __membership_problems | length == 0
-    fail_msg: "{{ __membership_problems | join(' ') }} Nothing was changed."
-    quiet: true
-  vars:
-    __membership_problems: "{{ ansible_play_hosts | map('extract', hostvars) | egi.secrets.rolling_version_problems(vault_product) }}"
+  egi.secrets.validate:
+    what: versions
+    note: Nothing was changed.
   run_once: true
 
 - name: Compare the members of Raft with the inventory

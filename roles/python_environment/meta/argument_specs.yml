@@ -5,24 +5,20 @@ argument_specs:
     description:
       - Downloads and verifies the packages on the controller, so the host needs no package index and no compiler. The
         environment is complete when it contains the file C(complete). Used by other roles.
+      - Sets C(python_environment_home), C(python_environment_python), C(python_environment_others) and C(python_environment_check).
     options:
-      python_environment_home:
+      python_environment_dir:
         type: path
         required: true
-        description: Directory of the environment. Existing content is removed first.
+        description: Directory with one environment for each version of the packages and of Python.
       python_environment_requirements:
         type: path
         required: true
         description: Requirements file on the controller, with hashes. It must contain pip.
-      python_environment_tarball:
+      python_environment_cache_dir:
         type: path
         required: true
-        description: Path on the controller for the archive with the verified packages.
-      python_environment_tags:
-        type: list
-        elements: str
-        required: true
-        description: Python version, machine type and minor version of glibc on the host, such as 3.11, x86_64, 36.
+        description: Directory on the controller for the archives with the verified packages.
       python_environment_source_packages:
         type: list
         elements: str

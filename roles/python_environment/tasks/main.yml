@@ -1,73 +1,53 @@
-# Creates a new environment and does not change the one in use. The file `complete` marks a complete environment.
-- name: Download and verify the packages on the controller
+# They determine which wheels can be installed.
+- name: Read the versions of Python and glibc, and the machine type
   ansible.builtin.command:
-    argv: "{{ [role_path ~ '/files/fetch-packages', ansible_playbook_python, python_environment_requirements,
-               python_environment_tarball] + python_environment_tags + python_environment_source_packages }}"
-    creates: "{{ python_environment_tarball }}"
-  delegate_to: localhost
-  become: false
+    argv:
+      - /usr/bin/python3
+      - -c
+      - import platform as p; print(".".join(p.python_version_tuple()[:2]), p.machine(), p.libc_ver()[1].split(".")[1])
+  register: __python_environment_platform
+  changed_when: false
+  check_mode: false
+
+- name: Choose a directory for these versions and these packages
+  ansible.builtin.set_fact:
+    python_environment_python: "{{ __python_environment_platform.stdout.split() | first }}"
+    python_environment_home: "{{ python_environment_dir }}/{{ (__python_environment_versions | hash('sha256'))[:12] }}"
   vars:
-    ansible_connection: local
-    ansible_python_interpreter: "{{ ansible_playbook_python }}"
-  throttle: 1  # similar hosts use the same archive
+    __python_environment_versions: >-
+      {{ lookup('ansible.builtin.file', python_environment_requirements) ~ __python_environment_platform.stdout }}
+
+- name: Require Python 3.11
+  ansible.builtin.assert:
+    that: python_environment_python is version('3.11', '>=')
+    fail_msg: "{{ inventory_hostname }} has Python {{ python_environment_python }}, but needs 3.11 or later. Use Debian 12 or later."
+    quiet: true
+
+- name: Create the directory of all environments
+  ansible.builtin.file:
+    path: "{{ python_environment_dir }}"
+    state: directory
+    owner: root
+    group: root
+    mode: "0755"
+
+- name: Find other environments, which the caller removes when they are no longer used
+  ansible.builtin.find:
+    paths: "{{ python_environment_dir }}"
+    file_type: directory
+    excludes: "{{ python_environment_home | basename }}"
+  register: python_environment_others
+
+- name: Check whether the environment is complete, and open to all users
+  ansible.builtin.command:
+    argv: [runuser, -u, nobody, --, test, -e, "{{ python_environment_home }}/complete"]
+  register: python_environment_check
+  changed_when: python_environment_check.rc != 0  # so check mode shows the installation
+  failed_when: false  # the next task installs it
+  check_mode: false
 
 - name: Install the packages
-  when: not ansible_check_mode
-  block:
-    - name: Create the parent directory
-      ansible.builtin.file:
-        path: "{{ python_environment_home | dirname }}"
-        state: directory
-        owner: root
-        group: root
-        mode: "0755"
-
-    - name: Create an empty environment
-      ansible.builtin.command:
-        argv: [/usr/bin/python3, -m, venv, --clear, --without-pip, "{{ python_environment_home }}"]
-      changed_when: true
-
-    - name: Create the directory for the packages
-      ansible.builtin.file:
-        path: "{{ python_environment_home }}/packages"
-        state: directory
-        owner: root
-        group: root
-        mode: "0755"
-
-    - name: Copy the packages to the host
-      ansible.builtin.unarchive:
-        src: "{{ python_environment_tarball }}"
-        dest: "{{ python_environment_home }}/packages"
-
-    - name: Install the packages with pip
-      ansible.builtin.command:
-        argv:
-          - "{{ python_environment_home }}/bin/python"
-          - "{{ python_environment_home }}/packages/installer/pip"
-          - install
-          - --quiet
-          - --disable-pip-version-check
-          - --no-index
-          - --no-deps
-          - --require-hashes
-          - --find-links={{ python_environment_home }}/packages
-          - --requirement={{ python_environment_home }}/packages/requirements.txt
-      changed_when: true
-
-    # The commands above use the host's umask, such as UMASK 027 in /etc/login.defs.
-    - name: Allow all users to run the programs
-      ansible.builtin.file:
-        path: "{{ python_environment_home }}"
-        state: directory
-        recurse: true
-        follow: false
-        mode: u=rwX,go=rX
-
-    - name: Mark the environment as complete
-      ansible.builtin.copy:
-        content: ""
-        dest: "{{ python_environment_home }}/complete"
-        owner: root
-        group: root
-        mode: "0644"
+  ansible.builtin.include_tasks: install.yml
+  vars:
+    __python_environment_tarball: "{{ python_environment_cache_dir }}/packages-{{ python_environment_home | basename }}.tar"
+  when: python_environment_check is changed and not ansible_check_mode

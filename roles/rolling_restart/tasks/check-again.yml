@@ -2,7 +2,7 @@
 - name: Renew the lock
   ansible.builtin.include_role:
     name: vault_cluster
-    tasks_from: renew-lock
+    tasks_from: lock
   run_once: true
 
 - name: Read the state of the nodes again
@@ -12,14 +12,9 @@
 
 # The version of a stopped server is known only after its start.
 - name: Check versions and free disk space again
-  ansible.builtin.assert:
-    that: __rolling_restart_problems | length == 0
-    fail_msg: >-
-      {{ __rolling_restart_problems | join(' ') }} Stopped servers were started with their last version. No running server was
-      restarted.
-    quiet: true
-  vars:
-    __rolling_restart_problems: "{{ __rolling_restart_members | egi.secrets.rolling_problems(vault_product, rolling_restart_min_free) }}"
+  egi.secrets.validate:
+    what: restart
+    note: Stopped servers were started with their last version. No running server was restarted.
   run_once: true
 
 - name: Check that the cluster can lose a node

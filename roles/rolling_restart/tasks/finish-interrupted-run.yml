@@ -1,9 +1,10 @@
 ---
 # A server that does not answer may be restarting in a loop, and still needs its previous release for a rollback.
 - name: Remove the backup of the previous version where the server answers
-  ansible.builtin.include_role:
-    name: vault_server
-    tasks_from: remove-previous-release
+  ansible.builtin.file:
+    path: "{{ (vault_product | egi.secrets.product_profile).paths.previous_dir }}"
+    state: absent
+  changed_when: false  # the backup exists only during a restart
   when: __rolling_restart_server_answers
 
 - name: Refuse members with an empty disk

@@ -8,12 +8,12 @@
 - name: Renew the lock
   ansible.builtin.include_role:
     name: vault_cluster
-    tasks_from: renew-lock
+    tasks_from: lock
   run_once: true
 
 - name: Check that the cluster can lose the node
   egi.secrets.wait_until_healthy:
-    versions: "{{ rolling_restart_done }}"
+    versions: "{{ __rolling_restart_done }}"
   run_once: true
 
 - name: Read where the generic names are
@@ -22,7 +22,13 @@
     tasks_from: read-status
 
 # Otherwise a checker may move a name to a site that is restarted later, and the name moves twice.
-- name: Move names to a site that needs no further restart
+- name: Find sites that can take the names and need no further restart
+  egi.secrets.plan_moves:
+    away_from: "{{ __rolling_restart_plan.order[rolling_restart_turn:] | map('extract', hostvars, 'site_name') }}"
+  run_once: true
+  register: __rolling_restart_names
+
+- name: Move the names in advance
   block:
     - name: Move the names
       ansible.builtin.include_role:
@@ -31,7 +37,7 @@
       vars:
         endpoint_failover_to: "{{ rolling_restart_move.key }}"
         endpoint_failover_only: "{{ rolling_restart_move.value }}"
-      loop: "{{ __rolling_restart_moves | dict2items }}"
+      loop: "{{ __rolling_restart_names.moves | dict2items }}"
       loop_control: { loop_var: rolling_restart_move }
   rescue:
     - name: Report names that could not be moved
@@ -55,7 +61,7 @@
 
 - name: Check that the cluster can lose the node
   egi.secrets.wait_until_healthy:
-    versions: "{{ rolling_restart_done }}"
+    versions: "{{ __rolling_restart_done }}"
   run_once: true
 
 # Two runs must never restart two nodes at the same time.
@@ -88,27 +94,21 @@
   ansible.builtin.include_tasks: end-for-next-operator.yml
   when: __rolling_restart_sealed | length > 0
 
-- name: Record the version that the node must run from here on
-  ansible.builtin.set_fact:
-    rolling_restart_done: >-
-      {{ rolling_restart_done | combine({hostvars[rolling_restart_node].vault_node_id: vault_version}) }}
-  run_once: true
-
 - name: Wait until the node has caught up
   egi.secrets.wait_until_healthy:
-    versions: "{{ rolling_restart_done }}"
+    versions: "{{ __rolling_restart_done | combine({hostvars[rolling_restart_node].vault_node_id: vault_version}) }}"
   run_once: true
 
 - name: Renew the lock
   ansible.builtin.include_role:
     name: vault_cluster
-    tasks_from: renew-lock
+    tasks_from: lock
   run_once: true
 
 # A node cannot stop in the first ten seconds after a step-down. An early step-down saves this time.
 - name: Make the active node step down if it is restarted next
   egi.secrets.step_down:
-    node: "{{ hostvars[rolling_restart_order | last].vault_node_id }}"
+    node: "{{ hostvars[__rolling_restart_plan.order | last].vault_node_id }}"
   run_once: true
   when: __rolling_restart_active_node_is_next
 

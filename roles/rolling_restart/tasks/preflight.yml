@@ -10,10 +10,7 @@
     tasks_from: read-state
 
 - name: Check versions and free disk space
-  ansible.builtin.assert:
-    that: __rolling_restart_problems | length == 0
-    fail_msg: "{{ __rolling_restart_problems | join(' ') }} Nothing was changed."
-    quiet: true
-  vars:
-    __rolling_restart_problems: "{{ __rolling_restart_members | egi.secrets.rolling_problems(vault_product, rolling_restart_min_free) }}"
+  egi.secrets.validate:
+    what: restart
+    note: Nothing was changed.
   run_once: true

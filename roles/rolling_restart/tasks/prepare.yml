@@ -6,12 +6,13 @@
   register: rolling_restart_holds
 
 - name: Refuse to restart nodes while another operator has drained a site
-  ansible.builtin.assert:
-    that: __rolling_restart_others_holds | length == 0
-    fail_msg: >-
-      {{ __rolling_restart_others_holds | join(' ') }} The cluster could lose that site and another node at the same time. Ask the
-      operator, or release the site first (playbooks/operate/restore-site.yml -e site=<site>). Nothing was changed.
-    quiet: true
+  ansible.builtin.fail:
+    msg: >-
+      {{ item.key }} is held by {{ item.value.by or 'somebody' }} ({{ item.value.why or 'no reason given' }}). The cluster could lose that
+      site and another node at the same time. Nothing was changed. Ask the operator, or release the site first:
+      playbooks/operate/restore-site.yml -e site={{ item.key }}
+  loop: "{{ __rolling_restart_others_holds }}"
+  loop_control: { label: "{{ item.key }}" }
   run_once: true
 
 - name: Copy the newest unseal bundle to the controller and all nodes

@@ -5,11 +5,10 @@
     name: endpoint_failover
     tasks_from: read-status
 
-- name: Set the order of the restarts
-  ansible.builtin.set_fact:
-    rolling_restart_order: "{{ __rolling_restart_pending }}"
-    rolling_restart_done: {}
+- name: Decide on the order of the restarts
+  egi.secrets.plan_restarts:
   run_once: true
+  register: __rolling_restart_plan
 
 - name: Print the plan
   ansible.builtin.debug:
@@ -20,7 +19,7 @@
   egi.secrets.wait_for_site:
     site: "{{ hostvars[item].site_name }}"
     state: drainable
-  loop: "{{ rolling_restart_order }}"
+  loop: "{{ __rolling_restart_plan.order }}"
   loop_control: { break_when: [__rolling_restart_drainable is failed] }
   run_once: true
   register: __rolling_restart_drainable
@@ -28,6 +27,6 @@
 
 - name: Restart one node after the other
   ansible.builtin.include_tasks: node.yml
-  loop: "{{ rolling_restart_order }}"
-  loop_control: { loop_var: rolling_restart_node }
+  loop: "{{ __rolling_restart_plan.order }}"
+  loop_control: { loop_var: rolling_restart_node, index_var: rolling_restart_turn }
   when: not ansible_check_mode

@@ -5,12 +5,17 @@
     tasks_from: read-state
   when: not ansible_check_mode
 
+- name: Find the nodes with a pending restart
+  egi.secrets.plan_restarts:
+  run_once: true
+  register: __rolling_restart_pending
+
 - name: Check that no restart is pending
   ansible.builtin.assert:
-    that: __rolling_restart_pending | length == 0
+    that: __rolling_restart_pending.order | length == 0
     fail_msg: >-
-      A restart is still pending on {{ __rolling_restart_pending | join(', ') }}. playbooks/operate/show-status.yml shows why. Then run
-      {{ __rolling_restart_playbook }} again.
+      A restart is still pending on {{ __rolling_restart_pending.order | join(', ') }}. playbooks/operate/show-status.yml shows why. Then
+      run {{ __rolling_restart_playbook }} again.
     quiet: true
   run_once: true
   when: not ansible_check_mode
@@ -25,7 +30,7 @@
 - name: Print the result
   ansible.builtin.debug:
     msg: >-
-      {{ rolling_restart_order | length }} of {{ groups['vault'] | length }} nodes were restarted. All run
+      {{ __rolling_restart_plan.order | length }} of {{ groups['vault'] | length }} nodes were restarted. All run
       {{ vault_product }} {{ vault_version }} and the configuration of the inventory. {{ rolling_restart_health.leader }} is the active
       node, and all members are healthy voters that have caught up.
   run_once: true

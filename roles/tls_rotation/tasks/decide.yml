@@ -16,9 +16,10 @@
     tasks_from: read-state
 
 - name: Read the CAs that the checkers trust
-  ansible.builtin.include_role:
-    name: endpoint_failover
-    tasks_from: read-trusted-cas
+  ansible.builtin.slurp:
+    src: /etc/endpoint-failover/ca.crt
+  register: tls_rotation_checker_ca
+  failed_when: false  # without a checker there is no file
   when: endpoint_failover_names | default([]) | length > 0
 
 - name: Check the certificate of every listener
@@ -33,48 +34,16 @@
     ansible_python_interpreter: "{{ ansible_playbook_python }}"
   register: tls_rotation_listeners
 
-- name: Check the certificates of Check-in and the DynDNS service
-  egi.secrets.tls_listeners:
-    listeners: ["{{ item.listener }}"]
-    ca: "{{ item.ca }}"
-  vars:
-    __tls_rotation_services:
-      - name: Check-in
-        url: "{{ vault_config_issuer | default('') }}"
-        address: ""
-        variable: vault_config_issuer_ca_file
-        ca_file: "{{ vault_config_issuer_ca_file | default('') }}"
-      - name: the DynDNS service
-        url: "{{ endpoint_failover_dyndns_url | default('') }}"
-        address: "{{ endpoint_failover_dyndns_address | default('') }}"
-        variable: endpoint_failover_dyndns_ca_file
-        ca_file: "{{ endpoint_failover_dyndns_ca_file | default('') }}"
-  loop: "{{ __tls_rotation_services | egi.secrets.tls_external_services }}"
-  loop_control: { label: "{{ item.listener.node }}" }
-  run_once: true
-  register: tls_rotation_external
-
 - name: Remember which nodes need a new certificate
   ansible.builtin.set_fact:
     tls_rotation_pending: "{{ vault_server_certificate_pending }}"
 
-- name: Decide on the next step
-  ansible.builtin.set_fact:
-    tls_rotation_plan: >-
-      {{ groups['vault'] | map('extract', hostvars)
-         | egi.secrets.tls_rotation_plan(listeners=tls_rotation_listeners.listeners,
-                                         new=vault_server_tls_checked.certificates,
-                                         vms=groups['clients'] | default([]) | map('extract', hostvars),
-                                         external=tls_rotation_external.results,
-                                         older=tls_rotation_older | bool) }}
+- name: Decide on the next step, and refuse it if clients could not connect afterwards
+  egi.secrets.plan_tls_rotation:
+    listeners: "{{ tls_rotation_listeners.listeners }}"
+    older: "{{ tls_rotation_older }}"
   run_once: true
-
-- name: Refuse a step after which clients could not connect
-  ansible.builtin.assert:
-    that: tls_rotation_plan.problems | length == 0
-    fail_msg: "{{ tls_rotation_plan.problems | join(' ') }} Nothing was changed."
-    quiet: true
-  run_once: true
+  register: tls_rotation_plan
 
 - name: Show the step
   ansible.builtin.debug:

@@ -8,7 +8,7 @@
     tasks_from: start-run
   when:
     - tls_rotation_plan.nodes | length > 0
-    - endpoint_failover_trusted.content is defined
+    - tls_rotation_checker_ca.content is defined
     - not ansible_check_mode
 
 - name: Renew the certificate of one node after the other
@@ -47,12 +47,12 @@
   when: tls_rotation_plan.nodes | length > 0 and not ansible_check_mode
 
 - name: Remove the backups of the old certificates
-  ansible.builtin.include_role:
-    name: vault_server
-    tasks_from: remove-previous-certificate
+  ansible.builtin.file:
+    path: "{{ (vault_product | egi.secrets.product_profile).paths.previous_tls_dir }}"
+    state: absent
   when: tls_rotation_plan.phase != 'trust'
 
 - name: Show the served certificates and the next step
   ansible.builtin.debug:
-    msg: "{{ tls_rotation_listeners.listeners | egi.secrets.tls_served + [tls_rotation_plan.next] }}"
+    msg: "{{ tls_rotation_listeners.served + [tls_rotation_plan.next] }}"
   run_once: true

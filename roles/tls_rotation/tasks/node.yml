@@ -2,7 +2,7 @@
 - name: Renew the lock
   ansible.builtin.include_role:
     name: vault_cluster
-    tasks_from: renew-lock
+    tasks_from: lock
 
 # No spare node is needed, because a reload does not restart the server.
 - name: Wait until all members are healthy

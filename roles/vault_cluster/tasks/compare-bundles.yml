@@ -1,7 +1,9 @@
 ---
 # After a rekey, some copies of the unseal bundle can be older. The newest one is written to the controller and to every node.
 - name: Check the nodes
-  ansible.builtin.import_tasks: preflight.yml
+  egi.secrets.preflight:
+  run_once: true
+  register: vault_cluster_preflight
 
 - name: Require an initialised cluster
   ansible.builtin.assert:

@@ -3,6 +3,8 @@
   egi.secrets.initialise:
     cluster_name: "{{ vault_cluster_name }}"
     root_token_operator: "{{ vault_cluster_root_token_operator }}"
-    node_bundles: "{{ ansible_play_hosts | map('extract', hostvars) | egi.secrets.node_bundles }}"
+    node_bundles: >-
+      {{ dict(ansible_play_hosts | map('extract', hostvars, 'vault_node_id')
+              | zip(ansible_play_hosts | map('extract', hostvars) | map(attribute='vault_cluster_member.bundle', default=''))) }}
   run_once: true
   register: vault_cluster_init

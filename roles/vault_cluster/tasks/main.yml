@@ -1,6 +1,8 @@
 ---
 - name: Check nodes, clocks, threshold and PGP keys
-  ansible.builtin.import_tasks: preflight.yml
+  egi.secrets.preflight:
+  run_once: true
+  register: vault_cluster_preflight
 
 - name: Read the state of each node
   ansible.builtin.import_tasks: read-member-state.yml

@@ -1,7 +1,7 @@
 ---
 # vault_cluster_step: begin starts a rekey, give submits old shares, verify submits new shares, close makes the new ones valid.
 - name: Renew the lock
-  ansible.builtin.import_tasks: renew-lock.yml
+  ansible.builtin.import_tasks: lock.yml
 
 - name: "Run the rekey step {{ vault_cluster_step }}"
   egi.secrets.rekey:

@@ -1,6 +1,8 @@
 ---
 - name: Check the nodes
-  ansible.builtin.import_tasks: preflight.yml
+  egi.secrets.preflight:
+  run_once: true
+  register: vault_cluster_preflight
 
 - name: Require an initialised cluster
   ansible.builtin.assert:

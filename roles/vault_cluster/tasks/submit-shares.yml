@@ -1,9 +1,10 @@
 ---
 # An interrupted upgrade leaves the previous release for a rollback. After the unseal, a rollback could damage the data.
 - name: Remove the previous release of sealed nodes
-  ansible.builtin.include_role:
-    name: vault_server
-    tasks_from: remove-previous-release
+  ansible.builtin.file:
+    path: "{{ __vault_cluster_profile.paths.previous_dir }}"
+    state: absent
+  changed_when: false  # the backup exists only during a restart
   when: (vault_cluster_member.server.health | default({}, true)).sealed | default(false)
 
 - name: Submit the operator's shares to sealed nodes
@@ -29,12 +30,7 @@
   when: __vault_cluster_shares_complete
 
 - name: Verify that the members match the inventory
-  ansible.builtin.assert:
-    that: __vault_cluster_problems | length == 0
-    fail_msg: "{{ __vault_cluster_problems | join('\n') }}"
-    quiet: true
-  vars:
-    __vault_cluster_problems: >-
-      {{ ansible_play_hosts | map('extract', hostvars) | egi.secrets.member_problems(__vault_cluster_member_ids) }}
+  egi.secrets.validate:
+    what: cluster
   run_once: true
   when: __vault_cluster_shares_complete

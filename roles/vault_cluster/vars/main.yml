@@ -4,7 +4,10 @@ __vault_cluster_member_ids: "{{ vault_cluster_hosts | map('extract', hostvars, '
 __vault_cluster_profile: "{{ vault_product | egi.secrets.product_profile }}"
 __vault_cluster_node_bundle: "{{ __vault_cluster_profile.paths.config_dir }}/unseal-bundle.json"
 __vault_cluster_root_record: "{{ __vault_cluster_profile.paths.config_dir }}/root-attempt.json"
-__vault_cluster_leader: "{{ ansible_play_hosts | map('extract', hostvars) | egi.secrets.active_host }}"
+# The active node, as read by read-member-state.yml. Empty if no such host was reached.
+__vault_cluster_leader: >-
+  {{ ansible_play_hosts | map('extract', hostvars) | selectattr('vault_cluster_member.server.leader.is_self', 'defined')
+     | selectattr('vault_cluster_member.server.leader.is_self') | map(attribute='inventory_hostname') | first | default('') }}
 
 # Root tokens from key shares.
 __vault_cluster_root_cancelled: The attempt in progress {{ 'would be' if ansible_check_mode else 'is' }} cancelled.
@@ -27,9 +30,6 @@ __vault_cluster_voter_wait: "{{ 0 if __vault_cluster_unreachable | length > 0 el
 
 # The lock. lock.yml may have been skipped, or may not have run yet.
 __vault_cluster_locked: "{{ vault_cluster_lock.held | default(false) }}"
-__vault_cluster_lock_age: "{{ now().timestamp() - vault_cluster_lock.asked }}"
-__vault_cluster_lock_renewal_due: >-
-  {{ __vault_cluster_locked and not 0 <= __vault_cluster_lock_age | float < vault_cluster_lock_lease | int / 3 }}
 __vault_cluster_lock_messages: "{{ vault_cluster_lock.messages | default([]) }}"
 __vault_cluster_people: >-
   {{ vault_config_operators | default([]) | items2dict(key_name='subject', value_name='name') }}

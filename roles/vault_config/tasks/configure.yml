@@ -1,9 +1,7 @@
 ---
 - name: Validate the settings of the logins
-  ansible.builtin.assert:
-    that: __vault_config_login_problems | length == 0
-    fail_msg: "{{ __vault_config_login_problems | join('\n') }}"
-    quiet: true
+  egi.secrets.validate:
+    what: logins
   run_once: true
 
 - name: Require a login
@@ -53,5 +51,7 @@
     - vault_config_outcome.acted_as == 'role configurator'
 
 - name: Show objects that were not changed
-  ansible.builtin.import_tasks: report.yml
-  when: vault_config_outcome is not skipped
+  ansible.builtin.debug:
+    msg: "{{ __vault_config_messages }}"
+  run_once: true
+  when: vault_config_outcome is not skipped and __vault_config_messages | length > 0

@@ -4,7 +4,10 @@
   diff: true
 
 - name: Show objects that site.yml would not change
-  ansible.builtin.import_tasks: report.yml
+  ansible.builtin.debug:
+    msg: "{{ __vault_config_messages }}"
+  run_once: true
+  when: __vault_config_messages | length > 0
 
 - name: Fail if the configuration differs from the inventory
   ansible.builtin.fail:

@@ -29,12 +29,10 @@ __vault_config_declared:
   mounts: "{{ __vault_config_base_mounts + vault_config_mounts }}"
   auth: "{{ __vault_config_base_auth + (__vault_config_base_web_auth if __vault_config_web else []) + vault_config_auth_methods }}"
   policies: >-
-    {{ __vault_config_base_policies + (__vault_config_base_web_policies if __vault_config_web else [])
-       + __vault_config_service_policies + vault_config_policies }}
-  roles: >-
-    {{ __vault_config_base_roles + (__vault_config_base_web_roles if __vault_config_web else [])
-       + __vault_config_service_roles + vault_config_roles }}
+    {{ __vault_config_base_policies + (__vault_config_base_web_policies if __vault_config_web else []) + vault_config_policies }}
+  roles: "{{ __vault_config_base_roles + (__vault_config_base_web_roles if __vault_config_web else []) + vault_config_roles }}"
   quotas: "{{ __vault_config_base_quotas + (__vault_config_base_web_quotas if __vault_config_web else []) + vault_config_quotas }}"
+  services: "{{ vault_config_services + vault_config_orchestrators }}"
   vos: "{{ vault_config_vos }}"
   vo_template:
     folder: secrets/vos
@@ -93,8 +91,6 @@ __vault_config_base_policies:
   - { name: configurator, file: configurator.hcl, access: true }
 __vault_config_base_web_policies:
   - { name: web, file: web.hcl }
-__vault_config_service_policies: "{{ (vault_config_services + vault_config_orchestrators) | egi.secrets.service_policies }}"
-__vault_config_service_roles: "{{ (vault_config_services + vault_config_orchestrators) | egi.secrets.service_roles }}"
 
 # Claims are compared as globs because of vault_config_subjects. login_problems refuses stars in all other values.
 __vault_config_bound_claims:
@@ -168,18 +164,6 @@ __vault_config_base_web_quotas:
   - { name: logins-oidc, settings: { path: auth/oidc/oidc/callback, rate: "{{ vault_config_login_rate }}" } }
 
 __vault_config_profile: "{{ vault_product | egi.secrets.product_profile }}"
-
-__vault_config_login_problems: >-
-  {{ vault_config_operators | egi.secrets.login_problems(vault_config_issuer, vault_config_client_ids, vault_config_subjects)
-     + __vault_config_lifetimes | egi.secrets.lifetime_problems }}
-# Variable, value, minimum and maximum.
-__vault_config_lifetimes:
-  - [vault_config_configurator_ttl, "{{ vault_config_configurator_ttl }}", 5m, 1h]
-  - [vault_config_operator_ttl, "{{ vault_config_operator_ttl }}", 10m, 24h]
-  - [vault_config_login_ttl, "{{ vault_config_login_ttl }}", 1m, "{{ vault_config_vo_max_ttl }}"]
-  - [vault_config_vo_max_ttl, "{{ vault_config_vo_max_ttl }}", 10m, "{{ vault_config_locker_max_ttl }}"]
-  - [vault_config_web_max_ttl, "{{ vault_config_web_max_ttl }}", "{{ vault_config_login_ttl }}", 24h]
-  - [vault_config_locker_max_ttl, "{{ vault_config_locker_max_ttl }}", 1h, 768h]
 
 # Messages.
 __vault_config_not_ready: >-

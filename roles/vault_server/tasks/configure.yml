@@ -1,11 +1,7 @@
 # Clients must trust a new CA before a server uses it.
 - name: Check that the CA does not change in one step
-  ansible.builtin.assert:
-    that: not (hostvars[inventory_hostname] | egi.secrets.tls_skips_steps(vault_server_tls_checked.certificates[inventory_hostname]))
-    fail_msg: >-
-      The certificate of {{ inventory_hostname }} in the inventory is from another CA than the one that it serves, and clients do not trust
-      both CAs yet. Put both into vault_server_tls_ca_file, and run playbooks/operate/rotate-tls.yml (docs/runbooks/rotate-tls.md).
-    quiet: true
+  egi.secrets.validate:
+    what: ca
   when: not __vault_server_tls_installed
 
 - name: Write configuration, units and log rotation
@@ -29,7 +25,7 @@
         content: "{{ lookup('ansible.builtin.template', 'server.hcl.j2') }}"
         group: "{{ __vault_server_user }}"
         mode: "0640"
-        validate: "{{ vault_product | egi.secrets.product_checkers(vault_server_state, vault_version) }}"
+        validate: "{{ __vault_server_validators }}"
       - path: "{{ __vault_server_firewall_file }}"
         content: "{{ lookup('ansible.builtin.template', 'firewall.nft.j2') }}"
         validate: [[nft, --check, --file, "%s"]]
@@ -49,7 +45,7 @@
       # to a missing release is corrected.
       - path: "{{ __vault_server_current }}"
         state: link
-        target: "{{ vault_server_state | egi.secrets.next_release(vault_version) }}"
+        target: "{{ __vault_server_next_release }}"
 
 # This task runs on all nodes at once. rotate-tls.yml installs a new certificate on one node at a time, and can roll it back.
 - name: Report that rotate-tls.yml must install the certificate

@@ -1,4 +1,5 @@
-# HashiCorp Vault gets its audit devices through the API, from the role vault_config.
-- name: Set the audit devices for vault_config
+# Gives these settings, with this role's defaults, to callers that do not run the role. Contacts no host.
+- name: Set the audit devices and their files
   ansible.builtin.set_fact:
-    vault_server_declared_audit_devices: "{{ vault_server_audit_devices }}"
+    vault_server_declared_audit_devices: "{{ vault_server_audit_devices }}"  # HashiCorp Vault gets them from the role vault_config
+    vault_server_audit_files: "{{ __vault_server_audit_files }}"  # for ask-audit.yml

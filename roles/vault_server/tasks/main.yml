@@ -6,7 +6,9 @@
   ansible.builtin.import_tasks: read-state.yml
 
 - name: Check that the server's ports are free
-  ansible.builtin.import_tasks: check-ports.yml
+  egi.secrets.validate:
+    what: ports
+  any_errors_fatal: true
 
 - name: Check that all live members are in the inventory
   ansible.builtin.include_tasks: refuse-unlisted-members.yml
@@ -14,13 +16,9 @@
 
 # A new host starts with vault_version. The others keep their release until playbooks/operate/upgrade-cluster.yml restarts them.
 - name: Check that a new host can join with this release
-  ansible.builtin.assert:
-    that: __vault_server_version_problems | length == 0
-    fail_msg: "{{ __vault_server_version_problems | join(' ') }} Nothing was changed."
-    quiet: true
-  vars:
-    __vault_server_version_problems: >-
-      {{ ansible_play_hosts | map('extract', hostvars) | egi.secrets.rolling_version_problems(vault_product) }}
+  egi.secrets.validate:
+    what: versions
+    note: Nothing was changed.
   any_errors_fatal: true
   when: vault_server_state.versions.current is none
 

@@ -1,32 +1,32 @@
 - name: Validate the members in the inventory
-  ansible.builtin.assert:
-    that: __vault_server_problems | length == 0
-    fail_msg: "{{ __vault_server_problems | join(' ') }}"
-    quiet: true
-  vars:
-    __vault_server_problems: >-
-      {{ groups['vault'] | map('extract', hostvars) | egi.secrets.identity_problems(vault_server_audit_devices) }}
+  egi.secrets.validate:
+    what: members
   run_once: true
 
 # The next task has no_log, which would hide why a key cannot be read.
-- name: Read the private keys
+- name: Read the private key
   ansible.builtin.assert:
-    that: __vault_server_keys | length > 0
+    that: __vault_server_key | length > 0
     quiet: true
-  run_once: true
+  any_errors_fatal: true
 
-- name: Check the TLS files of all members
+- name: Check the TLS files
   egi.secrets.tls_files:
-    servers: "{{ ansible_play_hosts | map('extract', hostvars) | egi.secrets.tls_members }}"
-    keys: "{{ __vault_server_keys }}"
+    certificate_file: "{{ vault_server_tls_certificate_file }}"
+    key_file: "{{ vault_server_tls_key_file }}"
+    ca_file: "{{ vault_server_tls_ca_file }}"
+    names: "{{ [vault_node_fqdn] + vault_generic_names }}"
+    key: "{{ __vault_server_key }}"
     warn_days: "{{ vault_server_tls_warn_days }}"
-  run_once: true
   register: vault_server_tls_checked
+  any_errors_fatal: true
   no_log: "{{ hide_secrets }}"
 
 - name: Refuse unusable TLS files
   ansible.builtin.assert:
-    that: vault_server_tls_checked.problems | length == 0
-    fail_msg: "{{ vault_server_tls_checked.problems | join(' ') }}"
+    that: __vault_server_problems | length == 0
+    fail_msg: "{{ __vault_server_problems | unique | join(' ') }}"
     quiet: true
+  vars:
+    __vault_server_problems: "{{ ansible_play_hosts | map('extract', hostvars, ['vault_server_tls_checked', 'problems']) | flatten }}"
   run_once: true

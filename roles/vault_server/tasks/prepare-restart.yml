@@ -12,7 +12,9 @@
     quiet: true
 
 - name: Check that the server's ports are free
-  ansible.builtin.import_tasks: check-ports.yml
+  egi.secrets.validate:
+    what: ports
+  any_errors_fatal: true
 
 - name: Check that all live members are in the inventory
   ansible.builtin.include_tasks: refuse-unlisted-members.yml

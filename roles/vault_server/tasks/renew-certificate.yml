@@ -21,7 +21,7 @@
       egi.secrets.tls_listeners:
         listeners: "{{ [hostvars[inventory_hostname]] | egi.secrets.tls_listeners }}"
         ca_file: "{{ vault_cluster_ca_file }}"
-        wanted: "{{ {inventory_hostname: vault_server_tls_checked.certificates[inventory_hostname].sha256} }}"
+        wanted: "{{ {inventory_hostname: vault_server_tls_checked.certificate.sha256} }}"
         patience: 10
       delegate_to: localhost
       become: false

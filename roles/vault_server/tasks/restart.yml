@@ -23,8 +23,12 @@
       retries: 60
       delay: 1
 
+    # The server can be unsealed now. From then on, an older release must not open its data.
     - name: Remove the backup of the previous release
-      ansible.builtin.import_tasks: remove-previous-release.yml
+      ansible.builtin.file:
+        path: "{{ __vault_server_previous_dir }}"
+        state: absent
+      changed_when: false  # the backup exists only during a restart
 
     - name: Set the state of the node
       ansible.builtin.set_fact:

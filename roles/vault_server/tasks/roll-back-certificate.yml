@@ -28,7 +28,9 @@
   ansible.builtin.include_tasks: reload-certificate.yml
 
 - name: Remove the backup of the certificate and key
-  ansible.builtin.include_tasks: remove-previous-certificate.yml
+  ansible.builtin.file:
+    path: "{{ __vault_server_previous_tls_dir }}"
+    state: absent
 
 - name: Set the reason for the rollback
   ansible.builtin.set_fact:

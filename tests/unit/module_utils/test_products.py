@@ -26,14 +26,3 @@ def test_both_products_have_the_same_paths_and_endpoints() -> None:
 def test_only_the_unix_socket_allows_a_root_token_without_a_login() -> None:
     assert products.OPENBAO.listener_tcp["disable_unauthed_generate_root_endpoints"] is True
     assert products.OPENBAO.listener_unix["disable_unauthed_generate_root_endpoints"] is False
-
-
-def test_each_release_checks_the_configuration() -> None:
-    assert products.OPENBAO.checkers(["2.6.2", "2.7.2"]) == [
-        ["/opt/openbao/2.6.2/bao", "operator", "validate-config", "-config=%s"],
-        ["/opt/openbao/2.7.2/bao", "operator", "validate-config", "-config=%s"],
-    ]
-
-
-def test_vault_has_no_command_that_checks_a_configuration() -> None:
-    assert products.VAULT.checkers(["1.14.0"]) == []

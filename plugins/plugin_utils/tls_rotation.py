@@ -1,70 +1,20 @@
-"""Filters for certificates and CAs. The decisions are in module_utils."""
+"""Reads certificates and CAs from the variables of hosts, for the decisions in module_utils/operate/trust.py."""
 
 from __future__ import annotations
 
 import base64
 import dataclasses
-import ssl
-from collections.abc import Callable, Iterable, Mapping, Sequence
+from collections.abc import Iterable, Mapping, Sequence
 from typing import Any
 from urllib.parse import urlsplit
 
-from ansible.errors import AnsibleFilterError
-
 from ansible_collections.egi.secrets.plugins.module_utils import certificates, pem
-from ansible_collections.egi.secrets.plugins.module_utils.errors import PemError
 from ansible_collections.egi.secrets.plugins.module_utils.operate import trust
 
 HostVars = Mapping[str, Any]
 
-FINGERPRINT_LENGTH = 16  # characters of a CA's SHA-256 in its file name
 
-
-def pem_certificates(text: str) -> list[str]:
-    """Return the PEM of each certificate in a text."""
-    return [ssl.DER_cert_to_PEM_cert(der) for der in certificates.from_pem(text)]
-
-
-def authorities_by_name(authorities: Iterable[str], stem: str) -> dict[str, str]:
-    """Return the PEM of each CA by its file name. The name contains the CA's hash, so a file never gets another content.
-
-    Args:
-        authorities: PEM of each CA.
-        stem: prefix of the file names.
-    """
-    named = {f"{stem}-{certificates.fingerprints(pem)[0][:FINGERPRINT_LENGTH]}": pem for pem in authorities}
-    return dict(sorted(named.items()))
-
-
-def authority_files(authorities: Mapping[str, str], directory: str, leftovers: Iterable[str]) -> list[dict[str, str]]:
-    """Return the option `files` of the module host_files: one file for each CA, and the removal of old files.
-
-    Args:
-        authorities: PEM of each CA by file name.
-        directory: directory of the files.
-        leftovers: paths of files and links to remove.
-    """
-    return [
-        *({"path": f"{directory}/{name}.crt", "content": pem} for name, pem in authorities.items()),
-        *({"path": path, "state": "absent"} for path in leftovers),
-    ]
-
-
-def tls_listeners(hosts: Iterable[HostVars]) -> list[dict[str, object]]:
-    """Return the option `listeners` of the module tls_listeners, with all names that users connect to."""
-    return [
-        {
-            "node": host["inventory_hostname"],
-            "address": host["vault_connect_address"] or host["vault_node_fqdn"],
-            "port": port,
-            "names": [host["vault_node_fqdn"], *host["vault_generic_names"]],
-        }
-        for host in hosts
-        for port in [host["vault_api_port"], *host.get("vault_server_extra_ports", [])]
-    ]
-
-
-def tls_external_services(services: Iterable[Mapping[str, str]]) -> list[dict[str, Any]]:
+def external_services(services: Iterable[Mapping[str, str]]) -> list[dict[str, Any]]:
     """Return the listeners of other services whose CA is in a file of the inventory.
 
     Args:
@@ -81,16 +31,20 @@ def tls_external_services(services: Iterable[Mapping[str, str]]) -> list[dict[st
             to, port = each["address"] or parts.hostname, parts.port or 443
             listener = {"node": each["name"], "address": to, "port": port, "names": [parts.hostname]}
             found.append(
-                {"variable": each["variable"], "ca": _read(each["variable"], each["ca_file"]), "listener": listener}
+                {
+                    "variable": each["variable"],
+                    "ca": pem.certificates_in(each["ca_file"], each["variable"]),
+                    "listener": listener,
+                }
             )
     return found
 
 
-def tls_external_problems(results: Iterable[Mapping[str, Any]], phase: str) -> list[str]:
+def external_problems(results: Iterable[Mapping[str, Any]], phase: str) -> list[str]:
     """Return a message for each external service that the inventory's CA files would no longer accept.
 
     Args:
-        results: results of the module tls_listeners in a loop over `tls_external_services`.
+        results: results of the module tls_listeners for `external_services`, with the service as `item`.
         phase: the next step of the rotation.
     """
     problems = []
@@ -110,7 +64,7 @@ def tls_external_problems(results: Iterable[Mapping[str, Any]], phase: str) -> l
     return problems
 
 
-def tls_rotation_plan(
+def next_step(
     hosts: Iterable[HostVars],
     listeners: Sequence[Mapping[str, Any]],
     new: Mapping[str, Any],
@@ -122,11 +76,11 @@ def tls_rotation_plan(
     """Decide on the next step of a rotation; see `trust.decide`.
 
     Args:
-        hosts: variables of the nodes, with vault_server_state, tls_rotation_pending and endpoint_failover_trusted.
+        hosts: variables of the nodes, with vault_server_state, tls_rotation_pending and tls_rotation_checker_ca.
         listeners: state of all listeners, from the module tls_listeners.
         new: the inventory's certificate of each node, from the operation tls_files.
         vms: variables of the users' VMs, with fedcloud_client_trusted.
-        external: results of the module tls_listeners in a loop over `tls_external_services`.
+        external: results of the module tls_listeners for `external_services`, with the service as `item`.
         older: whether certificates may be older than the served ones.
 
     Returns:
@@ -146,16 +100,16 @@ def tls_rotation_plan(
         **dataclasses.asdict(plan),
         "problems": [
             *plan.problems,
-            *(tls_silent_problems(listeners) if renewed else []),
-            *tls_external_problems(external, plan.phase),
-            *([] if older else tls_older_problems(nodes, new)),
+            *(silent_problems(listeners) if renewed else []),
+            *external_problems(external, plan.phase),
+            *([] if older else older_problems(nodes, new)),
         ],
         "nodes": renewed,
         "wanted": {} if plan.phase == "trust" else {node: each["sha256"] for node, each in new.items()},
     }
 
 
-def tls_skips_steps(host: HostVars, new: Mapping[str, Any]) -> bool:
+def skips_steps(host: HostVars, new: Mapping[str, Any]) -> bool:
     """Return whether a node would change to another CA in one step; see `trust.skips_steps`.
 
     This is allowed if its current certificate or CA has expired, because no client accepts it any more.
@@ -175,24 +129,7 @@ def tls_skips_steps(host: HostVars, new: Mapping[str, Any]) -> bool:
     return trust.skips_steps(node, frozenset(tls["authorities"]), frozenset(new["authorities"]))
 
 
-def tls_deferred(host: HostVars, new: Mapping[str, Any]) -> bool:
-    """Return whether to leave a node's new certificate to rotate-tls, which tests it on one node at a time.
-
-    That is the case if the node serves another certificate that clients accept, or if its server runs but did not answer. If
-    no server runs, or clients refuse the served certificate, the new one is installed at once.
-
-    Args:
-        host: variables of the node, with vault_server_state.
-        new: the inventory's certificate, from the operation tls_files.
-    """
-    state = host["vault_server_state"]
-    served, error = state["tls"]["served"], state["tls"]["error"]
-    if not served:
-        return bool(state["running"])
-    return not error and served["sha256"] != new["sha256"]
-
-
-def tls_silent_problems(listeners: Iterable[Mapping[str, Any]]) -> list[str]:
+def silent_problems(listeners: Iterable[Mapping[str, Any]]) -> list[str]:
     """Return a message for each listener that does not answer. Otherwise the new certificate would be blamed for it.
 
     Args:
@@ -206,7 +143,7 @@ def tls_silent_problems(listeners: Iterable[Mapping[str, Any]]) -> list[str]:
     ]
 
 
-def tls_older_problems(hosts: Iterable[HostVars], new: Mapping[str, Any]) -> list[str]:
+def older_problems(hosts: Iterable[HostVars], new: Mapping[str, Any]) -> list[str]:
     """Return a message for each node that would get an older certificate, for example from an old checkout.
 
     Args:
@@ -226,16 +163,6 @@ def tls_older_problems(hosts: Iterable[HostVars], new: Mapping[str, Any]) -> lis
                 "the older one, add -e tls_rotation_older=true."
             )
     return problems
-
-
-def tls_served(listeners: Iterable[Mapping[str, Any]]) -> list[str]:
-    """Return a line about the certificate of each listener."""
-    return [
-        f"{each['node']}:{each['port']} serves {each['certificate']['serial']} of {each['certificate']['issuer']}, "
-        f"{each['certificate']['days_left']:.0f} days left"
-        for each in listeners
-        if each["certificate"]
-    ]
 
 
 class _Authorities:
@@ -258,18 +185,11 @@ class _Authorities:
 
     def in_file(self, variable: str, path: str) -> frozenset[str]:
         """Return the SHA-256 of the certificates in a file of the inventory."""
-        return self.in_text(_read(variable, path))
+        return self.in_text(pem.certificates_in(path, variable))
 
     def _add(self, found: Mapping[str, str]) -> frozenset[str]:
         self.names |= found
         return frozenset(found)
-
-
-def _read(variable: str, path: str) -> str:
-    try:
-        return pem.certificates_in(path, variable)
-    except PemError as error:
-        raise AnsibleFilterError(str(error)) from None
 
 
 def _node_clients(host: HostVars, cas: _Authorities) -> Iterable[trust.Client]:
@@ -278,7 +198,7 @@ def _node_clients(host: HostVars, cas: _Authorities) -> Iterable[trust.Client]:
     trusts = cas.in_result(host["vault_server_state"]["tls"]["trust"])
     declared = cas.in_file("vault_server_tls_ca_file", host["vault_server_tls_ca_file"])
     yield trust.Client(name, "vault_server_tls_ca_file", trusts, declared)
-    checker = host.get("endpoint_failover_trusted") or {}
+    checker = host.get("tls_rotation_checker_ca") or {}
     if checker.get("content"):
         trusts = cas.in_text(base64.b64decode(checker["content"]).decode(errors="replace"))
         declared = cas.in_file("vault_cluster_ca_file", host["vault_cluster_ca_file"])
@@ -316,21 +236,3 @@ def _served(nodes: Iterable[HostVars], listeners: Iterable[Mapping[str, Any]]) -
 def _is_active(host: HostVars) -> bool:
     server = host["vault_server_state"]["server"] or {}
     return bool((server.get("leader") or {}).get("is_self"))
-
-
-class FilterModule:
-    """Filters for TLS."""
-
-    def filters(self) -> dict[str, Callable[..., object]]:
-        """Return the filters by name."""
-        return {
-            "pem_certificates": pem_certificates,
-            "authorities_by_name": authorities_by_name,
-            "authority_files": authority_files,
-            "tls_listeners": tls_listeners,
-            "tls_external_services": tls_external_services,
-            "tls_rotation_plan": tls_rotation_plan,
-            "tls_skips_steps": tls_skips_steps,
-            "tls_deferred": tls_deferred,
-            "tls_served": tls_served,
-        }

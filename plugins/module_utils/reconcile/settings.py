@@ -1,19 +1,15 @@
-"""Filters that create and validate variables of the role vault_config."""
+"""Settings of the role vault_config: the objects of services, and checks of logins and lifetimes."""
 
 from __future__ import annotations
 
 import re
-from collections.abc import Callable, Iterable, Mapping, Sequence
+from collections.abc import Iterable, Mapping, Sequence
 from ipaddress import ip_network
 from typing import Any
 
-from ansible.errors import AnsibleFilterError
-
+from ansible_collections.egi.secrets.plugins.module_utils.errors import DeclarationError
 from ansible_collections.egi.secrets.plugins.module_utils.reconcile.compare import seconds
 
-_WEB_CALLBACK = "/ui/vault/auth/oidc/oidc/callback"
-_CLI_CALLBACK = "http://localhost:8250/oidc/callback"  # of `bao login -method=oidc`
-_HTTPS = 443
 _SUBJECTS = re.compile(r"\*@[A-Za-z0-9.-]+")
 SERVICE_TTL = "20m"  # enough for one job; a longer one renews its token
 SERVICE_MAX_TTL = "24h"
@@ -26,7 +22,7 @@ def service_policies(services: Iterable[Mapping[str, Any]]) -> list[dict[str, An
     Args:
         services: `name` of each service, and `secrets` (paths) of an orchestrator.
     """
-    return [policy for service in services for policy in _policies(service)]
+    return [{"variables": {}, "access": False} | policy for service in services for policy in _policies(service)]
 
 
 def service_roles(services: Iterable[Mapping[str, Any]]) -> list[dict[str, Any]]:
@@ -38,6 +34,7 @@ def service_roles(services: Iterable[Mapping[str, Any]]) -> list[dict[str, Any]]
     return [
         {
             "auth": "approle",
+            "access": False,
             "name": service["name"],
             "settings": {
                 "token_policies": [policy["name"] for policy in _policies(service)],
@@ -50,23 +47,6 @@ def service_roles(services: Iterable[Mapping[str, Any]]) -> list[dict[str, Any]]
         }
         for service in services
     ]
-
-
-def web_redirect_uris(members: Iterable[Mapping[str, Any]]) -> list[str]:
-    """Return the redirect URIs of the web page: one for each name and port of the servers.
-
-    Browsers send host names in lower case and leave out port 443, and the server compares the whole URI.
-
-    Args:
-        members: variables of the nodes.
-    """
-    found = [_CLI_CALLBACK]
-    for member in members:
-        for port in (member["vault_api_port"], *member.get("vault_server_extra_ports", [])):
-            suffix = "" if int(port) == _HTTPS else f":{port}"
-            names = (member["vault_node_fqdn"], *member["vault_generic_names"])
-            found += [f"https://{name.lower()}{suffix}{_WEB_CALLBACK}" for name in names]
-    return list(dict.fromkeys(found))
 
 
 def login_problems(
@@ -124,11 +104,11 @@ def lifetime_problems(lifetimes: Iterable[Sequence[str]]) -> list[str]:
 def _policies(service: Mapping[str, Any]) -> list[dict[str, Any]]:
     """Return the policy of a service, or one for each path of an orchestrator."""
     name = service["name"]
-    if "secrets" not in service:
+    if service.get("secrets") is None:
         return [{"name": f"service-{name}", "file": f"service-{name}.hcl"}]
     for path in service["secrets"]:
         if not _VO_SECRET.fullmatch(path):
-            raise AnsibleFilterError(
+            raise DeclarationError(
                 f"vault_config_orchestrators: {name} has the path {path!r}. Write secrets/vos/<vo>/<path>, or "
                 "secrets/vos/<vo>/<folder>/* for all secrets in a folder."
             )
@@ -142,27 +122,13 @@ def _blocks(name: str, addresses: Sequence[str]) -> list[str]:
     """Return addresses as CIDR blocks, the format that the server returns."""
     listed = [addresses] if isinstance(addresses, str) else addresses
     if not listed:
-        raise AnsibleFilterError(
+        raise DeclarationError(
             f"The service {name} has no addresses, so it could log in from anywhere. Add its addresses, or remove the "
             "service."
         )
     try:
         return [str(ip_network(str(address), strict=False)) for address in listed]
     except ValueError as error:
-        raise AnsibleFilterError(
+        raise DeclarationError(
             f"An address of the service {name} is not valid: {error}. Write IP addresses or CIDR blocks."
         ) from None
-
-
-class FilterModule:
-    """Filters for the role vault_config."""
-
-    def filters(self) -> dict[str, Callable[..., Any]]:
-        """Return the filters by name."""
-        return {
-            "service_policies": service_policies,
-            "service_roles": service_roles,
-            "web_redirect_uris": web_redirect_uris,
-            "login_problems": login_problems,
-            "lifetime_problems": lifetime_problems,
-        }

@@ -1,0 +1,17 @@
+"""Combine what the nodes found in their audit logs."""
+
+from __future__ import annotations
+
+from typing import Any
+
+from ansible_collections.egi.secrets.plugins.module_utils import audit_answer
+from ansible_collections.egi.secrets.plugins.plugin_utils.operation import Operation
+
+
+class ActionModule(Operation):
+    """See plugins/modules/audit_answer.py."""
+
+    def operate(self, given: dict[str, Any]) -> dict[str, Any]:
+        """Run the operation."""
+        results = {host["vault_node_id"]: host.get("audit_log") or {} for host in self.hosts()}
+        return {"changed": False, "screen": audit_answer.screen(results, given["search"], given["people"])}

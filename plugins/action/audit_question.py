@@ -1,0 +1,20 @@
+"""Turn a question into a search of the audit log."""
+
+from __future__ import annotations
+
+from datetime import UTC, datetime
+from typing import Any
+
+from ansible_collections.egi.secrets.plugins.module_utils import audit_answer
+from ansible_collections.egi.secrets.plugins.plugin_utils.operation import Operation
+
+
+class ActionModule(Operation):
+    """See plugins/modules/audit_question.py."""
+
+    def operate(self, given: dict[str, Any]) -> dict[str, Any]:
+        """Run the operation."""
+        question = audit_answer.question(given, given["people"], datetime.now(UTC))
+        if question["problem"]:
+            return {"failed": True, "msg": question["problem"]}
+        return {"changed": False, "search": question["search"]}

@@ -1,0 +1,24 @@
+"""Decide which nodes are restarted, and in which order."""
+
+from __future__ import annotations
+
+from typing import Any
+
+from ansible_collections.egi.secrets.plugins.module_utils.operate import planned, rolling
+from ansible_collections.egi.secrets.plugins.plugin_utils.operation import Operation
+from ansible_collections.egi.secrets.plugins.plugin_utils.rolling_nodes import rolling_nodes
+
+
+class ActionModule(Operation):
+    """See plugins/modules/plan_restarts.py."""
+
+    def operate(self, given: dict[str, Any]) -> dict[str, Any]:
+        """Run the operation."""
+        hosts = self.hosts()
+        nodes = rolling_nodes(hosts, planned.freshest(planned.checker_reports(hosts)))
+        return {
+            "changed": False,
+            "order": rolling.order(nodes),
+            "description": rolling.plan(nodes),
+            "newest": rolling.newest(nodes),
+        }

@@ -1,0 +1,49 @@
+"""Decide on the next step of a change of certificates or CAs."""
+
+from __future__ import annotations
+
+from collections.abc import Mapping
+from typing import Any
+
+from ansible_collections.egi.secrets.plugins.plugin_utils import tls_rotation
+from ansible_collections.egi.secrets.plugins.plugin_utils.operation import Operation
+
+
+class ActionModule(Operation):
+    """See plugins/modules/plan_tls_rotation.py."""
+
+    def operate(self, given: dict[str, Any]) -> dict[str, Any]:
+        """Run the operation."""
+        nodes = self.hosts()
+        vms = [self.variables["hostvars"][name] for name in self.variables["groups"].get("clients", [])]
+        new = {node["inventory_hostname"]: node["vault_server_tls_checked"]["certificate"] for node in nodes}
+        external = []
+        for service in tls_rotation.external_services(_services(nodes[0])):
+            result = self.run_on_host("egi.secrets.tls_listeners", {"listeners": [service["listener"]], "ca": service["ca"]})
+            if result.get("failed"):
+                return result
+            external.append(result | {"item": service})
+        plan = tls_rotation.next_step(nodes, given["listeners"], new, vms, external, older=given["older"])
+        if plan["problems"]:
+            return {"failed": True, "msg": f"{' '.join(plan['problems'])} Nothing was changed."}
+        return {"changed": False, **plan}
+
+
+def _services(node: Mapping[str, Any]) -> list[dict[str, str]]:
+    """Return the other services that a node connects to."""
+    return [
+        {
+            "name": "Check-in",
+            "url": node.get("vault_config_issuer", ""),
+            "address": "",
+            "variable": "vault_config_issuer_ca_file",
+            "ca_file": node.get("vault_config_issuer_ca_file", ""),
+        },
+        {
+            "name": "the DynDNS service",
+            "url": node.get("endpoint_failover_dyndns_url", ""),
+            "address": node.get("endpoint_failover_dyndns_address", ""),
+            "variable": "endpoint_failover_dyndns_ca_file",
+            "ca_file": node.get("endpoint_failover_dyndns_ca_file", ""),
+        },
+    ]

@@ -1,0 +1,104 @@
+"""Fail if the inventory or the state of the nodes does not allow a run."""
+
+from __future__ import annotations
+
+import sys
+from pathlib import Path
+from typing import Any
+
+from ansible_collections.egi.secrets.plugins.module_utils import identity, members, ports
+from ansible_collections.egi.secrets.plugins.module_utils.operate import rolling
+from ansible_collections.egi.secrets.plugins.module_utils.products import product_named
+from ansible_collections.egi.secrets.plugins.module_utils.reconcile import settings
+from ansible_collections.egi.secrets.plugins.plugin_utils import tls_rotation
+from ansible_collections.egi.secrets.plugins.plugin_utils.operation import Operation
+from ansible_collections.egi.secrets.plugins.plugin_utils.rolling_nodes import rolling_nodes
+
+# The program that runs on the nodes also validates its settings here.
+_CHECKER = Path(__file__).resolve().parents[2] / "roles/endpoint_failover/files"
+
+
+class ActionModule(Operation):
+    """See plugins/modules/validate.py."""
+
+    def operate(self, given: dict[str, Any]) -> dict[str, Any]:
+        """Run the operation."""
+        problems = {
+            "members": self._members,
+            "logins": self._logins,
+            "checker": lambda: _checker(given["settings"]),
+            "ports": self._ports,
+            "ca": self._ca,
+            "versions": self._versions,
+            "restart": self._restart,
+            "cluster": self._cluster,
+        }[given["what"]]()
+        if problems:
+            return {"failed": True, "msg": "\n".join([*problems, given["note"]]).strip()}
+        return {"changed": False}
+
+    def _members(self) -> list[str]:
+        hosts = {host["inventory_hostname"]: host for host in self.hosts()}
+        return [*identity.problems(hosts), *identity.audit_problems(hosts, self.variable("vault_server_audit_devices"))]
+
+    def _logins(self) -> list[str]:
+        login = ("vault_config_operators", "vault_config_issuer", "vault_config_client_ids", "vault_config_subjects")
+        bounds = {
+            "vault_config_configurator_ttl": ("5m", "1h"),
+            "vault_config_operator_ttl": ("10m", "24h"),
+            "vault_config_login_ttl": ("1m", self.variable("vault_config_vo_max_ttl")),
+            "vault_config_vo_max_ttl": ("10m", self.variable("vault_config_locker_max_ttl")),
+            "vault_config_web_max_ttl": (self.variable("vault_config_login_ttl"), "24h"),
+            "vault_config_locker_max_ttl": ("1h", "768h"),
+        }
+        lifetimes = [(name, self.variable(name), *limits) for name, limits in bounds.items()]
+        return settings.login_problems(*map(self.variable, login)) + settings.lifetime_problems(lifetimes)
+
+    def _ports(self) -> list[str]:
+        # A server whose cluster port is in use can still become active, but then no other node can vote.
+        state = self.variable("vault_server_state")
+        taken = [f"{port} by {process}" for port, process in ports.taken(state["ports"], state["process"]).items()]
+        if not taken:
+            return []
+        return [
+            f"Other processes on {self.variable('inventory_hostname')} use ports of the server: {', '.join(taken)}. Stop "
+            "them, or change vault_api_port, vault_cluster_port or vault_server_extra_ports. No server was changed."
+        ]
+
+    def _ca(self) -> list[str]:
+        (host,) = self.hosts([self.variable("inventory_hostname")])
+        if not tls_rotation.skips_steps(host, host["vault_server_tls_checked"]["certificate"]):
+            return []
+        return [
+            f"The certificate of {host['inventory_hostname']} in the inventory is from another CA than the one that it "
+            "serves, and clients do not trust both CAs yet. Put both into vault_server_tls_ca_file, and run "
+            "playbooks/operate/rotate-tls.yml (docs/runbooks/rotate-tls.md)."
+        ]
+
+    def _versions(self) -> list[str]:
+        nodes = rolling_nodes(self.hosts(self.variable("ansible_play_hosts")))
+        return rolling.version_problems(product_named(self.variable("vault_product")), nodes)
+
+    def _restart(self) -> list[str]:
+        min_free = float(self.variable("rolling_restart_min_free"))  # text if it comes from the command line
+        return self._versions() + rolling.disk_problems(rolling_nodes(self.hosts()), min_free)
+
+    def _cluster(self) -> list[str]:
+        reached = self.hosts(self.variable("ansible_play_hosts"))
+        found = [members.Member.from_node_state(host["vault_node_id"], host.get("vault_cluster_member")) for host in reached]
+        expected = sorted(host["vault_node_id"] for host in self.hosts(self.variable("vault_cluster_hosts")))
+        return members.member_problems(found, expected)
+
+
+def _checker(content: dict[str, Any]) -> list[str]:
+    """Return what is wrong with the settings of a checker, as sentences."""
+    if str(_CHECKER) not in sys.path:
+        sys.path.append(str(_CHECKER))
+    from endpoint_failover.errors import SettingsError  # noqa: PLC0415 - needs the path above
+    from endpoint_failover.settings import parse  # noqa: PLC0415
+
+    try:
+        parse(content)
+    except SettingsError as error:
+        return str(error).splitlines()
+    return []

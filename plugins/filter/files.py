@@ -1,0 +1,63 @@
+"""Filters that read files on the controller, or describe files for hosts."""
+
+from __future__ import annotations
+
+from collections.abc import Callable, Iterable, Mapping
+from pathlib import Path
+
+_COLLECTION = Path(__file__).resolve().parents[2]
+
+
+def package_files(package: str, directory: str) -> list[dict[str, str]]:
+    """Return the files of a Python package, for the module host_files.
+
+    Args:
+        package: its directory in this collection, such as "plugins/module_utils/backup".
+        directory: its directory on the host.
+    """
+    return [
+        {"path": f"{directory}/{file.name}", "content": file.read_text(encoding="utf-8")}
+        for file in sorted((_COLLECTION / package).glob("*.py"))
+    ]
+
+
+def failover_secret_files(secrets: Mapping[str, str], directory: str) -> list[dict[str, str]]:
+    """Return files with one secret each, which only the checker can read, for the module host_files.
+
+    Args:
+        secrets: file name → secret.
+        directory: directory of the files.
+    """
+    return [
+        {
+            "path": f"{directory}/{name}",
+            "secret_content": f"{secret}\n",
+            "owner": "endpoint-failover",
+            "group": "endpoint-failover",
+            "mode": "0600",
+        }
+        for name, secret in secrets.items()
+    ]
+
+
+def secrets_of(names: Iterable[str], pattern: str) -> dict[str, str]:
+    """Return the content of a file for each name. Empty before the lab is created.
+
+    Args:
+        names: names of the secrets.
+        pattern: path of the files, with %s for the name.
+    """
+    files = {str(name): Path(pattern % name) for name in names}
+    return {name: file.read_text(encoding="ascii").strip() if file.is_file() else "" for name, file in files.items()}
+
+
+class FilterModule:
+    """Filters for files."""
+
+    def filters(self) -> dict[str, Callable[..., object]]:
+        """Return the filters by name."""
+        return {
+            "failover_secret_files": failover_secret_files,
+            "package_files": package_files,
+            "secrets_of": secrets_of,
+        }

@@ -1,0 +1,27 @@
+# Copyright: EGI Foundation and contributors
+# SPDX-License-Identifier: Apache-2.0
+"""Documentation of the operation in plugins/action."""
+
+from __future__ import annotations
+
+DOCUMENTATION = r"""
+module: audit_answer
+short_description: Combine what the nodes found in their audit logs
+description:
+  - Reads the result of M(egi.secrets.audit_log), which each node has registered as C(audit_log). Contacts no host.
+options:
+  search: {description: From M(egi.secrets.audit_question)., type: dict, required: true}
+  people: {description: C(name) and C(subject) of each operator., type: list, elements: dict, default: []}
+author: EGI Cloud secret management
+"""
+
+EXAMPLES = r"""
+- name: Combine what the nodes found in their audit logs
+  egi.secrets.audit_answer:
+    search: "{{ question.search }}"
+  run_once: true
+"""
+
+RETURN = r"""
+screen: {description: A table in the order of time. It names nodes that were not searched., returned: always, type: str}
+"""

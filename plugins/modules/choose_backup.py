@@ -1,0 +1,29 @@
+# Copyright: EGI Foundation and contributors
+# SPDX-License-Identifier: Apache-2.0
+"""Documentation of the operation in plugins/action."""
+
+from __future__ import annotations
+
+DOCUMENTATION = r"""
+module: choose_backup
+short_description: Choose the backup that operators open with their shares
+description:
+  - Reads the state of the backups, which an earlier task has registered. Fails if there is none. Changes nothing.
+options:
+  folder: {description: "Whose secrets are written back. Empty: the restore is a rehearsal.", type: str, default: ""}
+  before: {description: "Time of the backup in UTC. Empty: the newest.", type: str, default: ""}
+author: EGI Cloud secret management
+"""
+
+EXAMPLES = r"""
+- name: Choose the backup that operators open with their shares
+  egi.secrets.choose_backup:
+    before: 2026-12-01T12:00
+  run_once: true
+"""
+
+RETURN = r"""
+host: {description: The host that has the backup., returned: success, type: str}
+name: {description: Name of the backup., returned: success, type: str}
+started: {description: Whether an earlier run has restored it to a temporary server., returned: success, type: bool}
+"""

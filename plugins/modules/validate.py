@@ -1,0 +1,37 @@
+# Copyright: EGI Foundation and contributors
+# SPDX-License-Identifier: Apache-2.0
+"""Documentation of the operation in plugins/action."""
+
+from __future__ import annotations
+
+DOCUMENTATION = r"""
+module: validate
+short_description: Fail if the inventory or the state of the nodes does not allow a run
+description:
+  - Reads variables, and results that earlier tasks have registered. Contacts no host, and changes nothing.
+options:
+  what:
+    type: str
+    required: true
+    choices: [members, logins, checker, ports, ca, versions, restart, cluster]
+    description:
+      - "V(members): Names, addresses, ports and audit devices of the members in the inventory."
+      - "V(logins): Settings and lifetimes of the role C(vault_config)."
+      - "V(checker): O(settings) of a failover checker."
+      - "V(ports): No other process uses a port of this host's server."
+      - "V(ca): This host does not get a certificate of a CA that clients do not trust yet."
+      - "V(versions): The hosts of the play can change to C(vault_version)."
+      - "V(restart): The same, and they have the free disk space of C(rolling_restart_min_free)."
+      - "V(cluster): The hosts of the play are one cluster, with the members of the inventory as healthy voters."
+  settings: {description: Content of the checker's settings file., type: dict}
+  note: {description: Last sentence of the error message., type: str, default: ""}
+author: EGI Cloud secret management
+"""
+
+EXAMPLES = r"""
+- name: Fail if the inventory or the state of the nodes does not allow a run
+  egi.secrets.validate:
+    what: members
+    note: Nothing was changed.
+  run_once: true
+"""

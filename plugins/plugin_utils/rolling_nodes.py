@@ -1,0 +1,43 @@
+"""Reads the nodes from the variables of hosts, for the decisions in module_utils/operate/rolling.py."""
+
+from __future__ import annotations
+
+from collections.abc import Iterable, Mapping
+from typing import Any
+
+from ansible_collections.egi.secrets.plugins.module_utils.operate import planned, rolling
+from ansible_collections.egi.secrets.plugins.module_utils.operate.rolling import HostUpdates
+
+HostVars = Mapping[str, Any]
+
+
+def rolling_nodes(hosts: Iterable[HostVars], report: Mapping[str, Any] | None = None) -> list[rolling.Node]:
+    """Return the members, with what they run and what they should run.
+
+    Args:
+        hosts: variables of the hosts, with vault_server_state.
+        report: report of a checker, which says where the generic names are; None if there are no names.
+    """
+    found = []
+    for host in hosts:
+        state = host["vault_server_state"]
+        server = state["server"] or {}
+        found.append(
+            rolling.Node(
+                name=host["inventory_hostname"],
+                running=state["versions"]["running"],
+                wanted=str(host["vault_version"]),
+                pending=(*state["restart_pending"], *_host_updates(host)),
+                active=bool((server.get("leader") or {}).get("is_self")),
+                names=tuple(planned.at_site(report, host["site_name"])) if report else (),
+                free_space={path: each["free_percent"] for path, each in state["filesystems"].items() if each},
+            )
+        )
+    return found
+
+
+def _host_updates(host: HostVars) -> tuple[str, ...]:
+    """Return why update-hosts.yml must update and reboot a host. Other playbooks do not look for updates."""
+    updates = HostUpdates.from_simulation(host.get("rolling_restart_updates", {}).get("stdout_lines", []))
+    packages = f"updates of Debian packages: {updates.packages}"
+    return ((packages,) if updates.packages else ()) + (("the last updates need a reboot",) if updates.reboot else ())
