@@ -11,7 +11,8 @@ ifneq ($(words $(CURDIR)),1)
 $(error The path of this checkout contains a space: "$(CURDIR)". Move the checkout, and run make again)
 endif
 
-PYTHON ?= $(shell command -v python3.11 || echo python3)
+# Debian's Python comes first: it is faster than one that pyenv has built.
+PYTHON ?= $(shell command -v /usr/bin/python3.11 || command -v python3.11 || echo python3)
 LAB_NAME ?= lab
 LAB_SUBNET ?= 10.213.10
 export LAB_NAME LAB_SUBNET
@@ -85,9 +86,18 @@ check: $(CACHE)/packages $(VENV)/ready $(CACHE)/monitoring  ## run linters, type
 
 .PHONY: test
 test: export VAULT_TEST_BINARY := $(CACHE)/openbao/bao
-test: check $(CACHE)/browser-packages $(CACHE)/openbao/bao $(CACHE)/seaweedfs  ## run what CI runs: check, integration tests with a real server, and Molecule scenarios
-	@pytest --quiet --numprocesses 3 --dist loadfile -m 'not long' tests/integration
-	@.ci/stories cluster+access -- upgrade+failover
+test: $(CACHE)/packages $(VENV)/ready $(CACHE)/monitoring $(CACHE)/browser-packages $(CACHE)/openbao/bao $(CACHE)/seaweedfs  ## run what CI runs: check, integration tests with a real server, and the story `short` on hosts
+	@$(MAKE) --jobs 2 --keep-going test-on-hosts test-without-hosts
+
+# These two run at the same time, because the story often waits.
+.PHONY: test-on-hosts test-without-hosts
+test-on-hosts:
+	@.ci/stories short
+test-without-hosts:
+	@echo "Checks and integration tests run in the background, and print their output when they end: $(CACHE)/test.log"
+	trap 'cat $(CACHE)/test.log' EXIT
+	.ci/check > $(CACHE)/test.log 2>&1
+	pytest --quiet --numprocesses 2 --dist loadfile -m 'not long' tests/integration >> $(CACHE)/test.log 2>&1
 
 .PHONY: mutations
 mutations: export VAULT_TEST_BINARY := $(CACHE)/openbao/bao

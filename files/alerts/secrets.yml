@@ -163,8 +163,9 @@ groups:
           summary: "{{ $labels.instance }} has no metrics of its audit log. Run playbooks/deploy/monitoring.yml."
           runbook: docs/monitoring.md
       # Not sent. Alertmanager uses it to suppress the alerts of a site under maintenance.
+      # It ends two minutes after the hold, because the metrics of a restarted server can arrive later than the end of its hold.
       - alert: SecretsSiteHeld
-        expr: max by (site) (endpoint_failover_site_held) == 1
+        expr: max by (site) (max_over_time(endpoint_failover_site_held[2m])) == 1
         labels: { severity: none }
         annotations:
           summary: "{{ $labels.site }} is held for maintenance."

@@ -114,3 +114,15 @@ tests:
           - { labels: '{alertname="SecretsSiteHeld"}', value: 1 }
           - { labels: '{alertname="SecretsBackupMissing"}', value: 1 }
           - { labels: '{alertname="SecretsRestoreNotRehearsed"}', value: 1 }
+
+  - name: the alerts of a site stay suppressed until its metrics are current again
+    interval: 15s
+    input_series:
+      - { series: 'endpoint_failover_site_held{instance="b", site="x"}', values: 1x19 0x20 }  # released at 5m
+    promql_expr_test:
+      - expr: count(ALERTS{alertname="SecretsSiteHeld", alertstate="firing"})
+        eval_time: 6m
+        exp_samples: [{ labels: "{}", value: 1 }]
+      - expr: count(ALERTS{alertname="SecretsSiteHeld", alertstate="firing"})
+        eval_time: 8m
+        exp_samples: []

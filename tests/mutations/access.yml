@@ -438,19 +438,19 @@
   file: plugins/plugin_utils/operation.py
   old: secrets = {given["token"], given["jwt"], *self.secrets(given)}
   new: secrets = {*self.secrets(given)}
-  test: tests/unit/test_operation.py::test_the_login_is_never_shown_and_options_are_plain_values
+  test: tests/integration/test_operation.py::test_the_login_is_never_shown_and_options_are_plain_values
 - fault: Ctrl-C leaves a login behind that is valid for hours
   promise: docs/security.md, Secrets and Ansible
   file: plugins/plugin_utils/operation.py
   old: "        raise KeyboardInterrupt\n"
   new: "        os._exit(1)\n"
-  test: tests/unit/test_operation.py::test_ctrl_c_lets_it_revoke_its_login
+  test: tests/integration/test_operation.py::test_ctrl_c_lets_it_revoke_its_login
 - fault: A variable of an older release is ignored without a word
   promise: docs/variables.md
   file: plugins/plugin_utils/operation.py
   old: "        if removed:"
   new: "        if not removed:"
-  test: tests/unit/test_operation.py::test_the_connection_comes_from_the_inventory_and_errors_name_the_option
+  test: tests/integration/test_operation.py::test_the_connection_comes_from_the_inventory_and_errors_name_the_option
 - fault: A message shows a token that has a line break
   promise: docs/security.md, Secrets and Ansible
   file: plugins/module_utils/reconcile/server.py
@@ -490,55 +490,55 @@
   file: roles/fedcloud_client/files/fedcloudclient_mend/__init__.py
   old: (fix_user_id, fix_saved_settings)
   new: (fix_saved_settings,)
-  test: tests/unit/fedcloud_client/test_mend.py::test_corrected_release_has_no_errors
+  test: tests/integration/fedcloud_client/test_mend.py::test_corrected_release_has_no_errors
 - fault: The client saves tokens in clear in the user's settings
   promise: docs/client.md, Corrected errors of the client
   file: roles/fedcloud_client/files/fedcloudclient_mend/__init__.py
   old: name not in not_saved and value
   new: value
-  test: tests/unit/fedcloud_client/test_mend.py::test_tokens_from_the_environment_are_not_saved
+  test: tests/integration/fedcloud_client/test_mend.py::test_tokens_from_the_environment_are_not_saved
 - fault: Encrypted secrets cannot be put, and binary files not be got
   promise: docs/client.md, Corrected errors of the client
   file: roles/fedcloud_client/files/fedcloudclient_mend/__init__.py
   old: (fix_encryption, fix_binary_files)
   new: ()
-  test: tests/unit/fedcloud_client/test_mend.py::test_corrected_release_has_no_errors
+  test: tests/integration/fedcloud_client/test_mend.py::test_corrected_release_has_no_errors
 - fault: A secret that does not exist costs the user a page of traceback
   promise: docs/client.md, Corrected errors of the client
   file: roles/fedcloud_client/files/fedcloudclient_mend/__init__.py
   old: (fix_tracebacks,)
   new: ()
-  test: tests/unit/fedcloud_client/test_mend.py::test_errors_have_no_traceback
+  test: tests/integration/fedcloud_client/test_mend.py::test_errors_have_no_traceback
 - fault: Others on the VM read the files that secrets are written to
   promise: docs/client.md, "readable by you alone"
   file: roles/fedcloud_client/templates/fedcloud.j2
   old: umask 077
   new: umask 022
-  test: tests/unit/fedcloud_client/test_wrapper.py::test_only_the_token_must_be_set
+  test: tests/integration/fedcloud_client/test_wrapper.py::test_only_the_token_must_be_set
 - fault: The client does not take OIDC_ACCESS_TOKEN, as EGI's documentation calls it
   promise: docs/client.md, Sign in
   file: roles/fedcloud_client/templates/fedcloud.j2
   old: export FEDCLOUD_OIDC_ACCESS_TOKEN=
   new: export FEDCLOUD_TOKEN=
-  test: tests/unit/fedcloud_client/test_wrapper.py::test_only_the_token_must_be_set
+  test: tests/integration/fedcloud_client/test_wrapper.py::test_only_the_token_must_be_set
 - fault: The client does not trust a CA that the VM trusts
   promise: docs/client.md, What the role installs on a VM
   file: roles/fedcloud_client/templates/fedcloud.j2
   old: export REQUESTS_CA_BUNDLE
   new: export CA_BUNDLE
-  test: tests/unit/fedcloud_client/test_wrapper.py::test_only_the_token_must_be_set
+  test: tests/integration/fedcloud_client/test_wrapper.py::test_only_the_token_must_be_set
 - fault: The VM's settings win over the user's own
   promise: docs/client.md, "A user's own settings win"
   file: roles/fedcloud_client/templates/profile.sh.j2
   old: "+set}\" ] || export"
   new: "+set}\" ]; export"
-  test: tests/unit/fedcloud_client/test_wrapper.py::test_settings_of_the_user_have_priority
+  test: tests/integration/fedcloud_client/test_wrapper.py::test_settings_of_the_user_have_priority
 - fault: A token among the settings is there for every user of the VM to read
   promise: docs/variables.md, fedcloud_client_settings
   file: roles/fedcloud_client/vars/main.yml
   old: "[oidc_access_token, vault_token, locker_token, mytoken]"
   new: "[]"
-  test: tests/unit/fedcloud_client/test_wrapper.py::test_tokens_are_refused_as_settings
+  test: tests/integration/fedcloud_client/test_wrapper.py::test_tokens_are_refused_as_settings
 - fault: A VM goes on trusting a CA that is declared no longer
   promise: docs/client.md, What the role puts on a VM
   file: roles/fedcloud_client/tasks/trust.yml

@@ -1341,7 +1341,7 @@
   file: roles/python_environment/files/fetch-packages
   old: wheel --no-deps --no-build-isolation
   new: wheel --no-deps
-  test: tests/unit/test_installation.py::test_what_is_built_for_a_host_is_built_by_the_pinned_tools
+  test: tests/integration/test_installation.py::test_what_is_built_for_a_host_is_built_by_the_pinned_tools
 
 - fault: The server has capabilities of root that it does not need.
   promise: docs/security.md, unit
@@ -1366,7 +1366,7 @@
   file: Makefile
   old: pip install --no-deps
   new: pip install
-  test: tests/unit/test_installation.py::test_a_new_release_of_a_dependency_does_not_break_the_controllers_installation
+  test: tests/integration/test_installation.py::test_a_new_release_of_a_dependency_does_not_break_the_controllers_installation
 
 # Backups, and what they restore
 

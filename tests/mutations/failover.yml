@@ -779,3 +779,10 @@
   old: is SiteStatus.UP and not self._is_write_due
   new: and not self._is_write_due
   test: tests/unit/endpoint_failover/test_cycle.py::test_a_site_that_only_answers_pings_goes_down_and_stays_down
+
+- fault: A slow restart causes an alert at the moment when its site is released.
+  promise: docs/monitoring.md
+  file: files/alerts/secrets.yml
+  old: max_over_time(endpoint_failover_site_held[2m])
+  new: endpoint_failover_site_held
+  test: tests/integration/test_monitoring.py::test_alerts_fire_when_they_should

@@ -50,6 +50,7 @@ def test_root_token_stays_valid_after_wrong_login_settings(lab: Lab, jwt: str) -
 
 
 @before
+@pytest.mark.long
 def test_root_token_stays_valid_without_an_operator(lab: Lab) -> None:
     run = lab.run("deploy/config.yml", jwt=Checkin(lab).token("ada"))
     assert run.returncode != 0
@@ -62,6 +63,7 @@ def test_first_configuration_shows_no_secret(lab: Lab, jwt: str) -> None:
     secrets = [lab.root_token(), *lab.clear_shares(), jwt, (lab.state / "checkin/web-client-secret").read_text().strip()]
     run = lab.play(*NODES, "-vvv", "--diff", jwt=jwt)
     assert leaks(run.output, secrets) == []
+    assert [each for each in run.changes if each.startswith("vault_server")] == [], "the nodes were deployed before"
     for node in lab.nodes:
         journal = lab.ssh(node, "journalctl --no-pager")
         assert leaks(journal, secrets) == []

@@ -77,6 +77,7 @@ def locker(ada: Account, signed_in: dict[str, str]) -> dict[str, str]:
 # --- the role -------------------------------------------------------------------------------------------------------------
 
 
+@pytest.mark.long
 def test_a_second_run_changes_nothing(lab: Lab, ada: Account) -> None:
     assert lab.play("deploy/client.yml").recap("changed") == 0
 
@@ -94,10 +95,12 @@ def test_an_interrupted_installation_is_completed(lab: Lab, ada: Account) -> Non
     assert "version" in ada.run("fedcloud --version")
 
 
+@pytest.mark.long
 def test_no_fault_of_the_release_is_left(ada: Account) -> None:
     assert json.loads(ada.run("/opt/fedcloudclient/current/bin/python -m fedcloudclient_mend"))["faults"] == []
 
 
+@pytest.mark.long
 def test_tokens_are_refused_as_settings_for_everybody(lab: Lab) -> None:
     run = lab.run("deploy/client.yml", "--extra-vars", '{"fedcloud_client_settings": {"vault_token": "s.secret"}}')
     assert run.returncode != 0
@@ -117,6 +120,7 @@ def test_put_get_list_delete(ada: Account, signed_in: dict[str, str]) -> None:
     assert ada.try_run("fedcloud secret get app/db", signed_in).code == 1
 
 
+@pytest.mark.long
 def test_what_is_put_again_is_replaced(ada: Account, signed_in: dict[str, str]) -> None:
     ada.run("fedcloud secret put again k=1 old=x; fedcloud secret put again k=2", signed_in)
     assert json.loads(ada.run("fedcloud secret get again -f json", signed_in)) == {"k": "2"}
@@ -131,6 +135,7 @@ def test_what_is_put_again_is_replaced(ada: Account, signed_in: dict[str, str]) 
         "fedcloud secret put forms user=@user password=- < password",
     ],
 )
+@pytest.mark.long
 def test_secrets_from_files_and_standard_input(ada: Account, signed_in: dict[str, str], put: str) -> None:
     files = """
         printf '{"user": "ada", "password": "p\\\\u00e4ss"}' > both.json
@@ -142,6 +147,7 @@ def test_secrets_from_files_and_standard_input(ada: Account, signed_in: dict[str
     assert yaml.safe_load(ada.run("fedcloud secret get forms -f yaml", signed_in)) == {"user": "ada", "password": "päss"}
 
 
+@pytest.mark.long
 def test_a_binary_file_comes_back_as_it_was(ada: Account, signed_in: dict[str, str]) -> None:
     ada.run(
         """head -c 380000 /dev/urandom > key.p12
@@ -167,6 +173,7 @@ def test_encrypted_values_are_read_with_the_passphrase_alone(
     assert (wrong.code, "clear" in wrong.output) == (1, False)
 
 
+@pytest.mark.long
 def test_an_error_is_one_sentence(ada: Account, signed_in: dict[str, str]) -> None:
     done = ada.try_run("fedcloud secret get nowhere", signed_in)
     assert done.output.startswith("Error: An unexpected error occurred")
@@ -185,6 +192,7 @@ def test_it_works_for_cron_and_by_the_name_that_the_documentation_gives_the_toke
     ada.run("/usr/local/bin/fedcloud secret put cron k=v && /usr/local/bin/fedcloud secret get cron k", token, login=False)
 
 
+@pytest.mark.long
 def test_a_users_own_settings_win(ada: Account, signed_in: dict[str, str]) -> None:
     other = "https://vault-ifca.lab.test:8200"
     show = "fedcloud config show --output-format JSON"
@@ -203,6 +211,7 @@ def test_a_certificate_of_an_unknown_ca_is_refused(lab: Lab, ada: Account, signe
 # --- the client without the patches --------------------------------------------------------------------------------------
 
 
+@pytest.mark.long
 def test_patched_and_unpatched_clients_read_each_others_secrets(
     ada: Account, signed_in: dict[str, str], personas: Personas
 ) -> None:
@@ -219,6 +228,7 @@ def test_patched_and_unpatched_clients_read_each_others_secrets(
     assert ada.run(UNMENDED + "unpatched secret get ours-sealed k -d passphrase", token) == "v"
 
 
+@pytest.mark.long
 def test_the_patched_client_decrypts_secrets_of_an_unpatched_one(ada: Account, locker: dict[str, str]) -> None:
     ada.run(UNMENDED + "unpatched secret put theirs k=v --encrypt-key passphrase", locker)
     assert ada.run("fedcloud secret get theirs k --decrypt-key passphrase", locker) == "v"
@@ -241,6 +251,7 @@ def test_the_life_of_a_locker(ada: Account, locker: dict[str, str]) -> None:
     assert ada.try_run("fedcloud secret list", locker).code == 1
 
 
+@pytest.mark.long
 def test_a_locker_takes_a_file_of_five_hundred_kilobytes(ada: Account, locker: dict[str, str]) -> None:
     ada.run(
         "head -c 375000 /dev/urandom > f; fedcloud secret put file f=@f -b; fedcloud secret get file f -b -o g; cmp f g",
@@ -248,6 +259,7 @@ def test_a_locker_takes_a_file_of_five_hundred_kilobytes(ada: Account, locker: d
     )
 
 
+@pytest.mark.long
 def test_a_locker_has_the_requested_lifetime_and_number_of_uses(ada: Account, signed_in: dict[str, str]) -> None:
     made = ada.run("fedcloud secret locker create --ttl 100h --num-uses 2 --verbose --output-format json", signed_in)
     about = json.loads(made)
@@ -361,6 +373,7 @@ def wait_for_text(ada: Account, pattern: str) -> re.Match[str]:
     return found[0]
 
 
+@pytest.mark.long
 def test_oidc_agent_gets_the_token(ada: Account, agent: str) -> None:
     """The default account of the client is `egi`."""
     ada.run(agent + "fedcloud secret put by-agent k=v")

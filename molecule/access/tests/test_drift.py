@@ -108,6 +108,7 @@ BAD: list[tuple[dict[str, Any], str]] = [
     [pytest.param(*each, marks=[pytest.mark.long] if place > 1 else []) for place, each in enumerate(BAD)],
     ids=lambda value: value if isinstance(value, str) else "",
 )
+@pytest.mark.long
 def test_invalid_declaration_changes_nothing(lab: Lab, jwt: str, variables: dict[str, Any], words: str) -> None:
     run = lab.run("deploy/config.yml", *extra(**variables), jwt=jwt)
     assert run.returncode == 2

@@ -39,6 +39,7 @@ def test_unreadable_key_file(lab: Lab) -> None:
     refused(lab, *extra(vault_server_tls_key_file=str(lab.state / "tls")), says=["vault_server_tls_key_file"])
 
 
+@pytest.mark.long
 def test_a_port_that_another_process_uses(lab: Lab) -> None:
     holds = "import socket, time; s = socket.create_server(('127.0.0.1', 8201)); time.sleep(600)"
     lab.ssh("vault-infn", f'systemd-run --quiet --unit=story-port python3 -c "{holds}"')

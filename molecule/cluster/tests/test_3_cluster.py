@@ -190,6 +190,7 @@ def test_writes_continue_when_the_active_node_is_killed(lab: Lab, token: str) ->
     assert read(lab, victim, "killed", token) == victim
 
 
+@pytest.mark.long
 def test_a_rebooted_host_is_unsealed(lab: Lab, token: str) -> None:
     victim = next(node for node in lab.nodes if node != lab.active())
     lab.reboot(victim)
@@ -222,6 +223,7 @@ DRIFT = {
 }
 
 
+@pytest.mark.long
 def test_manual_changes_are_found_and_corrected(lab: Lab) -> None:
     for by_hand, _ in DRIFT.values():
         lab.ssh("vault-infn", by_hand)

@@ -29,7 +29,8 @@ def jwt(lab: Lab) -> str:
 
 @pytest.fixture(scope="module")
 def deployed(lab: Lab, jwt: str) -> None:
-    lab.play("deploy/config.yml", jwt=jwt)
+    if lab.bundle()["root_token"]["revoked_at"] is None:
+        lab.play("deploy/config.yml", jwt=jwt)
     lab.play("deploy/failover.yml", jwt=jwt)
 
 
@@ -69,6 +70,7 @@ def test_each_name_is_at_its_first_candidate_that_serves(lab: Lab) -> None:
 
 
 @on_deployed
+@pytest.mark.long
 def test_a_repeated_run_changes_nothing_and_shows_no_secret(lab: Lab, jwt: str) -> None:
     secrets = secrets_of(lab)
     runs = [lab.play(f"deploy/{part}.yml", "-vvv", "--diff", jwt=jwt) for part in ("dns", "dyndns", "failover")]

@@ -50,13 +50,14 @@ SITE_FAULTS: dict[str, tuple[Fault, float]] = {
     "certificate expired": (lambda f: f.expired, 10),
 }
 # Here the test waits for the user, up to 60 s: so long the resolver can keep the old address.
-WAIT_FOR_USER = {"server hangs"}
+WAIT_FOR_USER = {"server hangs", "server killed, stays down"}
 # Here the fault is at the active node, so there is also an election.
 AT_ACTIVE_NODE = {"server killed, stays down", "host cut from the other sites"}
 
 
 # Similar to other faults in the list, so only with LONG=1.
 SIMILAR = {
+    "server hangs",
     "server crashed, comes back sealed",
     "server sealed",
     "host stopped",

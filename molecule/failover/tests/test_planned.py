@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-import os
 import time
 from collections.abc import Callable
 from functools import partial
@@ -12,8 +11,8 @@ from lab import Run
 from rounds import Stage
 
 TTL = 10  # s, the default of dyndns_server_ttl
-# LONG=1 drains them all.
-IN_TURN = ("iisas", "infn", "ifca") if os.environ.get("LONG") else ("infn",)
+
+pytestmark = pytest.mark.long  # in `make test`, the upgrade moves names, and drains and releases each site
 
 
 @pytest.fixture(scope="module")
@@ -59,7 +58,6 @@ def move_there_and_back(stage: Stage) -> None:
     assert [stage.site_of(name) for name in stage.names] == ["ifca", "infn"], one.text[-500:]
 
 
-@pytest.mark.long
 def test_impossible_requests_are_refused(stage: Stage, jwt: str) -> None:
     stage.ready()
     before = [stage.site_of(name) for name in stage.names]
@@ -81,7 +79,7 @@ def test_impossible_requests_are_refused(stage: Stage, jwt: str) -> None:
 
 
 def test_sites_are_drained_stopped_started_and_released_in_turn(stage: Stage, jwt: str) -> None:
-    for site in IN_TURN:
+    for site in ("iisas", "infn", "ifca"):
         assert_unnoticed(stage, partial(drain_stop_start_and_release, stage, site, jwt))
 
 
@@ -100,7 +98,6 @@ def drain_stop_start_and_release(stage: Stage, site: str, jwt: str) -> None:
     assert f"{site} is released" in play(stage, "restore-site", f"site={site}", jwt=jwt).text
 
 
-@pytest.mark.long
 def test_a_hold_with_a_time_limit_expires(stage: Stage, jwt: str) -> None:
     stage.ready()
     here = stage.site_of(stage.names[0])
@@ -111,7 +108,6 @@ def test_a_hold_with_a_time_limit_expires(stage: Stage, jwt: str) -> None:
     assert f"is answered by {other}" in play(stage, "move-endpoint", f"to={other}").text
 
 
-@pytest.mark.long
 def test_a_site_is_drained_and_released_without_ssh(stage: Stage, jwt: str) -> None:
     stage.ready()
     site = stage.site_of(stage.names[0])

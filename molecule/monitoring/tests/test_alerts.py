@@ -111,10 +111,21 @@ def test_planned_work_causes_no_alert(lab: Lab, quiet: Alerts, jwt: Callable[[],
     for alert in ("SecretsServerStopped", "SecretsNoRedundancy"):
         quiet.wait_for_firing(alert)
     assert quiet.sent() == set()
-    lab.ssh("vault-infn", "systemctl start openbao")
-    unseal(lab)
-    lab.play("operate/restore-site.yml", "-e", "site=infn", jwt=jwt())
-    quiet.expect()
+    with quiet.watched() as alerts:
+        lab.ssh(
+            "vault-infn", "systemctl stop secrets-metrics; systemctl start openbao"
+        )  # its metrics come after the release
+        unseal(lab)
+        lab.play("operate/restore-site.yml", "-e", "site=infn", jwt=jwt())
+        wait_for(lambda: not quiet.query("endpoint_failover_site_held == 1"), 120, "the release in Prometheus")
+        lab.ssh("vault-infn", "systemctl start secrets-metrics")
+        wait_for(lambda: not quiet.query("ALERTS{alertname='SecretsSiteHeld'}"), 300, "the end of the suppression")
+    assert alerts == set()
+
+
+def test_the_node_exporter_accepts_all_metrics(lab: Lab, quiet: Alerts) -> None:
+    assert quiet.query("max_over_time(node_textfile_scrape_error[1h]) > 0") == []
+    assert "error gathering" not in lab.ssh(lab.active(), "journalctl --no-pager --unit prometheus-node-exporter")
 
 
 def test_services_that_stop_beside_the_server(lab: Lab, quiet: Alerts) -> None:

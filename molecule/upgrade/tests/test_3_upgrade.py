@@ -4,10 +4,12 @@ from __future__ import annotations
 
 import hashlib
 import json
+import os
 import re
 import stat
 import time
 from collections import Counter
+from contextlib import nullcontext
 from pathlib import Path
 from typing import Any
 
@@ -20,6 +22,7 @@ from load import Load, assert_served
 
 OLD, NEW = "2.7.1", "2.7.2"
 UPGRADE = "operate/upgrade-cluster.yml"
+MONITORED = "monitoring" in os.environ.get("LAB_HOSTS", "monitoring")  # the story `short` has no monitoring host
 # A change that needs a restart.
 DEBUG = "vault_server_log_level=debug"
 
@@ -32,9 +35,12 @@ def jwt(lab: Lab) -> str:
 @pytest.fixture(scope="module", autouse=True)
 def service(lab: Lab, jwt: str) -> None:
     """The service, configured, with its checkers, at the old version."""
-    lab.play("deploy/config.yml", jwt=jwt)
+    os.environ.pop("LAB_VERSION", None)  # from here on, the inventory asks for the new one
+    if lab.bundle()["root_token"]["revoked_at"] is None:
+        lab.play("deploy/config.yml", jwt=jwt)
     lab.play("deploy/failover.yml", "-e", f"vault_version={OLD}", "-e", json.dumps(anywhere()), jwt=jwt)
-    lab.play("deploy/monitoring.yml")
+    if MONITORED:
+        lab.play("deploy/monitoring.yml")
 
 
 def anywhere() -> dict[str, Any]:
@@ -217,12 +223,13 @@ def test_an_upgrade_loses_nothing_that_users_wrote(lab: Lab, jwt: str) -> None:
     kept = bundle.read_text()
     bundle.unlink()  # as on a controller without the bundle: the nodes' copies are used
     began = time.time()
-    with Load(lab, keep="upgrade.json") as load, Alerts(lab).watched() as alerts:
+    watched = Alerts(lab).watched() if MONITORED else nullcontext(set[str]())
+    with Load(lab, rate=4, keep="upgrade.json") as load, watched as alerts:
         run = upgraded(lab, jwt)
     assert alerts == set(), "planned work causes no alert"
     assert bundle.read_text() == kept
     seen = load.assert_sound()
-    assert seen.writes > 1000
+    assert seen.writes > 400
     # On two busy cores, a change of the active node may take longer than the second after which clients retry. Then one
     # write and one read fail. bench/upgrade.py measures this without other load.
     assert seen.failed_with_retry.get("name", 0) <= 2, seen
@@ -264,12 +271,14 @@ def test_only_the_operator_can_read_snapshots(lab: Lab) -> None:
     wait_for(lambda: not list(Path("/tmp").glob("snapshot-trial-*")), 60, "the end of all snapshot tests")
 
 
+@pytest.mark.long
 def test_a_downgrade_is_refused(lab: Lab, jwt: str) -> None:
     before = started(lab)
     assert "which is older" in refused(lab, jwt, "-e", f"vault_version={OLD}")
     assert started(lab) == before
 
 
+@pytest.mark.long
 @pytest.mark.long
 def test_a_downgrade_of_a_stopped_server_is_refused(lab: Lab, jwt: str) -> None:
     stopped = next(node for node in lab.nodes if node != lab.active())

@@ -1,0 +1,29 @@
+---
+# For `make test`: the life of one service, told by the short tests of four other stories. The cluster is installed with the previous
+# release, configured and upgraded. Then users work with it, and sites fail.
+prerun: false
+ansible:
+  env:
+    ANSIBLE_CONFIG: ${MOLECULE_PROJECT_DIRECTORY}/ansible.cfg
+    LAB_HOSTS: vault,identity_provider,clients,jobs,dns,dyndns
+    LAB_VERSION: 2.7.1
+  executor:
+    args:
+      ansible_playbook:
+        - --inventory=${MOLECULE_PROJECT_DIRECTORY}/inventories/lab
+  playbooks:
+    create: ../shared/create.yml
+    converge: converge.yml
+    destroy: ../shared/destroy.yml
+verifier:
+  name: testinfra
+  directory: ../cluster/tests
+  additional_files_or_dirs:  # in this order
+    - ../../access/tests/test_00_hand_over.py
+    - ../../upgrade/tests/test_3_upgrade.py
+    - ../../access/tests
+    - ../../failover/tests
+  options:
+    v: true
+scenario:
+  test_sequence: [create, converge, verify, destroy]
