@@ -44,7 +44,7 @@ def test_certificates_that_are_left_to_rotate_tls(served: object, error: object,
 
 
 def test_vault_has_no_command_that_checks_a_configuration() -> None:
-    state = {"versions": {"installed": [], "current": None}}
+    state: dict[str, Any] = {"versions": {"installed": [], "current": None}}
     assert value("vault_server", "validators", vault_server_state=state, vault_product="vault") == []
 
 

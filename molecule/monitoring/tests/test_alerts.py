@@ -112,9 +112,7 @@ def test_planned_work_causes_no_alert(lab: Lab, quiet: Alerts, jwt: Callable[[],
         quiet.wait_for_firing(alert)
     assert quiet.sent() == set()
     with quiet.watched() as alerts:
-        lab.ssh(
-            "vault-infn", "systemctl stop secrets-metrics; systemctl start openbao"
-        )  # its metrics come after the release
+        lab.ssh("vault-infn", "systemctl stop secrets-metrics; systemctl start openbao")  # so its metrics come late
         unseal(lab)
         lab.play("operate/restore-site.yml", "-e", "site=infn", jwt=jwt())
         wait_for(lambda: not quiet.query("endpoint_failover_site_held == 1"), 120, "the release in Prometheus")
