@@ -92,9 +92,10 @@ test: $(CACHE)/packages $(VENV)/ready $(CACHE)/monitoring $(CACHE)/browser-packa
 # These two run at the same time, because the story often waits.
 .PHONY: test-on-hosts test-without-hosts
 test-on-hosts:
-	@.ci/stories short
+	@MAKEFLAGS= .ci/stories short
 test-without-hosts:
 	@echo "Checks and integration tests run in the background, and print their output when they end: $(CACHE)/test.log"
+	unset MAKEFLAGS  # some tests run make
 	trap 'cat $(CACHE)/test.log' EXIT
 	.ci/check > $(CACHE)/test.log 2>&1
 	pytest --quiet --numprocesses 2 --dist loadfile -m 'not long' tests/integration >> $(CACHE)/test.log 2>&1

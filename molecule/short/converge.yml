@@ -11,6 +11,8 @@
 
 - name: Set up the resolver of the user's VM
   ansible.builtin.import_playbook: ../../playbooks/lab/resolver.yml
+  vars:
+    lab_resolver_hosts: clients
 
 - name: Install the EGI client on the user's VM
   ansible.builtin.import_playbook: ../../playbooks/deploy/client.yml

@@ -2,7 +2,7 @@
 # names to their DNS servers, and all others to the host's earlier resolvers. Needs the hosts from create.yml.
 ---
 - name: Install a caching resolver
-  hosts: clients:monitoring
+  hosts: "{{ lab_resolver_hosts | default('clients:monitoring') }}"
   gather_facts: false
   tasks:
     - name: Read and save the VM's original resolvers

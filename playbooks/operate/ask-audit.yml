@@ -35,6 +35,13 @@
         name: vault_server
         tasks_from: declare-audit
 
+    - name: Require an audit file
+      ansible.builtin.assert:
+        that: vault_server_audit_files | length > 0
+        fail_msg: vault_server_audit_devices has no device with a file_path. Search the place that its devices write to.
+        quiet: true
+      run_once: true
+
     # All audit files of a node have the same entries, so one is enough.
     - name: Search the audit file and its rotated files
       egi.secrets.audit_log: "{{ question.search | combine({'file': vault_server_audit_files | first}) }}"

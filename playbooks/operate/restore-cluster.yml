@@ -28,6 +28,11 @@
         quiet: true
       run_once: true
 
+    - name: Validate the inventory and the TLS files
+      ansible.builtin.include_role:
+        name: vault_server
+        tasks_from: preflight
+
     - name: Read the state of the hosts
       ansible.builtin.include_role:
         name: vault_server

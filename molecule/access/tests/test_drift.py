@@ -105,7 +105,7 @@ BAD: list[tuple[dict[str, Any], str]] = [
 
 @pytest.mark.parametrize(
     ("variables", "words"),
-    [pytest.param(*each, marks=[pytest.mark.long] if place > 1 else []) for place, each in enumerate(BAD)],
+    BAD,
     ids=lambda value: value if isinstance(value, str) else "",
 )
 @pytest.mark.long

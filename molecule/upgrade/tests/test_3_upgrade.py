@@ -279,7 +279,6 @@ def test_a_downgrade_is_refused(lab: Lab, jwt: str) -> None:
 
 
 @pytest.mark.long
-@pytest.mark.long
 def test_a_downgrade_of_a_stopped_server_is_refused(lab: Lab, jwt: str) -> None:
     stopped = next(node for node in lab.nodes if node != lab.active())
     newer = "2.99.0"

@@ -1,6 +1,12 @@
 ---
 # Needs vault_server_state of all hosts.
 
+- name: Validate the TLS files of new hosts, before the first one joins
+  ansible.builtin.include_role:
+    name: vault_server
+    tasks_from: preflight
+  when: not vault_server_state.has_raft_data
+
 # A host that joins gets the data of the active node, which an older release may not be able to read.
 - name: Refuse a version that is older than that of the members
   egi.secrets.validate:

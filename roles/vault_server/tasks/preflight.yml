@@ -28,5 +28,6 @@
     fail_msg: "{{ __vault_server_problems | unique | join(' ') }}"
     quiet: true
   vars:
-    __vault_server_problems: "{{ ansible_play_hosts | map('extract', hostvars, ['vault_server_tls_checked', 'problems']) | flatten }}"
+    __vault_server_problems: >-  # some playbooks run this role on a part of their hosts
+      {{ ansible_play_hosts | map('extract', hostvars) | map(attribute='vault_server_tls_checked.problems', default=[]) | flatten }}
   run_once: true
