@@ -12,9 +12,13 @@ sys.path.insert(0, str(Path(__file__).parent / "shared"))
 
 from lab import Lab
 
+# Stories and files that can follow each other on the same hosts, as in the story `short`.
+ORDER = {"cluster": 1, "test_00_hand_over.py": 2, "upgrade": 3, "access": 4, "failover": 5}
+
 
 def pytest_collection_modifyitems(items: list[pytest.Item]) -> None:
-    """Skip tests marked `long` unless LONG=1 is set, as in `make test-full`."""
+    """Sort the tests, and skip those marked `long` unless LONG=1 is set, as in `make test-full`."""
+    items.sort(key=lambda item: ORDER.get(item.path.name) or ORDER.get(item.path.parents[1].name, 0))
     if not os.environ.get("LONG"):
         for item in items:
             if item.get_closest_marker("long"):

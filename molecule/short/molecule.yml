@@ -18,12 +18,9 @@ ansible:
 verifier:
   name: testinfra
   directory: ../cluster/tests
-  additional_files_or_dirs:  # in this order
-    - ../../access/tests/test_00_hand_over.py
-    - ../../upgrade/tests/test_3_upgrade.py
-    - ../../access/tests
-    - ../../failover/tests
+  additional_files_or_dirs: [../../access/tests, ../../failover/tests, ../../upgrade/tests]  # ../conftest.py has their order
   options:
     v: true
+    m: not long
 scenario:
   test_sequence: [create, converge, verify, destroy]
