@@ -194,6 +194,7 @@ def test_a_cut_an_altered_and_an_old_backup_are_found(sites: Sites, service: Con
     assert "is old" in sites.stored()[-1].problem
 
 
+@pytest.mark.long
 def test_altered_and_removed_audit_files_are_found(sites: Sites, tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setattr(audit, "_CHANGING", 0)
     logs = tmp_path / "logs"
@@ -260,6 +261,7 @@ def remote(request: pytest.FixtureRequest, tmp_path: Path, monkeypatch: pytest.M
         server.kill()
 
 
+@pytest.mark.long
 def test_verified_backups_are_copied_once_and_can_be_opened(sites: Sites, remote: str, tmp_path: Path) -> None:
     ifca, config = sites.ifca, sites.ifca.settings.directory / "rclone.conf"
     ifca.settings = replace(ifca.settings, copy_to="remote:backups")

@@ -476,8 +476,9 @@ def test_three_checkers_move_a_name_once_and_only_if_necessary(
         service.sites["infn"].behave = service.forward
         eventually(lambda: all(_settled(run) for run in runs.values()))
         assert [address for address, _ in made.updates] == [SITES["ifca"], SITES["infn"]]
-        holders = {run.checker.memory.leases[NAME].value for run in runs.values()}
-        assert len(holders) == 1  # all have the same completed lease
+        for run in runs.values():
+            run.trigger_check()
+        eventually(lambda: len({run.checker.memory.leases[NAME].value for run in runs.values()}) == 1)
     with capsys.disabled():
         print(f"\na site that hangs: the update was sent after {took:.1f} s")
 

@@ -110,6 +110,7 @@ def _since(entry: os.DirEntry[str], moment: float) -> bool:
         return False
 
 
+@pytest.mark.long
 def test_a_snapshot_is_restored_and_unsealed_as_a_test(healthy: Ceremony, tmp_path: Path) -> None:
     began, kept = time.time(), tmp_path / "kept"
     assert snapshot(healthy, "alice", directory=str(kept), check_mode=True).succeeded().values["changed"]

@@ -37,6 +37,7 @@ def play(place: Path, *tasks: dict[str, Any], options: str = "", **variables: ob
     return run.stdout
 
 
+@pytest.mark.long
 def test_a_vm_trusts_the_declared_cas_also_after_an_interrupted_run(
     tmp_path: Path, tmp_path_factory: pytest.TempPathFactory
 ) -> None:

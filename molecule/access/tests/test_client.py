@@ -161,6 +161,7 @@ def test_a_binary_file_comes_back_as_it_was(ada: Account, signed_in: dict[str, s
     )
 
 
+@pytest.mark.long
 def test_encrypted_values_are_read_with_the_passphrase_alone(
     lab: Lab, ada: Account, signed_in: dict[str, str], subject: str, personas: Personas
 ) -> None:
@@ -237,6 +238,7 @@ def test_the_patched_client_decrypts_secrets_of_an_unpatched_one(ada: Account, l
 # --- lockers --------------------------------------------------------------------------------------------------------------
 
 
+@pytest.mark.long
 def test_the_life_of_a_locker(ada: Account, locker: dict[str, str]) -> None:
     ada.run("fedcloud secret put in/it k=v; fedcloud secret put sealed k=v -e passphrase", locker)
     assert ada.run("fedcloud secret get in/it k", locker) == "v"

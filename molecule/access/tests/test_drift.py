@@ -32,6 +32,7 @@ def extra(**variables: object) -> list[str]:
     return ["-e", json.dumps(variables)]
 
 
+@pytest.mark.long
 def test_drift_is_shown_and_corrected(lab: Lab, personas: Personas, jwt: str, by_hand: str) -> None:
     role = lab.api(NODE, "GET", "auth/jwt/role/personal", token=by_hand).body["data"]
     group = "identity/group/name/vo-vo.access.egi.eu"

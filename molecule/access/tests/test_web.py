@@ -28,13 +28,16 @@ def sign_in(browser: Browser, personas: Personas, name: str, role: str = "") -> 
     browser.wait_for_text("Secrets Engines")
 
 
-@pytest.mark.parametrize("origin", ["https://secrets.egi.lab.test", "https://vault-infn.lab.test"])
+@pytest.mark.parametrize(
+    "origin", ["https://secrets.egi.lab.test", pytest.param("https://vault-infn.lab.test", marks=pytest.mark.long)]
+)
 def test_people_sign_in_on_port_443(browser: Browser, personas: Personas, origin: str) -> None:
     browser.origin = origin
     sign_in(browser, personas, "ada")
     assert browser.driver.current_url.startswith(f"{origin}/ui/")
 
 
+@pytest.mark.long
 def test_users_manage_their_own_secrets_only(browser: Browser, lab: Lab, personas: Personas) -> None:
     people = personas.checkin.people
     own, bens = f"users/{people['ada']}/", f"users/{people['ben']}/"

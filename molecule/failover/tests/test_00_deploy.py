@@ -31,7 +31,8 @@ def jwt(lab: Lab) -> str:
 def deployed(lab: Lab, jwt: str) -> None:
     if lab.bundle()["root_token"]["revoked_at"] is None:
         lab.play("deploy/config.yml", jwt=jwt)
-    lab.play("deploy/failover.yml", jwt=jwt)
+    run = lab.play("deploy/failover.yml", "-vvv", "--diff", jwt=jwt)
+    assert leaks(run.output, [*secrets_of(lab), jwt]) == []
 
 
 on_deployed = pytest.mark.usefixtures("deployed")

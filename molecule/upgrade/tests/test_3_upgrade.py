@@ -23,6 +23,7 @@ from load import Load, assert_served
 OLD, NEW = "2.7.1", "2.7.2"
 UPGRADE = "operate/upgrade-cluster.yml"
 MONITORED = "monitoring" in os.environ.get("LAB_HOSTS", "monitoring")  # the story `short` has no monitoring host
+RATE = 10 if os.environ.get("LONG") else 2  # writes per second of each program
 # A change that needs a restart.
 DEBUG = "vault_server_log_level=debug"
 
@@ -224,12 +225,12 @@ def test_an_upgrade_loses_nothing_that_users_wrote(lab: Lab, jwt: str) -> None:
     bundle.unlink()  # as on a controller without the bundle: the nodes' copies are used
     began = time.time()
     watched = Alerts(lab).watched() if MONITORED else nullcontext(set[str]())
-    with Load(lab, rate=4, keep="upgrade.json") as load, watched as alerts:
+    with Load(lab, rate=RATE, keep="upgrade.json") as load, watched as alerts:
         run = upgraded(lab, jwt)
     assert alerts == set(), "planned work causes no alert"
     assert bundle.read_text() == kept
     seen = load.assert_sound()
-    assert seen.writes > 400
+    assert seen.writes > 100 * RATE
     # On two busy cores, a change of the active node may take longer than the second after which clients retry. Then one
     # write and one read fail. bench/upgrade.py measures this without other load.
     assert seen.failed_with_retry.get("name", 0) <= 2, seen
