@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-from collections.abc import Mapping
 from typing import Any
 
 from ansible_collections.egi.secrets.plugins.plugin_utils import tls_rotation
@@ -18,7 +17,7 @@ class ActionModule(Operation):
         vms = [self.variables["hostvars"][name] for name in self.variables["groups"].get("clients", [])]
         new = {node["inventory_hostname"]: node["vault_server_tls_checked"]["certificate"] for node in nodes}
         external = []
-        for service in tls_rotation.external_services(_services(nodes[0])):
+        for service in tls_rotation.external_services(self._services()):
             result = self.run_on_host("egi.secrets.tls_listeners", {"listeners": [service["listener"]], "ca": service["ca"]})
             if result.get("failed"):
                 return result
@@ -28,22 +27,25 @@ class ActionModule(Operation):
             return {"failed": True, "msg": f"{' '.join(plan['problems'])} Nothing was changed."}
         return {"changed": False, **plan}
 
+    def _services(self) -> list[dict[str, str]]:
+        """Return the other services that a node connects to."""
 
-def _services(node: Mapping[str, Any]) -> list[dict[str, str]]:
-    """Return the other services that a node connects to."""
-    return [
-        {
-            "name": "Check-in",
-            "url": node.get("vault_config_issuer", ""),
-            "address": "",
-            "variable": "vault_config_issuer_ca_file",
-            "ca_file": node.get("vault_config_issuer_ca_file", ""),
-        },
-        {
-            "name": "the DynDNS service",
-            "url": node.get("endpoint_failover_dyndns_url", ""),
-            "address": node.get("endpoint_failover_dyndns_address", ""),
-            "variable": "endpoint_failover_dyndns_ca_file",
-            "ca_file": node.get("endpoint_failover_dyndns_ca_file", ""),
-        },
-    ]
+        def setting(name: str) -> str:  # not from `hosts`, which cannot read variables that refer to hostvars
+            return self.variable(name) if name in self.variables else ""
+
+        return [
+            {
+                "name": "Check-in",
+                "url": setting("vault_config_issuer"),
+                "address": "",
+                "variable": "vault_config_issuer_ca_file",
+                "ca_file": setting("vault_config_issuer_ca_file"),
+            },
+            {
+                "name": "the DynDNS service",
+                "url": setting("endpoint_failover_dyndns_url"),
+                "address": setting("endpoint_failover_dyndns_address"),
+                "variable": "endpoint_failover_dyndns_ca_file",
+                "ca_file": setting("endpoint_failover_dyndns_ca_file"),
+            },
+        ]
