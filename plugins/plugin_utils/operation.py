@@ -193,7 +193,7 @@ def _specification(options: Mapping[str, Any]) -> dict[str, Any]:
 
 def _plain(value: Any) -> Any:  # noqa: ANN401
     """Return a value without Ansible's own types of strings, which YAML and other libraries do not know."""
-    return json.loads(json.dumps(value))
+    return json.loads(json.dumps(value, default=lambda date: date.isoformat()))  # YAML reads 2026-12-01 as a date
 
 
 class _Progress(io.StringIO):

@@ -9,6 +9,7 @@ import subprocess
 import sys
 import time
 from collections.abc import Iterator
+from datetime import date
 from pathlib import Path
 from typing import Any
 
@@ -133,3 +134,7 @@ def test_tokens_that_may_be_stolen(log_dir: Path) -> None:
         ("wrapped", "opened twice", f"{FOLDER}/web"),
     ]
     assert all("127.0.0.1" in row for row in rows if "never" not in row)
+
+
+def test_a_date_from_a_yaml_file_is_accepted() -> None:
+    assert run_plugin("audit_question", path="sys", since=date(2020, 1, 2))["search"]["since"].startswith("2020-01-02")
