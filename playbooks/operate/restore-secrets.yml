@@ -10,6 +10,8 @@
   hosts: vault
   gather_facts: false
   become: true
+  vars:
+    vault_cluster_lock_required: false  # shares can also be sent without a login
   tasks:
     - name: Check that a folder is given
       ansible.builtin.assert:
@@ -18,11 +20,26 @@
         quiet: true
       run_once: true
 
-    - name: Open a backup with the operators' shares
-      ansible.builtin.import_role:
-        name: backup
-        tasks_from: open
-      vars:
-        backup_folder: "{{ folder }}"
-        backup_before: "{{ before | default('') }}"
-        backup_playbook: "playbooks/operate/restore-secrets.yml -e folder={{ folder }}{{ ' -e before=' ~ before if before is defined }}"
+    # The secrets are written with a temporary policy. Without the lock, monitoring would report it as a manual change.
+    - name: Hold the lock while the service is changed
+      block:
+        - name: Take the lock
+          ansible.builtin.import_role:
+            name: vault_cluster
+            tasks_from: lock
+
+        - name: Open a backup with the operators' shares
+          ansible.builtin.import_role:
+            name: backup
+            tasks_from: open
+          vars:
+            backup_folder: "{{ folder }}"
+            backup_before: "{{ before | default('') }}"
+            backup_playbook: >-
+              playbooks/operate/restore-secrets.yml -e folder={{ folder }}{{ ' -e before=' ~ before if before is defined }}
+
+      always:
+        - name: Release the lock
+          ansible.builtin.import_role:
+            name: vault_cluster
+            tasks_from: unlock
