@@ -81,7 +81,7 @@ lab-down: $(VENV)/ready  ## remove the lab: hosts, network, images, keys
 
 ##@ Tests
 .PHONY: check
-check: $(CACHE)/packages $(VENV)/ready $(CACHE)/monitoring  ## run linters, type checks and unit tests, in about three minutes
+check: $(CACHE)/packages $(VENV)/ready $(CACHE)/monitoring  ## run linters, type checks and unit tests, in two to three minutes
 	@.ci/check
 
 .PHONY: test
