@@ -315,8 +315,12 @@ class Lab:
     def controller_keeps(self, secrets: Sequence[str]) -> list[str]:
         """Return the files of this lab, and of Ansible on the controller, that contain one of these secrets."""
         places = [self.state, PROJECT / ".cache/ansible", Path.home() / ".ansible"]
-        files = [path for place in places for path in place.rglob("*") if path.is_file() and not path.is_symlink()]
-        return [str(path) for path in files if leaks(path.read_bytes().decode(errors="replace"), secrets)]
+        found = []
+        for path in (Path(folder, name) for place in places for folder, _, names in os.walk(place) for name in names):
+            with suppress(FileNotFoundError):  # a temporary file of tests that run at the same time
+                if path.is_file() and not path.is_symlink() and leaks(path.read_bytes().decode(errors="replace"), secrets):
+                    found.append(str(path))
+        return found
 
     # --- reset ---------------------------------------------------------------------------------------------------------
 
