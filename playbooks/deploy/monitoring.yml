@@ -16,6 +16,13 @@
       ansible.builtin.import_role:
         name: monitoring
         tasks_from: ship-audit
+      when: monitoring_audit_host | length > 0
+
+    - name: Stop sending the audit log if there is no central host
+      ansible.builtin.import_role:
+        name: monitoring
+        tasks_from: stop-shipping-audit
+      when: monitoring_audit_host | length == 0
 
 - name: Install Prometheus
   hosts: monitoring

@@ -236,3 +236,26 @@ def test_the_audit_log_arrives_at_a_central_host(lab: Lab, alerts: Alerts) -> No
     lab.api(lab.active(), "GET", "secrets/while-it-is-away")
     lab.ssh("monitor", "systemctl start rsyslog")
     wait_for(lambda: arrived("secrets/while-it-is-away"), 180, "the entry from the time without the host")
+
+
+@pytest.mark.usefixtures("alerts")
+def test_the_audit_log_is_no_longer_sent_although_the_first_run_was_killed(lab: Lab) -> None:
+    lab.play("deploy/monitoring.yml", "-e", "monitoring_audit_host=monitor.lab.test")
+    before = process_of(lab, "vault-infn", "rsyslog")
+    assert lab.kill_at("deploy/monitoring.yml", lambda header, _: "Restart rsyslog" in header).returncode < 0
+    lab.play("deploy/monitoring.yml")
+    assert process_of(lab, "vault-infn", "rsyslog") != before
+
+
+@pytest.mark.usefixtures("alerts")
+def test_only_a_service_with_changed_files_is_restarted(lab: Lab) -> None:
+    changed = [("vault-infn", "mtail"), ("monitor", "prometheus-alertmanager")]
+    before = {each: process_of(lab, *each) for each in [*changed, ("vault-ifca", "mtail"), ("monitor", "prometheus")]}
+    for host, service in changed:
+        lab.ssh(host, f"touch /etc/default/{service}")  # as after a run that was killed before the restart
+    lab.play("deploy/monitoring.yml")
+    assert [each for each in before if process_of(lab, *each) != before[each]] == changed
+
+
+def process_of(lab: Lab, host: str, service: str) -> str:
+    return lab.ssh(host, f"systemctl show --property MainPID --value {service}")

@@ -14,34 +14,53 @@
     connection_limit_exempt: "{{ ['127.0.0.1'] + monitoring_clients }}"
     connection_limit_connections: 0
 
-- name: Write the settings and the service that reads the server's metrics
-  egi.secrets.host_files:
-    files:
-      - { path: /var/lib/secrets-metrics, state: directory }  # one subdirectory for each service that writes metrics
-      - { path: /var/lib/secrets-metrics/server, state: directory }
-      - path: /etc/default/prometheus-node-exporter
-        content: "ARGS=\"--collector.textfile.directory=/var/lib/secrets-metrics/*\"\n"
-      - path: /etc/default/mtail
-        content: |
-          LOGS={{ __monitoring_log_dir }}/audit.log
-          HOST=127.0.0.1
-          EXTRA_ARGS="--emit_prog_label=false"
-      - path: /etc/mtail/audit.mtail
-        content: "{{ lookup('ansible.builtin.file', 'audit.mtail') }}\n"
-      - path: /usr/local/sbin/secrets-metrics
-        content: "{{ lookup('ansible.builtin.template', 'secrets-metrics.j2') }}"
-        mode: "0755"
-      - path: /etc/systemd/system/secrets-metrics.service
-        content: "{{ lookup('ansible.builtin.template', 'secrets-metrics.service.j2') }}"
-  register: __monitoring_files
+- name: Create the directories of the metrics
+  ansible.builtin.file:
+    path: "{{ item }}"
+    state: directory
+    owner: root
+    group: root
+    mode: "0755"
+  loop: [/var/lib/secrets-metrics, /var/lib/secrets-metrics/server]  # one subdirectory for each service that writes metrics
 
-# Restarts them in each run, because an interrupted run may have written the files only.
-- name: Start the exporters
+- name: Copy the program that counts entries of the audit log
+  ansible.builtin.copy:
+    src: audit.mtail
+    dest: /etc/mtail/audit.mtail
+    owner: root
+    group: root
+    mode: "0644"
+
+- name: Write the settings and the service that reads the server's metrics
+  ansible.builtin.template:
+    src: "{{ item.src }}"
+    dest: "{{ item.dest }}"
+    owner: root
+    group: root
+    mode: "{{ item.mode }}"
+  loop:
+    - { src: node-exporter.default.j2, dest: /etc/default/prometheus-node-exporter, mode: "0644" }
+    - { src: mtail.default.j2, dest: /etc/default/mtail, mode: "0644" }
+    - { src: secrets-metrics.j2, dest: /usr/local/sbin/secrets-metrics, mode: "0755" }
+    - { src: secrets-metrics.service.j2, dest: /etc/systemd/system/secrets-metrics.service, mode: "0644" }
+  loop_control: { label: "{{ item.dest }}" }
+
+# A handler would be lost if the run is interrupted after it has written the files.
+- name: Find files that have changed since their service started
+  ansible.builtin.shell: >-
+    find {{ item.value | join(' ') }}
+    -newermt "$(systemctl show --timestamp=us+utc --property=ExecMainStartTimestamp --value {{ item.key }})"
+  loop: "{{ __monitoring_service_files | dict2items }}"
+  loop_control: { label: "{{ item.key }}" }
+  register: __monitoring_newer
+  changed_when: false
+
+- name: Start the exporters, or restart those with changed files
   ansible.builtin.systemd_service:
-    name: "{{ item }}"
+    name: "{{ item.item.key }}"
     enabled: true
-    state: restarted
-    daemon_reload: true
-  loop: [mtail.service, secrets-metrics.service, prometheus-node-exporter.service]
-  changed_when: __monitoring_files is changed
+    state: "{{ 'restarted' if item.stdout else 'started' }}"
+    daemon_reload: "{{ item.stdout | length > 0 }}"
+  loop: "{{ __monitoring_newer.results }}"
+  loop_control: { label: "{{ item.item.key }}" }
   when: not ansible_check_mode

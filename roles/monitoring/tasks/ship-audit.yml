@@ -1,10 +1,9 @@
-# Sends the audit log to a central host with rsyslog. If monitoring_audit_host is empty, it is no longer sent.
+# Sends the audit log to a central host with rsyslog.
 - name: Install rsyslog
   ansible.builtin.apt:
     name: [rsyslog, rsyslog-relp]
     install_recommends: false
     update_cache: true  # a new host can have recent but empty package lists
-  when: monitoring_audit_host | length > 0
 
 - name: Write the settings
   egi.secrets.host_files:
@@ -19,15 +18,6 @@
       - path: /etc/rsyslog.d/00-secrets-audit.conf
         content: "{{ lookup('ansible.builtin.template', 'ship-audit.conf.j2') }}"
         validate: [[rsyslogd, -N1, -f, "%s"]]
-  when: monitoring_audit_host | length > 0
-
-- name: Remove the settings if the log is no longer sent
-  ansible.builtin.file:
-    path: "{{ item }}"
-    state: absent
-  loop: [/etc/rsyslog.d/00-secrets-audit.conf, /etc/systemd/system/rsyslog.service.d/secrets-audit.conf]
-  when: monitoring_audit_host | length == 0
-  register: __monitoring_audit_removed
 
 # An interrupted run may have written the settings only, and the certificate may have been renewed. After the central host had a wrong
 # certificate, rsyslog discards all entries. It is not restarted without need, because it then sends the newest files again.
@@ -37,7 +27,7 @@
       - sh
       - -c
       - |
-        started=$(TZ=UTC systemctl show --property ExecMainStartTimestamp --value rsyslog)
+        started=$(systemctl show --timestamp=us+utc --property ExecMainStartTimestamp --value rsyslog)
         find -L "$@" -newermt "$started"
         journalctl --quiet --unit rsyslog --since "$started" --grep 'DISABLING action'
       - sh
@@ -50,14 +40,11 @@
   changed_when: false
   failed_when: false  # it may never have been started
   check_mode: false
-  when: monitoring_audit_host | length > 0
 
 - name: Start rsyslog, or restart it
   ansible.builtin.systemd_service:
     name: rsyslog.service
     enabled: true
-    state: "{{ 'restarted' if __monitoring_audit_removed is changed or __monitoring_audit_check.stdout | default('') else 'started' }}"
+    state: "{{ 'restarted' if __monitoring_audit_check.stdout else 'started' }}"
     daemon_reload: true
-  when:
-    - monitoring_audit_host | length > 0 or __monitoring_audit_removed is changed
-    - not ansible_check_mode
+  when: not ansible_check_mode

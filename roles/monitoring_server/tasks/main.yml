@@ -5,45 +5,87 @@
     update_cache: true  # a new host can have recent but empty package lists
   register: __monitoring_server_packages
 
-- name: Write their settings, the alert rules and the status page
+- name: Write their command lines
+  ansible.builtin.copy:
+    content: |
+      ARGS="{{ item.arguments }}"
+    dest: "{{ item.dest }}"
+    owner: root
+    group: root
+    mode: "0644"
+  loop:
+    - dest: /etc/default/prometheus
+      arguments: >-
+        --web.listen-address={{ monitoring_server_address }}:9090 --storage.tsdb.retention.time={{ monitoring_server_retention }}
+        --web.console.templates=/etc/prometheus/consoles --web.console.libraries=/etc/prometheus/console_libraries
+    - dest: /etc/default/prometheus-alertmanager
+      arguments: --web.listen-address={{ monitoring_server_address }}:9093 --cluster.listen-address=
+    - dest: /etc/default/prometheus-blackbox-exporter
+      arguments: --config.file=/etc/prometheus/blackbox.yml --web.listen-address=127.0.0.1:9115
+  loop_control: { label: "{{ item.dest }}" }
+
+- name: Write the CA of the service
+  ansible.builtin.copy:
+    content: "{{ lookup('egi.secrets.pem', hostvars[groups['vault'][0]].vault_cluster_ca_file, variable='vault_cluster_ca_file') }}"
+    dest: /etc/prometheus/ca.crt
+    owner: root
+    group: root
+    mode: "0644"
+
+- name: Copy the alert rules and the status page
+  ansible.builtin.copy:
+    src: "{{ role_path | dirname | dirname }}/files/{{ item.src }}"
+    dest: "{{ item.dest }}"
+    owner: root
+    group: root
+    mode: "0644"
+    validate: "{{ item.validate | default(omit) }}"
+  loop:
+    - { src: alerts/secrets.yml, dest: /etc/prometheus/secrets-alerts.yml, validate: promtool check rules %s }
+    - { src: dashboards/status.html, dest: /etc/prometheus/consoles/index.html }
+  loop_control: { label: "{{ item.dest }}" }
+
+- name: Write the configuration of Prometheus and the blackbox exporter
+  ansible.builtin.template:
+    src: "{{ item.src }}"
+    dest: "{{ item.dest }}"
+    owner: root
+    group: root
+    mode: "0644"
+    validate: "{{ item.validate }}"
+  loop:
+    - { src: blackbox.yml.j2, dest: /etc/prometheus/blackbox.yml, validate: prometheus-blackbox-exporter --config.check --config.file=%s }
+    - { src: prometheus.yml.j2, dest: /etc/prometheus/prometheus.yml, validate: promtool check config --syntax-only %s }
+  loop_control: { label: "{{ item.dest }}" }
+
+- name: Write the configuration of Alertmanager
   egi.secrets.host_files:
     files:
-      - path: /etc/default/prometheus
-        content: >
-          ARGS="--web.listen-address={{ monitoring_server_address }}:9090 --storage.tsdb.retention.time={{ monitoring_server_retention }}
-          --web.console.templates=/etc/prometheus/consoles --web.console.libraries=/etc/prometheus/console_libraries"
-      - path: /etc/default/prometheus-alertmanager
-        content: "ARGS=\"--web.listen-address={{ monitoring_server_address }}:9093 --cluster.listen-address=\"\n"
-      - path: /etc/default/prometheus-blackbox-exporter
-        content: "ARGS=\"--config.file=/etc/prometheus/blackbox.yml --web.listen-address=127.0.0.1:9115\"\n"
-      - path: /etc/prometheus/ca.crt
-        content: "{{ lookup('egi.secrets.pem', hostvars[groups['vault'][0]].vault_cluster_ca_file, variable='vault_cluster_ca_file') }}"
-      - path: /etc/prometheus/blackbox.yml
-        content: "{{ lookup('ansible.builtin.template', 'blackbox.yml.j2') }}"
-      - path: /etc/prometheus/secrets-alerts.yml
-        content: "{{ lookup('ansible.builtin.file', role_path ~ '/../../files/alerts/secrets.yml') }}\n"
-        validate: [[promtool, check, rules, "%s"]]
-      - path: /etc/prometheus/consoles/index.html
-        content: "{{ lookup('ansible.builtin.file', role_path ~ '/../../files/dashboards/status.html') }}\n"
-      - path: /etc/prometheus/prometheus.yml
-        content: "{{ lookup('ansible.builtin.template', 'prometheus.yml.j2') }}"
-        validate: [[promtool, check, config, --syntax-only, "%s"]]
       - path: /etc/prometheus/alertmanager.yml
         secret_content: "{{ lookup('ansible.builtin.template', 'alertmanager.yml.j2') }}"  # the URL of a webhook can contain a token
         group: prometheus
         mode: "0640"
         validate: [[amtool, check-config, "%s"]]
-  register: __monitoring_server_files
-  when: not (ansible_check_mode and __monitoring_server_packages is changed)  # the group and the validating programs would not exist
+  when: not (ansible_check_mode and __monitoring_server_packages is changed)  # the group and amtool would not exist
 
-# Restarts them in each run, because an interrupted run may have written the files only.
-- name: Start Prometheus, Alertmanager and the blackbox exporter
+# A handler would be lost if the run is interrupted after it has written the files.
+- name: Find files that have changed since their service started
+  ansible.builtin.shell: >-
+    find {{ item.value | join(' ') }}
+    -newermt "$(systemctl show --timestamp=us+utc --property=ExecMainStartTimestamp --value {{ item.key }})"
+  loop: "{{ __monitoring_server_service_files | dict2items }}"
+  loop_control: { label: "{{ item.key }}" }
+  register: __monitoring_server_newer
+  changed_when: false
+
+- name: Start the services, or restart those with changed files
   ansible.builtin.systemd_service:
-    name: "{{ item }}"
+    name: "{{ item.item.key }}"
     enabled: true
-    state: restarted
-  loop: [prometheus-blackbox-exporter.service, prometheus-alertmanager.service, prometheus.service]
-  changed_when: __monitoring_server_files is changed
+    state: "{{ 'restarted' if item.stdout else 'started' }}"
+    daemon_reload: "{{ item.stdout | length > 0 }}"
+  loop: "{{ __monitoring_server_newer.results }}"
+  loop_control: { label: "{{ item.item.key }}" }
   when: not ansible_check_mode
 
 - name: Wait until Prometheus answers

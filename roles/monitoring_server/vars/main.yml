@@ -1,0 +1,5 @@
+# Files that each service reads at its start.
+__monitoring_server_service_files:
+  prometheus-blackbox-exporter.service: [/etc/default/prometheus-blackbox-exporter, /etc/prometheus/blackbox.yml, /etc/prometheus/ca.crt]
+  prometheus-alertmanager.service: [/etc/default/prometheus-alertmanager, /etc/prometheus/alertmanager.yml]
+  prometheus.service: [/etc/default/prometheus, /etc/prometheus/prometheus.yml, /etc/prometheus/secrets-alerts.yml]
