@@ -12,7 +12,21 @@
   gather_facts: false
   become: true
   tasks:
+    - name: Check the nodes, the unseal bundle and the active node
+      ansible.builtin.import_role:
+        name: vault_cluster
+        tasks_from: root-preflight
+
     - name: Revoke the root token
+      egi.secrets.root_token:
+        state: absent
+        token_file: "{{ vault_cluster_root_token_file }}"
+        records: "{{ ansible_play_hosts | map('extract', hostvars) | egi.secrets.root_records }}"
+        ttl: "{{ vault_cluster_root_token_ttl }}"
+      run_once: true
+      register: vault_cluster_root_token
+
+    - name: Cancel the attempt in progress, and remove the records and the encrypted token
       ansible.builtin.import_role:
         name: vault_cluster
         tasks_from: discard-root

@@ -16,7 +16,42 @@
   vars:
     vault_cluster_root_for: "{{ operator | default('') }}"
   tasks:
-    - name: Make a root token from shares
+    - name: Check the nodes, the unseal bundle and the active node
       ansible.builtin.import_role:
         name: vault_cluster
-        tasks_from: generate-root
+        tasks_from: root-preflight
+
+    - name: Start or continue the operators' attempt
+      ansible.builtin.import_role:
+        name: vault_cluster
+        tasks_from: start-root-attempt
+
+    - name: Submit your shares
+      ansible.builtin.import_role:
+        name: vault_cluster
+        tasks_from: submit-root-shares
+
+    - name: Replace the root token by one that expires
+      egi.secrets.root_token:
+        state: present
+        token_file: "{{ vault_cluster_root_token_file }}"
+        records: ["{{ vault_cluster_root_attempt.record }}"]
+        ttl: "{{ vault_cluster_root_token_ttl }}"
+      run_once: true
+      register: vault_cluster_root_token
+      when: vault_cluster_root_attempt.complete | default(false)
+
+    - name: Record the token on each node
+      ansible.builtin.import_role:
+        name: vault_cluster
+        tasks_from: write-root-record
+      vars:
+        vault_cluster_root_record: "{{ vault_cluster_root_token.record | default('') }}"
+      when: vault_cluster_root_token.record is defined
+
+    - name: Report what to do next
+      ansible.builtin.debug:
+        msg: >-
+          {{ vault_cluster_root_attempt.messages | default([])
+             + (vault_cluster_root_token.messages | default([vault_cluster_root_attempt.missing | default('')])) }}
+      run_once: true

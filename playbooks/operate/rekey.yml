@@ -23,10 +23,43 @@
             name: vault_cluster
             tasks_from: lock
 
-        - name: Replace the key shares
+        - name: Require SSH to every host
+          ansible.builtin.assert:
+            that: ansible_play_hosts | length == groups['vault'] | length
+            fail_msg: >-
+              A rekey needs SSH to every host of group `vault`, because every host must get the new keys. Its server may be down. Run this
+              without --limit. If a host is lost for good, run playbooks/operate/replace-site.yml first.
+            quiet: true
+          run_once: true
+
+        - name: Copy the newest unseal bundle to the controller and all nodes
           ansible.builtin.import_role:
             name: vault_cluster
-            tasks_from: rekey
+            tasks_from: compare-bundles
+
+        - name: Start the rekey
+          ansible.builtin.import_role:
+            name: vault_cluster
+            tasks_from: rekey-step
+          vars: { vault_cluster_step: begin }
+
+        - name: Submit old shares, so that the server makes new ones
+          ansible.builtin.import_role:
+            name: vault_cluster
+            tasks_from: rekey-step
+          vars: { vault_cluster_step: give }
+
+        - name: Submit new shares to verify them
+          ansible.builtin.import_role:
+            name: vault_cluster
+            tasks_from: rekey-step
+          vars: { vault_cluster_step: verify }
+
+        - name: Replace the old shares in the unseal bundle
+          ansible.builtin.import_role:
+            name: vault_cluster
+            tasks_from: rekey-step
+          vars: { vault_cluster_step: close }
 
       always:
         - name: Release the lock

@@ -20,7 +20,7 @@
             name: vault_cluster
             tasks_from: lock
 
-        - name: Revoke the first root token
+        - name: Revoke the first root token, and record this in each unseal bundle
           ansible.builtin.import_role:
             name: vault_cluster
             tasks_from: revoke-root

@@ -96,7 +96,9 @@
             tasks_from: compare
       rescue:
         - name: Continue, because the status contains the error
-          ansible.builtin.meta: noop
+          ansible.builtin.debug:
+            msg: The configuration could not be compared. The status below says why.
+          run_once: true
 
     - name: Read the clocks and the lock, and combine all results
       ansible.builtin.import_role:

@@ -26,20 +26,20 @@ def variables_of(role: str) -> dict[str, Any]:
     return own
 
 
-def last_words(file: str) -> object:
-    """Return what the last task of a file shows, before it is rendered."""
+def message_of(file: str) -> object:
+    """Return the message that a task file prints, before it is rendered."""
     tasks = DataLoader().load_from_file(str(ROLE / "tasks" / file), trusted_as_template=True)
-    return tasks[-1]["ansible.builtin.debug"]["msg"]
+    return next(task["ansible.builtin.debug"]["msg"] for task in tasks if "ansible.builtin.debug" in task)
 
 
 def rotation(*, check_mode: bool = False, interval: object = None) -> list[str]:
     rotated = {**KEY, "automatic": {"enabled": True, "max_operations": 3865470566, "interval": interval}}
-    shown: list[str] = told(last_words("rotate-encryption-key.yml"), check_mode=check_mode, vault_cluster_rotated=rotated)
+    shown: list[str] = told(message_of("rotate-encryption-key.yml"), check_mode=check_mode, vault_cluster_rotated=rotated)
     return shown
 
 
 def discarded(*, cancelled: bool, check_mode: bool) -> list[str]:
-    text = last_words("discard-root.yml")
+    text = message_of("discard-root.yml")
     seen: dict[str, Any] = {
         "vault_cluster_root_token": {"messages": [], "record": "{}"},
         "__vault_cluster_cancelled": {"changed": cancelled},

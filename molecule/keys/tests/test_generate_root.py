@@ -206,7 +206,7 @@ def test_another_node_becomes_active_between_two_runs(
 
 KILLED_BEFORE = [
     "Write or remove the record on the node",
-    "Replace or revoke the root token",
+    "Replace the root token by one that expires",
     "Report what to do next",
 ]
 

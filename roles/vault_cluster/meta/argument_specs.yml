@@ -85,8 +85,8 @@ argument_specs:
     short_description: Revokes the first root token
     description: Used by C(playbooks/operate/revoke-root.yml).
     options: *cluster_options
-  generate-root:
-    short_description: Makes a root token from a threshold of shares. It expires, and is encrypted to one operator
+  start-root-attempt:
+    short_description: Starts or continues an attempt to make a root token from a threshold of shares
     description:
       - Used by C(playbooks/operate/generate-root.yml). Works through the Unix socket of the active node.
       - If shares are missing, the run ends normally and says who must run the playbook next.
@@ -104,7 +104,7 @@ argument_specs:
         type: path
         description: "On the controller, the file for the encrypted token. Default: root-token.asc beside the unseal bundle."
   discard-root:
-    short_description: Revokes a root token that was made from shares, or cancels an attempt to make one
+    short_description: Cancels an attempt to make a root token, and removes the records of a revoked one
     description: Used by C(playbooks/operate/discard-root.yml).
     options: *root_options
   compare-bundles:
@@ -139,8 +139,8 @@ argument_specs:
         description: >-
           On the controller, the file that show-status writes with C(-e output=json). Default: C(-e output_file=…), or
           status.json beside the unseal bundle.
-  rekey:
-    short_description: Replaces the key shares, or continues a rekey, with the operator's shares
+  rekey-step:
+    short_description: Runs one step of a rekey with the operator's shares
     description: Used by C(playbooks/operate/rekey.yml). The options of C(main) apply here too.
     options:
       vault_cluster_rekey_anew:

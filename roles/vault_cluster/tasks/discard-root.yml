@@ -1,13 +1,4 @@
 ---
-- name: Check the nodes, the unseal bundle and the active node
-  ansible.builtin.import_tasks: root-preflight.yml
-
-- name: Revoke the root token
-  ansible.builtin.import_tasks: root-token.yml
-  vars:
-    vault_cluster_root_records: "{{ ansible_play_hosts | map('extract', hostvars) | egi.secrets.root_records }}"
-    vault_cluster_root_state: absent
-
 - name: Cancel the attempt in progress
   egi.secrets.root_attempt:
     socket: "{{ __vault_cluster_profile.paths.socket }}"

@@ -1,13 +1,17 @@
 ---
-# vault_cluster_root_for: the recipient. vault_cluster_root_records: the nodes' records. vault_cluster_root_homes: GnuPG homes whose
-# shares are submitted; without any, the attempt is only started.
-- name: Generate the root token
+# Too few shares is not an error.
+- name: Submit the operator's shares
   egi.secrets.generate_root:
     operator: "{{ vault_cluster_root_for }}"
-    records: "{{ vault_cluster_root_records }}"
+    records: ["{{ vault_cluster_root_attempt.record }}"]
     now: "{{ hostvars[__vault_cluster_leader].vault_cluster_member.root.now }}"
     bundle: "{{ vault_cluster_init.bundle }}"
-    gnupg_homes: "{{ vault_cluster_root_homes }}"
+    gnupg_homes: "{{ vault_cluster_gnupg_homes }}"
   delegate_to: "{{ __vault_cluster_leader }}"
   run_once: true
   register: vault_cluster_root_attempt
+
+- name: Write the record to each node
+  ansible.builtin.import_tasks: write-root-record.yml
+  vars:
+    vault_cluster_root_record: "{{ vault_cluster_root_attempt.record | default('') }}"

@@ -1,0 +1,26 @@
+---
+# The record is on every node before a share is submitted, so that another operator can continue.
+- name: Write the unseal bundle to each node
+  ansible.builtin.import_tasks: write-bundle.yml
+
+- name: Start or continue the operators' attempt
+  egi.secrets.generate_root:
+    operator: "{{ vault_cluster_root_for }}"
+    records: "{{ ansible_play_hosts | map('extract', hostvars) | egi.secrets.root_records }}"
+    now: "{{ hostvars[__vault_cluster_leader].vault_cluster_member.root.now }}"
+    bundle: "{{ vault_cluster_init.bundle }}"
+    gnupg_homes: []  # no shares yet
+  delegate_to: "{{ __vault_cluster_leader }}"
+  run_once: true
+  register: vault_cluster_root_attempt
+
+- name: Report problems with the previous attempt
+  ansible.builtin.debug:
+    msg: "{{ vault_cluster_root_attempt.messages }}"
+  run_once: true
+  when: vault_cluster_root_attempt.messages | default([]) | length > 0
+
+- name: Write the record to each node
+  ansible.builtin.import_tasks: write-root-record.yml
+  vars:
+    vault_cluster_root_record: "{{ vault_cluster_root_attempt.record | default('') }}"
