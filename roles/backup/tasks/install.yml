@@ -1,4 +1,5 @@
 ---
+# A host that has its packages can be repaired while no Debian mirror can be reached.
 - name: Check whether the required packages are installed
   ansible.builtin.command:
     argv: "{{ ['which', 'gpg', 'gpg-agent', 'openssl', 'ssh'] + __backup_rclone }}"
@@ -31,27 +32,43 @@
     - ansible_check_mode
     - __backup_hosts | map('extract', hostvars, ['__backup_account', 'changed']) is any
 
-- name: Create the directories, the command and its units
+- name: Create the directories
+  ansible.builtin.file:
+    path: "{{ item }}"
+    state: directory
+    owner: root
+    group: root
+    mode: "0755"
+  loop:
+    - "{{ __backup_library }}"
+    - "{{ __backup_library }}/backup"
+    - "{{ __backup_config_dir }}"
+    - "{{ __backup_config_dir }}/.ssh"
+    - "{{ __backup_metrics_dir | dirname }}"
+
+# Unlike `file`, this module does not follow a link that the user has put in the place of a directory.
+- name: Create the user's directories
   egi.secrets.host_files:
     files:
-      - {path: "{{ __backup_library }}", state: directory}
-      - {path: "{{ __backup_library }}/backup", state: directory}
-      - {path: "{{ __backup_config_dir }}", state: directory}
-      - {path: "{{ __backup_config_dir }}/.ssh", state: directory}
       - {path: "{{ __backup_config_dir }}/approle", state: directory, owner: "{{ __backup_user }}", mode: "0700"}
       - {path: "{{ __backup_config_dir }}/ssh", state: directory, owner: "{{ __backup_user }}", mode: "0700"}
       - {path: "{{ __backup_state_dir }}", state: directory, owner: "{{ __backup_user }}", mode: "0700"}
       - {path: "{{ __backup_state_dir }}/gnupg", state: directory, owner: "{{ __backup_user }}", mode: "0700"}
       - {path: "{{ backup_directory }}", state: directory, owner: "{{ __backup_user }}", mode: "0700"}
-      - {path: "{{ __backup_metrics_dir | dirname }}", state: directory}
       - {path: "{{ __backup_metrics_dir }}", state: directory, owner: "{{ __backup_user }}"}
-      - path: /usr/local/bin/secrets-backup
-        content: "{{ lookup('ansible.builtin.template', 'program.j2') }}"
-        mode: "0755"
-      - path: /etc/systemd/system/secrets-backup.service
-        content: "{{ lookup('ansible.builtin.template', 'secrets-backup.service.j2') }}"
-      - path: /etc/systemd/system/secrets-backup.timer
-        content: "{{ lookup('ansible.builtin.template', 'secrets-backup.timer.j2') }}"
+
+- name: Write the command and its units
+  ansible.builtin.template:
+    src: "{{ item.src }}"
+    dest: "{{ item.dest }}"
+    owner: root
+    group: root
+    mode: "{{ item.mode }}"
+  loop:
+    - { src: program.j2, dest: /usr/local/bin/secrets-backup, mode: "0755" }
+    - { src: secrets-backup.service.j2, dest: /etc/systemd/system/secrets-backup.service, mode: "0644" }
+    - { src: secrets-backup.timer.j2, dest: /etc/systemd/system/secrets-backup.timer, mode: "0644" }
+  loop_control: { label: "{{ item.dest }}" }
 
 - name: Write the program
   egi.secrets.host_files:

@@ -1,9 +1,18 @@
+- name: Create the directory for drop-ins of the unit
+  ansible.builtin.file:
+    path: /etc/systemd/system/named.service.d
+    state: directory
+    owner: root
+    group: root
+    mode: "0755"
+
 - name: Harden the unit before its first start
-  egi.secrets.host_files:
-    files:
-      - { path: /etc/systemd/system/named.service.d, state: directory }
-      - path: /etc/systemd/system/named.service.d/hardening.conf
-        content: "{{ lookup('ansible.builtin.template', 'hardening.conf.j2') }}"
+  ansible.builtin.template:
+    src: hardening.conf.j2
+    dest: /etc/systemd/system/named.service.d/hardening.conf
+    owner: root
+    group: root
+    mode: "0644"
 
 # A host that has its packages can be repaired while no Debian mirror can be reached.
 - name: List the installed packages

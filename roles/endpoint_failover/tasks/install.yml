@@ -1,3 +1,4 @@
+# A host that has its packages can be repaired while no Debian mirror can be reached.
 - name: Check whether the required packages are installed
   ansible.builtin.command:
     argv: [/usr/bin/python3, -I, -c, 'import dns.query, os; os.stat("/usr/sbin/cron")']
@@ -24,7 +25,8 @@
     password_lock: true
   register: __endpoint_failover_account
 
-- name: Write the program, its settings, the cron entry and the units
+# Together, because cron starts the program every minute.
+- name: Write the program, its settings and its secrets
   egi.secrets.host_files:
     files: >-
       {{ __endpoint_failover_files + __endpoint_failover_ca_files
@@ -52,16 +54,19 @@
       - { path: /var/lib/endpoint-failover, state: directory, owner: endpoint-failover, group: endpoint-failover, mode: "0700" }
       - { path: /var/lib/secrets-metrics, state: directory }
       - { path: /var/lib/secrets-metrics/checker, state: directory, owner: endpoint-failover }
-      - path: /etc/cron.d/endpoint-failover
-        content: "{{ lookup('ansible.builtin.template', 'cron.j2') }}"
-      - path: /etc/tmpfiles.d/endpoint-failover.conf
-        content: |
-          # Ansible managed
-          # Here the failover checker creates its request to stop this site's server.
-          d /run/endpoint-failover 0750 endpoint-failover endpoint-failover -
-      - path: /etc/systemd/system/endpoint-failover-fence.service
-        content: "{{ lookup('ansible.builtin.template', 'fence.service.j2') }}"
-      - path: /etc/systemd/system/endpoint-failover-fence.path
-        content: "{{ lookup('ansible.builtin.template', 'fence.path.j2') }}"
   register: __endpoint_failover_files_written
   when: not (ansible_check_mode and __endpoint_failover_account is changed)  # in check mode the owner would not exist
+
+- name: Write the cron entry and the units for fencing
+  ansible.builtin.template:
+    src: "{{ item.src }}"
+    dest: "{{ item.dest }}"
+    owner: root
+    group: root
+    mode: "0644"
+  loop:
+    - { src: cron.j2, dest: /etc/cron.d/endpoint-failover }
+    - { src: tmpfiles.conf.j2, dest: /etc/tmpfiles.d/endpoint-failover.conf }
+    - { src: fence.service.j2, dest: /etc/systemd/system/endpoint-failover-fence.service }
+    - { src: fence.path.j2, dest: /etc/systemd/system/endpoint-failover-fence.path }
+  loop_control: { label: "{{ item.dest }}" }

@@ -4,13 +4,13 @@
     what: ca
   when: not __vault_server_tls_installed
 
-- name: Write configuration, units and log rotation
+# The server needs all of them at its next start. If one is not valid, none is replaced.
+- name: Write configuration, units and firewall
   egi.secrets.host_files:
     files:
       - {path: "{{ __vault_server_paths.config_dir }}", state: directory}
       - {path: "{{ __vault_server_tls_dir }}", state: directory}
       - {path: "{{ __vault_server_paths.install_dir }}", state: directory}
-      - {path: "{{ __vault_server_version_dir }}", state: directory}
       - path: "{{ vault_server_data_dir }}"
         state: directory
         owner: "{{ __vault_server_user }}"
@@ -34,10 +34,6 @@
         content: "{{ lookup('ansible.builtin.template', 'nftables-keep-table.conf.j2') }}"
       - path: "{{ __vault_server_unit_file }}"
         content: "{{ lookup('ansible.builtin.template', 'server.service.j2') }}"
-      - path: "/etc/logrotate.d/{{ vault_product }}"
-        content: "{{ lookup('ansible.builtin.template', 'logrotate.j2') }}"
-      - path: "/etc/profile.d/{{ vault_product }}.sh"
-        content: "{{ lookup('ansible.builtin.template', 'profile.sh.j2') }}"
       - path: "/usr/local/bin/{{ __vault_server_profile.binary }}"
         state: link
         target: "{{ __vault_server_current }}/{{ __vault_server_profile.binary }}"
@@ -46,6 +42,18 @@
       - path: "{{ __vault_server_current }}"
         state: link
         target: "{{ __vault_server_next_release }}"
+
+- name: Write the log rotation and the shell profile
+  ansible.builtin.template:
+    src: "{{ item.src }}"
+    dest: "{{ item.dest }}"
+    owner: root
+    group: root
+    mode: "0644"
+  loop:
+    - { src: logrotate.j2, dest: "/etc/logrotate.d/{{ vault_product }}" }
+    - { src: profile.sh.j2, dest: "/etc/profile.d/{{ vault_product }}.sh" }
+  loop_control: { label: "{{ item.dest }}" }
 
 # This task runs on all nodes at once. rotate-tls.yml installs a new certificate on one node at a time, and can roll it back.
 - name: Report that rotate-tls.yml must install the certificate

@@ -14,6 +14,7 @@
   any_errors_fatal: true
   when: __vault_server_runs_binary
 
+# A host that has its packages can be repaired while no Debian mirror can be reached.
 - name: Install nftables and logrotate
   ansible.builtin.apt:
     name: [nftables, logrotate]
@@ -31,21 +32,18 @@
     create_home: false
     password_lock: true
 
-- name: Install the binary
-  when: not __vault_server_binary_installed
-  block:
-    - name: Create the directory of the release
-      ansible.builtin.file:
-        path: "{{ __vault_server_version_dir }}"
-        state: directory
-        owner: root
-        group: root
-        mode: "0755"
+- name: Create the directory of the release
+  ansible.builtin.file:
+    path: "{{ __vault_server_version_dir }}"
+    state: directory
+    owner: root
+    group: root
+    mode: "0755"
 
-    - name: Copy the binary
-      ansible.builtin.copy:
-        src: "{{ vault_server_release.path }}"
-        dest: "{{ __vault_server_binary }}"
-        owner: root
-        group: root
-        mode: "0755"
+- name: Copy the binary
+  ansible.builtin.copy:
+    src: "{{ vault_server_release.path }}"
+    dest: "{{ __vault_server_binary }}"
+    owner: root
+    group: root
+    mode: "0755"

@@ -75,8 +75,6 @@ __vault_server_log_end: >-
   {{ (__vault_server_log.stdout_lines | reject('search', 'TLS handshake error') | list)[-8:] | join(' | ') }}
 
 # Comparisons of the node's state, as read before the changes, with the inventory.
-__vault_server_expected_binary: {sha256: "{{ vault_server_release.sha256 }}", uid: 0, gid: 0, mode: "0755"}
-__vault_server_binary_installed: "{{ vault_server_state.binary == __vault_server_expected_binary }}"
 __vault_server_process: "{{ vault_server_state.process or {'exe': '', 'exe_deleted': false} }}"
 __vault_server_runs_binary: "{{ __vault_server_process.exe == __vault_server_binary and not __vault_server_process.exe_deleted }}"
 # In check mode, a new host has no unit that could be started.
