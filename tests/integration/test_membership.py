@@ -11,6 +11,7 @@ import pytest
 
 from ansible_collections.egi.secrets.plugins.module_utils import node_state
 from tests.integration.ceremony import Ceremony
+from tests.integration.interrupt import interrupted
 from tests.integration.plugins import Result, run_plugin
 from tests.integration.servers import Authority, Cluster, Server
 from tests.pgp_homes import PgpHome
@@ -154,6 +155,27 @@ def test_sites_join_leave_and_are_replaced(cluster: Ceremony) -> None:
         "the same request can be repeated"
     )
     assert leader(cluster) in staying
+
+
+@pytest.mark.long
+def test_a_removal_continues_after_each_interruption(cluster: Ceremony) -> None:
+    four = [*THREE, "n4"]
+    for server in cluster.cluster.servers:
+        if not runs(server):
+            lose_disk(server)
+            started(server)
+    join(cluster, four)
+    assert membership(cluster, four).succeeded()["next"]["kind"] == "done"
+    leaving = leader(cluster)
+    staying = [name for name in four if name != leaving]
+
+    steps: list[str] = []
+    while (step := membership(cluster, staying, remove=[leaving]).succeeded()["next"]["kind"]) != "done":
+        steps.append(step)
+        assert len(steps) < 10, steps  # the same node can be elected again
+        assert interrupted(lambda: membership(cluster, staying, remove=[leaving], act=leaving).succeeded(), after=1)
+    assert (steps[0], steps[-1]) == ("step down", "remove")
+    assert sorted(membership(cluster, staying).succeeded()["peers"]) == staying
 
 
 def test_a_login_is_needed(cluster: Ceremony) -> None:

@@ -15,8 +15,10 @@ from endpoint_failover.https import Connection, tls_context
 from endpoint_failover.probe import PING
 
 from ansible_collections.egi.secrets.plugins.module_utils.errors import RefusedError
+from ansible_collections.egi.secrets.plugins.module_utils.operate import lost_secrets
 from tests.integration.ceremony import Ceremony
 from tests.integration.configured import Configured, declared
+from tests.integration.interrupt import interrupted
 from tests.integration.plugins import Result, run_plugin
 from tests.integration.servers import Authority, Cluster, wait_for
 
@@ -98,6 +100,35 @@ def test_an_identity_that_was_revoked_is_replaced(service: Configured) -> None:
 
     assert done["missing"] == ["a"]
     assert accessors(service) == {done["issued"]["a"]["accessor"]}
+
+
+@pytest.mark.parametrize("changes", [1, 2, 3])
+def test_no_secret_id_of_an_interrupted_run_stays_valid(service: Configured, changes: int) -> None:
+    identities(service, {"former": ""}).succeeded()
+    assert interrupted(lambda: identities(service, {"a": "", "b": ""}), after=changes)
+
+    issued = identities(service, {"a": "", "b": ""}).succeeded()["issued"]
+    assert accessors(service) == {issued["a"]["accessor"], issued["b"]["accessor"]}
+
+
+@pytest.mark.parametrize("changes", [1, 2, 3, 4, 5])
+def test_the_next_restore_removes_the_login_of_an_interrupted_one(service: Configured, changes: int) -> None:
+    client = service.client()
+
+    def restore() -> None:
+        with lost_secrets.writer(client, "users/ada") as login:
+            client.write("auth/approle/login", login)
+
+    assert interrupted(restore, after=changes)
+    restore()
+    assert lost_secrets.NAME not in client.names("auth/approle/role") + client.names("sys/policies/acl")
+
+
+def test_an_interrupted_hold_or_release_can_be_repeated(service: Configured) -> None:
+    assert interrupted(lambda: hold(service, site="infn"), after=1)
+    assert "infn" in hold(service, site="infn").succeeded()["holds"]
+    assert interrupted(lambda: hold(service, site="infn", state="released"), after=1)
+    assert "infn" not in hold(service, site="infn", state="released").succeeded()["holds"]
 
 
 def test_an_unknown_service_and_a_login_that_may_not_are_refused(service: Configured) -> None:

@@ -334,7 +334,7 @@ def make_active(lab: Lab, sites: Sites, jwt: str, wanted: tuple[str, ...]) -> No
         ("Enable and start the server", 1),
         ("Write the unseal bundle to the node", 2),  # the first time only on the members that stay
         ("Submit the operator's shares", 1),
-        ("Print the result and the next steps", 1),
+        ("Print the result and the next step", 1),
     ],
 )
 def test_killed_and_run_again(sites: Sites, jwt: str, task: str, time: int) -> None:

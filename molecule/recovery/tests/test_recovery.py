@@ -165,7 +165,14 @@ def recovered(lab: Lab, restored: Run, inventory: Path, keyrings: str) -> Run:
     assert "Then name them: -e lost=" in lab.run(RECOVER, "-e", keyrings).text
     lab.lose(LOST[0])
     assert lab.play(RECOVER, *options, "--check").recap("changed") == 0
+    for task in ("Look for an interrupted recovery", "Write the list of members", "Write the TLS files", "Check the nodes"):
+        kill_recovery(lab, task, *options)
     return lab.play(RECOVER, *options)
+
+
+def kill_recovery(lab: Lab, task: str, *options: str) -> None:
+    killed = lab.kill_at(RECOVER, lambda header, _: task in header, *options)
+    assert killed.returncode < 0, killed.output[-3000:]
 
 
 @pytest.mark.usefixtures("recovered")
