@@ -28,7 +28,7 @@ from load import Load  # noqa: E402
 
 from bench.workload.history import Figures  # noqa: E402
 
-WAITED = re.compile(r"Pausing for (\d+) seconds")
+WAITED = re.compile(r"Waiting (\d+) s: resolvers")
 
 
 @dataclass(frozen=True)
