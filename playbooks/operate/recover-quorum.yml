@@ -81,7 +81,7 @@
           Nothing was changed.
         quiet: true
       vars:
-        active: "{{ ((vault_server_state.server or {}).leader or {}).is_self | default(false) }}"
+        active: "{{ vault_server_state.server.leader.is_self | default(false) }}"
 
     - name: Check that the lost hosts were examined
       ansible.builtin.assert:
