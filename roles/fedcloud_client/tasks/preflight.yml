@@ -1,0 +1,11 @@
+- name: Validate the endpoint and the client's settings
+  ansible.builtin.assert:
+    that:
+      - fedcloud_client_endpoint is match('^https://[A-Za-z0-9.-]+(:[0-9]+)?$')
+      - fedcloud_client_settings | difference(__fedcloud_client_secret_settings) | length == fedcloud_client_settings | length
+      - fedcloud_client_settings | reject('match', '^[a-z_]+$') | length == 0
+    fail_msg: >-
+      The client's settings are not valid. fedcloud_client_endpoint is '{{ fedcloud_client_endpoint }}' and must be https://name:port,
+      without a path or a slash at the end. fedcloud_client_settings has {{ fedcloud_client_settings | join(', ') }}. Use names from
+      `fedcloud config show`, but not {{ __fedcloud_client_secret_settings | join(', ') }}, because every user of the VM can read them.
+    quiet: true
