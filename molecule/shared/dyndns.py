@@ -30,7 +30,7 @@ def update(
     """Send an update like a checker."""
     secret = secret or (lab.state / f"dyndns/{user}.secret").read_text().strip()
     raw = socket.create_connection((lab.addresses[DYNDNS], 443), timeout=30)
-    connection = http.client.HTTPSConnection(DYNDNS_NAME, timeout=30)
+    connection = http.client.HTTPSConnection(DYNDNS_NAME, timeout=30, context=lab.trust)
     connection.sock = lab.trust.wrap_socket(raw, server_hostname=DYNDNS_NAME)
     credentials = base64.b64encode(f"{user}:{secret}".encode()).decode()
     began = time.monotonic()

@@ -230,7 +230,9 @@ class Lab:
     def connect(self, node: str) -> http.client.HTTPSConnection:
         """Return a connection to a node's API over verified TLS. Raises OSError after 5 s."""
         raw = socket.create_connection((self.addresses[node], 8200), timeout=5)
-        connection = http.client.HTTPSConnection(f"{node}.lab.test", 8200, timeout=5)
+        raw.setsockopt(socket.IPPROTO_TCP, socket.TCP_NODELAY, 1)  # otherwise each request takes 40 ms longer
+        # Without a context, each connection loads all CAs of the system, which takes 0.1 s.
+        connection = http.client.HTTPSConnection(f"{node}.lab.test", 8200, timeout=5, context=self.trust)
         connection.sock = self.trust.wrap_socket(raw, server_hostname=f"{node}.lab.test")
         return connection
 

@@ -46,6 +46,18 @@
   tasks:
     - name: Create the host's certificate
       ansible.builtin.include_tasks: tasks/certificate.yml
+      when: group_names | intersect(['dns', 'jobs']) | length == 0  # these need none
 
-    - name: Create and start the host
-      ansible.builtin.include_tasks: tasks/host.yml
+    - name: Create or start the host, and wait for its SSH server
+      ansible.builtin.command:
+        argv:
+          - "{{ playbook_dir }}/files/start-host"
+          - "{{ lab_resource }}"
+          - "{{ inventory_hostname }}"
+          - "{{ ansible_host }}"
+          - "{{ lab_image }}:{{ lab_release }}-{{ lab_image_recipe }}"
+          - "{{ lab_state_dir }}"
+      environment: "{{ lab_environment }}"
+      become: "{{ lab_become }}"
+      register: lab_host_started
+      changed_when: lab_host_started.stdout | length > 0

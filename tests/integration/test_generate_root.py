@@ -136,7 +136,7 @@ class Turns:
     def network(self, server: Server, method: str, path: str, body: object = None, token: str = "") -> tuple[int, Any]:
         """Send a request as anybody on the network can. Return the status and the answer."""
         context = ssl.create_default_context(cafile=str(self.ceremony.cluster.ca_file))
-        connection = http.client.HTTPSConnection(server.fqdn, timeout=10)
+        connection = http.client.HTTPSConnection(server.fqdn, timeout=10, context=context)
         connection.sock = context.wrap_socket(create_connection(("127.0.0.1", server.port), 10), server_hostname=server.fqdn)
         headers = {"X-Vault-Token": token} if token else {}
         connection.request(method, f"/v1/{path}", None if body is None else json.dumps(body), headers)

@@ -175,7 +175,7 @@ class _Connection(http.client.HTTPSConnection):
         parts = urlsplit(member.url)
         self._address = member.address
         self._trusted = ssl.create_default_context(cafile=ca_file)
-        super().__init__(parts.hostname or "", parts.port or 443, timeout=_TIMEOUT)
+        super().__init__(parts.hostname or "", parts.port or 443, timeout=_TIMEOUT, context=self._trusted)
 
     def connect(self) -> None:
         connected = socket.create_connection((self._address or self.host, self.port), _TIMEOUT)

@@ -2,12 +2,12 @@
 - name: List the installed packages
   ansible.builtin.package_facts:
 
-- name: Install missing packages
+- name: Install PostgreSQL
   ansible.builtin.apt:
-    name: [postgresql, python3-venv]
+    name: postgresql
     update_cache: true  # always: a new host can have recent but empty package lists
     install_recommends: false
-  when: "['postgresql', 'python3-venv'] is not subset(ansible_facts.packages)"
+  when: ansible_facts.packages.postgresql is not defined
 
 - name: Install nginx, without starting Debian's example site
   ansible.builtin.apt:

@@ -57,6 +57,12 @@
   register: __endpoint_failover_files_written
   when: not (ansible_check_mode and __endpoint_failover_account is changed)  # in check mode the owner would not exist
 
+# The checker's user cannot write there, so Python would compile the program at each start.
+- name: Compile the program
+  ansible.builtin.command:
+    argv: [sh, -c, umask 022 && /usr/bin/python3 -I -m compileall -q /usr/local/lib/endpoint-failover]
+  changed_when: false  # only a cache
+
 - name: Write the cron entry and the units for fencing
   ansible.builtin.template:
     src: "{{ item.src }}"

@@ -12,4 +12,6 @@ lab_image_recipe: "{{ lookup('ansible.builtin.pipe', (ansible_config_file | dirn
 lab_image_releases: "{{ groups['lab'] | map('extract', hostvars, 'lab_release') | unique | sort }}"
 lab_inotify_instances: 1024
 lab_become: "{{ lookup('ansible.builtin.pipe', 'id -u') != '0' }}"  # podman runs as root, since systemd does
-lab_environment: { CONTAINERS_CONF: "{{ lab_state_dir }}/containers.conf" }
+lab_environment:
+  CONTAINERS_CONF: "{{ lab_state_dir }}/containers.conf"
+  LAB_NO_FSYNC: "{{ lookup('ansible.builtin.env', 'LAB_NO_FSYNC') }}"  # for the hosts of stories
