@@ -47,7 +47,7 @@
         - name: Read version, server, files and firewall
           ansible.builtin.import_role:
             name: vault_server
-            tasks_from: read-state-without-firewall
+            tasks_from: read-state-with-firewall
           ignore_unreachable: true
 
         - name: Read its copy of the unseal bundle

@@ -38,7 +38,7 @@ options:
   tls_files: {description: PEM files whose content and mode to check., type: list, elements: path, required: true}
   raft_log: {description: "The Raft log, C(raft/raft.db) in the server's data directory.", type: path, required: true}
   firewall_table: {description: Name of the nftables table for the cluster port., type: str}
-  firewall_definition: {description: Expected definition of that table., type: str}
+  firewall_definition: {description: "Expected definition of that table. Empty: it is not compared.", type: str}
   commands: {description: Commands that the host must have., type: list, elements: str, required: true}
 attributes:
   check_mode: {support: full}
@@ -119,7 +119,7 @@ def main() -> None:
         commands=tuple(options["commands"]),
         tls_files=tuple(map(Path, options["tls_files"])),
         raft_log=Path(options["raft_log"]),
-        firewall=(options["firewall_table"], options["firewall_definition"]) if options["firewall_table"] else None,
+        firewall=(options["firewall_table"], options["firewall_definition"]) if options["firewall_definition"] else None,
     )
     module.exit_json(changed=False, state=node_state.read_state(node))
 

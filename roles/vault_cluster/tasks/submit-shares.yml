@@ -27,7 +27,9 @@
   ansible.builtin.include_tasks: read-member-state.yml
   vars:
     vault_cluster_settle_timeout: "{{ __vault_cluster_voter_wait | int }}"
-  when: __vault_cluster_shares_complete
+  when:
+    - __vault_cluster_shares_complete
+    - not __vault_cluster_was_settled
 
 - name: Verify that the members match the inventory
   egi.secrets.validate:

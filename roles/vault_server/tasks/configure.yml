@@ -11,6 +11,7 @@
       - {path: "{{ __vault_server_paths.config_dir }}", state: directory}
       - {path: "{{ __vault_server_tls_dir }}", state: directory}
       - {path: "{{ __vault_server_paths.install_dir }}", state: directory}
+      - {path: "{{ __vault_server_version_dir }}", state: directory}
       - path: "{{ vault_server_data_dir }}"
         state: directory
         owner: "{{ __vault_server_user }}"

@@ -32,18 +32,11 @@
     create_home: false
     password_lock: true
 
-- name: Create the directory of the release
-  ansible.builtin.file:
-    path: "{{ __vault_server_version_dir }}"
-    state: directory
-    owner: root
-    group: root
-    mode: "0755"
-
 - name: Copy the binary
   ansible.builtin.copy:
     src: "{{ vault_server_release.path }}"
-    dest: "{{ __vault_server_binary }}"
+    dest: "{{ __vault_server_version_dir }}/"  # with the slash, missing directories are created
     owner: root
     group: root
     mode: "0755"
+    directory_mode: "0755"

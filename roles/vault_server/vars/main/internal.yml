@@ -112,12 +112,11 @@ __vault_server_pair_deferred: >-
 __vault_server_tls_to_write: >-
   {{ __vault_server_tls_ca if __vault_server_pair_deferred else __vault_server_tls_ca + __vault_server_tls_pair }}
 
-# Options of the module node_state. The firewall needs the members' addresses, which may depend on DNS.
-__vault_server_state_options: "{{ __vault_server_state_options_without_firewall | combine(__vault_server_firewall_options) }}"
-__vault_server_firewall_options:
+# Options of the module node_state.
+__vault_server_expected_firewall: ""  # only show-status compares the firewall
+__vault_server_state_options:
   firewall_table: "{{ __vault_server_profile.firewall_table }}"
-  firewall_definition: "{{ lookup('ansible.builtin.template', 'peers.nft.j2') }}"
-__vault_server_state_options_without_firewall:
+  firewall_definition: "{{ __vault_server_expected_firewall }}"
   unit: "{{ __vault_server_profile.unit }}"
   install_dir: "{{ __vault_server_paths.install_dir }}"
   binary: "{{ __vault_server_profile.binary }}"
