@@ -44,6 +44,11 @@
         quiet: true
       run_once: true
 
+    - name: Validate the inventory and the TLS files
+      ansible.builtin.include_role:
+        name: vault_server
+        tasks_from: preflight
+
     - name: Read the state of the server
       ansible.builtin.include_role:
         name: vault_server

@@ -164,6 +164,9 @@ def recovered(lab: Lab, restored: Run, inventory: Path, keyrings: str) -> Run:
     assert alive in lab.run(RECOVER, *options).text  # its disk has the data
     assert "Then name them: -e lost=" in lab.run(RECOVER, "-e", keyrings).text
     lab.lose(LOST[0])
+    invalid = lab.run(RECOVER, *options, "-e", json.dumps({"vault_peer_addresses": ["a.name"]}))
+    assert "is not an IP address" in invalid.text
+    assert invalid.changes == []
     assert lab.play(RECOVER, *options, "--check").recap("changed") == 0
     for task in ("Look for an interrupted recovery", "Write the list of members", "Write the TLS files", "Check the nodes"):
         kill_recovery(lab, task, *options)
