@@ -78,6 +78,8 @@ def play(mutation: Mutation, copy: Path) -> str:
 @contextmanager
 def copies(count: int) -> Iterator[Queue[Path]]:
     """Copies of the checkout as it is, uncommitted changes of known files included."""
+    # Otherwise the next command fails if files have a new time, but no changes.
+    subprocess.run(["git", "update-index", "-q", "--refresh"], cwd=ROOT, check=False)
     changed = subprocess.run(["git", "stash", "create"], cwd=ROOT, capture_output=True, text=True, check=True).stdout.strip()
     free: Queue[Path] = Queue()
     with tempfile.TemporaryDirectory() as folder:
