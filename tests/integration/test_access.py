@@ -227,7 +227,9 @@ def test_lockers_with_other_properties_are_refused(service: Service, body: dict[
 def test_locker_does_not_show_its_owner(service: Service) -> None:
     told = service.server.client(service.persona("locker")).read("auth/token/lookup-self")
     assert told
-    assert "ada" not in str(told)
+    random = ("id", "accessor", "entity_id")  # these can contain "ada" by chance
+    assert "ada" not in str({name: value for name, value in told.items() if name not in random})
+    assert PEOPLE["ada"] not in str(told)
 
 
 def test_locker_ends_with_the_login_of_its_owner(service: Service) -> None:

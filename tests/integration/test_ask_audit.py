@@ -62,15 +62,15 @@ def use(service: Configured) -> None:
 
     session = session_with(service.cluster.servers[0].node, service.cluster.ca_file.read_text())
 
-    def wrap() -> str:
+    def wrap(ttl: str = "1s") -> str:
         """Read a secret, and return the wrapping token of the answer."""
-        answer = session.get(f"{ada.node.url}/v1/{FOLDER}/web", headers={"X-Vault-Token": token, "X-Vault-Wrap-TTL": "1s"})
+        answer = session.get(f"{ada.node.url}/v1/{FOLDER}/web", headers={"X-Vault-Token": token, "X-Vault-Wrap-TTL": ttl})
         return str(answer.json()["wrap_info"]["token"])
 
     access = {"jwt": service.provider.token(ADA), "role": "personal"}
     token = service.client().write("auth/jwt/login", access)["auth"]["client_token"]
     wrap()  # is never opened
-    opener = service.client(wrap())
+    opener = service.client(wrap("1h"))
     opener.write("sys/wrapping/unwrap", {})
     with pytest.raises(RefusedError):
         opener.write("sys/wrapping/unwrap", {})

@@ -167,6 +167,14 @@ def sites(service: Configured, people: dict[str, PgpHome], tmp_path: Path, monke
     return Sites(hosts["infn"], hosts["ifca"], homes["alice"])
 
 
+@pytest.fixture
+def same_hour(sites: Sites) -> None:
+    """Wait for the next hour if it is near. One backup of each hour is kept, so a new hour changes what is stored."""
+    left = 3600 - time.time() % 3600
+    if left < 60:
+        time.sleep(left)
+
+
 def test_a_backup_is_taken_stored_elsewhere_and_verified(sites: Sites, service: Configured, tmp_path: Path) -> None:
     service.client().write("secrets/users/ada", {"password": "correct horse"})
     assert sites.send() == ""
@@ -180,6 +188,7 @@ def test_a_backup_is_taken_stored_elsewhere_and_verified(sites: Sites, service: 
     assert not list(sites.infn.state.glob("tmp*"))
 
 
+@pytest.mark.usefixtures("same_hour")
 def test_a_cut_an_altered_and_an_old_backup_are_found(sites: Sites, service: Configured) -> None:
     assert sites.send() == ""
     (first,) = sites.stored()
@@ -187,7 +196,8 @@ def test_a_cut_an_altered_and_an_old_backup_are_found(sites: Sites, service: Con
     service.client().write("secrets/users/ada", {"password": "another"})
     time.sleep(1)  # a name for each second
     assert sites.send() == ""
-    for second, wrong in enumerate((content[: len(content) // 2], content[:-40] + b"x" + content[-39:], content)):
+    altered = content[:-40] + bytes([content[-40] ^ 1]) + content[-39:]
+    for second, wrong in enumerate((content[: len(content) // 2], altered, content)):
         (sites.ifca.settings.storage / storage.name_of("infn", time.time() + 2 + second)).write_bytes(wrong)
     # Of this hour the newest verified backup is kept, and of failed ones the last two.
     assert [each.verified for each in sites.stored()] == [True, False, False]
@@ -472,6 +482,7 @@ def test_a_backup_is_restored_to_a_bare_server(sites: Sites, service: Configured
         bare.stop()
 
 
+@pytest.mark.usefixtures("same_hour")
 def test_a_sender_cannot_remove_or_block_the_backups_of_others(sites: Sites) -> None:
     """It sends an own backup after each one of another host, one from the future, and damaged ones."""
     hour = 1_800_000_000

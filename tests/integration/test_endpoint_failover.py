@@ -271,9 +271,9 @@ def test_an_uninitialised_server_is_a_site_fault(
 
 
 def test_a_write_returns_the_servers_time(service: Service) -> None:
-    checker = service.checker()
+    checker, began = service.checker(), time.time()
     stamp = checker.publish(View(), ["infn"])
-    assert stamp is not None and abs(stamp - time.time()) < 5
+    assert stamp is not None and began - 1 < stamp < time.time() + 1
 
 
 # --- leases and holds

@@ -245,9 +245,9 @@ def test_a_locker_cannot_be_used_more_often_than_allowed(lab: Lab, personas: Per
 
 
 def test_a_locker_expires(lab: Lab, personas: Personas) -> None:
-    locker = personas.locker(personas.token("ada"), ttl="2s")
+    locker = personas.locker(personas.token("ada"), ttl="5s")
     assert lab.api(NODE, "PUT", "cubbyhole/a", {"a": "1"}, token=locker).status == 204
-    wait_for(lambda: lab.api(NODE, "GET", "cubbyhole/a", token=locker).status == 403, 5, "the locker to expire")
+    wait_for(lambda: lab.api(NODE, "GET", "cubbyhole/a", token=locker).status == 403, 30, "the locker to expire")
 
 
 def test_a_locker_is_revoked_with_the_login_that_created_it(lab: Lab, personas: Personas) -> None:

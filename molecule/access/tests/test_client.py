@@ -165,13 +165,13 @@ def test_a_binary_file_comes_back_as_it_was(ada: Account, signed_in: dict[str, s
 def test_encrypted_values_are_read_with_the_passphrase_alone(
     lab: Lab, ada: Account, signed_in: dict[str, str], subject: str, personas: Personas
 ) -> None:
-    ada.run("fedcloud secret put sealed password=clear --encrypt-key 'pass phrase'", signed_in)
+    ada.run("fedcloud secret put sealed password=clear.text --encrypt-key 'pass phrase'", signed_in)
     stored = lab.api("vault-infn", "GET", f"secrets/users/{subject}/sealed", token=personas.token("ada")).body["data"]
     assert set(stored) == {"password", "fedcloud_salt"}
-    assert "clear" not in json.dumps(stored)
-    assert ada.run("fedcloud secret get sealed password --decrypt-key 'pass phrase'", signed_in) == "clear"
+    assert "clear.text" not in json.dumps(stored)  # base64 has no dot
+    assert ada.run("fedcloud secret get sealed password --decrypt-key 'pass phrase'", signed_in) == "clear.text"
     wrong = ada.try_run("fedcloud secret get sealed password --decrypt-key wrong", signed_in)
-    assert (wrong.code, "clear" in wrong.output) == (1, False)
+    assert (wrong.code, "clear.text" in wrong.output) == (1, False)
 
 
 @pytest.mark.long

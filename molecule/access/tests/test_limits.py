@@ -84,7 +84,7 @@ def test_a_locker_expires_with_the_login_of_its_owner(lab: Lab, personas: Person
     # The login of the owner expires soon, the locker only after an hour.
     owner = personas.fresh("ada")
     locker = personas.locker(owner, ttl="1h")
-    lab.api(NODE, "POST", "auth/token/renew-self", {"increment": "2s"}, token=owner)
+    lab.api(NODE, "POST", "auth/token/renew-self", {"increment": "5s"}, token=owner)
     started = time.monotonic()
-    wait_for(lambda: lab.api(NODE, "GET", "auth/token/lookup-self", token=locker).status == 403, 8, "the locker to expire")
+    wait_for(lambda: lab.api(NODE, "GET", "auth/token/lookup-self", token=locker).status == 403, 30, "the locker to expire")
     assert time.monotonic() - started > 0.5

@@ -26,7 +26,7 @@ runpy.run_module("fedcloudclient_mend", run_name="__main__")
 ENCRYPT = """
 import json, sys
 from fedcloudclient.secret import decrypt_data, encrypt_data
-secrets = {"user": "ada", "password": "corréct horse"}
+secrets = {"user": "ada@egi.eu", "password": "corréct horse"}
 for stored in map(json.loads, sys.argv[1:]):
     decrypt_data("passphrase", stored)
     assert stored == secrets, stored
@@ -132,7 +132,7 @@ def test_corrected_release_has_no_errors(published: Client) -> None:
 def test_encryption_is_compatible(published: Client) -> None:
     old = published.python(ENCRYPT, corrected=False)
     new = published.python(ENCRYPT, old)
-    assert "ada" not in old + new
+    assert "ada@egi.eu" not in old + new  # base64 can contain "ada" by chance, but never "@"
     published.python(ENCRYPT, new, corrected=False)
 
 

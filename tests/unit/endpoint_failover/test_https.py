@@ -92,9 +92,13 @@ def test_each_fault_of_a_server_ends_in_time_with_its_stage(
 
 
 def test_a_stopped_process_accepts_connections_and_times_out(authority: Authority) -> None:
-    with servers.frozen() as port, in_time(), pytest.raises(UnreachableError) as caught:
-        ask(port, authority, timeout=TIMEOUT)
-    assert (caught.value.stage, caught.value.why) == ("tls", "no answer in time")
+    def came_to(timeout: float) -> tuple[str, str]:
+        with servers.frozen() as port, in_time(), pytest.raises(UnreachableError) as caught:
+            ask(port, authority, timeout=timeout)
+        return caught.value.stage, caught.value.why
+
+    said = ("tls", "no answer in time")
+    assert given_time(came_to, said) == said
 
 
 def test_a_host_that_drops_packets_takes_one_timeout() -> None:
@@ -210,8 +214,8 @@ def test_tls_before_version_1_2_is_refused(authority: Authority) -> None:
 
 def test_a_token_with_a_line_break_is_not_sent(authority: Authority, certified: ssl.SSLContext) -> None:
     with TcpServer(servers.answering(certified, lambda _: ANSWER)) as server:
-        connection = Connection("127.0.0.1", server.port, NAME, tls_context(authority.ca_file), TIMEOUT)
-        with pytest.raises(UnreachableError):
+        connection = Connection("127.0.0.1", server.port, NAME, tls_context(authority.ca_file), PATIENT)
+        with in_time(), pytest.raises(UnreachableError):
             connection.request("GET", "/v1/x", {"X-Vault-Token": "a\r\nX-Other: b"})
     assert server.requests == []
 

@@ -149,11 +149,15 @@ def test_a_response_that_is_too_slow_is_a_site_fault(
 
 
 def test_a_stopped_process_and_a_closed_port_are_site_faults(tmp_path: Path, authority: Authority) -> None:
-    with servers.frozen() as port:
-        stopped = look(tmp_path, authority, port, timeout=0.3).outcomes[NAME]
+    def stopped(timeout: float) -> tuple[ProbeStatus, str]:
+        with servers.frozen() as port:
+            found = look(tmp_path, authority, port, timeout=timeout).outcomes[NAME]
+        return found.kind, found.why
+
     closed = look(tmp_path, authority, servers.free_port(["127.0.0.1"])).outcomes[NAME]
 
-    assert (stopped.kind, stopped.why) == (ProbeStatus.SITE_FAULT, "TLS: no answer in time")
+    said = (ProbeStatus.SITE_FAULT, "TLS: no answer in time")
+    assert given_time(stopped, said) == said
     assert (closed.kind, closed.why) == (ProbeStatus.SITE_FAULT, "connection refused")
 
 

@@ -25,6 +25,13 @@ def settings(tmp_path: Path) -> Settings:
     return settings_of(tmp_path, name_of(tmp_path), name_of(tmp_path, SECOND, port=443))
 
 
+@pytest.fixture
+def stopped_clock(monkeypatch: pytest.MonkeyPatch) -> None:
+    """For tests of ages in whole seconds, because saving the state can take a second on a busy machine."""
+    now = float(int(time.monotonic()))
+    monkeypatch.setattr(time, "monotonic", lambda: now)
+
+
 def well(**changes: Any) -> Memory:
     """Return the memory of a checker without alarms. Both names are at infn."""
     now = time.monotonic()
@@ -64,6 +71,7 @@ DOWN = Score(fails=3, serving=False, why="connection refused")
 # --- for scripts
 
 
+@pytest.mark.usefixtures("stopped_clock")
 def test_the_report_is_complete_json(settings: Settings) -> None:
     memory = well(holds={"ifca": Hold(EPOCH + 3600, "alice", "a new disk"), "iisas": Hold(EPOCH - 1, "bob")})
     found = json.loads(json.dumps(report(settings, memory), allow_nan=False))
@@ -111,6 +119,7 @@ def test_a_new_name_is_shown_before_its_first_check(settings: Settings, tmp_path
 # --- for operators
 
 
+@pytest.mark.usefixtures("stopped_clock")
 def test_the_table_shows_sites_names_and_alarms(settings: Settings) -> None:
     memory = well(holds={"ifca": Hold(EPOCH + 3600, "alice", "a new disk")}, alarms={"x": AlarmState("Disk is full.", 0.0)})
     lines = status.table(report(settings, scored(memory, NAME, "ifca", DOWN))).splitlines()

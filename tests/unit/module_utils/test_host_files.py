@@ -118,7 +118,7 @@ def test_a_copied_file_is_not_shown(tmp_path: Path) -> None:
     (tmp_path / "from").write_text("old configuration")
     copy = entry(tmp_path / "to", source=str(tmp_path / "from"), mode="0600")
     (change,) = host_files.plan([copy])
-    assert "old" not in str(change.diff)
+    assert "old" not in str(change.diff).replace(str(tmp_path), "")
     assert converge(copy) == [str(tmp_path / "to")]
     assert (tmp_path / "to").read_text() == "old configuration"
     assert converge(copy) == []
