@@ -20,20 +20,22 @@
         policy_rc_d: 101  # do not start it yet: it fails with Debian's settings, and systemd then refuses further starts
 
     - name: Write the resolver's configuration
-      egi.secrets.host_files:
-        files:
-          - path: /etc/unbound/unbound.conf
-            content: "{{ lookup('ansible.builtin.template', 'unbound.conf.j2') }}"
-            validate: [[unbound-checkconf, "%s"]]
+      ansible.builtin.template:
+        src: unbound.conf.j2
+        dest: /etc/unbound/unbound.conf
+        mode: "0644"
+        validate: unbound-checkconf %s
       vars:
         lab_resolvers: "{{ lab_resolv_conf.stdout | regex_findall('(?m)^nameserver\\s+([0-9.]+)') }}"
       register: lab_resolver_written
 
-    - name: Enable and start the resolver
+    # In each run, because an interrupted one can have written the configuration without loading it.
+    - name: Enable and restart the resolver
       ansible.builtin.systemd_service:
         name: unbound.service
         enabled: true
-        state: "{{ 'restarted' if lab_resolver_written is changed else 'started' }}"
+        state: restarted
+      changed_when: lab_resolver_written is changed
 
     - name: Configure the VM to use the resolver
       ansible.builtin.copy:

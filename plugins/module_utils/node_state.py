@@ -59,7 +59,6 @@ class Node:
     ca: Path
     audit_files: tuple[Path, ...]
     filesystems: tuple[Path, ...]
-    commands: tuple[str, ...]
     listen_address: str
     cluster_port: int
     tls_files: tuple[Path, ...]
@@ -81,7 +80,6 @@ def read_state(node: Node) -> Json:
         "process": process,
         "versions": versions,
         "binary": binary_of(node.install_dir / node.version / node.binary),
-        "missing_commands": [command for command in node.commands if shutil.which(command, path=_SEARCH_PATH) is None],
         "restart_pending": restart_reasons(node, unit, process, versions),
         "started_files_known": started_files_known(node),
         "reload_pending": reload_reasons(node, tls, running=process is not None),
@@ -96,7 +94,6 @@ def read_state(node: Node) -> Json:
     }
 
 
-_SEARCH_PATH = "/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin"
 _PROPERTIES = {
     "LoadState": "load",
     "ActiveState": "active",

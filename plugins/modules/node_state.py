@@ -39,7 +39,6 @@ options:
   raft_log: {description: "The Raft log, C(raft/raft.db) in the server's data directory.", type: path, required: true}
   firewall_table: {description: Name of the nftables table for the cluster port., type: str}
   firewall_definition: {description: "Expected definition of that table. Empty: it is not compared.", type: str}
-  commands: {description: Commands that the host must have., type: list, elements: str, required: true}
 attributes:
   check_mode: {support: full}
 author: EGI Cloud secret management
@@ -55,7 +54,7 @@ RETURN = r"""
 state:
   description:
     - C(time) seconds since the epoch; C(unit); C(running); C(starts_at_boot); C(process) with pid, exe, exe_deleted,
-      started; C(versions) with installed, current, running; C(binary) with sha256, uid, gid, mode; C(missing_commands);
+      started; C(versions) with installed, current, running; C(binary) with sha256, uid, gid, mode;
       C(restart_pending) and C(reload_pending), lists of reasons; C(started_files_known), whether there are copies of the
       files that the server was started with; C(has_raft_data), whether the disk has data of a member; C(ports) with pid
       and command of the process that listens on each port; C(server) with health, seal, leader, autopilot, applied_index;
@@ -85,7 +84,6 @@ ARGUMENTS: dict[str, dict[str, object]] = {
     "ca": {"type": "path", "required": True},
     "audit_files": {"type": "list", "elements": "path", "required": True},
     "filesystems": {"type": "list", "elements": "path", "required": True},
-    "commands": {"type": "list", "elements": "str", "required": True},
     "tls_files": {"type": "list", "elements": "path", "required": True},
     "raft_log": {"type": "path", "required": True},
     "firewall_table": {"type": "str"},
@@ -116,7 +114,6 @@ def main() -> None:
         ca=Path(options["ca"]),
         audit_files=tuple(map(Path, options["audit_files"])),
         filesystems=tuple(map(Path, options["filesystems"])),
-        commands=tuple(options["commands"]),
         tls_files=tuple(map(Path, options["tls_files"])),
         raft_log=Path(options["raft_log"]),
         firewall=(options["firewall_table"], options["firewall_definition"]) if options["firewall_definition"] else None,

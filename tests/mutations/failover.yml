@@ -675,8 +675,8 @@
 - fault: After a run of deploy/dyndns.yml that was killed, the next run does not bring its settings to the service.
   promise: A repeated run of deploy/dyndns.yml applies the settings of an interrupted one
   file: roles/dyndns_server/tasks/service.yml
-  old: "{{ 'reloaded' if __dyndns_server_stamp_check.rc == 0 else 'restarted' }}"
-  new: started
+  old: "state: reloaded"
+  new: "state: started"
   test: molecule/dns/tests/test_dns.py::test_settings_of_an_interrupted_run_are_applied_by_the_next
   playbook: playbooks/deploy/dyndns.yml
 - fault: Whoever guesses host secrets may try as often as they like.

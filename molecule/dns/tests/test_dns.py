@@ -456,6 +456,7 @@ def test_unit_of_an_interrupted_run_is_applied_by_the_next(lab: Lab) -> None:
     older = lab.ssh(PRIMARY, which)
     killed = lab.kill_at("deploy/dns.yml", lambda header, _: "Write the configuration" in header)
     assert killed.returncode < 0
+    lab.ssh(PRIMARY, "systemctl daemon-reload")  # as any package may do before the next run
     lab.play("deploy/dns.yml")
     assert lab.ssh(PRIMARY, which) != older
     assert lab.play("deploy/dns.yml").recap("changed") == 0

@@ -1,19 +1,14 @@
 ---
 # A host that has its packages can be repaired while no Debian mirror can be reached.
-- name: Check whether the required packages are installed
-  ansible.builtin.command:
-    argv: "{{ ['which', 'gpg', 'gpg-agent', 'openssl', 'ssh'] + __backup_rclone }}"
-  register: __backup_package_check
-  changed_when: false
-  failed_when: false  # the next task installs what is missing
-  check_mode: false
+- name: List the installed packages
+  ansible.builtin.package_facts:
 
 - name: Install the missing packages
   ansible.builtin.apt:
-    name: "{{ ['gpg', 'gpg-agent', 'openssh-client', 'openssl'] + __backup_rclone }}"
+    name: "{{ __backup_packages }}"
     install_recommends: false
     update_cache: true  # a new host can have recent but empty package lists
-  when: __backup_package_check.rc != 0
+  when: ansible_facts.packages is not superset(__backup_packages)
 
 - name: Create the user
   ansible.builtin.user:
@@ -70,6 +65,7 @@
     - { src: secrets-backup.timer.j2, dest: /etc/systemd/system/secrets-backup.timer, mode: "0644" }
   loop_control: { label: "{{ item.dest }}" }
 
+# The timer may start the program at any time, so its files change together.
 - name: Write the program
   egi.secrets.host_files:
     files: "{{ 'plugins/module_utils/backup' | egi.secrets.package_files(__backup_library ~ '/backup') }}"

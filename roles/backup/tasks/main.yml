@@ -48,18 +48,27 @@
   vars:
     __backup_public_keys: "{{ __backup_keys.stdout | from_json }}"
 
-- name: Write the settings and the other hosts' keys
+- name: Copy the cluster's CA
+  ansible.builtin.copy:
+    content: "{{ lookup('egi.secrets.pem', vault_cluster_ca_file, variable='vault_cluster_ca_file') }}"
+    dest: "{{ __backup_config_dir }}/ca.crt"
+    owner: root
+    group: root
+    mode: "0644"
+  when: __backup_member
+
+- name: Write the other hosts' keys and the settings
+  ansible.builtin.template:
+    src: "{{ item | basename }}.j2"
+    dest: "{{ __backup_config_dir }}/{{ item }}"
+    owner: root
+    group: root
+    mode: "0644"
+  loop: [known_hosts, .ssh/authorized_keys, settings.json]
+
+- name: Write the credentials of the remote for further copies
   egi.secrets.host_files:
     files:
-      - path: "{{ __backup_config_dir }}/settings.json"
-        content: "{{ lookup('ansible.builtin.template', 'settings.json.j2') }}"
-      - path: "{{ __backup_config_dir }}/known_hosts"
-        content: "{{ lookup('ansible.builtin.template', 'known_hosts.j2') }}"
-      - path: "{{ __backup_config_dir }}/.ssh/authorized_keys"
-        content: "{{ lookup('ansible.builtin.template', 'authorized_keys.j2') }}"
-      - path: "{{ __backup_config_dir }}/ca.crt"
-        state: "{{ 'file' if __backup_member else 'absent' }}"
-        content: "{{ lookup('egi.secrets.pem', vault_cluster_ca_file, variable='vault_cluster_ca_file') if __backup_member else '' }}"
       - path: "{{ __backup_config_dir }}/rclone.conf"
         state: "{{ 'file' if backup_copy_to else 'absent' }}"
         secret_content: "{{ backup_rclone_config }}"

@@ -5,7 +5,7 @@ __backup_state_dir: /var/lib/secrets-backup
 __backup_library: /usr/local/lib/secrets-backup
 __backup_metrics_dir: /var/lib/secrets-metrics/backup
 __backup_profile: "{{ hostvars[groups['vault'] | first].vault_product | egi.secrets.product_profile }}"
-__backup_rclone: "{{ ['rclone'] if backup_copy_to else [] }}"
+__backup_packages: "{{ ['gpg', 'gpg-agent', 'openssh-client', 'openssl'] + (['rclone'] if backup_copy_to else []) }}"
 
 __backup_hosts: "{{ (groups['vault'] + groups['backup'] | default([])) | unique }}"
 __backup_missing: "{{ __backup_hosts | difference(ansible_play_hosts) }}"

@@ -12,12 +12,11 @@
   when: __dns_server_holders | length > 0
 
 - name: Write the zone file, {{ dns_zone }}
-  egi.secrets.host_files:
-    files:
-      - path: "/var/lib/bind/{{ dns_zone }}.db"
-        content: "{{ lookup('ansible.builtin.template', 'zone.j2') }}"
-        owner: bind
-        group: bind
-        mode: "0640"
-        validate: [[named-checkzone, -i, local, "{{ dns_zone }}", "%s"]]
+  ansible.builtin.template:
+    src: zone.j2
+    dest: "/var/lib/bind/{{ dns_zone }}.db"
+    owner: bind
+    group: bind
+    mode: "0640"
+    validate: named-checkzone -i local {{ dns_zone }} %s
   when: __dns_server_installed or not ansible_check_mode

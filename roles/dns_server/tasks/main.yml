@@ -24,7 +24,6 @@
 - name: Start the server, and load the configuration
   ansible.builtin.import_tasks: service.yml
 
-# After service.yml, which restarts the server if its unit has changed: this role makes systemd read all units.
 - name: Limit connections for each client address
   ansible.builtin.include_role:
     name: connection_limit

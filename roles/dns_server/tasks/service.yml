@@ -1,17 +1,17 @@
-# Read from systemd, because an interrupted run can have written the unit without a restart.
+# A handler would be lost if the run is interrupted after it has written the unit.
 - name: Check whether the unit has changed since the server started
-  ansible.builtin.command:
-    argv: [systemctl, show, --property=NeedDaemonReload, --value, named.service]
+  ansible.builtin.shell: >-
+    find /etc/systemd/system/named.service.d/hardening.conf
+    -newermt "$(systemctl show --timestamp=us+utc --property=ExecMainStartTimestamp --value named.service)"
   register: __dns_server_unit
   changed_when: false
-  check_mode: false
 
 - name: Start the server
   ansible.builtin.systemd_service:
     name: named.service
     enabled: true
-    state: "{{ 'restarted' if __dns_server_unit.stdout == 'yes' else 'started' }}"
-    daemon_reload: "{{ __dns_server_unit.stdout == 'yes' }}"
+    state: "{{ 'restarted' if __dns_server_unit.stdout else 'started' }}"
+    daemon_reload: "{{ __dns_server_unit.stdout | length > 0 }}"
   throttle: 1  # one server at a time, so that the others answer
   when: __dns_server_installed or not ansible_check_mode
 

@@ -1,39 +1,49 @@
-- name: Write the settings and units
-  egi.secrets.host_files:
-    files: "{{ __dyndns_server_files + __dyndns_server_stamp }}"
-  vars:
-    __dyndns_server_files:
-      - { path: /usr/local/lib/dyndns, state: directory }
-      - path: /usr/local/lib/dyndns/dyndns_settings.py
-        content: "{{ lookup('ansible.builtin.template', 'settings.py.j2') }}"
-      - path: /usr/local/lib/dyndns/dyndns_urls.py
-        content: "{{ lookup('ansible.builtin.file', 'dyndns_urls.py', rstrip=false) }}"
-      - path: /usr/local/lib/dyndns/dyndns_declare.py
-        content: "{{ lookup('ansible.builtin.file', 'dyndns_declare.py', rstrip=false) }}"
-      - path: /usr/local/lib/dyndns/dyndns_gunicorn.py
-        content: "{{ lookup('ansible.builtin.file', 'dyndns_gunicorn.py', rstrip=false) }}"
-      - { path: /etc/dyndns, state: directory, group: dyndns, mode: "0750" }
-      - { path: /var/backups/dyndns, state: directory, owner: dyndns, mode: "0700" }
-      - { path: "{{ __dyndns_server_current }}", state: link, target: "{{ python_environment_home | basename }}" }
-      - path: /etc/systemd/system/dyndns.service
-        content: "{{ lookup('ansible.builtin.template', 'dyndns.service.j2') }}"
-      - { path: /etc/systemd/system/nginx.service.d, state: directory }
-      - path: /etc/systemd/system/nginx.service.d/dyndns.conf
-        content: "{{ lookup('ansible.builtin.template', 'nginx-unit.conf.j2') }}"
-      - path: /etc/systemd/system/dyndns-dump.service
-        content: "{{ lookup('ansible.builtin.template', 'dump.service.j2') }}"
-      - path: /etc/systemd/system/dyndns-dump.timer
-        content: "{{ lookup('ansible.builtin.template', 'dump.timer.j2') }}"
-      - path: /usr/local/sbin/dyndns-dump
-        content: "{{ lookup('ansible.builtin.template', 'dump.sh.j2') }}"
-        mode: "0755"
-      - path: /usr/local/sbin/dyndns-restore
-        content: "{{ lookup('ansible.builtin.template', 'restore.sh.j2') }}"
-        mode: "0755"
-    # Hash of all these files, for service.yml.
-    __dyndns_server_stamp:
-      - path: /usr/local/lib/dyndns/stamp
-        content: "{{ __dyndns_server_files | to_json | hash('sha256') }}"
+- name: Create the directories
+  ansible.builtin.file:
+    path: "{{ item.path }}"
+    state: directory
+    owner: "{{ item.owner }}"
+    group: "{{ item.group }}"
+    mode: "{{ item.mode }}"
+  loop:
+    - { path: /usr/local/lib/dyndns, owner: root, group: root, mode: "0755" }
+    - { path: /etc/systemd/system/nginx.service.d, owner: root, group: root, mode: "0755" }
+    - { path: /etc/dyndns, owner: root, group: dyndns, mode: "0750" }
+    - { path: /var/backups/dyndns, owner: dyndns, group: root, mode: "0700" }
+  loop_control: { label: "{{ item.path }}" }
+
+- name: Copy the additions to nsupdate.info
+  ansible.builtin.copy:
+    src: "{{ item }}"
+    dest: "/usr/local/lib/dyndns/{{ item }}"
+    owner: root
+    group: root
+    mode: "0644"
+  loop: [dyndns_urls.py, dyndns_declare.py, dyndns_gunicorn.py]
+
+- name: Write the settings, units and commands
+  ansible.builtin.template:
+    src: "{{ item.src }}"
+    dest: "{{ item.dest }}"
+    owner: root
+    group: root
+    mode: "{{ item.mode }}"
+  loop:
+    - { src: settings.py.j2, dest: /usr/local/lib/dyndns/dyndns_settings.py, mode: "0644" }
+    - { src: dyndns.service.j2, dest: /etc/systemd/system/dyndns.service, mode: "0644" }
+    - { src: nginx-unit.conf.j2, dest: /etc/systemd/system/nginx.service.d/dyndns.conf, mode: "0644" }
+    - { src: dump.service.j2, dest: /etc/systemd/system/dyndns-dump.service, mode: "0644" }
+    - { src: dump.timer.j2, dest: /etc/systemd/system/dyndns-dump.timer, mode: "0644" }
+    - { src: dump.sh.j2, dest: /usr/local/sbin/dyndns-dump, mode: "0755" }
+    - { src: restore.sh.j2, dest: /usr/local/sbin/dyndns-restore, mode: "0755" }
+  loop_control: { label: "{{ item.dest }}" }
+
+- name: Select the installed version of the program
+  ansible.builtin.file:
+    path: "{{ __dyndns_server_current }}"
+    src: "{{ python_environment_home | basename }}"
+    state: link
+    follow: false
   when: __dyndns_server_installed or not ansible_check_mode
 
 - name: Write the certificate and the key

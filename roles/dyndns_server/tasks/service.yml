@@ -1,27 +1,29 @@
-# The unit copies the stamp at its start. So an interrupted run, which wrote files without a restart, is completed by the next.
-- name: Check whether the service runs with the current files
-  ansible.builtin.command:
-    argv: [cmp, --silent, /usr/local/lib/dyndns/stamp, /run/dyndns/stamp]
-  register: __dyndns_server_stamp_check
+# A handler would be lost if the run is interrupted after it has written the files.
+- name: Find files that have changed since their service started
+  ansible.builtin.shell: >-
+    find {{ item.value | join(' ') }}
+    -newermt "$(systemctl show --timestamp=us+utc --property=ExecMainStartTimestamp --value {{ item.key }})"
+  loop: "{{ __dyndns_server_service_files | dict2items }}"
+  loop_control: { label: "{{ item.key }}" }
+  register: __dyndns_server_newer
   changed_when: false
-  failed_when: false  # without the second file, the service was never started
-  check_mode: false
 
-- name: Start the service
+- name: Start the services, or restart those with changed files
   ansible.builtin.systemd_service:
-    name: dyndns.service
+    name: "{{ item.item.key }}"
     enabled: true
-    state: "{{ 'started' if __dyndns_server_stamp_check.rc == 0 else 'restarted' }}"
-    daemon_reload: "{{ __dyndns_server_stamp_check.rc != 0 }}"
+    state: "{{ 'restarted' if item.stdout else 'started' }}"
+    daemon_reload: true
+  loop: "{{ __dyndns_server_newer.results }}"
+  loop_control: { label: "{{ item.item.key }}" }
   when: not ansible_check_mode
 
 # In each run, for the same reason. A reload does not interrupt requests.
-- name: Start nginx, or reload its configuration and certificate
+- name: Reload the configuration and the certificate of nginx
   ansible.builtin.systemd_service:
     name: nginx.service
-    enabled: true
-    state: "{{ 'reloaded' if __dyndns_server_stamp_check.rc == 0 else 'restarted' }}"
-  changed_when: __dyndns_server_stamp_check.rc != 0 or __dyndns_server_tls is changed or __dyndns_server_nginx is changed
+    state: reloaded
+  changed_when: __dyndns_server_tls is changed or __dyndns_server_nginx is changed
   when: not ansible_check_mode
 
 - name: Start the daily dump of the database

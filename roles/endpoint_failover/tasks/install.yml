@@ -1,18 +1,13 @@
 # A host that has its packages can be repaired while no Debian mirror can be reached.
-- name: Check whether the required packages are installed
-  ansible.builtin.command:
-    argv: [/usr/bin/python3, -I, -c, 'import dns.query, os; os.stat("/usr/sbin/cron")']
-  register: __endpoint_failover_package_check
-  changed_when: false
-  failed_when: false  # the next task installs what is missing
-  check_mode: false
+- name: List the installed packages
+  ansible.builtin.package_facts:
 
 - name: Install the missing packages
   ansible.builtin.apt:
     name: [cron, python3-dnspython]
     update_cache: true  # a new host can have recent but empty package lists
     install_recommends: false
-  when: __endpoint_failover_package_check.rc != 0
+  when: ansible_facts.packages is not superset(['cron', 'python3-dnspython'])
 
 - name: Create the checker's user, without a login
   ansible.builtin.user:
@@ -39,9 +34,6 @@
     __endpoint_failover_files:
       - { path: /usr/local/lib/endpoint-failover, state: directory }
       - { path: /usr/local/lib/endpoint-failover/endpoint_failover, state: directory }
-      # Earlier versions installed the tests' simulation too.
-      - { path: /usr/local/lib/endpoint-failover/endpoint_failover/simulate.py, state: absent }
-      - { path: /usr/local/lib/endpoint-failover/endpoint_failover/simulated_service.py, state: absent }
       - path: /usr/local/bin/endpoint-failover
         content: "{{ lookup('ansible.builtin.template', 'program.j2') }}"
         mode: "0755"

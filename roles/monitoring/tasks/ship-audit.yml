@@ -5,19 +5,33 @@
     install_recommends: false
     update_cache: true  # a new host can have recent but empty package lists
 
+- name: Create the directory for drop-ins of the unit
+  ansible.builtin.file:
+    path: /etc/systemd/system/rsyslog.service.d
+    state: directory
+    owner: root
+    group: root
+    mode: "0755"
+
+# systemd removes this directory when rsyslog stops: see ship-audit.conf.j2.
+- name: Give rsyslog a directory for its positions in the files
+  ansible.builtin.copy:
+    content: |
+      [Service]
+      RuntimeDirectory=secrets-audit
+    dest: /etc/systemd/system/rsyslog.service.d/secrets-audit.conf
+    owner: root
+    group: root
+    mode: "0644"
+
 - name: Write the settings
-  egi.secrets.host_files:
-    files:
-      - {path: /etc/systemd/system/rsyslog.service.d, state: directory}
-      # systemd removes this directory when rsyslog stops: see the template.
-      - path: /etc/systemd/system/rsyslog.service.d/secrets-audit.conf
-        content: |
-          [Service]
-          RuntimeDirectory=secrets-audit
-      - {path: /etc/rsyslog.d, state: directory}  # in check mode, rsyslog may not be installed
-      - path: /etc/rsyslog.d/00-secrets-audit.conf
-        content: "{{ lookup('ansible.builtin.template', 'ship-audit.conf.j2') }}"
-        validate: [[rsyslogd, -N1, -f, "%s"]]
+  ansible.builtin.template:
+    src: ship-audit.conf.j2
+    dest: /etc/rsyslog.d/00-secrets-audit.conf
+    owner: root
+    group: root
+    mode: "0644"
+    validate: rsyslogd -N1 -f %s
 
 # An interrupted run may have written the settings only, and the certificate may have been renewed. After the central host had a wrong
 # certificate, rsyslog discards all entries. It is not restarted without need, because it then sends the newest files again.

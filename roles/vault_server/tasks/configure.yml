@@ -4,6 +4,22 @@
     what: ca
   when: not __vault_server_tls_installed
 
+- name: Create the directory of the data
+  ansible.builtin.file:
+    path: "{{ vault_server_data_dir }}"
+    state: directory
+    owner: "{{ __vault_server_user }}"
+    group: "{{ __vault_server_user }}"
+    mode: "0700"
+
+- name: Create the directory of the audit log
+  ansible.builtin.file:
+    path: "{{ vault_server_log_dir }}"
+    state: directory
+    owner: "{{ __vault_server_user }}"
+    group: "{{ vault_server_log_group }}"
+    mode: "2750"  # the server's log files get this group, which can read them
+
 # The server needs all of them at its next start. If one is not valid, none is replaced.
 - name: Write configuration, units and firewall
   egi.secrets.host_files:
@@ -12,16 +28,6 @@
       - {path: "{{ __vault_server_tls_dir }}", state: directory}
       - {path: "{{ __vault_server_paths.install_dir }}", state: directory}
       - {path: "{{ __vault_server_version_dir }}", state: directory}
-      - path: "{{ vault_server_data_dir }}"
-        state: directory
-        owner: "{{ __vault_server_user }}"
-        group: "{{ __vault_server_user }}"
-        mode: "0700"
-      - path: "{{ vault_server_log_dir }}"
-        state: directory
-        owner: "{{ __vault_server_user }}"
-        group: "{{ vault_server_log_group }}"
-        mode: "2750"  # the server's log files get this group, which can read them
       - path: "{{ __vault_server_config_file }}"
         content: "{{ lookup('ansible.builtin.template', 'server.hcl.j2') }}"
         group: "{{ __vault_server_user }}"
@@ -35,16 +41,21 @@
         content: "{{ lookup('ansible.builtin.template', 'nftables-keep-table.conf.j2') }}"
       - path: "{{ __vault_server_unit_file }}"
         content: "{{ lookup('ansible.builtin.template', 'server.service.j2') }}"
-      - path: "/usr/local/bin/{{ __vault_server_profile.binary }}"
-        state: link
-        target: "{{ __vault_server_current }}/{{ __vault_server_profile.binary }}"
       # The release for the next start. Only the rolling restart changes it: otherwise a crash could start the new release. A link
       # to a missing release is corrected.
       - path: "{{ __vault_server_current }}"
         state: link
         target: "{{ __vault_server_next_release }}"
 
-- name: Write the log rotation and the shell profile
+- name: Put the command on the PATH
+  ansible.builtin.file:
+    path: "/usr/local/bin/{{ __vault_server_profile.binary }}"
+    src: "{{ __vault_server_current }}/{{ __vault_server_profile.binary }}"
+    state: link
+    follow: false
+    force: true  # in check mode, a new host has no release
+
+- name: Write the settings of logrotate, the shell and apt
   ansible.builtin.template:
     src: "{{ item.src }}"
     dest: "{{ item.dest }}"
@@ -54,6 +65,7 @@
   loop:
     - { src: logrotate.j2, dest: "/etc/logrotate.d/{{ vault_product }}" }
     - { src: profile.sh.j2, dest: "/etc/profile.d/{{ vault_product }}.sh" }
+    - { src: apt.conf.j2, dest: "/etc/apt/apt.conf.d/20{{ vault_product }}" }
   loop_control: { label: "{{ item.dest }}" }
 
 # This task runs on all nodes at once. rotate-tls.yml installs a new certificate on one node at a time, and can roll it back.

@@ -15,12 +15,15 @@
   when: __vault_server_runs_binary
 
 # A host that has its packages can be repaired while no Debian mirror can be reached.
+- name: List the installed packages
+  ansible.builtin.package_facts:
+
 - name: Install nftables and logrotate
   ansible.builtin.apt:
     name: [nftables, logrotate]
     update_cache: true  # always: a new host can have empty package lists that look recent
     install_recommends: false
-  when: vault_server_state.missing_commands | length > 0
+  when: ansible_facts.packages is not superset(['nftables', 'logrotate'])
 
 - name: Create the server's user
   ansible.builtin.user:

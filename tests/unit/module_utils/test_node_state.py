@@ -48,7 +48,6 @@ def node(tmp_path: Path) -> Node:
         ca=tmp_path / "ca.crt",
         audit_files=(),
         filesystems=(),
-        commands=(),
         listen_address="[::]",
         cluster_port=2,
         tls_files=(),

@@ -132,6 +132,5 @@ __vault_server_state_options:
   ca: "{{ __vault_server_tls_dir }}/ca.crt"
   audit_files: "{{ __vault_server_audit_files }}"
   filesystems: ["{{ vault_server_data_dir }}", "{{ vault_server_log_dir }}"]
-  commands: [nft, logrotate]
   tls_files: "{{ ['ca.crt', 'server.crt', 'server.key'] | map('regex_replace', '^', __vault_server_tls_dir ~ '/') | list }}"
   raft_log: "{{ vault_server_data_dir }}/raft/raft.db"
