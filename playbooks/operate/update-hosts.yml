@@ -1,18 +1,72 @@
 # Installs Debian's updates on the nodes and reboots them, one after the other. Runbook: docs/runbooks/update-hosts.md
 #
-# What it does     takes a snapshot and tests it. Then for each host that has updates or needs a reboot, standbys first
-#                  (roles/rolling_restart/tasks/node.yml):
-#                    1. drains its site
-#                    2. installs the updates
-#                    3. reboots the host
-#                    4. submits your shares
-#                    5. waits until the node is a healthy voter that has caught up, and releases the site
+# What it does     drains, updates, reboots and unseals each host that has updates or needs a reboot, standbys first
 # What it needs    all members; an operator's access token in OIDC_ACCESS_TOKEN, or a VAULT_TOKEN; your PGP key
 # What it refuses  what upgrade-cluster.yml refuses
 # If interrupted   run it again. It finishes the host in progress and continues. If shares of other operators are missing, it ends
 #                  without an error and says who must continue
 ---
-- name: Restart the servers with updates of their hosts
-  ansible.builtin.import_playbook: upgrade-cluster.yml
+- name: Install Debian's updates, and reboot the hosts
+  hosts: vault
+  gather_facts: false
+  become: true
+  any_errors_fatal: true
   vars:
-    rolling_restart_update_hosts: true
+    rolling_restart_playbook: playbooks/operate/update-hosts.yml
+  tasks:
+    - name: Check members, versions and free disk space
+      ansible.builtin.import_role:
+        name: rolling_restart
+        tasks_from: preflight
+
+    - name: Hold the lock while the service is changed
+      block:
+        - name: Take the lock
+          ansible.builtin.import_role:
+            name: vault_cluster
+            tasks_from: lock
+
+        - name: Install the release, and finish the node of an interrupted run
+          ansible.builtin.import_role:
+            name: rolling_restart
+            tasks_from: prepare
+
+        - name: Download the lists of Debian packages
+          ansible.builtin.apt:
+            update_cache: true
+          changed_when: false
+          check_mode: false
+
+        - name: Find the hosts that have updates or need a reboot
+          ansible.builtin.import_role:
+            name: rolling_restart
+            tasks_from: read-updates
+
+        - name: Take a snapshot and test it
+          ansible.builtin.import_role:
+            name: rolling_restart
+            tasks_from: snapshot
+
+        - name: Decide on the order of the hosts, standbys first
+          ansible.builtin.import_role:
+            name: rolling_restart
+            tasks_from: plan
+
+        - name: For one host after the other - drain, update, reboot, unseal, wait until healthy
+          ansible.builtin.include_role:
+            name: rolling_restart
+            tasks_from: update-host
+          loop: "{{ rolling_restart_plan.order }}"
+          loop_control: { loop_var: rolling_restart_node, index_var: rolling_restart_turn }
+          when: not ansible_check_mode
+
+        - name: Verify the cluster
+          ansible.builtin.import_role:
+            name: rolling_restart
+            tasks_from: verify
+
+      always:
+        - name: Release the lock
+          ansible.builtin.import_role:
+            name: vault_cluster
+            tasks_from: unlock

@@ -40,10 +40,18 @@
             name: rolling_restart
             tasks_from: snapshot
 
-        - name: Restart one node after the other
+        - name: Decide on the order of the nodes, standbys first
           ansible.builtin.import_role:
             name: rolling_restart
-            tasks_from: restart-nodes
+            tasks_from: plan
+
+        - name: For one node after the other - drain, restart, unseal, wait until healthy
+          ansible.builtin.include_role:
+            name: rolling_restart
+            tasks_from: restart-node
+          loop: "{{ rolling_restart_plan.order }}"
+          loop_control: { loop_var: rolling_restart_node, index_var: rolling_restart_turn }
+          when: not ansible_check_mode
 
         - name: Verify the cluster
           ansible.builtin.import_role:

@@ -1464,8 +1464,15 @@
 - fault: A host that needs a reboot is not rebooted.
   promise: docs/runbooks/update-hosts.md, when to use it
   file: plugins/module_utils/operate/rolling.py
-  old: '"/run/reboot-required" in lines'
-  new: "False"
+  old: ', "/run/reboot-required"))'
+  new: ",))"
+  test: tests/unit/module_utils/test_rolling.py::test_updates_of_a_host_are_read_from_apt
+
+- fault: A host with a new kernel is not rebooted, unless it has unattended-upgrades.
+  promise: docs/runbooks/show-status.md, what it checks
+  file: plugins/module_utils/operate/rolling.py
+  old: '"/boot/", '
+  new: ""
   test: tests/unit/module_utils/test_rolling.py::test_updates_of_a_host_are_read_from_apt
 
 - fault: The status does not name hosts with security updates.

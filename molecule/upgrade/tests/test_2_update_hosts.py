@@ -30,7 +30,7 @@ def test_a_host_that_needs_a_reboot_is_updated_although_the_first_run_was_killed
     homes = json.dumps({"vault_cluster_gnupg_homes": [str(lab.state / "gpg" / name) for name in ("alice", "bob")]})
     lab.play(UPDATE, "-e", homes, *OLD, jwt=jwt)  # the images of the hosts may be old
     before, standby = boots(lab), next(node for node in lab.nodes if node != lab.active())
-    lab.ssh(standby, "touch /run/reboot-required")
+    lab.ssh(standby, "touch /boot/vmlinuz-6.99.0")  # somebody has installed a kernel
     assert f"A reboot is needed on {standby}. Run playbooks/{UPDATE}." in lab.run("operate/show-status.yml").text
     plan = lab.play(UPDATE, "--check", *OLD, jwt=jwt)
     assert f"1. {standby}: the last updates need a reboot" in plan.text

@@ -326,7 +326,7 @@ def test_the_next_operator_continues_the_upgrade(lab: Lab, jwt: str) -> None:
         pytest.param("Hold the site", marks=pytest.mark.long),
         pytest.param("Back up the running release and configuration", marks=pytest.mark.long),
         pytest.param("Wait until the server answers with the new release", marks=pytest.mark.long),
-        pytest.param("Submit shares to the node", marks=pytest.mark.long),
+        pytest.param("Remove the backup of the previous release", marks=pytest.mark.long),
         pytest.param("Release the site", marks=pytest.mark.long),
     ],
 )

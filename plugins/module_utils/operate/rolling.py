@@ -56,10 +56,11 @@ class HostUpdates:
 
     @classmethod
     def from_simulation(cls, lines: Sequence[str]) -> HostUpdates:
-        """Read what read-updates.yml prints: the path of Debian's mark for a reboot, and a simulation of apt-get."""
+        """Read what read-updates.yml prints: new kernels, Debian's mark for a reboot, and what apt would do."""
         packages = [line for line in lines if line.startswith("Inst ")]
         security = [line for line in packages if "-security" in line]
-        return cls(len(packages), len(security), "/run/reboot-required" in lines)
+        reboot = any(line.startswith(("/boot/", "/run/reboot-required")) for line in lines)
+        return cls(len(packages), len(security), reboot)
 
 
 def numbers(version: str) -> Numbers | None:

@@ -15,7 +15,7 @@ argument_specs:
         type: float
         default: 5
         description: Percent that must be free in each filesystem of each node before any node is restarted.
-      rolling_restart_update_hosts:
-        type: bool
-        default: false
-        description: Also install Debian's updates, and reboot the hosts. Set by C(playbooks/operate/update-hosts.yml).
+      rolling_restart_playbook:
+        type: str
+        default: playbooks/operate/upgrade-cluster.yml
+        description: The playbook that messages tell the operator to run again. Set by C(playbooks/operate/update-hosts.yml).

@@ -19,18 +19,8 @@
     tasks_from: start
   when: not __rolling_restart_server_answers and not ansible_check_mode
 
-- name: Submit shares to sealed nodes
-  egi.secrets.unseal:
-    bundle: "{{ vault_cluster_init.bundle }}"
-  run_once: true
-  register: rolling_restart_unseal
-
-- name: Stop if a node was rolled back
-  ansible.builtin.include_tasks: stop-after-rollback.yml
-
-- name: End the run if shares of other operators are missing
-  ansible.builtin.include_tasks: end-for-next-operator.yml
-  when: __rolling_restart_sealed | length > 0
+- name: Unseal sealed nodes, or end the run for the next operator
+  ansible.builtin.import_tasks: unseal.yml
 
 - name: Wait until the finished node has caught up
   egi.secrets.wait_until_healthy:

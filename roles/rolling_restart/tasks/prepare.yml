@@ -28,16 +28,24 @@
 - name: Start stopped servers, and unseal sealed nodes
   ansible.builtin.import_tasks: finish-interrupted-run.yml
 
-- name: Check the nodes again
-  ansible.builtin.import_tasks: check-again.yml
+- name: Renew the lock
+  ansible.builtin.include_role:
+    name: vault_cluster
+    tasks_from: lock
+  run_once: true
 
-- name: Download the lists of Debian packages
-  ansible.builtin.apt:
-    update_cache: true
-  changed_when: false
-  check_mode: false
-  when: rolling_restart_update_hosts
+- name: Read the state of the nodes again
+  ansible.builtin.include_role:
+    name: vault_server
+    tasks_from: read-state
 
-- name: Look for updates of the hosts
-  ansible.builtin.include_tasks: read-updates.yml
-  when: rolling_restart_update_hosts
+# The version of a stopped server is known only after its start.
+- name: Check versions and free disk space again
+  egi.secrets.validate:
+    what: restart
+    note: Stopped servers were started with their last version. No running server was restarted.
+  run_once: true
+
+- name: Check that the cluster can lose a node
+  egi.secrets.wait_until_healthy:
+  run_once: true

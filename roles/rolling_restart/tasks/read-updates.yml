@@ -1,8 +1,10 @@
-# Reads only.
+# Reads only. Debian marks a host for a reboot only if unattended-upgrades is installed, so this looks for a new kernel too.
 - name: Look for updates of Debian packages, and for a pending reboot
-  ansible.builtin.command:
-    argv: [sh, -c, ls /run/reboot-required 2> /dev/null; apt-get --simulate --quiet dist-upgrade]
+  ansible.builtin.shell: |
+    booted=$(systemctl show --timestamp=us+utc --property=UserspaceTimestamp --value)
+    find /boot -maxdepth 1 -name 'vmlinu*' -newerct "$booted"
+    find /run -maxdepth 1 -name reboot-required
+    apt-get --simulate --quiet dist-upgrade
   register: rolling_restart_updates
   changed_when: false
-  failed_when: rolling_restart_update_hosts and rolling_restart_updates.rc != 0
   check_mode: false

@@ -15,7 +15,7 @@
     that: __rolling_restart_pending.order | length == 0
     fail_msg: >-
       A restart is still pending on {{ __rolling_restart_pending.order | join(', ') }}. playbooks/operate/show-status.yml shows why. Then
-      run {{ __rolling_restart_playbook }} again.
+      run {{ rolling_restart_playbook }} again.
     quiet: true
   run_once: true
   when: not ansible_check_mode
@@ -30,7 +30,7 @@
 - name: Print the result
   ansible.builtin.debug:
     msg: >-
-      {{ __rolling_restart_plan.order | length }} of {{ groups['vault'] | length }} nodes were restarted. All run
+      {{ rolling_restart_plan.order | length }} of {{ groups['vault'] | length }} nodes were restarted. All run
       {{ vault_product }} {{ vault_version }} and the configuration of the inventory. {{ rolling_restart_health.leader }} is the active
       node, and all members are healthy voters that have caught up.
   run_once: true

@@ -1,6 +1,5 @@
 ---
 # Derived from the inventory and from the state of the nodes. Do not set these in the inventory.
-__rolling_restart_playbook: "playbooks/operate/{{ 'update-hosts' if rolling_restart_update_hosts else 'upgrade-cluster' }}.yml"
 __rolling_restart_members: "{{ groups['vault'] | map('extract', hostvars) }}"
 __rolling_restart_sites: "{{ __rolling_restart_members | map(attribute='site_name') | list }}"
 
@@ -8,8 +7,8 @@ __rolling_restart_server_answers: "{{ (vault_server_state.server or {}).get('hea
 
 # During the turn of a node: the version that each node before it must run.
 __rolling_restart_done: >-
-  {{ dict(__rolling_restart_plan.order[:rolling_restart_turn] | map('extract', hostvars, 'vault_node_id') | product([vault_version])) }}
-__rolling_restart_active_node_is_next: "{{ __rolling_restart_plan.order[-2:-1] == [rolling_restart_node] }}"
+  {{ dict(rolling_restart_plan.order[:rolling_restart_turn] | map('extract', hostvars, 'vault_node_id') | product([vault_version])) }}
+__rolling_restart_active_node_is_next: "{{ rolling_restart_plan.order[-2:-1] == [rolling_restart_node] }}"
 
 # Holds. All operators use the same holder, so that the next one can continue an interrupted run.
 __rolling_restart_holder: the rolling restart

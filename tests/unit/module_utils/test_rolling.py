@@ -32,6 +32,8 @@ def test_updates_of_a_host_are_read_from_apt() -> None:
         "Conf libssl3 (3.0.18-1~deb12u1 Debian-Security:12/oldstable-security [amd64])",
     ]
     assert HostUpdates.from_simulation(lines) == HostUpdates(packages=2, security=1, reboot=True)
+    assert not HostUpdates.from_simulation(lines[1:]).reboot
+    assert HostUpdates.from_simulation(["/boot/vmlinuz-6.1.0-41-amd64", *lines[1:]]).reboot
 
 
 def versions(running: str | None, wanted: str) -> list[str]:

@@ -8,25 +8,19 @@
 - name: Decide on the order of the restarts
   egi.secrets.plan_restarts:
   run_once: true
-  register: __rolling_restart_plan
+  register: rolling_restart_plan
 
 - name: Print the plan
   ansible.builtin.debug:
-    msg: "{{ __rolling_restart_plan.description }}"
+    msg: "{{ rolling_restart_plan.description }}"
   run_once: true
 
 - name: Check that each site can be drained, before the first restart
   egi.secrets.wait_for_site:
     site: "{{ hostvars[item].site_name }}"
     state: drainable
-  loop: "{{ __rolling_restart_plan.order }}"
+  loop: "{{ rolling_restart_plan.order }}"
   loop_control: { break_when: [__rolling_restart_drainable is failed] }
   run_once: true
   register: __rolling_restart_drainable
   when: not (ansible_check_mode and __rolling_restart_held)  # check mode has not ended the hold of an interrupted run
-
-- name: Restart one node after the other
-  ansible.builtin.include_tasks: node.yml
-  loop: "{{ __rolling_restart_plan.order }}"
-  loop_control: { loop_var: rolling_restart_node, index_var: rolling_restart_turn }
-  when: not ansible_check_mode

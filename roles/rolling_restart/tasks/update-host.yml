@@ -1,0 +1,69 @@
+---
+# The steps of update-hosts.yml for one host, rolling_restart_node.
+- name: Move the generic names and the leadership to other sites
+  ansible.builtin.import_tasks: drain-node.yml
+
+# The server is still running, so a failure costs nothing. The next run continues.
+- name: Update the host
+  when: inventory_hostname == rolling_restart_node
+  block:
+    - name: Mark the host for a reboot, which the next run makes if this one is interrupted
+      ansible.builtin.file:
+        path: /run/reboot-required  # Debian's own mark, which goes with the reboot
+        state: touch
+        mode: "0644"
+
+    - name: Install the updates of Debian packages
+      ansible.builtin.apt:
+        upgrade: dist
+        lock_timeout: 600  # Debian may be updating packages itself
+      environment:
+        NEEDRESTART_SUSPEND: "1"  # otherwise it may restart the server
+
+- name: Check that the cluster can still lose the node
+  egi.secrets.wait_until_healthy:
+    versions: "{{ __rolling_restart_done }}"
+  run_once: true
+
+# Two runs must never restart two nodes at the same time.
+- name: Check that this run still has the lock
+  ansible.builtin.include_role:
+    name: vault_cluster
+    tasks_from: lock
+  run_once: true
+
+- name: Restart the server, or roll it back if it does not start
+  ansible.builtin.include_role:
+    name: vault_server
+    tasks_from: restart
+  when: inventory_hostname == rolling_restart_node
+
+# The server is still sealed, and starts again with the host.
+- name: Reboot the host, unless its server was rolled back
+  when: inventory_hostname == rolling_restart_node and vault_server_rolled_back is not defined
+  block:
+    - name: Reboot the host, which can take some minutes
+      ansible.builtin.reboot:
+        reboot_timeout: 1800
+        reboot_command: systemctl reboot  # works without logind too
+        # The default is the same in all containers of a machine.
+        boot_time_command: systemctl show --property UserspaceTimestampMonotonic
+
+    - name: Read the state of the node
+      ansible.builtin.include_role:
+        name: vault_server
+        tasks_from: read-state
+
+    - name: Wait until the server answers
+      ansible.builtin.include_role:
+        name: vault_server
+        tasks_from: start
+
+    - name: Check that nothing is left to update
+      ansible.builtin.include_tasks: read-updates.yml
+
+- name: Unseal the node, or end the run for the next operator
+  ansible.builtin.import_tasks: unseal.yml
+
+- name: Wait until the node has caught up, and release its site
+  ansible.builtin.import_tasks: release-node.yml
