@@ -48,6 +48,8 @@ _SUBMIT_TIMEOUT = 15.0
 _BLOCKED_AFTER = 30.0
 # Attempts to get a nonce with the right last bit. Each has an even chance.
 _NONCE_ATTEMPTS = 40
+# The answer to a last share while the node is joining with the shares of an earlier run. It looks like any sealed node then.
+_JOINING = "raft is already initialized"
 
 
 @dataclass(frozen=True)
@@ -514,6 +516,11 @@ class _Run:
             result = submit(api, shares, status, prepare, mark)
         except UnreachableError:
             # The node is joining and will answer afterwards, or it received a wrong key and never will.
+            self._wait_until_unsealed(api)
+            return False
+        except RefusedError as error:
+            if _JOINING not in " ".join(error.reasons):
+                raise
             self._wait_until_unsealed(api)
             return False
         node.attempt_reset = node.attempt_reset or result.restarted

@@ -1,43 +1,57 @@
-"""Interrupt an operation between two of its requests, as a kill does."""
+"""Interrupt an operation between two of its requests, as a kill does.
+
+The clients `Api`, `Server` and `SocketApi` all send their requests through `http.client`, so they are counted there.
+"""
 
 from __future__ import annotations
 
+import threading
 from collections.abc import Callable
+from http.client import HTTPConnection, HTTPResponse
 from typing import Any
 from unittest import mock
-
-from ansible_collections.egi.secrets.plugins.module_utils.reconcile.server import Server
 
 
 class _Killed(BaseException):
     """Not an Exception, so that the operation does not handle it."""
 
 
-def interrupted(operation: Callable[[], object], after: int) -> bool:
+def interrupted(operation: Callable[[], object], after: int, *, logouts: bool = False) -> bool:
     """Run an operation against a real server, and end it after a number of changes. It cannot clean up.
 
     Args:
-        operation: uses `Server` in this process.
-        after: number of changes that reach the server. The answer to the last one is lost. Logins and logouts do not count.
+        operation: sends its requests from this process, in any thread.
+        after: number of changes that reach the server, also those that it refuses. The answer to the last one is lost.
+            Logins do not count.
+        logouts: whether revoke-self counts. Root tokens are revoked with it.
 
     Returns:
         Whether it was interrupted. False: it makes fewer changes.
     """
-    send, left = Server.request, after
+    send, receive = HTTPConnection.putrequest, HTTPConnection.getresponse
+    ignored = ("/login", "/lookup-accessor", *(() if logouts else ("/revoke-self",)))
+    lock, left = threading.Lock(), after
+    last: HTTPConnection | None = None
 
-    def request(server: Server, method: str, path: str, *arguments: Any, **more: Any) -> dict[str, Any] | None:
-        nonlocal left
-        if left <= 0:
-            raise _Killed
-        answer = send(server, method, path, *arguments, **more)
-        if method in ("POST", "PUT", "DELETE") and not path.endswith(("/login", "/revoke-self")):
-            left -= 1
-        if left <= 0:
+    def putrequest(connection: HTTPConnection, method: str, url: str, *arguments: Any, **more: Any) -> None:
+        nonlocal left, last
+        with lock:
+            if left <= 0:
+                raise _Killed
+            if method in ("POST", "PUT", "PATCH", "DELETE") and not url.endswith(ignored):
+                left -= 1
+                last = connection if left == 0 else None
+        send(connection, method, url, *arguments, **more)
+
+    def getresponse(connection: HTTPConnection) -> HTTPResponse:
+        answer = receive(connection)
+        if connection is last:
+            answer.close()
             raise _Killed
         return answer
 
     try:
-        with mock.patch.object(Server, "request", request):
+        with mock.patch.multiple(HTTPConnection, putrequest=putrequest, getresponse=getresponse):
             operation()
     except _Killed:
         return True

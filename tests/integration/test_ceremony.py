@@ -2,10 +2,12 @@
 
 from __future__ import annotations
 
+import itertools
 import json
 import signal
 import stat
 import time
+from functools import partial
 from pathlib import Path
 
 import pytest
@@ -13,6 +15,7 @@ import pytest
 from ansible_collections.egi.secrets.plugins.module_utils.errors import UnreachableError
 from tests.integration.ceremony import Ceremony
 from tests.integration.configured import OPERATOR, Provider, declared
+from tests.integration.interrupt import interrupted
 from tests.integration.plugins import REPOSITORY, Result, run_plugin, start_plugin
 from tests.integration.servers import Authority, Cluster, Server
 from tests.pgp_homes import PgpHome
@@ -115,11 +118,53 @@ def test_a_blocked_node_is_reported_with_the_remedy(ceremony: Ceremony) -> None:
     ceremony.submit_wrong_share(n2)
     with pytest.raises(UnreachableError):
         ceremony.api(n2).submit_share(ceremony.clear_share(1), 1.0)
-    told = ceremony.unseal("alice", "bob", timeout=1.0).succeeded()
+    told = ceremony.unseal("alice", "bob", timeout=3.0).succeeded()
     assert any("n2 answers sys/health but hangs" in text and "Restart its server" in text for text in told["messages"])
     assert states(told["nodes"])["n3"] == (True, 0)
     n2.restart()
     assert states(ceremony.unseal("alice", "bob").succeeded()["nodes"])["n2"] == (True, 0)
+
+
+@pytest.mark.long
+def test_unseal_of_a_new_cluster_is_repeated_after_each_interruption(
+    tmp_path: Path, authority: Authority, people: dict[str, PgpHome]
+) -> None:
+    """Only one node joins. Several would join in parallel, and the order of the requests would vary."""
+    for changes in itertools.count(1):
+        cluster = Cluster(tmp_path / str(changes), ["n1", "n2"], authority)
+        try:
+            cluster.start()
+            ceremony = Ceremony(cluster, people, cluster.directory / "controller")
+            ceremony.init().succeeded()
+            if not interrupted(partial(ceremony.unseal, "alice", "bob"), changes):
+                break
+            assert_next_run_unseals(ceremony, changes)
+        finally:
+            cluster.stop()
+    assert changes > 5  # two shares for each node, and the join
+
+
+@pytest.mark.long
+def test_unseal_of_a_member_is_repeated_after_each_interruption(ceremony: Ceremony) -> None:
+    """The node has a wrong share, so the run also resets its attempt."""
+    ceremony.stand_up()
+    ceremony.await_voters()
+    for changes in itertools.count(1):
+        ceremony.cluster["n3"].restart()
+        ceremony.submit_wrong_share(ceremony.cluster["n3"])
+        if not interrupted(partial(ceremony.unseal, "alice", "bob"), changes):
+            break
+        assert_next_run_unseals(ceremony, changes)
+    assert changes > 4  # the refused share, the reset, and two shares
+
+
+def assert_next_run_unseals(ceremony: Ceremony, changes: int) -> None:
+    result = ceremony.unseal("alice", "bob")
+    account = f"interrupted after change {changes}: {result.output}"
+    assert not result.failed, account
+    found = [ceremony.api(server).seal_status() for server in ceremony.cluster.servers]
+    assert {(status.sealed, status.cluster_id) for status in found} == {(False, found[0].cluster_id)}, account
+    assert result["active"], account
 
 
 def test_lost_answer_of_init_is_recognised(ceremony: Ceremony) -> None:

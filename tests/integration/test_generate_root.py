@@ -6,6 +6,7 @@ import base64
 import datetime
 import hashlib
 import http.client
+import itertools
 import json
 import os
 import ssl
@@ -27,6 +28,7 @@ from ansible_collections.egi.secrets.plugins.module_utils.operate import root_re
 from ansible_collections.egi.secrets.plugins.module_utils.pgp import encrypt, load_public_key
 from ansible_collections.egi.secrets.plugins.module_utils.products import OPENBAO
 from tests.integration.ceremony import OPERATORS, Ceremony
+from tests.integration.interrupt import interrupted
 from tests.integration.plugins import REPOSITORY, Result, run_plugin
 from tests.integration.servers import Authority, Cluster, Server
 from tests.pgp_homes import PgpHome
@@ -129,6 +131,20 @@ class Turns:
         if not result.failed:
             self.record = result["record"]
         return result
+
+    def generate_root(self) -> None:
+        """Do what generate-root.yml does for alice, with enough keyrings."""
+        assert self.turn("alice", "bob")["complete"]
+        self.token("alice").succeeded()
+
+    def discard_root(self) -> None:
+        """Do what discard-root.yml does. It writes the record only after it has cancelled the attempt."""
+        before = self.record
+        self.token("alice", state="absent").succeeded()
+        left, self.record = self.record, before
+        assert not self.run_on_node({"cancel": True}).get("failed")
+        self.record = left
+        self.token_file.unlink(missing_ok=True)
 
     def clear(self) -> Secret:
         return Secret(self.ceremony.people["alice"].gpg("--decrypt", str(self.token_file)).decode().strip())
@@ -373,21 +389,58 @@ def test_shares_of_another_cluster_are_refused(turns: Turns) -> None:
     assert "does not accept the shares in the unseal bundle" in answer["msg"]
 
 
+# Cancel an attempt, start one, two shares, create the token, revoke a leftover, revoke the token from the shares.
+GENERATE_CHANGES = 7
+
+
+def interrupt_generate_root(turns: Turns, changes: int) -> bool:
+    """Interrupt a run that makes every kind of change: it finds an unknown attempt, and the token of a killed run."""
+    assert interrupted(turns.generate_root, after=3)  # the last share
+    unknown_attempt(turns)
+    return interrupted(turns.generate_root, changes, logouts=True)
+
+
+def root_accessors(turns: Turns) -> set[str]:
+    return {token["accessor"] for token in turns.root_tokens(turns.ceremony.root_token().reveal())}
+
+
 @pytest.mark.long
-def test_killed_after_the_server_made_the_token(turns: Turns) -> None:
-    """Nobody has that token. The next run makes another one, and revokes it."""
-    first = turns.ceremony.root_token().reveal()
-    before = {token["accessor"] for token in turns.root_tokens(first)}
-    turns.turn("bob")
-    remembered = turns.record
-    assert turns.turn("alice")["complete"]
-    turns.record = remembered
-    assert len(turns.root_tokens(first)) == len(before) + 1
-    turns.turn("alice", "bob")
-    done = turns.token("alice").succeeded()
-    assert "which a killed run left" in str(done["messages"])
-    turns.token("alice", state="absent").succeeded()
-    assert {token["accessor"] for token in turns.root_tokens(first)} == before
+def test_generate_root_is_repeated_after_each_interruption(turns: Turns) -> None:
+    before = root_accessors(turns)
+    for changes in itertools.count(1):
+        killed = interrupt_generate_root(turns, changes)
+        if killed:
+            turns.generate_root()
+        token = turns.ceremony.api(turns.active).token(turns.clear())
+        assert token is not None and token["ttl"] > 0, changes
+        assert root_accessors(turns) - before == {token["accessor"]} == {json.loads(turns.record)["accessor"]}, changes
+        assert json.loads(turns.record)["digest"] == hashlib.sha256(turns.token_file.read_bytes()).hexdigest(), changes
+        turns.discard_root()
+        if not killed:
+            break
+    assert changes == GENERATE_CHANGES + 1
+
+
+@pytest.mark.long
+@pytest.mark.parametrize("generated", range(1, GENERATE_CHANGES + 2))
+def test_discard_root_is_repeated_after_each_interruption(turns: Turns, generated: int) -> None:
+    """Before it, generate-root was interrupted after `generated` changes, or has finished."""
+    before = root_accessors(turns)
+    for changes in itertools.count(1):
+        interrupt_generate_root(turns, generated)
+        has_token = not root_record.parse(turns.record).needs_shares  # type: ignore[union-attr]
+        killed = interrupted(turns.discard_root, changes, logouts=True)
+        if killed:
+            turns.discard_root()
+        assert not turns.network(turns.standby, "GET", ATTEMPT)[1]["started"], changes
+        if not has_token:  # only a root token can revoke the token whose answer was lost
+            assert turns.record, changes
+            turns.generate_root()
+            turns.discard_root()
+        assert (root_accessors(turns) - before, turns.record) == (set(), ""), changes
+        if not killed:
+            break
+    assert changes > 1 or not has_token
 
 
 @pytest.mark.long
@@ -443,50 +496,6 @@ def test_tokens_that_expire_during_the_search_are_no_error(turns: Turns) -> None
     finally:
         ended.set()
         at_work.join()
-
-
-@pytest.mark.long
-def test_killed_after_the_token_was_replaced(turns: Turns) -> None:
-    """The nodes still record the revoked token. The new one is found in its file."""
-    turns.turn("alice", "bob")
-    remembered = turns.record
-    turns.token("alice").succeeded()
-    accessor = json.loads(turns.record)["accessor"]
-    again = turns.token("alice", record=remembered).succeeded()
-    assert json.loads(again["record"])["accessor"] == accessor
-    assert root_record.parse(again["record"]).digest == hashlib.sha256(turns.token_file.read_bytes()).hexdigest()  # type: ignore[union-attr]
-    turns.token("alice", state="absent").succeeded()
-
-
-@pytest.mark.long
-def test_killed_after_the_token_was_replaced_and_discarded(turns: Turns) -> None:
-    """The nodes still record the revoked token. The one in the file is valid, but not recorded."""
-    turns.turn("alice", "bob")
-    remembered = turns.record
-    turns.token("alice").succeeded()
-    token, api = turns.clear(), turns.ceremony.api(turns.active)
-    ended = turns.token("alice", state="absent", record=remembered).succeeded()
-    assert api.token_policies(token) is None
-    assert ended["record"] == ""
-
-
-@pytest.mark.long
-@pytest.mark.parametrize("written", [True, False])
-def test_killed_while_the_token_was_replaced_and_discarded(turns: Turns, written: bool) -> None:
-    """Both tokens are valid, and the second one may not be in its file yet."""
-    turns.turn("alice", "bob")
-    alice = turns.ceremony.people["alice"]
-    message = base64.b64decode(json.loads(turns.record)["message"])
-    shares_token = alice.gpg("--decrypt", stdin=message).decode().strip()
-    wanted = {"policies": ["root"], "ttl": "600s", "meta": {"made_by": "generate-root", "for": "alice"}}
-    _, answer = turns.network(turns.active, "POST", "auth/token/create-orphan", wanted, shares_token)
-    token = Secret(answer["auth"]["client_token"])
-    if written:
-        key = load_public_key(str(turns.ceremony.operators[0]["pgp_key_file"]), datetime.datetime.now(datetime.UTC))
-        turns.token_file.write_text(encrypt(token, key))
-    turns.token("alice", state="absent").succeeded()
-    api = turns.ceremony.api(turns.active)
-    assert [api.token_policies(each) for each in (token, Secret(shares_token))] == [None, None]
 
 
 @pytest.mark.long

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import base64
+import itertools
 import json
 from collections.abc import Iterator
 from pathlib import Path
@@ -15,6 +16,7 @@ from ansible_collections.egi.secrets.plugins.module_utils.products import OPENBA
 from ansible_collections.egi.secrets.plugins.module_utils.reconcile.policies import fill_in
 from ansible_collections.egi.secrets.plugins.module_utils.reconcile.server import Server as Client
 from tests.integration.ceremony import Ceremony
+from tests.integration.interrupt import interrupted
 from tests.integration.plugins import REPOSITORY, Result, run_plugin
 from tests.integration.servers import Authority, Cluster, wait_for
 from tests.pgp_homes import PgpHome
@@ -395,6 +397,19 @@ def test_operators_in_turn_unseal_a_node_that_may_need_either_set(rekey: Rekey) 
     assert {n["name"]: n["missing"] for n in rekey.ceremony.unseal("alice").succeeded()["nodes"]}[follower] == 1
     done = rekey.ceremony.unseal("carol").succeeded()
     assert {n["name"]: n["sealed"] for n in done["nodes"]}[follower] is False
+
+    def unseal_in_turn() -> None:
+        for name in ("alice", "carol"):
+            rekey.ceremony.unseal(name).succeeded()
+
+    # An interrupted unseal can leave an attempt whose nonce has the mark of the other set.
+    for changes in itertools.count(1):
+        rekey.cluster[follower].restart()
+        if not interrupted(unseal_in_turn, changes):
+            break
+        unseal_in_turn()
+        assert not rekey.ceremony.api(rekey.cluster[follower]).seal_status().sealed, changes
+    assert changes > 2
     told = rekey.run("alice", "bob")
     assert rekey.bundle["pending"] is None
     assert "The new shares are valid" in told
