@@ -1,4 +1,4 @@
-# Same as the story `failover`, but with the previous version of OpenBao.
+# Installs three nodes with the old release of OpenBao, and the hosts that users need to reach them.
 ---
 - name: Install the test identity provider
   ansible.builtin.import_playbook: ../../playbooks/lab/checkin.yml

@@ -1,10 +1,12 @@
 ---
-# Tests upgrades while users work, in this order:
-#   1. two operators at the same time: the second one is refused       (LONG=1)
-#   2. Debian's updates and a reboot, for one host after the other     (LONG=1)
-#   3. upgrades: what is refused, a rollback, no lost write, downgrades
-#   4. an upgrade that is killed twice                                 (LONG=1)
-# Those with LONG=1 run only with `LONG=1 molecule test --scenario-name upgrade`.
+# Tests upgrades while users work. converge.yml installs three nodes with the old release. Then the files in tests/ run in order:
+#   test_1_two_operators   two operators at the same time: the second one is refused
+#   test_2_update_hosts    Debian's updates and a reboot
+#   test_3_refusals        unsafe upgrades are refused before any restart
+#   test_4_rollback        a release that does not start is rolled back
+#   test_5_upgrade         the upgrade to the new release loses no write
+#   test_6_interruptions   the next run completes one that was interrupted
+# Run all of it with `LONG=1 .ci/stories upgrade`. Without LONG=1, only the upgrade runs.
 prerun: false
 ansible:
   env:

@@ -1,8 +1,9 @@
 # Installs Debian's updates on the nodes and reboots them, one after the other. Runbook: docs/runbooks/update-hosts.md
 #
-# What it does     drains, updates, reboots and unseals each host that has updates or needs a reboot, standbys first
+# What it does     drains, updates, reboots and unseals each host that has updates or needs a reboot, standbys first. It also
+#                  applies what upgrade-cluster.yml would: a new vault_version or configuration of the inventory
 # What it needs    all members; an operator's access token in OIDC_ACCESS_TOKEN, or a VAULT_TOKEN; your PGP key
-# What it refuses  what upgrade-cluster.yml refuses
+# What it refuses  a reboot while the cluster cannot lose a node, or while another operator has drained a site
 # If interrupted   run it again. It finishes the host in progress and continues. If shares of other operators are missing, it ends
 #                  without an error and says who must continue
 ---
@@ -12,7 +13,7 @@
   become: true
   any_errors_fatal: true
   vars:
-    rolling_restart_playbook: playbooks/operate/update-hosts.yml
+    rolling_restart_playbook: playbooks/operate/update-hosts.yml  # for messages
   tasks:
     - name: Check members, versions and free disk space
       ansible.builtin.import_role:
@@ -26,7 +27,7 @@
             name: vault_cluster
             tasks_from: lock
 
-        - name: Install the release, and finish the node of an interrupted run
+        - name: Install the server's release and configuration, and finish the node of an interrupted run
           ansible.builtin.import_role:
             name: rolling_restart
             tasks_from: prepare

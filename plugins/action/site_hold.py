@@ -7,6 +7,7 @@ from typing import Any
 
 from ansible_collections.egi.secrets.plugins.module_utils import arguments
 from ansible_collections.egi.secrets.plugins.module_utils.cluster import active_node
+from ansible_collections.egi.secrets.plugins.module_utils.errors import HoldError
 from ansible_collections.egi.secrets.plugins.module_utils.operate import holds, session
 from ansible_collections.egi.secrets.plugins.plugin_utils.operation import Operation
 
@@ -15,29 +16,29 @@ class ActionModule(Operation):
     """See plugins/modules/site_hold.py."""
 
     def operate(self, given: dict[str, Any]) -> dict[str, Any]:
-        """Run the operation."""
-        if not given["site"] and given["state"] != "read":
-            return {"failed": True, "msg": "site is empty. Set it to the name of a site, such as ifca."}
-        lasts = holds.seconds(given["lasts"]) if given["lasts"] else 0
+        """Log in at the active node, change the hold, and return the holds of all sites."""
+        site, state = given["site"], given["state"]
+        if not site and state != "read":
+            raise HoldError("site is empty. Set it to the name of a site, such as ifca.")
+        duration = holds.seconds(given["duration"]) if given["duration"] else 0
+
         leader, health = active_node(arguments.connection(given))
-        site, now = given["site"], health.second
+        now = health.second  # holds expire by the cluster's clock, not by the controller's
         with session.as_operator(given, leader) as server:
             before, after = None, None
-            if given["state"] == "held":
+            if state == "held":
                 by = given["by"] or str((server.read("auth/token/lookup-self") or {}).get("display_name") or "")
-                end = (now + lasts) if lasts else 0  # 0: no end
-                hold = holds.Hold(end, by, given["why"])
-                before, after = holds.place(server, site, hold, now, check_mode=self.check_mode)
-            elif given["state"] == "released":
+                wanted = holds.Hold(until=now + duration if duration else 0, by=by, why=given["why"])
+                before, after = holds.place(server, site, wanted, now, check_mode=self.check_mode)
+            elif state == "released":
                 before = holds.release(server, site, check_mode=self.check_mode)
-            elif site:
-                before = after = holds.read(server, site)[0]
             all_holds = holds.active(server, now)
+
+        hold = asdict(after) if after else None
         return {
             "changed": before != after,
-            "hold": asdict(after) if after else None,
-            "holds": {name: asdict(hold) for name, hold in all_holds.items()},
-            "leader": leader.node.name,
+            "hold": hold,
+            "holds": {name: asdict(each) for name, each in all_holds.items()},
             "now": now,
-            "diff": arguments.diff(asdict(before) if before else None, asdict(after) if after else None, f"hold on {site}"),
+            "diff": arguments.diff(asdict(before) if before else None, hold, f"hold on {site}"),
         }

@@ -1,6 +1,7 @@
 """The differences between OpenBao and HashiCorp Vault.
 
-Other code does not compare product names. It reads the attributes of a `Product`.
+Other code does not compare product names. It reads the attributes of a `Product`. Only the settings of the server are
+elsewhere, where operators look for them: in roles/vault_server/templates/server.hcl.j2.
 """
 
 from __future__ import annotations
@@ -32,11 +33,6 @@ class Product:
         audit_in_configuration: whether audit devices are set in the configuration file, not through the API.
         paths: absolute paths on a node.
         oldest: first supported release, or empty.
-        standby_reads: whether standbys answer reads themselves by default.
-        top_level: extra settings at the top level of the configuration file.
-        storage_raft: extra settings of the Raft storage.
-        listener_tcp: extra settings of the TCP listeners.
-        listener_unix: extra settings of the Unix socket.
         api: paths of endpoints, below /v1/.
     """
 
@@ -51,11 +47,6 @@ class Product:
     audit_in_configuration: bool
     paths: Mapping[str, str]
     oldest: tuple[int, ...] = ()
-    standby_reads: bool = False
-    top_level: Mapping[str, bool | tuple[str, ...]] = field(default_factory=dict)
-    storage_raft: Mapping[str, str] = field(default_factory=dict)
-    listener_tcp: Mapping[str, bool] = field(default_factory=dict)
-    listener_unix: Mapping[str, bool] = field(default_factory=dict)
     api: Mapping[str, str] = field(default_factory=dict)
 
     @property
@@ -106,13 +97,7 @@ OPENBAO = Product(
     # It also refuses unknown keys, with exit status 2, so a typing error never reaches a server.
     validate=("operator", "validate-config", "-config=%s"),
     audit_in_configuration=True,
-    standby_reads=True,
     paths=_paths("openbao", "/etc/openbao"),
-    # With the defaults, 10 s and 2 s, a new node becomes a voter ten seconds later.
-    storage_raft={"autopilot_reconcile_interval": "2s", "autopilot_update_interval": "1s"},
-    listener_tcp={"disable_unauthed_rekey_endpoints": True, "disable_unauthed_generate_root_endpoints": True},
-    # For emergencies: root on the node can create a root token from a threshold of shares.
-    listener_unix={"disable_unauthed_rekey_endpoints": True, "disable_unauthed_generate_root_endpoints": False},
     api={
         "rekey_init": "sys/rotate/root/init",
         "rekey_update": "sys/rotate/root/update",
@@ -136,12 +121,6 @@ VAULT = Product(
     audit_in_configuration=False,
     oldest=(1, 13),  # the first release that can listen on a Unix socket
     paths=_paths("vault", "/etc/vault.d"),
-    top_level={
-        "disable_mlock": True,  # required with Raft since 1.20; the unit forbids swap instead
-        # For emergencies, when nobody can log in. Since 2.0 this endpoint is disabled by default; 1.x has no such key. It
-        # cannot be enabled only for the Unix socket. A rekey by operators uses a login.
-        "enable_unauthenticated_access": ("generate-root",),
-    },
     api={
         "rekey_init": "sys/rekey/init",
         "rekey_update": "sys/rekey/update",

@@ -8,14 +8,13 @@ from __future__ import annotations
 
 import datetime
 import itertools
-import json
 import os
 import secrets
 import signal
 import socket
 import subprocess
 import time
-from collections.abc import Callable, Iterator, Mapping
+from collections.abc import Callable, Iterator
 from dataclasses import dataclass, field
 from pathlib import Path
 
@@ -25,7 +24,6 @@ from cryptography.hazmat.primitives.asymmetric import ec, rsa
 from cryptography.x509.oid import NameOID
 
 from ansible_collections.egi.secrets.plugins.module_utils.api import Node
-from ansible_collections.egi.secrets.plugins.module_utils.products import OPENBAO
 
 LOOPBACK = "127.0.0.1"
 Key = ec.EllipticCurvePrivateKey | rsa.RSAPrivateKey
@@ -141,10 +139,6 @@ class Authority:
         return certificate_file, key_file
 
 
-def _options(settings: Mapping[str, bool | str]) -> str:
-    return "\n".join(f"  {key} = {json.dumps(value)}" for key, value in settings.items())
-
-
 @dataclass
 class Server:
     """A server process and its settings."""
@@ -249,11 +243,13 @@ disable_standby_reads   = true
 
 listener "unix" {{
   address = "{server.socket}"
-{_options(OPENBAO.listener_unix)}
+  disable_unauthed_rekey_endpoints = true
+  disable_unauthed_generate_root_endpoints = false
 }}
 
 listener "tcp" {{
-{_options(OPENBAO.listener_tcp)}
+  disable_unauthed_rekey_endpoints = true
+  disable_unauthed_generate_root_endpoints = true
   address         = "{LOOPBACK}:{server.port}"
   cluster_address = "{LOOPBACK}:{server.cluster_port}"
   tls_cert_file   = "{certificate}"
@@ -261,7 +257,8 @@ listener "tcp" {{
 }}
 
 storage "raft" {{
-{_options(OPENBAO.storage_raft)}
+  autopilot_reconcile_interval = "2s"
+  autopilot_update_interval = "1s"
   path                   = "{server.directory / "raft"}"
   node_id                = "{server.name}"
   performance_multiplier = {self.patience}

@@ -305,7 +305,7 @@ def _lease(holder: str) -> Lease:
 
 def test_checkers_read_the_operators_holds(service: Service) -> None:
     checker = service.checker()
-    hold(service, "ifca", state="held", lasts="2h", why="a new disk")
+    hold(service, "ifca", state="held", duration="2h", why="a new disk")
     shared = checker.read_shared([NAME], list(SITES))
     assert shared is not None
     found = shared.holds["ifca"]
@@ -465,7 +465,7 @@ def test_three_checkers_move_a_name_once_and_only_if_necessary(
         assert [address for address, _ in made.updates] == [SITES["ifca"]]
 
         # An operator holds the new site.
-        hold(service, "ifca", state="held", lasts="1h", why="a new disk")
+        hold(service, "ifca", state="held", duration="1h", why="a new disk")
         for run in runs.values():
             run.trigger_check()
         eventually(lambda: made.at == SITES["infn"])

@@ -140,22 +140,22 @@ def test_an_unknown_service_and_a_login_that_may_not_are_refused(service: Config
 
 
 def test_a_hold_lasts_and_is_not_cut_short(service: Configured) -> None:
-    foreseen = hold(service, lasts="2h", why="disks", check_mode=True).succeeded()
+    foreseen = hold(service, duration="2h", why="disks", check_mode=True).succeeded()
     assert (foreseen["changed"], foreseen["holds"]) == (True, {})
 
-    held = hold(service, lasts="2h", why="disks").succeeded()
+    held = hold(service, duration="2h", why="disks").succeeded()
     assert held["hold"] == {"until": held["hold"]["until"], "by": "alice", "why": "disks"}
     assert held["hold"]["until"] - held["now"] == 7200
     assert held["holds"] == {"ifca": held["hold"]}
 
-    assert not hold(service, lasts="1h", why="disks").succeeded()["changed"]
-    longer = hold(service, lasts="3h", why="disks").succeeded()
+    assert not hold(service, duration="1h", why="disks").succeeded()["changed"]
+    longer = hold(service, duration="3h", why="disks").succeeded()
     assert longer["hold"]["until"] - longer["now"] == 10800
 
-    refusal = hold(service, lasts="1h", by="bob").refused()
+    refusal = hold(service, duration="1h", by="bob").refused()
     assert "already held by alice (disks)" in refusal
     assert "restore-site.yml" in refusal
-    assert hold(service, state="read").succeeded()["hold"] == longer["hold"]
+    assert hold(service, state="read").succeeded()["holds"]["ifca"] == longer["hold"]
 
     assert hold(service, state="released", by="bob").succeeded()["changed"]
     done = hold(service, state="released").succeeded()
@@ -163,12 +163,12 @@ def test_a_hold_lasts_and_is_not_cut_short(service: Configured) -> None:
 
 
 def test_a_site_is_held_again_after_its_hold_was_released_or_ran_out(service: Configured) -> None:
-    hold(service, lasts="1s").succeeded()
+    hold(service, duration="1s").succeeded()
     time.sleep(2.1)
     assert hold(service, state="read", site="").succeeded()["holds"] == {}
     assert hold(service, by="bob").succeeded()["hold"] == {"until": 0, "by": "bob", "why": ""}
     # Until released: nothing is longer.
-    assert not hold(service, by="bob", lasts="9d").succeeded()["changed"]
+    assert not hold(service, by="bob", duration="9d").succeeded()["changed"]
     hold(service, state="released").succeeded()
     assert hold(service, by="").succeeded()["hold"]["by"].startswith("jwt-")
     hold(service, state="released").succeeded()
@@ -176,14 +176,14 @@ def test_a_site_is_held_again_after_its_hold_was_released_or_ran_out(service: Co
 
 def test_what_is_no_duration_is_refused(service: Configured) -> None:
     for text in ("2", "h", "-1h", "0s", "2 hours", "1e9h"):
-        assert f"'{text}' is not a duration" in hold(service, lasts=text).refused()
+        assert f"'{text}' is not a duration" in hold(service, duration=text).refused()
 
 
 def test_a_checker_can_read_a_hold_and_not_make_one(service: Configured) -> None:
     declaration = declared(service.provider)
     declaration["policies"].append({"name": "service-checker", "file": "service-checker.hcl"})
     service.run(declaration).succeeded()
-    hold(service, lasts="1h").succeeded()
+    hold(service, duration="1h").succeeded()
     token = service.client().write("auth/token/create", {"policies": ["service-checker"]})["auth"]["client_token"]
     checker = service.client(token)
 

@@ -67,7 +67,7 @@ def start(place: Path, *tasks: dict[str, Any]) -> subprocess.Popen[str]:
 TASKS: dict[str, dict[str, Any]] = {
     "clocks": {"egi.secrets.clocks": {"timeout": 0.5}},
     "no duration": {
-        "egi.secrets.site_hold": {"site": "infn", "lasts": "soon"},
+        "egi.secrets.site_hold": {"site": "infn", "duration": "soon"},
         "vars": {"vault_cluster_request_timeout": 0.5},
     },
     "no node": {"egi.secrets.step_down": {}},

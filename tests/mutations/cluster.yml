@@ -341,7 +341,7 @@
 # What the inventory says of the nodes, and what hosts must have
 
 - fault: A release of HashiCorp Vault without a Unix socket is installed.
-  promise: docs/architecture.md, product differences in one file
+  promise: docs/architecture.md, product differences in one table
   file: plugins/module_utils/identity.py
   old: if complete and product.too_old(version)
   new: if not complete and product.too_old(version)
@@ -398,20 +398,16 @@
 
 - fault: Strangers may begin an attempt at a root token on the active node's port for users.
   promise: docs/security.md, doors
-  file: plugins/module_utils/products.py
-  old: |-
-    listener_tcp={"disable_unauthed_rekey_endpoints": True, "disable_unauthed_generate_root_endpoints": True}
-  new: |-
-    listener_tcp={"disable_unauthed_rekey_endpoints": True, "disable_unauthed_generate_root_endpoints": False}
+  file: roles/vault_server/templates/server.hcl.j2
+  old: disable_unauthed_generate_root_endpoints = true
+  new: disable_unauthed_generate_root_endpoints = false
   test: tests/unit/test_vault_server_templates.py::test_openbao_has_its_audit_devices_and_restricted_endpoints
 
 - fault: Nobody can make a root token when nobody can log in.
   promise: docs/runbooks/generate-root.md
-  file: plugins/module_utils/products.py
-  old: |-
-    listener_unix={"disable_unauthed_rekey_endpoints": True, "disable_unauthed_generate_root_endpoints": False}
-  new: |-
-    listener_unix={"disable_unauthed_rekey_endpoints": True, "disable_unauthed_generate_root_endpoints": True}
+  file: roles/vault_server/templates/server.hcl.j2
+  old: disable_unauthed_generate_root_endpoints = false
+  new: disable_unauthed_generate_root_endpoints = true
   test: tests/unit/test_vault_server_templates.py::test_openbao_has_its_audit_devices_and_restricted_endpoints
 
 - fault: A node does not join, since it expects its own name on the others' certificates.
@@ -425,13 +421,13 @@
 
 - fault: HashiCorp Vault 2 makes no root token from shares when nobody can log in.
   promise: docs/security.md, doors
-  file: plugins/module_utils/products.py
-  old: '"enable_unauthenticated_access": ("generate-root",)'
-  new: '"ui": True'
+  file: roles/vault_server/templates/server.hcl.j2
+  old: enable_unauthenticated_access = ["generate-root"]
+  new: ""
   test: tests/unit/test_vault_server_templates.py::test_vault_gets_no_unknown_setting
 
 - fault: HashiCorp Vault cannot be deployed, since a command that it does not have is to judge its configuration.
-  promise: docs/architecture.md, product differences in one file
+  promise: docs/architecture.md, product differences in one table
   file: roles/vault_server/vars/main/internal.yml
   old: "if __vault_server_profile.validate else []"
   new: ""
@@ -445,7 +441,7 @@
   test: tests/unit/test_vault_server_templates.py::test_vault_gets_no_unknown_setting
 
 - fault: A rekey of HashiCorp Vault 1.20 cannot be cancelled.
-  promise: docs/architecture.md, product differences in one file
+  promise: docs/architecture.md, product differences in one table
   file: plugins/module_utils/operate/rekey_server.py
   old: '{"nonce": attempt.nonce} if attempt else None'
   new: None

@@ -34,7 +34,7 @@ class Hold:
     by: str = ""
     why: str = ""
 
-    def lasts(self, now: int) -> bool:
+    def is_active(self, now: int) -> bool:
         """Whether it is valid at `now`, seconds since the epoch."""
         return self.until == 0 or self.until > now
 
@@ -47,7 +47,7 @@ def seconds(text: str) -> int:
     """
     found = re.fullmatch(r"([1-9][0-9]{0,5})([smhd])", text.strip())
     if not found:
-        raise HoldError(f"'{text}' is not a duration. Set `for` to a number and a unit, such as 30m, 2h or 1d.")
+        raise HoldError(f"'{text}' is not a duration. Use a number and a unit, such as 30m, 2h or 1d.")
     return int(found[1]) * _UNITS[found[2]]
 
 
@@ -63,7 +63,7 @@ def read(server: Server, site: str) -> tuple[Hold | None, int]:
 def active(server: Server, now: int) -> dict[str, Hold]:
     """Return the holds that have not expired, by site."""
     found = {site: read(server, site)[0] for site in server.names(f"{MOUNT}/metadata/holds")}
-    return {site: hold for site, hold in found.items() if hold is not None and hold.lasts(now)}
+    return {site: hold for site, hold in found.items() if hold is not None and hold.is_active(now)}
 
 
 def place(server: Server, site: str, hold: Hold, now: int, *, check_mode: bool = False) -> tuple[Hold | None, Hold]:
@@ -83,12 +83,12 @@ def place(server: Server, site: str, hold: Hold, now: int, *, check_mode: bool =
         HoldError: another operator holds the site, or has just changed the hold.
     """
     before, version = read(server, site)
-    if before and before.lasts(now) and before.by != hold.by:
+    if before and before.is_active(now) and before.by != hold.by:
         raise HoldError(
             f"{site} is already held by {before.by or 'an unknown operator'} ({before.why or 'no reason given'}). Ask this "
             f"operator. Any operator can release it: playbooks/operate/restore-site.yml -e site={site}."
         )
-    if before and before.lasts(now) and (before.until == 0 or 0 < hold.until <= before.until):
+    if before and before.is_active(now) and (before.until == 0 or 0 < hold.until <= before.until):
         return before, before
     if not check_mode:
         try:

@@ -10,6 +10,6 @@ endpoint_failover_verify: true
 
 # Options of playbooks/operate/{move-endpoint,drain-site,restore-site}.yml.
 endpoint_failover_only: []  # names to move; empty: all that have the site among their candidates
-endpoint_failover_lasts: ""  # duration of the hold, such as 2h; empty: until it is released
+endpoint_failover_duration: ""  # duration of the hold, such as 2h; empty: until it is released
 endpoint_failover_why: ""  # reason, for other operators
 endpoint_failover_by: ""  # operator; empty: the display name of the login

@@ -87,7 +87,7 @@ argument_specs:
     short_description: Holds a site, and waits until its names and the leadership have left it
     options:
       endpoint_failover_site: {type: str, required: true, description: The site.}
-      endpoint_failover_lasts: {type: str, default: "", description: "Duration, such as 30m, 2h or 1d. If empty, until it is released."}
+      endpoint_failover_duration: {type: str, default: "", description: "Duration, such as 30m, 2h or 1d. If empty, until it is released."}
       endpoint_failover_why: {type: str, default: "", description: Reason.}
       endpoint_failover_by: {type: str, default: "", description: "Operator. If empty, the display name of the login."}
   release-unknown-sites:

@@ -12,7 +12,7 @@
 - name: Hold the site
   egi.secrets.site_hold:
     site: "{{ endpoint_failover_site }}"
-    lasts: "{{ endpoint_failover_lasts }}"
+    duration: "{{ endpoint_failover_duration }}"
     why: "{{ endpoint_failover_why }}"
     by: "{{ endpoint_failover_by }}"
   run_once: true

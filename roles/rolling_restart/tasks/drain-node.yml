@@ -46,6 +46,6 @@
     tasks_from: drain
   vars:
     endpoint_failover_site: "{{ hostvars[rolling_restart_node].site_name }}"
-    endpoint_failover_lasts: "{{ rolling_restart_hold }}"
+    endpoint_failover_duration: "{{ rolling_restart_hold }}"
     endpoint_failover_why: "{{ rolling_restart_node }} is restarted"
     endpoint_failover_by: "{{ __rolling_restart_holder }}"

@@ -21,8 +21,3 @@ def test_a_profile_has_every_attribute(name: str) -> None:
 def test_both_products_have_the_same_paths_and_endpoints() -> None:
     assert products.OPENBAO.paths.keys() == products.VAULT.paths.keys()
     assert products.OPENBAO.api.keys() == products.VAULT.api.keys()
-
-
-def test_only_the_unix_socket_allows_a_root_token_without_a_login() -> None:
-    assert products.OPENBAO.listener_tcp["disable_unauthed_generate_root_endpoints"] is True
-    assert products.OPENBAO.listener_unix["disable_unauthed_generate_root_endpoints"] is False

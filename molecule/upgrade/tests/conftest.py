@@ -1,0 +1,63 @@
+"""Fixtures of the tests of upgrades."""
+
+from __future__ import annotations
+
+import hashlib
+import json
+import os
+from pathlib import Path
+from typing import Any
+
+import pytest
+import yaml
+from checkin import Checkin
+from lab import PROJECT, Lab
+from upgrades import (
+    MONITORED,
+    NEW,
+    OLD,
+)
+
+
+@pytest.fixture(scope="module")
+def jwt(lab: Lab) -> str:
+    """Alice's access token."""
+    return Checkin(lab).token("alice")
+
+
+@pytest.fixture(scope="session")
+def old_service(lab: Lab) -> None:
+    """The configured service with its checkers. The nodes run the old release, and the inventory asks for the new one."""
+    jwt = Checkin(lab).token("alice")
+    os.environ.pop("LAB_VERSION", None)
+    if lab.bundle()["root_token"]["revoked_at"] is None:
+        lab.play("deploy/config.yml", jwt=jwt)
+    lab.play("deploy/failover.yml", "-e", f"vault_version={OLD}", "-e", json.dumps(names_with_all_candidates()), jwt=jwt)
+    if MONITORED:
+        lab.play("deploy/monitoring.yml")
+
+
+def names_with_all_candidates() -> dict[str, Any]:
+    """Return the lab's generic names, with every site a candidate: a name can always move to an upgraded site."""
+    given = yaml.safe_load((PROJECT / "inventories/lab/group_vars/all/endpoint.yml").read_text())["endpoint_names"]
+    return {"endpoint_names": [each | {"candidates": [*each["candidates"], "iisas"]} for each in given]}
+
+
+@pytest.fixture
+def broken_release(tmp_path: Path) -> str:
+    """A release that works on the controller, but whose server ends at once on a node."""
+    real = next((PROJECT / ".cache/releases/openbao" / NEW).glob("*/bao"))
+    file = tmp_path / "bao"
+    file.write_text(
+        f"""#!/bin/sh
+case "$1,$0" in
+  server,/opt/*) echo "no such instruction" >&2; exit 1;;
+  version,*) echo "OpenBao v2.7.9, built for this test";;
+  *,/opt/*) exit 0;;  # takes any configuration
+  *) exec {real} "$@";;
+esac
+"""
+    )
+    file.chmod(0o755)
+    given = {"vault_version": "2.7.9", "vault_server_source": "file", "vault_server_file": str(file)}
+    return json.dumps({**given, "vault_server_checksum": hashlib.sha256(file.read_bytes()).hexdigest()})

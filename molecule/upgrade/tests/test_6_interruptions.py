@@ -1,0 +1,87 @@
+"""Runs that are interrupted. The nodes run the new release, and each test restarts them for another log level.
+
+The scenario `every-kill` kills the playbook at all its tasks.
+"""
+
+from __future__ import annotations
+
+import json
+
+import pytest
+from kills import UPGRADE, Walker, report
+from lab import Lab
+from upgrades import (
+    CHANGE_OF_CONFIGURATION,
+    PLAYBOOK,
+    held_sites,
+    log_level,
+    restart_order,
+    sealed_nodes,
+    server_pids,
+    try_upgrade,
+    upgrade,
+)
+
+pytestmark = [pytest.mark.long, pytest.mark.usefixtures("old_service")]
+
+
+def test_a_stopped_server_is_started_and_no_other_is_restarted(lab: Lab, jwt: str) -> None:
+    before, active = server_pids(lab), lab.active()
+    stopped = next(node for node in lab.nodes if node != active)
+    lab.ssh(stopped, "systemctl stop openbao")
+    assert "No restart is needed" in upgrade(lab, jwt).text
+    assert sealed_nodes(lab) == []
+    assert {node for node, pid in server_pids(lab).items() if pid != before[node]} == {stopped}
+
+
+def test_the_next_operator_continues_the_upgrade(lab: Lab, jwt: str) -> None:
+    first = try_upgrade(lab, jwt, "-e", CHANGE_OF_CONFIGURATION, operators=("alice",))
+    assert first.returncode == 0, first.output[-3000:]
+    assert "1 more share" in first.text
+    (waiting,) = sealed_nodes(lab)
+    assert restart_order(first) == [waiting]
+
+    # Another run without enough shares changes nothing.
+    again = try_upgrade(lab, jwt, "-e", CHANGE_OF_CONFIGURATION, operators=("alice",))
+    assert again.returncode == 0, again.output[-3000:]
+    assert sealed_nodes(lab) == [waiting]
+    assert restart_order(again) == []
+
+    second = try_upgrade(lab, jwt, "-e", CHANGE_OF_CONFIGURATION, operators=("bob", "alice"))
+    assert second.returncode == 0, second.output[-3000:]
+    assert sealed_nodes(lab) == []
+    assert waiting not in restart_order(second)
+    assert len(restart_order(second)) == 2
+
+
+@pytest.mark.parametrize(
+    "task",
+    [
+        "Restart the server, which seals it",
+        "Hold the site",
+        "Back up the running release and configuration",
+        "Wait until the server answers with the new release",
+        "Remove the backup of the previous release",
+        "Release the site",
+    ],
+)
+def test_the_next_run_completes_one_that_was_killed_at_a_task(lab: Lab, jwt: str, task: str) -> None:
+    asked = "info" if "debug" in log_level(lab) else "debug"
+    level = f"vault_server_log_level={asked}"
+    homes = json.dumps({"vault_cluster_gnupg_homes": [str(lab.state / "gpg" / name) for name in ("alice", "bob")]})
+    killed = lab.kill_at(PLAYBOOK, lambda header, _: task in header, "-e", homes, "-e", level, jwt=jwt)
+    assert killed.returncode < 0, killed.output[-3000:]
+
+    upgrade(lab, jwt, "-e", level)
+    assert sealed_nodes(lab) == []
+    assert "No restart is needed" in upgrade(lab, jwt, "-e", level).text
+    assert [f'"{asked}"' in log_level(lab, node) for node in lab.nodes] == [True] * 3
+    assert held_sites(lab) == []
+
+
+@pytest.mark.parametrize("changes", [6, 11])
+def test_users_lose_nothing_if_a_run_is_killed_after_some_changes(lab: Lab, changes: int) -> None:
+    verdict = Walker(lab, UPGRADE).kill_after(changes)
+    report(UPGRADE.name, verdict)
+    assert verdict.problems == []
+    assert verdict.runs == 1
