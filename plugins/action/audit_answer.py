@@ -11,7 +11,7 @@ from ansible_collections.egi.secrets.plugins.plugin_utils.operation import Opera
 class ActionModule(Operation):
     """See plugins/modules/audit_answer.py."""
 
-    def operate(self, given: dict[str, Any]) -> dict[str, Any]:
+    def operate(self, options: dict[str, Any]) -> dict[str, Any]:
         """Run the operation."""
         results = {host["vault_node_id"]: host.get("audit_log") or {} for host in self.hosts()}
-        return {"changed": False, "screen": audit_answer.screen(results, given["search"], given["people"])}
+        return {"changed": False, "screen": audit_answer.screen(results, options["search"], options["people"])}

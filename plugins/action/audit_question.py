@@ -12,9 +12,9 @@ from ansible_collections.egi.secrets.plugins.plugin_utils.operation import Opera
 class ActionModule(Operation):
     """See plugins/modules/audit_question.py."""
 
-    def operate(self, given: dict[str, Any]) -> dict[str, Any]:
+    def operate(self, options: dict[str, Any]) -> dict[str, Any]:
         """Run the operation."""
-        question = audit_answer.question(given, given["people"], datetime.now(UTC))
+        question = audit_answer.question(options, options["people"], datetime.now(UTC))
         if question["problem"]:
             return {"failed": True, "msg": question["problem"]}
         return {"changed": False, "search": question["search"]}

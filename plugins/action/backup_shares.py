@@ -18,33 +18,33 @@ class ActionModule(Operation):
 
     _requires_connection = True
 
-    def operate(self, given: dict[str, Any]) -> dict[str, Any]:
+    def operate(self, options: dict[str, Any]) -> dict[str, Any]:
         """Run the operation."""
         state = self.run_on_host(_MODULE, {})
         if state.get("failed") or state.get("unreachable"):
             return state
         found = bundle.parse(state["bundle"], "in the backup")
         # Otherwise, a stolen host could let operators decrypt other messages that are encrypted to them.
-        if found.bundle_id not in bundle.require(given["bundle_file"]).known_ids:
+        if found.bundle_id not in bundle.require(options["bundle_file"]).known_ids:
             raise CeremonyError(
                 f"The keys of the backup ({found.bundle_id[:12]}) do not belong to this controller's unseal bundle. No "
                 "share was sent. Compare the unseal bundles of the operators, and find out which host sent this backup."
             )
-        own = unseal.OperatorShares(found.keys, given["gnupg_homes"])
+        own = unseal.OperatorShares(found.keys, options["gnupg_homes"])
         shares = {str(share.index): key.reveal() for share, key in zip(own.selected, own.decrypt(), strict=True)}
         if shares:
             state = self.run_on_host(_MODULE, {"shares": shares}, secret=True)
         if not state.get("failed") and state["folder"] and len(state["given"]) >= state["threshold"]:
-            leader, _ = active_node(arguments.connection(given))
+            leader, _ = active_node(arguments.connection(options))
             with (
-                session.as_operator({**given, "login_role": "configurator"}, leader) as server,
+                session.as_operator({**options, "login_role": "configurator"}, leader) as server,
                 lost_secrets.writer(server, state["folder"]) as login,
             ):
                 state = self.run_on_host(_MODULE, {"login": login}, secret=True)
         if state.get("failed") or state.get("unreachable"):
             return state
         if state["problem"]:
-            again = f"All operators run {given['playbook']} again."
+            again = f"All operators run {options['playbook']} again."
             return {"failed": True, "msg": f"{state['problem']}. The shares were discarded. {again}"}
-        done = lost_secrets.outcome(state) if state["done"] else lost_secrets.missing(state, found.keys, given["playbook"])
+        done = lost_secrets.outcome(state) if state["done"] else lost_secrets.missing(state, found.keys, options["playbook"])
         return {"changed": bool(shares), "done": state["done"], "message": done}

@@ -13,10 +13,10 @@ from ansible_collections.egi.secrets.plugins.plugin_utils.service_status import 
 class ActionModule(Operation):
     """See plugins/modules/choose_backup.py."""
 
-    def operate(self, given: dict[str, Any]) -> dict[str, Any]:
+    def operate(self, options: dict[str, Any]) -> dict[str, Any]:
         """Run the operation."""
         reports = backup_reports(self.hosts(self.variable("ansible_play_hosts")))
         try:
-            return {"changed": False, **to_open(reports, given["folder"], given["before"])}
+            return {"changed": False, **to_open(reports, options["folder"], options["before"])}
         except BackupError as error:
             return {"failed": True, "msg": f"{error}. Nothing was changed."}

@@ -13,9 +13,9 @@ from ansible_collections.egi.secrets.plugins.plugin_utils.operation import Opera
 class ActionModule(Operation):
     """See plugins/modules/clocks.py."""
 
-    def operate(self, given: dict[str, Any]) -> dict[str, Any]:
+    def operate(self, options: dict[str, Any]) -> dict[str, Any]:
         """Run the operation."""
         # With a tolerance of 0 s all nodes are asked until the measurement is as good as it gets.
-        _, offsets = measure_clocks(arguments.connection(given), 0.0, now=time.time)
+        _, offsets = measure_clocks(arguments.connection(options), 0.0, now=time.time)
         clocks = {name: [round(offset.middle, 3), round(offset.uncertainty, 3)] for name, offset in offsets.items()}
         return {"changed": False, "clocks": clocks}

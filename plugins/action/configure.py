@@ -25,28 +25,28 @@ from ansible_collections.egi.secrets.plugins.plugin_utils.operation import Opera
 class ActionModule(Operation):
     """See plugins/modules/configure.py."""
 
-    def secrets(self, given: dict[str, Any]) -> list[str]:
+    def secrets(self, options: dict[str, Any]) -> list[str]:
         """Return the secrets among the settings of auth methods."""
-        return [str(value) for method in given["declared"]["auth"] for value in method["secret_settings"].values()]
+        return [str(value) for method in options["declared"]["auth"] for value in method["secret_settings"].values()]
 
-    def operate(self, given: dict[str, Any]) -> dict[str, Any]:
+    def operate(self, options: dict[str, Any]) -> dict[str, Any]:
         """Run the operation."""
-        declared = given["declared"]
+        declared = options["declared"]
         declared["policies"] = [*declared["policies"], *settings.service_policies(declared["services"])]
         declared["roles"] = [*declared["roles"], *settings.service_roles(declared["services"])]
-        declaration = declare.read(declared, Path(given["policy_dir"]), given["remove"])
-        if given["concurrency"] < 1:
-            raise ReconcileError(f"concurrency is {given['concurrency']}: set it to 1 or more.")
+        declaration = declare.read(declared, Path(options["policy_dir"]), options["remove"])
+        if options["concurrency"] < 1:
+            raise ReconcileError(f"concurrency is {options['concurrency']}: set it to 1 or more.")
         devices, audited = declared["audit"], audit.AuditChanges()
-        leader, _ = active_node(arguments.connection(given))
-        server = Server(leader.node, given["ca_file"], given["timeout"], given["concurrency"])
+        leader, _ = active_node(arguments.connection(options))
+        server = Server(leader.node, options["ca_file"], options["timeout"], options["concurrency"])
         try:
-            with server, logged_in(server, _credentials(given)) as name:
-                if given["access_only"]:  # the first root token: what it does must be in the audit log
+            with server, logged_in(server, _credentials(options)) as name:
+                if options["access_only"]:  # the first root token: what it does must be in the audit log
                     audited = audit.enable(server, devices, check_mode=self.check_mode)
-                run = Run(server, declaration, Secret(given["jwt"]), access_only=given["access_only"])
+                run = Run(server, declaration, Secret(options["jwt"]), access_only=options["access_only"])
                 result = run.run(check_mode=self.check_mode)
-                if not given["access_only"]:  # after the policy is written that allows it
+                if not options["access_only"]:  # after the policy is written that allows it
                     audited = audit.enable(server, devices, check_mode=self.check_mode)
         except RootTokenRevokedError as error:  # the operators' login exists, and the next step uses it
             result, name = Result(NO_CHANGES, changed=False, notes=[str(error)]), "nobody"
@@ -61,8 +61,8 @@ class ActionModule(Operation):
         }
 
 
-def _credentials(given: dict[str, Any]) -> Credentials:
+def _credentials(options: dict[str, Any]) -> Credentials:
     """Return what to log in with: the first root token, the operator's token, or their access token."""
-    root = bundle.parse(given["bundle"], "that the nodes have") if given["bundle"] else None
-    token = "" if given["prefer_access_token"] and given["jwt"] else given["token"]
-    return Credentials(Secret(token), Secret(given["jwt"]), given["login_role"], root, given["gnupg_homes"])
+    root = bundle.parse(options["bundle"], "that the nodes have") if options["bundle"] else None
+    token = "" if options["prefer_access_token"] and options["jwt"] else options["token"]
+    return Credentials(Secret(token), Secret(options["jwt"]), options["login_role"], root, options["gnupg_homes"])

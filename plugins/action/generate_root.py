@@ -20,18 +20,18 @@ class ActionModule(Operation):
 
     _requires_connection = True
 
-    def operate(self, given: dict[str, Any]) -> dict[str, Any]:
+    def operate(self, options: dict[str, Any]) -> dict[str, Any]:
         """Run the operation."""
-        product = product_named(given["product"])
+        product = product_named(options["product"])
 
         def run_on_node(attempt: dict[str, Any]) -> dict[str, Any]:
             server = {
                 "socket": product.paths["socket"],
                 "attempt_path": product.api["generate_root_attempt"],
                 "update_path": product.api["generate_root_update"],
-                "operator": given["operator"],
+                "operator": options["operator"],
             }
             answer = self.run_on_host("egi.secrets.root_attempt", server | attempt, secret=bool(attempt["shares"]))
             return {name: answer[name] for name in _RETURNED if name in answer}
 
-        return root_shares.continue_attempt(given, run_on_node, check_mode=self.check_mode)
+        return root_shares.continue_attempt(options, run_on_node, check_mode=self.check_mode)

@@ -12,14 +12,18 @@ from ansible_collections.egi.secrets.plugins.plugin_utils.operation import Opera
 class ActionModule(Operation):
     """See plugins/modules/initialise.py."""
 
-    def operate(self, given: dict[str, Any]) -> dict[str, Any]:
+    def operate(self, options: dict[str, Any]) -> dict[str, Any]:
         """Run the operation."""
         plan = initialise.Plan(
-            given["cluster_name"], arguments.operators(given), given["threshold"], given["root_token_operator"]
+            options["cluster_name"], arguments.operators(options), options["threshold"], options["root_token_operator"]
         )
         try:
             outcome = initialise.run(
-                arguments.connection(given), plan, given["bundle_file"], given["node_bundles"], check_mode=self.check_mode
+                arguments.connection(options),
+                plan,
+                options["bundle_file"],
+                options["node_bundles"],
+                check_mode=self.check_mode,
             )
         except BundleNotWrittenError as error:
             return {"failed": True, "msg": str(error), "bundle": error.content}
@@ -32,5 +36,5 @@ class ActionModule(Operation):
             "bundle_id": bundle.bundle_id if bundle else "",
             "root_token": root_token.state(bundle) if bundle else {"state": "none"},
             "messages": outcome.messages,
-            "diff": arguments.diff(outcome.before, outcome.after, given["bundle_file"]),
+            "diff": arguments.diff(outcome.before, outcome.after, options["bundle_file"]),
         }

@@ -13,17 +13,17 @@ from ansible_collections.egi.secrets.plugins.plugin_utils.operation import Opera
 class ActionModule(Operation):
     """See plugins/modules/membership.py."""
 
-    def operate(self, given: dict[str, Any]) -> dict[str, Any]:
+    def operate(self, options: dict[str, Any]) -> dict[str, Any]:
         """Run the operation."""
-        known = frozenset([*(given["members"] or []), *(node["name"] for node in given["nodes"])])
-        request = membership.Request(tuple(given["remove"]), given["wipe"], known)
-        inputs = membership_server.Inputs(given, arguments.connection(given), given["hosts"], request)
-        if given["act"] and not self.check_mode:
-            membership_server.remove_member(inputs, given["act"])
-        plan = membership_server.make_plan(inputs, 0.0 if given["act"] else given["patience"])
+        known = frozenset([*(options["members"] or []), *(node["name"] for node in options["nodes"])])
+        request = membership.Request(tuple(options["remove"]), options["wipe"], known)
+        inputs = membership_server.Inputs(options, arguments.connection(options), options["hosts"], request)
+        if options["act"] and not self.check_mode:
+            membership_server.remove_member(inputs, options["act"])
+        plan = membership_server.make_plan(inputs, 0.0 if options["act"] else options["patience"])
         last = plan.steps[-1]
         result = {
-            "changed": bool(given["act"]),
+            "changed": bool(options["act"]),
             "plan": membership.describe(plan.steps),
             "next": asdict(plan.steps[0]),
             "removals": [step.name for step in plan.steps if step.kind is membership.Kind.REMOVE],
@@ -31,6 +31,6 @@ class ActionModule(Operation):
             "notes": list(plan.notes),
             "peers": list(plan.peers),
         }
-        if last.kind is not membership.Kind.DONE and not given["act"]:
+        if last.kind is not membership.Kind.DONE and not options["act"]:
             return {"failed": True, "msg": " ".join([last.why, *plan.notes]), **result}
         return result

@@ -15,16 +15,16 @@ from ansible_collections.egi.secrets.plugins.plugin_utils.operation import Opera
 class ActionModule(Operation):
     """See plugins/modules/open_backup.py."""
 
-    def operate(self, given: dict[str, Any]) -> dict[str, Any]:
+    def operate(self, options: dict[str, Any]) -> dict[str, Any]:
         """Run the operation."""
-        directory = Path(given["directory"])
-        current = bundles.read(Path(given["bundle_file"]).expanduser())
+        directory = Path(options["directory"])
+        current = bundles.read(Path(options["bundle_file"]).expanduser())
         try:
             directory.mkdir(mode=0o700, parents=True, exist_ok=True)
-            manifest = _unpack(Path(given["backup"]), directory, given["gnupg_homes"])
+            manifest = _unpack(Path(options["backup"]), directory, options["gnupg_homes"])
             file = directory / package.BUNDLE
             bundle = bundles.restored(
-                bundles.parse(file.read_text(), "in the backup"), current.bundle if current else None, given["bundle_id"]
+                bundles.parse(file.read_text(), "in the backup"), current.bundle if current else None, options["bundle_id"]
             )
             file.write_text(bundle.render())
             whole, snapshot = directory / package.SNAPSHOT, directory / "restore.snap"
@@ -33,7 +33,7 @@ class ActionModule(Operation):
             snapshots.copy_filtered(whole, snapshot, lambda path: not path.startswith(dropped))
             whole.unlink()
         except (BackupError, OSError) as error:
-            return {"failed": True, "msg": f"{given['backup']} cannot be restored: {error}"}
+            return {"failed": True, "msg": f"{options['backup']} cannot be restored: {error}"}
         return {
             "changed": True,
             "snapshot": str(snapshot),

@@ -12,7 +12,7 @@ from ansible_collections.egi.secrets.plugins.plugin_utils.rolling_nodes import r
 class ActionModule(Operation):
     """See plugins/modules/plan_restarts.py."""
 
-    def operate(self, given: dict[str, Any]) -> dict[str, Any]:
+    def operate(self, options: dict[str, Any]) -> dict[str, Any]:
         """Run the operation."""
         hosts = self.hosts()
         nodes = rolling_nodes(hosts, planned.freshest(planned.checker_reports(hosts)))

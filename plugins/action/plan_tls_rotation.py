@@ -11,7 +11,7 @@ from ansible_collections.egi.secrets.plugins.plugin_utils.operation import Opera
 class ActionModule(Operation):
     """See plugins/modules/plan_tls_rotation.py."""
 
-    def operate(self, given: dict[str, Any]) -> dict[str, Any]:
+    def operate(self, options: dict[str, Any]) -> dict[str, Any]:
         """Run the operation."""
         nodes = self.hosts()
         vms = [self.variables["hostvars"][name] for name in self.variables["groups"].get("clients", [])]
@@ -22,7 +22,7 @@ class ActionModule(Operation):
             if result.get("failed"):
                 return result
             external.append(result | {"item": service})
-        plan = tls_rotation.next_step(nodes, given["listeners"], new, vms, external, older=given["older"])
+        plan = tls_rotation.next_step(nodes, options["listeners"], new, vms, external, older=options["older"])
         if plan["problems"]:
             return {"failed": True, "msg": f"{' '.join(plan['problems'])} Nothing was changed."}
         return {"changed": False, **plan}

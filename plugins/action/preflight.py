@@ -11,14 +11,14 @@ from ansible_collections.egi.secrets.plugins.plugin_utils.operation import Opera
 class ActionModule(Operation):
     """See plugins/modules/preflight.py."""
 
-    def operate(self, given: dict[str, Any]) -> dict[str, Any]:
+    def operate(self, options: dict[str, Any]) -> dict[str, Any]:
         """Run the operation."""
         report = preflight.run(
-            arguments.connection(given),
-            arguments.operators(given),
-            given["threshold"],
-            key_min_days=given["key_min_days"],
-            max_clock_offset=given["max_clock_offset"],
+            arguments.connection(options),
+            arguments.operators(options),
+            options["threshold"],
+            key_min_days=options["key_min_days"],
+            max_clock_offset=options["max_clock_offset"],
         )
         for warning in report.warnings:
             self.warn(warning)

@@ -13,18 +13,18 @@ from ansible_collections.egi.secrets.plugins.plugin_utils.operation import Opera
 class ActionModule(Operation):
     """See plugins/modules/rekey.py."""
 
-    def operate(self, given: dict[str, Any]) -> dict[str, Any]:
+    def operate(self, options: dict[str, Any]) -> dict[str, Any]:
         """Run the operation."""
         request = rekey.Request(
-            arguments.operators(given),
-            given["threshold"],
-            given["key_min_days"],
-            given["bundle_file"],
-            given["gnupg_homes"],
-            given["anew"],
+            arguments.operators(options),
+            options["threshold"],
+            options["key_min_days"],
+            options["bundle_file"],
+            options["gnupg_homes"],
+            options["anew"],
         )
-        product, apis = product_named(given["product"]), arguments.connection(given)
-        outcome = rekey.run(given, product, apis, request, given["step"], check_mode=self.check_mode)
+        product, apis = product_named(options["product"]), arguments.connection(options)
+        outcome = rekey.run(options, product, apis, request, options["step"], check_mode=self.check_mode)
         return {
             "changed": outcome.changed,
             "bundle": outcome.bundle.render(),
@@ -32,5 +32,5 @@ class ActionModule(Operation):
             "retired": outcome.retired.render() if outcome.retired else "",
             "root_token": root_token.state(outcome.bundle),
             "messages": outcome.messages,
-            "diff": arguments.diff(outcome.before.summary(), outcome.bundle.summary(), given["bundle_file"]),
+            "diff": arguments.diff(outcome.before.summary(), outcome.bundle.summary(), options["bundle_file"]),
         }

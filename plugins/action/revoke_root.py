@@ -11,13 +11,13 @@ from ansible_collections.egi.secrets.plugins.plugin_utils.operation import Opera
 class ActionModule(Operation):
     """See plugins/modules/revoke_root.py."""
 
-    def operate(self, given: dict[str, Any]) -> dict[str, Any]:
+    def operate(self, options: dict[str, Any]) -> dict[str, Any]:
         """Run the operation."""
         outcome = root_token.revoke(
-            arguments.connection(given),
-            arguments.bundle(given, check_mode=self.check_mode),
-            given["bundle_file"],
-            given["gnupg_homes"],
+            arguments.connection(options),
+            arguments.bundle(options, check_mode=self.check_mode),
+            options["bundle_file"],
+            options["gnupg_homes"],
             check_mode=self.check_mode,
         )
         before = {"root_token": "valid" if outcome.changed else "revoked"}
@@ -27,5 +27,5 @@ class ActionModule(Operation):
             "bundle_id": outcome.bundle.bundle_id,
             "root_token": root_token.state(outcome.bundle),
             "messages": outcome.messages,
-            "diff": arguments.diff(before, {"root_token": "revoked"}, given["bundle_file"]),
+            "diff": arguments.diff(before, {"root_token": "revoked"}, options["bundle_file"]),
         }

@@ -14,21 +14,23 @@ from ansible_collections.egi.secrets.plugins.plugin_utils.operation import Opera
 class ActionModule(Operation):
     """See plugins/modules/root_token.py."""
 
-    def operate(self, given: dict[str, Any]) -> dict[str, Any]:
+    def operate(self, options: dict[str, Any]) -> dict[str, Any]:
         """Run the operation."""
-        outcome = self._outcome(given)
+        outcome = self._outcome(options)
         record = outcome.record.render() if outcome.record else ""
         return {"changed": outcome.changed, "record": record, "messages": outcome.messages}
 
-    def _outcome(self, given: dict[str, Any]) -> root_grant.TokenResult:
-        apis = arguments.connection(given)
-        record = root_record.newest(given["records"])
-        path = Path(given["token_file"])
+    def _outcome(self, options: dict[str, Any]) -> root_grant.TokenResult:
+        apis = arguments.connection(options)
+        record = root_record.newest(options["records"])
+        path = Path(options["token_file"])
         if self.check_mode:
             return root_grant.TokenResult(record, record is not None or path.is_file())
-        if given["state"] == "absent":
-            return root_grant.discard(apis, record, given["gnupg_homes"], path)
+        if options["state"] == "absent":
+            return root_grant.discard(apis, record, options["gnupg_homes"], path)
         if record is None or not record.message:
             raise CeremonyError("The server has made no root token yet: shares are missing.")
-        key = root_shares.recipient_key(record.operator, arguments.operators(given), bundle.require(given["bundle_file"]))
-        return root_grant.grant(apis, record, key, given["gnupg_homes"], path=path, ttl=given["ttl"])
+        key = root_shares.recipient_key(
+            record.operator, arguments.operators(options), bundle.require(options["bundle_file"])
+        )
+        return root_grant.grant(apis, record, key, options["gnupg_homes"], path=path, ttl=options["ttl"])

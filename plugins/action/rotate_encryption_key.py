@@ -14,11 +14,11 @@ from ansible_collections.egi.secrets.plugins.plugin_utils.operation import Opera
 class ActionModule(Operation):
     """See plugins/modules/rotate_encryption_key.py."""
 
-    def operate(self, given: dict[str, Any]) -> dict[str, Any]:
+    def operate(self, options: dict[str, Any]) -> dict[str, Any]:
         """Run the operation."""
-        paths = product_named(given["product"]).api
-        leader, _ = active_node(arguments.connection(given))
-        with session.as_operator(given, leader) as server:
+        paths = product_named(options["product"]).api
+        leader, _ = active_node(arguments.connection(options))
+        with session.as_operator(options, leader) as server:
 
             def key() -> dict[str, Any]:
                 status = server.read("sys/key-status") or {}

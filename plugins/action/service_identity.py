@@ -14,16 +14,16 @@ from ansible_collections.egi.secrets.plugins.plugin_utils.operation import Opera
 class ActionModule(Operation):
     """See plugins/modules/service_identity.py."""
 
-    def operate(self, given: dict[str, Any]) -> dict[str, Any]:
+    def operate(self, options: dict[str, Any]) -> dict[str, Any]:
         """Run the operation."""
-        held = {host: str(accessor or "") for host, accessor in given["held"].items()}
+        held = {host: str(accessor or "") for host, accessor in options["held"].items()}
         try:
-            leader, _ = active_node(arguments.connection(given))
+            leader, _ = active_node(arguments.connection(options))
         except NoLeaderError as error:
             return {"changed": False, "role_id": "", "issued": {}, "missing": [], "revoked": [], "not_yet": str(error)}
-        with session.as_operator(given, leader) as server:
+        with session.as_operator(options, leader) as server:
             done = service_identity.issue(
-                server, given["service"], held, complete=given["complete"], check_mode=self.check_mode
+                server, options["service"], held, complete=options["complete"], check_mode=self.check_mode
             )
         return {
             "changed": bool(done.missing or done.revoked),

@@ -15,20 +15,20 @@ from ansible_collections.egi.secrets.plugins.plugin_utils.operation import Opera
 class ActionModule(Operation):
     """See plugins/modules/site_hold.py."""
 
-    def operate(self, given: dict[str, Any]) -> dict[str, Any]:
+    def operate(self, options: dict[str, Any]) -> dict[str, Any]:
         """Log in at the active node, change the hold, and return the holds of all sites."""
-        site, state = given["site"], given["state"]
+        site, state = options["site"], options["state"]
         if not site and state != "read":
             raise HoldError("site is empty. Set it to the name of a site, such as ifca.")
-        duration = holds.seconds(given["duration"]) if given["duration"] else 0
+        duration = holds.seconds(options["duration"]) if options["duration"] else 0
 
-        leader, health = active_node(arguments.connection(given))
+        leader, health = active_node(arguments.connection(options))
         now = health.second  # holds expire by the cluster's clock, not by the controller's
-        with session.as_operator(given, leader) as server:
+        with session.as_operator(options, leader) as server:
             before, after = None, None
             if state == "held":
-                by = given["by"] or str((server.read("auth/token/lookup-self") or {}).get("display_name") or "")
-                wanted = holds.Hold(until=now + duration if duration else 0, by=by, why=given["why"])
+                by = options["by"] or str((server.read("auth/token/lookup-self") or {}).get("display_name") or "")
+                wanted = holds.Hold(until=now + duration if duration else 0, by=by, why=options["why"])
                 before, after = holds.place(server, site, wanted, now, check_mode=self.check_mode)
             elif state == "released":
                 before = holds.release(server, site, check_mode=self.check_mode)

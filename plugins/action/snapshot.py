@@ -14,23 +14,23 @@ from ansible_collections.egi.secrets.plugins.plugin_utils.operation import Opera
 class ActionModule(Operation):
     """See plugins/modules/snapshot.py."""
 
-    def operate(self, given: dict[str, Any]) -> dict[str, Any]:
+    def operate(self, options: dict[str, Any]) -> dict[str, Any]:
         """Run the operation."""
         if self.check_mode:
             return {"changed": True}
-        kept = bundle.require(given["bundle_file"])
-        leader, _ = active_node(arguments.connection(given))
-        with snapshot.draft(Path(given["directory"]), given["label"]) as draft:
-            with session.as_operator(given, leader) as server:
+        kept = bundle.require(options["bundle_file"])
+        leader, _ = active_node(arguments.connection(options))
+        with snapshot.draft(Path(options["directory"]), options["label"]) as draft:
+            with session.as_operator(options, leader) as server:
                 draft.download(server)
             proof = snapshot.prove(
-                Path(given["binary"]),
+                Path(options["binary"]),
                 draft.path,
                 kept,
-                unseal.OperatorShares(kept.keys, given["gnupg_homes"]),
+                unseal.OperatorShares(kept.keys, options["gnupg_homes"]),
                 leader.seal_status().cluster_id,
             )
-            taken = draft.keep(max(given["keep"], 1))
+            taken = draft.keep(max(options["keep"], 1))
         return {
             "changed": True,
             "path": str(taken.path),

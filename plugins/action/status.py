@@ -14,13 +14,13 @@ from ansible_collections.egi.secrets.plugins.plugin_utils.service_status import 
 class ActionModule(Operation):
     """See plugins/modules/status.py."""
 
-    def operate(self, given: dict[str, Any]) -> dict[str, Any]:
+    def operate(self, options: dict[str, Any]) -> dict[str, Any]:
         """Run the operation."""
         groups, hostvars = self.variables["groups"], self.variables["hostvars"]
         backups = self.hosts([*groups["vault"], *groups.get("backup", [])])
         answers = [hostvars[host].get("monitoring_server_alerts", {}) for host in groups.get("monitoring", [])]
         alerts = [alert for answer in answers for alert in answer.get("json", [])]
-        status = service_status(self.hosts(), given["clocks"], given["lock"], backups, alerts)
+        status = service_status(self.hosts(), options["clocks"], options["lock"], backups, alerts)
         return {
             "changed": False,
             "screen": screen(status),

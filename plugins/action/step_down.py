@@ -14,13 +14,13 @@ from ansible_collections.egi.secrets.plugins.plugin_utils.operation import Opera
 class ActionModule(Operation):
     """See plugins/modules/step_down.py."""
 
-    def operate(self, given: dict[str, Any]) -> dict[str, Any]:
+    def operate(self, options: dict[str, Any]) -> dict[str, Any]:
         """Run the operation."""
-        apis = arguments.connection(given)
+        apis = arguments.connection(options)
         leader, _ = active_node(apis)
         name = leader.node.name
-        if name != given["node"] or self.check_mode:
-            return {"changed": name == given["node"], "leader": name, "attempts": 0, "seconds": 0.0}
-        with session.as_operator(given, leader) as server:
+        if name != options["node"] or self.check_mode:
+            return {"changed": name == options["node"], "leader": name, "attempts": 0, "seconds": 0.0}
+        with session.as_operator(options, leader) as server:
             done = leadership.step_down(server, apis, name)
         return {"changed": done.attempts > 0, **asdict(done)}

@@ -15,24 +15,24 @@ SYSTEM = "/etc/ssl/certs/ca-certificates.crt"
 class ActionModule(Operation):
     """See plugins/modules/tls_files.py."""
 
-    def secrets(self, given: dict[str, Any]) -> list[str]:
+    def secrets(self, options: dict[str, Any]) -> list[str]:
         """Return the private key."""
-        return [given["key"]]
+        return [options["key"]]
 
-    def operate(self, given: dict[str, Any]) -> dict[str, Any]:
+    def operate(self, options: dict[str, Any]) -> dict[str, Any]:
         """Run the operation."""
         now = dt.datetime.now(dt.UTC)
-        of_certificate, of_key, of_ca = given["variables"]
-        name, file, ca_file = self.variable("inventory_hostname"), given["certificate_file"], given["ca_file"] or SYSTEM
+        of_certificate, of_key, of_ca = options["variables"]
+        name, file, ca_file = self.variable("inventory_hostname"), options["certificate_file"], options["ca_file"] or SYSTEM
         try:
             result = tls.check(
                 certificate=tls.Pem(of_certificate, file, pem.certificates_in(file, of_certificate)),
-                key=tls.Pem(of_key, given["key_file"], given["key"]),
+                key=tls.Pem(of_key, options["key_file"], options["key"]),
                 ca=tls.Pem(of_ca, ca_file, pem.certificates_in(ca_file, of_ca)),
-                names=given["names"],
+                names=options["names"],
                 now=now,
-                warn_days=given["warn_days"],
-                system=not given["ca_file"],
+                warn_days=options["warn_days"],
+                system=not options["ca_file"],
             )
         except PemError as error:
             return {"changed": False, "problems": [str(error)], "certificate": None}

@@ -11,13 +11,13 @@ from ansible_collections.egi.secrets.plugins.plugin_utils.operation import Opera
 class ActionModule(Operation):
     """See plugins/modules/unseal.py."""
 
-    def operate(self, given: dict[str, Any]) -> dict[str, Any]:
+    def operate(self, options: dict[str, Any]) -> dict[str, Any]:
         """Run the operation."""
         outcome = unseal.run(
-            arguments.connection(given),
-            arguments.bundle(given, check_mode=self.check_mode),
-            given["gnupg_homes"],
-            timeouts=unseal.Timeouts(given["join_timeout"], given["unseal_timeout"], given["leader_timeout"]),
+            arguments.connection(options),
+            arguments.bundle(options, check_mode=self.check_mode),
+            options["gnupg_homes"],
+            timeouts=unseal.Timeouts(options["join_timeout"], options["unseal_timeout"], options["leader_timeout"]),
             check_mode=self.check_mode,
         )
         before = {node.before.name: node.before.brief() for node in outcome.nodes}

@@ -21,20 +21,20 @@ _CHECKER = Path(__file__).resolve().parents[2] / "roles/endpoint_failover/files"
 class ActionModule(Operation):
     """See plugins/modules/validate.py."""
 
-    def operate(self, given: dict[str, Any]) -> dict[str, Any]:
+    def operate(self, options: dict[str, Any]) -> dict[str, Any]:
         """Run the operation."""
         problems = {
             "members": self._members,
             "logins": self._logins,
-            "checker": lambda: _checker(given["settings"]),
+            "checker": lambda: _checker(options["settings"]),
             "ports": self._ports,
             "ca": self._ca,
             "versions": self._versions,
             "restart": self._restart,
             "cluster": self._cluster,
-        }[given["what"]]()
+        }[options["what"]]()
         if problems:
-            return {"failed": True, "msg": "\n".join([*problems, given["note"]]).strip()}
+            return {"failed": True, "msg": "\n".join([*problems, options["note"]]).strip()}
         return {"changed": False}
 
     def _members(self) -> list[str]:

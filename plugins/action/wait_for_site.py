@@ -30,36 +30,36 @@ PAUSE = 0.5  # s
 class ActionModule(Operation):
     """See plugins/modules/wait_for_site.py."""
 
-    def operate(self, given: dict[str, Any]) -> dict[str, Any]:
+    def operate(self, options: dict[str, Any]) -> dict[str, Any]:
         """Run the operation."""
-        site = given["site"]
-        given["sites"] = {
+        site = options["site"]
+        options["sites"] = {
             str(host["site_name"]): {"node": str(host["vault_node_id"]), "address": host.get("endpoint_address")}
-            for host in self.hosts(given["members"])
+            for host in self.hosts(options["members"])
         }
-        if site not in given["sites"]:
+        if site not in options["sites"]:
             raise HoldError(
-                f"site is '{site}'. Set it to one of the sites {', '.join(given['sites'])}. Nothing was changed."
+                f"site is '{site}'. Set it to one of the sites {', '.join(options['sites'])}. Nothing was changed."
             )
-        if given["state"] == "drainable":
-            self._wait(given, drain.drain_problems, lambda *_: [], "The site was not drained.")
-        elif given["state"] == "serving":
-            self._wait(given, drain.release_problems, drain.doubting_checkers, "The site stays held.")
+        if options["state"] == "drainable":
+            self._wait(options, drain.drain_problems, lambda *_: [], "The site was not drained.")
+        elif options["state"] == "serving":
+            self._wait(options, drain.release_problems, drain.doubting_checkers, "The site stays held.")
         elif not self.check_mode:
-            service = self._wait(given, drain.leaving_problems, drain.silent_dns_servers, STILL_HELD)
+            service = self._wait(options, drain.leaving_problems, drain.silent_dns_servers, STILL_HELD)
             if seconds := drain.ttl_left(service, site):
                 sys.stderr.write(f"The names have left {site}. Waiting {seconds} s: resolvers may still send users there.\n")
                 time.sleep(seconds)
         return {"changed": False}
 
-    def _wait(self, given: dict[str, Any], errors_of: Check, warnings_of: Check, consequence: str) -> drain.Service:
+    def _wait(self, options: dict[str, Any], errors_of: Check, warnings_of: Check, consequence: str) -> drain.Service:
         """Wait until there are no errors. Warnings are waited for too, but only for a third of the time."""
-        apis, site = arguments.connection(given), given["site"]
-        wait = Wait(given["patience"], stuck_timeout=given["patience"] / 3)
-        with ActiveNode(given) as active:
+        apis, site = arguments.connection(options), options["site"]
+        wait = Wait(options["patience"], stuck_timeout=options["patience"] / 3)
+        with ActiveNode(options) as active:
             while True:
                 states = observe_nodes(apis)
-                service = active.read(apis, states, partial(read_service, given, apis, states))
+                service = active.read(apis, states, partial(read_service, options, apis, states))
                 errors = (
                     errors_of(service, site) if service else [str(active.refusal or active.read_error or NO_ACTIVE_NODE)]
                 )

@@ -13,12 +13,12 @@ from ansible_collections.egi.secrets.plugins.plugin_utils.operation import Opera
 class ActionModule(Operation):
     """See plugins/modules/wait_until_healthy.py."""
 
-    def operate(self, given: dict[str, Any]) -> dict[str, Any]:
+    def operate(self, options: dict[str, Any]) -> dict[str, Any]:
         """Run the operation."""
         began = time.monotonic()
-        apis = arguments.connection(given)
+        apis = arguments.connection(options)
         health = gate.wait_until_healthy(
-            given, apis, given["versions"], given["voter_timeout"], tolerance=given["tolerance"]
+            options, apis, options["versions"], options["voter_timeout"], tolerance=options["tolerance"]
         )
         waited = round(time.monotonic() - began, 2)
         if health.problems:

@@ -68,11 +68,11 @@ class Operation(ActionBase):
     _requires_connection = False
 
     @abstractmethod
-    def operate(self, given: dict[str, Any]) -> dict[str, Any]:
+    def operate(self, options: dict[str, Any]) -> dict[str, Any]:
         """Run the operation.
 
         Args:
-            given: its options, as documented in plugins/modules, with `nodes` (name, url and connect_address of each
+            options: its options, as documented in plugins/modules, with `nodes` (name, url and connect_address of each
                 member), `token` and `jwt` (the login, or empty).
 
         Returns:
@@ -82,9 +82,9 @@ class Operation(ActionBase):
             SecretsError: it failed; the message is for the operator.
         """
 
-    def secrets(self, given: dict[str, Any]) -> Iterable[str]:
+    def secrets(self, options: dict[str, Any]) -> Iterable[str]:
         """Return secret values among the options, which are removed from the result."""
-        del given
+        del options
         return []
 
     @property
@@ -96,11 +96,11 @@ class Operation(ActionBase):
         """Run the task."""
         result: dict[str, Any] = super().run(tmp, task_vars)
         self.variables = task_vars or {}
-        given = self._options()
-        secrets = {given["token"], given["jwt"], *self.secrets(given)} - {""}
+        options = self._options()
+        secrets = {options["token"], options["jwt"], *self.secrets(options)} - {""}
         with contextlib.redirect_stderr(_Progress()), _ended_by_interrupt():
             try:
-                result |= self.operate(given)
+                result |= self.operate(options)
             except SecretsError as error:
                 result |= {"failed": True, "msg": str(error)}
             except Exception as error:  # Ansible would show it with the secrets that it may quote
@@ -150,12 +150,12 @@ class Operation(ActionBase):
             raise AnsibleActionFail(" ".join(removed))
         documentation = importlib.import_module(type(self).__module__.replace(".action.", ".modules.")).DOCUMENTATION
         specification = _specification(_documented_options(documentation))
-        given = {
+        from_inventory = {
             option: self.variable(variable)
             for option, variable in VARIABLES.items()
             if option in specification and variable in self.variables
         }
-        validated = ArgumentSpecValidator(specification).validate(_plain(given | self._task.args))
+        validated = ArgumentSpecValidator(specification).validate(_plain(from_inventory | self._task.args))
         if validated.error_messages:
             raise AnsibleActionFail(f"{self._task.action}: {' '.join(validated.error_messages)}")
         options: dict[str, Any] = validated.validated_parameters

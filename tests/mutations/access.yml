@@ -436,8 +436,8 @@
 - fault: Ansible prints an operator's access token
   promise: docs/security.md, Secrets and Ansible
   file: plugins/plugin_utils/operation.py
-  old: secrets = {given["token"], given["jwt"], *self.secrets(given)}
-  new: secrets = {*self.secrets(given)}
+  old: secrets = {options["token"], options["jwt"], *self.secrets(options)}
+  new: secrets = {*self.secrets(options)}
   test: tests/integration/test_operation.py::test_the_login_is_never_shown_and_options_are_plain_values
 - fault: Ctrl-C leaves a login behind that is valid for hours
   promise: docs/security.md, Secrets and Ansible
@@ -468,8 +468,8 @@
 - fault: What the first root token does is in no audit log of HashiCorp Vault
   promise: docs/security.md, Audit
   file: plugins/action/configure.py
-  old: 'if given["access_only"]:  # the first'
-  new: 'if not given["access_only"]:  # the first'
+  old: 'if options["access_only"]:  # the first'
+  new: 'if not options["access_only"]:  # the first'
   test: tests/integration/test_vault_config.py::test_audit_devices_are_enabled_by_the_root_token_and_later_by_operators
 - fault: An audit device that the inventory declares later is never enabled
   promise: docs/security.md, Audit

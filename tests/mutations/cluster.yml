@@ -936,15 +936,15 @@
 - fault: Without an active node, playbooks for repairs refuse to run without the lock.
   promise: docs/runbooks/two-operators.md, which playbooks take the lock
   file: plugins/action/run_lock.py
-  old: if given["required"]
-  new: if given["lease"]
+  old: if options["required"]
+  new: if options["lease"]
   test: tests/integration/test_lock.py::test_without_an_active_node_recovery_works_without_the_lock
 
 - fault: A run that cannot renew its lock continues without it.
   promise: docs/runbooks/two-operators.md
   file: plugins/action/run_lock.py
-  old: 'if given["kept"]:'
-  new: 'if not given["lease"]:'
+  old: 'if options["kept"]:'
+  new: 'if not options["lease"]:'
   test: tests/integration/test_lock.py::test_a_lock_that_cannot_be_renewed_is_released
 
 # Upgrades and rolling restarts
