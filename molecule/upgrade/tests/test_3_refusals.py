@@ -65,9 +65,7 @@ def test_another_build_under_the_same_number_is_refused(lab: Lab, jwt: str, brok
     assert (server_pids(lab), checksums(lab, binary)) == before
 
 
-def test_the_running_release_must_accept_the_configuration(
-    lab: Lab, jwt: str, broken_release: str
-) -> None:
+def test_the_running_release_must_accept_the_configuration(lab: Lab, jwt: str, broken_release: str) -> None:
     running, written = versions(lab)[0], "/etc/openbao/openbao.hcl"
     before = server_pids(lab), checksums(lab, written)
     text = refusal(lab, jwt, "-e", broken_release, "-e", "vault_server_telemetry_retention=forever")

@@ -37,7 +37,7 @@
 
 - name: Copy the command secrets-for-vm
   ansible.builtin.copy:
-    src: "{{ role_path }}/../../files/delivery/secrets-for-vm"
+    src: "{{ role_path | dirname | dirname }}/files/delivery/secrets-for-vm"
     dest: /usr/local/bin/secrets-for-vm
     owner: root
     group: root

@@ -21,7 +21,8 @@
     - name: Print who must continue
       ansible.builtin.debug:
         msg: >-
-          NOT FINISHED: {{ rolling_restart_unseal.messages | join(' ') | replace('playbooks/operate/unseal.yml', rolling_restart_playbook) }}
+          NOT FINISHED:
+          {{ rolling_restart_unseal.messages | join(' ') | replace('playbooks/operate/unseal.yml', rolling_restart_playbook) }}
           Their run unseals {{ __rolling_restart_sealed | join(' and ') }} and continues. Until then, the cluster cannot lose another node.
       run_once: true
 
