@@ -89,7 +89,7 @@ def place(server: Server, site: str, hold: Hold, now: int, *, check_mode: bool =
             f"operator. Any operator can release it: playbooks/operate/restore-site.yml -e site={site}."
         )
     if before and before.is_active(now) and (before.until == 0 or 0 < hold.until <= before.until):
-        return before, before
+        return before, before  # it ends no sooner than the new hold, so it stays as it is, with its reason
     if not check_mode:
         try:
             server.write(f"{MOUNT}/data/holds/{site}", {"options": {"cas": version}, "data": asdict(hold)})

@@ -1,4 +1,4 @@
-# Files that each service reads at its start.
+# Files that each service reads at its start. The role restarts a service only after a change of these.
 __monitoring_server_service_files:
   prometheus-blackbox-exporter.service: [/etc/default/prometheus-blackbox-exporter, /etc/prometheus/blackbox.yml, /etc/prometheus/ca.crt]
   prometheus-alertmanager.service: [/etc/default/prometheus-alertmanager, /etc/prometheus/alertmanager.yml]
