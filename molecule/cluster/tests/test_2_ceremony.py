@@ -11,6 +11,7 @@ from lab import Lab, Run, leaks
 @pytest.fixture(scope="module")
 def watched(lab: Lab) -> list[Run]:
     """Install the service on new hosts, as three operators in turn, with a high verbosity."""
+    lab.ssh("vault-ifca", "dpkg --purge python3-apt")  # as on a minimal Debian
     return lab.stand_up("-vvv", "--diff")
 
 

@@ -2,13 +2,14 @@
 # A host that has its packages can be repaired while no Debian mirror can be reached.
 - name: List the installed packages
   ansible.builtin.package_facts:
+  failed_when: false  # it needs python3-apt, which the next task installs too
 
 - name: Install the missing packages
   ansible.builtin.apt:
     name: "{{ __backup_packages }}"
     install_recommends: false
     update_cache: true  # a new host can have recent but empty package lists
-  when: ansible_facts.packages is not superset(__backup_packages)
+  when: ansible_facts.packages | default({}) is not superset(__backup_packages)
 
 - name: Create the user
   ansible.builtin.user:

@@ -11,12 +11,14 @@
   no_log: "{{ hide_secrets }}"
   when: __dns_server_holders | length > 0
 
+# The directory is bind's. Unlike `template`, this module does not follow a link that this user has put there.
 - name: Write the zone file, {{ dns_zone }}
-  ansible.builtin.template:
-    src: zone.j2
-    dest: "/var/lib/bind/{{ dns_zone }}.db"
-    owner: bind
-    group: bind
-    mode: "0640"
-    validate: named-checkzone -i local {{ dns_zone }} %s
+  egi.secrets.host_files:
+    files:
+      - path: "/var/lib/bind/{{ dns_zone }}.db"
+        content: "{{ lookup('ansible.builtin.template', 'zone.j2') }}"
+        owner: bind
+        group: bind
+        mode: "0640"
+        validate: [[named-checkzone, -i, local, "{{ dns_zone }}", "%s"]]
   when: __dns_server_installed or not ansible_check_mode

@@ -17,6 +17,7 @@
 # A host that has its packages can be repaired while no Debian mirror can be reached.
 - name: List the installed packages
   ansible.builtin.package_facts:
+  failed_when: false  # it needs python3-apt, which the next task installs too
 
 - name: Install missing packages
   ansible.builtin.apt:

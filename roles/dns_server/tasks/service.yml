@@ -1,8 +1,9 @@
 # A handler would be lost if the run is interrupted after it has written the unit.
 - name: Check whether the unit has changed since the server started
-  ansible.builtin.shell: >-
-    find /etc/systemd/system/named.service.d/hardening.conf
-    -newermt "$(systemctl show --timestamp=us+utc --property=ExecMainStartTimestamp --value named.service)"
+  ansible.builtin.shell: |
+    started=$(systemctl show --timestamp=us+utc --property=ExecMainStartTimestamp --value named.service)
+    find /etc/systemd/system/named.service.d/hardening.conf -newermt "$started"
+    test "$(systemctl show --property=NeedDaemonReload --value named.service)" = no || echo 'systemd has the old unit'
   register: __dns_server_unit
   changed_when: false
 

@@ -1,13 +1,14 @@
 # A host that has its packages can be repaired while no Debian mirror can be reached.
 - name: List the installed packages
   ansible.builtin.package_facts:
+  failed_when: false  # it needs python3-apt, which the next task installs too
 
 - name: Install the missing packages
   ansible.builtin.apt:
     name: [cron, python3-dnspython]
     update_cache: true  # a new host can have recent but empty package lists
     install_recommends: false
-  when: ansible_facts.packages is not superset(['cron', 'python3-dnspython'])
+  when: ansible_facts.packages | default({}) is not superset(['cron', 'python3-dnspython'])
 
 - name: Create the checker's user, without a login
   ansible.builtin.user:

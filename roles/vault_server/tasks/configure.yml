@@ -4,21 +4,20 @@
     what: ca
   when: not __vault_server_tls_installed
 
-- name: Create the directory of the data
-  ansible.builtin.file:
-    path: "{{ vault_server_data_dir }}"
-    state: directory
-    owner: "{{ __vault_server_user }}"
-    group: "{{ __vault_server_user }}"
-    mode: "0700"
-
-- name: Create the directory of the audit log
-  ansible.builtin.file:
-    path: "{{ vault_server_log_dir }}"
-    state: directory
-    owner: "{{ __vault_server_user }}"
-    group: "{{ vault_server_log_group }}"
-    mode: "2750"  # the server's log files get this group, which can read them
+# `file` would give missing parents to the server's user too, who could then replace a directory by a link.
+- name: Create the directories of the data and the audit log
+  egi.secrets.host_files:
+    files:
+      - path: "{{ vault_server_data_dir }}"
+        state: directory
+        owner: "{{ __vault_server_user }}"
+        group: "{{ __vault_server_user }}"
+        mode: "0700"
+      - path: "{{ vault_server_log_dir }}"
+        state: directory
+        owner: "{{ __vault_server_user }}"
+        group: "{{ vault_server_log_group }}"
+        mode: "2750"  # the server's log files get this group, which can read them
 
 # The server needs all of them at its next start. If one is not valid, none is replaced.
 - name: Write configuration, units and firewall

@@ -17,13 +17,14 @@
 # A host that has its packages can be repaired while no Debian mirror can be reached.
 - name: List the installed packages
   ansible.builtin.package_facts:
+  failed_when: false  # it needs python3-apt, which the next task installs too
 
 - name: Install nftables and logrotate
   ansible.builtin.apt:
     name: [nftables, logrotate]
     update_cache: true  # always: a new host can have empty package lists that look recent
     install_recommends: false
-  when: ansible_facts.packages is not superset(['nftables', 'logrotate'])
+  when: ansible_facts.packages | default({}) is not superset(['nftables', 'logrotate'])
 
 - name: Create the server's user
   ansible.builtin.user:
