@@ -102,10 +102,10 @@ def main(only: str, on_lab: bool) -> int:
     files = sorted(Path(__file__).parent.glob("*.yml"))
     listed = [Mutation(**entry) for file in files for entry in yaml.safe_load(file.read_text())]
     chosen = [one for one in listed if bool(one.playbook) == on_lab and only in f"{one}"]
-    workers = 1 if on_lab else 2
+    workers = 1 if on_lab else 2  # tests on the same hosts would disturb each other
     with copies(workers) as free, ThreadPoolExecutor(workers) as pool:
         copy = free.get()
-        sound = tests(copy, "--numprocesses", "2", *sorted({one.test for one in chosen}))
+        sound = tests(copy, "--numprocesses", str(workers), *sorted({one.test for one in chosen}))
         free.put(copy)
         if sound.returncode:
             print(sound.stdout, "These tests must pass before faults are put in.", sep="\n")
