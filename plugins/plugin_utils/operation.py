@@ -58,6 +58,7 @@ REMOVED = {
     "vault_config_gnupg_homes": "set vault_cluster_gnupg_homes",
     "vault_config_request_timeout": "set vault_cluster_request_timeout",
     "endpoint_failover_textfile": "remove it, because the role monitoring publishes the metrics",
+    "endpoint_failover_lasts": "set endpoint_failover_duration",
     "vault_server_afresh": "set vault_server_allow_empty_disk",
 }
 
