@@ -48,16 +48,16 @@ lab: $(CACHE)/packages $(VENV)/ready  ## create the lab with three sites, and pr
 	play playbooks/lab/create.yml
 	play playbooks/lab/checkin.yml
 	printf '\n\n--- alice deploys the service, and submits her key share'
-	as alice playbooks/site.yml
+	as alice egi.secrets.site
 	printf '\n\n--- bob submits his share: the first node is unsealed, and the others join it'
-	as bob playbooks/operate/unseal.yml
+	as bob egi.secrets.operate.unseal
 	printf '\n\n--- alice submits her share to the other nodes, and configures the service with her login'
-	as alice playbooks/site.yml
+	as alice egi.secrets.site
 	printf '\n\n--- install a resolver and the EGI client on the VM of a user'
 	play playbooks/lab/resolver.yml
-	play playbooks/deploy/client.yml
+	play egi.secrets.deploy.client
 	tries=20
-	until as alice playbooks/operate/show-status.yml; do
+	until as alice egi.secrets.operate.show_status; do
 	  ((--tries)) || exit 1
 	  echo "The status still has problems, because the checkers have just started. Next check in 15 s."
 	  sleep 15

@@ -1,5 +1,5 @@
 # Installs the whole service, and corrects what differs from the inventory. Safe to run at any time: if nothing differs, it changes
-# nothing. It can restart the DNS and DynDNS servers, but never OpenBao, which would be sealed: playbooks/operate/upgrade-cluster.yml does.
+# nothing. It can restart the DNS and DynDNS servers, but never OpenBao, which would be sealed: egi.secrets.operate.upgrade_cluster does.
 ---
 - name: Deploy the DNS servers
   ansible.builtin.import_playbook: deploy/dns.yml

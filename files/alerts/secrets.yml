@@ -124,7 +124,7 @@ groups:
         annotations:
           summary: >-
             A locker or a wrapped secret, such as that of a VM, was opened twice, too late or never. It may be stolen. To see whose it is,
-            run playbooks/operate/ask-audit.yml -e tokens=true.
+            run egi.secrets.operate.ask_audit -e tokens=true.
           runbook: docs/runbooks/ask-audit.md
       - alert: SecretsRootTokenUsed
         expr: increase(secrets_root_token_requests_total[10m]) > 0
@@ -160,7 +160,7 @@ groups:
         for: 5m
         labels: { severity: warning }
         annotations:
-          summary: "{{ $labels.instance }} has no metrics of its audit log. Run playbooks/deploy/monitoring.yml."
+          summary: "{{ $labels.instance }} has no metrics of its audit log. Run egi.secrets.deploy.monitoring."
           runbook: docs/monitoring.md
       # Not sent. Alertmanager uses it to suppress the alerts of a site under maintenance.
       # It ends two minutes after the hold, because the metrics of a restarted server can arrive later than the end of its hold.

@@ -1,4 +1,4 @@
-# Replaces the lab's CA, to test playbooks/operate/rotate-tls.yml. Changes only files on this machine.
+# Replaces the lab's CA, to test egi.secrets.operate.rotate_tls. Changes only files on this machine.
 #
 # -e trust=both  creates a new CA, which issues all further certificates. ca.crt contains the new and the old CA.
 # -e trust=new   removes the old CA from ca.crt.

@@ -28,7 +28,7 @@
             that: ansible_play_hosts | length == groups['vault'] | length
             fail_msg: >-
               A rekey needs SSH to every host of group `vault`, because every host must get the new keys. Its server may be down. Run this
-              without --limit. If a host is lost for good, run playbooks/operate/replace-site.yml first.
+              without --limit. If a host is lost for good, run egi.secrets.operate.replace_site first.
             quiet: true
           run_once: true
 

@@ -62,7 +62,7 @@ class ActionModule(Operation):
                 raise LockedError(
                     f"The lock cannot be taken, so nothing was changed: {error} Where permission is denied: a VAULT_TOKEN "
                     "is used before OIDC_ACCESS_TOKEN, also when it has expired (unset VAULT_TOKEN). Otherwise run "
-                    "playbooks/deploy/config.yml, which writes the operators' policy."
+                    "egi.secrets.deploy.config, which writes the operators' policy."
                 ) from None
             sentence = f"This run works without a lock. Another one may run at the same time: {error}"
             return lock.LockResult(messages=(sentence,))

@@ -72,7 +72,7 @@ class ActionModule(Operation):
         return [
             f"The certificate of {host['inventory_hostname']} in the inventory is from another CA than the one that it "
             "serves, and clients do not trust both CAs yet. Put both into vault_server_tls_ca_file, and run "
-            "playbooks/operate/rotate-tls.yml (docs/runbooks/rotate-tls.md)."
+            "egi.secrets.operate.rotate_tls (docs/runbooks/rotate-tls.md)."
         ]
 
     def _versions(self) -> list[str]:

@@ -19,7 +19,7 @@ from ansible_collections.egi.secrets.plugins.plugin_utils.operation import Opera
 
 Check = Callable[[drain.Service, str], list[str]]
 
-NO_ACTIVE_NODE = "No active node answers. See playbooks/operate/show-status.yml."
+NO_ACTIVE_NODE = "No active node answers. See egi.secrets.operate.show_status."
 STILL_HELD = (
     "The site stays held, and the checkers keep trying. `endpoint-failover status --now` on a node shows the reason. Then "
     "run this playbook again."

@@ -284,8 +284,8 @@ def require(path: str) -> Bundle:
     found = read(Path(path).expanduser())
     if found is None:
         raise BundleError(
-            f"There is no unseal bundle at {path} (vault_cluster_bundle_file). Run playbooks/operate/unseal.yml or "
-            "playbooks/site.yml, which copy it from the nodes, or copy it from another operator's controller."
+            f"There is no unseal bundle at {path} (vault_cluster_bundle_file). Run egi.secrets.operate.unseal or "
+            "egi.secrets.site, which copy it from the nodes, or copy it from another operator's controller."
         )
     return found.bundle
 

@@ -101,7 +101,7 @@ def active_node(apis: list[Api], patience: float = RESTART) -> tuple[Api, Health
             break
         time.sleep(_PAUSE)
     raise NoLeaderError(
-        "The cluster has no active node. Unseal a majority of its members first: playbooks/operate/unseal.yml."
+        "The cluster has no active node. Unseal a majority of its members first: egi.secrets.operate.unseal."
     )
 
 

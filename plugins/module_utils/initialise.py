@@ -144,7 +144,7 @@ def compare_with_inventory(kept: Bundle, plan: Plan) -> list[str]:
         return []
     return [
         f"The inventory declares {plan.threshold} of {_shares_text(declared)}, but the cluster has {kept.threshold} of "
-        f"{_shares_text(present)}. Run playbooks/operate/rekey.yml, or correct vault_cluster_operators and "
+        f"{_shares_text(present)}. Run egi.secrets.operate.rekey, or correct vault_cluster_operators and "
         "vault_cluster_threshold."
     ]
 

@@ -92,7 +92,7 @@ def voter_problems(autopilot: Autopilot, expected: Sequence[str], reported: Coll
     if unlisted:
         problems.append(
             f"These members of Raft are not in the inventory's group vault: {', '.join(unlisted)}. Add them to the group, "
-            "or remove them with playbooks/operate/replace-site.yml."
+            "or remove them with egi.secrets.operate.replace_site."
         )
     if not_joined := [name for name in missing if name not in reported]:
         problems.append(
@@ -104,7 +104,7 @@ def voter_problems(autopilot: Autopilot, expected: Sequence[str], reported: Coll
         problems.append(
             f"Autopilot reports these members as unhealthy: {', '.join(not_reported)}. Check their journal and clock. If it "
             "is all members except the active node, check the cluster port of the active node "
-            "(playbooks/operate/show-status.yml)."
+            "(egi.secrets.operate.show_status)."
         )
     tolerance = (len(expected) - 1) // 2
     if not problems and not missing and not unhealthy and autopilot.failure_tolerance != tolerance:
@@ -135,7 +135,7 @@ def member_problems(members: Sequence[Member], expected: Sequence[str]) -> list[
         elif not member.initialized:
             problems.append(f"{member.name} has not joined the cluster yet. It joins when another node is unsealed.")
         elif member.sealed:
-            problems.append(f"{member.name} is sealed. Unseal it with playbooks/operate/unseal.yml.")
+            problems.append(f"{member.name} is sealed. Unseal it with egi.secrets.operate.unseal.")
     return problems + cluster_problems(members, expected, all_unsealed=not problems)
 
 

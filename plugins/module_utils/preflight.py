@@ -265,6 +265,6 @@ def run(
     now = datetime.datetime.now(datetime.UTC)
     report.keys, unusable, wrong = check_keys(operators, key_min_days, now)
     report.failures += wrong
-    remedy = " A new key is used only after a rekey (playbooks/operate/rekey.yml)." if initialised else ""
+    remedy = " A new key is used only after a rekey (egi.secrets.operate.rekey)." if initialised else ""
     tolerable += [sentence + remedy for sentence in unusable]
     return report

@@ -75,13 +75,13 @@ def todo(bundle: Bundle) -> list[str]:
     """Return what operators still have to do for a rekey, as sentences. Pure function."""
     if bundle.pending is not None:
         return [
-            f"A rekey is in progress since {bundle.pending.started}. Continue it with playbooks/operate/rekey.yml, or "
+            f"A rekey is in progress since {bundle.pending.started}. Continue it with egi.secrets.operate.rekey, or "
             "cancel it: docs/runbooks/rekey.md."
         ]
     if bundle.previous is not None:
         return [
             f"{', '.join(bundle.previous.unproven)} may still need the keys from before the rekey at the next start, so the "
-            "bundle keeps them. Unseal it with playbooks/operate/unseal.yml, and run that again once it has caught up."
+            "bundle keeps them. Unseal it with egi.secrets.operate.unseal, and run that again once it has caught up."
         ]
     return []
 

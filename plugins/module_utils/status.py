@@ -224,7 +224,7 @@ def _disks_todo(states: Mapping[str, Mapping[str, Any]], members: Sequence[Membe
     """Return node → problem, where its disk and Raft's members contradict each other. Unsealing would not help there."""
     empty = [name for name, state in states.items() if state.get("has_raft_data") is False]
     full = [name for name, state in states.items() if state.get("has_raft_data") is True]
-    run = "playbooks/operate/replace-site.yml -e remove={}"
+    run = "egi.secrets.operate.replace_site -e remove={}"
     sentences = {
         name: f"{name} is a member of Raft, but has no Raft data. Check that the filesystem with its data is mounted. If "
         f"the data is lost, remove it and add it as a new member: run {run.format(name)}."
@@ -250,13 +250,13 @@ def _new_hosts_todo(states: Mapping[str, Mapping[str, Any]], members: Mapping[st
         if states[name].get("has_raft_data") is not False or joining:
             continue
         if has_leader:
-            what = f"{name} has not joined the cluster. Run playbooks/operate/replace-site.yml, which adds it."
+            what = f"{name} has not joined the cluster. Run egi.secrets.operate.replace_site, which adds it."
             found[name] = Todo(what, REPLACE)
         elif not any(state.get("has_raft_data") for state in states.values()):
-            what = f"{name} has no Raft data, and neither has any other node that was reached. Run playbooks/site.yml."
+            what = f"{name} has no Raft data, and neither has any other node that was reached. Run egi.secrets.site."
             found[name] = Todo(what, STAND_UP)
         elif not running:
-            what = f"{name} has not joined the cluster. When a node is active, run playbooks/operate/replace-site.yml."
+            what = f"{name} has not joined the cluster. When a node is active, run egi.secrets.operate.replace_site."
             found[name] = Todo(what, REPLACE)
     return found
 
@@ -297,7 +297,7 @@ def _drift_todo(drift: Sequence[str] | None) -> list[Todo]:
     more = [f"{len(drift) - DRIFT_SHOWN} more"] if drift[DRIFT_SHOWN:] else []
     what = (
         f"The configuration differs from the inventory: {'; '.join([*drift[:DRIFT_SHOWN], *more])}. "
-        "playbooks/operate/show-drift.yml shows the difference, and playbooks/site.yml corrects it."
+        "egi.secrets.operate.show_drift shows the difference, and egi.secrets.site corrects it."
     )
     return [Todo(what, DRIFT)]
 
@@ -376,11 +376,11 @@ def _down_todo(down: Sequence[NodeStatus], members: int) -> list[Todo]:
     todo = []
     if 2 * len(lost) > members > len(lost):
         what = f"{', '.join(lost)} cannot be reached, so the cluster may have no quorum. Start one of them, and unseal it."
-        todo.append(Todo(f"{what} If they are lost for good, run playbooks/operate/recover-quorum.yml.", RECOVER))
+        todo.append(Todo(f"{what} If they are lost for good, run egi.secrets.operate.recover_quorum.", RECOVER))
     todo += [Todo(_down_sentence(node), RUNBOOKS[node.state]) for node in down if node.state != "sealed"]
     if sealed:
         are, them = ("are", "them") if sealed[1:] else ("is", "it")
-        todo.append(Todo(f"{', '.join(sealed)} {are} sealed. Unseal {them} with playbooks/operate/unseal.yml.", UNSEAL))
+        todo.append(Todo(f"{', '.join(sealed)} {are} sealed. Unseal {them} with egi.secrets.operate.unseal.", UNSEAL))
     return todo
 
 
@@ -403,7 +403,7 @@ def _node_todo(node: NodeStatus, state: Mapping[str, Any], *, has_checkers: bool
         todo.append(Todo(f"Restart pending on {name}: {why}.", "docs/runbooks/restart-pending.md"))
     if state["reload_pending"]:
         why = "; ".join(state["reload_pending"])
-        todo.append(Todo(f"Reload pending on {name}: {why}. Run playbooks/operate/rotate-tls.yml.", ROTATE))
+        todo.append(Todo(f"Reload pending on {name}: {why}. Run egi.secrets.operate.rotate_tls.", ROTATE))
     todo += tls_todo(name, state) + _host_todo(name, state) + _ports_todo(node, state)
     todo += [
         Todo(
@@ -440,11 +440,11 @@ def _host_todo(name: str, state: Mapping[str, Any]) -> list[Todo]:
     found = []
     if state["firewall_correct"] is False:  # None: it could not be compared
         found.append(
-            f"The firewall of {name} does not admit exactly the members to the cluster port. Run playbooks/site.yml. After "
-            "an interrupted playbooks/operate/replace-site.yml, run that again instead."
+            f"The firewall of {name} does not admit exactly the members to the cluster port. Run egi.secrets.site. After "
+            "an interrupted egi.secrets.operate.replace_site, run that again instead."
         )
     if not state["starts_at_boot"]:
-        found.append(f"The server on {name} will not start at the next boot. Run playbooks/site.yml.")
+        found.append(f"The server on {name} will not start at the next boot. Run egi.secrets.site.")
     return [Todo(each, STAND_UP) for each in found]
 
 
@@ -456,7 +456,7 @@ def _ports_todo(node: NodeStatus, state: Mapping[str, Any]) -> list[Todo]:
     return [
         Todo(
             f"The server on {node.node} does not listen on port {port}: {why}. If the port is new in the inventory, run "
-            "playbooks/site.yml, then playbooks/operate/upgrade-cluster.yml. Otherwise free the port, restart the server "
+            "egi.secrets.site, then egi.secrets.operate.upgrade_cluster. Otherwise free the port, restart the server "
             "(systemctl restart on that host) and unseal it.",
             UNSEAL,
         )
@@ -506,7 +506,7 @@ def _updates_note(updates: Mapping[str, HostUpdates | None]) -> list[str]:
     reboot = [host for host, each in updates.items() if each and each.reboot]
     found = [f"Security updates are available on {', '.join(security)}."] if security else []
     found += [f"A reboot is needed on {', '.join(reboot)}."] if reboot else []
-    notes = [" ".join([*found, "Run playbooks/operate/update-hosts.yml."])] if found else []
+    notes = [" ".join([*found, "Run egi.secrets.operate.update_hosts."])] if found else []
     why = "Run `apt-get --simulate dist-upgrade` there to see why."
     return notes + ([f"apt-get fails on {', '.join(unknown)}, so updates are not known. {why}"] if unknown else [])
 
@@ -526,7 +526,7 @@ def _notes(root_token: RootToken | None, facts: ServiceFacts) -> list[str]:
     elif root_token.revoked_at is None:
         notes.append(
             f"The first root token is still valid, and {root_token.operator} can decrypt it. If {root_token.operator} runs "
-            "playbooks/site.yml with an access token, the operators' own logins replace it and it is revoked."
+            "egi.secrets.site with an access token, the operators' own logins replace it and it is revoked."
         )
     if facts.lock_error:
         notes.append(f"It is not known who is changing the service, because the lock could not be read: {facts.lock_error}")

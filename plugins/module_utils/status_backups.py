@@ -13,10 +13,10 @@ from .todo import AUDIT, BACKUP, REHEARSE, Todo
 
 MISSED = 2  # backups in a row that a host may miss
 GRACE = 900.0  # seconds beside that, to send and verify one
-_DEPLOY = "Run playbooks/deploy/backup.yml."
+_DEPLOY = "Run egi.secrets.deploy.backup."
 _HOUR = 3600.0
 _DAY = 24 * _HOUR
-_REHEARSE = "playbooks/operate/rehearse-restore.yml"
+_REHEARSE = "egi.secrets.operate.rehearse_restore"
 REHEARSAL = 35 * _DAY  # seconds between two rehearsals of a restore: a month, and some days for the operators to meet
 _FOLDER = re.compile(r"(users|vos)(/[\w.@:-]+)+")  # no wildcards: it becomes part of a policy
 
@@ -102,7 +102,7 @@ def _newest(reports: Reports, before: str) -> tuple[float, str, str]:
     if not found:
         raise BackupError(
             f"No member of the cluster has a verified backup{f' from before {before}' if before else ''}. To find out why, "
-            "run playbooks/operate/show-status.yml"
+            "run egi.secrets.operate.show_status"
         )
     return max(found)
 

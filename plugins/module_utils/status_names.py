@@ -13,12 +13,10 @@ from .operate.planned import FRESH, Report, fresh, freshest
 from .todo import DNS, FAILOVER, Todo
 
 _NO_RECORD = "no record"  # NO_RECORD in the checker's model.py
-_REINSTALL = (
-    "Check `journalctl -t endpoint-failover` on the {nodes}, and reinstall {them} with playbooks/deploy/failover.yml."
-)
+_REINSTALL = "Check `journalctl -t endpoint-failover` on the {nodes}, and reinstall {them} with egi.secrets.deploy.failover."
 _NAMES = "\0"  # placeholder for the names in a sentence, so that equal sentences can be merged
 _NOT_MOVED = ("nowhere", "stuck")  # first word of the keys of alarms about a name that cannot be moved
-_MOVE = "The checkers move it to a site that serves it. If they do not, run playbooks/operate/move-endpoint.yml."
+_MOVE = "The checkers move it to a site that serves it. If they do not, run egi.secrets.operate.move_endpoint."
 
 
 def locations(report: Report | None) -> dict[str, dict[str, str]]:
@@ -120,9 +118,7 @@ def _unknown_names(current: Sequence[Report], names: Collection[str]) -> Iterato
         without = [each["observer"] for each in current if name not in each["names"]]
         if without:
             do = "do" if without[1:] else "does"
-            yield (
-                f"{_checkers(without)} {do} not know {name}, which is in the inventory. Run playbooks/deploy/failover.yml."
-            )
+            yield (f"{_checkers(without)} {do} not know {name}, which is in the inventory. Run egi.secrets.deploy.failover.")
 
 
 def _lasting_alarms(report: Report) -> list[Mapping[str, Any]]:

@@ -27,7 +27,7 @@ def tls_todo(name: str, state: Mapping[str, Any]) -> list[Todo]:
         todo.append(
             Todo(
                 f"The certificate of {name} expires on {first['not_after']}. Get a new one and run "
-                "playbooks/operate/rotate-tls.yml, or playbooks/site.yml if it has expired already.",
+                "egi.secrets.operate.rotate_tls, or egi.secrets.site if it has expired already.",
                 ROTATE,
             )
         )
@@ -55,9 +55,7 @@ def _listeners_todo(name: str, listeners: Sequence[Mapping[str, Any]]) -> list[T
     for (answered, why), numbers in ports.items():
         where = f"port{'s' if numbers[1:] else ''} {', '.join(numbers)}"
         if answered:
-            what = (
-                f"Clients do not trust the certificate of {name} on {where}: {why}. Correct it and run playbooks/site.yml."
-            )
+            what = f"Clients do not trust the certificate of {name} on {where}: {why}. Correct it and run egi.secrets.site."
             todo.append(Todo(what, STAND_UP))
         else:
             what = f"The server on {name} is running but does not answer on {where}: {why}. Check its journal."

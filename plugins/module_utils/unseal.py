@@ -38,7 +38,7 @@ from .keys import KeySet, Share
 from .pgp import Keyrings
 from .waiting import Wait
 
-UNSEAL_PLAYBOOK = "playbooks/operate/unseal.yml"
+UNSEAL_PLAYBOOK = "egi.secrets.operate.unseal"
 MISSING_KEY_HINT = "No keyring has a share-holder's secret key. Insert the smart card, or set vault_cluster_gnupg_homes."
 
 _POLL = 0.15  # seconds between requests
@@ -333,7 +333,7 @@ def _check_states(states: list[NodeState]) -> None:
     if not any(state.initialized for state in states):
         down = [state.name for state in states if state.role == "unreachable"]
         first = f"Start {', '.join(down)} first: it did not answer and may be initialised. " if down else ""
-        raise CeremonyError(f"No node that answers is initialised. {first}Run playbooks/site.yml to initialise the cluster.")
+        raise CeremonyError(f"No node that answers is initialised. {first}Run egi.secrets.site to initialise the cluster.")
 
 
 @dataclass

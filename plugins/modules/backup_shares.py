@@ -32,7 +32,7 @@ notes: [Delegate it to the host where the backup is open.]
 EXAMPLES = r"""
 - name: Submit the operator's shares
   egi.secrets.backup_shares:
-    playbook: playbooks/operate/rehearse-restore.yml
+    playbook: egi.secrets.operate.rehearse_restore
   delegate_to: vault-infn
   run_once: true
   become: true

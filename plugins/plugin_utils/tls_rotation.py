@@ -137,7 +137,7 @@ def silent_problems(listeners: Iterable[Mapping[str, Any]]) -> list[str]:
     """
     return [
         f"{each['node']} does not answer this controller on port {each['port']}, so its certificate is unknown. If a "
-        "restart is pending for a new port, run playbooks/operate/upgrade-cluster.yml. Otherwise check the firewalls."
+        "restart is pending for a new port, run egi.secrets.operate.upgrade_cluster. Otherwise check the firewalls."
         for each in listeners
         if each["certificate"] is None
     ]

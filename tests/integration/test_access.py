@@ -153,7 +153,7 @@ def test_show_drift_fails_for_a_difference(service: Service) -> None:
     ansible = Path(sys.executable).with_name("ansible-playbook")
     login = {"OIDC_ACCESS_TOKEN": service.checkin.token(OPERATOR), "VAULT_TOKEN": ""}
     shown = subprocess.run(
-        [ansible, "-i", "inventories/lab", "-e", json.dumps(service.variables), "playbooks/operate/show-drift.yml"],
+        [ansible, "-i", "inventories/lab", "-e", json.dumps(service.variables), "egi.secrets.operate.show_drift"],
         cwd=REPOSITORY,
         env={**os.environ, "ANSIBLE_CONFIG": str(REPOSITORY / "ansible.cfg"), **login},
         capture_output=True,

@@ -117,7 +117,7 @@ def test_tokens_that_may_be_stolen(log_dir: Path) -> None:
     (log_dir / "here.yml").write_text(json.dumps({"vault": {"hosts": here}}))
     done = subprocess.run(
         [Path(sys.executable).with_name("ansible-playbook"), "-i", REPOSITORY / "inventories/lab", "-i", "here.yml",
-         REPOSITORY / "playbooks/operate/ask-audit.yml", "-e", json.dumps(nowhere), "-e", "tokens=true"],
+         REPOSITORY / "playbooks/operate/ask_audit.yml", "-e", json.dumps(nowhere), "-e", "tokens=true"],
         cwd=log_dir, capture_output=True, text=True, check=False,
         env={**os.environ, "ANSIBLE_CONFIG": str(REPOSITORY / "ansible.cfg"), "ANSIBLE_SSH_RETRIES": "0"},
     )  # fmt: skip

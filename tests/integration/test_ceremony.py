@@ -290,7 +290,7 @@ def test_check_mode_uses_the_nodes_bundle_if_the_controller_has_none(ceremony: C
     assert any("n1 needs" in text for text in ceremony.unseal(bundle=found, check_mode=True).succeeded()["messages"])
     assert ceremony.revoke_root(bundle=found, check_mode=True).succeeded()["changed"]
     assert not ceremony.bundle_file.exists()
-    assert "playbooks/operate/unseal.yml" in ceremony.unseal(bundle=found).refused()
+    assert "egi.secrets.operate.unseal" in ceremony.unseal(bundle=found).refused()
 
 
 @pytest.mark.long

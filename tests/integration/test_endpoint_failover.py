@@ -232,7 +232,7 @@ def test_a_destroyed_secret_id_gives_a_message(service: Service) -> None:
     checker = ClusterClient(settings, tls_context(settings.ca_file), "this boot")
     checker.log_in(list(SITES))
     try:
-        assert "HTTP 400" in checker.login_error and "playbooks/deploy/failover.yml" in checker.login_error
+        assert "HTTP 400" in checker.login_error and "egi.secrets.deploy.failover" in checker.login_error
         assert service.look(checker).kind is ProbeStatus.FORBIDDEN
     finally:
         (service.directory / "ifca/secret-id").unlink()

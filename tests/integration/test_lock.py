@@ -165,7 +165,7 @@ def test_no_login_and_a_refused_login(service: Configured) -> None:
 
 def test_without_an_active_node_recovery_works_without_the_lock(service: Configured) -> None:
     nowhere = [{**service.cluster.arguments[0], "url": "https://one.bao.test:1"}]
-    assert "unseal.yml" in lock(service, nodes=nowhere).refused()
+    assert "operate.unseal" in lock(service, nodes=nowhere).refused()
     assert not lock(service, nodes=nowhere, required=False).succeeded()["held"]
 
 

@@ -154,7 +154,7 @@ def test_a_hold_lasts_and_is_not_cut_short(service: Configured) -> None:
 
     refusal = hold(service, duration="1h", by="bob").refused()
     assert "already held by alice (disks)" in refusal
-    assert "restore-site.yml" in refusal
+    assert "restore_site" in refusal
     assert hold(service, state="read").succeeded()["holds"]["ifca"] == longer["hold"]
 
     assert hold(service, state="released", by="bob").succeeded()["changed"]

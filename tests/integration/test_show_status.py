@@ -21,7 +21,7 @@ def show(directory: Path, *arguments: str) -> subprocess.CompletedProcess[str]:
     given = NOWHERE | {"vault_cluster_ca_file": str(directory / "ca.crt"), "vault_cluster_bundle_file": str(directory / "b")}
     return subprocess.run(
         [Path(sys.executable).with_name("ansible-playbook"), "-i", ROOT / "inventories/lab",
-         ROOT / "playbooks/operate/show-status.yml", "-e", json.dumps(given), *arguments],
+         ROOT / "playbooks/operate/show_status.yml", "-e", json.dumps(given), *arguments],
         cwd=directory, capture_output=True, text=True, check=False,
         env={**os.environ, "ANSIBLE_CONFIG": str(ROOT / "ansible.cfg"), "ANSIBLE_SSH_RETRIES": "0", "VAULT_TOKEN": "",
              "OIDC_ACCESS_TOKEN": ""},

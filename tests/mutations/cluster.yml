@@ -1297,7 +1297,7 @@
 
 - fault: show-status ends with status 0 although something needs doing.
   promise: docs/runbooks/show-status.md, for scripts
-  file: playbooks/operate/show-status.yml
+  file: playbooks/operate/show_status.yml
   old: "when: vault_cluster_status.todo | length > 0"
   new: "when: false"
   test: tests/integration/test_show_status.py::test_json_is_written_to_the_given_file

@@ -664,91 +664,91 @@
   old: 'dyndns_server_ttl: 10'
   new: 'dyndns_server_ttl: 60'
   test: molecule/dns/tests/test_dns.py::test_update_reaches_servers_and_resolvers_at_once
-  playbook: playbooks/deploy/dyndns.yml
+  playbook: egi.secrets.deploy.dyndns
 - fault: A new TTL counts only once the name has moved.
   promise: docs/dns.md, TTL
   file: roles/dyndns_server/files/dyndns_declare.py
   old: if record is None or record.ttl == settings.RECORD_TTL
   new: if True
   test: molecule/dns/tests/test_dns.py::test_settings_of_an_interrupted_run_are_applied_by_the_next
-  playbook: playbooks/deploy/dyndns.yml
+  playbook: egi.secrets.deploy.dyndns
 - fault: After a run of deploy/dyndns.yml that was killed, the next run does not bring its settings to the service.
   promise: A repeated run of deploy/dyndns.yml applies the settings of an interrupted one
   file: roles/dyndns_server/tasks/service.yml
   old: "state: reloaded"
   new: "state: started"
   test: molecule/dns/tests/test_dns.py::test_settings_of_an_interrupted_run_are_applied_by_the_next
-  playbook: playbooks/deploy/dyndns.yml
+  playbook: egi.secrets.deploy.dyndns
 - fault: Whoever guesses host secrets may try as often as they like.
   promise: docs/dns.md, Limits
   file: roles/dyndns_server/templates/nginx.conf.j2
   old: limit_req zone=updates burst=50 nodelay;
   new: ''
   test: molecule/dns/tests/test_dns.py::test_rate_limit_of_updates
-  playbook: playbooks/deploy/dyndns.yml
+  playbook: egi.secrets.deploy.dyndns
 - fault: A NUL byte in a request makes the DynDNS server log a traceback.
   promise: The DynDNS server answers a NUL byte in a request with 400
   file: roles/dyndns_server/files/dyndns_urls.py
   old: if any("\0" in text
   new: if False and any("\0" in text
   test: molecule/dns/tests/test_dns.py::test_nul_byte_is_refused
-  playbook: playbooks/deploy/dyndns.yml
+  playbook: egi.secrets.deploy.dyndns
 - fault: deploy/dyndns.yml does not report a generic name that the DynDNS server blocks.
   promise: docs/dns.md, Behaviour of nsupdate.info
   file: roles/dyndns_server/files/dyndns_declare.py
   old: elif flagged
   new: elif False
   test: molecule/dns/tests/test_dns.py::test_flagged_hosts_are_reported_and_cleared
-  playbook: playbooks/deploy/dyndns.yml
+  playbook: egi.secrets.deploy.dyndns
 - fault: The DynDNS server's TSIG key may change every record of the zone.
   promise: docs/dns.md, Keys
   file: roles/dns_server/templates/named.conf.j2
   old: grant "{{ zone.name }}" name {{ name }}. A;
   new: grant "{{ zone.name }}" zonesub ANY;
   test: molecule/dns/tests/test_dns.py::test_primary_refuses_other_updates
-  playbook: playbooks/deploy/dns.yml
+  playbook: egi.secrets.deploy.dns
 - fault: Anybody may transfer the zones.
   promise: docs/dns.md, Keys
   file: roles/dns_server/templates/named.conf.j2
   old: "max-journal-size 10m;\n  allow-transfer { key \"transfer\"; };"
   new: "max-journal-size 10m;\n  allow-transfer { any; };"
   test: molecule/dns/tests/test_dns.py::test_zone_transfers_need_the_key
-  playbook: playbooks/deploy/dns.yml
+  playbook: egi.secrets.deploy.dns
 - fault: The DNS servers resolve any name for anybody.
   promise: docs/dns.md, Your own servers
   file: roles/dns_server/templates/named.conf.j2
   old: "recursion no;\n  allow-query-cache { none; };"
   new: "recursion yes;\n  allow-recursion { any; };"
   test: molecule/dns/tests/test_dns.py::test_no_recursion_and_no_version
-  playbook: playbooks/deploy/dns.yml
+  playbook: egi.secrets.deploy.dns
 - fault: The DNS servers leave questions of the checkers unanswered when there are many.
   promise: docs/dns.md, Your own servers
   file: roles/dns_server/templates/named.conf.j2
   old: '{% if dns_server_rate_limit_exempt %}'
   new: '{% if false %}'
   test: molecule/dns/tests/test_dns.py::test_rate_limit_of_equal_answers
-  playbook: playbooks/deploy/dns.yml
+  playbook: egi.secrets.deploy.dns
 - fault: A primary that is rebuilt begins with empty zones.
   promise: docs/dns.md, When something is lost
   file: roles/dns_server/tasks/create-zone.yml
   old: 'when: __dns_server_holders | length > 0'
   new: 'when: false'
   test: molecule/dns/tests/test_dns.py::test_new_primary_copies_the_zones_from_the_secondary
-  playbook: playbooks/deploy/dns.yml
+  playbook: egi.secrets.deploy.dns
 - fault: A rebuilt primary replaces the records of a secondary that is out of reach.
   promise: docs/dns.md, When something is lost
   file: roles/dns_server/tasks/preflight.yml
   old: or __dns_server_unreachable | length == 0
   new: or true
   test: molecule/dns/tests/test_dns.py::test_new_primary_needs_the_secondary
-  playbook: playbooks/deploy/dns.yml
+  playbook: egi.secrets.deploy.dns
 - fault: The node does not stop its server when the checker asks for it.
   promise: docs/failover.md, Fencing
   file: roles/endpoint_failover/templates/fence.service.j2
   old: ExecStart=/usr/bin/systemctl stop
   new: "ExecStartPre=/usr/bin/false\nExecStart=/usr/bin/systemctl stop"
   test: molecule/failover/tests/test_faults.py::test_an_active_node_with_a_full_disk_is_stopped_and_the_name_leaves_it
-  playbook: playbooks/deploy/failover.yml
+  playbook: egi.secrets.deploy.failover
 - fault: drain-site.yml does not wait for the TTL, and users meet the stopped site.
   promise: docs/runbooks/drain-site.md, What it does
   file: plugins/action/wait_for_site.py

@@ -18,10 +18,20 @@ PAGES = [ROOT / name for name in TRACKED if (ROOT / name).is_file()]
 
 
 def test_every_runbook_playbook_has_its_page() -> None:
-    playbooks = {path.stem for path in (ROOT / "playbooks" / "operate").glob("*.yml")}
+    playbooks = {path.stem.replace("_", "-") for path in (ROOT / "playbooks" / "operate").glob("*.yml")}
     index = (ROOT / "docs" / "runbooks" / "index.md").read_text()
 
     assert {name for name in playbooks if f"]({name}.md)" not in index} == set()
+
+
+def test_every_playbook_that_is_named_by_collection_exists() -> None:
+    pattern = r"egi\.secrets\.((?:operate|deploy)\.[a-z_-]+)"
+    named = {name for page in PAGES for name in re.findall(pattern, page.read_text())}
+
+    assert len(named) > 20
+    assert {
+        name for name in named if "-" in name or not (ROOT / f"playbooks/{name.replace('.', '/')}.yml").is_file()
+    } == set()
 
 
 def test_every_playbook_that_is_named_exists() -> None:

@@ -47,7 +47,7 @@ def test_hosts_that_wait_for_updates_or_a_reboot_are_noted() -> None:
         "c": HostUpdates(0, 0, reboot=True),
     }
     assert status_of([], REVOKED, service=ServiceFacts(updates={**updates, "d": None})).notes == [
-        "Security updates are available on b. A reboot is needed on c. Run playbooks/operate/update-hosts.yml.",
+        "Security updates are available on b. A reboot is needed on c. Run egi.secrets.operate.update_hosts.",
         "apt-get fails on d, so updates are not known. Run `apt-get --simulate dist-upgrade` there to see why.",
     ]
 
@@ -121,14 +121,14 @@ def test_a_member_with_an_empty_disk_is_replaced_not_unsealed() -> None:
     assert [(each.what, each.runbook) for each in found if "vault-infn" in each.what] == [
         (
             "vault-infn is a member of Raft, but has no Raft data. Check that the filesystem with its data is mounted. If "
-            "the data is lost, remove it and add it as a new member: run playbooks/operate/replace-site.yml -e "
+            "the data is lost, remove it and add it as a new member: run egi.secrets.operate.replace_site -e "
             "remove=vault-infn.",
             "docs/runbooks/replace-site.md",
         )
     ]
 
 
-WIPE = "playbooks/operate/replace-site.yml -e remove=vault-infn -e wipe=true, which deletes that data"
+WIPE = "egi.secrets.operate.replace_site -e remove=vault-infn -e wipe=true, which deletes that data"
 
 
 @pytest.mark.parametrize(
@@ -163,7 +163,7 @@ def test_a_new_host_is_added_not_started_or_unsealed(change: dict[str, Any]) -> 
     those[0]["state"]["server"]["autopilot"] |= {"nodes": {"vault-iisas": True, "vault-ifca": True}, "failure_tolerance": 0}
     those[1]["state"] |= change
     (todo,) = status_of(those, REVOKED).todo
-    assert todo.what == "vault-infn has not joined the cluster. Run playbooks/operate/replace-site.yml, which adds it."
+    assert todo.what == "vault-infn has not joined the cluster. Run egi.secrets.operate.replace_site, which adds it."
     assert todo.runbook == "docs/runbooks/replace-site.md"
 
 
@@ -283,10 +283,10 @@ def test_a_healthy_service_has_no_problems() -> None:
             {"restart_pending": ["openbao.hcl changed"]},
             ["Restart pending on vault-infn", "openbao.hcl", "restart-pending.md"],
         ),
-        ({"reload_pending": ["another certificate"]}, ["Reload pending on vault-infn", "rotate-tls.yml", "rotate-tls.md"]),
+        ({"reload_pending": ["another certificate"]}, ["Reload pending on vault-infn", "rotate_tls", "rotate-tls.md"]),
         (STOPPED, ["The server on vault-infn is stopped", "index.md"]),
         ({"server": None, "tls": tls(None)}, ["The server on vault-infn does not answer", "index.md"]),
-        ({"server": SEALED}, ["vault-infn is sealed", "unseal.yml", "unseal.md"]),
+        ({"server": SEALED}, ["vault-infn is sealed", "operate.unseal", "unseal.md"]),
         ({"filesystems": {"/var/log/openbao": {"free_percent": 3.0}}}, ["3.0 %", "/var/log/openbao", "vault-infn"]),
         (
             {"filesystems": {"/var/lib/openbao": None}},
@@ -555,7 +555,7 @@ def test_silent_checkers_are_reported_only_if_there_are_any() -> None:
 def test_names_without_any_checker_report_are_a_problem() -> None:
     (todo,) = beside(checkers=[None, None, None], names=NAMES).todo
     assert "No checker made a check" in todo.what
-    assert "playbooks/deploy/failover.yml" in todo.what
+    assert "egi.secrets.deploy.failover" in todo.what
     assert todo.runbook == "docs/failover.md"
 
 
@@ -700,7 +700,7 @@ def test_a_majority_that_is_sealed() -> None:
     for host in those[1:]:
         host["state"]["server"] = SEALED
     said = one_todo(those, seen(*NOT_SERVED, *STALLED, SILENT, at="infn"))
-    assert said == "vault-infn, vault-ifca are sealed. Unseal them with playbooks/operate/unseal.yml."
+    assert said == "vault-infn, vault-ifca are sealed. Unseal them with egi.secrets.operate.unseal."
 
 
 def test_no_leader_though_all_are_unsealed() -> None:

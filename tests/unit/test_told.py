@@ -78,7 +78,7 @@ def test_discarding_reports_a_cancelled_attempt(cancelled: bool, check_mode: boo
 
 def test_discarding_reports_what_the_next_run_will_revoke() -> None:
     message = discarded(cancelled=False, check_mode=False)[0]
-    assert "To revoke the token, run playbooks/operate/generate-root.yml" in message
+    assert "To revoke the token, run egi.secrets.operate.generate_root" in message
 
 
 UNSEALED, SEALED = {"health": {"sealed": False}, "leader": {"is_self": False}}, {"health": {"sealed": True}, "leader": None}

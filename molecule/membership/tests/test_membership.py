@@ -194,7 +194,7 @@ def test_a_lost_host_is_replaced_by_one_with_the_same_name(lab: Lab, sites: Site
     assert not any(seen.failed_with_retry.values()), seen
     assert "restored to a temporary server and unsealed there" in run.text
     result = run.text.partition("All are healthy voters that have caught up.")[2]
-    assert "Next, run playbooks/site.yml." in result
+    assert "Next, run egi.secrets.site." in result
     assert "not removed" not in result
     assert bundle.read_text() == kept
     assert list((lab.state / "snapshots").glob("before-removal-*"))
@@ -210,10 +210,10 @@ def test_no_playbook_unseals_a_member_with_an_empty_disk(lab: Lab, sites: Sites,
     for playbook in ("operate/unseal.yml", "deploy/vault.yml", "operate/upgrade-cluster.yml"):
         run = lab.run(playbook, "-e", both, jwt=jwt)
         assert run.returncode != 0, f"{playbook}\n{run.output[-3000:]}"
-        assert f"replace-site.yml -e remove={lost}" in run.text, f"{playbook}\n{run.output[-3000:]}"
+        assert f"replace_site -e remove={lost}" in run.text, f"{playbook}\n{run.output[-3000:]}"
         assert lab.api(lost, "GET", "sys/health").status in (501, 503)
     assert "again without --limit" in lab.run("operate/unseal.yml", "-e", both, "--limit", lost).text
-    assert f"replace-site.yml -e remove={lost}" in lab.run("operate/show-status.yml").text
+    assert f"replace_site -e remove={lost}" in lab.run("operate/show-status.yml").text
     sites.replaced(jwt, "-e", f"remove={lost}")
     sites.assert_members(jwt, *THREE)
 
@@ -245,7 +245,7 @@ def test_two_sites_join_and_leave_again(lab: Lab, sites: Sites, jwt: str) -> Non
     sites.name(*THREE, *SPARE)
     status = lab.run("operate/show-status.yml").text
     for name in SPARE:
-        assert f"{name} has not joined the cluster. Run playbooks/operate/replace-site.yml" in status
+        assert f"{name} has not joined the cluster. Run egi.secrets.operate.replace_site" in status
     with Load(lab, name=False) as load:
         # One operator alone has too few shares. The next one continues.
         first = sites.replace(jwt, operators=("alice",))

@@ -249,7 +249,7 @@ def test_no_server_is_restarted_with_an_untested_certificate(lab: Lab) -> None:
         )
     run = lab.run("operate/upgrade-cluster.yml", "-e", "vault_server_log_level=debug", jwt=alice(lab))
     assert run.returncode != 0
-    assert "Run playbooks/operate/rotate-tls.yml first" in run.text
+    assert "Run egi.secrets.operate.rotate_tls first" in run.text
     assert started(lab) == processes
     rotated(lab)
     assert served(lab) == wanted(lab)

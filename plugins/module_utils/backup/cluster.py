@@ -115,7 +115,7 @@ def _credentials(settings: Settings) -> dict[str, str]:
         return {name: (settings.directory / file).read_text().strip() for name, file in files.items()}
     except OSError:
         raise BackupError(
-            f"{settings.host} has no login. Run playbooks/deploy/backup.yml with OIDC_ACCESS_TOKEN set"
+            f"{settings.host} has no login. Run egi.secrets.deploy.backup with OIDC_ACCESS_TOKEN set"
         ) from None
 
 

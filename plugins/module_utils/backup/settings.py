@@ -106,4 +106,4 @@ def load(directory: Path = DIRECTORY) -> Settings:
         given["audit_logs"] = Path(given["audit_logs"]) if given.get("audit_logs") else None
         return Settings(**given, directory=directory)
     except (OSError, ValueError, TypeError, KeyError) as error:
-        raise BackupError(f"{path} cannot be used ({error}): run playbooks/deploy/backup.yml") from None
+        raise BackupError(f"{path} cannot be used ({error}): run egi.secrets.deploy.backup") from None

@@ -9,6 +9,7 @@ from __future__ import annotations
 
 import getpass
 import os
+import re
 import socket
 from collections.abc import Callable, Sequence
 from dataclasses import dataclass
@@ -89,11 +90,18 @@ def _is_playbook(arguments: Sequence[str]) -> bool:
 
 
 def playbook_of(arguments: Sequence[str]) -> str:
-    """Return the playbook in the arguments of ansible-playbook, as a path from playbooks/. Other arguments may be secret."""
+    """Return the playbook in the arguments of ansible-playbook, by its name in the collection if it is ours.
+
+    Other arguments may be secret.
+    """
+    named = [each for each in arguments if re.fullmatch(r"egi\.secrets(\.\w+)+", each)]
+    if named:
+        return named[0]
     files = [each for each in arguments if each.endswith((".yml", ".yaml")) and not each.startswith(("-", "@"))]
-    playbooks = [each for each in files if "playbooks/" in each]
+    playbooks = [each for each in files if re.search(r"playbooks/(site\.yml|operate/|deploy/)", each)]
     if playbooks:
-        return "playbooks/" + playbooks[0].rpartition("playbooks/")[2]
+        path = Path(playbooks[0].rpartition("playbooks/")[2]).with_suffix("")
+        return ".".join(["egi.secrets", *path.parts]).replace("-", "_")
     return Path(files[-1]).name if files else "an unknown playbook"
 
 

@@ -12,7 +12,7 @@ from .gate import AutopilotState
 
 NO_REPORT = (
     "No checker reports to the cluster, so it is unknown which sites serve. See `endpoint-failover status` on the nodes, "
-    "and run playbooks/deploy/failover.yml."
+    "and run egi.secrets.deploy.failover."
 )
 
 
@@ -99,12 +99,12 @@ def _quorum_problems(service: Service, site: str) -> list[str]:
         advice = f"Repair {', '.join(failed)}" if failed else "Add a member"
         return [
             f"Without {site} only {remaining} of {members} members would be left, and {quorum} are needed. {advice} first "
-            "(playbooks/operate/show-status.yml)."
+            "(egi.secrets.operate.show_status)."
         ]
     if not service.node_problem(site) and service.raft.tolerance < 1:
         return [
             f"The cluster cannot lose a member, so {site} cannot be drained. A member is "
-            "unhealthy or not a voter yet: see playbooks/operate/show-status.yml."
+            "unhealthy or not a voter yet: see egi.secrets.operate.show_status."
         ]
     return []
 
@@ -159,8 +159,8 @@ def ttl_left(service: Service, site: str) -> int:
 def release_problems(service: Service, site: str) -> list[str]:
     """Return why a site cannot be released yet, as sentences. The report of its own checker does not count."""
     if why := service.node_problem(site):
-        playbook = "unseal" if why == "sealed" else "show-status"
-        return [f"{site} does not serve ({why}). Run playbooks/operate/{playbook}.yml."]
+        playbook = "unseal" if why == "sealed" else "show_status"
+        return [f"{site} does not serve ({why}). Run egi.secrets.operate.{playbook}."]
     own, newest = service.raft.peers[service.sites[site].node].index, max(each.index for each in service.raft.peers.values())
     if newest - own > BEHIND:
         return [f"{site} has applied Raft entry {own} of {newest} and is catching up. Wait, then run this playbook again."]

@@ -86,7 +86,7 @@ def place(server: Server, site: str, hold: Hold, now: int, *, check_mode: bool =
     if before and before.is_active(now) and before.by != hold.by:
         raise HoldError(
             f"{site} is already held by {before.by or 'an unknown operator'} ({before.why or 'no reason given'}). Ask this "
-            f"operator. Any operator can release it: playbooks/operate/restore-site.yml -e site={site}."
+            f"operator. Any operator can release it: egi.secrets.operate.restore_site -e site={site}."
         )
     if before and before.is_active(now) and (before.until == 0 or 0 < hold.until <= before.until):
         return before, before  # it ends no sooner than the new hold, so it stays as it is, with its reason

@@ -53,7 +53,7 @@ def step_down(server: Server, apis: list[Api], name: str) -> StepDown:
             _wait_for_change(apis, name)
     raise LeadershipError(
         f"{name} has stepped down {ATTEMPTS} times and became active again each time. Check that the other nodes are "
-        "healthy and have caught up: playbooks/operate/show-status.yml."
+        "healthy and have caught up: egi.secrets.operate.show_status."
     )
 
 
@@ -86,7 +86,7 @@ def _wait_for_active_node(apis: list[Api]) -> str:
         if wait.is_over("no node is active, or several are. An election is in progress."):
             raise LeadershipError(
                 f"For {ELECTION:g} s no node was active, or several were. Check the members with "
-                "playbooks/operate/show-status.yml."
+                "egi.secrets.operate.show_status."
             )
         time.sleep(_PAUSE)
 

@@ -246,7 +246,7 @@ def taken_over(state: State, lease: Lease, now: int) -> str:
     }[state]
     return (
         f"This run took over the lock of another run, because {why}. {_holder(lease, now)}. That run may have left work "
-        "unfinished: check with playbooks/operate/show-status.yml."
+        "unfinished: check with egi.secrets.operate.show_status."
     )
 
 

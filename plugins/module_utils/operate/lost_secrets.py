@@ -74,7 +74,7 @@ def outcome(state: Mapping[str, Any]) -> str:
         path = f"secrets/{state['folder']}"
         raise CeremonyError(
             f"The backup {state['backup']} has no secrets in {path}, so nothing was restored. Check the folder. To see when "
-            f"secrets were written and deleted there, run playbooks/operate/ask-audit.yml -e path={path} -e changes=true. "
+            f"secrets were written and deleted there, run egi.secrets.operate.ask_audit -e path={path} -e changes=true. "
             "Then run this again with the time of the deletion in -e before=."
         )
     taken = f"{dt.datetime.fromtimestamp(state['taken'], dt.UTC):%Y-%m-%d %H:%M}"

@@ -180,7 +180,7 @@ def _no_active_node(hosts: Sequence[Host]) -> str:
     serving = sum(host.serves for host in hosts)
     state = f"No host of the inventory is the active node, and {serving} of {len(hosts)} are unsealed."
     if serving <= len(hosts) // 2:
-        return f"{state} Unseal a majority first: playbooks/operate/unseal.yml."
+        return f"{state} Unseal a majority first: egi.secrets.operate.unseal."
     return (
         f"{state} An election is in progress, or the active node is missing in the inventory's group vault. Run this again. "
         "If the message stays, add that node to the group: `sys/leader` of the other nodes returns its address."
@@ -429,7 +429,7 @@ class _Planner:
             advice = (
                 f"It is {host.role}."
                 if host is not None and not host.serves
-                else "Check its journal, disk and clock. If its address changed, run playbooks/site.yml, which opens the "
+                else "Check its journal, disk and clock. If its address changed, run egi.secrets.site, which opens the "
                 "firewalls to it."
             )
             lost = f" If it is lost for good, remove it with -e remove={peer.name}." if host and host.lost else ""

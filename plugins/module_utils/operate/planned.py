@@ -96,7 +96,7 @@ def move_problems(report: Report | None, site: str, names: Sequence[str]) -> lis
     if not report:
         return [
             f"No checker made a check within {FRESH:g} s, so it is unknown which sites serve. See `endpoint-failover "
-            "status` on the nodes, and run playbooks/deploy/failover.yml."
+            "status` on the nodes, and run egi.secrets.deploy.failover."
         ]
     if site not in report["sites"]:
         return [f"to is '{site}'. Set it to one of the sites {', '.join(report['sites'])}, such as -e to=infn."]
@@ -118,12 +118,12 @@ def move_problems(report: Report | None, site: str, names: Sequence[str]) -> lis
     if hold:
         found.append(
             f"{site} is held by {hold['by'] or 'an unknown operator'} ({hold['why'] or 'no reason given'}). Release it "
-            f"first: playbooks/operate/restore-site.yml -e site={site}."
+            f"first: egi.secrets.operate.restore_site -e site={site}."
         )
     for name in names or movable:
         if not serves(report, site, name):
             why = report["sites"][site]["names"][name]["why"] or "not for long enough yet"
-            found.append(f"{site} does not serve {name} ({why}). See playbooks/operate/show-status.yml.")
+            found.append(f"{site} does not serve {name} ({why}). See egi.secrets.operate.show_status.")
     return found
 
 

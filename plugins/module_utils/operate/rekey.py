@@ -33,7 +33,7 @@ from . import session
 from .rekey_plan import Decision, DeclaredKeys, decide, rekey_needed
 from .rekey_server import Attempt, RekeyServer, SubmitResult
 
-PLAYBOOK = "playbooks/operate/rekey.yml"
+PLAYBOOK = "egi.secrets.operate.rekey"
 Step = Literal["begin", "give", "verify", "close"]
 
 _MATCH = "The keys match the inventory."
@@ -125,8 +125,8 @@ def _check_start(request: Request, bundle: Bundle) -> None:
     if bundle.previous is not None:
         raise CeremonyError(
             f"{', '.join(bundle.previous.unproven)} may still need the shares from before the last rekey, so no new rekey "
-            "was started. Start its server, run playbooks/operate/unseal.yml, and run this again when the node has caught "
-            "up. If the node is lost for good, replace it first (playbooks/operate/replace-site.yml)."
+            "was started. Start its server, run egi.secrets.operate.unseal, and run this again when the node has caught "
+            "up. If the node is lost for good, replace it first (egi.secrets.operate.replace_site)."
         )
 
 

@@ -285,7 +285,7 @@ class SocketApi:
             raise UnreachableError(
                 "",
                 f"The server does not answer {method} {path} on its Unix socket {self._path} ({type(error).__name__}). Find "
-                "the cause with playbooks/operate/show-status.yml, then run this again.",
+                "the cause with egi.secrets.operate.show_status, then run this again.",
             ) from None
         finally:
             connection.close()

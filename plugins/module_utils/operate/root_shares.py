@@ -20,8 +20,8 @@ from ..preflight import Operator
 from .root_attempt import shares_to_submit
 from .root_record import Record, newest
 
-PLAYBOOK = "playbooks/operate/generate-root.yml"
-DISCARD = "playbooks/operate/discard-root.yml"
+PLAYBOOK = "egi.secrets.operate.generate_root"
+DISCARD = "egi.secrets.operate.discard_root"
 
 
 def continue_attempt(

@@ -154,7 +154,7 @@ class Server:
         return UnreachableError(
             self.node.name,
             f"{self.node.name} ({self.node.url}) did not answer {method} {path} ({cause}). Check the cluster with "
-            "playbooks/operate/show-status.yml, then run this again.",
+            "egi.secrets.operate.show_status, then run this again.",
         )
 
     def download(self, path: str, target: BinaryIO) -> None:

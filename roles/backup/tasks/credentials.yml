@@ -42,7 +42,7 @@
   ansible.builtin.debug:
     msg: >-
       No backups are taken yet, since the hosts have no login. {{ __backup_issued.not_yet | default('Set OIDC_ACCESS_TOKEN to an access
-      token of an operator.', true) }} Then run playbooks/deploy/backup.yml again.
+      token of an operator.', true) }} Then run egi.secrets.deploy.backup again.
   run_once: true
   when:
     - groups['vault'] | map('extract', hostvars, ['__backup_accessor', 'stdout']) | reject | length > 0

@@ -3,7 +3,7 @@
   ansible.builtin.debug:
     msg: >-
       {{ __backup_missing | join(' and ') }} cannot be reached or is left out by --limit. Each host needs the keys of all others, so
-      nothing was changed. Backups that are installed continue. Run playbooks/deploy/backup.yml again with all hosts.
+      nothing was changed. Backups that are installed continue. Run egi.secrets.deploy.backup again with all hosts.
   run_once: true
   when: __backup_missing | length > 0
 

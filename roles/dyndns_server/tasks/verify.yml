@@ -25,4 +25,4 @@
         msg: >-
           The DynDNS server on {{ inventory_hostname }} must answer 'badauth' with the certificate in /etc/dyndns, but
           it answers: {{ __dyndns_server_answer.stdout_lines | join(', ') }}. Its log ends with:
-          {{ __dyndns_server_log.stdout_lines | join(' | ') }}. Correct the cause, and run playbooks/deploy/dyndns.yml again.
+          {{ __dyndns_server_log.stdout_lines | join(' | ') }}. Correct the cause, and run egi.secrets.deploy.dyndns again.

@@ -8,7 +8,7 @@ endpoint_failover_fence: true  # stop this site's server if its node is active a
 endpoint_failover_mail_to: ""  # empty: no mail
 endpoint_failover_verify: true
 
-# Options of playbooks/operate/{move-endpoint,drain-site,restore-site}.yml.
+# Options of the playbooks move_endpoint, drain_site and restore_site.
 endpoint_failover_only: []  # names to move; empty: all that have the site among their candidates
 endpoint_failover_duration: ""  # duration of the hold, such as 2h; empty: until it is released
 endpoint_failover_why: ""  # reason, for other operators

@@ -1,5 +1,5 @@
 ---
-# playbooks/operate/replace-site.yml sets the first three from its options. A member is removed only if the operator names it.
+# egi.secrets.operate.replace_site sets the first three from its options. A member is removed only if the operator names it.
 
 membership_remove: []  # Raft node ids of the members to remove
 membership_leaving: []  # their hosts that are in the inventory, but not in the group vault

@@ -3,7 +3,7 @@ argument_specs:
   preflight:
     short_description: Make the Raft members match the inventory, one change at a time
     description:
-      - Used by C(playbooks/operate/replace-site.yml). Needs the variables of vault_server and vault_cluster.
+      - Used by C(egi.secrets.operate.replace_site). Needs the variables of vault_server and vault_cluster.
       - Dead members are removed first, then missing hosts are added one at a time, then running members are removed. Each change leaves
         a quorum, and the next one waits until all members are healthy voters that have caught up.
     options:

@@ -45,7 +45,7 @@
     - name: Print who must continue
       ansible.builtin.debug:
         msg: >-
-          NOT FINISHED: {{ membership_unseal.messages | join(' ') | replace('playbooks/operate/unseal.yml', __membership_playbook) }}
+          NOT FINISHED: {{ membership_unseal.messages | join(' ') | replace('egi.secrets.operate.unseal', __membership_playbook) }}
           Use the same options. Their run unseals {{ __membership_sealed | join(' and ') }} and continues.
       run_once: true
 

@@ -1,6 +1,6 @@
 ---
 # Derived from the inventory and from the last plan. Do not set these in the inventory.
-__membership_playbook: playbooks/operate/replace-site.yml
+__membership_playbook: egi.secrets.operate.replace_site
 
 # Members that stay: they can be reached and have their data. A reinstalled host does not count.
 __membership_staying: >-

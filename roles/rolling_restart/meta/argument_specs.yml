@@ -3,7 +3,7 @@ argument_specs:
   preflight:
     short_description: Restart nodes one at a time, until all run what the inventory asks for
     description:
-      - Used by C(playbooks/operate/upgrade-cluster.yml), for a new version, configuration or unit. Needs the variables of
+      - Used by C(egi.secrets.operate.upgrade_cluster), for a new version, configuration or unit. Needs the variables of
         vault_server and vault_cluster, and those of endpoint_failover if there are generic names.
       - Standbys are restarted first, those without a generic name at their site before the others. The active node is restarted last.
     options:
@@ -17,5 +17,5 @@ argument_specs:
         description: Percent that must be free in each filesystem of each node before any node is restarted.
       rolling_restart_playbook:
         type: str
-        default: playbooks/operate/upgrade-cluster.yml
-        description: The playbook that messages tell the operator to run again. Set by C(playbooks/operate/update-hosts.yml).
+        default: egi.secrets.operate.upgrade_cluster
+        description: The playbook that messages tell the operator to run again. Set by C(egi.secrets.operate.update_hosts).

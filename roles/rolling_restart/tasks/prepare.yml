@@ -10,7 +10,7 @@
     msg: >-
       {{ item.key }} is held by {{ item.value.by or 'somebody' }} ({{ item.value.why or 'no reason given' }}). The cluster could lose that
       site and another node at the same time. Nothing was changed. Ask the operator, or release the site first:
-      playbooks/operate/restore-site.yml -e site={{ item.key }}
+      egi.secrets.operate.restore_site -e site={{ item.key }}
   loop: "{{ __rolling_restart_others_holds }}"
   loop_control: { label: "{{ item.key }}" }
   run_once: true

@@ -22,7 +22,7 @@
       ansible.builtin.debug:
         msg: >-
           NOT FINISHED:
-          {{ rolling_restart_unseal.messages | join(' ') | replace('playbooks/operate/unseal.yml', rolling_restart_playbook) }}
+          {{ rolling_restart_unseal.messages | join(' ') | replace('egi.secrets.operate.unseal', rolling_restart_playbook) }}
           Their run unseals {{ __rolling_restart_sealed | join(' and ') }} and continues. Until then, the cluster cannot lose another node.
       run_once: true
 

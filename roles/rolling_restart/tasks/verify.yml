@@ -14,7 +14,7 @@
   ansible.builtin.assert:
     that: __rolling_restart_pending.order | length == 0
     fail_msg: >-
-      A restart is still pending on {{ __rolling_restart_pending.order | join(', ') }}. playbooks/operate/show-status.yml shows why. Then
+      A restart is still pending on {{ __rolling_restart_pending.order | join(', ') }}. egi.secrets.operate.show_status shows why. Then
       run {{ rolling_restart_playbook }} again.
     quiet: true
   run_once: true

@@ -3,7 +3,7 @@ argument_specs:
   main:
     short_description: Renews certificates and replaces the CA
     description:
-      - Used by C(playbooks/operate/rotate-tls.yml). The task file C(decide) comes first, then the playbook updates CA files, then
+      - Used by C(egi.secrets.operate.rotate_tls). The task file C(decide) comes first, then the playbook updates CA files, then
         C(main) installs certificates. The next step depends on the files of vault_server_tls_certificate_file,
         vault_server_tls_key_file, vault_server_tls_ca_file and vault_cluster_ca_file, and on the current state of the hosts.
     options:

@@ -34,8 +34,8 @@
   ansible.builtin.assert:
     that: tls_rotation_listeners.problems | length == 0
     fail_msg: >-
-      {{ tls_rotation_listeners.problems | join(' ') }} Run playbooks/operate/rotate-tls.yml again. If a certificate or its CA has expired,
-      run playbooks/site.yml instead, which installs the new files through SSH.
+      {{ tls_rotation_listeners.problems | join(' ') }} Run egi.secrets.operate.rotate_tls again. If a certificate or its CA has expired,
+      run egi.secrets.site instead, which installs the new files through SSH.
     quiet: true
   run_once: true
   when: not ansible_check_mode

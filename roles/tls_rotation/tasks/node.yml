@@ -20,6 +20,6 @@
   ansible.builtin.fail:
     msg: >-
       {{ hostvars[tls_rotation_node].vault_server_certificate_rolled_back }}. The other nodes serve. Those after it were not changed.
-      Correct its TLS files in the inventory, and run playbooks/operate/rotate-tls.yml again.
+      Correct its TLS files in the inventory, and run egi.secrets.operate.rotate_tls again.
   run_once: true
   when: hostvars[tls_rotation_node].vault_server_certificate_rolled_back is defined

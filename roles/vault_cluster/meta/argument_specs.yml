@@ -79,16 +79,16 @@ argument_specs:
           Seconds to wait until every member is a voter. Autopilot needs ten. For a member that does not serve, at most a minute.
   unseal:
     short_description: Submits the operator's shares to sealed nodes, and verifies the members
-    description: Used by C(playbooks/operate/unseal.yml), for example after a reboot.
+    description: Used by C(egi.secrets.operate.unseal), for example after a reboot.
     options: *cluster_options
   revoke-root:
     short_description: Revokes the first root token
-    description: Used by C(playbooks/operate/revoke-root.yml).
+    description: Used by C(egi.secrets.operate.revoke_root).
     options: *cluster_options
   start-root-attempt:
     short_description: Starts or continues an attempt to make a root token from a threshold of shares
     description:
-      - Used by C(playbooks/operate/generate-root.yml). Works through the Unix socket of the active node.
+      - Used by C(egi.secrets.operate.generate_root). Works through the Unix socket of the active node.
       - If shares are missing, the run ends normally and says who must run the playbook next.
     options: &root_options
       <<: *cluster_options
@@ -105,7 +105,7 @@ argument_specs:
         description: "On the controller, the file for the encrypted token. Default: root-token.asc beside the unseal bundle."
   discard-root:
     short_description: Cancels an attempt to make a root token, and removes the records of a revoked one
-    description: Used by C(playbooks/operate/discard-root.yml).
+    description: Used by C(egi.secrets.operate.discard_root).
     options: *root_options
   compare-bundles:
     short_description: Copies the newest unseal bundle to the controller and to every node
@@ -141,7 +141,7 @@ argument_specs:
           status.json beside the unseal bundle.
   rekey-step:
     short_description: Runs one step of a rekey with the operator's shares
-    description: Used by C(playbooks/operate/rekey.yml). The options of C(main) apply here too.
+    description: Used by C(egi.secrets.operate.rekey). The options of C(main) apply here too.
     options:
       vault_cluster_rekey_anew:
         type: bool
@@ -149,7 +149,7 @@ argument_specs:
         description: Whether to make new shares even if operators, keys and threshold match the inventory.
   rotate-encryption-key:
     short_description: Encrypts new data with a new key
-    description: Used by C(playbooks/operate/rotate-encryption-key.yml).
+    description: Used by C(egi.secrets.operate.rotate_encryption_key).
   snapshot:
     short_description: Stores a snapshot on the controller, and tests it by restoring it to a temporary server there
     options:

@@ -7,7 +7,7 @@
 - name: Require an initialised cluster
   ansible.builtin.assert:
     that: vault_cluster_preflight.initialized
-    fail_msg: None of the nodes is initialised, so there is no root token to revoke. Run playbooks/site.yml first.
+    fail_msg: None of the nodes is initialised, so there is no root token to revoke. Run egi.secrets.site first.
     quiet: true
   run_once: true
 

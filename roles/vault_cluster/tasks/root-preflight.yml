@@ -7,7 +7,7 @@
 - name: Require an initialised cluster
   ansible.builtin.assert:
     that: vault_cluster_preflight.initialized
-    fail_msg: None of the nodes is initialised, so there can be no root token. Run playbooks/site.yml first.
+    fail_msg: None of the nodes is initialised, so there can be no root token. Run egi.secrets.site first.
     quiet: true
   run_once: true
 
@@ -27,6 +27,6 @@
   ansible.builtin.assert:
     that: __vault_cluster_leader | length > 0
     fail_msg: >-
-      None of the nodes that SSH can reach is active. Unseal a majority of the members first (playbooks/operate/unseal.yml).
+      None of the nodes that SSH can reach is active. Unseal a majority of the members first (egi.secrets.operate.unseal).
     quiet: true
   run_once: true

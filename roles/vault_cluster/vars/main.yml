@@ -14,7 +14,7 @@ __vault_cluster_root_cancelled: The attempt in progress {{ 'would be' if ansible
 __vault_cluster_root_recorded: "{{ vault_cluster_root_token.record | default('') | length > 0 and not ansible_check_mode }}"
 __vault_cluster_root_recorded_message: >-
   There was nothing to cancel. But an interrupted run may have left a valid root token that nobody has. The nodes record this. To revoke
-  the token, run playbooks/operate/generate-root.yml, then playbooks/operate/discard-root.yml.
+  the token, run egi.secrets.operate.generate_root, then egi.secrets.operate.discard_root.
 
 # Unsealing. If all nodes are unsealed, gpg is not called.
 __vault_cluster_all_unsealed: >-
@@ -47,7 +47,7 @@ vault_cluster_can_ask: >-
 __vault_cluster_root_valid: "{{ vault_cluster_init.root_token.state | default('') == 'valid' }}"
 __vault_cluster_root_message: >-
   The first root token is still valid. It is in the unseal bundle, encrypted to {{ vault_cluster_init.root_token.operator }}, who must
-  run playbooks/site.yml with an access token. That run creates the operators' logins and revokes the token.
+  run egi.secrets.site with an access token. That run creates the operators' logins and revokes the token.
 __vault_cluster_messages: >-
   {{ (vault_cluster_unseal.messages | default([]))
      + ([__vault_cluster_root_message] if __vault_cluster_root_valid else []) }}

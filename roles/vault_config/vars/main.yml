@@ -173,7 +173,7 @@ __vault_config_no_issuer: >-
   group_vars/vault.
 __vault_config_sealed: >-
   The cluster has no active node, so nothing was configured. Start stopped servers, and let the operators unseal the nodes
-  (playbooks/operate/unseal.yml). Then run playbooks/site.yml again.
+  (egi.secrets.operate.unseal). Then run egi.secrets.site again.
 __vault_config_messages: >-
   {{ (['Not created by this project, and not changed: ' ~ (vault_config_outcome.foreign | join(', '))]
       if vault_config_outcome.foreign else [])

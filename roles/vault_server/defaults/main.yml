@@ -19,7 +19,7 @@ vault_server_extra_ports: []  # API ports in addition to vault_api_port, such as
 vault_server_max_request_size: 1048576  # bytes; fits a secret of 512 kB with base64 applied twice, and a Raft entry
 vault_server_ui: true  # web UI, on the same ports
 
-# Changes of the members. playbooks/operate/replace-site.yml sets these.
+# Changes of the members. egi.secrets.operate.replace_site sets these.
 vault_server_leaving_addresses: []  # addresses of members that are being replaced; they can still reach the cluster port
 vault_server_members_changing: false  # a Raft member is being removed, or was just removed
 vault_server_allow_empty_disk: false  # start with an empty disk, because the Raft peer with this name was removed

@@ -72,7 +72,7 @@
   ansible.builtin.debug:
     msg: >-
       {{ inventory_hostname }} serves another certificate than the one in the inventory. To install the new one, run
-      playbooks/operate/rotate-tls.yml.
+      egi.secrets.operate.rotate_tls.
   when: __vault_server_pair_deferred and vault_server_state.tls.served is not none
 
 - name: Write the TLS files

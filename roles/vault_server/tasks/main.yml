@@ -14,7 +14,7 @@
   ansible.builtin.include_tasks: refuse-unlisted-members.yml
   when: __vault_server_unlisted_members | length > 0 and not vault_server_members_changing
 
-# A new host starts with vault_version. The others keep their release until playbooks/operate/upgrade-cluster.yml restarts them.
+# A new host starts with vault_version. The others keep their release until egi.secrets.operate.upgrade_cluster restarts them.
 - name: Check that a new host can join with this release
   egi.secrets.validate:
     what: versions
@@ -56,7 +56,7 @@
   ansible.builtin.debug:
     msg: >-
       restart pending on {{ inventory_hostname }}: {{ vault_server_state.restart_pending | join('; ') }}. To restart the servers one after
-      the other, run playbooks/operate/upgrade-cluster.yml.
+      the other, run egi.secrets.operate.upgrade_cluster.
   when: vault_server_state.restart_pending | length > 0
 
 - name: End the check of a host without a server

@@ -8,7 +8,7 @@
     that: vault_server_state.reload_pending | length == 0 or not __vault_server_pair_deferred
     fail_msg: >-
       The certificate on the disk of {{ inventory_hostname }} is not the one that it serves, and was not tested. Run
-      playbooks/operate/rotate-tls.yml first. No server was restarted.
+      egi.secrets.operate.rotate_tls first. No server was restarted.
     quiet: true
 
 - name: Check that the server's ports are free

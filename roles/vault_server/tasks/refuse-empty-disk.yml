@@ -10,7 +10,7 @@
     fail_msg: >-
       {{ vault_node_id }} is a member of Raft, but {{ vault_server_data_dir }} has no Raft data. Check that its filesystem is mounted. It
       must not vote again without its data. If that is lost, remove it and add it as a new member: run
-      playbooks/operate/replace-site.yml -e remove={{ vault_node_id }}
+      egi.secrets.operate.replace_site -e remove={{ vault_node_id }}
     quiet: true
   any_errors_fatal: true  # the next tasks submit shares to all nodes at once
   when: not vault_server_allow_empty_disk

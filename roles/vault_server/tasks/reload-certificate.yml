@@ -28,4 +28,4 @@
         msg: >-
           The reload of {{ inventory_hostname }} failed: {{ __vault_server_reloaded.state.reload_pending | join('; ') }}. Its server
           logged: {{ __vault_server_log_end }}. It still serves its old certificate, but may not start again with the files in
-          {{ __vault_server_tls_dir }}. Correct the files, then run playbooks/operate/rotate-tls.yml.
+          {{ __vault_server_tls_dir }}. Correct the files, then run egi.secrets.operate.rotate_tls.

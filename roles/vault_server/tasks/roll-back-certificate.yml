@@ -21,7 +21,7 @@
       {{ inventory_hostname }} does not serve its new certificate, and the old one could not be restored:
       {{ __vault_server_restored.msg | default('') }} {{ __vault_server_served.problems | default([]) | join(' ') }} Its server logged:
       {{ __vault_server_log_end }}. The server continues with the certificate that it has loaded, but may not start again with the files on
-      its disk. Correct the node's TLS files in the inventory, and run playbooks/operate/rotate-tls.yml again. No further node was changed.
+      its disk. Correct the node's TLS files in the inventory, and run egi.secrets.operate.rotate_tls again. No further node was changed.
     quiet: true
 
 - name: Reload the previous certificate

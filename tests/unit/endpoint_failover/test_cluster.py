@@ -99,7 +99,7 @@ def test_a_refused_login_is_reported_while_the_old_token_is_still_valid(sites: S
         cluster.log_in(ALL)
         sites.now += 2
         assert "HTTP 400, invalid secret id" in cluster.login_error
-        assert "playbooks/deploy/failover.yml" in cluster.login_error
+        assert "egi.secrets.deploy.failover" in cluster.login_error
         assert token_of(cluster) == "s.first"
 
     sites.answers["auth/approle/login"] = (200, auth("s.second"))

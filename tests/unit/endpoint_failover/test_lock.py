@@ -210,7 +210,7 @@ def test_the_lock_works_on_a_read_only_disk(tmp_path: Path, monkeypatch: pytest.
 
 
 def test_a_missing_directory_gives_a_message(tmp_path: Path) -> None:
-    with pytest.raises(FailoverError, match=r"gone/run\.lock cannot be opened .*playbooks/deploy/failover\.yml"):
+    with pytest.raises(FailoverError, match=r"gone/run\.lock cannot be opened .*egi\.secrets\.deploy\.failover"):
         Lock(tmp_path / "gone").take()
 
 

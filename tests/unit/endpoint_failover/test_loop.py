@@ -274,7 +274,7 @@ def test_an_invalid_state_file_is_reported_once(env: Environment, capsys: pytest
 
 
 def test_a_missing_ca_file_gives_a_message(env: Environment) -> None:
-    with pytest.raises(SettingsError, match=r"gone\.crt cannot be read .*playbooks/deploy/failover\.yml"):
+    with pytest.raises(SettingsError, match=r"gone\.crt cannot be read .*egi\.secrets\.deploy\.failover"):
         Run(replace(env.settings, ca_file="/gone.crt"))
 
 

@@ -337,11 +337,11 @@ def an_error_that_quotes_a_secret(file: Path) -> None:
 @pytest.mark.parametrize(
     ("damage", "says"),
     [
-        (an_error_that_quotes_a_secret, "ValueError. Run playbooks/deploy/failover.yml"),
+        (an_error_that_quotes_a_secret, "ValueError. Run egi.secrets.deploy.failover"),
         (damaged_ca, "cannot be read"),
         (damaged_settings, "settings.json"),
         (no_state_directory, "cannot be opened"),
-        (no_package, "No module named dns. Run playbooks/deploy/failover.yml"),
+        (no_package, "No module named dns. Run egi.secrets.deploy.failover"),
     ],
 )
 def test_an_error_at_the_start_is_in_the_journal(

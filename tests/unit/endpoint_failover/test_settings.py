@@ -109,7 +109,7 @@ def test_an_invalid_settings_file_is_refused(tmp_path: Path, content: str | byte
     if content is not None:
         path.write_bytes(content if isinstance(content, bytes) else content.encode())
 
-    with pytest.raises(SettingsError, match=r"settings\.json cannot be read .*\. Run playbooks/deploy/failover\.yml"):
+    with pytest.raises(SettingsError, match=r"settings\.json cannot be read .*\. Run egi\.secrets\.deploy\.failover"):
         load(path)
 
 

@@ -20,8 +20,8 @@ from ansible_collections.egi.secrets.plugins.module_utils.reconcile.server impor
 
 NOW = 1_800_000_000
 LEASE = 600
-ALICE = Run("alice", "playbooks/operate/upgrade-cluster.yml", Process("laptop", "ann", "boot-1", 4711, 99))
-BOB = Run("bob", "playbooks/site.yml", Process("desk", "bob", "boot-2", 4711, 99))
+ALICE = Run("alice", "egi.secrets.operate.upgrade_cluster", Process("laptop", "ann", "boot-1", 4711, 99))
+BOB = Run("bob", "egi.secrets.site", Process("desk", "bob", "boot-2", 4711, 99))
 
 
 @dataclass
@@ -67,7 +67,7 @@ def test_a_second_run_is_refused_and_told_who_holds_the_lock() -> None:
     told = refused(kv, BOB, NOW + 125)
 
     assert "alice has held the lock since 2027-01-15 08:00:00 UTC (2 min)" in told
-    assert "playbooks/operate/upgrade-cluster.yml, process 4711 of ann on laptop" in told
+    assert "egi.secrets.operate.upgrade_cluster, process 4711 of ann on laptop" in told
     assert "expires at 2027-01-15 08:10:00 UTC" in told
     assert (kv.content, kv.version) == (before, 1)
 
@@ -193,7 +193,7 @@ def test_no_two_runs_hold_the_lock_at_the_same_time(steps: list[tuple[int, str, 
 
 # --- the controller's processes -------------------------------------------------------------------------------------------
 
-PLAY = ("/venv/bin/python3.11", "/venv/bin/ansible-playbook", "-i", "inventories/lab", "playbooks/operate/drain-site.yml")
+PLAY = ("/venv/bin/python3.11", "/venv/bin/ansible-playbook", "-i", "inventories/lab", "egi.secrets.operate.drain_site")
 
 
 def processes(*entries: tuple[int, int, tuple[str, ...]]) -> Callable[[int], ProcEntry | None]:
@@ -215,9 +215,10 @@ def test_without_ansible_playbook_the_parent_is_found() -> None:
 @pytest.mark.parametrize(
     ("arguments", "playbook"),
     [
-        (PLAY, "playbooks/operate/drain-site.yml"),
-        (("ansible-playbook", "-i", "hosts.yml", "/srv/x/playbooks/site.yml", "-e", "@secret.yml"), "playbooks/site.yml"),
+        (PLAY, "egi.secrets.operate.drain_site"),
+        (("ansible-playbook", "-i", "hosts.yml", "/srv/x/playbooks/site.yml", "-e", "@secret.yml"), "egi.secrets.site"),
         (("ansible-playbook", "-i", "hosts.yml", "/srv/mine.yml", "-e", "password=x"), "mine.yml"),
+        (("ansible-playbook", "-i", "hosts.yml", "playbooks/operate/drain-site.yml"), "egi.secrets.operate.drain_site"),
         (("ansible-console",), "an unknown playbook"),
     ],
 )

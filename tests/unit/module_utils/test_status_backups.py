@@ -81,7 +81,7 @@ def test_backups_that_are_not_copied_to_the_remote_are_told() -> None:
 
 
 def test_hosts_without_the_program_are_named() -> None:
-    assert todo(infn=None, ifca=None) == ["infn, ifca cannot take or store backups. Run playbooks/deploy/backup.yml."]
+    assert todo(infn=None, ifca=None) == ["infn, ifca cannot take or store backups. Run egi.secrets.deploy.backup."]
 
 
 @pytest.mark.parametrize(

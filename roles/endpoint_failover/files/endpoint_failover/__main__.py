@@ -100,7 +100,7 @@ def _check(given: argparse.Namespace) -> int:
     except Exception as error:
         # The text of other errors may contain a secret, such as a token in a refused header.
         reason = f": {error}" if isinstance(error, (ImportError, OSError)) else ""
-        text = f"{type(error).__name__}{reason}. Run playbooks/deploy/failover.yml: it installs everything that is needed."
+        text = f"{type(error).__name__}{reason}. Run egi.secrets.deploy.failover: it installs everything that is needed."
         journal.log_event(syslog.LOG_ERR, "failed", {"text": text})
         raise
 

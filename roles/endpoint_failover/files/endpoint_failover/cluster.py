@@ -115,7 +115,7 @@ class ClusterClient:
         if answer.status not in OK:
             raise IdentityError(
                 f"The cluster refused this checker's login (HTTP {answer.status}, {answer.errors or 'no reason given'}). "
-                "Run playbooks/deploy/failover.yml with an operator's access token: it creates a new secret id."
+                "Run egi.secrets.deploy.failover with an operator's access token: it creates a new secret id."
             )
         self._store_token(answer)
 
@@ -299,8 +299,7 @@ def _read_secret(path: str) -> str:
     except (OSError, UnicodeDecodeError) as error:
         why = error.strerror if isinstance(error, OSError) else "not text"
         raise IdentityError(
-            f"{path} cannot be read ({why}), so this checker cannot log in to the cluster. Run "
-            "playbooks/deploy/failover.yml."
+            f"{path} cannot be read ({why}), so this checker cannot log in to the cluster. Run egi.secrets.deploy.failover."
         ) from None
     if mode & 0o077 or not text:
         raise IdentityError(f"{path} is empty, or users other than its owner can read it (mode {mode:04o}, must be 0600).")

@@ -592,7 +592,7 @@ class Checker:
                 Alarm(
                     "identity",
                     "The cluster serves, but refuses this checker (403), so this checker cannot move names. Run "
-                    "playbooks/deploy/failover.yml with an operator's access token: it creates a new secret id.",
+                    "egi.secrets.deploy.failover with an operator's access token: it creates a new secret id.",
                 )
             )
         elif self._outcomes and not self._usable_sites():

@@ -153,7 +153,7 @@ def _open(path: Path) -> int:
     except OSError as error:
         raise FailoverError(
             f"{path} cannot be opened ({error.strerror}). Run this command as the checker's user. If the directory is "
-            "missing, run playbooks/deploy/failover.yml."
+            "missing, run egi.secrets.deploy.failover."
         ) from None
 
 

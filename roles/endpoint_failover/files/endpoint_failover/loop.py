@@ -295,7 +295,7 @@ def _load_ca(ca_file: str) -> SSLContext:
     try:
         return tls_context(ca_file)
     except OSError as error:
-        raise SettingsError(f"{ca_file} cannot be read ({error}). Run playbooks/deploy/failover.yml.") from None
+        raise SettingsError(f"{ca_file} cannot be read ({error}). Run egi.secrets.deploy.failover.") from None
 
 
 def _probe_result(attempt: Future[SiteProbe], settings: Settings) -> SiteProbe:

@@ -241,7 +241,7 @@ def load(path: Path) -> Settings:
             "sudo -u endpoint-failover."
         ) from None
     except (OSError, ValueError) as error:
-        raise SettingsError(f"The settings {path} cannot be read ({error}). Run playbooks/deploy/failover.yml.") from None
+        raise SettingsError(f"The settings {path} cannot be read ({error}). Run egi.secrets.deploy.failover.") from None
     return parse(content)
 
 

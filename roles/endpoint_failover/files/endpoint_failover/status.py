@@ -59,7 +59,7 @@ def _inactive_alarm(observer: str, age: float | None) -> dict[str, Any]:
     since = "has made no check yet" if age is None else f"has made no check for {_duration(age)}"
     text = (
         f"The checker at {observer} {since}, so it moves no names. `journalctl -t endpoint-failover` shows the reason. "
-        "Then run playbooks/deploy/failover.yml."
+        "Then run egi.secrets.deploy.failover."
     )
     return {"key": "silent", "text": text, "for": None, "told": True}
 

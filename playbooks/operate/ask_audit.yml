@@ -1,0 +1,62 @@
+# Answers questions from the audit logs of all nodes. Runbook: docs/runbooks/ask-audit.md
+#
+# What it does   searches the audit file and its rotated files on each node, and prints one table in the order of time. It shows no
+#                secrets and changes nothing
+# What it needs  SSH to the nodes, and one of these questions:
+#                -e path=<path>              who used this path, or a path below it; -e changes=true leaves out reads,
+#                                            -e refused=true shows only requests that failed
+#                -e person=<subject or name> what this person did
+#                -e policy=<name>            who changed this policy
+#                -e tokens=true              lockers and wrapped answers that were opened twice, late or never
+#                -e since=2026-12-01 -e before=2026-12-02T12:00, in UTC; otherwise the last 24 hours
+# What it refuses  no question, or an invalid time. A node that cannot be reached is named, and is no error
+---
+- name: Ask the audit logs
+  hosts: vault
+  gather_facts: false
+  become: true
+  tasks:
+    - name: Check the question
+      egi.secrets.audit_question:
+        path: "{{ path | default(omit) }}"
+        person: "{{ person | default(omit) }}"
+        policy: "{{ policy | default(omit) }}"
+        changes: "{{ changes | default(omit) }}"
+        refused: "{{ refused | default(omit) }}"
+        tokens: "{{ tokens | default(omit) }}"
+        since: "{{ since | default(omit) }}"
+        before: "{{ before | default(omit) }}"
+        people: "{{ vault_config_operators | default([]) }}"
+      run_once: true
+      register: question
+
+    - name: Look up the audit files
+      ansible.builtin.import_role:
+        name: vault_server
+        tasks_from: declare-audit
+
+    - name: Require an audit file
+      ansible.builtin.assert:
+        that: vault_server_audit_files | length > 0
+        fail_msg: vault_server_audit_devices has no device with a file_path. Search the place that its devices write to.
+        quiet: true
+      run_once: true
+
+    # All audit files of a node have the same entries, so one is enough.
+    - name: Search the audit file and its rotated files
+      egi.secrets.audit_log: "{{ question.search | combine({'file': vault_server_audit_files | first}) }}"
+      register: audit_log
+      failed_when: false  # the answer names nodes that could not be searched
+      ignore_unreachable: true
+
+    - name: Combine the results of all nodes
+      egi.secrets.audit_answer:
+        search: "{{ question.search }}"
+        people: "{{ vault_config_operators | default([]) }}"
+      run_once: true
+      register: answer
+
+    - name: Print the answer
+      ansible.builtin.debug:
+        msg: "{{ answer.screen }}"
+      run_once: true

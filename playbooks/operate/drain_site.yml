@@ -1,0 +1,53 @@
+# Drains a site before maintenance. Runbook: docs/runbooks/drain-site.md
+#
+# What it does   holds the site, so that no name is moved there; waits until the names have left it and their TTL has passed; steps
+#                down if the site's node is active; reports that the site can be stopped
+# What it needs  -e site=<site>; -e for=2h (30m, 1d …), otherwise it is held until it is released; -e why='…' for other operators;
+#                an operator's access token in OIDC_ACCESS_TOKEN, or a VAULT_TOKEN
+# What it refuses  to leave a name without a site that serves, or the cluster without a quorum; to replace another operator's hold
+# When it stops halfway  run it again; this never shortens the hold
+---
+- name: Drain a site
+  hosts: vault
+  gather_facts: false
+  become: true
+  vars:
+    endpoint_failover_site: "{{ site | default('') }}"
+    endpoint_failover_duration: "{{ lookup('ansible.builtin.vars', 'for', default='') }}"
+    endpoint_failover_why: "{{ why | default('maintenance') }}"
+    endpoint_failover_by: "{{ by | default(lookup('ansible.builtin.env', 'USER')) }}"
+  tasks:
+    - name: Hold the lock while the service is changed
+      block:
+        - name: Take the lock
+          ansible.builtin.import_role:
+            name: vault_cluster
+            tasks_from: lock
+
+        - name: Hold the site, and move names and leadership to other sites
+          ansible.builtin.import_role:
+            name: endpoint_failover
+            tasks_from: drain
+
+        - name: Report that the site can be stopped
+          ansible.builtin.debug:
+            msg: >-
+              {{ site }} is drained and can be stopped. No generic name points to it, and {{ endpoint_failover_step_down.leader }} is the
+              active node. The site is held until {{ '%Y-%m-%d %H:%M:%S UTC' | strftime(end, utc=true) if end else 'it is released' }}.
+              After the maintenance run egi.secrets.operate.restore_site -e site={{ site }}.
+          vars:
+            end: "{{ endpoint_failover_hold.hold.until }}"
+          run_once: true
+          when: not ansible_check_mode
+
+        - name: Report what would be done
+          ansible.builtin.debug:
+            msg: "{{ site }} can be drained. Nothing was changed."
+          run_once: true
+          when: ansible_check_mode
+
+      always:
+        - name: Release the lock
+          ansible.builtin.import_role:
+            name: vault_cluster
+            tasks_from: unlock

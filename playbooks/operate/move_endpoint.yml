@@ -1,0 +1,39 @@
+# Moves the generic names to a site. Runbook: docs/runbooks/move-endpoint.md
+#
+# What it does   asks a checker to move each name that has the site among its candidates, with the same checks as an automatic
+#                failover; waits until every DNS server has the new address; sends a request to each name
+# What it needs  -e to=<site>, and -e name=<name> to move only one name; SSH to the nodes; no token and no key
+# What it refuses  a site that is not a candidate, does not serve, or is held
+# When it stops halfway  run it again
+---
+- name: Move the generic names
+  hosts: vault
+  gather_facts: false
+  become: true
+  vars:
+    endpoint_failover_to: "{{ to | default('') }}"
+    endpoint_failover_only: "{{ [name] if name is defined else [] }}"
+    vault_cluster_lock_required: false  # names must also move without a login or an active node
+  tasks:
+    - name: Hold the lock while the service is changed
+      block:
+        - name: Take the lock
+          ansible.builtin.import_role:
+            name: vault_cluster
+            tasks_from: lock
+
+        - name: Read the checkers' reports
+          ansible.builtin.import_role:
+            name: endpoint_failover
+            tasks_from: read-status
+
+        - name: Move the names
+          ansible.builtin.import_role:
+            name: endpoint_failover
+            tasks_from: move
+
+      always:
+        - name: Release the lock
+          ansible.builtin.import_role:
+            name: vault_cluster
+            tasks_from: unlock

@@ -1,0 +1,225 @@
+# Lets the rest of the cluster serve again after most of its members are lost for good. Runbook: docs/runbooks/recover-quorum.md
+#
+# What it does     stops the server of each member that is left; copies its data; makes these members the whole Raft cluster; closes
+#                  their cluster port to the lost hosts; sends your shares
+# What it needs    the lost hosts in the group spare, and named in -e lost=<host>[,<host>]; your PGP key
+# What it refuses  lost hosts that still have their data, or whose server answers; a cluster with an active node
+# If interrupted   run it again. If shares are missing, the next operator runs unseal.yml
+---
+# A play of its own, because the next one would end if a host is unreachable.
+- name: Look for data on the lost hosts
+  hosts: spare
+  gather_facts: false
+  become: true
+  vars:
+    member: "{{ hostvars[groups['vault'] | first] }}"  # the lost hosts are in another group, without its variables
+    product_data_dir: "{{ (member.vault_product | egi.secrets.product_profile).paths.data_dir }}"
+    data_dir: "{{ vault_server_data_dir | default(member.vault_server_data_dir | default(product_data_dir)) }}"
+  tasks:
+    - name: Look for the Raft log
+      ansible.builtin.stat:
+        path: "{{ data_dir }}/raft/raft.db"
+      register: raft_log
+      ignore_unreachable: true
+
+- name: Recover the quorum
+  hosts: vault
+  gather_facts: false
+  become: true
+  any_errors_fatal: true
+  vars:
+    lost_hosts: "{{ lost | default('', true) | split(',') | map('trim') | select | list }}"
+    profile: "{{ vault_product | egi.secrets.product_profile }}"
+    data_dir: "{{ vault_server_data_dir | default(profile.paths.data_dir) }}"
+    copy_dir: "{{ data_dir }}-before-recovery"
+  tasks:
+    - name: Check that the lost hosts are named
+      ansible.builtin.assert:
+        that:
+          - lost_hosts | length > 0
+          - lost_hosts | difference(groups['spare']) | length == 0
+        fail_msg: >-
+          In the inventory, move the lost hosts from the group vault to the group spare. Then name them: -e lost=<host>,<host>. Nothing was
+          changed.
+        quiet: true
+      run_once: true
+
+    - name: Validate the inventory and the TLS files
+      ansible.builtin.include_role:
+        name: vault_server
+        tasks_from: preflight
+
+    - name: Read the state of the server
+      ansible.builtin.include_role:
+        name: vault_server
+        tasks_from: read-state
+
+    - name: Check that this host has the data of a member
+      ansible.builtin.assert:
+        that: vault_server_state.has_raft_data
+        fail_msg: >-
+          {{ inventory_hostname }} has no Raft data. Move it to the group spare. Add it again with egi.secrets.operate.replace_site
+          afterwards. Nothing was changed.
+        quiet: true
+
+    - name: Read the configuration of the server
+      ansible.builtin.slurp:
+        src: "{{ profile.paths.config_dir }}/{{ profile.config_file }}"
+      register: configuration
+
+    - name: Check that all other members are named
+      ansible.builtin.assert:
+        that: unnamed | length == 0
+        fail_msg: >-
+          {{ inventory_hostname }} has further members in its configuration: {{ unnamed | join(', ') }}. If they are lost too, name them in
+          -e lost=. If not, put them into the group vault. Nothing was changed.
+        quiet: true
+      vars:
+        members: "{{ configuration.content | b64decode | regex_findall('leader_api_addr *= *\"([^\"]+)\"') }}"
+        unnamed: "{{ members | difference((groups['vault'] + lost_hosts) | map('extract', hostvars, 'vault_api_address')) }}"
+
+    - name: Check that this node is not active
+      ansible.builtin.assert:
+        that: not active
+        fail_msg: >-
+          {{ inventory_hostname }} is active, so the cluster has a quorum. To replace lost members, run egi.secrets.operate.replace_site.
+          Nothing was changed.
+        quiet: true
+      vars:
+        active: "{{ vault_server_state.server.leader.is_self | default(false) }}"
+
+    - name: Check that the lost hosts were examined
+      ansible.builtin.assert:
+        that: unknown | length == 0
+        fail_msg: >-
+          {{ unknown | join(', ') }} could not be examined, and may have the data of a member. Run this without --limit. If the host answers
+          by SSH, make sudo work there. Nothing was changed.
+        quiet: true
+      run_once: true
+      vars:
+        unreachable: "{{ lost_hosts | map('extract', hostvars) | selectattr('raft_log.unreachable', 'defined') }}"
+        examined: "{{ lost_hosts | map('extract', hostvars) | selectattr('raft_log.stat', 'defined') }}"
+        unknown: "{{ lost_hosts | difference((unreachable + examined) | map(attribute='inventory_hostname')) }}"
+
+    # From this host and from the controller: one of them may be cut off.
+    - name: Look for an answer of the lost servers
+      ansible.builtin.uri: &health
+        url: "https://{{ '[' ~ address ~ ']' if ':' in address else address }}:{{ vault_api_port }}/v1/sys/seal-status"
+        validate_certs: false  # any answer counts
+        timeout: 10
+      vars: &address
+        address: "{{ hostvars[item].vault_connect_address or hostvars[item].vault_node_fqdn }}"
+      loop: "{{ lost_hosts }}"
+      register: answers
+      failed_when: false  # a lost server does not answer
+      check_mode: false
+
+    - name: Look for an answer of the lost servers from the controller
+      ansible.builtin.uri: *health
+      vars: *address
+      loop: "{{ lost_hosts }}"
+      register: answers_here
+      failed_when: false  # a lost server does not answer
+      check_mode: false
+      delegate_to: localhost
+      become: false
+
+    - name: Check that the lost hosts have no data
+      ansible.builtin.assert:
+        that: alive | length == 0
+        fail_msg: >-
+          {{ alive | join(', ') }} can be reached and has the data of a member. A majority may still exist, and it has all writes. Start the
+          servers, put the hosts back into the group vault, and run egi.secrets.operate.unseal. If a host cannot be repaired, switch it
+          off, and run this again. Nothing was changed.
+        quiet: true
+      vars:
+        with_data: >-
+          {{ lost_hosts | map('extract', hostvars) | selectattr('raft_log.stat.exists', 'defined') | selectattr('raft_log.stat.exists')
+             | map(attribute='inventory_hostname') }}
+        answering: >-
+          {{ (answers.results + answers_here.results) | selectattr('json', 'defined') | selectattr('json.initialized')
+             | map(attribute='item') }}
+        alive: "{{ (with_data + answering) | unique }}"
+
+    - name: End here in check mode
+      ansible.builtin.meta: end_play
+      when: ansible_check_mode
+
+    - name: Stop the server
+      ansible.builtin.systemd_service:
+        name: "{{ profile.unit }}"
+        state: stopped
+
+    # The server removes this file when it has read it.
+    - name: Look for an interrupted recovery
+      ansible.builtin.stat:
+        path: "{{ data_dir }}/raft/peers.json"
+      register: peers
+
+    - name: Copy the data, which may be the last copy
+      when: not peers.stat.exists
+      block:
+        - name: Remove the copy of an earlier recovery
+          ansible.builtin.file:
+            path: "{{ copy_dir }}"
+            state: absent
+
+        - name: Create the directory for the copy
+          ansible.builtin.file:
+            path: "{{ copy_dir }}"
+            state: directory
+            owner: root
+            group: root
+            mode: "0700"
+
+        - name: Copy the data
+          ansible.builtin.copy:
+            src: "{{ data_dir }}/"
+            dest: "{{ copy_dir }}/"
+            remote_src: true
+            mode: preserve
+
+    - name: Write the list of members
+      ansible.builtin.copy:
+        content: |
+          [
+          {% for host in groups['vault'] | map('extract', hostvars) %}
+            {
+              "id": "{{ host.vault_node_id }}",
+              "address": "{{ host.vault_cluster_address | urlsplit('netloc') }}",
+              "non_voter": false
+            }{{ '' if loop.last else ',' }}
+          {% endfor %}
+          ]
+        dest: "{{ data_dir }}/raft/peers.json"
+        owner: "{{ profile.user }}"
+        group: "{{ profile.user }}"
+        mode: "0600"
+
+    # Also closes the cluster port to the lost hosts: with their old disks, they would outvote this one.
+    - name: Configure and start the server
+      ansible.builtin.include_role:
+        name: vault_server
+
+# Before the cluster is active, so that a repeated run does this too. The node that is left may be behind the backups.
+- name: Tell the hosts that store backups
+  hosts: vault:backup
+  gather_facts: false
+  become: true
+  tasks:
+    - name: Record that the Raft log begins anew
+      ansible.builtin.import_role:
+        name: backup
+        tasks_from: record-restore
+
+- name: Unseal the cluster
+  hosts: vault
+  gather_facts: false
+  become: true
+  any_errors_fatal: true
+  tasks:
+    - name: Submit shares to sealed nodes
+      ansible.builtin.include_role:
+        name: vault_cluster
+        tasks_from: unseal
+      when: not ansible_check_mode

@@ -1,0 +1,20 @@
+# Opens the newest backup with the operators' key shares, to show that it can be restored. Runbook: docs/runbooks/rehearse-restore.md
+#
+# What it does     restores the backup to a temporary server on a node, without tokens and without users' secrets; sends your shares.
+#                  With enough shares it reads the data, ends the server and records the date for show-status
+# What it needs    your PGP key (GNUPGHOME, agent, smart card); SSH to the nodes; a threshold of operators within a day
+# If interrupted   run it again
+---
+- name: Rehearse a restore
+  hosts: vault
+  gather_facts: false
+  become: true
+  tasks:
+    - name: Open a backup with the operators' shares
+      ansible.builtin.import_role:
+        name: backup
+        tasks_from: open
+      vars:
+        backup_folder: ""
+        backup_before: ""
+        backup_playbook: egi.secrets.operate.rehearse_restore

@@ -1,0 +1,112 @@
+# Makes the Raft members match the inventory: after a host was lost or moved, or to add or remove one.
+# Runbook: docs/runbooks/replace-site.md
+#
+# What it does   prints the plan; takes a snapshot and tests it; removes dead members; adds missing hosts, one at a time, until each
+#                is a voter that has caught up; removes running members last, and stops and disables their servers
+# What it needs  the new inventory; -e remove=<node>[,<node>] for each member to remove; an operator's access token in
+#                OIDC_ACCESS_TOKEN, or a VAULT_TOKEN; your PGP key (GNUPGHOME, agent, smart card). -e wipe=true also
+#                deletes the server's data, TLS files and unseal bundles on removed hosts. --check only prints the plan
+# What it refuses  a removal that costs the quorum; the removal of a running member if the rest could not lose another one. While a
+#                member is unhealthy, it only removes dead ones. A member that is in the group vault and has its data stays
+# When it stops halfway  the cluster is still running. Run it again with the same options. If shares of other operators are missing,
+#                it ends without an error and says who must continue
+---
+# The play below ends if a host is unreachable, so this one finds the reachable hosts.
+- name: Find the hosts that can be reached
+  hosts: vault
+  gather_facts: false
+  become: true
+  tasks:
+    - name: Read the state of the hosts
+      ansible.builtin.include_role:
+        name: vault_server
+        tasks_from: read-state
+        apply: { ignore_unreachable: true }
+
+    - name: Group the hosts that can be reached
+      ansible.builtin.group_by:
+        key: reached
+      changed_when: false
+      when: vault_server_state is defined
+
+    - name: Check that at least one host can be reached
+      ansible.builtin.assert:
+        that: groups['reached'] | default([]) | length > 0
+        fail_msg: No host of the group vault can be reached by SSH. Nothing was changed.
+        quiet: true
+      run_once: true
+
+- name: Make the Raft members match the inventory
+  hosts: vault:&reached
+  gather_facts: false
+  become: true
+  any_errors_fatal: true
+  vars:
+    membership_remove: "{{ remove | default('', true) | split(',') | map('trim') | select | list }}"
+    membership_wipe: "{{ wipe | default(false) | bool }}"
+    membership_leaving: >-
+      {{ groups['all'] | difference(groups['vault']) | map('extract', hostvars) | selectattr('vault_api_address', 'defined')
+         | selectattr('vault_node_id', 'in', membership_remove) | map(attribute='inventory_hostname') }}
+    vault_cluster_hosts: "{{ groups['vault'] + membership_leaving }}"  # a member that leaves may be the active node
+  tasks:
+    - name: Compare the members of Raft with the inventory, and print the plan
+      ansible.builtin.import_role:
+        name: membership
+        tasks_from: preflight
+
+    - name: End here in check mode
+      ansible.builtin.meta: end_play
+      when: ansible_check_mode
+
+    - name: Hold the lock while the service is changed
+      block:
+        - name: Take the lock
+          ansible.builtin.import_role:
+            name: vault_cluster
+            tasks_from: lock
+
+        - name: Plan again under the lock, and stop servers that an earlier run removed
+          ansible.builtin.import_role:
+            name: membership
+            tasks_from: prepare
+
+        - name: Take a snapshot before a member is removed
+          ansible.builtin.include_role:
+            name: membership
+            tasks_from: snapshot
+          when: membership_plan.removals | length > 0
+
+        - name: Make one change after the other
+          ansible.builtin.include_role:
+            name: membership
+            tasks_from: change
+          loop: "{{ membership_plan.changes }}"
+          loop_control: { loop_var: membership_change }
+
+        - name: Verify the members, and close their firewalls to all other hosts
+          ansible.builtin.import_role:
+            name: membership
+            tasks_from: verify
+
+        - name: Release removed sites
+          ansible.builtin.include_role:
+            name: endpoint_failover
+            tasks_from: release-unknown-sites
+          when: endpoint_failover_names | default([]) | length > 0
+
+        - name: Print the result and the next step
+          ansible.builtin.debug:
+            msg: >-
+              The members of Raft are {{ membership_plan.peers | sort | join(', ') }}. All are healthy voters that have caught up.
+              {{ 'Not a member yet: ' ~ missing | join(', ') ~ '. Make the host reachable by SSH, then run
+              egi.secrets.operate.replace_site again with the same options.' if missing | length > 0 else
+              'Next, run egi.secrets.site. It gives the services and the failover checkers the new list of nodes.' }}
+          vars:
+            missing: "{{ groups['vault'] | map('extract', hostvars, 'vault_node_id') | difference(membership_plan.peers) }}"
+          run_once: true
+
+      always:
+        - name: Release the lock
+          ansible.builtin.import_role:
+            name: vault_cluster
+            tasks_from: unlock

@@ -1,0 +1,201 @@
+# Restores the service from a backup to new hosts, after all sites were lost. Runbook: docs/runbooks/restore-cluster.md
+#
+# What it does     decrypts the backup on this controller; says from when the data is; restores it on the first node; installs the
+#                  others; sends your shares of that time. All tokens end, since revoked ones would be valid again
+# What it needs    -e backup=<file on this controller>; your PGP key; new hosts in the group vault
+# What it refuses  hosts with Raft data; a backup of a newer version than vault_version
+# If interrupted   run it again with the same backup. If shares are missing, the next operator runs unseal.yml
+---
+- name: Restore the cluster from a backup
+  hosts: vault
+  gather_facts: false
+  become: true
+  any_errors_fatal: true
+  vars:
+    first_node: "{{ groups['vault'] | first }}"
+    opened_directory: "{{ vault_cluster_bundle_file | dirname }}/restore"
+    profile: "{{ vault_product | egi.secrets.product_profile }}"
+    # The mark is there until the end of the playbook, the copied snapshot only until it is restored.
+    mark: "{{ profile.paths.config_dir }}/restore-in-progress"
+    copied_snapshot: "{{ profile.paths.config_dir }}/restore.snap"
+    interrupted: "{{ found.results[0].stat.exists }}"
+    restored: "{{ interrupted and not found.results[1].stat.exists }}"
+  tasks:
+    - name: Check that a backup is given
+      ansible.builtin.assert:
+        that: backup is defined
+        fail_msg: "No backup is given. Copy one to this controller, and add -e backup=<file>. Nothing was changed."
+        quiet: true
+      run_once: true
+
+    - name: Validate the inventory and the TLS files
+      ansible.builtin.include_role:
+        name: vault_server
+        tasks_from: preflight
+
+    - name: Read the state of the hosts
+      ansible.builtin.include_role:
+        name: vault_server
+        tasks_from: read-state
+
+    - name: Look for an interrupted restore on the first node
+      ansible.builtin.stat:
+        path: "{{ item }}"
+      loop: ["{{ mark }}", "{{ copied_snapshot }}"]
+      delegate_to: "{{ first_node }}"
+      run_once: true
+      register: found
+
+    - name: Check that no host has Raft data
+      ansible.builtin.assert:
+        that: not vault_server_state.has_raft_data or restored or (interrupted and inventory_hostname == first_node)
+        fail_msg: >-
+          {{ inventory_hostname }} has Raft data, which a restore would replace. If it is the cluster's newest data, do not use a backup:
+          run egi.secrets.operate.recover_quorum. Otherwise stop its server and empty
+          {{ vault_server_data_dir | default(profile.paths.data_dir) }}. Nothing was changed.
+        quiet: true
+
+    - name: End here in check mode
+      ansible.builtin.meta: end_play
+      when: ansible_check_mode
+
+    - name: Restore the backup
+      block:
+        - name: Decrypt the backup
+          egi.secrets.open_backup:
+            backup: "{{ backup }}"
+            bundle_id: "{{ bundle_id | default('') }}"
+            directory: "{{ opened_directory }}"
+          run_once: true
+          register: opened
+
+        - name: Check that the inventory's release can read the data
+          ansible.builtin.assert:
+            that: vault_version is version(opened.version, '>=')
+            fail_msg: >-
+              The backup is of version {{ opened.version }}, and vault_version is {{ vault_version }}, which is older. Set vault_version to
+              {{ opened.version }} or newer, and run this again. Nothing was changed.
+            quiet: true
+          run_once: true
+
+        - name: Print the age of the data
+          ansible.builtin.debug:
+            msg: >-
+              The backup was taken on {{ opened.taken }} UTC by {{ opened.sender }}. Changes after that are lost. All tokens and lockers
+              end: users log in again, and create new lockers.
+          run_once: true
+
+        - name: Use the unseal bundle of the backup
+          ansible.builtin.copy:
+            src: "{{ opened_directory }}/unseal-bundle.json"
+            dest: "{{ vault_cluster_bundle_file }}"
+            mode: "0600"
+            backup: true  # the present one may be of a later rekey
+          delegate_to: localhost
+          run_once: true
+          become: false
+
+        # Otherwise servers that site.yml has started would join before the snapshot is restored.
+        - name: Stop all servers, and remove what an interrupted restore left
+          ansible.builtin.include_role:
+            name: vault_server
+            tasks_from: retire
+          vars:
+            vault_server_wipe: "{{ interrupted }}"
+          when: not restored
+
+        # The others must not join before the snapshot is restored.
+        - name: Install the first node
+          ansible.builtin.include_role:
+            name: vault_server
+          when: inventory_hostname == first_node
+
+        - name: Restore the snapshot on the first node
+          when: inventory_hostname == first_node and not restored
+          block:
+            - name: Copy the snapshot to the node
+              ansible.builtin.copy:
+                src: "{{ opened.snapshot }}"
+                dest: "{{ copied_snapshot }}"
+                owner: root
+                group: root
+                mode: "0600"
+
+            - name: Mark the restore as in progress
+              ansible.builtin.copy:
+                content: ""
+                dest: "{{ mark }}"
+                owner: root
+                group: root
+                mode: "0600"
+
+            - name: Restore the snapshot
+              egi.secrets.restore_snapshot:
+                socket: "{{ profile.paths.socket }}"
+                data_dir: "{{ vault_server_data_dir | default(profile.paths.data_dir) }}"
+                snapshot: "{{ copied_snapshot }}"
+
+            - name: Restart the server with the restored data
+              ansible.builtin.systemd_service:
+                name: "{{ profile.unit }}"
+                state: restarted
+
+            - name: Remove the copy of the snapshot
+              ansible.builtin.file:
+                path: "{{ copied_snapshot }}"
+                state: absent
+
+        - name: Install the other nodes
+          ansible.builtin.include_role:
+            name: vault_server
+          when: inventory_hostname != first_node
+
+        - name: Write the older unseal bundles to the nodes
+          ansible.builtin.copy:
+            src: "{{ item.value }}"
+            dest: "{{ profile.paths.config_dir }}/{{ item.key }}"
+            owner: root
+            group: root
+            mode: "0600"
+          loop: "{{ opened.bundles | dict2items | rejectattr('key', 'eq', 'unseal-bundle.json') }}"
+      always:
+        - name: Remove the opened backup from this controller
+          ansible.builtin.file:
+            path: "{{ opened_directory }}"
+            state: absent
+          delegate_to: localhost
+          run_once: true
+          become: false
+
+    - name: Unseal the cluster, and let the other nodes join
+      ansible.builtin.include_role:
+        name: vault_cluster
+
+- name: Tell the hosts that store backups
+  hosts: vault:backup
+  gather_facts: false
+  become: true
+  tasks:
+    - name: Record that the Raft log begins anew
+      ansible.builtin.import_role:
+        name: backup
+        tasks_from: record-restore
+
+- name: End the restore
+  hosts: vault
+  gather_facts: false
+  become: true
+  tasks:
+    - name: Remove the mark of the restore
+      ansible.builtin.file:
+        path: "{{ (vault_product | egi.secrets.product_profile).paths.config_dir }}/restore-in-progress"
+        state: absent
+      when: inventory_hostname == groups['vault'] | first
+
+    - name: Say what is next
+      ansible.builtin.debug:
+        msg: >-
+          The data is restored. Next, operators run egi.secrets.operate.unseal until all nodes are unsealed, some of them twice. Then run
+          egi.secrets.site with an access token. Before that, there are no new backups, and the generic names do not move.
+      run_once: true
+      when: not ansible_check_mode

@@ -1,0 +1,39 @@
+# Releases a drained site. Runbook: docs/runbooks/restore-site.md
+#
+# What it does   waits until the other sites see the site serve, checks that its node has caught up, and releases it; names stay
+#                where they are
+# What it needs  -e site=<site>; an operator's access token in OIDC_ACCESS_TOKEN, or a VAULT_TOKEN
+# What it refuses  a site that does not serve or lags behind; a site that was removed from the inventory is released without checks
+# When it stops halfway  run it again
+---
+- name: Release a drained site
+  hosts: vault
+  gather_facts: false
+  become: true
+  vars:
+    endpoint_failover_site: "{{ site | default('') }}"
+  tasks:
+    - name: Hold the lock while the service is changed
+      block:
+        - name: Take the lock
+          ansible.builtin.import_role:
+            name: vault_cluster
+            tasks_from: lock
+
+        - name: Wait until the site serves, and release it
+          ansible.builtin.import_role:
+            name: endpoint_failover
+            tasks_from: restore
+
+        - name: Report that the site is released
+          ansible.builtin.debug:
+            msg: >-
+              {{ site }} {{ 'would be' if ansible_check_mode else 'is' }} released. Names stay where they are while that site serves. To
+              move them, run egi.secrets.operate.move_endpoint.
+          run_once: true
+
+      always:
+        - name: Release the lock
+          ansible.builtin.import_role:
+            name: vault_cluster
+            tasks_from: unlock

@@ -1,0 +1,32 @@
+# Revokes the first root token. Runbook: docs/runbooks/revoke-root.md
+#
+# What it does   decrypts the first root token in memory, revokes it, verifies that the server refuses it, and records this in every
+#                copy of the unseal bundle
+# What it needs  the PGP key of the operator in vault_cluster_root_token_operator; an active node
+# What it refuses  keyrings that cannot decrypt the token
+# When it stops halfway  run it again
+---
+- name: Revoke the first root token
+  hosts: vault
+  gather_facts: false
+  become: true
+  vars:
+    vault_cluster_lock_required: false  # must work without a login
+  tasks:
+    - name: Hold the lock while the service is changed
+      block:
+        - name: Take the lock
+          ansible.builtin.import_role:
+            name: vault_cluster
+            tasks_from: lock
+
+        - name: Revoke the first root token, and record this in each unseal bundle
+          ansible.builtin.import_role:
+            name: vault_cluster
+            tasks_from: revoke-root
+
+      always:
+        - name: Release the lock
+          ansible.builtin.import_role:
+            name: vault_cluster
+            tasks_from: unlock

@@ -1,0 +1,29 @@
+# Encrypts new data with a new key. Runbook: docs/runbooks/rotate-encryption-key.md
+#
+# What it does   adds a key to the keyring that encrypts the stored data; shows the previous and the new key, and when the server
+#                rotates the key automatically. Stored data stays readable, no share changes, and no node is sealed
+# What it needs  an operator's access token in OIDC_ACCESS_TOKEN, or a VAULT_TOKEN; an active node
+# What it refuses  nothing. Each run adds a key
+# When it stops halfway  run it again, or leave it. One more key does no harm
+---
+- name: Rotate the encryption key
+  hosts: vault
+  gather_facts: false
+  tasks:
+    - name: Hold the lock while the service is changed
+      block:
+        - name: Take the lock
+          ansible.builtin.import_role:
+            name: vault_cluster
+            tasks_from: lock
+
+        - name: Rotate the encryption key
+          ansible.builtin.import_role:
+            name: vault_cluster
+            tasks_from: rotate-encryption-key
+
+      always:
+        - name: Release the lock
+          ansible.builtin.import_role:
+            name: vault_cluster
+            tasks_from: unlock

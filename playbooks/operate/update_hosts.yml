@@ -1,0 +1,73 @@
+# Installs Debian's updates on the nodes and reboots them, one after the other. Runbook: docs/runbooks/update-hosts.md
+#
+# What it does     drains, updates, reboots and unseals each host that has updates or needs a reboot, standbys first. It also
+#                  applies what upgrade-cluster.yml would: a new vault_version or configuration of the inventory
+# What it needs    all members; an operator's access token in OIDC_ACCESS_TOKEN, or a VAULT_TOKEN; your PGP key
+# What it refuses  a reboot while the cluster cannot lose a node, or while another operator has drained a site
+# If interrupted   run it again. It finishes the host in progress and continues. If shares of other operators are missing, it ends
+#                  without an error and says who must continue
+---
+- name: Install Debian's updates, and reboot the hosts
+  hosts: vault
+  gather_facts: false
+  become: true
+  any_errors_fatal: true
+  vars:
+    rolling_restart_playbook: egi.secrets.operate.update_hosts  # for messages
+  tasks:
+    - name: Check members, versions and free disk space
+      ansible.builtin.import_role:
+        name: rolling_restart
+        tasks_from: preflight
+
+    - name: Hold the lock while the service is changed
+      block:
+        - name: Take the lock
+          ansible.builtin.import_role:
+            name: vault_cluster
+            tasks_from: lock
+
+        - name: Install the server's release and configuration, and finish the node of an interrupted run
+          ansible.builtin.import_role:
+            name: rolling_restart
+            tasks_from: prepare
+
+        - name: Download the lists of Debian packages
+          ansible.builtin.apt:
+            update_cache: true
+          changed_when: false
+          check_mode: false
+
+        - name: Find the hosts that have updates or need a reboot
+          ansible.builtin.import_role:
+            name: rolling_restart
+            tasks_from: read-updates
+
+        - name: Take a snapshot and test it
+          ansible.builtin.import_role:
+            name: rolling_restart
+            tasks_from: snapshot
+
+        - name: Decide on the order of the hosts, standbys first
+          ansible.builtin.import_role:
+            name: rolling_restart
+            tasks_from: plan
+
+        - name: For one host after the other - drain, update, reboot, unseal, wait until healthy
+          ansible.builtin.include_role:
+            name: rolling_restart
+            tasks_from: update-host
+          loop: "{{ rolling_restart_plan.order }}"
+          loop_control: { loop_var: rolling_restart_node, index_var: rolling_restart_turn }
+          when: not ansible_check_mode
+
+        - name: Verify the cluster
+          ansible.builtin.import_role:
+            name: rolling_restart
+            tasks_from: verify
+
+      always:
+        - name: Release the lock
+          ansible.builtin.import_role:
+            name: vault_cluster
+            tasks_from: unlock
