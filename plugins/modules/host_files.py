@@ -16,6 +16,7 @@ short_description: Write directories, files and links in one task
 description:
   - Validates all new contents before it replaces any path. Each path is replaced by a rename, with its new owner and mode.
   - Does not follow symbolic links that a user other than root created.
+  - Sends O(files[].secret_content) only through a pipe. It turns pipelining on, and fails if that is not possible.
 options:
   files:
     description: The paths. A directory comes before the paths in it.

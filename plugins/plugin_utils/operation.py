@@ -18,7 +18,6 @@ from collections.abc import Iterable, Iterator, Mapping
 from types import FrameType
 from typing import Any
 
-from ansible import constants as C  # noqa: N812 - as in Ansible itself
 from ansible.errors import AnsibleActionFail
 from ansible.module_utils.common.arg_spec import ArgumentSpecValidator
 from ansible.module_utils.common.parameters import remove_values
@@ -27,6 +26,7 @@ from ansible.plugins.action import ActionBase
 from ansible.utils.display import Display
 
 from ansible_collections.egi.secrets.plugins.module_utils.errors import CeremonyError, SecretsError
+from ansible_collections.egi.secrets.plugins.plugin_utils import pipelining
 
 # The inventory variable that an option takes its value from, where the task does not set it.
 VARIABLES = {
@@ -132,15 +132,8 @@ class Operation(ActionBase):
         Raises:
             CeremonyError: Ansible would write them to a file.
         """
-        if secret and C.config.get_config_value("DEFAULT_DEBUG"):
-            raise CeremonyError(
-                "No share was sent: with ANSIBLE_DEBUG Ansible would print it. Unset it, and run this again."
-            )
-        if secret and not self._is_pipelining_enabled("new"):
-            raise CeremonyError(
-                "No share was sent: without SSH pipelining Ansible would write it to a file on the node. Turn pipelining on "
-                "(ansible.cfg, ANSIBLE_PIPELINING), unset ANSIBLE_KEEP_REMOTE_FILES, and run this again."
-            )
+        if secret and (problem := pipelining.turn_on(self._connection)):
+            raise CeremonyError(f"No share was sent: {problem}")
         result: dict[str, Any] = self._execute_module(module, dict(options), task_vars=self.variables)
         result.pop("exception", None)  # an object of Ansible's own; `msg` has the reason
         return result

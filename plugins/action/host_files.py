@@ -1,0 +1,24 @@
+"""Run the module host_files so that no secret is written to Ansible's temporary files."""
+
+from __future__ import annotations
+
+from collections.abc import Mapping
+from typing import Any
+
+from ansible.plugins.action import ActionBase
+
+from ansible_collections.egi.secrets.plugins.plugin_utils import pipelining
+
+
+class ActionModule(ActionBase):
+    """See plugins/modules/host_files.py."""
+
+    def run(self, tmp: str | None = None, task_vars: dict[str, Any] | None = None) -> dict[str, Any]:
+        """Run the task."""
+        result: dict[str, Any] = super().run(tmp, task_vars)
+        files = self._task.args.get("files")
+        # The module also accepts JSON text in place of a list or an entry.
+        if not isinstance(files, list) or any(not isinstance(file, Mapping) or "secret_content" in file for file in files):
+            pipelining.require(self._connection)
+        result |= self._execute_module(task_vars=task_vars)
+        return result

@@ -1,0 +1,23 @@
+"""Run a module that has a secret in its options."""
+
+from __future__ import annotations
+
+from typing import Any
+
+from ansible.plugins.action import ActionBase
+
+from ansible_collections.egi.secrets.plugins.plugin_utils import pipelining
+
+
+class ActionModule(ActionBase):
+    """See plugins/modules/pipelined.py."""
+
+    def run(self, tmp: str | None = None, task_vars: dict[str, Any] | None = None) -> dict[str, Any]:
+        """Run the task."""
+        result: dict[str, Any] = super().run(tmp, task_vars)
+        _, given = self.validate_argument_spec(
+            {"module": {"type": "str", "required": True}, "options": {"type": "dict", "required": True}}
+        )
+        pipelining.require(self._connection)
+        result |= self._execute_module(given["module"], dict(given["options"]), task_vars=task_vars)
+        return result

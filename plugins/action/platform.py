@@ -1,0 +1,27 @@
+"""Run the module platform, and name what is supported if it fails or cannot run."""
+
+from __future__ import annotations
+
+from typing import Any
+
+from ansible.plugins.action import ActionBase
+
+SUPPORTED = (
+    "Supported: Debian 12 or later. Other distributions need apt, systemd and Python 3.11 or later; "
+    "ansible_python_interpreter selects the Python."
+)
+
+
+class ActionModule(ActionBase):
+    """See plugins/modules/platform.py."""
+
+    def run(self, tmp: str | None = None, task_vars: dict[str, Any] | None = None) -> dict[str, Any]:
+        """Run the task."""
+        result: dict[str, Any] = super().run(tmp, task_vars)
+        result |= self._execute_module(task_vars=task_vars)
+        if result.get("failed"):
+            host = self._task.delegate_to or (task_vars or {})["inventory_hostname"]
+            reason = f"{result.get('msg', '')} {result.get('module_stderr', '')}".strip()
+            problem = f"has {' and '.join(result['problems'])}." if "problems" in result else f"cannot be checked: {reason}"
+            return {"failed": True, "msg": f"{host} {problem} {SUPPORTED}"}
+        return result

@@ -1,0 +1,25 @@
+"""Print text that has several lines."""
+
+from __future__ import annotations
+
+from typing import Any
+
+from ansible.plugins.action import ActionBase
+from ansible.utils.display import Display
+
+
+class ActionModule(ActionBase):
+    """See plugins/modules/show.py."""
+
+    _requires_connection = False
+
+    def run(self, tmp: str | None = None, task_vars: dict[str, Any] | None = None) -> dict[str, Any]:
+        """Run the task."""
+        result: dict[str, Any] = super().run(tmp, task_vars)
+        _, given = self.validate_argument_spec({"msg": {"type": "raw", "required": True}})
+        message = given["msg"]
+        text = "\n".join(map(str, message)) if isinstance(message, list) else str(message)
+        if text and not self._task.no_log:
+            # An audit log has text from any client, which must not control the operator's terminal.
+            Display().display("".join(each if each.isprintable() or each == "\n" else ascii(each)[1:-1] for each in text))
+        return result | {"changed": False, "msg": message}

@@ -1,0 +1,32 @@
+# Copyright: EGI Foundation and contributors
+# SPDX-License-Identifier: Apache-2.0
+"""Documentation of the action in plugins/action."""
+
+from __future__ import annotations
+
+DOCUMENTATION = r"""
+module: pipelined
+short_description: Run a module that has a secret in its options
+description:
+  - Turns pipelining on for this task, so that Ansible writes the options to no file. Fails before anything is sent if that
+    is not possible.
+  - The result, check mode and diff are those of the module.
+options:
+  module:
+    description: Full name of a module that works without an action plugin. So not C(copy) or C(template).
+    type: str
+    required: true
+  options: {description: Options of the module., type: dict, required: true}
+notes: [To write a secret to a file use M(egi.secrets.host_files).]
+author: EGI Cloud secret management
+"""
+
+EXAMPLES = r"""
+- name: Copy a zone
+  egi.secrets.pipelined:
+    module: ansible.builtin.command
+    options:
+      argv: [dig, -k, /dev/stdin, example.org, AXFR]
+      stdin: "{{ tsig_key }}"
+  no_log: true
+"""

@@ -1,0 +1,88 @@
+#!/usr/bin/python
+# Copyright: EGI Foundation and contributors
+# SPDX-License-Identifier: Apache-2.0
+"""Check that a host is supported.
+
+This file must run on every Python that Ansible supports on hosts (3.8), so it imports nothing from this collection.
+"""
+
+from __future__ import annotations
+
+import os
+import sys
+from pathlib import Path
+
+from ansible.module_utils.basic import AnsibleModule
+from ansible.module_utils.common.sys_info import get_distribution
+
+DOCUMENTATION = r"""
+---
+module: platform
+short_description: Check that a host is supported
+description:
+  - Fails for a host without Python 3.11, apt or systemd, and warns if its distribution is not Debian. Changes nothing.
+options:
+  requires:
+    description: What the host needs besides Python. If it needs nothing, every distribution is accepted.
+    type: list
+    elements: str
+    choices: [apt, systemd]
+    default: [apt, systemd]
+attributes:
+  check_mode: {support: full}
+  diff_mode: {support: none}
+author: EGI Cloud secret management
+"""
+
+EXAMPLES = r"""
+- name: Check that the host is supported
+  egi.secrets.platform:
+  any_errors_fatal: true
+"""
+
+RETURN = r"""
+ansible_facts:
+  description: Facts about the host.
+  returned: success
+  type: dict
+  contains:
+    egi_secrets_python: {description: "Ansible's interpreter, for the programs that the roles install.", type: str}
+    egi_secrets_architecture: {description: "Machine type, such as x86_64.", type: str}
+"""
+
+OLDEST_PYTHON = (3, 11)
+SYSTEM_PYTHON = Path("/usr/bin/python3")
+
+
+def interpreter() -> str:
+    """Return the path of this Python.
+
+    Ansible discovers /usr/bin/python3.11, which an upgrade of the distribution removes. /usr/bin/python3 stays.
+    """
+    own = Path(sys.executable)
+    same = sys.prefix == sys.base_prefix and SYSTEM_PYTHON.exists() and SYSTEM_PYTHON.samefile(own)
+    return str(SYSTEM_PYTHON if same else own)
+
+
+def main() -> None:
+    both = ["apt", "systemd"]
+    module = AnsibleModule(
+        argument_spec={"requires": {"type": "list", "elements": "str", "choices": both, "default": both}},
+        supports_check_mode=True,
+    )
+    # sd_booted(3) tests this directory too.
+    present = {"apt": bool(module.get_bin_path("apt-get")), "systemd": Path("/run/systemd/system").is_dir()}
+    problems = [f"no {name}" for name in module.params["requires"] if not present[name]]
+    if sys.version_info < OLDEST_PYTHON:
+        problems.append(f"Python {sys.version_info[0]}.{sys.version_info[1]} ({sys.executable})")
+    if problems:
+        module.fail_json(msg="This host is not supported.", problems=problems)
+    if module.params["requires"] and get_distribution() != "Debian":
+        module.warn(f"{os.uname().nodename} runs {get_distribution()}. This collection is tested only on Debian.")
+    module.exit_json(
+        changed=False, ansible_facts={"egi_secrets_python": interpreter(), "egi_secrets_architecture": os.uname().machine}
+    )
+
+
+if __name__ == "__main__":
+    main()

@@ -1,0 +1,42 @@
+"""Sends a module that has a secret in its arguments through a pipe.
+
+Without pipelining, Ansible writes a module with its arguments to a file on the controller and on the host. It is off by
+default, so an action that sends a secret turns it on for its own task.
+"""
+
+from __future__ import annotations
+
+import contextlib
+
+from ansible import constants as C  # noqa: N812 - as in Ansible itself
+from ansible.errors import AnsibleActionFail, AnsibleError
+from ansible.plugins.connection import ConnectionBase
+from ansible.utils.display import Display
+
+
+def turn_on(connection: ConnectionBase) -> str:
+    """Turn pipelining on. Return why a secret must not be sent all the same, or an empty string."""
+    if C.config.get_config_value("DEFAULT_DEBUG"):
+        return "with ANSIBLE_DEBUG Ansible would print it. Unset it, and run this again."
+    with contextlib.suppress(AnsibleError, KeyError):  # a type of connection without this option
+        connection.set_option("pipelining", True)
+    if connection.is_pipelining_enabled():
+        return ""
+    return (
+        "without SSH pipelining Ansible would write it to a file on the host. Pipelining is not possible with "
+        "ANSIBLE_KEEP_REMOTE_FILES, with the become method su, or with -t in the arguments of ssh. Change that, and run "
+        "this again."
+    )
+
+
+def require(connection: ConnectionBase) -> None:
+    """Turn pipelining on.
+
+    Raises:
+        AnsibleActionFail: a secret must not be sent.
+    """
+    problem = turn_on(connection)
+    if problem:
+        sentence = f"No secret was sent: {problem}"
+        Display().warning(sentence)  # no_log hides the message of a failed task
+        raise AnsibleActionFail(sentence)

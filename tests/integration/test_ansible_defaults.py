@@ -1,0 +1,96 @@
+"""Safety and results do not depend on this repository's ansible.cfg."""
+
+from __future__ import annotations
+
+import getpass
+import grp
+import json
+import os
+import subprocess
+import sys
+from pathlib import Path
+from typing import Any
+
+import pytest
+
+ROOT = Path(__file__).resolve().parents[2]
+SECRET = "a-secret-of-this-test"
+
+
+def play(folder: Path, tasks: list[dict[str, Any]], *arguments: str, **settings: str) -> str:
+    """Run tasks on this machine with Ansible's default settings, and return the output."""
+    (folder / "play.yml").write_text(json.dumps([{"hosts": "localhost", "gather_facts": False, "tasks": tasks}]))
+    (folder / "empty.cfg").touch()
+    environment = {name: value for name, value in os.environ.items() if not name.startswith("ANSIBLE_")} | {
+        "ANSIBLE_CONFIG": str(folder / "empty.cfg"),
+        "ANSIBLE_COLLECTIONS_PATH": str(ROOT / "collections"),
+        "ANSIBLE_HOME": str(folder / "ansible"),
+        "ANSIBLE_REMOTE_TMP": str(folder / "ansible/remote"),
+    }
+    command = [str(Path(sys.executable).with_name("ansible-playbook")), "play.yml", *arguments]
+    return subprocess.run(
+        command, env=environment | settings, cwd=folder, stdout=subprocess.PIPE, stderr=subprocess.STDOUT, text=True,
+        check=False,
+    ).stdout  # fmt: skip
+
+
+def senders(folder: Path) -> list[dict[str, Any]]:
+    """Return a task of each kind that sends a secret. While it runs, it lists the files of Ansible that contain it."""
+    search = f'grep -rlF -f "$0" {folder}/ansible >> {folder}/found; true'
+    file = {"path": f"{folder}/key", "secret_content": SECRET, "validate": [["sh", "-c", search, "%s"]]}
+    file |= {"owner": getpass.getuser(), "group": grp.getgrgid(os.getgid()).gr_name}
+    command = {"argv": ["sh", "-c", f'cat > "$0"; {search}', f"{folder}/input"], "stdin": SECRET}
+    return [
+        {"egi.secrets.host_files": {"files": [file]}, "no_log": True},
+        {"egi.secrets.pipelined": {"module": "ansible.builtin.command", "options": command}, "no_log": True},
+    ]
+
+
+def test_no_secret_is_in_a_temporary_file_even_if_pipelining_is_turned_off(tmp_path: Path) -> None:
+    output = play(tmp_path, senders(tmp_path), "-e", "ansible_pipelining=false")
+
+    assert [(tmp_path / name).read_text().strip() for name in ("key", "input", "found")] == [SECRET, SECRET, ""], output
+
+
+@pytest.mark.parametrize("setting", ["ANSIBLE_KEEP_REMOTE_FILES", pytest.param("ANSIBLE_DEBUG", marks=pytest.mark.long)])
+def test_no_secret_is_sent_if_ansible_would_keep_it(tmp_path: Path, setting: str) -> None:
+    output = play(tmp_path, [task | {"ignore_errors": True} for task in senders(tmp_path)], **{setting: "1"})
+
+    assert "No secret was sent" in output
+    assert "ignored=2" in output
+    assert not (tmp_path / "found").exists()
+    assert [file for file in (tmp_path / "ansible").rglob("*") if file.is_file() and SECRET in file.read_text()] == []
+
+
+def test_lines_are_shown_as_lines_without_control_characters(tmp_path: Path) -> None:
+    tasks: list[dict[str, Any]] = [
+        {"egi.secrets.show": {"msg": 'node  "a"\n  active \x1b[2J'}},
+        {"egi.secrets.show": {"msg": ["one", "two"]}},
+        {"egi.secrets.show": {"msg": SECRET}, "no_log": True},
+    ]
+    output = play(tmp_path, tasks)
+
+    assert '\nnode  "a"\n  active \\x1b[2J\n' in output
+    assert "\none\ntwo\n" in output
+    assert SECRET not in output
+
+
+def test_a_host_without_python_is_told_what_is_supported(tmp_path: Path) -> None:
+    output = play(tmp_path, [{"egi.secrets.platform": None}], "-e", "ansible_python_interpreter=/missing/python3")
+
+    assert "localhost cannot be checked" in output
+    assert "/missing/python3" in output
+    assert "Supported: Debian 12 or later" in output
+
+
+@pytest.mark.long
+def test_programs_get_ansibles_interpreter_by_a_path_that_survives_an_upgrade(tmp_path: Path) -> None:
+    tasks: list[dict[str, Any]] = []
+    for python in (sys.executable, str(Path("/usr/bin/python3").resolve())):
+        tasks += [
+            {"egi.secrets.platform": {"requires": []}, "vars": {"ansible_python_interpreter": python}},
+            {"egi.secrets.show": {"msg": "uses {{ ansible_facts.egi_secrets_python }}"}},
+        ]
+    used = [line for line in play(tmp_path, tasks).splitlines() if line.startswith("uses ")]
+
+    assert used == [f"uses {sys.executable}", "uses /usr/bin/python3"]
