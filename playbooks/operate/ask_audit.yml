@@ -9,7 +9,8 @@
 #                -e policy=<name>            who changed this policy
 #                -e tokens=true              lockers and wrapped answers that were opened twice, late or never
 #                -e since=2026-12-01 -e before=2026-12-02T12:00, in UTC; otherwise the last 24 hours
-# What it refuses  no question, or an invalid time. A node that cannot be reached is named, and is no error
+# What it refuses  no question, or an invalid time. A node that cannot be reached is named, and is no error.
+#                A log that cannot be understood is an error
 ---
 - name: Ask the audit logs
   hosts: vault
@@ -57,6 +58,12 @@
       register: answer
 
     - name: Print the answer
-      ansible.builtin.debug:
+      egi.secrets.show:
         msg: "{{ answer.screen }}"
       run_once: true
+
+    - name: Fail if a log could not be read
+      ansible.builtin.fail:
+        msg: "{{ answer.error }}"
+      run_once: true
+      when: answer.error | length > 0

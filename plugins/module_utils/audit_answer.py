@@ -104,7 +104,13 @@ def screen(
             for one in requests[-LIMIT:]
         ]
     period = f"from {_second(search['since'])} to {_second(search['until'])} UTC"
-    text = list(_aligned(table)) if count else [f"Nothing was found {period}." if found else "No node could be searched."]
+    damaged = [
+        f"{node}: {place} is damaged, and was not searched."
+        for node, result in results.items()
+        for place in result.get("damaged", [])
+    ]
+    nothing = f"No readable entry matches {period}." if damaged else f"Nothing was found {period}."
+    text = list(_aligned(table)) if count else [error(results) or nothing]
     if count > LIMIT:
         oldest = table[1][0].replace(" ", "T")
         text.append(f"{count - LIMIT} older lines are not shown. To see them, add -e before={oldest}")
@@ -115,7 +121,15 @@ def screen(
     missing = [
         f"{node} is missing in this answer: {_reason(result)}." for node, result in results.items() if "count" not in result
     ]
-    return "\n".join([*text, *([""] if missing else []), *missing])
+    return "\n".join([*text, *([""] if missing or damaged else []), *missing, *damaged])
+
+
+def error(results: Mapping[str, Mapping[str, Any]]) -> str:
+    """Return why the answer cannot be trusted, or an empty text. Some nodes that cannot be reached are no error."""
+    unread = [node for node, result in results.items() if result.get("unreadable")]
+    if unread:
+        return f"The audit log of {', '.join(unread)} could not be read, so the answer is incomplete."
+    return "" if any("count" in result for result in results.values()) else "No node could be searched."
 
 
 def _named(table: Sequence[Sequence[str]], names: Mapping[str, str]) -> set[str]:
@@ -142,11 +156,12 @@ def _reason(result: Mapping[str, Any]) -> str:
     return " ".join(str(result.get("msg") or "it was not asked").split()).rstrip(".")
 
 
-def _token_rows(uses: Iterable[TokenUse], until: str, names: Mapping[str, str]) -> list[tuple[str, ...]]:
+def _token_rows(uses: Sequence[TokenUse], until: str, names: Mapping[str, str]) -> list[tuple[str, ...]]:
     """Return a row for each token with a problem, oldest first."""
     tokens = defaultdict(list)
+    aliases = {use.alias: use.token for use in uses if use.alias}
     for use in sorted(uses, key=lambda one: one.time):
-        tokens[use.token].append(use)
+        tokens[aliases.get(use.token, use.token)].append(use)
     rows: list[tuple[str, ...]] = []
     for history in tokens.values():
         problem = _problem(history, until)

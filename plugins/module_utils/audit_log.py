@@ -3,6 +3,7 @@
 A day of it can have 1 GB, mostly test writes of the checkers. So lines are searched as bytes, and only matches are parsed.
 
 Format: https://openbao.org/docs/audit/. Values and tokens are HMACs there. Nothing here returns them.
+OpenBao begins an entry with its time. HashiCorp Vault 2 sorts the keys, so the time is near the end.
 """
 
 from __future__ import annotations
@@ -10,18 +11,22 @@ from __future__ import annotations
 import gzip
 import hashlib
 import json
+import re
 from collections import deque
 from collections.abc import Callable, Iterable, Iterator, Mapping
 from dataclasses import dataclass
+from datetime import UTC, datetime
 from pathlib import Path
 from typing import Any
 
 Json = Mapping[str, Any]
 
-_START = b'{"time":"'  # of each line, then 2026-12-01T12:00:00
-_TIME = slice(len(_START), len(_START) + 19)
+_TIME = rb'"time":"(\d{4}-\d\d-\d\dT\d\d:\d\d:\d\d)(?:\.\d+)?Z","type":"re(?:quest|sponse)"'
+_TIME_FIRST, _TIME_LAST = re.compile(b"{" + _TIME), re.compile(_TIME + b"}$")
+_TAIL = 80  # bytes at the end of a line in which `_TIME_LAST` is
 _READS = ("read", "list", "scan", "help", "login")  # operations that change nothing begin so
 _LOGINS = ("/login", "/oidc/callback")
+_POLL = "/oidc/poll"  # of the device flow. The log does not show whether it still waits, or was refused
 _OPENINGS = ("sys/wrapping/unwrap", "sys/wrapping/rewrap")
 _TOKEN_MARKS = (b'"wrap_info":', b'"path":"cubbyhole/', b'"path":"sys/wrapping/', b'"path":"auth/token/')
 
@@ -45,7 +50,7 @@ class Search:
 
 @dataclass(frozen=True)
 class Request:
-    """A request. `time` is in UTC, `outcome` is ok, refused or failed. Unknown values are empty."""
+    """A request. `time` is in UTC, `outcome` is ok, refused, failed or unfinished. Unknown values are empty."""
 
     time: str
     person: str
@@ -64,6 +69,7 @@ class TokenUse:
         what: created, filled, opened, revoked or refused.
         kind: locker or wrapped; empty if unknown.
         ttl: lifetime in s, if the token was created.
+        alias: its second identifier with HashiCorp Vault, the only one that a refused use of a locker has.
     """
 
     time: str
@@ -74,6 +80,7 @@ class TokenUse:
     address: str
     path: str
     ttl: int = 0
+    alias: str = ""
 
 
 def files_since(current: Path, since: float) -> list[Path]:
@@ -86,16 +93,55 @@ def files_since(current: Path, since: float) -> list[Path]:
     return [path for modified, path in sorted(dated) if modified >= since]
 
 
-def lines(files: Iterable[Path], since: str, until: str) -> Iterator[bytes]:
-    """Yield the lines of a period. Its limits are in UTC, such as 2026-12-01T12:00:00."""
+def lines(files: Iterable[Path], since: str, until: str, damaged: list[str] | None = None) -> Iterator[bytes]:
+    """Yield the entries of a period.
+
+    Args:
+        files: to read.
+        since: start of the period in UTC, such as 2026-12-01T12:00:00.
+        until: its end.
+        damaged: gets the places of single lines that are no entries, as a crash or a full disk leaves them.
+
+    Raises:
+        ValueError: two lines in a row, or all lines of a file, are no entries.
+    """
     first, last = since.encode(), until.encode()
     for path in files:
+        good, bad = 0, -1  # numbers of the last such lines
         with gzip.open(path) if path.suffix == ".gz" else path.open("rb") as file:
-            for line in file:
-                if line[_TIME] > last and line.startswith(_START):  # not the rest of a line after a crash
-                    break
-                if line[_TIME] >= first:
-                    yield line
+            for number, line in enumerate(file, 1):
+                time, entry = _dated(line)
+                if time:
+                    good = number
+                    if time > last:
+                        break
+                    if time >= first:
+                        yield entry
+                elif line.endswith(b"\n"):  # otherwise the server is still writing it
+                    if bad == number - 1:
+                        good = 0
+                        break
+                    bad = number
+                    if damaged is not None:
+                        damaged.append(f"line {number} of {path}")
+        if bad > 0 and not good:
+            raise ValueError(f"line {bad} of {path} is not an audit entry in JSON")
+
+
+def _dated(line: bytes) -> tuple[bytes, bytes]:
+    """Return the second of an entry in UTC, and the entry in the form that is searched. Both are empty for other lines."""
+    found = _TIME_FIRST.match(line) or _TIME_LAST.search(line[-_TAIL:])
+    if found and line.startswith(b'{"') and line.endswith(b"}\n") and b'"request":{' in line:
+        return found[1], line
+    try:  # slow, but for any order of keys and any time zone
+        entry = json.loads(line)
+        time = datetime.fromisoformat(entry["time"])
+        if entry["type"] not in ("request", "response") or "operation" not in entry["request"] or not time.tzinfo:
+            return b"", b""
+    except (ValueError, KeyError, TypeError):
+        return b"", b""
+    entry["time"] = f"{time.astimezone(UTC):%Y-%m-%dT%H:%M:%S.%f}Z"
+    return entry["time"][:19].encode(), _json(entry).encode()
 
 
 def requests(log: Iterable[bytes], search: Search, limit: int) -> tuple[list[Request], int]:
@@ -140,7 +186,7 @@ def _finished(log: Iterable[bytes], matches: Callable[[bytes], bool]) -> Iterato
             continue
         try:
             entry = json.loads(line)
-        except ValueError:  # the server is still writing the last line
+        except ValueError:  # a crash cut an entry, and the next one is in the same line
             continue
         identifier = entry["request"].get("id")
         if identifier in refused:
@@ -154,7 +200,11 @@ def _finished(log: Iterable[bytes], matches: Callable[[bytes], bool]) -> Iterato
 
 def _escaped(text: str) -> str:
     """Return a text as the server writes it in JSON."""
-    escaped = json.dumps(text, ensure_ascii=False)[1:-1]
+    return _json(text)[1:-1]
+
+
+def _json(value: object) -> str:
+    escaped = json.dumps(value, ensure_ascii=False, separators=(",", ":"))
     return escaped.replace("&", r"\u0026").replace("<", r"\u003c").replace(">", r"\u003e")
 
 
@@ -163,13 +213,15 @@ def _request(entry: Json) -> Request:
     path, operation = str(request.get("path", "")), str(request.get("operation", ""))
     error = str(entry.get("error") or "")
     outcome = "ok" if not error else "refused" if "permission denied" in error else "failed"
-    if path.startswith("auth/") and path.endswith(_LOGINS):
+    if path.startswith("auth/") and path.endswith((*_LOGINS, _POLL)):
         operation = "login"
         role = (auth.get("metadata") or {}).get("role")
         if not response.get("auth"):  # a refused login has no error in the log
-            outcome, auth = "refused", {}
+            outcome, auth = "unfinished" if path.endswith(_POLL) else "refused", {}
         elif role:
             operation = f"login as {role}"
+    elif path.startswith("auth/") and path.endswith("/oidc/auth_url"):
+        operation = "login begun"
     if response.get("wrap_info"):
         operation += ", wrapped"
     return Request(_time(entry), _person(auth), operation, str(request.get("remote_address", "")), outcome, path)
@@ -213,7 +265,8 @@ def _created(entry: Json) -> TokenUse | None:
 def _used(entry: Json) -> TokenUse | None:
     request, auth = _request(entry), entry.get("auth") or {}
     given = entry["request"]
-    hmac = given.get("client_token")
+    inner = given.get("client_token")
+    hmac = auth.get("client_token") or inner  # they differ with HashiCorp Vault
     if request.path.startswith("sys/wrapping/"):
         hmac = (given.get("data") or {}).get("token") or hmac
         if request.outcome == "refused":  # the login has no right to ask, which says nothing about the token
@@ -231,4 +284,5 @@ def _used(entry: Json) -> TokenUse | None:
         return None
     kind = "locker" if request.path.startswith("cubbyhole/") else "wrapped"
     path = request.path if kind == "locker" else ""
-    return TokenUse(request.time, _token(hmac), what, kind, request.person, request.address, path)
+    alias = _token(inner) if kind == "locker" and inner != hmac else ""
+    return TokenUse(request.time, _token(hmac), what, kind, request.person, request.address, path, alias=alias)

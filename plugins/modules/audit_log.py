@@ -55,6 +55,15 @@ count:
   description: Number of requests that match, also of those beyond O(limit).
   returned: success
   type: int
+damaged:
+  description: The first ten places of single lines that are no entries.
+  returned: success
+  type: list
+  elements: str
+unreadable:
+  description: The log could not be read or understood.
+  returned: failure
+  type: bool
 token_uses:
   description: Uses of lockers and wrapping tokens, with O(tokens=true).
   returned: success
@@ -80,21 +89,23 @@ def main() -> None:
     options = module.params
     uses: list[audit_log.TokenUse] = []
     requests: list[audit_log.Request] = []
+    damaged: list[str] = []
     count = 0
     try:
         start = datetime.fromisoformat(options["since"]).replace(tzinfo=UTC).timestamp()
         files = audit_log.files_since(Path(options["file"]), start)
-        log = audit_log.lines(files, options["since"], options["until"])
+        log = audit_log.lines(files, options["since"], options["until"], damaged)
         if options["tokens"]:
             uses = audit_log.token_uses(log)
         else:
             search = audit_log.Search(tuple(options["paths"]), options["person"], options["changes"], options["refused"])
             requests, count = audit_log.requests(log, search, options["limit"])
     except (OSError, EOFError, ValueError) as error:
-        module.fail_json(msg=f"The audit log could not be read: {error}")
+        module.fail_json(msg=f"The audit log could not be read: {error}", unreadable=True)
     module.exit_json(
         changed=False,
         count=count,
+        damaged=damaged[:10],
         requests=list(map(dataclasses.asdict, requests)),
         token_uses=list(map(dataclasses.asdict, uses)),
     )

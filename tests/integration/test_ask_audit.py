@@ -8,10 +8,11 @@ import shutil
 import subprocess
 import sys
 import time
-from collections.abc import Iterator
 from datetime import date
+from functools import cache
 from pathlib import Path
 from typing import Any
+from unittest import mock
 
 import pytest
 
@@ -23,24 +24,38 @@ from tests.integration.servers import Authority, Cluster
 
 ADA, BEN = "ada@egi.eu", "ben@egi.eu"
 FOLDER = f"secrets/users/{ADA}"
+VAULT = REPOSITORY / ".cache/vault/bin/vault"
 
 
-@pytest.fixture(scope="module")
-def log_dir(tmp_path_factory: pytest.TempPathFactory) -> Iterator[Path]:
+@pytest.fixture(scope="module", params=["openbao", "vault"])
+def log_dir(request: pytest.FixtureRequest, tmp_path_factory: pytest.TempPathFactory) -> Path:
     """The directory of an audit log with the requests of two people, a policy change, lockers and wrapped answers."""
-    directory = tmp_path_factory.mktemp("audit")
+    if request.param == "vault" and not VAULT.exists():
+        pytest.skip("HashiCorp Vault comes from conda-forge, and micromamba is not installed")
+    return logged(request.param, tmp_path_factory.getbasetemp() / f"audit-{request.param}")
+
+
+@cache  # test_monitoring.py reads the same logs
+def logged(product: str, directory: Path) -> Path:
+    directory.mkdir()
     cluster = Cluster(directory, ["one"], Authority(directory))
     server = cluster.servers[0]
+    log = f"{server.directory}/audit.log"
     with (server.directory / "server.hcl").open("a") as file:
-        file.write(f'\naudit "file" "file" {{\n  options {{\n    file_path = "{server.directory}/audit.log"\n  }}\n}}\n')
+        device = f'audit "file" "file" {{\n  options {{\n    file_path = "{log}"\n  }}\n}}\n'
+        file.write("disable_mlock = true\n" if product == "vault" else device)
     shutil.copytree(REPOSITORY / "files/policies", directory / "policies")
     try:
-        service = Configured.start(cluster, directory / "policies")
+        binary = {"VAULT_TEST_BINARY": str(VAULT)} if product == "vault" else {}
+        with mock.patch.dict(os.environ, {"TZ": "Europe/Rome", **binary}):
+            service = Configured.start(cluster, directory / "policies")
+        if product == "vault":
+            service.client().write("sys/audit/file", {"type": "file", "options": {"file_path": log}})
         service.run().succeeded()
         use(service)
-        yield server.directory
     finally:
         cluster.stop()
+    return server.directory
 
 
 def use(service: Configured) -> None:
@@ -49,6 +64,10 @@ def use(service: Configured) -> None:
     ada.read(f"{FOLDER}/web")
     with pytest.raises(RefusedError):
         ben.read(f"{FOLDER}/web")
+    with pytest.raises(RefusedError):
+        service.log_in("operator", BEN)
+    with pytest.raises(RefusedError):
+        service.client("none").write("auth/approle/login", {"role_id": "unknown", "secret_id": "wrong"})
     for content in ({"run": {"operator": "alice"}}, {}):  # take the lock, and release it
         service.client().write("operations/data/lock/run", {"data": content, "options": {}})
     service.client().write("sys/policies/acl/extra", {"policy": 'path "x" { capabilities = ["read"] }'})
@@ -122,7 +141,7 @@ def test_tokens_that_may_be_stolen(log_dir: Path) -> None:
         env={**os.environ, "ANSIBLE_CONFIG": str(REPOSITORY / "ansible.cfg"), "ANSIBLE_SSH_RETRIES": "0"},
     )  # fmt: skip
     assert done.returncode == 0, done.stdout + done.stderr
-    answer = done.stdout.partition("TASK [Print the answer]")[2].partition("PLAY RECAP")[0]
+    answer = done.stdout.partition("TASK [Combine the results of all nodes]")[2].partition("PLAY RECAP")[0]
     assert "vault-ifca is missing in this answer" in answer
     assert "hmac" not in answer
     rows = [line for line in answer.splitlines() if f" {ADA} " in line]
@@ -134,6 +153,30 @@ def test_tokens_that_may_be_stolen(log_dir: Path) -> None:
         ("wrapped", "opened twice", f"{FOLDER}/web"),
     ]
     assert all("127.0.0.1" in row for row in rows if "never" not in row)
+
+
+def test_failed_logins(log_dir: Path) -> None:
+    rows = [line.split()[-2:] for line in search(log_dir, path="auth", refused=True) if " login " in line]
+    assert rows == [["refused", "auth/jwt/login"], ["refused", "auth/approle/login"]]
+
+
+def test_another_order_of_keys_gives_the_same_answer(log_dir: Path, tmp_path: Path) -> None:
+    entries = map(json.loads, (log_dir / "audit.log").read_text().splitlines())
+    (tmp_path / "audit.log").write_text("".join(json.dumps(dict(reversed(each.items()))) + "\n" for each in entries))
+    assert search(tmp_path, path=FOLDER) == search(log_dir, path=FOLDER)
+
+
+@pytest.mark.parametrize("log", ["<json:object/>\n", '{"when":"today"}\n' * 3])
+def test_a_log_that_is_not_understood_is_an_error(tmp_path: Path, log: str) -> None:
+    (tmp_path / "audit.log").write_text(log)
+    wanted = run_plugin("audit_question", path="secrets")["search"]
+    found = run_plugin("audit_log", file=str(tmp_path / "audit.log"), **wanted)
+    assert "is not an audit entry" in found.refused()
+    empty = {"count": 0, "requests": []}
+    nodes = [{"name": "one", "audit_log": found.values}, {"name": "two", "audit_log": empty}]
+    answer = run_plugin("audit_answer", nodes=nodes, search=wanted)
+    assert "one could not be read" in answer["error"]
+    assert "Nothing was found" not in answer["screen"]
 
 
 def test_a_date_from_a_yaml_file_is_accepted() -> None:

@@ -39,9 +39,16 @@ def test_events_in_the_audit_log_are_counted(log_dir: Path) -> None:
     counters = {name: value for name, token, value in found if not token}
     assert counters["secrets_tokens_refused_total"] == 3, "a locker, and a token that was used before or expired"
     assert counters["secrets_root_token_requests_total"] > 0
+    assert counters["secrets_logins_failed_total"] == 2
+    assert counters["secrets_audit_lines_not_understood_total"] == 0
     expires = {token for name, token, _ in found if name == "secrets_wrapped_expires_timestamp_seconds"}
     opened = {token for name, token, _ in found if name == "secrets_wrapped_opened"}
     assert (len(expires), len(expires - opened)) == (3, 2), "one was never opened, and one too late"
+
+
+def test_lines_in_an_unknown_format_are_counted(tmp_path: Path) -> None:
+    (tmp_path / "audit.log").write_text('<json:object/>\n{"type":"response","call":{}}\n')
+    assert ("secrets_audit_lines_not_understood_total", "", 2) in counted(tmp_path / "audit.log")
 
 
 def test_changes_of_a_playbook_are_not_made_by_hand(log_dir: Path, tmp_path: Path) -> None:
