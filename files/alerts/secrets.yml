@@ -97,17 +97,25 @@ groups:
 
       # Audit log
       - alert: SecretsAuditFails
-        # The last part: mtail runs on the active node, but reads nothing. Its counter of lines only exists after the first line.
+        # The last part: the active node has requests, but mtail reads nothing. Its counter of lines only exists after the first line.
+        # Without failover checkers, a service can have no request for an hour.
         expr: >-
           increase(vault_audit_log_request_failure[10m]) > 0
           or increase(vault_audit_log_response_failure[10m]) > 0
           or secrets_logins_failed_total and on (instance) vault_core_active == 1
+             and on (instance) (increase(vault_audit_log_request_count[2m]) > 0 or endpoint_failover_last_check_timestamp_seconds)
              unless on (instance) rate(mtail_log_lines_total[5m]) > 0
         for: 2m
         labels: { severity: critical }
         annotations:
           summary: The active node {{ $labels.instance }} does not write its audit log.
           runbook: docs/runbooks/full-disk.md
+      - alert: SecretsAuditNotUnderstood
+        expr: increase(secrets_audit_lines_not_understood_total[10m]) > 0
+        labels: { severity: warning }
+        annotations:
+          summary: The audit log of {{ $labels.instance }} has lines in an unknown format. Alerts about logins and tokens can be missing.
+          runbook: docs/runbooks/ask-audit.md
       - alert: SecretsLoginsFail
         expr: sum(increase(secrets_logins_failed_total[10m])) > 50
         labels: { severity: warning }
@@ -153,6 +161,18 @@ groups:
         annotations:
           summary: No restore was rehearsed for {{ $value | humanizeDuration }}.
           runbook: docs/runbooks/rehearse-restore.md
+      - alert: SecretsOperatorKeyExpires
+        expr: min by (operator) (secrets_backup_key_expires_timestamp_seconds) - time() < 60 * 86400
+        labels: { severity: info }
+        annotations:
+          summary: The PGP key of {{ $labels.operator }} expires in {{ $value | humanizeDuration }}.
+          runbook: docs/backup.md
+      - alert: SecretsOperatorKeyUnusable
+        expr: min by (operator) (secrets_backup_key_usable) == 0
+        labels: { severity: warning }
+        annotations:
+          summary: The PGP key of {{ $labels.operator }} has expired or is revoked. This operator cannot decrypt new backups.
+          runbook: docs/backup.md
 
       # Monitoring
       - alert: SecretsMetricsMissing

@@ -7,6 +7,11 @@
   gather_facts: false
   become: true
   tasks:
+    - name: Validate the host and the settings
+      ansible.builtin.import_role:
+        name: monitoring
+        tasks_from: preflight
+
     - name: Install the exporters
       ansible.builtin.import_role:
         name: monitoring

@@ -18,6 +18,7 @@ _HOUR = 3600.0
 _DAY = 24 * _HOUR
 _REHEARSE = "egi.secrets.operate.rehearse_restore"
 REHEARSAL = 35 * _DAY  # seconds between two rehearsals of a restore: a month, and some days for the operators to meet
+KEY_WARNING = 60 * _DAY  # seconds before an operator's PGP key expires
 _FOLDER = re.compile(r"(users|vos)(/[\w.@:-]+)+")  # no wildcards: it becomes part of a policy
 
 Reports = Mapping[str, Mapping[str, Any] | None]
@@ -121,8 +122,24 @@ def backups_todo(reports: Reports, *, has_leader: bool) -> list[Todo]:
         for problem in (_problem(host, report, reports, has_leader=has_leader), _copy_problem(report)) if report else ():
             if problem:
                 problems.setdefault(problem, []).append(host)
-    todo += _rehearsal_todo(reports) + _audit_todo(reports)
+    todo += _key_todo(reports) + _rehearsal_todo(reports) + _audit_todo(reports)
     return todo + [Todo(problem.replace("{}", ", ".join(hosts), 1), BACKUP) for problem, hosts in problems.items()]
+
+
+def _key_todo(reports: Reports) -> list[Todo]:
+    """Return the operators' PGP keys that cannot be used, or expire soon."""
+    found = []
+    for report in filter(None, reports.values()):
+        for key in report.get("operator_keys", []):  # older releases do not report them
+            name = key["operator"]
+            if key["problem"]:
+                what = f"{key['problem']}, so {name} cannot decrypt new backups"
+            elif key["expires"] and key["expires"] - report["now"] < KEY_WARNING:
+                what = f"expires on {dt.datetime.fromtimestamp(key['expires'], dt.UTC):%Y-%m-%d}"
+            else:
+                continue
+            found.append(f"The PGP key of {name} {what}. Put an extended or new key into pgp_key_file. {_DEPLOY}")
+    return [Todo(what, BACKUP) for what in dict.fromkeys(found)]
 
 
 def _rehearsal_todo(reports: Reports) -> list[Todo]:

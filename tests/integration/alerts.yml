@@ -61,10 +61,38 @@ tests:
       - { series: 'secrets_logins_failed_total{instance="a"}', values: 0x10 }
       - { series: 'secrets_logins_failed_total{instance="b"}', values: 0x10 }
       - { series: 'mtail_log_lines_total{instance="a"}', values: _ 1+60x9 }
+      - { series: 'vault_audit_log_request_count{instance="a"}', values: 0+30x10 }
+      - { series: 'vault_audit_log_request_count{instance="b"}', values: 0+30x10 }
     promql_expr_test:
       - expr: count by (alertname, instance) (max_over_time(ALERTS{alertstate="firing"}[10m]))
         eval_time: 10m
         exp_samples: [{ labels: '{alertname="SecretsAuditFails", instance="b"}', value: 1 }]
+
+  - name: an idle service without checkers causes no alert
+    interval: 1m
+    input_series:
+      - { series: 'vault_core_active{instance="a"}', values: 1x30 }
+      - { series: 'secrets_logins_failed_total{instance="a"}', values: 0x30 }
+      - { series: 'mtail_log_lines_total{instance="a"}', values: 7x30 }
+    promql_expr_test:
+      - { expr: ALERTS, eval_time: 20m, exp_samples: [] }
+
+  - name: keys of operators, and a log in an unknown format
+    interval: 1m
+    input_series:
+      - { series: 'vault_core_active{instance="a"}', values: 1x5 }
+      - { series: 'secrets_audit_lines_not_understood_total{instance="a"}', values: 0+1x5 }
+      - { series: 'secrets_backup_key_usable{operator="alice"}', values: 0x5 }
+      - { series: 'secrets_backup_key_usable{operator="bob"}', values: 1x5 }
+      - { series: 'secrets_backup_key_expires_timestamp_seconds{operator="bob"}', values: 5097600x5 }  # 59 days
+      - { series: 'secrets_backup_key_expires_timestamp_seconds{operator="carol"}', values: 5270400x5 }  # 61 days
+    promql_expr_test:
+      - expr: count by (alertname, operator) (ALERTS)
+        eval_time: 5m
+        exp_samples:
+          - { labels: '{alertname="SecretsAuditNotUnderstood"}', value: 1 }
+          - { labels: '{alertname="SecretsOperatorKeyUnusable", operator="alice"}', value: 1 }
+          - { labels: '{alertname="SecretsOperatorKeyExpires", operator="bob"}', value: 1 }
 
   - name: counters, times and ratios at their limits
     interval: 1m

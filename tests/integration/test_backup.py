@@ -11,6 +11,7 @@ import io
 import json
 import os
 import shutil
+import socket
 import subprocess
 import sys
 import time
@@ -29,6 +30,7 @@ from ansible_collections.egi.secrets.plugins.module_utils.backup import (
     opened,
     package,
     receive,
+    recipients,
     send,
     snapshots,
     storage,
@@ -246,7 +248,10 @@ def test_altered_and_removed_audit_files_are_found(sites: Sites, tmp_path: Path,
 
 @pytest.fixture(params=["sftp", "s3"])
 def remote(request: pytest.FixtureRequest, tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> Iterator[str]:
-    """The rclone configuration for a server with the folder `backups`. SFTP: of rclone; S3: SeaweedFS."""
+    """The rclone configuration for a server with the folder `backups`. SFTP: of rclone; S3: SeaweedFS.
+
+    The S3 key may only write.
+    """
     place = tmp_path / "remote"
     (place / "backups").mkdir(parents=True)
     monkeypatch.delenv("AWS_CA_BUNDLE", raising=False)  # Debian's rclone does not support it
@@ -259,8 +264,12 @@ def remote(request: pytest.FixtureRequest, tmp_path: Path, monkeypatch: pytest.M
         weed = Path(os.environ["VAULT_TEST_BINARY"]).parents[1] / "seaweedfs/bin/weed"
         if not weed.exists():
             pytest.skip("the S3 server comes from conda-forge, and micromamba is not installed")
-        login = {"name": "egi", "credentials": [{"accessKey": "egi", "secretKey": "x"}], "actions": ["Admin"]}
-        (tmp_path / "s3.json").write_text(json.dumps({"identities": [login]}))
+        rights = {"egi": ["Write:backups"], "admin": ["Admin"]}
+        logins = [
+            {"name": name, "credentials": [{"accessKey": name, "secretKey": "x"}], "actions": actions}
+            for name, actions in rights.items()
+        ]
+        (tmp_path / "s3.json").write_text(json.dumps({"identities": logins}))
         names = ("s3.port.grpc", *(f"{part}.port{kind}" for part in ("master", "volume", "filer") for kind in ("", ".grpc")))
         command = f"{weed} server -s3 -s3.config={tmp_path}/s3.json -dir={place} -ip={LOOPBACK} -s3.port={port} "
         command += " ".join(f"-{name}={each}" for name, each in zip(names, others, strict=True))
@@ -280,6 +289,9 @@ def test_verified_backups_are_copied_once_and_can_be_opened(sites: Sites, remote
     (failed,) = copies.run(ifca.settings, sites.stored())
     assert (failed.copied_to, "didn't find section" in failed.problem) == ("", True), failed.problem
     config.write_text(remote)
+    (tmp_path / "admin.conf").write_text(remote.replace("access_key_id = egi", "access_key_id = admin"))
+    admin = ["rclone", "--config", str(tmp_path / "admin.conf")]
+    wait_for(lambda: subprocess.run([*admin, "mkdir", "remote:backups"], check=False).returncode == 0, 60)
     done: list[storage.Stored] = []
 
     def copied() -> bool:
@@ -288,9 +300,56 @@ def test_verified_backups_are_copied_once_and_can_be_opened(sites: Sites, remote
 
     wait_for(copied, 60, lambda: done[0].problem)  # the server has just started
     assert copies.run(ifca.settings, sites.stored()) == []
-    rclone = ["rclone", "--config", str(config), "copy", f"remote:backups/ifca/{done[0].name}", str(tmp_path / "back")]
+    rclone = [*admin, "copy", f"remote:backups/ifca/{done[0].name}", str(tmp_path / "back")]
     subprocess.run(rclone, check=True)
     package.unpack(tmp_path / "back" / done[0].name, tmp_path, sites.operator.path)
+
+
+def test_backups_go_on_while_one_key_of_an_operator_is_usable(sites: Sites, tmp_path: Path) -> None:
+    home, past = PgpHome.create(), ("--faked-system-time", "20200101T000000!")
+    try:
+        made = {
+            "expired": home.make_key("expired", expire="1d", extra=past),
+            "subkey": home.make_key("subkey", expire="never", encryption=None, extra=past),
+            "revoked": home.make_key("revoked"),
+            "soon": home.make_key("soon", expire="59d"),
+        }
+        home.gpg(
+            *past, "--pinentry-mode=loopback", "--passphrase=", "--quick-add-key", made["subkey"], "cv25519", "encr", "1d"
+        )
+        home.revoke(made["revoked"])
+        keys = tuple(home.export(tmp_path / name, each).read_text() for name, each in made.items())
+        home.gpg("--quick-set-expire", made["soon"], "1y")
+        home.gpg("--quick-set-expire", made["soon"], "1y", "*")
+        extended = home.export(tmp_path / "extended", made["soon"]).read_text()
+    finally:
+        home.destroy()
+    infn, alice = sites.infn, sites.infn.settings.operators
+    infn.settings = replace(infn.settings, operators=keys[:3], operator_names=tuple(made)[:3])
+    assert "No operator's PGP key can be used: that of expired has expired" in sites.send()
+
+    infn.settings = replace(infn.settings, operators=(*keys, extended, *alice), operator_names=(*made, "extended", "alice"))
+    assert sites.send() == ""
+    package.unpack(sites.file(storage.stored(sites.ifca.settings.storage)[0]), tmp_path, sites.operator.path)
+    (infn.settings.directory / "ssh").mkdir()
+    (infn.settings.directory / SSH_KEY).touch()
+    todo = backups_todo({"infn": __main__.status(infn.settings, infn.state)}, has_leader=True)
+    assert [" ".join(each.what.split()[4:7]) for each in todo] == [
+        "expired has expired,",
+        "subkey has no",
+        "revoked is revoked,",
+        "soon expires on",
+    ]
+    assert recipients.states(infn.settings)[-1].problem == ""
+
+
+def test_a_name_that_leads_to_loopback_is_not_used(sites: Sites) -> None:
+    """The address that /etc/hosts gives accepts connections here, but is not the server."""
+    member = sites.infn.settings.members[0]
+    with socket.create_server(("127.0.1.1", int(member.url.rpartition(":")[2]))):
+        members = (replace(member, address="127.0.1.1", peer_address=LOOPBACK),)
+        sites.infn.settings = replace(sites.infn.settings, members=members)
+        assert sites.send() == ""
 
 
 def test_a_backup_without_the_unseal_bundle_is_not_sent(sites: Sites) -> None:

@@ -25,3 +25,17 @@
   old: secrets_wrapped_opened[$token] = 1
   new: secrets_wrapped_opened[""] = 1
   test: tests/integration/test_monitoring.py::test_events_in_the_audit_log_are_counted
+
+- fault: One expired key of an operator stops all backups.
+  promise: docs/backup.md
+  file: plugins/module_utils/backup/send.py
+  old: " if not state.problem]"
+  new: "]"
+  test: tests/integration/test_backup.py::test_backups_go_on_while_one_key_of_an_operator_is_usable
+
+- fault: An audit log in an unknown format gives the answer that nothing was found.
+  promise: docs/runbooks/ask-audit.md
+  file: plugins/module_utils/audit_log.py
+  old: "if bad > 0 and not good:"
+  new: "if False:"
+  test: tests/integration/test_ask_audit.py::test_a_log_that_is_not_understood_is_an_error

@@ -15,7 +15,7 @@ from dataclasses import asdict
 from pathlib import Path
 from typing import Any
 
-from . import audit, copies, host_keys, metrics, opened, package, receive, send, settings, storage, verify
+from . import audit, copies, host_keys, metrics, opened, package, receive, recipients, send, settings, storage, verify
 from .errors import BackupError
 
 STATE = Path("/var/lib/secrets-backup")
@@ -74,7 +74,11 @@ def work(known: settings.Settings, state: Path) -> int:
         newest = max((each.received for each in received), default=0)
         due = send.due(known, send.read_sent(state), newest, time.time())
         problems = []
+        keys = recipients.states(known)
         if due:
+            for key in keys:
+                if key.problem:
+                    print(f"The PGP key of {key.operator} {key.problem}, so backups are not encrypted to it", flush=True)
             sent = send.run(known, state, due)
             for receiver in due:
                 problem = sent[receiver.name].problem
@@ -89,7 +93,7 @@ def work(known: settings.Settings, state: Path) -> int:
         for backup in copies.run(known, backups):
             print(f"{backup.name}: {backup.problem or f'copied to {known.copy_to}'}", flush=True)
             problems.append(backup.problem)
-        metrics.write(known, backups, opened.last_rehearsal(state))
+        metrics.write(known, backups, opened.last_rehearsal(state), keys)
     return 1 if any(problems) else 0
 
 
@@ -107,6 +111,7 @@ def status(known: settings.Settings, state: Path) -> dict[str, Any]:
         "free": disk.f_bavail * disk.f_frsize,
         "open": opened.open_copy(),
         "rehearsed": opened.last_rehearsal(state),
+        "operator_keys": [asdict(each) for each in recipients.states(known)],
         "audit": audit.problems(known.storage, known.audit_days),
     }
 

@@ -7,6 +7,7 @@ goes to the node that says it is active, and the snapshot must contain all entri
 from __future__ import annotations
 
 import http.client
+import ipaddress
 import json
 import shutil
 import socket
@@ -173,10 +174,14 @@ class _Connection(http.client.HTTPSConnection):
 
     def __init__(self, member: Member, ca_file: Path) -> None:
         parts = urlsplit(member.url)
-        self._address = member.address
+        self._address, self._peer_address = member.address, member.peer_address
         self._trusted = ssl.create_default_context(cafile=ca_file)
         super().__init__(parts.hostname or "", parts.port or 443, timeout=_TIMEOUT, context=self._trusted)
 
     def connect(self) -> None:
         connected = socket.create_connection((self._address or self.host, self.port), _TIMEOUT)
+        # /etc/hosts can give a node's own name as 127.0.1.1. The login is only valid from the nodes' real addresses.
+        if self._peer_address and ipaddress.ip_address(connected.getpeername()[0]).is_loopback:
+            connected.close()
+            connected = socket.create_connection((self._peer_address, self.port), _TIMEOUT)
         self.sock = self._trusted.wrap_socket(connected, server_hostname=self.host)

@@ -46,6 +46,8 @@ def _copy(settings: Settings, backup: Stored, seconds: float) -> str:
     # A folder for each host, since two hosts may receive backups of the same name, encrypted with different keys.
     target = f"{settings.copy_to.rstrip('/')}/{settings.host}/{backup.name}"
     command = ["rclone", "--config", str(settings.directory / RCLONE_CONFIG), "--log-level", "ERROR"]
+    # For a key that may only write: rclone would create the bucket, and read the object before and after the upload.
+    command += ["--s3-no-check-bucket", "--no-check-dest", "--s3-no-head"]
     try:
         done = subprocess.run(
             [*command, "copyto", str(settings.storage / backup.name), target],

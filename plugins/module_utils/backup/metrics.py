@@ -2,23 +2,28 @@
 
 from __future__ import annotations
 
+import json
 from collections.abc import Iterable, Mapping
 from pathlib import Path
 from typing import Any
 
+from .recipients import OperatorKey
 from .settings import SSH_KEY, Settings
 from .storage import Stored
 
 _FILE = Path("/var/lib/secrets-metrics/backup/backup.prom")  # for the textfile collector
 
 
-def write(settings: Settings, backups: Iterable[Stored], rehearsed: Mapping[str, Any] | None) -> None:
+def write(
+    settings: Settings, backups: Iterable[Stored], rehearsed: Mapping[str, Any] | None, keys: Iterable[OperatorKey]
+) -> None:
     """Replace the file atomically. Without a backup or a rehearsal, its time is that of the installation.
 
     Args:
         settings: of this host.
         backups: the backups on this host.
         rehearsed: the last rehearsal of a restore, as `opened.last_rehearsal` returns it.
+        keys: the operators' PGP keys.
     """
     installed = int((settings.directory / SSH_KEY).stat().st_mtime)
     values = {
@@ -26,6 +31,11 @@ def write(settings: Settings, backups: Iterable[Stored], rehearsed: Mapping[str,
         "verified_timestamp_seconds": max((each.received for each in backups if each.verified), default=installed),
         "rehearsed_timestamp_seconds": rehearsed["time"] if rehearsed else installed,
     }
+    for key in keys:
+        label = f"{{operator={json.dumps(key.operator, ensure_ascii=False)}}}"
+        values[f"key_usable{label}"] = int(not key.problem)
+        if key.expires:
+            values[f"key_expires_timestamp_seconds{label}"] = key.expires
     new = _FILE.with_suffix(".new")
     new.write_text("".join(f"secrets_backup_{name} {value}\n" for name, value in values.items()))
     new.chmod(0o644)

@@ -11,7 +11,7 @@ from collections.abc import Iterable, Mapping
 from dataclasses import asdict, dataclass, replace
 from pathlib import Path
 
-from . import audit, cluster, json_files, package
+from . import audit, cluster, json_files, package, recipients
 from .errors import BackupError
 from .settings import SSH_KEY, Receiver, Settings
 
@@ -83,8 +83,9 @@ def run(settings: Settings, state: Path, receivers: Iterable[Receiver]) -> dict[
             sent[receiver.name] = replace(sent[receiver.name], problem=str(error))
     if ready:
         with tempfile.TemporaryDirectory(dir=state) as place:
-            opened, problem = Path(place) / "backup.tar", ""
+            opened, problem, keys = Path(place) / "backup.tar", "", []
             try:
+                keys = _operator_keys(settings)
                 _take(settings, opened, state)
             except (BackupError, OSError) as error:
                 problem = str(error)
@@ -92,12 +93,22 @@ def run(settings: Settings, state: Path, receivers: Iterable[Receiver]) -> dict[
                 try:
                     if problem:
                         raise BackupError(problem)
-                    _send(settings, receiver, opened, state)
+                    _send(settings, receiver, opened, state, keys)
                     sent[receiver.name] = Sent(time.time())
                 except (BackupError, OSError) as error:
                     sent[receiver.name] = replace(sent[receiver.name], problem=str(error))
     json_files.write(state / "sent.json", {name: asdict(each) for name, each in sent.items()})
     return sent
+
+
+def _operator_keys(settings: Settings) -> list[str]:
+    """Return the operators' keys that can encrypt. Without one, nobody could open a backup after the loss of its host."""
+    states = recipients.states(settings)
+    usable = [key for key, state in zip(settings.operators, states, strict=True) if not state.problem]
+    if not usable:
+        reasons = ", ".join(f"that of {each.operator} {each.problem}" for each in states)
+        raise BackupError(f"No operator's PGP key can be used: {reasons}")
+    return usable
 
 
 def _take(settings: Settings, target: Path, state: Path) -> None:
@@ -109,10 +120,10 @@ def _take(settings: Settings, target: Path, state: Path) -> None:
     snapshot.unlink()
 
 
-def _send(settings: Settings, receiver: Receiver, opened: Path, state: Path) -> None:
+def _send(settings: Settings, receiver: Receiver, opened: Path, state: Path, keys: list[str]) -> None:
     """Encrypt a backup for one receiver and the operators, and send it."""
     encrypted = opened.with_suffix(".gpg")
-    package.encrypt(opened, encrypted, [*settings.operators, receiver.pgp_key], state / package.HOME)
+    package.encrypt(opened, encrypted, [*keys, receiver.pgp_key], state / package.HOME)
     with encrypted.open("rb") as file:
         digest = hashlib.file_digest(file, "sha256").hexdigest()
     size = encrypted.stat().st_size

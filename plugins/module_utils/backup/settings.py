@@ -21,11 +21,13 @@ class Member:
         name: inventory name.
         url: of its API; its certificate has this name.
         address: IP address to connect to; empty resolves the name.
+        peer_address: IP address to connect to if that leads to loopback.
     """
 
     name: str
     url: str
     address: str
+    peer_address: str = ""
 
 
 @dataclass(frozen=True)
@@ -54,6 +56,7 @@ class Settings:
         members: the cluster's members; the first that is active gives the snapshot.
         receivers: hosts that store backups, without this one.
         operators: the operators' public PGP keys, armored.
+        operator_names: their names, in the same order.
         binary: the server's binary, to verify backups with.
         bundles: directory with the unseal bundles.
         storage: directory for received backups.
@@ -81,6 +84,7 @@ class Settings:
     members: tuple[Member, ...] = ()
     receivers: tuple[Receiver, ...] = ()
     operators: tuple[str, ...] = ()
+    operator_names: tuple[str, ...] = ()
     turn: int = 0
     turns: int = 0
     copy_to: str = ""
@@ -101,6 +105,7 @@ def load(directory: Path = DIRECTORY) -> Settings:
         given["members"] = tuple(Member(**each) for each in given.get("members", []))
         given["receivers"] = tuple(Receiver(**each) for each in given.get("receivers", []))
         given["operators"] = tuple(given.get("operators", []))
+        given["operator_names"] = tuple(given.get("operator_names", []))
         for name in ("binary", "bundles", "storage"):
             given[name] = Path(given[name])
         given["audit_logs"] = Path(given["audit_logs"]) if given.get("audit_logs") else None

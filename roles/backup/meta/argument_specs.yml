@@ -1,5 +1,8 @@
 ---
 argument_specs:
+  preflight:
+    short_description: Validates the host and the settings of the backups, and changes nothing
+    options: {}
   open:
     short_description: Opens a backup with the operators' key shares
     options:

@@ -11,14 +11,8 @@
   ansible.builtin.meta: end_role
   when: __backup_missing | length > 0
 
-- name: Check the remote for further copies
-  ansible.builtin.assert:
-    that: backup_copy_to | length == 0 or ('[' ~ backup_copy_to | split(':') | first ~ ']') in backup_rclone_config
-    fail_msg: >-
-      backup_copy_to is '{{ backup_copy_to }}', but backup_rclone_config has no section [{{ backup_copy_to | split(':') | first }}]. See
-      docs/backup.md. Nothing was changed.
-    quiet: true
-  any_errors_fatal: true  # the other hosts need the settings of this one
+- name: Validate the host and the settings
+  ansible.builtin.import_tasks: preflight.yml
 
 - name: Install the program and its timer
   ansible.builtin.import_tasks: install.yml
@@ -40,7 +34,9 @@
         address: "{{ backup_address }}"
         port: "{{ backup_ssh_port | int }}"
         pgp_key: "{{ __backup_public_keys.pgp_key }}"
-      member: "{{ {'name': vault_node_id, 'url': vault_api_address, 'address': vault_connect_address} if __backup_member else {} }}"
+      member: >-
+        {{ {'name': vault_node_id, 'url': vault_api_address, 'address': vault_connect_address,
+            'peer_address': vault_peer_addresses | first} if __backup_member else {} }}
       source_addresses: "{{ backup_source_addresses }}"
       audit_days: "{{ vault_server_audit_rotations | default(60) | int }}"  # the default of the role vault_server
       ssh_key: "{{ __backup_public_keys.ssh_key }}"

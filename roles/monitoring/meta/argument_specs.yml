@@ -13,6 +13,10 @@ argument_specs:
           Addresses and networks of hosts with Prometheus. Only they can read the metrics. Default is the hosts of the group C(monitoring).
           If empty, nothing is installed.
 
+  preflight:
+    short_description: Validates the host and the settings of the monitoring, and changes nothing
+    options: {}
+
   ship-audit:
     short_description: Sends the audit log of a node to a central host
     description: Installs rsyslog, which sends the entries over mutual TLS. See docs/audit.md.

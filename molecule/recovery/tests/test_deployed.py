@@ -1,0 +1,60 @@
+"""Backups and node metrics after a finished site.yml."""
+
+from __future__ import annotations
+
+import json
+import os
+
+import pytest
+from lab import Lab, wait_for
+
+SETTINGS = "/etc/secrets-backup/settings.json"
+# Makes it this host's turn in each interval, for one run of the unit.
+TAKE = f"""
+cp -p {SETTINGS} /run/backup-settings.json
+sed -i -E 's/"turn": [0-9]+/"turn": 0/; s/"turns": [0-9]+/"turns": 1/' {SETTINGS}
+flock /var/lib/secrets-backup/lock rm -f /var/lib/secrets-backup/sent.json
+systemctl start secrets-backup
+cp -p /run/backup-settings.json {SETTINGS}"""
+
+
+@pytest.fixture(autouse=True)
+def deployed(lab: Lab) -> None:
+    if os.environ.get("MOLECULE_SCENARIO_NAME") == "recovery":
+        pytest.skip(f"the story `short` runs site.yml on {', '.join(lab.nodes)}, and then these tests")
+
+
+def test_each_node_takes_a_backup_that_another_verifies(lab: Lab) -> None:
+    """Also the node whose name is 127.0.1.1 in its /etc/hosts."""
+
+    def verified() -> set[str]:
+        reports = [json.loads(lab.ssh(node, "secrets-backup status")) for node in lab.nodes]
+        return {each["sender"] for report in reports for each in report["backups"] if each["verified"]}
+
+    def all_verified() -> bool:
+        for node in sorted(set(lab.nodes) - verified()):
+            lab.ssh(node, TAKE)
+        for node in lab.nodes:
+            lab.ssh(node, "systemctl start secrets-backup", check=False)
+        return verified() >= set(lab.nodes)
+
+    wait_for(all_verified, 120, "a verified backup of each node")
+
+
+def test_a_node_publishes_its_metrics(lab: Lab) -> None:
+    def published(node: str) -> bool:
+        text = lab.ssh(node, "curl --silent http://127.0.0.1:9100/metrics", check=False)
+        return "vault_core_unsealed" in text and "secrets_audit_lines_not_understood_total 0" in text
+
+    wait_for(lambda: all(map(published, lab.nodes)), 60, "the metrics of the server and of its audit log")
+
+
+def test_only_monitoring_clients_can_read_the_metrics(lab: Lab) -> None:
+    """The clients are those of the node's firewall table. The other nodes are none."""
+    node, other = lab.nodes[:2]
+    connect = f"timeout 5 bash -c '< /dev/tcp/{lab.addresses[node]}/9100' && echo connected"
+    assert lab.ssh(other, connect, check=False) == ""
+    table = lab.ssh(node, "cat /etc/metrics-connections.nft").replace(",", " ").split()
+    clients = [host for host, address in lab.addresses.items() if address in table and lab.ssh(host, "echo up", check=False)]
+    assert clients, "monitoring_clients has no running host of the lab"
+    assert lab.ssh(clients[0], connect) == "connected\n"

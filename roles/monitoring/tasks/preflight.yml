@@ -1,0 +1,24 @@
+# Changes nothing.
+- name: Check that the host is supported
+  egi.secrets.platform:
+  any_errors_fatal: true
+
+- name: Validate the settings of the monitoring
+  ansible.builtin.assert:
+    that: __monitoring_problems | length == 0
+    fail_msg: "{{ __monitoring_problems | join(' ') }} See docs/monitoring.md and docs/audit.md. Nothing was changed."
+    quiet: true
+  vars:
+    __monitoring_address: '([0-9]{1,3}([.][0-9]{1,3}){3}|[0-9a-fA-F.]*:[0-9a-fA-F:.]+)(/[0-9]{1,3})?$'
+    __monitoring_problems: >-
+      {{ [
+        "monitoring_clients is %s, but must be a list of IP addresses or networks." % (monitoring_clients | to_json)
+          if monitoring_clients is string or monitoring_clients | reject('match', __monitoring_address) | list else '',
+        "monitoring_audit_host is '%s', but must be a host name without a port." % monitoring_audit_host
+          if monitoring_audit_host is not match('[A-Za-z0-9._-]*$') else '',
+        "monitoring_audit_port is '%s', but must be a port." % monitoring_audit_port
+          if not 0 < monitoring_audit_port | int < 65536 else '',
+        "monitoring_audit_ca, monitoring_audit_certificate and monitoring_audit_key must be absolute paths on the node."
+          if [monitoring_audit_ca, monitoring_audit_certificate, monitoring_audit_key] | reject('match', '/') | list else '',
+      ] | select | list }}
+  any_errors_fatal: true
