@@ -4,6 +4,7 @@
 ---
 - name: Install the lab's Check-in
   hosts: checkin
+  become: true
   gather_facts: false
   tasks:
     # The credentials stay on the controller, in .lab. The host gets only their hashes.
@@ -12,6 +13,7 @@
         argv: ["{{ playbook_dir }}/files/checkin/make-credentials", "{{ lab_state_dir }}/checkin"]
         stdin: "{{ lab_people | to_json }}"
       delegate_to: localhost
+      become: false
       vars:
         ansible_connection: local
         ansible_python_interpreter: "{{ ansible_playbook_python }}"

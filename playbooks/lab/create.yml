@@ -57,6 +57,8 @@
           - "{{ ansible_host }}"
           - "{{ lab_image }}:{{ lab_release }}-{{ lab_image_recipe }}"
           - "{{ lab_state_dir }}"
+          - "{{ lab_time_zone }}"
+          - "{{ inventory_hostname ~ '.' ~ lab_zone if lab_name_on_loopback else '' }}"
       environment: "{{ lab_environment }}"
       become: "{{ lab_become }}"
       register: lab_host_started

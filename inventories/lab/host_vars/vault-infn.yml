@@ -1,3 +1,4 @@
 site_name: infn
 lab_address: 12  # last octet
 lab_release: bookworm
+lab_name_on_loopback: true

@@ -11,7 +11,7 @@
     common_name: "{{ inventory_hostname }}.{{ lab_zone }}"
     subject_alt_name: "{{ lab_certificate_names | map('regex_replace', '^', 'DNS:') | list }}"
     key_usage: [digitalSignature]
-    extended_key_usage: [serverAuth, clientAuth]
+    extended_key_usage: [serverAuth]  # public CAs do not add clientAuth
   register: lab_host_request
   changed_when: false
 

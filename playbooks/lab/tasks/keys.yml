@@ -14,10 +14,13 @@
     - "{{ lab_state_dir }}/gpg"
     - "{{ lab_cache_dir }}"
 
-- name: Create the SSH key for the lab's hosts
+- name: Create the SSH keys for the lab's hosts
   ansible.builtin.command:
-    argv: [ssh-keygen, -q, -t, ed25519, -N, "", -C, "{{ lab_resource }}", -f, "{{ lab_state_dir }}/ssh/id_ed25519"]
-    creates: "{{ lab_state_dir }}/ssh/id_ed25519"
+    argv: [ssh-keygen, -q, -t, ed25519, -N, "", -C, "{{ lab_resource }}", -f, "{{ lab_state_dir }}/ssh/{{ item }}"]
+    creates: "{{ lab_state_dir }}/ssh/{{ item }}"
+  loop:
+    - ansible_ed25519  # of the user debian
+    - id_ed25519  # of root, for tests and `make lab-shell`
 
 - name: Create the lab's CA
   ansible.builtin.include_tasks: authority.yml

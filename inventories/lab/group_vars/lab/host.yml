@@ -1,11 +1,13 @@
 # How to connect to a host of the lab, and the names in its certificate.
 ansible_host: "{{ lab_subnet }}.{{ lab_address }}"
-ansible_user: root
-ansible_ssh_private_key_file: "{{ lab_state_dir }}/ssh/id_ed25519"
+ansible_user: debian  # has sudo
+ansible_ssh_private_key_file: "{{ lab_state_dir }}/ssh/ansible_ed25519"
 ansible_ssh_common_args: "-o UserKnownHostsFile={{ lab_state_dir }}/ssh/known_hosts -o StrictHostKeyChecking=yes"
 ansible_control_path_dir: "{{ lab_state_dir }}/cp"
 
 lab_release: bookworm  # Debian release of a host
+lab_time_zone: Europe/Bratislava  # CET, like the three real sites
+lab_name_on_loopback: false  # whether /etc/hosts has `127.0.1.1 <fqdn>`, as cloud-init writes it
 lab_certificate_names: "{{ [inventory_hostname ~ '.' ~ lab_zone] + (lab_service_names if lab_is_site else []) }}"
 lab_is_site: "{{ group_names | intersect(['vault', 'spare']) | length > 0 }}"
 lab_service_names: "{{ endpoint_names | map(attribute='name') }}"

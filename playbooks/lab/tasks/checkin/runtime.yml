@@ -4,6 +4,7 @@
     argv: ["{{ checkin_build_runtime }}", "{{ ansible_playbook_python }}", "{{ checkin_runtime_tarball }}"]
     creates: "{{ checkin_runtime_tarball }}"
   delegate_to: localhost
+  become: false
   vars:
     ansible_connection: local
     ansible_python_interpreter: "{{ ansible_playbook_python }}"
