@@ -8,4 +8,23 @@ license_file: LICENSE
 tags: [infrastructure, security, vault, openbao]
 dependencies:
   community.general: "*"
-build_ignore: [.ansible, .cache, .ci, .github, .lab, .venv, artefacts, bench, collections, inventories, molecule, tests]
+  ansible.posix: "*"  # docs/runbooks/operators.md adds SSH keys with it
+# What only developers need. The controller's Python packages are in meta/requirements.txt.
+build_ignore:
+  - ".?*"
+  - "*.tar.gz"
+  - ansible.cfg
+  - artefacts
+  - bench
+  - collections
+  - docs/*.py
+  - docs/_build
+  - inventories
+  - Makefile
+  - molecule
+  - playbooks/lab
+  - pyproject.toml
+  - requirements.in
+  - requirements.txt
+  - requirements.yml
+  - tests

@@ -4,7 +4,7 @@
 #                  their cluster port to the lost hosts; sends your shares
 # What it needs    the lost hosts in the group spare, and named in -e lost=<host>[,<host>]; your PGP key
 # What it refuses  lost hosts that still have their data, or whose server answers; a cluster with an active node
-# If interrupted   run it again. If shares are missing, the next operator runs unseal.yml
+# If interrupted   run it again. If shares are missing, the next operator runs egi.secrets.operate.unseal
 ---
 # A play of its own, because the next one would end if a host is unreachable.
 - name: Look for data on the lost hosts
@@ -44,7 +44,7 @@
         quiet: true
       run_once: true
 
-    - name: Validate the inventory and the TLS files
+    - name: Check the inventory, the hosts and the release
       ansible.builtin.include_role:
         name: vault_server
         tasks_from: preflight

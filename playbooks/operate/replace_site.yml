@@ -17,6 +17,10 @@
   gather_facts: false
   become: true
   tasks:
+    - name: Check that the hosts are supported
+      egi.secrets.platform:
+      any_errors_fatal: true
+
     - name: Read the state of the hosts
       ansible.builtin.include_role:
         name: vault_server
@@ -49,6 +53,11 @@
          | selectattr('vault_node_id', 'in', membership_remove) | map(attribute='inventory_hostname') }}
     vault_cluster_hosts: "{{ groups['vault'] + membership_leaving }}"  # a member that leaves may be the active node
   tasks:
+    - name: Refuse hosts that have another server
+      ansible.builtin.include_role:
+        name: vault_server
+        tasks_from: check-host
+
     - name: Compare the members of Raft with the inventory, and print the plan
       ansible.builtin.import_role:
         name: membership

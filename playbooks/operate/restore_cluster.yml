@@ -3,8 +3,8 @@
 # What it does     decrypts the backup on this controller; says from when the data is; restores it on the first node; installs the
 #                  others; sends your shares of that time. All tokens end, since revoked ones would be valid again
 # What it needs    -e backup=<file on this controller>; your PGP key; new hosts in the group vault
-# What it refuses  hosts with Raft data; a backup of a newer version than vault_version
-# If interrupted   run it again with the same backup. If shares are missing, the next operator runs unseal.yml
+# What it refuses  hosts with Raft data or another server; a backup of a newer version than vault_version
+# If interrupted   run it again with the same backup. If shares are missing, the next operator runs egi.secrets.operate.unseal
 ---
 - name: Restore the cluster from a backup
   hosts: vault
@@ -13,7 +13,9 @@
   any_errors_fatal: true
   vars:
     first_node: "{{ groups['vault'] | first }}"
-    opened_directory: "{{ vault_cluster_bundle_file | dirname }}/restore"
+    # A module on the controller would resolve a relative path in the collection's directory.
+    bundle_path: "{{ vault_cluster_bundle_file | expanduser | realpath }}"
+    opened_directory: "{{ bundle_path | dirname }}/restore"
     profile: "{{ vault_product | egi.secrets.product_profile }}"
     # The mark is there until the end of the playbook, the copied snapshot only until it is restored.
     mark: "{{ profile.paths.config_dir }}/restore-in-progress"
@@ -28,7 +30,7 @@
         quiet: true
       run_once: true
 
-    - name: Validate the inventory and the TLS files
+    - name: Check the inventory, the hosts and the release
       ansible.builtin.include_role:
         name: vault_server
         tasks_from: preflight
@@ -88,7 +90,7 @@
         - name: Use the unseal bundle of the backup
           ansible.builtin.copy:
             src: "{{ opened_directory }}/unseal-bundle.json"
-            dest: "{{ vault_cluster_bundle_file }}"
+            dest: "{{ bundle_path }}"
             mode: "0600"
             backup: true  # the present one may be of a later rekey
           delegate_to: localhost

@@ -3,7 +3,7 @@
 # What it does   reads the state of each node through its Unix socket, the reports of the checkers, the backups, and the nodes' clocks.
 #                Changes nothing
 # What it needs  SSH to the nodes; no token and no key. With OIDC_ACCESS_TOKEN or VAULT_TOKEN it also compares the configuration with
-#                the inventory, as show-drift.yml does, and says who is changing the service
+#                the inventory, as show_drift does, and says who is changing the service
 # What it refuses  an output other than screen or json. A host that cannot be reached is shown, and is no error
 # Exit code      0 if nothing needs doing, otherwise 2
 # For scripts    -e output=json writes the status to a file instead and prints its path: status.json beside the unseal bundle, or
@@ -95,10 +95,11 @@
             name: vault_config
             tasks_from: compare
       rescue:
-        - name: Continue, because the status contains the error
-          ansible.builtin.debug:
-            msg: The configuration could not be compared. The status below says why.
-          run_once: true
+        # Only the host that ran the failed task has its result.
+        - name: Keep the error of the comparison for the status
+          ansible.builtin.set_fact:
+            vault_cluster_compare_error: "{{ ansible_failed_result.msg | default('no reason given') }}"
+          when: ansible_failed_result is defined
 
     - name: Read the clocks and the lock, and combine all results
       ansible.builtin.import_role:
@@ -122,7 +123,7 @@
       when: output == 'json'
 
     - name: Print the status
-      ansible.builtin.debug:
+      egi.secrets.show:
         msg: "{{ 'See ' ~ vault_cluster_status_file ~ '.' if output == 'json' else vault_cluster_status.screen }}"
       run_once: true
 

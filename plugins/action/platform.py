@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from typing import Any
 
+from ansible.errors import AnsibleConnectionFailure
 from ansible.plugins.action import ActionBase
 
 SUPPORTED = (
@@ -18,7 +19,11 @@ class ActionModule(ActionBase):
     def run(self, tmp: str | None = None, task_vars: dict[str, Any] | None = None) -> dict[str, Any]:
         """Run the task."""
         result: dict[str, Any] = super().run(tmp, task_vars)
-        result |= self._execute_module(task_vars=task_vars)
+        try:
+            result |= self._execute_module(task_vars=task_vars)
+        except AnsibleConnectionFailure as error:
+            # With any_errors_fatal, a host that is down would end the play for all. The next task reports it.
+            return {"skipped": True, "msg": str(error)}
         if result.get("failed"):
             host = self._task.delegate_to or (task_vars or {})["inventory_hostname"]
             reason = f"{result.get('msg', '')} {result.get('module_stderr', '')}".strip()

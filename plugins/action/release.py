@@ -36,4 +36,10 @@ class ActionModule(Operation):
             obtained = releases.obtain(release, Path(options["cache_dir"]))
         except (releases.ReleaseError, OSError, subprocess.SubprocessError) as error:
             return {"failed": True, "msg": str(error)}
-        return {"changed": False, "path": str(obtained.path), "sha256": obtained.sha256, "fetched": obtained.fetched}
+        return {
+            "changed": False,
+            "path": str(obtained.path),
+            "sha256": obtained.sha256,
+            "fetched": obtained.fetched,
+            "architecture": releases.architecture_of(obtained.path),
+        }

@@ -16,19 +16,16 @@ from dataclasses import dataclass
 from typing import Any, TypeVar
 from urllib.parse import urlsplit
 
+from .errors import NodeError, RefusedError, SecretsError, TlsError, UnreachableError, install_advice
+from .pem import certificates_in
+
 try:
     import hvac
     import requests
     from hvac.adapters import RawAdapter
     from requests.adapters import HTTPAdapter
 except ImportError as missing:
-    raise ImportError(
-        f"{missing}. This code runs on the controller and needs the project's virtual environment: start playbooks with "
-        "`make`, or set ansible_python_interpreter to '{{ ansible_playbook_python }}' for localhost."
-    ) from missing
-
-from .errors import NodeError, RefusedError, SecretsError, TlsError, UnreachableError
-from .pem import certificates_in
+    raise ImportError(f"{missing}. {install_advice()}") from missing
 
 # sys/init bootstraps Raft before it answers (2 s when measured). The answer is given only once.
 INIT_TIMEOUT = 60.0

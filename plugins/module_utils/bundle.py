@@ -333,26 +333,44 @@ def interrupted_writes(path: Path) -> list[Path]:
     return sorted(path.parent.glob(f".{path.name}.*.new"))
 
 
-def prepare_directory(path: Path) -> None:
-    """Create the directory of a bundle (0700), and test that a file of a bundle's size can be written there.
+def check_directory(path: Path) -> None:
+    """Check that the directory of a bundle can be used, or can be created. Changes nothing.
 
     Raises:
         BundleError: it cannot be written, or other users can write to the directory and so replace the bundle.
     """
-    directory = path.parent
+    directory = path.absolute().parent
+    existing = next(each for each in (directory, *directory.parents) if each.exists())
+    if not existing.is_dir():
+        raise _not_writable(directory, "Not a directory")
+    if not os.access(existing, os.W_OK | os.X_OK):
+        raise _not_writable(directory, "Permission denied")
+    if existing == directory and directory.stat().st_mode & (stat.S_IWGRP | stat.S_IWOTH):
+        raise BundleError(
+            f"Other users can write to {directory}, the directory of the unseal bundle. Run `chmod go-w {directory}`, "
+            "or set another vault_cluster_bundle_file."
+        )
+
+
+def prepare_directory(path: Path) -> None:
+    """Create the directory of a bundle (0700), and test that a file of a bundle's size can be written there.
+
+    Raises:
+        BundleError: as `check_directory`.
+    """
     try:
-        directory.mkdir(mode=DIRECTORY_MODE, parents=True, exist_ok=True)
-        if directory.stat().st_mode & (stat.S_IWGRP | stat.S_IWOTH):
-            raise BundleError(
-                f"Other users can write to {directory}, the directory of the unseal bundle. Run `chmod go-w {directory}`, "
-                "or set another vault_cluster_bundle_file."
-            )
+        path.parent.mkdir(mode=DIRECTORY_MODE, parents=True, exist_ok=True)
+        check_directory(path)
         _write_beside(path, "x" * 65536).unlink()
     except OSError as error:
-        raise BundleError(
-            f"Cannot write to {directory}, the directory of the unseal bundle ({error.strerror}). Make it writable, or set "
-            "another vault_cluster_bundle_file."
-        ) from None
+        raise _not_writable(path.parent, error.strerror) from None
+
+
+def _not_writable(directory: Path, reason: str | None) -> BundleError:
+    return BundleError(
+        f"Cannot write to {directory}, the directory of the unseal bundle ({reason}). Make it writable, or set another "
+        "vault_cluster_bundle_file."
+    )
 
 
 def write(path: Path, text: str) -> None:

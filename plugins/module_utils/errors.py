@@ -5,11 +5,20 @@ No message contains a share, a token or decrypted text.
 
 from __future__ import annotations
 
+import sys
+from pathlib import Path
+
 # Follows a message that says why the unseal bundle does not match the cluster.
 WRONG_BUNDLE = (
     "The bundle belongs to another cluster, or is from before a rekey. Copy the right one, such as unseal-bundle.json in "
     "the configuration directory of a node, to the path in vault_cluster_bundle_file."
 )
+
+
+def install_advice() -> str:
+    """Return the sentence that says how to install the controller's Python packages."""
+    requirements = Path(__file__).resolve().parents[2] / "meta/requirements.txt"
+    return f"Install the Python packages of the controller: {sys.executable} -m pip install -r {requirements}"
 
 
 class SecretsError(Exception):

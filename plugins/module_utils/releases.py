@@ -26,6 +26,7 @@ from typing import IO
 MANYLINUX = ("manylinux2014_x86_64", "manylinux_2_17_x86_64")
 DOWNLOAD_TIMEOUT = 600  # s
 _CHUNK = 1 << 20  # bytes
+_MACHINES = {3: "i686", 21: "ppc64le", 22: "s390x", 40: "armv7l", 62: "x86_64", 183: "aarch64", 243: "riscv64"}
 
 
 class ReleaseError(Exception):
@@ -121,6 +122,15 @@ def digest_of(path: Path) -> str:
     """Return the SHA-256 of a file, in hexadecimal."""
     with path.open("rb") as handle:
         return hashlib.file_digest(handle, "sha256").hexdigest()
+
+
+def architecture_of(binary: Path) -> str:
+    """Return the machine type of a program as `uname -m` names it, from its header (elf(5)). Empty if that is not known."""
+    with binary.open("rb") as handle:
+        header = handle.read(20)
+    if not header.startswith(b"\x7fELF"):
+        return ""
+    return _MACHINES.get(int.from_bytes(header[18:20], "big" if header[5:6] == b"\x02" else "little"), "")
 
 
 def _private_directory(path: Path) -> None:

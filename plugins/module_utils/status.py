@@ -193,6 +193,7 @@ def status_of(
         if host["state"]:
             todo += _node_todo(node, host["state"], has_checkers=bool(facts.names) or report is not None)
     has_leader = any(member.active or member.leader for member in unsealed)
+    todo += _comparison_todo(facts.drift_error)
     todo += _clock_todo(facts.clocks) + _drift_todo(facts.drift) + backups_todo(facts.backups, has_leader=has_leader)
     todo += checkers_todo(
         facts.checkers,
@@ -289,6 +290,10 @@ def _configuration(facts: ServiceFacts, *, has_leader: bool) -> str:
     if not has_leader:
         return "Configuration: not compared, no node is active."
     return "Configuration: not compared. Set OIDC_ACCESS_TOKEN or VAULT_TOKEN, and run this again."
+
+
+def _comparison_todo(error: str) -> list[Todo]:
+    return [Todo(f"The configuration could not be compared with the inventory: {error}.", DRIFT)] if error else []
 
 
 def _drift_todo(drift: Sequence[str] | None) -> list[Todo]:

@@ -48,6 +48,14 @@ def _lock_error(result: Mapping[str, Any]) -> str:
     return " ".join(str(result.get("msg") or "no reason given").split())
 
 
+def _comparison(hosts: list[HostVars]) -> Mapping[str, Any]:
+    """Return the result of comparing the configuration. A task that fails early, such as on a variable, registers none."""
+    failures = [host["vault_cluster_compare_error"] for host in hosts if host.get("vault_cluster_compare_error")]
+    if failures:
+        return {"failed": True, "msg": failures[0]}
+    return next((host["vault_config_outcome"] for host in hosts if "vault_config_outcome" in host), {})
+
+
 def _configuration(result: Mapping[str, Any]) -> dict[str, Any]:
     """Return the result of comparing the configuration, as fields of `ServiceFacts`; empty if it was not compared."""
     if not result or result.get("skipped"):
@@ -137,7 +145,7 @@ def service_status(
             for name, each in simulations.items()
             if "rc" in each
         },
-        **_configuration(next((host["vault_config_outcome"] for host in known if "vault_config_outcome" in host), {})),
+        **_configuration(_comparison(known)),
     )
     status = status_of(states, kept.root_token if kept else None, todo, facts)
     return dataclasses.replace(status, todo=[*status.todo, *_root_todo(known)])

@@ -1,39 +1,29 @@
-"""The repository is the collection egi.secrets, which others install from git."""
+"""The repository is the collection egi.secrets, which others install from a package or from git."""
 
 from __future__ import annotations
 
 import json
 import os
+import re
 import subprocess
 import sys
 from pathlib import Path
 
 import pytest
+import yaml
 
 ROOT = Path(__file__).resolve().parents[2]
 PROGRAMS = Path(sys.executable).parent
-
-
-@pytest.fixture(scope="module")
-def installed(tmp_path_factory: pytest.TempPathFactory) -> Path:
-    """A folder of collections with this one, as ansible-galaxy installs it."""
-    place = tmp_path_factory.mktemp("collections")
-    command = [
-        str(PROGRAMS / "ansible-galaxy"),
-        "collection",
-        "install",
-        "--no-deps",
-        "-p",
-        str(place),
-        f"git+file://{ROOT}",
-    ]
-    subprocess.run(command, env={**os.environ, "HOME": str(place)}, cwd=place, check=True)
-    return place
+COLLECTION = "ansible_collections/egi/secrets"
+PLAYBOOKS = [ROOT / "playbooks/site.yml", *ROOT.glob("playbooks/deploy/*.yml"), *ROOT.glob("playbooks/operate/*.yml")]
+HYPHENATED = [f"playbooks/operate/{file.name.replace('_', '-')}" for file in PLAYBOOKS if file.is_symlink()]
+INVENTORY = ROOT / "inventories/production/hosts.yml"
 
 
 def run(program: str, *arguments: str | Path, place: Path) -> str:
-    environment = {**os.environ, "ANSIBLE_COLLECTIONS_PATH": str(place), "HOME": str(place)}
-    environment.pop("ANSIBLE_CONFIG", None)
+    """Run a program of Ansible in a folder of collections, without an ansible.cfg."""
+    environment = {name: value for name, value in os.environ.items() if not name.startswith("ANSIBLE_")}
+    environment |= {"ANSIBLE_COLLECTIONS_PATH": str(place), "HOME": str(place)}
     done = subprocess.run(
         [PROGRAMS / program, *arguments], env=environment, cwd=place, capture_output=True, text=True, check=False
     )
@@ -41,9 +31,42 @@ def run(program: str, *arguments: str | Path, place: Path) -> str:
     return done.stdout
 
 
+@pytest.fixture(scope="module", params=["git", pytest.param("package", marks=pytest.mark.long)])
+def installed(request: pytest.FixtureRequest, tmp_path_factory: pytest.TempPathFactory) -> Path:
+    """A folder of collections with this one, as ansible-galaxy installs it. From git, that is the last commit."""
+    place = tmp_path_factory.mktemp("collections")
+    source = f"git+file://{ROOT}"
+    if request.param == "package":
+        run("ansible-galaxy", "collection", "build", ROOT, place=place)
+        source = str(next(place.glob("egi-secrets-*.tar.gz")))
+    run("ansible-galaxy", "collection", "install", "--no-deps", "-p", place, source, place=place)
+    return place
+
+
 def test_another_repository_uses_its_playbooks_roles_and_operations(installed: Path) -> None:
-    inventory = ROOT / "inventories/production"
-    run("ansible-playbook", "--syntax-check", "-i", inventory, ROOT / "tests/example/site.yml", place=installed)
+    run("ansible-playbook", "--syntax-check", "-i", INVENTORY, ROOT / "tests/example/site.yml", place=installed)
+
+
+@pytest.mark.long
+def test_every_playbook_is_found_by_its_name(installed: Path) -> None:
+    files = [file.relative_to(ROOT / "playbooks").with_suffix("") for file in PLAYBOOKS if not file.is_symlink()]
+    names = [".".join(["egi.secrets", *file.parts]) for file in files]
+
+    assert "egi.secrets.operate.show_status" in names
+    run("ansible-playbook", "--syntax-check", "-i", INVENTORY, *names, place=installed)
+
+
+@pytest.mark.long
+def test_paths_with_hyphens_work_when_installed(installed: Path) -> None:
+    paths = [installed / COLLECTION / path for path in HYPHENATED]
+
+    assert len(paths) >= 18
+    run("ansible-playbook", "--syntax-check", "-i", INVENTORY, *paths, place=installed)
+
+
+@pytest.mark.long
+def test_paths_with_hyphens_work_in_a_clone() -> None:
+    subprocess.run([PROGRAMS / "ansible-playbook", "--syntax-check", *HYPHENATED], cwd=ROOT, capture_output=True, check=True)
 
 
 def test_ansible_doc_shows_each_plugin(installed: Path) -> None:
@@ -55,5 +78,37 @@ def test_ansible_doc_shows_each_plugin(installed: Path) -> None:
 
 
 def test_nothing_is_installed_that_a_user_has_no_use_for(installed: Path) -> None:
-    folders = {path.name for path in (installed / "ansible_collections/egi/secrets").iterdir() if path.is_dir()}
-    assert folders == {"docs", "files", "meta", "playbooks", "plugins", "roles"}
+    collection = installed / COLLECTION
+    folders = {path.name for path in collection.iterdir() if path.is_dir()}
+
+    assert folders - {"example"} == {"docs", "files", "meta", "playbooks", "plugins", "roles"}
+    assert {path.name for path in (collection / "playbooks").iterdir()} == {"deploy", "operate", "site.yml"}
+    assert not (collection / "requirements.txt").exists(), "ansible-builder would take the developers' packages"
+
+
+def test_the_requirements_and_the_pages_that_messages_name_are_installed(installed: Path) -> None:
+    collection = installed / COLLECTION
+    declared = yaml.safe_load((collection / "meta/execution-environment.yml").read_text())["dependencies"]
+    sources = [file for kind in ("py", "yml") for file in collection.glob(f"[pr]*/**/*.{kind}")]
+    pages = {page for file in sources for page in re.findall(r"(?<![\w/])docs/[\w/-]+\.md", file.read_text())}
+
+    assert len(pages) > 20
+    assert [path for path in [declared["python"], declared["system"], *pages] if not (collection / path).is_file()] == []
+
+
+def test_every_package_that_a_plugin_imports_is_declared() -> None:
+    text = "\n".join(file.read_text() for file in (ROOT / "plugins").rglob("*.py"))
+    imported = {a or b for a, b in re.findall(r"^ *(?:import (\w+)[\w.]*(?: +#.*)?$|from (\w+)[\w.]* import )", text, re.M)}
+    with_ansible = {"ansible", "ansible_collections", "jinja2", "yaml", "endpoint_failover"}
+    packages = {"dns": "dnspython", "hcl2": "python-hcl2", "urllib3": "requests"}
+    needed = {packages.get(name, name) for name in imported - with_ansible - sys.stdlib_module_names}
+
+    assert needed | {"pip"} == set(re.findall(r"^([\w-]+)>=", (ROOT / "meta/requirements.txt").read_text(), re.M))
+
+
+def test_every_collection_that_the_product_uses_is_declared() -> None:
+    files = [*PLAYBOOKS, *ROOT.glob("roles/**/*.yml"), *ROOT.glob("roles/**/*.j2"), *ROOT.glob("docs/runbooks/*.md")]
+    pattern = r"\b(community\.\w+|containers\.\w+|ansible\.(?:posix|utils|netcommon))\.\w"
+    used = {name for file in files for name in re.findall(pattern, file.read_text())}
+
+    assert used == set(yaml.safe_load((ROOT / "galaxy.yml").read_text())["dependencies"])

@@ -566,7 +566,7 @@
 - fault: The bundle is written to a directory where other users can replace it.
   promise: docs/key-ceremony.md, the unseal bundle
   file: plugins/module_utils/bundle.py
-  old: if directory.stat().st_mode & (stat.S_IWGRP | stat.S_IWOTH)
+  old: if existing == directory and directory.stat().st_mode & (stat.S_IWGRP | stat.S_IWOTH)
   new: if not directory.stat().st_mode
   test: tests/unit/module_utils/test_bundle.py::test_a_directory_that_other_users_can_write_to_is_refused
 
@@ -799,8 +799,8 @@
 - fault: Ansible writes unseal shares to a file on the node.
   promise: docs/runbooks/generate-root.md, what can go wrong
   file: plugins/plugin_utils/operation.py
-  old: if secret and not
-  new: if not options and not
+  old: if secret and (problem
+  new: if not options and (problem
   test: tests/integration/test_generate_root.py::test_ansible_sends_shares_and_shows_none
 
 # New unseal keys

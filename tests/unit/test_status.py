@@ -607,8 +607,15 @@ def test_durations() -> None:
 )
 def test_it_says_whether_the_configuration_was_compared(outcome: dict[str, Any] | None, says: str) -> None:
     status = service_status(inventory(vault_config_outcome=outcome) if outcome else inventory())
-    assert status.todo == []
+    assert bool(status.todo) is bool(outcome and outcome.get("failed"))
     assert says in " ".join(screen(status).split())
+
+
+def test_a_comparison_that_fails_without_a_result_is_a_problem() -> None:
+    text = " ".join(screen(service_status(inventory(vault_cluster_compare_error="No vault secrets were found."))).split())
+    assert "To do: The configuration could not be compared with the inventory: No vault secrets were found." in text
+    assert "OIDC_ACCESS_TOKEN" not in text
+    assert "Nothing needs doing" not in text
 
 
 def test_a_changed_policy_is_a_problem() -> None:

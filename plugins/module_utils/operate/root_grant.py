@@ -12,6 +12,7 @@ import hashlib
 from collections.abc import Mapping
 from contextlib import suppress
 from dataclasses import dataclass, field, replace
+from datetime import datetime
 from pathlib import Path
 from typing import Any
 
@@ -243,7 +244,8 @@ def _check_root_tokens(server: Server, record: Record, keep: set[str]) -> list[s
             server.write("auth/token/revoke-accessor", {"accessor": token["accessor"]})
             messages.append(f"The root token of {created}, which a killed run left, is revoked.")
         else:
-            expiry = f"expires on {token['expire_time']}" if token.get("expire_time") else "never expires"
+            ends = token.get("expire_time")  # with the server's offset
+            expiry = f"expires on {format_time(datetime.fromisoformat(ends).timestamp())}" if ends else "never expires"
             messages.append(
                 f"There is another root token. It was created on {created} and {expiry}. If nobody needs it, revoke it by "
                 f"its accessor {token['accessor']}."

@@ -1,8 +1,12 @@
+- name: Check that the host has Python 3.11
+  egi.secrets.platform:
+    requires: []
+
 # They determine which wheels can be installed.
 - name: Read the versions of Python and glibc, and the machine type
   ansible.builtin.command:
     argv:
-      - /usr/bin/python3
+      - "{{ ansible_facts.egi_secrets_python }}"
       - -c
       - import platform as p; print(".".join(p.python_version_tuple()[:2]), p.machine(), p.libc_ver()[1].split(".")[1])
   register: __python_environment_platform
@@ -16,12 +20,6 @@
   vars:
     __python_environment_versions: >-
       {{ lookup('ansible.builtin.file', python_environment_requirements) ~ __python_environment_platform.stdout }}
-
-- name: Require Python 3.11
-  ansible.builtin.assert:
-    that: python_environment_python is version('3.11', '>=')
-    fail_msg: "{{ inventory_hostname }} has Python {{ python_environment_python }}, but needs 3.11 or later. Use Debian 12 or later."
-    quiet: true
 
 - name: Create the directory of all environments
   ansible.builtin.file:
@@ -49,5 +47,6 @@
 - name: Install the packages
   ansible.builtin.include_tasks: install.yml
   vars:
-    __python_environment_tarball: "{{ python_environment_cache_dir }}/packages-{{ python_environment_home | basename }}.tar"
+    __python_environment_tarball: >-
+      {{ python_environment_cache_dir | expanduser | realpath }}/packages-{{ python_environment_home | basename }}.tar
   when: python_environment_check is changed and not ansible_check_mode

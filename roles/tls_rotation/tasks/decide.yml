@@ -8,7 +8,7 @@
 - name: Validate the inventory's TLS files
   ansible.builtin.import_role:
     name: vault_server
-    tasks_from: preflight
+    tasks_from: check-tls
 
 - name: Read the state of the nodes
   ansible.builtin.import_role:
@@ -46,6 +46,6 @@
   register: tls_rotation_plan
 
 - name: Show the step
-  ansible.builtin.debug:
+  egi.secrets.show:
     msg: "{{ tls_rotation_plan.description }}"
   run_once: true

@@ -77,6 +77,10 @@ argument_specs:
         default: 300
         description: >-
           Seconds to wait until every member is a voter. Autopilot needs ten. For a member that does not serve, at most a minute.
+  preflight:
+    short_description: Checks the operators, their PGP keys, the threshold and the files on the controller
+    description: Changes nothing, and needs no running node.
+    options: *cluster_options
   unseal:
     short_description: Submits the operator's shares to sealed nodes, and verifies the members
     description: Used by C(egi.secrets.operate.unseal), for example after a reboot.

@@ -6,7 +6,9 @@ vault_server_file: ""  # source file: path on the controller
 vault_server_signature_url: ""  # sources archive and deb: detached OpenPGP signature; empty: only the checksum is verified
 vault_server_signed_url: ""  # the signed file, if that is a list of checksums (HashiCorp's SHA256SUMS)
 vault_server_signing_key_file: ""  # the publisher's public key, on the controller
-vault_server_cache_dir: "{{ role_path | dirname | dirname }}/.cache/releases"  # verified releases, on the controller
+# Verified releases, on the controller.
+vault_server_cache_dir: >-
+  {{ vault_cache_dir | default((lookup('ansible.builtin.env', 'XDG_CACHE_HOME') or '~/.cache' | expanduser) ~ '/egi-secrets') }}/releases
 
 # TLS. vault_server_tls_{certificate,key,ca}_file have no default. They are files on the controller; the key can be encrypted
 # with ansible-vault.
@@ -25,6 +27,7 @@ vault_server_members_changing: false  # a Raft member is being removed, or was j
 vault_server_allow_empty_disk: false  # start with an empty disk, because the Raft peer with this name was removed
 
 # Server
+vault_server_data_is_ours: false  # true for one run: the host was reinstalled, and has kept its data disk
 vault_server_data_dir: "{{ __vault_server_paths.data_dir }}"  # Raft log and snapshots; only for the server
 vault_server_log_dir: "{{ __vault_server_paths.log_dir }}"  # audit file; best on its own filesystem
 vault_server_log_level: info  # trace, debug, info, warn, error; written to the journal

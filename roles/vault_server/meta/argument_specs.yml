@@ -48,8 +48,12 @@ argument_specs:
       vault_server_signing_key_file: {type: str, default: "", description: Path of the publisher's public key on the controller.}
       vault_server_cache_dir:
         type: path
-        default: "{{ role_path | dirname | dirname }}/.cache/releases"
-        description: Directory of the verified releases on the controller.
+        default: >-
+          {{ vault_cache_dir | default((lookup('ansible.builtin.env', 'XDG_CACHE_HOME') or '~/.cache' | expanduser)
+          ~ '/egi-secrets') }}/releases
+        description: >-
+          Directory of the verified releases on the controller. C(vault_cache_dir) moves all caches of the collection; by default they
+          are in ~/.cache/egi-secrets.
 
       vault_server_tls_certificate_file:
         type: path
@@ -86,6 +90,10 @@ argument_specs:
         type: bool
         default: false
         description: Whether the server can start with an empty disk, because its old Raft peer was removed. Set by replace-site.yml.
+      vault_server_data_is_ours:
+        type: bool
+        default: false
+        description: Whether to accept data on a host without our configuration, because it was reinstalled and has kept its data disk.
       vault_server_max_request_size: {type: int, default: 1048576, description: Largest request in bytes.}
       vault_server_ui: {type: bool, default: true, description: Whether to serve the web UI.}
 
@@ -122,7 +130,14 @@ argument_specs:
         description: Rotated audit files to keep. There is one for each day, or more if they reach the maximum size.
       vault_server_audit_max_size: {type: str, default: 1G, description: Size at which the audit file is rotated before the day is over.}
 
-      hide_secrets: {type: bool, required: true, description: Whether to hide the output of tasks with secrets.}
+      hide_secrets: {type: bool, default: true, description: Whether to hide the output of tasks with secrets.}
+
+  preflight:
+    short_description: Checks the controller, the inventory, the TLS files, the host and the release
+    description:
+      - Changes nothing on the host. Refuses one without apt, systemd or Python 3.11, of another architecture than the release, or with a
+        server that this collection did not install.
+    options: *server_options
 
   read-state:
     short_description: Reads the state of a node

@@ -68,7 +68,7 @@
   loop_control: { label: "{{ item.dest }}" }
 
 # This task runs on all nodes at once. rotate-tls.yml installs a new certificate on one node at a time, and can roll it back.
-- name: Report that rotate-tls.yml must install the certificate
+- name: Report that rotate_tls must install the certificate
   ansible.builtin.debug:
     msg: >-
       {{ inventory_hostname }} serves another certificate than the one in the inventory. To install the new one, run

@@ -1,6 +1,4 @@
-- name: Download and verify the release
-  ansible.builtin.import_tasks: download-release.yml
-
+# Needs vault_server_release, from preflight.yml.
 # Otherwise the next start would run an untested build, and the old build would be lost.
 - name: Refuse another build of the running release
   ansible.builtin.assert:

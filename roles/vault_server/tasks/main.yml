@@ -1,5 +1,5 @@
 # Starts a stopped server. Never restarts a running one.
-- name: Validate the inventory and the TLS files
+- name: Check the inventory, the host and the release
   ansible.builtin.import_tasks: preflight.yml
 
 - name: Read the state of the node

@@ -1,5 +1,5 @@
 # Installs the release and writes the configuration for the next start. Restarts nothing, and does not change `current`.
-- name: Validate the inventory and the TLS files
+- name: Check the inventory, the host and the release
   ansible.builtin.import_tasks: preflight.yml
 
 # A server reads its certificate at each start, and the rollback of a restart does not restore it.

@@ -10,7 +10,13 @@ from pathlib import Path
 
 import pytest
 
-from ansible_collections.egi.secrets.plugins.module_utils.releases import Release, ReleaseError, Signature, obtain
+from ansible_collections.egi.secrets.plugins.module_utils.releases import (
+    Release,
+    ReleaseError,
+    Signature,
+    architecture_of,
+    obtain,
+)
 from tests.pgp_homes import PgpHome
 
 PROGRAM = b"#!/bin/sh\necho OpenBao v1.2.3\n"
@@ -168,3 +174,17 @@ def test_the_pinned_checksums_are_complete() -> None:
 
     assert sums
     assert all(len(bytes.fromhex(one)) == hashlib.sha256().digest_size for one in sums)
+
+
+@pytest.mark.parametrize(
+    ("header", "architecture"),
+    [
+        (b"\x7fELF\x02\x01" + bytes(12) + b"\x3e\x00", "x86_64"),
+        (b"\x7fELF\x02\x01" + bytes(12) + b"\xb7\x00", "aarch64"),
+        (b"\x7fELF\x02\x02" + bytes(12) + b"\x00\x16", "s390x"),
+        (b"#!/bin/sh\n", ""),
+    ],
+)
+def test_the_architecture_of_a_binary(tmp_path: Path, header: bytes, architecture: str) -> None:
+    (tmp_path / "bao").write_bytes(header)
+    assert architecture_of(tmp_path / "bao") == architecture

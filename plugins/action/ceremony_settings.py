@@ -1,0 +1,44 @@
+"""Check the settings of the key ceremony, before a node runs."""
+
+from __future__ import annotations
+
+import datetime
+from pathlib import Path
+from typing import Any
+
+from ansible_collections.egi.secrets.plugins.module_utils import arguments, bundle, pem, preflight
+from ansible_collections.egi.secrets.plugins.module_utils.cluster import observe_nodes
+from ansible_collections.egi.secrets.plugins.plugin_utils.operation import Operation
+
+
+class ActionModule(Operation):
+    """See plugins/modules/ceremony_settings.py."""
+
+    def operate(self, options: dict[str, Any]) -> dict[str, Any]:
+        """Run the operation."""
+        required = {"cluster_name": "vault_cluster_name", "ca_file": "vault_cluster_ca_file"}
+        required |= {"bundle_file": "vault_cluster_bundle_file"}
+        empty = [
+            f"{variable} is empty. Set it in the inventory." for name, variable in required.items() if not options[name]
+        ]
+        if empty:
+            return {"failed": True, "msg": "\n".join(empty)}
+        pem.certificates_in(options["ca_file"], "vault_cluster_ca_file")
+        bundle_file = Path(options["bundle_file"])
+        has_bundle = bundle.read(bundle_file) is not None
+        if not has_bundle:
+            bundle.check_directory(bundle_file)
+
+        operators = arguments.operators(options)
+        failures = preflight.check_shares(operators, options["threshold"])
+        _, only_if_new, wrong = preflight.check_keys(operators, options["key_min_days"], datetime.datetime.now(datetime.UTC))
+        failures += wrong
+        if options["root_token_operator"] not in [operator.name for operator in operators]:
+            only_if_new.append(
+                f"vault_cluster_root_token_operator is {options['root_token_operator']!r}, who is not in "
+                "vault_cluster_operators. Set it to one of the share-holders."
+            )
+        # An expired key must not stop the maintenance of a cluster. The operation preflight warns of it.
+        if only_if_new and not has_bundle and not any(n.initialized for n in observe_nodes(arguments.connection(options))):
+            failures += only_if_new
+        return {"failed": True, "msg": "\n".join(failures)} if failures else {"changed": False}

@@ -1,0 +1,44 @@
+"""Check that the controller has what the collection needs. This file must load without it."""
+
+from __future__ import annotations
+
+import importlib.metadata
+import re
+import shutil
+import sys
+from pathlib import Path
+from typing import Any
+
+from ansible.plugins.action import ActionBase
+
+from ansible_collections.egi.secrets.plugins.module_utils.errors import install_advice
+
+REQUIREMENTS = Path(__file__).resolve().parents[2] / "meta/requirements.txt"
+
+
+def _numbers(version: str) -> list[int]:
+    return [int(number) for number in re.findall(r"\d+", version)]
+
+
+def _problem(name: str, oldest: str) -> str:
+    try:
+        installed = importlib.metadata.version(name)
+    except importlib.metadata.PackageNotFoundError:
+        return f"{name} is missing"
+    return f"{name} is {installed}, older than {oldest}" if _numbers(installed) < _numbers(oldest) else ""
+
+
+class ActionModule(ActionBase):
+    """See plugins/modules/requirements.py."""
+
+    _requires_connection = False
+
+    def run(self, tmp: str | None = None, task_vars: dict[str, Any] | None = None) -> dict[str, Any]:
+        """Run the task."""
+        result: dict[str, Any] = super().run(tmp, task_vars)
+        required = re.findall(r"^([\w-]+)>=([\d.]+)", REQUIREMENTS.read_text(), re.MULTILINE)
+        packages = [problem for name, oldest in required if (problem := _problem(name, oldest))]
+        problems = [f"In {sys.executable}, {'; '.join(packages)}. {install_advice()}"] if packages else []
+        if not shutil.which("gpg"):
+            problems.append("gpg is not installed on this controller. Install gnupg.")
+        return result | ({"failed": True, "msg": " ".join(problems)} if problems else {"changed": False})

@@ -1,0 +1,30 @@
+# Copyright: EGI Foundation and contributors
+# SPDX-License-Identifier: Apache-2.0
+"""Documentation of the operation in plugins/action."""
+
+from __future__ import annotations
+
+DOCUMENTATION = r"""
+module: ceremony_settings
+short_description: Check the settings of the key ceremony before a node runs
+description:
+  - Checks the operators, their PGP keys, the threshold, the CA file and the place of the unseal bundle. Changes nothing.
+  - Accepts a key that expires soon if the cluster exists, so if the controller has its bundle or a node is initialised.
+options:
+  cluster_name: {description: Name of the cluster., type: str, required: true}
+  root_token_operator: {description: The operator who gets the first root token., type: str, required: true}
+  bundle_file: {description: Default is C(vault_cluster_bundle_file)., type: path, required: true}
+  key_min_days:
+    description: Days that an operator's key must stay valid. C(vault_cluster_key_min_days) changes the default.
+    type: float
+    default: 90.0
+extends_documentation_fragment: [egi.secrets.operation, egi.secrets.operation.operators]
+"""
+
+EXAMPLES = r"""
+- name: Check the operators, their PGP keys and the threshold
+  egi.secrets.ceremony_settings:
+    cluster_name: egi-secrets
+    root_token_operator: alice
+  run_once: true
+"""

@@ -1,0 +1,7 @@
+---
+# Changes nothing, and needs no running node.
+- name: Check the operators, their PGP keys, the threshold and the files on the controller
+  egi.secrets.ceremony_settings:
+    cluster_name: "{{ vault_cluster_name }}"
+    root_token_operator: "{{ vault_cluster_root_token_operator }}"
+  run_once: true

@@ -1,0 +1,33 @@
+- name: Validate the members in the inventory
+  egi.secrets.validate:
+    what: members
+  run_once: true
+
+# The next task has no_log, which would hide why a key cannot be read.
+- name: Read the private key
+  ansible.builtin.assert:
+    that: __vault_server_key | length > 0
+    quiet: true
+  any_errors_fatal: true
+
+- name: Check the TLS files
+  egi.secrets.tls_files:
+    certificate_file: "{{ vault_server_tls_certificate_file }}"
+    key_file: "{{ vault_server_tls_key_file }}"
+    ca_file: "{{ vault_server_tls_ca_file }}"
+    names: "{{ [vault_node_fqdn] + vault_generic_names }}"
+    key: "{{ __vault_server_key }}"
+    warn_days: "{{ vault_server_tls_warn_days }}"
+  register: vault_server_tls_checked
+  any_errors_fatal: true
+  no_log: "{{ hide_secrets | default(true) }}"
+
+- name: Refuse unusable TLS files
+  ansible.builtin.assert:
+    that: __vault_server_problems | length == 0
+    fail_msg: "{{ __vault_server_problems | unique | join(' ') }}"
+    quiet: true
+  vars:
+    __vault_server_problems: >-  # some playbooks run this role on a part of their hosts
+      {{ ansible_play_hosts | map('extract', hostvars) | map(attribute='vault_server_tls_checked.problems', default=[]) | flatten }}
+  run_once: true

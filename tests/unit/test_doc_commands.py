@@ -1,0 +1,75 @@
+"""The commands of Ansible in all pages work as printed, as far as that can be told without hosts."""
+
+from __future__ import annotations
+
+import itertools
+import re
+import shlex
+from collections.abc import Iterator
+from pathlib import Path
+
+import pytest
+from ansible.cli.adhoc import AdHocCLI
+from ansible.cli.playbook import PlaybookCLI
+
+ROOT = Path(__file__).resolve().parents[2]
+PAGES = sorted([*ROOT.glob("*.md"), *ROOT.glob("docs/**/*.md"), *ROOT.glob("example/**/*.md")])
+# They read TLS keys or other values that production encrypts.
+ENCRYPTED = re.compile(
+    r"site|deploy/(?!client).*|operate/(upgrade_cluster|update_hosts|replace_site|rotate_tls|recover_quorum|restore_cluster)"
+)
+VARIABLES = "\n".join(file.read_text() for file in ROOT.glob("roles/*/meta/argument_specs.yml"))
+DEFAULTS = "\n".join(file.read_text() for file in ROOT.glob("roles/*/defaults/main.yml"))
+
+
+def commands() -> Iterator[object]:
+    """Yield each command that is a line, or that is between backticks and has an inventory."""
+    for page in PAGES:
+        text = re.sub(r"\\\n\s*", "", page.read_text())
+        lines = re.findall(r"^ *(?:\w+=\S+ )*(ansible(?:-playbook)? +(?:-|egi\.|playbooks/).*)$", text, re.MULTILINE)
+        for command in lines + re.findall(r"`(ansible(?:-playbook)? (?:-i |egi\.)[^`]+)`", text):
+            yield pytest.param(command, id=f"{page.name}: {command[-60:]}")
+
+
+def file_of(playbook: str) -> Path:
+    if playbook.startswith("egi.secrets."):
+        assert "-" not in playbook, "Ansible finds no playbook by a name with a hyphen"
+        return ROOT / "playbooks" / f"{playbook.removeprefix('egi.secrets.').replace('.', '/')}.yml"
+    return (ROOT / playbook).resolve()
+
+
+def text_of(file: Path) -> str:
+    """Return a playbook with those that it imports."""
+    text = file.read_text()
+    imported = re.findall(r"import_playbook: (\S+)", text)
+    return text + "".join(text_of(file.parent / each if each.endswith(".yml") else file_of(each)) for each in imported)
+
+
+@pytest.mark.parametrize("command", list(commands()))
+def test_a_command_works_as_printed(command: str) -> None:
+    line = shlex.split(re.sub(r"<\w[^<>]*>", "VALUE", command), comments=True)
+    words = list(itertools.takewhile(lambda word: word not in (">", "|", "&&"), line))
+    program = (PlaybookCLI if words[0] == "ansible-playbook" else AdHocCLI)(words)
+    program.init_parser()
+    assert program.parser
+    given = program.parser.parse_args(words[1:])
+    in_production = any("lab" not in inventory for inventory in given.inventory or [])
+
+    if words[0] == "ansible":
+        assert given.become_ask_pass or not (given.become and in_production), "sudo needs --ask-become-pass"
+        return
+    files = [file_of(playbook) for playbook in given.args]
+    text = "".join(map(text_of, files))
+    for option in re.findall(r"(?:^| )(\w+)=", " ".join(given.extra_vars)):
+        documented = re.search(rf"^ +{option}:", VARIABLES, re.MULTILINE) or f"{{{{ {option} |" in DEFAULTS
+        assert documented or re.search(rf"-e {option}=|\b{option}( \||:| is defined)|['\"]{option}['\"]", text), option
+    if in_production:
+        names = [str(file.relative_to(ROOT / "playbooks").with_suffix("")) for file in files]
+        assert given.become_ask_pass or "become: true" not in text, "sudo needs --ask-become-pass"
+        assert given.ask_vault_pass or given.vault_password_files or not any(map(ENCRYPTED.fullmatch, names)), (
+            "encrypted values need --ask-vault-pass"
+        )
+
+
+def test_commands_are_found() -> None:
+    assert len(list(commands())) > 40
