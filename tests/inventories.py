@@ -18,11 +18,11 @@ class Inventory:
     """An inventory of this repository.
 
     Args:
-        name: lab or production.
+        name: lab or production, or the path of another inventory.
         facts: variables that every host gets, with priority over the inventory's.
     """
 
-    def __init__(self, name: str, **facts: Any) -> None:
+    def __init__(self, name: str | Path, **facts: Any) -> None:
         self._loader = DataLoader()
         self._hosts = InventoryManager(self._loader, [str(ROOT / "inventories" / name)])
         self._variables = VariableManager(self._loader, self._hosts)

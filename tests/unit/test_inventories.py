@@ -3,12 +3,14 @@
 from __future__ import annotations
 
 import functools
+import re
 import subprocess
 from pathlib import Path
 
 import pytest
 import yaml
 from ansible.module_utils.common.arg_spec import ArgumentSpecValidator
+from ansible.parsing.dataloader import DataLoader
 
 from tests.inventories import Inventory
 
@@ -22,13 +24,18 @@ GROUPS = {"connection_limit": "none", "dns_server": "dns", "dyndns_server": "dyn
 @functools.cache
 def inventory(name: str) -> Inventory:
     """Return an inventory, with an address that production takes from DNS (RFC 5737)."""
-    return Inventory(name, vault_peer_addresses=["192.0.2.1"])
+    return Inventory(name, vault_node_ipv4=["192.0.2.1"])
 
 
-def own_names(name: str) -> set[str]:
-    """Return the names of the variables that are about the service, not about how a host is reached."""
-    variables = {variable for host in inventory(name).hosts() for variable in inventory(name).variables(host)}
-    return {variable for variable in variables if variable.startswith(("vault_", "site_", "hide_", "endpoint_"))}
+def written(name: str) -> set[str]:
+    """Return the variables that an inventory sets for the members."""
+    directory = ROOT / "inventories" / name
+    files = [
+        *directory.glob("group_vars/all/*"),
+        *directory.glob("group_vars/vault/*"),
+        *directory.glob("host_vars/vault-*"),
+    ]
+    return {variable for file in files for variable in DataLoader().load_from_file(str(file))}
 
 
 @pytest.mark.parametrize("name", INVENTORIES)
@@ -36,8 +43,12 @@ def test_the_three_sites_are_the_members(name: str) -> None:
     assert set(inventory(name).hosts("vault")) == {"vault-iisas", "vault-infn", "vault-ifca"}
 
 
-def test_production_says_all_that_the_lab_says() -> None:
-    assert own_names("lab") - own_names("production") == set()
+def test_the_docs_list_what_only_the_lab_sets() -> None:
+    """Each of these variables hides a path that production takes."""
+    section = (ROOT / "docs/lab.md").read_text().partition("## What the lab sets differently from production")[2]
+    listed = {name for row in re.findall(r"(?m)^\| (.+?) \|", section) for name in re.findall(r"`(\w+)`", row)}
+
+    assert {name for name in written("lab") - written("production") if not name.startswith("lab_")} == listed
 
 
 @pytest.mark.parametrize("role", ROLES)
@@ -55,7 +66,7 @@ def test_the_role_accepts_the_inventory(name: str, role: str) -> None:
 
 def test_no_private_key_is_in_git_in_clear() -> None:
     tracked = subprocess.run(
-        ["git", "ls-files", "inventories"], cwd=ROOT, capture_output=True, text=True, check=True
+        ["git", "ls-files", "inventories", "example"], cwd=ROOT, capture_output=True, text=True, check=True
     ).stdout.splitlines()
     texts = {name: (ROOT / name).read_text(errors="replace") for name in tracked if (ROOT / name).is_file()}
 

@@ -1,8 +1,4 @@
-endpoint_address: "{{ ansible_host }}"  # address of a generic name at this site
-endpoint_failover_names: "{{ endpoint_names }}"
-endpoint_failover_secrets: "{{ endpoint_secrets }}"
 endpoint_failover_dyndns_url: "https://dyndns-iisas.{{ lab_zone }}/nic/update"
-endpoint_failover_dyndns_address: "{{ hostvars['dyndns-iisas'].ansible_host }}"
 endpoint_failover_dyndns_ca_file: "{{ lab_state_dir }}/ca/ca.crt"
 endpoint_failover_dns_servers:
   - { name: ns-iisas, address: "{{ hostvars['ns-iisas'].ansible_host }}" }

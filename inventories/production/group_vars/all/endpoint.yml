@@ -9,7 +9,6 @@ endpoint_names:
     zone: egi.eu
     port: 443
     candidates: [infn, ifca]
-endpoint_zones: "{{ endpoint_names | map(attribute='zone') | unique }}"
 # Host secrets of the names, which the DynDNS service shows when a host is created. Encrypt each with
 # `ansible-vault encrypt_string --name <name>`.
 endpoint_secrets: {}

@@ -1,2 +1,3 @@
-hide_secrets: true  # no task prints a token, share or secret
-service_zone: services.fedcloud.eu
+service_zone: services.fedcloud.eu  # a node's name is <host>.<service_zone>
+vault_files_dir: "{{ inventory_dir }}/files"  # tls/ and pgp/
+vault_cluster_bundle_file: "{{ inventory_dir }}/.state/unseal-bundle.json"  # ignored by git; every node keeps a copy

@@ -1,5 +1,4 @@
 vault_config_issuer: https://aai.egi.eu/auth/realms/egi
-vault_config_issuer_ca_file: ""  # empty: the CAs that the node's system trusts
 # Clients of EGI Check-in whose access tokens are accepted. Tokens of other clients are refused.
 vault_config_client_ids: [token-portal, oidc-agent]
 # Client id of the web UI, which is a confidential client at Check-in. Its secret is encrypted with ansible-vault

@@ -1,1 +1,0 @@
-../vault/identity.yml

@@ -1,0 +1,44 @@
+"""Filters for files/inventory-defaults.yml."""
+
+from __future__ import annotations
+
+import ipaddress
+import socket
+from collections.abc import Callable, Iterable, Mapping
+
+from ansible.errors import AnsibleFilterError
+
+
+def ipv4_addresses(name: str) -> list[str]:
+    """Return the IPv4 addresses of a node's name, sorted.
+
+    Raises:
+        AnsibleFilterError: there is none that other hosts could use. A firewall must not be written without it.
+    """
+    advice = "Correct its DNS record, or set the list vault_node_ipv4 for this host."
+    try:
+        found = socket.getaddrinfo(str(name), None, socket.AF_INET, socket.SOCK_STREAM)
+    except (OSError, UnicodeError) as error:
+        raise AnsibleFilterError(f"The controller finds no IPv4 address of {name} ({error}). {advice}") from None
+    addresses = sorted({ipaddress.IPv4Address(each[4][0]) for each in found})
+    if any(address.is_loopback for address in addresses):  # the controller is this node
+        raise AnsibleFilterError(f"On the controller, {name} is a loopback address (see /etc/hosts). {advice}")
+    return [str(address) for address in addresses]
+
+
+def share_holders(operators: Iterable[Mapping[str, str]], directory: str) -> list[dict[str, object]]:
+    """Return vault_cluster_operators with one share for each operator.
+
+    Args:
+        operators: vault_config_operators.
+        directory: where their public keys are, as <name>.asc.
+    """
+    return [{"name": each["name"], "pgp_key_file": f"{directory}/{each['name']}.asc", "shares": 1} for each in operators]
+
+
+class FilterModule:
+    """Filters for defaults."""
+
+    def filters(self) -> dict[str, Callable[..., object]]:
+        """Return the filters by name."""
+        return {"ipv4_addresses": ipv4_addresses, "share_holders": share_holders}

@@ -1,0 +1,42 @@
+# Copyright: EGI Foundation and contributors
+# SPDX-License-Identifier: Apache-2.0
+"""Gives an inventory the defaults of files/inventory-defaults.yml."""
+
+from __future__ import annotations
+
+from pathlib import Path
+from typing import Any
+
+from ansible.plugins.inventory import BaseInventoryPlugin
+
+DOCUMENTATION = r"""
+name: defaults
+short_description: Defaults for the names, addresses and files of the service
+description:
+  - Hosts read these variables of each other, so they cannot be defaults of a role. See C(docs/variables.md).
+  - They belong to the group C(all). Each value of your inventory has priority.
+options:
+  plugin: {description: Name of this plugin., type: str, required: true, choices: [egi.secrets.defaults]}
+author: EGI Cloud secret management
+"""
+
+EXAMPLES = r"""
+# inventory/defaults.yml, beside hosts.yml
+plugin: egi.secrets.defaults
+"""
+
+_DEFAULTS = Path(__file__).resolve().parents[2] / "files/inventory-defaults.yml"
+
+
+class InventoryModule(BaseInventoryPlugin):
+    """Sets the variables that no other source of the inventory has set."""
+
+    NAME = "egi.secrets.defaults"
+
+    def parse(self, inventory: Any, loader: Any, path: str, cache: bool = True) -> None:  # noqa: ANN401
+        """Add the defaults. They stay templates, so a name is resolved only when a task needs its address."""
+        super().parse(inventory, loader, path, cache)
+        defaults = {"vault_files_dir": str(Path(path).absolute().parents[1])}
+        defaults |= loader.load_from_file(str(_DEFAULTS), trusted_as_template=True)
+        for name in defaults.keys() - inventory.groups["all"].get_vars().keys():
+            inventory.set_variable("all", name, defaults[name])

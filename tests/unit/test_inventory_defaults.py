@@ -1,0 +1,86 @@
+"""The defaults that the inventory plugin gives to a copy of the example."""
+
+from __future__ import annotations
+
+import shutil
+from pathlib import Path
+from typing import Any
+
+import pytest
+import yaml
+from ansible.errors import AnsibleError
+from ansible.template import trust_as_template
+
+from ansible_collections.egi.secrets.plugins.filter.defaults import ipv4_addresses
+from tests.inventories import ROOT, Inventory
+
+
+@pytest.fixture
+def copy(tmp_path: Path) -> Path:
+    return Path(shutil.copytree(ROOT / "example", tmp_path / "service"))
+
+
+def value(inventory: Path | str, name: str, host: str = "vault-infn", **facts: Any) -> Any:
+    return Inventory(inventory, **facts).templar(host).evaluate_expression(trust_as_template(name))
+
+
+def test_an_operator_writes_at_most_fifteen_variables() -> None:
+    text = (ROOT / "example/inventory/group_vars/all.yml").read_text()
+    assert len(yaml.safe_load(text)) + text.count("\n# endpoint_") <= 15
+
+
+@pytest.mark.parametrize(
+    ("name", "expected"),
+    [
+        ("site_name", "infn"),
+        ("vault_node_id", "vault-infn"),
+        ("vault_api_address", "https://vault-infn.services.fedcloud.eu:8200"),
+        ("vault_cluster_address", "https://vault-infn.services.fedcloud.eu:8201"),
+        ("vault_cluster_name", "egi-secrets"),
+        ("vault_cluster_root_token_operator", "iisas"),
+        ("vault_server_extra_ports", [443]),
+        ("vault_generic_names", ["vault.services.fedcloud.eu", "secrets.egi.eu"]),
+        ("vault_server_tls_key_file", f"{ROOT}/inventories/production/files/tls/vault-infn.key"),
+        ("vault_cluster_bundle_file", f"{ROOT}/inventories/production/.state/unseal-bundle.json"),
+    ],
+)
+def test_production_keeps_its_names(name: str, expected: object) -> None:
+    assert value("production", name) == expected
+
+
+def test_files_are_beside_the_inventory(copy: Path) -> None:
+    operators = [{"name": "alice", "subject": "a@egi.eu"}]
+    holders = value(copy / "inventory", "vault_cluster_operators", vault_config_operators=operators)
+
+    assert holders == [{"name": "alice", "pgp_key_file": f"{copy}/pgp/alice.asc", "shares": 1}]
+    assert value(copy / "inventory", "vault_cluster_ca_file") == f"{copy}/tls/ca.crt"
+
+
+@pytest.mark.parametrize(
+    ("file", "content"),
+    [
+        ("a.yml", {"all": {"vars": {"vault_api_port": 443}}}),  # read before defaults.yml
+        ("z.yml", {"all": {"vars": {"vault_api_port": 443}}}),
+        ("group_vars/vault.yml", {"vault_api_port": 443}),
+    ],
+)
+def test_the_inventory_has_priority(copy: Path, file: str, content: object) -> None:
+    (copy / "inventory" / file).write_text(yaml.safe_dump(content))
+
+    assert value(copy / "inventory", "vault_api_address") == "https://vault-infn.example.org:443"
+    assert value(copy / "inventory", "vault_server_extra_ports") == [8200]
+
+
+def test_hosts_can_have_full_names(copy: Path) -> None:
+    (copy / "inventory/hosts.yml").write_text("vault: {hosts: {vault-lip.example.net: }}")
+
+    assert value(copy / "inventory", "[site_name, vault_node_fqdn]", "vault-lip.example.net") == [
+        "lip",
+        "vault-lip.example.net",
+    ]
+
+
+@pytest.mark.parametrize(("name", "cause"), [("localhost", "is a loopback address"), ("a..b", "finds no IPv4 address")])
+def test_a_name_without_a_usable_address_is_refused(name: str, cause: str) -> None:
+    with pytest.raises(AnsibleError, match=f"{cause}.*vault_node_ipv4"):
+        ipv4_addresses(name)
