@@ -24,6 +24,8 @@ LAB := $(CURDIR)/.lab/$(LAB_NAME)
 SUDO := $(if $(filter 0,$(shell id -u)),,sudo --preserve-env=DEBIAN_FRONTEND)
 export PATH := $(VENV)/bin:$(PATH)
 export ANSIBLE_CONFIG := $(CURDIR)/ansible.cfg
+# The secrets of the lab's inventory are encrypted.
+lab: export ANSIBLE_VAULT_PASSWORD_FILE := $(CURDIR)/playbooks/lab/files/vault-password
 # Without buffering, logs show at once what a run waits for.
 export PYTHONUNBUFFERED := 1
 # Without bytecode, each test process compiles the tests and the plugins of pytest again.
@@ -62,7 +64,7 @@ lab: $(CACHE)/packages $(VENV)/ready  ## create the lab with three sites, and pr
 	  echo "The status still has problems, because the checkers have just started. Next check in 15 s."
 	  sleep 15
 	done
-	sed -e 's|@LAB@|$(LAB)|g' -e 's|@SUBNET@|$(LAB_SUBNET)|g' playbooks/lab/files/how-to-use.txt
+	sed -e 's|@LAB@|$(LAB)|g' -e 's|@SUBNET@|$(LAB_SUBNET)|g' -e 's|@PROJECT@|$(CURDIR)|g' playbooks/lab/files/how-to-use.txt
 
 .PHONY: lab-shell
 lab-shell:  ## open a shell on a host of the lab: make lab-shell HOST=vault-infn
@@ -86,7 +88,7 @@ check: $(CACHE)/packages $(VENV)/ready $(CACHE)/monitoring  ## run linters, type
 
 .PHONY: test
 test: export VAULT_TEST_BINARY := $(CACHE)/openbao/bao
-test: $(CACHE)/packages $(VENV)/ready $(CACHE)/monitoring $(CACHE)/browser-packages $(CACHE)/openbao/bao $(CACHE)/seaweedfs  ## run what CI runs: check, integration tests with a real server, and the story `short` on hosts
+test: $(CACHE)/packages $(VENV)/ready $(CACHE)/monitoring $(CACHE)/browser-packages $(CACHE)/openbao/bao $(CACHE)/seaweedfs $(CACHE)/vault  ## run what CI runs: check, integration tests with a real server, and the story `short` on hosts
 	@$(MAKE) --jobs 2 --keep-going test-on-hosts test-without-hosts
 
 # These two run at the same time, because the story often waits.

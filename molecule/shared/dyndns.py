@@ -28,7 +28,7 @@ def update(
     lab: Lab, address: str, *, name: str = NAME, user: str = NAME, secret: str = "", path: str = "/nic/update"
 ) -> Said:
     """Send an update like a checker."""
-    secret = secret or (lab.state / f"dyndns/{user}.secret").read_text().strip()
+    secret = secret or lab.secret(f"dyndns/{user}.secret").strip()
     raw = socket.create_connection((lab.addresses[DYNDNS], 443), timeout=30)
     connection = http.client.HTTPSConnection(DYNDNS_NAME, timeout=30, context=lab.trust)
     connection.sock = lab.trust.wrap_socket(raw, server_hostname=DYNDNS_NAME)

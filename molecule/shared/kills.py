@@ -409,7 +409,7 @@ def upgraded(lab: Lab, given: Sequence[str]) -> list[str]:
     levels = {node: lab.ssh(node, "grep log_level /etc/openbao/openbao.hcl").strip() for node in lab.nodes}
     problems += [f"{node} has {level}, not {wanted}" for node, level in levels.items() if f'"{wanted}"' not in level]
     older = (
-        'test "$(date +%s -d "$(systemctl show -p ExecMainStartTimestamp --value openbao)")" '
+        'test "$(date +%s -d "$(systemctl show --timestamp=utc -p ExecMainStartTimestamp --value openbao)")" '
         "-ge $(stat -c %Y /etc/openbao/openbao.hcl) || echo older"
     )
     return problems + [f"{node} was not restarted after the change" for node in lab.nodes if lab.ssh(node, older)]

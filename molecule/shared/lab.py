@@ -22,6 +22,7 @@ from typing import Any
 PROJECT = Path(__file__).resolve().parents[2]
 # The part of site.yml for nodes, for stories without DNS.
 NODES = ("deploy/vault.yml", str(PROJECT / "playbooks/deploy/config.yml"))
+VAULT_PASSWORD = PROJECT / "playbooks/lab/files/vault-password"
 RECAP = re.compile(r"^(?P<host>[\w.-]+)\s+: ok=(?P<ok>\d+)\s+changed=(?P<changed>\d+)\s+unreachable=(?P<unreachable>\d+)"
                    r"\s+failed=(?P<failed>\d+)", re.MULTILINE)  # fmt: skip
 ANSI = re.compile(r"\x1b\[[0-9;]*m")
@@ -95,9 +96,11 @@ class Lab:
         operator: str = "alice",
         jwt: str = "",
         variables: Mapping[str, str] | None = None,
+        password: bool = True,
     ) -> subprocess.Popen[str]:
-        """Start a playbook with an operator's keyring, and their access token if there is one."""
+        """Start a playbook with an operator's keyring, their access token if there is one, and the password of ansible-vault."""
         environment = os.environ | {
+            "ANSIBLE_VAULT_PASSWORD_FILE": str(VAULT_PASSWORD),
             "ANSIBLE_CONFIG": str(PROJECT / "ansible.cfg"),
             "ANSIBLE_NOCOLOR": "1",
             "ANSIBLE_FORCE_COLOR": "0",
@@ -107,6 +110,8 @@ class Lab:
             "VAULT_TOKEN": "",
             **(variables or {}),
         }
+        if not password:
+            del environment["ANSIBLE_VAULT_PASSWORD_FILE"]
         command: list[str | Path] = [Path(sys.executable).with_name("ansible-playbook"), "-i", self.inventory]
         return subprocess.Popen(
             [*command, PROJECT / "playbooks" / playbook, *arguments],
@@ -119,15 +124,15 @@ class Lab:
             start_new_session=True,
         )
 
-    def run(self, playbook: str, *arguments: str, operator: str = "alice", jwt: str = "") -> Run:
+    def run(self, playbook: str, *arguments: str, operator: str = "alice", jwt: str = "", password: bool = True) -> Run:
         """Run a playbook, which may fail."""
-        process = self.start(playbook, *arguments, operator=operator, jwt=jwt)
+        process = self.start(playbook, *arguments, operator=operator, jwt=jwt, password=password)
         output, _ = process.communicate()
         return Run(process.returncode, ANSI.sub("", output))
 
-    def play(self, playbook: str, *arguments: str, operator: str = "alice", jwt: str = "") -> Run:
+    def play(self, playbook: str, *arguments: str, operator: str = "alice", jwt: str = "", password: bool = True) -> Run:
         """Run a playbook that must succeed."""
-        run = self.run(playbook, *arguments, operator=operator, jwt=jwt)
+        run = self.run(playbook, *arguments, operator=operator, jwt=jwt, password=password)
         assert run.returncode == 0, f"{playbook} failed:\n{run.output[-6000:]}"
         return run
 
@@ -274,6 +279,16 @@ class Lab:
         return found[0]
 
     # --- keys ----------------------------------------------------------------------------------------------------------
+
+    def secret(self, path: str | Path) -> str:
+        """Return the text of a file in the lab's directory, decrypted if it is encrypted with ansible-vault."""
+        from ansible.parsing.vault import VaultLib, VaultSecret, is_encrypted  # noqa: PLC0415  # slow, and seldom needed
+
+        content = (self.state / path).read_bytes()
+        if is_encrypted(content):
+            password = VaultSecret((self.state / "vault-password").read_bytes().strip())
+            content = VaultLib([("default", password)]).decrypt(content)
+        return content.decode()
 
     def bundle(self) -> dict[str, Any]:
         """Return the controller's copy of the unseal bundle."""

@@ -56,13 +56,13 @@ def known(lab: Lab, tokens: Iterable[str] = ()) -> list[Secret]:
     for path in (*lab.state.glob("tls/*.key"), *lab.state.glob("ca/*.key")):
         served = [f"{path.stem}:{place}" for place in ("/etc/openbao/tls/", "/etc/checkin/", "/etc/dyndns/")]
         homes = (str(path), *(served if path.parent.name == "tls" else []))
-        lines = [line for line in path.read_text().splitlines() if line and not line.startswith("-----")]
+        lines = [line for line in lab.secret(path).splitlines() if line and not line.startswith("-----")]
         found += [
             Secret(f"{path.name}, line {number}", line, homes) for number, line in enumerate(lines, 1) if len(line) > 20
         ]
     named = (f"{state}/dns/", f"{state}/dyndns/", "/etc/bind/", "/etc/endpoint-failover/", "/var/lib/nsupdate/")
     for path in (*lab.state.glob("dns/*.key"), *lab.state.glob("dyndns/*.secret")):
-        found.append(Secret(path.name, path.read_text().strip(), named))
+        found.append(Secret(path.name, lab.secret(path).strip(), named))
     web = lab.state / "checkin/web-client-secret"
     if web.exists():
         found.append(Secret("web client secret", web.read_text().strip(), (f"{state}/checkin/", "/etc/checkin/")))

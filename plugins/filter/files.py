@@ -5,6 +5,8 @@ from __future__ import annotations
 from collections.abc import Callable, Iterable, Mapping
 from pathlib import Path
 
+from ansible.parsing.vault import EncryptedString, is_encrypted
+
 _COLLECTION = Path(__file__).resolve().parents[2]
 
 
@@ -41,14 +43,15 @@ def failover_secret_files(secrets: Mapping[str, str], directory: str) -> list[di
 
 
 def secrets_of(names: Iterable[str], pattern: str) -> dict[str, str]:
-    """Return the content of a file for each name. Empty before the lab is created.
+    """Return the content of a file for each name. Empty if the file is missing. It may be encrypted with ansible-vault.
 
     Args:
         names: names of the secrets.
         pattern: path of the files, with %s for the name.
     """
     files = {str(name): Path(pattern % name) for name in names}
-    return {name: file.read_text(encoding="ascii").strip() if file.is_file() else "" for name, file in files.items()}
+    texts = {name: file.read_text(encoding="ascii") if file.is_file() else "" for name, file in files.items()}
+    return {name: str(EncryptedString(ciphertext=text) if is_encrypted(text) else text).strip() for name, text in texts.items()}
 
 
 class FilterModule:

@@ -194,7 +194,7 @@ def test_the_lost_hosts_cannot_move_the_names(lab: Lab) -> None:
     candidates = json.dumps({"endpoint_names": [each | {"candidates": ["infn"]} for each in given]})
     wait_for_names(lab, SURVIVOR, "infn")
     files = sorted((lab.state / "dyndns").glob("*.secret"))
-    old = {file.stem: file.read_text().strip() for file in files}
+    old = {file.stem: lab.secret(file).strip() for file in files}
     for file in files:
         file.write_text(token_hex(16))
     lab.play("deploy/dyndns.yml")

@@ -245,7 +245,7 @@ def test_no_server_is_restarted_with_an_untested_certificate(lab: Lab) -> None:
         lab.ssh(
             "vault-infn",
             f"cat > /etc/openbao/tls/server.{suffix}",
-            stdin=(lab.state / f"tls/vault-infn.{suffix}").read_text(),
+            stdin=lab.secret(f"tls/vault-infn.{suffix}"),
         )
     run = lab.run("operate/upgrade-cluster.yml", "-e", "vault_server_log_level=debug", jwt=alice(lab))
     assert run.returncode != 0

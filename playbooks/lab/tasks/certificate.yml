@@ -1,13 +1,24 @@
-- name: Create the host's private key
-  community.crypto.openssl_privatekey:
-    path: "{{ lab_state_dir }}/tls/{{ inventory_hostname }}.key"
-    type: ECC
-    curve: secp256r1
-    mode: "0600"
+- name: Create a missing private key
+  when: lab_key_file is not file
+  no_log: true
+  block:
+    - name: Generate the host's private key
+      community.crypto.openssl_privatekey_pipe:
+        type: ECC
+        curve: secp256r1
+      register: lab_host_key
+
+    - name: Save the host's private key
+      ansible.builtin.copy:
+        content: "{{ lab_host_key.privatekey | ansible.builtin.vault(lab_vault_password) if lab_key_encrypted else lab_host_key.privatekey }}"
+        dest: "{{ lab_key_file }}"
+        decrypt: false
+        mode: "0600"
 
 - name: Create the host's certificate request
   community.crypto.openssl_csr_pipe:
-    privatekey_path: "{{ lab_state_dir }}/tls/{{ inventory_hostname }}.key"
+    # The lookup `file` would need the password at the start of the run, before a new lab has one.
+    privatekey_content: "{{ lookup('ansible.builtin.pipe', 'cat ' ~ lab_key_file | quote) | ansible.builtin.unvault(lab_vault_password) }}"
     common_name: "{{ inventory_hostname }}.{{ lab_zone }}"
     subject_alt_name: "{{ lab_certificate_names | map('regex_replace', '^', 'DNS:') | list }}"
     key_usage: [digitalSignature]

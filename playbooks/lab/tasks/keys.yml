@@ -12,6 +12,8 @@
     - "{{ lab_state_dir }}/cp"
     - "{{ lab_state_dir }}/pgp"
     - "{{ lab_state_dir }}/gpg"
+    - "{{ lab_state_dir }}/dns"
+    - "{{ lab_state_dir }}/dyndns"
     - "{{ lab_cache_dir }}"
 
 - name: Create the SSH keys for the lab's hosts
@@ -35,12 +37,20 @@
     creates: "{{ lab_state_dir }}/pgp/{{ item }}.asc"
   loop: "{{ lab_operators }}"
 
-- name: Create the TSIG keys and the host secrets of the generic names
+- name: Create the password of ansible-vault
   ansible.builtin.command:
     argv:
       - sh
       - -c
-      - umask 077 && mkdir -p "$(dirname "$0")" && head -c 32 /dev/urandom | base64 -w 0 > "$0.part" && mv "$0.part" "$0"
-      - "{{ item }}"
-    creates: "{{ item }}"
+      - umask 077 && head -c 24 /dev/urandom | base64 > "$0.part" && mv "$0.part" "$0"
+      - "{{ lab_state_dir }}/vault-password"
+    creates: "{{ lab_state_dir }}/vault-password"
+
+- name: Create the TSIG keys and the host secrets of the generic names, encrypted
+  ansible.builtin.copy:
+    content: "{{ lookup('ansible.builtin.pipe', 'head -c 32 /dev/urandom | base64') | ansible.builtin.vault(lab_vault_password) }}"
+    dest: "{{ item }}"
+    decrypt: false
+    force: false
+    mode: "0600"
   loop: "{{ lab_dns_key_files + lab_host_secret_files }}"
