@@ -33,7 +33,7 @@ unexport PYTHONDONTWRITEBYTECODE
 PLAY := ansible-playbook
 
 TOOL_PACKAGES := gnupg openssh-client python3-venv scdaemon
-DEBIAN_PACKAGES := iptables mmdebstrap netavark aardvark-dns nftables podman runc shellcheck iproute2 debian-archive-keyring rclone
+DEBIAN_PACKAGES := iptables mmdebstrap netavark aardvark-dns nftables podman runc shellcheck iproute2 debian-archive-keyring rclone vde-switch vde-wirefilter
 BROWSER_PACKAGES := chromium chromium-driver libnss3-tools
 
 ##@ The controller, from which operators run playbooks
@@ -43,7 +43,7 @@ tools: $(VENV)/ready  ## install Ansible and the other tools of the playbooks
 
 ##@ The lab: the whole service on this machine
 .PHONY: lab
-lab: $(CACHE)/packages $(VENV)/ready  ## create the lab with three sites, and print how to use it
+lab: $(CACHE)/packages $(VENV)/ready  ## create the lab with three sites, and print how to use it; LAB_DELAY=1 adds delay between them
 	@play() { printf '\n\n$$ ansible-playbook %s\n' "$$*"; $(PLAY) "$$@"; }
 	# Each run gets a new access token, because on a slow machine one token would expire.
 	as() { OIDC_ACCESS_TOKEN=$$(playbooks/lab/files/lab-token $$1); export OIDC_ACCESS_TOKEN; GNUPGHOME=$(LAB)/gpg/$$1 play "$${@:2}"; }

@@ -6,6 +6,8 @@ until a user's program is served again, whose resolver keeps an address for its 
 started by cron each minute) gets the same kinds of failures. The times of the failures are spread evenly over the TTL, and
 for the simple design also over the minute. Then measures planned moves. Prints medians, worst cases and ratios, and writes
 bench/results/failover.json and docs/img/failover-*.svg.
+
+The sites have delay and loss between them, unless --no-delay is given. The results contain the measured round trips.
 """
 
 from __future__ import annotations
@@ -50,13 +52,14 @@ PLAIN_TIMEOUT = 5.0
 
 @dataclass
 class Figures:
-    """All measurements, in s."""
+    """All measurements, in s unless the name has a unit."""
 
     checkers: list[Round] = field(default_factory=list)
     plain: list[Round] = field(default_factory=list)
     moves: list[Move] = field(default_factory=list)
     load_average: list[float] = field(default_factory=list)
     ttl: int = 0
+    round_trips_ms: dict[str, float] = field(default_factory=dict)
 
 
 @dataclass(frozen=True)
@@ -243,21 +246,25 @@ def main() -> None:
     )
     parser.add_argument("--plain", type=int, default=12, help="failures with the simple design (default: %(default)s)")
     parser.add_argument("--moves", type=int, default=4, help="planned moves (default: %(default)s)")
+    parser.add_argument("--no-delay", action="store_true", help="without delay and loss between the sites")
     given = parser.parse_args()
     lab = Lab()
-    stage = Stage(lab)
-    figures = Figures(ttl=stage.ttl)
-    with stage.watched():
-        stage.ready()
-        figures.checkers = measure_checkers(stage, given.rounds, min(given.users, given.rounds))
+    with lab.delayed(not given.no_delay) as round_trips:
+        print(f"round trips in ms: {round_trips}", flush=True)
+        stage = Stage(lab)
+        figures = Figures(ttl=stage.ttl, round_trips_ms=round_trips)
+        with stage.watched():
+            stage.ready()
+            figures.checkers = measure_checkers(stage, given.rounds, min(given.users, given.rounds))
+            figures.load_average.append(os.getloadavg()[0])
+            figures.moves = measure_moves(stage, given.moves)
         figures.load_average.append(os.getloadavg()[0])
-        figures.moves = measure_moves(stage, given.moves)
-    figures.load_average.append(os.getloadavg()[0])
-    if given.plain:
-        figures.plain = measure_plain(lab, given.plain)
-        figures.load_average.append(os.getloadavg()[0])
+        if given.plain:
+            figures.plain = measure_plain(lab, given.plain)
+            figures.load_average.append(os.getloadavg()[0])
     report(figures)
-    draw(figures)
+    if given.plain and given.users:  # the pictures compare both designs
+        draw(figures)
     results = PROJECT / "bench/results"
     results.mkdir(exist_ok=True)
     (results / "failover.json").write_text(json.dumps(asdict(figures), indent=1) + "\n")

@@ -4,6 +4,8 @@ Needs a running lab (`make lab`). LAB_NAME and LAB_SUBNET select another one. **
 restores the service on new ones. Prints how long a backup took and its size, the longest wait for a write meanwhile, and
 the time from three bare hosts until a user reads a secret, with the key shares of two operators at hand. Writes
 bench/results/restore.json.
+
+The sites have delay and loss between them, unless --no-delay is given. The results contain the measured round trips.
 """
 
 from __future__ import annotations
@@ -129,6 +131,7 @@ def main() -> None:
     """Measure, print, and write the figures."""
     parser = argparse.ArgumentParser(description=__doc__.splitlines()[0] if __doc__ else None)
     parser.add_argument("--secrets", type=int, default=100_000, help="number of secrets (default: %(default)s)")
+    parser.add_argument("--no-delay", action="store_true", help="without delay and loss between the sites")
     given = parser.parse_args()
     lab = Lab()
     personas = Personas(lab)
@@ -139,29 +142,31 @@ def main() -> None:
     began = time.monotonic()
     fill(lab, folder, token, given.secrets)
     print(f"{given.secrets} secrets written in {time.monotonic() - began:.0f} s", flush=True)
-    with Writer(lab, f"{folder}/now", token) as before:
-        time.sleep(15)
-    with Writer(lab, f"{folder}/now", token) as meanwhile:
-        node, name, took = back_up(lab)
-    with tempfile.TemporaryDirectory() as place:
-        file = Path(place) / name
-        lab.podman("cp", f"{lab.resource}-{node}:{BACKUPS}/{name}", str(file))
-        size = file.stat().st_size / 1e6
-        print(f"backup: {took:.1f} s, {size:.0f} MB", flush=True)
-        for each in lab.nodes:
-            lab.lose(each)
-        lab.install(":".join(lab.nodes))
-        homes = json.dumps({"vault_cluster_gnupg_homes": [str(lab.state / "gpg" / name) for name in ("alice", "bob")]})
-        began = time.monotonic()
-        lab.play("operate/restore-cluster.yml", "-e", homes, "-e", f"backup={file}")
-        read = lab.api(lab.active(), "GET", f"{folder}/000007", token=personas.fresh("ada"))
-        restored = time.monotonic() - began
-        assert read.body["data"] == VALUE, read
+    with lab.delayed(not given.no_delay) as round_trips:
+        print(f"round trips in ms: {round_trips}", flush=True)
+        with Writer(lab, f"{folder}/now", token) as before:
+            time.sleep(15)
+        with Writer(lab, f"{folder}/now", token) as meanwhile:
+            node, name, took = back_up(lab)
+        with tempfile.TemporaryDirectory() as place:
+            file = Path(place) / name
+            lab.podman("cp", f"{lab.resource}-{node}:{BACKUPS}/{name}", str(file))
+            size = file.stat().st_size / 1e6
+            print(f"backup: {took:.1f} s, {size:.0f} MB", flush=True)
+            for each in lab.nodes:
+                lab.lose(each)
+            lab.install(":".join(lab.nodes))
+            homes = json.dumps({"vault_cluster_gnupg_homes": [str(lab.state / "gpg" / name) for name in ("alice", "bob")]})
+            began = time.monotonic()
+            lab.play("operate/restore-cluster.yml", "-e", homes, "-e", f"backup={file}")
+            read = lab.api(lab.active(), "GET", f"{folder}/000007", token=personas.fresh("ada"))
+            restored = time.monotonic() - began
+            assert read.body["data"] == VALUE, read
     figures = Figures(given.secrets, *(round(each, 2) for each in (took, size, before.longest, meanwhile.longest, restored)))
     print(figures)
     results = PROJECT / "bench/results"
     results.mkdir(exist_ok=True)
-    (results / "restore.json").write_text(json.dumps(asdict(figures), indent=1) + "\n")
+    (results / "restore.json").write_text(json.dumps(asdict(figures) | {"round_trips_ms": round_trips}, indent=1) + "\n")
 
 
 if __name__ == "__main__":

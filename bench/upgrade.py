@@ -5,6 +5,8 @@ through each node and the generic name (bench/workload), while egi.secrets.opera
 of all nodes with two operators' keyrings. Prints for each run the longest time without an acknowledged write, failed
 requests without and with a retry, and the duration without the waits for the TTL. Checks the history. A last run without
 load shows how much of the time is due to the load on this machine. Writes bench/results/upgrade.json.
+
+The sites have delay and loss between them, unless --no-delay is given. The results contain the measured round trips.
 """
 
 from __future__ import annotations
@@ -80,6 +82,8 @@ def main() -> None:
     """Measure, print, and write the figures."""
     parser = argparse.ArgumentParser(description=__doc__.splitlines()[0] if __doc__ else None)
     parser.add_argument("--runs", type=int, default=2, help="number of runs under load (default: %(default)s)")
+    parser.add_argument("--no-delay", action="store_true", help="without delay and loss between the sites")
+    parser.add_argument("--no-idle-run", action="store_true", help="leave out the last run, which has no load")
     given = parser.parse_args()
     lab = Lab()
     jwt = Checkin(lab).token("alice")
@@ -89,13 +93,16 @@ def main() -> None:
         if "debug" in lab.ssh("vault-infn", "grep log_level /etc/openbao/openbao.hcl")
         else ["debug", "info"]
     )
-    for number in range(given.runs + 1):
-        runs.append(measure(lab, jwt, levels[number % 2], loaded=number < given.runs))
-        print(runs[-1], flush=True)
+    with lab.delayed(not given.no_delay) as round_trips:
+        print(f"round trips in ms: {round_trips}", flush=True)
+        for number in range(given.runs + (0 if given.no_idle_run else 1)):
+            runs.append(measure(lab, jwt, levels[number % 2], loaded=number < given.runs))
+            print(runs[-1], flush=True)
     print(f"load average at the end: {os.getloadavg()[0]:.1f}")
     results = PROJECT / "bench/results"
     results.mkdir(exist_ok=True)
-    (results / "upgrade.json").write_text(json.dumps([asdict(each) for each in runs], indent=1) + "\n")
+    figures = [asdict(each) | {"round_trips_ms": round_trips} for each in runs]
+    (results / "upgrade.json").write_text(json.dumps(figures, indent=1) + "\n")
 
 
 if __name__ == "__main__":

@@ -12,10 +12,11 @@ import ssl
 import subprocess
 import sys
 import time
-from collections.abc import Callable, Mapping, Sequence
-from contextlib import suppress
+from collections.abc import Callable, Iterator, Mapping, Sequence
+from contextlib import contextmanager, suppress
 from dataclasses import dataclass, field
 from functools import cached_property
+from itertools import combinations
 from pathlib import Path
 from typing import Any
 
@@ -26,6 +27,16 @@ VAULT_PASSWORD = PROJECT / "playbooks/lab/files/vault-password"
 RECAP = re.compile(r"^(?P<host>[\w.-]+)\s+: ok=(?P<ok>\d+)\s+changed=(?P<changed>\d+)\s+unreachable=(?P<unreachable>\d+)"
                    r"\s+failed=(?P<failed>\d+)", re.MULTILINE)  # fmt: skip
 ANSI = re.compile(r"\x1b\[[0-9;]*m")
+# Prints the median time in ms until a closed port of a host refuses a connection.
+ROUND_TRIP = """
+import socket, statistics, sys, time
+def once():
+    with socket.socket() as probe:
+        began = time.monotonic()
+        probe.connect_ex((sys.argv[1], 9))
+        return time.monotonic() - began
+print(round(1000 * statistics.median(once() for _ in range(15)), 1))
+"""
 
 
 @dataclass(frozen=True)
@@ -98,7 +109,7 @@ class Lab:
         variables: Mapping[str, str] | None = None,
         password: bool = True,
     ) -> subprocess.Popen[str]:
-        """Start a playbook with an operator's keyring, their access token if there is one, and the password of ansible-vault."""
+        """Start a playbook with an operator's keyring, their access token if any, and the password of ansible-vault."""
         environment = os.environ | {
             "ANSIBLE_VAULT_PASSWORD_FILE": str(VAULT_PASSWORD),
             "ANSIBLE_CONFIG": str(PROJECT / "ansible.cfg"),
@@ -224,6 +235,35 @@ class Lab:
     def journal(self, node: str, lines: int = 40) -> str:
         """Return the end of the server's journal."""
         return self.ssh(node, f"journalctl --no-pager -u openbao -n {lines}", check=False)
+
+    # --- links between the sites ---------------------------------------------------------------------------------------
+
+    def delay(self, on: bool) -> bool:
+        """Switch delay and loss between the sites on or off. Return whether that was a change."""
+        sudo = [] if os.geteuid() == 0 else ["sudo"]
+        done = subprocess.run(
+            [*sudo, PROJECT / "playbooks/lab/files/delay-sites", "on" if on else "off", self.resource, self.state],
+            capture_output=True, text=True, check=False,
+        )  # fmt: skip
+        assert done.returncode == 0, done.stderr
+        return bool(done.stdout)
+
+    @contextmanager
+    def delayed(self, on: bool = True) -> Iterator[dict[str, float]]:
+        """Switch the delay on or off for a block. Yield the round trips."""
+        changed = self.delay(on)
+        try:
+            yield self.round_trips()
+        finally:
+            if changed:
+                self.delay(not on)
+
+    def round_trips(self) -> dict[str, float]:
+        """Measure the round trip of each pair of nodes, in ms."""
+        return {
+            f"{one} to {other}": float(self.ssh(one, f"python3 - {self.addresses[other]}", stdin=ROUND_TRIP))
+            for one, other in combinations(self.nodes, 2)
+        }
 
     # --- the API -------------------------------------------------------------------------------------------------------
 

@@ -63,3 +63,12 @@
       become: "{{ lab_become }}"
       register: lab_host_started
       changed_when: lab_host_started.stdout | length > 0
+
+    - name: Add delay and loss between the sites  # noqa: run-once[task]
+      ansible.builtin.command:
+        argv: ["{{ playbook_dir }}/files/delay-sites", "on", "{{ lab_resource }}", "{{ lab_state_dir }}"]
+      become: "{{ lab_become }}"
+      when: lab_delay
+      run_once: true
+      register: lab_delay_added
+      changed_when: lab_delay_added.stdout | length > 0

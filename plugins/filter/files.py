@@ -51,7 +51,9 @@ def secrets_of(names: Iterable[str], pattern: str) -> dict[str, str]:
     """
     files = {str(name): Path(pattern % name) for name in names}
     texts = {name: file.read_text(encoding="ascii") if file.is_file() else "" for name, file in files.items()}
-    return {name: str(EncryptedString(ciphertext=text) if is_encrypted(text) else text).strip() for name, text in texts.items()}
+    return {
+        name: str(EncryptedString(ciphertext=text) if is_encrypted(text) else text).strip() for name, text in texts.items()
+    }
 
 
 class FilterModule:

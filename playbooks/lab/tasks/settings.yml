@@ -4,6 +4,12 @@
     dest: "{{ lab_state_dir }}/containers.conf"
     mode: "0644"
 
+- name: Write the delays of the sites
+  ansible.builtin.template:
+    src: sites.j2
+    dest: "{{ lab_state_dir }}/sites"
+    mode: "0644"
+
 - name: Write the names of the lab's hosts
   ansible.builtin.template:
     src: hosts.j2

@@ -9,6 +9,11 @@ lab_vault_password: "{{ lookup('ansible.builtin.file', lab_state_dir ~ '/vault-p
 lab_zone: lab.test
 lab_operators: [alice, bob, carol]
 
+# LAB_DELAY=1 puts each site behind a slow link. A round trip between two sites takes twice the sum of their delays.
+lab_delay: "{{ lookup('ansible.builtin.env', 'LAB_DELAY') not in ['', '0'] }}"
+lab_site_delays: {iisas: 6, infn: 8, ifca: 16}  # ms in each direction, for the hosts whose name ends with the site
+lab_site_loss: 0.1  # percent of the packets on each link
+
 lab_image: localhost/egi-secrets-host
 lab_image_recipe: "{{ lookup('ansible.builtin.pipe', (ansible_config_file | dirname) ~ '/playbooks/lab/files/build-host-image --recipe') }}"
 lab_image_releases: "{{ groups['lab'] | map('extract', hostvars, 'lab_release') | unique | sort }}"
