@@ -73,9 +73,9 @@ lab-shell:  ## open a shell on a host of the lab: make lab-shell HOST=vault-infn
 	exec ssh -i $(LAB)/ssh/id_ed25519 -o UserKnownHostsFile=$(LAB)/ssh/known_hosts -o StrictHostKeyChecking=yes root@$(LAB_SUBNET).$$address
 
 .PHONY: lab-token
-lab-token:  ## print an access token of a lab person: make lab-token USER=ada
+lab-token:  ## print an access token of a lab person: make lab-token USER=ada [CLIENT=entitlements-in-token]
 	@$(MAKE) --silent $(VENV)/ready >&2  # so that standard output has only the token
-	playbooks/lab/files/lab-token $(if $(filter command line,$(origin USER)),"$$USER")
+	playbooks/lab/files/lab-token $(if $(filter command line,$(origin USER)),"$$USER") $(if $(CLIENT),--client "$$CLIENT")
 
 .PHONY: lab-down
 lab-down: $(VENV)/ready  ## remove the lab: hosts, network, images, keys

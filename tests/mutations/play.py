@@ -47,6 +47,8 @@ class Mutation:
 def run(copy: Path, *command: str) -> subprocess.CompletedProcess[str]:
     """Run a command in a copy; Python caches nothing, since a changed file may have the time and size of the old one."""
     environment = os.environ | {"PYTHONDONTWRITEBYTECODE": "1", "ANSIBLE_CONFIG": str(copy / "ansible.cfg"), "LONG": "1"}
+    if command[0] == "ansible-playbook":  # on the lab, whose secrets are encrypted
+        environment["ANSIBLE_VAULT_PASSWORD_FILE"] = str(copy / "playbooks/lab/files/vault-password")
     return subprocess.run(command, cwd=copy, env=environment, capture_output=True, text=True, check=False)
 
 

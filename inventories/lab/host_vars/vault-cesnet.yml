@@ -1,3 +1,2 @@
-site_name: cesnet
 lab_address: 14  # last octet
 lab_release: bookworm

@@ -1,3 +1,2 @@
-site_name: iisas
 lab_address: 11  # last octet
 lab_release: bookworm

@@ -1,4 +1,3 @@
-site_name: infn
 lab_address: 12  # last octet
 lab_release: bookworm
 lab_name_on_loopback: true

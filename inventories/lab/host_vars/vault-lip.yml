@@ -1,3 +1,2 @@
-site_name: lip
 lab_address: 15  # last octet
 lab_release: trixie

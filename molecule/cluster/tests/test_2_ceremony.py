@@ -35,7 +35,7 @@ def test_every_run_says_that_the_first_root_token_is_still_valid(watched: list[R
 
 def test_the_output_contains_no_secret(lab: Lab, watched: list[Run], secrets: list[str]) -> None:
     assert [leaks(run.output, secrets) for run in watched] == [[], [], []]
-    keys = [path.read_text() for path in lab.state.glob("tls/*.key")]
+    keys = [lab.secret(path) for path in lab.state.glob("tls/*.key")]
     lines = [line for key in keys for line in key.splitlines() if not line.startswith("-----")]
     assert [leaks(run.output, lines) for run in watched] == [[], [], []]
 
@@ -53,7 +53,7 @@ def test_the_controller_keeps_no_tls_key_in_a_temporary_file(lab: Lab) -> None:
     """The run is killed after a module had the keys of all nodes. It must not have written them to a file."""
     killed = lab.kill_at("deploy/vault.yml", lambda header, _: "Refuse unusable TLS files" in header)
     assert killed.returncode < 0, killed.output[-3000:]
-    keys = [line for path in lab.state.glob("tls/*.key") for line in path.read_text().splitlines()]
+    keys = [line for path in lab.state.glob("tls/*.key") for line in lab.secret(path).splitlines()]
     lines = [line for line in keys if not line.startswith("-----")]
     assert [path for path in lab.controller_keeps(lines) if not path.startswith(f"{lab.state}/tls/")] == []
 

@@ -28,7 +28,7 @@ class Sites:
         self.lab = lab
         self._jwt = jwt
         self.directory = directory
-        for name in ("group_vars", "host_vars"):
+        for name in ("group_vars", "host_vars", "defaults.yml"):
             (directory / name).symlink_to(PROJECT / "inventories/lab" / name)
         self.name(*THREE)
         lab.inventory = directory

@@ -35,7 +35,7 @@ def write_inventory(directory: Path, *members: str, storage: bool = True) -> Non
 @pytest.fixture(scope="module")
 def inventory(lab: Lab, tmp_path_factory: pytest.TempPathFactory) -> Iterator[Path]:
     directory, before = tmp_path_factory.mktemp("inventory"), lab.inventory
-    for name in ("group_vars", "host_vars"):
+    for name in ("group_vars", "host_vars", "defaults.yml"):
         (directory / name).symlink_to(PROJECT / "inventories/lab" / name)
     write_inventory(directory, *Lab.nodes)
     lab.inventory = directory

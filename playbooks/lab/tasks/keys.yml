@@ -12,6 +12,7 @@
     - "{{ lab_state_dir }}/cp"
     - "{{ lab_state_dir }}/pgp"
     - "{{ lab_state_dir }}/gpg"
+    - "{{ lab_state_dir }}/checkin"
     - "{{ lab_state_dir }}/dns"
     - "{{ lab_state_dir }}/dyndns"
     - "{{ lab_cache_dir }}"
@@ -37,14 +38,23 @@
     creates: "{{ lab_state_dir }}/pgp/{{ item }}.asc"
   loop: "{{ lab_operators }}"
 
-- name: Create the password of ansible-vault
+- name: Create the password of ansible-vault, and Check-in's secret of the web client
   ansible.builtin.command:
     argv:
       - sh
       - -c
-      - umask 077 && head -c 24 /dev/urandom | base64 > "$0.part" && mv "$0.part" "$0"
-      - "{{ lab_state_dir }}/vault-password"
-    creates: "{{ lab_state_dir }}/vault-password"
+      - umask 077 && head -c 24 /dev/urandom | basenc --base64url -w 0 > "$0.part" && mv "$0.part" "$0"
+      - "{{ lab_state_dir }}/{{ item }}"
+    creates: "{{ lab_state_dir }}/{{ item }}"
+  loop: [vault-password, checkin/web-client-secret]
+
+- name: Encrypt the secret of the web client for the inventory
+  ansible.builtin.copy:
+    content: "{{ lookup('ansible.builtin.file', lab_state_dir ~ '/checkin/web-client-secret') | ansible.builtin.vault(lab_vault_password) }}"
+    dest: "{{ lab_state_dir }}/web-client-secret"
+    decrypt: false
+    force: false
+    mode: "0600"
 
 - name: Create the TSIG keys and the host secrets of the generic names, encrypted
   ansible.builtin.copy:
