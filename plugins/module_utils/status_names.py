@@ -9,13 +9,14 @@ from __future__ import annotations
 from collections.abc import Collection, Iterator, Mapping, Sequence
 from typing import Any
 
+from .operate.drain import cname_problem
 from .operate.planned import FRESH, Report, fresh, freshest
 from .todo import DNS, FAILOVER, Todo
 
 _NO_RECORD = "no record"  # NO_RECORD in the checker's model.py
 _REINSTALL = "Check `journalctl -t endpoint-failover` on the {nodes}, and reinstall {them} with egi.secrets.deploy.failover."
 _NAMES = "\0"  # placeholder for the names in a sentence, so that equal sentences can be merged
-_NOT_MOVED = ("nowhere", "stuck")  # first word of the keys of alarms about a name that cannot be moved
+_NOT_MOVED = ("nowhere", "stuck", "cname")  # first word of the keys of alarms about a name that cannot be moved
 _MOVE = "The checkers move it to a site that serves it. If they do not, run egi.secrets.operate.move_endpoint."
 
 
@@ -61,15 +62,17 @@ def checkers_todo(
     # Keys of alarms that are consequences of other problems. Without an active node, no site serves and no checker can read
     # the reports of the others.
     known = {f"observer {site}" for site in ({*sites, *down} if has_leader else best["sites"])}
-    known |= {f"site {site} {name}" for name in best["names"] for site in (down if has_leader else best["sites"])}
+    probed = [*best["names"], *best.get("aliases", {})]
+    known |= {f"site {site} {name}" for name in probed for site in (down if has_leader else best["sites"])}
     if not has_leader:
-        known |= {"cluster", "login"} | {f"{kind} {name}" for kind in _NOT_MOVED for name in best["names"]}
+        known |= {"cluster", "login"} | {f"{kind} {name}" for kind in ("nowhere", "stuck") for name in best["names"]}
     misplaced: dict[str, list[str]] = {}
     for name, location in best["names"].items():
         at = f"site {location['at']} {name}"
         if at in known or any(f"{kind} {name}" in raised for kind in _NOT_MOVED):  # the alarm has the reason
             continue
-        if problem := _location_problem(location, best, name):
+        cname = location.get("cname")
+        if problem := cname_problem(_NAMES, cname) if cname else _location_problem(location, best, name):
             misplaced.setdefault(problem, []).append(name)
             known |= {at, f"dns {name} differ"}
     todo = [Todo(each.replace(_NAMES, ", ".join(those)), FAILOVER) for each, those in misplaced.items()]

@@ -127,8 +127,8 @@
 - fault: A name is not moved to the first candidate in the inventory's order.
   promise: docs/failover.md, The new site
   file: roles/endpoint_failover/files/endpoint_failover/decide.py
-  old: for site in order if is_eligible(s, site)
-  new: for site in reversed(order) if is_eligible(s, site)
+  old: return min(able,
+  new: return min(reversed(able),
   test: tests/unit/endpoint_failover/test_decide.py::test_the_target_is_the_first_candidate_that_serves
 - fault: A name is moved to a held site.
   promise: docs/failover.md, The new site
@@ -405,7 +405,7 @@
 - fault: A site that was repaired or upgraded is a candidate only after half a minute, so names move twice in an upgrade.
   promise: docs/failover.md, Settings (interval)
   file: roles/endpoint_failover/files/endpoint_failover/cycle.py
-  old: or any(self._status(name.name, site) is SiteStatus.DOWN for name in self.settings.names)
+  old: or any(self._status(name.name, site) is SiteStatus.DOWN for name in self.settings.probed)
   new: ""
   test: tests/unit/endpoint_failover/test_cycle.py::test_a_site_that_is_down_is_probed_in_each_check
 - fault: A checker may place and release holds.
@@ -786,3 +786,16 @@
   old: max_over_time(endpoint_failover_site_held[2m])
   new: endpoint_failover_site_held
   test: tests/integration/test_monitoring.py::test_alerts_fire_when_they_should
+# --- Aliases, and updates without effect
+- fault: A name that is a CNAME gets updates.
+  promise: docs/failover.md, Updates without effect
+  file: roles/endpoint_failover/files/endpoint_failover/decide.py
+  old: "if s.place.cname:"
+  new: "if False:"
+  test: tests/unit/endpoint_failover/test_aliases.py::test_a_cname_gets_no_update_and_is_reported_with_its_remedy
+- fault: Updates without effect never end.
+  promise: docs/failover.md, Updates without effect
+  file: roles/endpoint_failover/files/endpoint_failover/decide.py
+  old: memory.futile >= MAX_FUTILE
+  new: "False"
+  test: tests/unit/endpoint_failover/test_aliases.py::test_updates_without_effect_end_until_an_operator_acts

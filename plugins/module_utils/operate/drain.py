@@ -10,6 +10,7 @@ from typing import Any
 from ..raft import BEHIND
 from .gate import AutopilotState
 
+CNAME_TO = "CNAME to "  # as in the checker's model.py
 NO_REPORT = (
     "No checker reports to the cluster, so it is unknown which sites serve. See `endpoint-failover status` on the nodes, "
     "and run egi.secrets.deploy.failover."
@@ -42,12 +43,14 @@ class Name:
         answers: DNS server → sites, or addresses of no site, that it has for the name; None if it does not answer.
         ttl: of its record, s.
         last_move: its lease, with `source`, `phase` and `at`; empty if it was never moved.
+        aliases: its CNAMEs.
     """
 
     candidates: Sequence[str]
     answers: Mapping[str, Collection[str] | None]
     ttl: int
     last_move: Mapping[str, Any]
+    aliases: Sequence[str] = ()
 
 
 @dataclass(frozen=True)
@@ -84,11 +87,36 @@ def drain_problems(service: Service, site: str) -> list[str]:
     if service.names and not any(each.report for each in service.sites.values()):
         return [*found, NO_REPORT]
     for name, each in service.names.items():
-        obstacles = {other: _obstacle(service, name, other) for other in each.candidates if other != site}
+        places = {place for answer in each.answers.values() for place in answer or ()}
+        found += [cname_problem(name, place.removeprefix(CNAME_TO)) for place in places if place.startswith(CNAME_TO)]
+        obstacles = {
+            other: _obstacle(service, name, other) or _lost_alias(service, name, site, other)
+            for other in each.candidates
+            if other != site
+        }
         if site in each.candidates and all(obstacles.values()):
             reasons = "; ".join(f"{other}: {why}" for other, why in obstacles.items()) or "there is no other candidate"
             found.append(f"No other site could take {name} ({reasons}). Repair or release another candidate first.")
     return found
+
+
+def cname_problem(name: str, target: str) -> str:
+    """Return cause and remedy for a name that must be moved, but is a CNAME."""
+    return (
+        f"{name} is a CNAME to {target} in DNS, so no update can move it. Declare it with alias_of in endpoint_names and "
+        "run egi.secrets.site, or have the CNAME replaced by an A record."
+    )
+
+
+def _lost_alias(service: Service, name: str, site: str, other: str) -> str:
+    """Return which alias would no longer be served if a name moved from `site` to `other`; empty if none."""
+
+    def serves(at: str, alias: str) -> bool:
+        verdicts = service.verdicts(alias, at).values()
+        return 2 * sum(verdicts) >= len(verdicts)
+
+    lost = [alias for alias in service.names[name].aliases if serves(site, alias) and not serves(other, alias)]
+    return f"it does not serve the alias {', '.join(lost)}" if lost else ""
 
 
 def _quorum_problems(service: Service, site: str) -> list[str]:

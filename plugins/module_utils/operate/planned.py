@@ -9,6 +9,8 @@ import json
 from collections.abc import Collection, Iterable, Mapping, Sequence
 from typing import Any
 
+from .drain import cname_problem
+
 Report = Mapping[str, Any]
 
 # s. A checker makes a check every few seconds. Older reports do not show the current state.
@@ -67,7 +69,16 @@ def serves(report: Report, site: str, name: str) -> bool:
 
 def can_take(report: Report, site: str, name: str) -> bool:
     """Whether a name can be moved to a site, if the site is a candidate."""
-    return serves(report, site, name) and not report["sites"][site]["hold"]
+    return serves(report, site, name) and not report["sites"][site]["hold"] and not _lost_aliases(report, site, name)
+
+
+def _lost_aliases(report: Report, site: str, name: str) -> list[str]:
+    """Return the aliases of a name that its current site serves, and another site does not."""
+    aliases = [alias for alias, each in report.get("aliases", {}).items() if each["alias_of"] == name]
+    at = report["names"][name]["at"] if aliases else None
+    return [
+        alias for alias in aliases if at in report["sites"] and serves(report, at, alias) and not serves(report, site, alias)
+    ]
 
 
 def at_site(report: Report, site: str) -> list[str]:
@@ -102,7 +113,12 @@ def move_problems(report: Report | None, site: str, names: Sequence[str]) -> lis
         return [f"to is '{site}'. Set it to one of the sites {', '.join(report['sites'])}, such as -e to=infn."]
     unknown = [name for name in names if name not in report["names"]]
     if unknown:
-        return [f"name is '{', '.join(unknown)}'. Set it to one of the generic names {', '.join(report['names'])}."]
+        alias = report.get("aliases", {}).get(unknown[0])
+        return [
+            f"{unknown[0]} is an alias, which follows its generic name. Set -e name={alias['alias_of']}."
+            if alias
+            else f"name is '{', '.join(unknown)}'. Set it to one of the generic names {', '.join(report['names'])}."
+        ]
     movable = [name for name, each in report["names"].items() if site in each["candidates"]]
     refused = [name for name in names if name not in movable]
     if refused or not movable:
@@ -124,6 +140,12 @@ def move_problems(report: Report | None, site: str, names: Sequence[str]) -> lis
         if not serves(report, site, name):
             why = report["sites"][site]["names"][name]["why"] or "not for long enough yet"
             found.append(f"{site} does not serve {name} ({why}). See egi.secrets.operate.show_status.")
+        elif lost := _lost_aliases(report, site, name):
+            found.append(
+                f"{site} does not serve {', '.join(lost)}, an alias of {name}. See egi.secrets.operate.show_status."
+            )
+        if target := report["names"][name].get("cname"):
+            found.append(cname_problem(name, target))
     return found
 
 

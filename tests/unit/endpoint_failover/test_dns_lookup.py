@@ -136,15 +136,21 @@ def test_other_records_are_ignored() -> None:
     assert ask(more) == DnsAnswer("ns1", ("127.0.0.12",), ttl=60)
 
 
-def test_an_alias_in_the_answer_is_followed() -> None:
+@pytest.mark.parametrize("same_zone", [True, False])
+def test_a_cname_is_only_followed_to_the_host_that_updates_change(same_zone: bool) -> None:
     def alias(question: dns.message.Message) -> dns.message.Message:
-        said = dns.message.make_response(question)
+        said, asked = dns.message.make_response(question), str(question.question[0].name)
         said.flags |= dns.flags.AA
-        said.answer.append(dns.rrset.from_text(question.question[0].name, 9, "IN", "CNAME", "where.test."))
-        said.answer.append(dns.rrset.from_text("where.test.", 60, "IN", "A", "127.0.0.12"))
+        if asked != "where.test.":
+            said.answer.append(dns.rrset.from_text(asked, 60, "IN", "CNAME", "where.test."))
+        if same_zone or asked == "where.test.":
+            said.answer.append(dns.rrset.from_text("where.test.", 60, "IN", "A", "127.0.0.12"))
         return said
 
-    assert ask(alias) == DnsAnswer("ns1", ("127.0.0.12",), ttl=9)
+    assert ask(alias) == DnsAnswer("ns1", cname="where.test")
+    with servers.DnsServer(alias) as server:
+        found = dns_lookup.lookup(NAME, DnsServer("ns1", server.address, server.port), PATIENT, "where.test")
+    assert found == DnsAnswer("ns1", ("127.0.0.12",), ttl=60)
 
 
 def test_a_closed_port_is_an_error() -> None:

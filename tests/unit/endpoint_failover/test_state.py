@@ -265,3 +265,13 @@ def test_a_removed_name_is_dropped(tmp_path: Path) -> None:
 def test_unchanged_settings_drop_nothing(tmp_path: Path) -> None:
     memory = replace(MEMORY, places={NAME: MEMORY.places[NAME]})
     assert without_removed(memory, settings_of(tmp_path)) == memory
+
+
+def test_the_file_of_a_release_without_cname_and_futile_is_read(tmp_path: Path) -> None:
+    stored(tmp_path)
+    file = tmp_path / "memory.json"
+    older = file.read_text().replace(', "cname": ""', "").replace(', "futile": 0', "")
+    assert "cname" not in older
+    assert "futile" not in older
+    file.write_text(older)
+    assert StateFile(tmp_path).load() == (MEMORY, ANSWERS)

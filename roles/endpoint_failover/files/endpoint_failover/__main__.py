@@ -201,6 +201,9 @@ def _selected_names(settings: Settings, site: str, names: Sequence[str] | None) 
         FailoverError: there is no such name, or the site is not among its candidates.
     """
     known = {name.name: name for name in settings.names}
+    for alias in settings.aliases:
+        if alias.name in (names or ()):
+            raise FailoverError(f"{alias.name} is an alias, which follows its generic name. Set --name to {alias.alias_of}.")
     unknown = [name for name in names or () if name not in known]
     if unknown:
         raise FailoverError(f"There is no generic name {', '.join(unknown)}. Set --name to one of {', '.join(known)}.")
@@ -238,21 +241,26 @@ def _reach(given: argparse.Namespace) -> int:
 
     settings = _load_settings(given)
     context, failed = tls_context(settings.ca_file), 0
-    for name in settings.names:
-        answers = [lookup(name.name, server, settings.rules.dns_timeout) for server in name.servers]
+    moved = {alias.name: alias.alias_of for alias in settings.aliases}
+    for name in settings.probed:
+        record = settings.name(moved.get(name.name, name.name))
+        answers = [lookup(record.name, server, settings.rules.dns_timeout, record.dyndns.host) for server in record.servers]
         addresses = sorted({address for answer in answers for address in answer.addresses})
         for address in addresses:
             site = settings.site_of.get(address, address)
             try:
                 answer = Connection(address, name.port, name.name, context, 5.0).request("GET", "/v1/sys/health", {})
             except FailoverError as error:
-                failed += 1
+                failed += name is record  # a name can move while no site serves its alias
                 sys.stdout.write(f"{name.name}:{name.port} is at {site} ({address}), which does not answer: {error}\n")
             else:
                 sys.stdout.write(f"{name.name}:{name.port} is answered by {site} ({address}): HTTP {answer.status}\n")
         if not addresses:
             failed += 1
-            reasons = "; ".join(f"{answer.server}: {answer.error or 'no record'}" for answer in answers)
+            reasons = "; ".join(
+                f"{answer.server}: {answer.error or ('CNAME to ' + answer.cname if answer.cname else 'no record')}"
+                for answer in answers
+            )
             sys.stdout.write(f"{name.name} has no address in DNS ({reasons})\n")
     return 1 if failed else 0
 

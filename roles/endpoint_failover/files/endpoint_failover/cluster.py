@@ -13,7 +13,7 @@ import time
 from collections.abc import Callable, Mapping, Sequence
 from concurrent.futures import ThreadPoolExecutor
 from dataclasses import asdict, dataclass
-from datetime import datetime
+from datetime import UTC, datetime
 from pathlib import Path
 from ssl import SSLContext
 from typing import Any, TypeVar
@@ -231,7 +231,7 @@ class ClusterClient:
         """Connect with the first generic name for which the site has a valid certificate."""
         last_error = UnreachableError("connect", "no name")
         deadline = time.monotonic() + self._settings.rules.timeout
-        for name in self._settings.names:
+        for name in self._settings.probed:
             address, left = self._settings.sites[site].address, deadline - time.monotonic()
             try:
                 return Connection(address, name.port, name.name, self._context, left)
@@ -263,10 +263,10 @@ def commit_time(answer: Response) -> float | None:
     """Return when a write was committed, by the cluster's clock, s since the epoch."""
     text = str(answer.part("data").get("created_time") or "")
     try:
-        # The server sends nanoseconds; Python parses at most six digits.
-        return datetime.fromisoformat(text[:26].rstrip("Z") + "+00:00").timestamp()
+        time_of_commit = datetime.fromisoformat(text)
     except ValueError:
         return None
+    return time_of_commit.replace(tzinfo=time_of_commit.tzinfo or UTC).timestamp()
 
 
 def replace_file(path: Path, text: str, mode: int = 0o600) -> None:

@@ -294,7 +294,9 @@ class Checker:
             memory.scores = {name: decide.reset_after_outage(scores) for name, scores in memory.scores.items()}
         for name, outcomes in self._outcomes.items():
             old = memory.scores.get(name, {})
-            memory.scores[name] = decide.score(old, outcomes, self.settings.rules, self.clock())
+            # An alias can fail at all sites while the cluster serves, for example before its port is opened.
+            witness = name in {alias.name for alias in self.settings.aliases} and memory.served_at == now
+            memory.scores[name] = decide.score(old, outcomes, self.settings.rules, self.clock(), cluster_serves=witness)
             memory.outcomes.setdefault(name, {}).update(outcomes)
             if not ping:
                 memory.checked.update(dict.fromkeys(outcomes, now))
@@ -305,7 +307,7 @@ class Checker:
         memory = self.memory
         return not (memory.alert or memory.identity) and all(
             self._status(name.name, site) is SiteStatus.UP and not self._is_write_due(site, now)
-            for name in self.settings.names
+            for name in self.settings.probed
             for site in self.settings.sites
         )
 
@@ -354,7 +356,7 @@ class Checker:
             for site in self.settings.sites
             if memory.alert
             or site in with_name
-            or any(self._status(name.name, site) is SiteStatus.DOWN for name in self.settings.names)
+            or any(self._status(name.name, site) is SiteStatus.DOWN for name in self.settings.probed)
             or self._is_write_due(site, now)
         )
 
@@ -373,7 +375,7 @@ class Checker:
         return View(
             {
                 name.name: {site: self._status(name.name, site) for site in self.settings.sites}
-                for name in self.settings.names
+                for name in self.settings.probed
             }
         )
 
@@ -400,8 +402,9 @@ class Checker:
         memory, rules = self.memory, self.settings.rules
         views = [self.view(), *(watched.value for watched in memory.views.values() if watched.value is not None)]
         move_pending = any(
-            view.status(name, site) is SiteStatus.DOWN
+            view.status(each, site) is SiteStatus.DOWN
             for name, place in memory.places.items()
+            for each in (name, *self.settings.aliases_of(name))
             for site in place.places
             for view in views
         ) or any(each.trouble for each in memory.names.values())
@@ -432,7 +435,7 @@ class Checker:
         now = self.clock()
         unclear = any(
             self._status(name.name, site) is SiteStatus.UNCLEAR
-            for name in self.settings.names
+            for name in self.settings.probed
             for site in self.settings.sites
         )
         moving = any(
@@ -469,6 +472,7 @@ class Checker:
                 lease=memory.leases.get(name.name) if self._cluster_read else None,
                 account=self.accounts.get(name.name, ""),
                 requested_site=self.requested_sites.get(name.name, ""),
+                aliases={alias: memory.scores.get(alias, {}) for alias in self.settings.aliases_of(name.name)},
             )
         )
         memory.names[name.name] = decision.memory
@@ -583,7 +587,7 @@ class Checker:
     def _alarms(self) -> list[Alarm]:
         memory, settings = self.memory, self.settings
         found = []
-        for name in settings.names:
+        for name in settings.probed:
             for site, each in memory.scores.get(name.name, {}).items():
                 if decide.status_of(each, settings.rules) is SiteStatus.DOWN:
                     found.append(Alarm(f"site {site} {name.name}", f"{site} does not serve {name.name}: {each.why}."))

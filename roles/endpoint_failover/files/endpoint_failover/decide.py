@@ -10,6 +10,7 @@ from dataclasses import dataclass, field, replace
 from typing import TypeVar
 
 from .model import (
+    CNAME_TO,
     NEVER,
     NO_RECORD,
     Action,
@@ -44,6 +45,8 @@ PRIMARY_WAIT = 120.0
 RETRY_WAIT_MIN, RETRY_WAIT_MAX = 2.0, 60.0
 LOST_WAIT_MIN, LOST_WAIT_MAX = 5.0, 300.0
 RATE_WINDOW = 600.0
+# Updates without effect after which a checker stops. nsupdate.info counts them, and can delete the record for abuse.
+MAX_FUTILE = 8
 # A checker sends no update so shortly before its lease expires: the update could arrive later.
 LEASE_MARGIN = 2.0
 # `NameMemory.trouble` while an operator requests another site. The value is stored in memory.json.
@@ -70,6 +73,7 @@ class Situation:
         lease: the name's lease; None if the cluster was not read in this check.
         account: fingerprint of the DynDNS account.
         requested_site: where an operator at this site wants to move the name; empty: nowhere.
+        aliases: alias of the name → probe history of each site.
     """
 
     name: Name
@@ -87,9 +91,12 @@ class Situation:
     lease: WatchedKey[Lease] | None = None
     account: str = ""
     requested_site: str = ""
+    aliases: Mapping[str, Mapping[str, Score]] = field(default_factory=dict)
 
 
-def score(old: Mapping[str, Score], outcomes: Mapping[str, ProbeResult], rules: Rules, now: float) -> dict[str, Score]:
+def score(
+    old: Mapping[str, Score], outcomes: Mapping[str, ProbeResult], rules: Rules, now: float, *, cluster_serves: bool = False
+) -> dict[str, Score]:
     """Return the probe histories after another check.
 
     If no site serves, the cluster is electing a leader, or this checker is cut off. Then only faults of a site itself are
@@ -100,8 +107,9 @@ def score(old: Mapping[str, Score], outcomes: Mapping[str, ProbeResult], rules: 
         outcomes: results of the sites that were probed.
         rules: `fall` and `rise`.
         now: monotonic time, s.
+        cluster_serves: a site served under another name in this check.
     """
-    any_serves = any(outcome.serves for outcome in outcomes.values())
+    any_serves = cluster_serves or any(outcome.serves for outcome in outcomes.values())
     cut_off = all(outcome.kind is ProbeStatus.SITE_FAULT for outcome in outcomes.values())
     new = dict(old)
     for site, outcome in outcomes.items():
@@ -160,6 +168,8 @@ def place_of(answers: tuple[DnsAnswer, ...], site_of: Mapping[str, str], primary
     """
 
     def place(answer: DnsAnswer) -> str:
+        if answer.cname:
+            return CNAME_TO + answer.cname
         if not answer.addresses:
             return NO_RECORD
         return ", ".join(site_of.get(address, address) for address in answer.addresses)
@@ -234,7 +244,21 @@ def is_eligible(s: Situation, site: str) -> bool:
     )
 
 
-def decide(s: Situation) -> Decision:
+def _served_aliases(s: Situation, site: str) -> set[str]:
+    """Return the aliases of the name for which a site is up."""
+    return {alias for alias, scores in s.aliases.items() if status_of(scores.get(site, Score()), s.rules) is SiteStatus.UP}
+
+
+def _failed_aliases(s: Situation, site: str) -> list[str]:
+    """Return the aliases of the name for which a majority reports a site as down."""
+    return [
+        alias
+        for alias, scores in s.aliases.items()
+        if is_down(replace(s, name=replace(s.name, name=alias), scores=scores), site)
+    ]
+
+
+def decide(s: Situation) -> Decision:  # noqa: PLR0911  # one for each state
     """Decide on the next step for a name.
 
     Args:
@@ -253,13 +277,15 @@ def decide(s: Situation) -> Decision:
             f"dns {s.name.name}", f"No DNS server of {s.name.name} answers. Its address is unknown, so it is not moved."
         )
         return Decision(Action.WAIT, "no DNS server answers", memory, alarms=(alarm,))
+    if s.place.cname:
+        return _refuse_cname(s)
     if memory.target and s.place.agreed == memory.target:
         return _completed(s)
     if memory.sent_at is not None:
         return _wait_for_dns(s)
 
     if s.place.agreed is not None:
-        memory = replace(memory, uneven_since=None)
+        memory = replace(memory, uneven_since=None, futile=memory.futile if memory.uneven_since is None else 0)
     elif memory.uneven_since is None:
         memory = replace(memory, uneven_since=s.now)
     trouble, why = _reason_to_move(s)
@@ -271,7 +297,21 @@ def decide(s: Situation) -> Decision:
         return _move(s, why, alarms)
     if memory.lease:
         return _release(s, "no longer needed", alarms)
-    return Decision(Action.STAY, "", replace(memory, target=""), alarms=alarms)
+    # A reason to move also vanishes for a moment after a pause of this checker. That must not start the updates again.
+    well = all(status_of(s.scores.get(place, Score()), s.rules) is SiteStatus.UP for place in s.place.places)
+    return Decision(Action.STAY, "", replace(memory, target="", futile=0 if well else memory.futile), alarms=alarms)
+
+
+def _refuse_cname(s: Situation) -> Decision:
+    """Send nothing: DNS ignores an address for a CNAME, while the DynDNS server answers `good` or `nochg`."""
+    name, target = s.name.name, s.place.cname
+    alarm = Alarm(
+        f"cname {name}",
+        f"{name} is a CNAME to {target} in DNS, so no update can move it, and none is sent. Declare it with alias_of in "
+        "endpoint_names and run egi.secrets.site, or have the CNAME replaced by an A record.",
+    )
+    idle = replace(s.memory, trouble="", sent_at=None)
+    return _postpone(replace(s, memory=idle), f"it is a CNAME to {target}", (alarm,))
 
 
 def _completed(s: Situation) -> Decision:
@@ -321,6 +361,14 @@ def _place_problem(s: Situation, place: str) -> tuple[str, str]:
         return "held", f"{place} is held" + (f" by {hold.by}" if hold.by else "") + (f" ({hold.why})" if hold.why else "")
     if is_down(s, place):
         return "down", f"{place} is down: {s.scores.get(place, Score()).why or 'reported by the other checkers'}"
+    return _alias_problem(s, place)
+
+
+def _alias_problem(s: Situation, place: str) -> tuple[str, str]:
+    """Return the same for a site that serves the name. A failed alias counts only if a move would help."""
+    failed = _failed_aliases(s, place)
+    if failed and any(is_eligible(s, site) and _served_aliases(s, site) == set(s.aliases) for site in s.name.candidates):
+        return "alias", f"{place} does not serve the alias {', '.join(failed)}"
     return "", ""
 
 
@@ -378,12 +426,13 @@ def _postpone(s: Situation, why: str, alarms: tuple[Alarm, ...]) -> Decision:
 
 
 def _target(s: Situation) -> str:
-    """Return the new site; empty if there is none."""
+    """Return the new site; empty if there is none. Users of an alias must not lose a site that serves them."""
+    needed = {alias for place in s.place.places if not is_down(s, place) for alias in _served_aliases(s, place)}
+    able = [site for site in s.name.candidates if is_eligible(s, site) and needed <= _served_aliases(s, site)]
     if s.memory.trouble == REQUESTED:
-        return s.requested_site if s.requested_site in s.name.candidates and is_eligible(s, s.requested_site) else ""
+        return s.requested_site if s.requested_site in able else ""
     # If the DNS servers differ, prefer a site that one of them has already.
-    order = sorted(s.name.candidates, key=lambda site: site not in s.place.places)
-    return next((site for site in order if is_eligible(s, site)), "")
+    return min(able, key=lambda site: (-len(_served_aliases(s, site)), site not in s.place.places), default="")
 
 
 def _wait_for_dns(s: Situation) -> Decision:
@@ -399,6 +448,8 @@ def _wait_for_dns(s: Situation) -> Decision:
         not_before=s.now + _back_off(tries, LOST_WAIT_MIN, LOST_WAIT_MAX),
         wait=f"the DynDNS server accepted the update to {memory.target}, but the DNS servers do not have it",
         lock=0.0,
+        blocked=s.account,
+        futile=memory.futile + 1,
     )
     if lost.lease:
         return _release(replace(s, memory=lost), lost.wait, ())
@@ -408,6 +459,11 @@ def _wait_for_dns(s: Situation) -> Decision:
 def _obstacle(s: Situation) -> str:
     """Return why no update may be sent now; empty if it may."""
     memory = s.memory
+    if memory.futile >= MAX_FUTILE and memory.blocked == s.account and not s.requested_site:
+        return (
+            f"{memory.wait}. No more updates are sent after {memory.futile} without effect. Correct the cause, then run "
+            "egi.secrets.operate.move_endpoint"
+        )
     if s.now < memory.not_before and not (memory.blocked and memory.blocked != s.account):
         return memory.wait
     if s.name.primary in s.place.silent and s.now - memory.trouble_since < PRIMARY_WAIT:
@@ -472,7 +528,8 @@ def after_send(memory: NameMemory, reply: UpdateReply, now: float, account: str)
         account: fingerprint of the account that was used.
     """
     sends = (*(sent for sent in memory.sends if now - sent < RATE_WINDOW), now)
-    memory = replace(memory, sends=sends, lock=0.0, blocked="")
+    futile = memory.futile if memory.blocked in ("", account) else 0
+    memory = replace(memory, sends=sends, lock=0.0, blocked="", futile=futile)
     tries = memory.tries + 1
     match reply.status:
         case UpdateStatus.SENT | UpdateStatus.UNCHANGED:
@@ -480,9 +537,8 @@ def after_send(memory: NameMemory, reply: UpdateReply, now: float, account: str)
         case UpdateStatus.LOCKED:
             return replace(memory, sent_at=None, tries=tries, not_before=now + LOCK_WAIT, wait=reply.text, lock=LOCK_WAIT)
         case UpdateStatus.REFUSED:
-            return replace(
-                memory, sent_at=None, tries=tries, not_before=now + REFUSED_WAIT, wait=reply.text, blocked=account
-            )
+            refused = replace(memory, blocked=account, futile=futile + 1)
+            return replace(refused, sent_at=None, tries=tries, not_before=now + REFUSED_WAIT, wait=reply.text)
         case UpdateStatus.RETRY:
             back_off = _back_off(tries, RETRY_WAIT_MIN, RETRY_WAIT_MAX)
             return replace(memory, sent_at=None, tries=tries, not_before=now + back_off, wait=reply.text)

@@ -17,13 +17,14 @@ from .settings import DnsServer
 _ANSWERED = (dns.rcode.NOERROR, dns.rcode.NXDOMAIN)
 
 
-def lookup(name: str, server: DnsServer, timeout: float) -> DnsAnswer:
+def lookup(name: str, server: DnsServer, timeout: float, host: str = "") -> DnsAnswer:  # noqa: PLR0911
     """Return the addresses of a name from one DNS server, by UDP, or by TCP if the answer is truncated.
 
     Args:
         name: fully qualified.
         server: the DNS server.
-        timeout: for both requests together, s.
+        timeout: for all requests together, s.
+        host: the name that updates change, if it is another one. Only a CNAME to this name is followed.
     """
     deadline = time.monotonic() + timeout
     try:
@@ -44,6 +45,9 @@ def lookup(name: str, server: DnsServer, timeout: float) -> DnsAnswer:
     except (OSError, ValueError, dns.exception.DNSException) as error:
         why = getattr(error, "strerror", None) or type(error).__name__
         return DnsAnswer(server.name, error=str(why).lower())
-    if chain.answer is None:
-        return DnsAnswer(server.name)
+    target = chain.canonical_name.to_text(omit_final_dot=True).lower() if chain.cnames else ""
+    if target not in ("", host):
+        return DnsAnswer(server.name, cname=target)
+    if chain.answer is None:  # a server does not follow a CNAME into another zone
+        return lookup(host, server, max(0.0, deadline - time.monotonic())) if target else DnsAnswer(server.name)
     return DnsAnswer(server.name, tuple(sorted(record.address for record in chain.answer)), ttl=chain.minimum_ttl)

@@ -211,13 +211,15 @@ class Run:
         write = PING if effect.view is None else self.cluster.heartbeat(effect.view)
         probes = {
             site: self._pool.submit(
-                probe, settings.sites[site].address, settings.names, write, self._site_tls, rules.timeout
+                probe, settings.sites[site].address, settings.probed, write, self._site_tls, rules.timeout
             )
             for site in effect.sites
         }
         lookups = {
             name: {
-                server.name: self._pool.submit(dns_lookup.lookup, name, server, rules.dns_timeout)
+                server.name: self._pool.submit(
+                    dns_lookup.lookup, name, server, rules.dns_timeout, settings.name(name).dyndns.host
+                )
                 for server in settings.name(name).servers
             }
             for name in effect.names
@@ -231,7 +233,7 @@ class Run:
         }
         self.answers = {**self.answers, **answers}
         outcomes = {
-            name.name: {site: each.outcomes[name.name] for site, each in found.items()} for name in settings.names if found
+            name.name: {site: each.outcomes[name.name] for site, each in found.items()} for name in settings.probed if found
         }
         if any(each.kind is ProbeStatus.FORBIDDEN for sites in outcomes.values() for each in sites.values()):
             self._refused = True
@@ -303,7 +305,7 @@ def _probe_result(attempt: Future[SiteProbe], settings: Settings) -> SiteProbe:
         return attempt.result()
     except Exception as error:  # an unexpected error at one site must not stop the check of the others
         why = f"{type(error).__name__}: {error}"[:200]
-        return SiteProbe({name.name: ProbeResult(ProbeStatus.SITE_FAULT, why) for name in settings.names})
+        return SiteProbe({name.name: ProbeResult(ProbeStatus.SITE_FAULT, why) for name in settings.probed})
 
 
 def _dns_answer(attempt: Future[DnsAnswer], server: str) -> DnsAnswer:

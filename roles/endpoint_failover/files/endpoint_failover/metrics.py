@@ -18,6 +18,7 @@ HELP = {
     "endpoint_failover_last_check_timestamp_seconds": "When the checker last made a check.",
     "endpoint_failover_site_serving": "Whether a site serves: 1, 0, or -1 while that is unknown.",
     "endpoint_failover_name_at": "Whether all DNS servers that answer have the name at this site.",
+    "endpoint_failover_name_is_cname": "Whether a name that must be moved is a CNAME, so that it cannot be.",
     "endpoint_failover_dns_server_answers": "Whether a DNS server answers for a name.",
     "endpoint_failover_site_held": "Whether a site is held.",
     "endpoint_failover_identity_valid": "Whether the cluster accepts this checker's login.",
@@ -50,15 +51,18 @@ def _samples(
     settings: Settings, memory: Memory, answers: Mapping[str, tuple[DnsAnswer, ...]]
 ) -> Iterator[tuple[str, dict[str, str], float]]:
     yield "last_check_timestamp_seconds", {}, round(time.time(), 3)
-    for name in settings.names:
-        scores = memory.scores.get(name.name, {})
+    for probed in settings.probed:
+        scores = memory.scores.get(probed.name, {})
         for site in settings.sites:
             serving = scores.get(site, Score()).serving
-            yield "site_serving", {"name": name.name, "site": site}, -1 if serving is None else int(serving)
+            yield "site_serving", {"name": probed.name, "site": site}, -1 if serving is None else int(serving)
     for name in settings.names:
         place = memory.places.get(name.name)
         for site in settings.sites:
             yield "name_at", {"name": name.name, "site": site}, int(place is not None and place.agreed == site)
+    for name in settings.names:
+        place = memory.places.get(name.name)
+        yield "name_is_cname", {"name": name.name}, int(bool(place and place.cname))
     for name in settings.names:
         for answer in answers.get(name.name, ()):
             yield "dns_server_answers", {"name": name.name, "server": answer.server}, int(not answer.error)

@@ -168,12 +168,14 @@ class DnsAnswer:
         addresses: sorted. Empty without an error: there is no record.
         error: why there is no answer; empty if there is one.
         ttl: how long resolvers may keep the answer, s.
+        cname: the name that the record points to if it is a CNAME, which no update can change; otherwise empty.
     """
 
     server: str
     addresses: tuple[str, ...] = ()
     error: str = ""
     ttl: int = 0
+    cname: str = ""
 
 
 @dataclass(frozen=True, slots=True)
@@ -182,7 +184,8 @@ class Place:
 
     Args:
         primary: place by the primary; None if it did not answer.
-        places: place by each server that answered, in their order: a site, an address of no site, or `no record`.
+        places: place by each server that answered, in their order: a site, an address of no site, `no record`, or
+            `CNAME to <name>`.
         silent: servers that did not answer.
     """
 
@@ -195,8 +198,15 @@ class Place:
         """The place, if all servers that answered agree on it; None if they differ, or none answered."""
         return self.places[0] if len(set(self.places)) == 1 else None
 
+    @property
+    def cname(self) -> str:
+        """The target if the name is a CNAME, by the primary or else by any server; empty if it is none."""
+        places = self.places if self.primary is None else (self.primary,)
+        return next((place.removeprefix(CNAME_TO) for place in places if place.startswith(CNAME_TO)), "")
+
 
 NO_RECORD = "no record"
+CNAME_TO = "CNAME to "
 
 
 class UpdateStatus(enum.StrEnum):
@@ -279,9 +289,10 @@ class NameMemory:
         not_before: when the next update may be sent.
         wait: the reason to wait until then.
         lock: for how long the other checkers may not send an update either, s; written into the lease.
-        blocked: fingerprint of the DynDNS account that was refused. A changed account is tried at once.
+        blocked: fingerprint of the DynDNS account whose last update had no effect. A changed account is tried at once.
         sends: when the latest updates were sent.
         last: this checker's last completed move.
+        futile: updates since the name was last at a good site that the DynDNS server refused, or accepted without effect.
     """
 
     trouble: str = ""
@@ -300,6 +311,7 @@ class NameMemory:
     blocked: str = ""
     sends: tuple[float, ...] = ()
     last: CompletedMove | None = None
+    futile: int = 0
 
 
 @dataclass(frozen=True, slots=True)

@@ -17,7 +17,7 @@ from ssl import SSLContext
 from .errors import UnreachableError
 from .https import Connection, Response
 from .model import ProbeResult, ProbeStatus
-from .settings import Name
+from .settings import Alias, Name
 
 # s, to read the role of a node after a failed write.
 HEALTH_TIMEOUT = 0.5
@@ -61,12 +61,14 @@ class SiteProbe:
     answer: Response | None = None
 
 
-def probe(address: str, names: Sequence[Name], write: ProbeRequest, context: SSLContext, timeout: float) -> SiteProbe:
+def probe(
+    address: str, names: Sequence[Name | Alias], write: ProbeRequest, context: SSLContext, timeout: float
+) -> SiteProbe:
     """Probe one site: it must have a valid certificate for each generic name, and commit one write.
 
     Args:
         address: of the site.
-        names: the generic names.
+        names: the generic names and their aliases.
         write: the test write, or PING.
         context: TLS context with the trusted CAs.
         timeout: s. Reading the node's role after a failed write takes additional time.
@@ -99,7 +101,7 @@ def probe(address: str, names: Sequence[Name], write: ProbeRequest, context: SSL
 
 
 def _request(
-    address: str, name: Name, context: SSLContext, timeout: float, write: ProbeRequest | None
+    address: str, name: Name | Alias, context: SSLContext, timeout: float, write: ProbeRequest | None
 ) -> Response | UnreachableError:
     """Send the test write, or read the node's health. Return the response, or why there is none."""
     try:
@@ -141,7 +143,7 @@ def _result_without_write(verdict: ProbeResult, answer: Response | UnreachableEr
     return verdict
 
 
-def node_role(address: str, name: Name, context: SSLContext) -> str:
+def node_role(address: str, name: Name | Alias, context: SSLContext) -> str:
     """Return a node's role by sys/health; empty if it does not answer."""
     answer = _request(address, name, context, HEALTH_TIMEOUT, None)
     return ROLES.get(answer.status, "") if isinstance(answer, Response) else ""

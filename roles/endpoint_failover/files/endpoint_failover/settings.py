@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import dataclasses
 import ipaddress
+import itertools
 import json
 import math
 import typing
@@ -167,6 +168,21 @@ class Name:
 
 
 @dataclass(frozen=True, slots=True)
+class Alias:
+    """A CNAME of a generic name. Sites are probed for it, but it is never updated.
+
+    Args:
+        name: fully qualified, without a final dot.
+        port: TCP port for users.
+        alias_of: the generic name.
+    """
+
+    name: str
+    port: int
+    alias_of: str
+
+
+@dataclass(frozen=True, slots=True)
 class ClusterLogin:
     """This checker's login to the cluster.
 
@@ -197,6 +213,7 @@ class Settings:
         rules: intervals, timeouts and thresholds.
         fence_file: the checker creates this file to have root's unit stop this site's server; empty: never.
         textfile: file for Prometheus metrics; empty: none.
+        aliases: CNAMEs of the generic names.
     """
 
     observer: str
@@ -208,6 +225,16 @@ class Settings:
     rules: Rules = field(default_factory=Rules, metadata={"key": "check"})
     fence_file: str = ""
     textfile: str = ""
+    aliases: tuple[Alias, ...] = ()
+
+    @property
+    def probed(self) -> tuple[Name | Alias, ...]:
+        """The names for which each site is probed: the generic names, then their aliases."""
+        return (*self.names, *self.aliases)
+
+    def aliases_of(self, name: str) -> tuple[str, ...]:
+        """Return the aliases of a generic name."""
+        return tuple(alias.name for alias in self.aliases if alias.alias_of == name)
 
     @property
     def others(self) -> tuple[str, ...]:
@@ -272,11 +299,23 @@ def problems(settings: Settings) -> list[str]:
         found.append(
             "Two sites have the same address. Each needs its own, otherwise DNS does not show at which site a name is."
         )
-    names = [name.name for name in settings.names]
+    names = [name.name for name in settings.probed]
     if len(set(names)) < len(names):
         found.append(f"names has duplicates ({', '.join(names)}). Declare each generic name once.")
     for each in settings.names:
         found.extend(_name_problems(each, settings.sites))
+    found.extend(
+        f"The alias {alias.name} needs a TCP port (it has {alias.port}) and a generic name (it has {alias.alias_of!r})."
+        for alias in settings.aliases
+        if not 0 < alias.port <= MAX_PORT or alias.alias_of not in {name.name for name in settings.names}
+    )
+    found.extend(
+        f"{one.name} and {other.name} are the same host at the DynDNS server, but have different candidates. The checkers "
+        f"would move it back and forth. Declare one with alias_of."
+        for one, other in itertools.combinations(settings.names, 2)
+        if (one.dyndns.url, one.dyndns.host) == (other.dyndns.url, other.dyndns.host)
+        and set(one.candidates) != set(other.candidates)
+    )
     return found
 
 

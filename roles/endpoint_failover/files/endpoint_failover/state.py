@@ -24,6 +24,7 @@ T = TypeVar("T")
 
 VERSION = 1
 FILE = "memory.json"
+_OPTIONAL = ("cname", "futile")  # fields that the files of older releases do not have
 _BOOT = Path("/proc/sys/kernel/random/boot_id")
 
 
@@ -73,10 +74,11 @@ class StateFile:
 def without_removed(memory: Memory, settings: Settings) -> Memory:
     """Return the memory without sites and names that are not in the settings: a removed site has no checker that counts."""
     sites, names = settings.sites, {name.name for name in settings.names}
+    probed = {name.name for name in settings.probed}
     return replace(
         memory,
-        scores={name: _only(scores, sites) for name, scores in _only(memory.scores, names).items()},
-        outcomes={name: _only(outcomes, sites) for name, outcomes in _only(memory.outcomes, names).items()},
+        scores={name: _only(scores, sites) for name, scores in _only(memory.scores, probed).items()},
+        outcomes={name: _only(outcomes, sites) for name, outcomes in _only(memory.outcomes, probed).items()},
         checked=_only(memory.checked, sites),
         views=_only(memory.views, settings.others),
         holds=_only(memory.holds, sites),
@@ -140,7 +142,8 @@ def _decode_dataclass(kind: Any, arguments: tuple[Any, ...], value: Any) -> Any:
     """Return a dataclass, possibly a generic one, from its fields."""
     variables = dict(zip(getattr(kind, "__parameters__", ()), arguments, strict=False))
     hints = typing.get_type_hints(kind)
-    return kind(**{each.name: decode(_resolve_type(hints[each.name], variables), value[each.name]) for each in fields(kind)})
+    names = [each.name for each in fields(kind) if each.name in value or each.name not in _OPTIONAL]
+    return kind(**{name: decode(_resolve_type(hints[name], variables), value[name]) for name in names})
 
 
 def _resolve_type(hint: Any, variables: Mapping[Any, Any]) -> Any:  # noqa: ANN401

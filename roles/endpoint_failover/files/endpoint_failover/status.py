@@ -13,7 +13,7 @@ from .cycle import AlarmState, Memory
 from .decide import is_fresh, is_held, is_stale
 from .https import printable
 from .lock import Lock
-from .model import NEVER, DnsAnswer, Score
+from .model import CNAME_TO, NEVER, DnsAnswer, Score
 from .settings import Name, Settings
 from .state import StateFile
 
@@ -44,6 +44,7 @@ def report(settings: Settings) -> dict[str, Any]:
         "cluster_time": round(cluster_now, 1),
         "sites": {site: _site(settings, memory, site, now, cluster_now) for site in settings.sites},
         "names": {name.name: _name(settings, memory, answers, name) for name in settings.names},
+        "aliases": {alias.name: {"port": alias.port, "alias_of": alias.alias_of} for alias in settings.aliases},
         "observers": {observer: _observer(settings, memory, observer, now) for observer in settings.others},
         "alarms": alarms,
         "memory": state.read_error,
@@ -72,7 +73,7 @@ def _alarm(key: str, raised: AlarmState, now: float) -> dict[str, Any]:
 def _site(settings: Settings, memory: Memory, site: str, now: float, cluster_now: float) -> dict[str, Any]:
     held = is_held(site, memory.holds, cluster_now)
     under = {}
-    for name in settings.names:
+    for name in settings.probed:
         score = memory.scores.get(name.name, {}).get(site, Score())
         under[name.name] = {
             "serving": score.serving,
@@ -88,10 +89,13 @@ def _name(settings: Settings, memory: Memory, answers: Mapping[str, tuple[DnsAns
         "port": name.port,
         "candidates": list(name.candidates),
         "at": place.agreed if place else None,
+        "cname": place.cname if place else "",
         "ttl": max((answer.ttl for answer in answers.get(name.name, ())), default=0),
         "servers": {
             answer.server: {
-                "at": ", ".join(settings.site_of.get(each, each) for each in answer.addresses),
+                "at": CNAME_TO + answer.cname
+                if answer.cname
+                else ", ".join(settings.site_of.get(each, each) for each in answer.addresses),
                 "error": answer.error,
                 "ttl": answer.ttl,
             }
@@ -155,6 +159,7 @@ def _names(found: Mapping[str, Any]) -> list[str]:
         rows.append(
             [f"{name}:{each['port']}", places or "unknown", ", ".join(each["candidates"]), _change(each["last_change"])]
         )
+    rows += [[f"{name}:{each['port']}", f"alias of {each['alias_of']}", "-", "-"] for name, each in found["aliases"].items()]
     lines = _columns(rows)
     return [*lines, *(f"{name}: {each['why']}." for name, each in found["names"].items() if each["why"])]
 
@@ -210,7 +215,11 @@ def nagios(found: Mapping[str, Any]) -> tuple[int, str]:
             not_served.append(f"{name} is at {at or _differing(each)}")
         elif len(serving) < 2:  # noqa: PLR2004  # its own site, and one to move to
             without_target.append(f"no other site can take {name}")
-    names = len(found["names"])
+    for alias, each in found["aliases"].items():
+        at = found["names"][each["alias_of"]]["at"]
+        if at not in found["sites"] or found["sites"][at]["names"][alias]["serving"] is False:
+            not_served.append(f"the alias {alias} is not served")
+    names = len(found["names"]) + len(found["aliases"])
     figures = f"names_serving={names - len(not_served)};;;0;{names} alarms={len(found['alarms'])}"
     # Nagios parses everything after a bar as performance data.
     texts = [printable(alarm["text"]).rstrip(".").replace("|", "/") for alarm in found["alarms"]]
