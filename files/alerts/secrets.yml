@@ -55,6 +55,13 @@ groups:
         annotations:
           summary: Users cannot reach {{ $labels.instance }}.
           runbook: docs/failover.md
+      - alert: SecretsNameIsCname
+        expr: max by (name) (endpoint_failover_name_is_cname) == 1
+        for: 1m
+        labels: { severity: warning }
+        annotations:
+          summary: "{{ $labels.name }} is a CNAME, so it cannot be moved. Declare it with alias_of, or give it an A record."
+          runbook: docs/dns.md
       - alert: SecretsCheckerSilent
         expr: time() - endpoint_failover_last_check_timestamp_seconds > 90
         for: 1m

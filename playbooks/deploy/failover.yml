@@ -1,5 +1,5 @@
 # Deploys the failover checker on each site. Set OIDC_ACCESS_TOKEN to an operator's access token if a checker has no credentials
-# yet.
+# yet. Without endpoint_failover_dyndns_url it installs nothing, and removes installed checkers.
 ---
 - name: Deploy the failover checkers
   hosts: vault

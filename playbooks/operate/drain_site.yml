@@ -5,6 +5,7 @@
 # What it needs  -e site=<site>; -e for=2h (30m, 1d …), otherwise it is held until it is released; -e why='…' for other operators;
 #                an operator's access token in OIDC_ACCESS_TOKEN, or a VAULT_TOKEN
 # What it refuses  to leave a name without a site that serves, or the cluster without a quorum; to replace another operator's hold
+#                  to run without a DynDNS service
 # When it stops halfway  run it again; this never shortens the hold
 ---
 - name: Drain a site
@@ -17,6 +18,11 @@
     endpoint_failover_why: "{{ why | default('maintenance') }}"
     endpoint_failover_by: "{{ by | default(lookup('ansible.builtin.env', 'USER')) }}"
   tasks:
+    - name: Require a DynDNS service
+      ansible.builtin.import_role:
+        name: endpoint_failover
+        tasks_from: require-dyndns
+
     - name: Hold the lock while the service is changed
       block:
         - name: Take the lock

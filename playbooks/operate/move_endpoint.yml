@@ -4,6 +4,7 @@
 #                failover; waits until every DNS server has the new address; sends a request to each name
 # What it needs  -e to=<site>, and -e name=<name> to move only one name; SSH to the nodes; no token and no key
 # What it refuses  a site that is not a candidate, does not serve, or is held
+#                  to run without a DynDNS service
 # When it stops halfway  run it again
 ---
 - name: Move the generic names
@@ -15,6 +16,11 @@
     endpoint_failover_only: "{{ [name] if name is defined else [] }}"
     vault_cluster_lock_required: false  # names must also move without a login or an active node
   tasks:
+    - name: Require a DynDNS service
+      ansible.builtin.import_role:
+        name: endpoint_failover
+        tasks_from: require-dyndns
+
     - name: Hold the lock while the service is changed
       block:
         - name: Take the lock

@@ -3,11 +3,12 @@
 from __future__ import annotations
 
 import sys
+from concurrent.futures import ThreadPoolExecutor
 from pathlib import Path
 from typing import Any
 
 from ansible_collections.egi.secrets.plugins.module_utils import identity, members, ports
-from ansible_collections.egi.secrets.plugins.module_utils.operate import rolling
+from ansible_collections.egi.secrets.plugins.module_utils.operate import drain, rolling
 from ansible_collections.egi.secrets.plugins.module_utils.products import product_named
 from ansible_collections.egi.secrets.plugins.module_utils.reconcile import settings
 from ansible_collections.egi.secrets.plugins.plugin_utils import tls_rotation
@@ -27,6 +28,7 @@ class ActionModule(Operation):
             "members": self._members,
             "logins": self._logins,
             "checker": lambda: _checker(options["settings"]),
+            "records": lambda: _records(options["settings"]),
             "ports": self._ports,
             "ca": self._ca,
             "versions": self._versions,
@@ -102,3 +104,26 @@ def _checker(content: dict[str, Any]) -> list[str]:
     except SettingsError as error:
         return str(error).splitlines()
     return []
+
+
+def _records(content: dict[str, Any]) -> list[str]:
+    """Return the same, or else the names that are CNAMEs. A DNS server that does not answer the controller is no problem."""
+    if problems := _checker(content):
+        return problems
+    from endpoint_failover.decide import place_of  # noqa: PLC0415 - needs the path that _checker adds
+    from endpoint_failover.dns_lookup import lookup  # noqa: PLC0415
+    from endpoint_failover.settings import parse  # noqa: PLC0415
+
+    checker = parse(content)
+    with ThreadPoolExecutor() as pool:
+        asked = {
+            name: [
+                pool.submit(lookup, name.name, server, checker.rules.dns_timeout, name.dyndns.host)
+                for server in name.servers
+            ]
+            for name in checker.names
+        }
+    places = {
+        name.name: place_of(tuple(each.result() for each in answers), {}, name.primary) for name, answers in asked.items()
+    }
+    return [drain.cname_problem(name, place.cname) for name, place in places.items() if place.cname]

@@ -11,7 +11,7 @@ from typing import Any
 from ansible_collections.egi.secrets.plugins.module_utils import arguments
 from ansible_collections.egi.secrets.plugins.module_utils.cluster import observe_nodes
 from ansible_collections.egi.secrets.plugins.module_utils.errors import HoldError
-from ansible_collections.egi.secrets.plugins.module_utils.operate import drain
+from ansible_collections.egi.secrets.plugins.module_utils.operate import drain, generic_names
 from ansible_collections.egi.secrets.plugins.module_utils.operate.drain_server import read_service
 from ansible_collections.egi.secrets.plugins.module_utils.operate.session import ActiveNode
 from ansible_collections.egi.secrets.plugins.module_utils.waiting import Wait
@@ -25,6 +25,7 @@ STILL_HELD = (
     "run this playbook again."
 )
 PAUSE = 0.5  # s
+_URL = "endpoint_failover_dyndns_url"
 
 
 class ActionModule(Operation):
@@ -37,6 +38,8 @@ class ActionModule(Operation):
             str(host["site_name"]): {"node": str(host["vault_node_id"]), "address": host.get("endpoint_address")}
             for host in self.hosts(options["members"])
         }
+        options["aliases"] = generic_names.aliases(options["generic_names"])
+        options["generic_names"] = generic_names.movable(options["generic_names"], self._dyndns_url())
         if site not in options["sites"]:
             raise HoldError(
                 f"site is '{site}'. Set it to one of the sites {', '.join(options['sites'])}. Nothing was changed."
@@ -51,6 +54,12 @@ class ActionModule(Operation):
                 sys.stderr.write(f"The names have left {site}. Waiting {seconds} s: resolvers may still send users there.\n")
                 time.sleep(seconds)
         return {"changed": False}
+
+    def _dyndns_url(self) -> str:
+        """Return the URL of the DynDNS service. Names that the task gives itself are moved by one, whichever it is."""
+        if "generic_names" in self._task.args:
+            return "any"
+        return str(self.variable(_URL) or "") if _URL in self.variables else ""
 
     def _wait(self, options: dict[str, Any], errors_of: Check, warnings_of: Check, consequence: str) -> drain.Service:
         """Wait until there are no errors. Warnings are waited for too, but only for a third of the time."""

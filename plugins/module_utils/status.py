@@ -88,7 +88,8 @@ class ServiceFacts:
         backups: report of `secrets-backup status` for each host that was reached; None if it gives none.
         lock: sentence on the holder of the lock; empty if it is free; None if it could not be read.
         lock_error: why it could not be read although there is a login.
-        names: generic names in the inventory.
+        names: generic names in the inventory that checkers move.
+        aliases: alias → its generic name, by the inventory.
         drift: changes that would make the configuration match the inventory; None if it was not compared.
         drift_error: why it was not compared although there is a login.
         foreign: objects of the configuration that this project did not create.
@@ -103,6 +104,7 @@ class ServiceFacts:
     lock: str | None = None
     lock_error: str = ""
     names: Sequence[str] = ()
+    aliases: Mapping[str, str] = field(default_factory=dict)
     drift: Sequence[str] | None = None
     drift_error: str = ""
     foreign: Sequence[str] = ()
@@ -119,6 +121,7 @@ class Status:
         cluster: sentence on the cluster.
         configuration: sentence on logins, policies and mounts, compared with the inventory.
         names: generic name → DNS server → site, address, `no record`, or the reason why it is not known.
+        aliases: alias → its generic name.
         holds: site → `by`, `until` (seconds since the epoch; 0: until released) and `why`.
         lock: sentence on the holder of the lock; empty if it is free; None if it could not be read.
         backup: the newest verified backup; None if there is none.
@@ -130,6 +133,7 @@ class Status:
     cluster: str
     configuration: str
     names: dict[str, dict[str, str]] = field(default_factory=dict)
+    aliases: dict[str, str] = field(default_factory=dict)
     holds: dict[str, dict[str, Any]] = field(default_factory=dict)
     lock: str | None = None
     backup: NewestBackup | None = None
@@ -207,6 +211,7 @@ def status_of(
         cluster=_cluster(list(members.values())),
         configuration=_configuration(facts, has_leader=any(member.active for member in members.values())),
         names=locations(report),
+        aliases=dict(facts.aliases),
         holds=holds(report),
         lock=facts.lock,
         backup=newest_backup(facts.backups),

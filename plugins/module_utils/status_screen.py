@@ -31,6 +31,8 @@ def _facts(status: Status) -> Iterator[str]:
         where = f"at {locations.pop()}" if len(locations) == 1 else "at different places"
         answers = "; ".join(f"{server}: {at}" for server, at in servers.items())
         yield from _wrapped(f"{name} is {where} (DNS server {answers}).")
+    for alias, name in status.aliases.items():
+        yield from _wrapped(f"{alias} is an alias of {name}.")
     for site, hold in status.holds.items():
         yield from _wrapped(f"{site} is held {_hold(hold)}.")
     if status.lock is not None:

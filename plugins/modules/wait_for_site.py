@@ -23,7 +23,11 @@ options:
     choices: [drainable, drained, serving]
     required: true
   patience: {description: "Seconds to wait at most, without the TTL.", type: float, default: 90.0}
-  generic_names: {description: Default is C(endpoint_failover_names)., type: list, elements: dict, default: []}
+  generic_names:
+    description: Default is C(endpoint_failover_names), or none without a DynDNS service.
+    type: list
+    elements: dict
+    default: []
   dns_servers: {description: Default is C(endpoint_failover_dns_servers)., type: list, elements: dict, default: []}
   checker_settings: {description: Default is C(endpoint_failover_check)., type: dict, default: {}}
 extends_documentation_fragment: [egi.secrets.operation, egi.secrets.operation.login]

@@ -7,11 +7,13 @@ import json
 from collections.abc import Iterable, Mapping
 from typing import Any
 
+from ansible.errors import AnsibleError
+
 from ansible_collections.egi.secrets.plugins.filter.hosts import root_records
 from ansible_collections.egi.secrets.plugins.module_utils import bundle as bundles
 from ansible_collections.egi.secrets.plugins.module_utils import rekey_progress
 from ansible_collections.egi.secrets.plugins.module_utils.errors import BundleError
-from ansible_collections.egi.secrets.plugins.module_utils.operate import root_status
+from ansible_collections.egi.secrets.plugins.module_utils.operate import generic_names, root_status
 from ansible_collections.egi.secrets.plugins.module_utils.operate.planned import checker_reports
 from ansible_collections.egi.secrets.plugins.module_utils.operate.rolling import HostUpdates
 from ansible_collections.egi.secrets.plugins.module_utils.status import ServiceFacts, Status, status_of
@@ -30,6 +32,14 @@ def backup_reports(hosts: Iterable[HostVars]) -> dict[str, Any]:
         for host, result in results.items()
         if "rc" in result
     }
+
+
+def _movable_names(host: HostVars) -> list[generic_names.Entry]:
+    try:
+        url = str(host.get("endpoint_failover_dyndns_url") or "")
+    except AnsibleError:  # it is set, but refers to hostvars, which cannot be read from here
+        url = "any"
+    return generic_names.movable(host.get("endpoint_failover_names"), url)
 
 
 def _root_todo(hosts: Iterable[HostVars]) -> list[Todo]:
@@ -93,7 +103,7 @@ def service_status(
 
     Args:
         hosts: variables of the hosts, with the results of read-state.yml and read-member-state.yml. Reports of checkers are
-            expected if they have endpoint_failover_names.
+            expected if they have endpoint_failover_names and a DynDNS service.
         clocks: result of the module clocks.
         lock: result of the module run_lock; None or skipped if there was no login.
         backups: variables of the hosts that store backups, with the result of read-status.yml of the role backup.
@@ -139,7 +149,8 @@ def service_status(
         ],
         lock=next(iter((lock or {}).get("messages") or []), None),
         lock_error=_lock_error(lock or {}),
-        names=sorted({each["name"] for host in known for each in host.get("endpoint_failover_names") or []}),
+        names=sorted({each["name"] for host in known for each in _movable_names(host)}),
+        aliases=generic_names.aliases(each for host in known for each in host.get("endpoint_failover_names") or []),
         updates={
             name: HostUpdates.from_simulation(each["stdout_lines"]) if each["rc"] == 0 else None
             for name, each in simulations.items()

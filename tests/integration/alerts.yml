@@ -143,6 +143,17 @@ tests:
           - { labels: '{alertname="SecretsBackupMissing"}', value: 1 }
           - { labels: '{alertname="SecretsRestoreNotRehearsed"}', value: 1 }
 
+  - name: a generic name that is a CNAME is one alert
+    interval: 15s
+    input_series:
+      - { series: 'endpoint_failover_name_is_cname{instance="a", name="x"}', values: 1x20 }
+      - { series: 'endpoint_failover_name_is_cname{instance="b", name="x"}', values: 1x20 }
+      - { series: 'endpoint_failover_name_is_cname{instance="a", name="y"}', values: 0x20 }
+    promql_expr_test:
+      - expr: count by (name) (ALERTS{alertname="SecretsNameIsCname", alertstate="firing"})
+        eval_time: 3m
+        exp_samples: [{ labels: '{name="x"}', value: 1 }]
+
   - name: the alerts of a site stay suppressed until its metrics are current again
     interval: 15s
     input_series:

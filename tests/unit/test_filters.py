@@ -17,9 +17,17 @@ from tests.integration.plugins import run_plugin
 @pytest.mark.parametrize(("names", "told"), [([{"name": "vault.example"}], True), ([], False), (None, False)])
 def test_checkers_are_expected_where_the_inventory_has_names(names: object, told: bool) -> None:
     host = {"vault_node_id": "vault-infn", "site_name": "infn", "endpoint_failover_names": names}
+    assert not any("checker" in todo.what for todo in service_status([host]).todo)  # without a DynDNS service
+    host["endpoint_failover_dyndns_url"] = "https://dyndns.example/nic/update"
     assert service_status([host]).nodes[0].state == "not asked"
     status = service_status([host])
     assert any("No checker made a check" in todo.what for todo in status.todo) is told
+
+
+def test_the_status_has_the_aliases() -> None:
+    names = [{"name": "a.example"}, {"name": "b.example", "alias_of": "a.example"}]
+    host = {"vault_node_id": "vault-infn", "site_name": "infn", "endpoint_failover_names": names}
+    assert service_status([host]).aliases == {"b.example": "a.example"}
 
 
 LOST = {"unreachable": True, "msg": "Failed to connect to the host via ssh: No route to host."}

@@ -8,19 +8,23 @@ from contextlib import suppress
 from datetime import datetime
 from typing import Any
 
-import dns.exception
-import dns.flags
-import dns.message
-import dns.query
-import dns.rcode
-import dns.rdatatype
-
 from ..api import Api
 from ..cluster import NodeState, applied_indexes
+from ..errors import install_advice
 from ..reconcile.server import Server
 from . import holds
-from .drain import Name, Service, Site
+from .drain import CNAME_TO, Name, Service, Site
 from .gate import AUTOPILOT, AutopilotState
+
+try:
+    import dns.exception
+    import dns.flags
+    import dns.message
+    import dns.query
+    import dns.rcode
+    import dns.rdatatype
+except ImportError as missing:
+    raise ImportError(f"{missing}. {install_advice()}") from missing
 
 FRESH = 20.0  # s. Older reports are ignored, unless the checkers have a longer `view_ttl`.
 DNS_TIMEOUT = 2.0  # s
@@ -30,7 +34,8 @@ def read_service(options: Mapping[str, Any], apis: list[Api], states: Sequence[N
     """Return the state of the service.
 
     Args:
-        options: those of the operation wait_for_site, and `sites`: site → `node` (Raft node id) and `address` (in DNS).
+        options: those of the operation wait_for_site, and `sites`: site → `node` (Raft node id) and `address` (in DNS),
+            and `aliases`: alias → generic name.
         apis: APIs of all members.
         states: their current states.
         server: API of the active node, logged in as an operator.
@@ -60,9 +65,8 @@ def _report(server: Server, site: str, oldest: float) -> dict[str, dict[str, str
 
 
 def _name(options: Mapping[str, Any], server: Server, declared: Mapping[str, Any]) -> Name:
-    records = {
-        each["name"]: _lookup(declared["name"], each) for each in declared.get("dns_servers") or options["dns_servers"]
-    }
+    servers, host = declared.get("dns_servers") or options["dns_servers"], declared.get("dyndns_host") or ""
+    records = {each["name"]: _lookup(declared["name"], each, host) for each in servers}
     site_of = {each["address"]: site for site, each in options["sites"].items()}
     answers = {
         dns_server: None if found is None else [site_of.get(address, address) for address in found]
@@ -71,17 +75,25 @@ def _name(options: Mapping[str, Any], server: Server, declared: Mapping[str, Any
     ttl = max((ttl for found in records.values() if found for ttl in found.values()), default=0)
     # After DNS: a checker writes the lease first, so it belongs to the move that DNS shows.
     lease = server.read(f"{holds.MOUNT}/data/failover/lease/{declared['name']}") or {}
-    return Name(declared["candidates"], answers, ttl, lease.get("data") or {})
+    aliases = [alias for alias, name in options["aliases"].items() if name == declared["name"]]
+    return Name(declared.get("candidates") or list(options["sites"]), answers, ttl, lease.get("data") or {}, aliases)
 
 
-def _lookup(name: str, dns_server: Mapping[str, Any]) -> dict[str, int] | None:
-    """Return address → TTL in s; None without an authoritative answer. Some networks pass only one of UDP and TCP."""
+def _lookup(name: str, dns_server: Mapping[str, Any], host: str = "") -> dict[str, int] | None:
+    """Return address → TTL in s; None without an authoritative answer. Some networks pass only one of UDP and TCP.
+
+    A CNAME is followed to `host`, the name that updates change. Any other is returned in place of an address.
+    """
     query = dns.message.make_query(name, "A", flags=0)
     for send in (dns.query.udp, dns.query.tcp):
         with suppress(OSError, EOFError, ValueError, dns.exception.DNSException):
             answer = send(query, dns_server["address"], DNS_TIMEOUT, int(dns_server.get("port", 53)))
             complete = answer.flags & (dns.flags.AA | dns.flags.TC) == dns.flags.AA
             if complete and answer.rcode() in (dns.rcode.NOERROR, dns.rcode.NXDOMAIN):
+                cnames = [each for each in answer.answer if each.rdtype == dns.rdatatype.CNAME]
+                if cnames:
+                    target = str(cnames[-1][0]).rstrip(".").lower()
+                    return _lookup(host, dns_server) if target == host else {CNAME_TO + target: 0}
                 addresses = [each for each in answer.answer if each.rdtype == dns.rdatatype.A]
                 return {str(record): each.ttl for each in addresses for record in each}
     return None

@@ -5,8 +5,9 @@ argument_specs:
     description:
       - Only the DynDNS server can update the primary, and only the A records of the generic names. The primary notifies the
         secondaries at once. Transfers need another key. The servers do no recursion.
+      - Each alias in C(endpoint_names) that is in one of the zones becomes a CNAME.
       - Existing zones are never overwritten. A new primary copies its zones from a secondary.
-    options:
+    options: &options
       dns_server_kind:
         type: str
         required: true
@@ -31,7 +32,7 @@ argument_specs:
             type: list
             elements: str
             required: true
-            description: Names whose A records the DynDNS server can change.
+            description: Names whose A records the DynDNS server can change. Aliases are left out.
           records:
             type: list
             elements: dict
@@ -71,3 +72,6 @@ argument_specs:
         type: bool
         default: false
         description: Create empty zones even if a secondary that could have them is not reachable.
+  preflight:
+    short_description: Validates the settings, and changes nothing
+    options: *options

@@ -1,9 +1,11 @@
 # Creates the zone dns_zone on the primary: from a secondary that has it, otherwise empty.
 - name: Copy a missing zone from a secondary, {{ dns_zone }}
-  ansible.builtin.command:
-    argv:
-      [dig, +time=5, +tries=2, +onesoa, +noall, +answer, -k, /dev/stdin, "@{{ __dns_server_holders | first }}", "{{ dns_zone }}", AXFR]
-    stdin: 'key "transfer" { algorithm hmac-sha512; secret "{{ dns_server_transfer_key }}"; };'
+  egi.secrets.pipelined:
+    module: ansible.builtin.command
+    options:
+      argv:
+        [dig, +time=5, +tries=2, +onesoa, +noall, +answer, -k, /dev/stdin, "@{{ __dns_server_holders | first }}", "{{ dns_zone }}", AXFR]
+      stdin: 'key "transfer" { algorithm hmac-sha512; secret "{{ dns_server_transfer_key }}"; };'
   register: __dns_server_transferred
   changed_when: false
   failed_when: "'SOA' not in __dns_server_transferred.stdout"

@@ -32,33 +32,15 @@
     connection_limit_port: 53
     connection_limit_exempt: "{{ dns_server_rate_limit_exempt + __dns_server_hosts | map(attribute='dns_server_address') | list }}"
 
-- name: Update records on the primary
+- name: Update the NS records, the aliases and the declared records on the primary
+  egi.secrets.pipelined:
+    module: community.general.nsupdate  # which hides key_secret
+    options: "{{ item | combine(__dns_server_login) }}"
+  vars:
+    __dns_server_login: { server: 127.0.0.1, key_name: operator, key_secret: "{{ __dns_server_operator_key }}", key_algorithm: hmac-sha512 }
+  loop: "{{ __dns_server_records or [] }}"
+  loop_control: { label: "{{ item.record }} {{ item.type }} {{ item.state | default('present') }}" }
   when: __dns_server_is_primary and not ansible_check_mode
-  module_defaults:
-    community.general.nsupdate:
-      server: 127.0.0.1
-      key_name: operator
-      key_secret: "{{ __dns_server_operator_key }}"
-      key_algorithm: hmac-sha512
-  block:
-    - name: Update the NS records
-      community.general.nsupdate:
-        zone: "{{ item.name }}"
-        record: "{{ item.name }}."
-        type: NS
-        value: "{{ __dns_server_hosts | map(attribute='dns_server_name') | map('regex_replace', '$', '.') }}"
-      loop: "{{ dns_server_zones }}"
-      loop_control: { label: "{{ item.name }}" }
-
-    - name: Update the declared records
-      community.general.nsupdate:
-        zone: "{{ item.0.name }}"
-        record: "{{ item.0.name if item.1.name == '@' else item.1.name ~ '.' ~ item.0.name }}."
-        type: "{{ item.1.type }}"
-        ttl: "{{ item.1.ttl | default(omit) }}"
-        value: "{{ item.1.value }}"
-      loop: "{{ dns_server_zones | subelements('records', skip_missing=true) }}"
-      loop_control: { label: "{{ item.0.name }} {{ item.1.name }} {{ item.1.type }}" }
 
 - name: Wait until the server answers for its zones
   ansible.builtin.command:

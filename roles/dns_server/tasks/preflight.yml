@@ -33,6 +33,10 @@
   loop_control: { label: "{{ item.1 }}" }
   run_once: true
 
+- name: Check that the host is supported
+  egi.secrets.platform:
+  any_errors_fatal: true
+
 - name: Look for the zone files
   ansible.builtin.stat:
     path: "{{ '/var/lib/bind' if __dns_server_is_primary else '/var/cache/bind' }}/{{ item }}.db"

@@ -15,3 +15,7 @@ __dns_server_unreachable: "{{ groups['dns'] | difference(ansible_play_hosts) }}"
 __dns_server_holders: >-
   {{ ansible_play_hosts | map('extract', hostvars) | selectattr('dns_server_kind', 'eq', 'secondary')
      | selectattr('__dns_server_has_zones', 'contains', dns_zone) | map(attribute='dns_server_address') }}
+# Alias → generic name.
+__dns_server_aliases: "{{ endpoint_names | default([]) | egi.secrets.aliases }}"
+# Records to change, as options of the module nsupdate. A server ignores a CNAME beside an A record and the reverse, so removals are first.
+__dns_server_records: "{{ lookup('ansible.builtin.template', 'records.yml.j2') | from_yaml }}"

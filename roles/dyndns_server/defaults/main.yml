@@ -4,5 +4,7 @@ dyndns_server_ttl: 10  # seconds; resolvers can send users to the old site for s
 dyndns_server_rate_limit_exempt: "{{ groups['vault'] | map('extract', hostvars, 'vault_peer_addresses') | flatten }}"
 dyndns_server_clear_flags: false  # true: unblock hosts that nsupdate.info has blocked
 dyndns_server_install_dir: /opt/dyndns
-dyndns_server_cache_dir: "{{ role_path | dirname | dirname }}/.cache/dyndns_server"
+dyndns_server_cache_dir: >-
+  {{ vault_cache_dir
+     | default((lookup('ansible.builtin.env', 'XDG_CACHE_HOME') or '~/.cache' | expanduser) ~ '/egi-secrets') }}/dyndns_server
 dyndns_server_dumps: 14  # daily dumps of the database to keep

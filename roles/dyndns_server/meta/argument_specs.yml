@@ -6,7 +6,7 @@ argument_specs:
       - Runs nsupdate.info with gunicorn and PostgreSQL behind nginx, whose configuration belongs to this role. Only C(/nic/update) is
         available. Domains, hosts and host secrets come from the inventory; there is no web page.
       - The jobs of nsupdate.info that flag or delete hosts do not run. The database is dumped every day.
-    options:
+    options: &options
       dyndns_server_name:
         type: str
         required: true
@@ -74,9 +74,14 @@ argument_specs:
         description: Installation directory.
       dyndns_server_cache_dir:
         type: path
-        default: "{{ role_path | dirname | dirname }}/.cache/dyndns_server"
+        default: >-
+          {{ vault_cache_dir
+             | default((lookup('ansible.builtin.env', 'XDG_CACHE_HOME') or '~/.cache' | expanduser) ~ '/egi-secrets') }}/dyndns_server
         description: Directory on the controller for verified packages.
       dyndns_server_dumps:
         type: int
         default: 14
         description: Number of daily dumps of the database to keep.
+  preflight:
+    short_description: Validates the settings, and changes nothing
+    options: *options

@@ -11,11 +11,13 @@
   ansible.builtin.import_tasks: database.yml
 
 - name: Configure domains, hosts and host secrets
-  ansible.builtin.command:
-    argv: >-
-      {{ __dyndns_server_manage + ['/usr/local/lib/dyndns/dyndns_declare.py'] + (['--check'] if ansible_check_mode else []) }}
-    stdin: "{{ __dyndns_server_declaration | to_json }}"
-    chdir: /
+  egi.secrets.pipelined:
+    module: ansible.builtin.command
+    options:
+      argv: >-
+        {{ __dyndns_server_manage + ['/usr/local/lib/dyndns/dyndns_declare.py'] + (['--check'] if ansible_check_mode else []) }}
+      stdin: "{{ __dyndns_server_declaration | to_json }}"
+      chdir: /
   register: __dyndns_server_declared
   changed_when: (__dyndns_server_declared.stdout | from_json).changed | length > 0
   check_mode: false

@@ -46,3 +46,7 @@
     that: __dyndns_server_checked.problems | length == 0
     fail_msg: "{{ __dyndns_server_checked.problems | join(' ') }} Nothing was changed."
     quiet: true
+
+- name: Check that the host is supported
+  egi.secrets.platform:
+  any_errors_fatal: true

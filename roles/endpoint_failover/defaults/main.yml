@@ -1,4 +1,9 @@
-# No defaults: the generic names, their secrets and DNS servers, and the URL of the DynDNS server. Set them in the inventory.
+endpoint_failover_names: "{{ endpoint_names | default([]) }}"
+endpoint_failover_dyndns_url: ""  # empty: no DynDNS service, and no checkers
+
+# With a DynDNS service, the inventory must set the first two.
+endpoint_failover_secrets: "{{ endpoint_secrets | default({}) }}"
+endpoint_failover_dns_servers: []
 endpoint_failover_dyndns_address: ""  # empty: resolve the name in the URL
 endpoint_failover_dyndns_ca_file: ""  # on the controller; empty: the nodes' system CAs
 endpoint_failover_dns_primary: ""  # name of one of endpoint_failover_dns_servers; empty: hidden primary

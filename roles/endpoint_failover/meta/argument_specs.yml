@@ -7,34 +7,34 @@ argument_specs:
         every minute. Creates its login to the cluster, and the unit that stops an active node that cannot write.
         docs/failover.md explains how it decides.
       - With EGI's own DNS and DynDNS service, the roles dns_server and dyndns_server are not needed.
-    options:
+      - Without a DynDNS service, it installs nothing, and removes installed checkers.
+    options: &options
       endpoint_failover_names:
         type: list
         elements: dict
-        required: true
-        description: The generic names. Each is moved independently.
+        default: "{{ endpoint_names | default([]) }}"
+        description: The generic names and their aliases. Each name is moved independently.
         options:
           name: {type: str, required: true, description: Fully qualified.}
-          zone: {type: str, description: "Its zone; used by dns_server and dyndns_server."}
-          port: {type: int, required: true, description: TCP port for users.}
+          zone: {type: str, description: "Its zone, for use in the inventory. No role reads it."}
+          port: {type: int, description: TCP port for users. Default is vault_api_port.}
+          alias_of: {type: str, description: "The generic name of which this one is a CNAME. An alias is never moved."}
           candidates:
             type: list
             elements: str
-            required: true
-            description: Sites (site_name) that the name can point to, preferred first.
+            description: Sites (site_name) that the name can point to, preferred first. Default is all sites.
           dyndns_host: {type: str, description: "Its host name on the DynDNS server, if it differs."}
           dyndns_url: {type: str, description: Instead of endpoint_failover_dyndns_url.}
           dns_servers: {type: list, elements: dict, description: Instead of endpoint_failover_dns_servers.}
           dns_primary: {type: str, description: Instead of endpoint_failover_dns_primary.}
       endpoint_failover_secrets:
         type: dict
-        required: true
         no_log: true
         description: Name → its host secret on the DynDNS server.
       endpoint_failover_dyndns_url:
         type: str
-        required: true
-        description: "URL for DynDNS2 updates: https://…/nic/update."
+        default: ""
+        description: "URL for DynDNS2 updates: https://…/nic/update. If empty, there are no checkers."
       endpoint_failover_dyndns_address:
         type: str
         default: ""
@@ -46,8 +46,8 @@ argument_specs:
       endpoint_failover_dns_servers:
         type: list
         elements: dict
-        required: true
-        description: DNS servers of the names' zones. The checkers ask each of them directly.
+        default: []
+        description: DNS servers of the names' zones, which a DynDNS service needs. The checkers ask each of them directly.
         options:
           name: {type: str, required: true, description: Name for messages.}
           address: {type: str, required: true, description: IP address.}
@@ -74,6 +74,9 @@ argument_specs:
         type: bool
         default: true
         description: Whether the run waits for the first check.
+  preflight:
+    short_description: Validates the settings, and changes nothing
+    options: *options
   move:
     short_description: Moves the generic names to a site
     options:

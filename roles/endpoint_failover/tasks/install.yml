@@ -31,7 +31,7 @@
          + endpoint_failover_secrets | dict2items | selectattr('key', 'in', __endpoint_failover_generic_names) | items2dict
          | egi.secrets.failover_secret_files('/etc/endpoint-failover/dyndns') }}
   vars:
-    __endpoint_failover_generic_names: "{{ endpoint_failover_names | map(attribute='name') }}"
+    __endpoint_failover_generic_names: "{{ __endpoint_failover_movable | map(attribute='name') }}"
     __endpoint_failover_files:
       - { path: /usr/local/lib/endpoint-failover, state: directory }
       - { path: /usr/local/lib/endpoint-failover/endpoint_failover, state: directory }
@@ -53,7 +53,7 @@
 # The checker's user cannot write there, so Python would compile the program at each start.
 - name: Compile the program
   ansible.builtin.command:
-    argv: [sh, -c, umask 022 && /usr/bin/python3 -I -m compileall -q /usr/local/lib/endpoint-failover]
+    argv: [sh, -c, 'umask 022 && "$0" -I -m compileall -q /usr/local/lib/endpoint-failover', "{{ ansible_facts.egi_secrets_python }}"]
   changed_when: false  # only a cache
 
 - name: Write the cron entry and the units for fencing

@@ -3,14 +3,30 @@
 - name: Validate the settings
   ansible.builtin.import_tasks: preflight.yml
 
-- name: Install the checker
-  ansible.builtin.import_tasks: install.yml
+- name: Deploy the checker
+  when: __endpoint_failover_enabled
+  block:
+    - name: Install the checker
+      ansible.builtin.import_tasks: install.yml
 
-- name: Create the checkers' credentials
-  ansible.builtin.import_tasks: identity.yml
+    - name: Create the checkers' credentials
+      ansible.builtin.import_tasks: identity.yml
 
-- name: Start the checker
-  ansible.builtin.import_tasks: service.yml
+    - name: Start the checker
+      ansible.builtin.import_tasks: service.yml
 
-- name: Wait for the first check
-  ansible.builtin.import_tasks: verify.yml
+    - name: Wait for the first check
+      ansible.builtin.import_tasks: verify.yml
+
+- name: Run without checkers
+  when: not __endpoint_failover_enabled
+  block:
+    - name: Remove the checker, if there is one
+      ansible.builtin.import_tasks: retire.yml
+
+    - name: Report that there are no checkers
+      ansible.builtin.debug:
+        msg: >-
+          No failover checkers{{ ' (the installed ones are removed)' if __endpoint_failover_installed.stat.exists else '' }}: the inventory
+          has no {{ 'endpoint_failover_dyndns_url' if endpoint_failover_names else 'endpoint_names' }}, so no name moves when a site fails.
+      run_once: true

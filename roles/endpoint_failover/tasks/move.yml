@@ -36,6 +36,6 @@
   check_mode: false
 
 - name: Report which site answers
-  ansible.builtin.debug:
+  egi.secrets.show:
     msg: "{{ __endpoint_failover_reach.stdout_lines }}"
   run_once: true

@@ -1,10 +1,37 @@
-# For a host that is no longer a site: its checker must neither report nor move names.
-- name: Remove the checker's cron entry
-  ansible.builtin.file:
-    path: /etc/cron.d/endpoint-failover
-    state: absent
-
-- name: Remove the checker's settings and credentials
-  ansible.builtin.file:
+# For a host that is no longer a site, or a service without DynDNS: the checker must neither report nor move names.
+- name: Look for the checker's settings
+  ansible.builtin.stat:
     path: /etc/endpoint-failover
-    state: absent
+  register: __endpoint_failover_installed
+
+- name: Remove the checker
+  when: __endpoint_failover_installed.stat.exists
+  block:
+    - name: Remove the checker's cron entry
+      ansible.builtin.file:
+        path: /etc/cron.d/endpoint-failover
+        state: absent
+
+    - name: Remove the host secrets, so that no more updates are sent
+      ansible.builtin.file:
+        path: /etc/endpoint-failover/dyndns
+        state: absent
+
+    # A new run ends the running one. This one ends after one check.
+    - name: End the running checker
+      ansible.builtin.command:
+        argv: [runuser, -u, endpoint-failover, --, /usr/local/bin/endpoint-failover, check, --once]
+      changed_when: true
+      failed_when: false  # it may be broken; a running one ends by itself within minutes
+
+    # Without its directory, no request for fencing can be made. Old metrics would raise the alert SecretsCheckerSilent.
+    - name: Remove the checker's state, metrics, settings and credentials
+      ansible.builtin.file:
+        path: "{{ item }}"
+        state: absent
+      loop:
+        - /etc/tmpfiles.d/endpoint-failover.conf
+        - /run/endpoint-failover
+        - /var/lib/endpoint-failover
+        - /var/lib/secrets-metrics/checker
+        - /etc/endpoint-failover  # last: it shows that something is left to remove

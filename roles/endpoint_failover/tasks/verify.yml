@@ -36,3 +36,20 @@
   retries: 30
   delay: 2
   when: endpoint_failover_verify and __endpoint_failover_first_status is not skipped and __endpoint_failover_changed
+
+- name: Check that no generic name is a CNAME
+  ansible.builtin.assert:
+    that: __endpoint_failover_cnames | length == 0
+    fail_msg: >-
+      {% for each in __endpoint_failover_cnames %}{{ each.key }} is a CNAME to {{ each.value.cname }} in DNS. {% endfor %}No update can
+      move a CNAME, so the checkers send none. Declare it with alias_of in endpoint_names and run egi.secrets.site, or have the CNAME
+      replaced by an A record.
+    quiet: true
+  vars:
+    __endpoint_failover_latest: >-
+      {{ __endpoint_failover_first_status if __endpoint_failover_joined_status is skipped else __endpoint_failover_joined_status }}
+    __endpoint_failover_cnames: >-
+      {{ (__endpoint_failover_latest | egi.secrets.checker_report).names | default({}) | dict2items
+         | selectattr('value.cname', 'defined') | selectattr('value.cname') }}
+  run_once: true
+  when: __endpoint_failover_first_status is not skipped and not ansible_check_mode

@@ -5,6 +5,8 @@
 __endpoint_failover_status_command: runuser -u endpoint-failover -- /usr/local/bin/endpoint-failover status --json --now
 
 # Settings.
+__endpoint_failover_movable: "{{ endpoint_failover_names | egi.secrets.movable_names(endpoint_failover_dyndns_url) }}"
+__endpoint_failover_enabled: "{{ __endpoint_failover_movable | length > 0 }}"
 __endpoint_failover_settings: "{{ lookup('ansible.builtin.template', 'settings.json.j2') | from_json }}"
 __endpoint_failover_ca_files:
   - path: /etc/endpoint-failover/ca.crt

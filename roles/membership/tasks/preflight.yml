@@ -18,6 +18,6 @@
   ansible.builtin.include_tasks: plan.yml
 
 - name: Print the plan
-  ansible.builtin.debug:
+  egi.secrets.show:
     msg: "{{ membership_plan.plan + membership_plan.notes }}"
   run_once: true

@@ -5,7 +5,7 @@ argument_specs:
     description:
       - For sites without a monitoring system. Others can use the alert rules in C(files/alerts) with their own Prometheus. See
         docs/monitoring.md.
-    options:
+    options: &options
       monitoring_server_address:
         type: str
         default: 127.0.0.1
@@ -34,3 +34,6 @@ argument_specs:
         type: str
         default: 90d
         description: How long Prometheus keeps its data.
+  preflight:
+    short_description: Validates the settings, and changes nothing
+    options: *options

@@ -1,3 +1,6 @@
+- name: Validate the settings
+  ansible.builtin.import_tasks: preflight.yml
+
 - name: Install Prometheus, Alertmanager and the blackbox exporter
   ansible.builtin.apt:
     name: [prometheus, prometheus-alertmanager, prometheus-blackbox-exporter]
@@ -26,7 +29,7 @@
 
 - name: Write the CA of the service
   ansible.builtin.copy:
-    content: "{{ lookup('egi.secrets.pem', hostvars[groups['vault'][0]].vault_cluster_ca_file, variable='vault_cluster_ca_file') }}"
+    content: "{{ __monitoring_server_ca }}"
     dest: /etc/prometheus/ca.crt
     owner: root
     group: root

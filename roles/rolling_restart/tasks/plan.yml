@@ -11,9 +11,18 @@
   register: rolling_restart_plan
 
 - name: Print the plan
-  ansible.builtin.debug:
+  egi.secrets.show:
     msg: "{{ rolling_restart_plan.description }}"
   run_once: true
+
+- name: Report that no name is moved
+  ansible.builtin.debug:
+    msg: The inventory has no DynDNS service. Users of a generic name are not served while the node behind it restarts.
+  run_once: true
+  when:
+    - endpoint_failover_names | default([]) | length > 0
+    - endpoint_failover_names | egi.secrets.movable_names(endpoint_failover_dyndns_url | default('')) | length == 0
+    - rolling_restart_plan.order | length > 0
 
 - name: Check that each site can be drained, before the first restart
   egi.secrets.wait_for_site:

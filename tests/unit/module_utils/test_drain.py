@@ -56,6 +56,14 @@ def test_a_site_can_be_drained(service: drain.Service) -> None:
         (with_peer("iisas", voter=False), "cannot lose a member"),
         (with_sites("ifca", held=True), "No other site could take a (ifca: held)"),
         (with_sites("iisas", "infn", report={"a": {"ifca": "down"}}), "(ifca: it fails the checkers' tests)"),
+        (with_name(answers={"ns0": ["CNAME to b"]}), "a is a CNAME to b in DNS"),
+        (
+            replace(
+                with_sites(*SITES, report={"a": dict.fromkeys(SITES, "up"), "b": {"infn": "up"}}),
+                names=with_name(aliases=["b"]).names,
+            ),
+            "(ifca: it does not serve the alias b)",
+        ),
         (with_name(candidates=["infn"]), "there is no other candidate"),
         (with_name(answers={"ns0": None}), "No DNS server answers for a"),
         (with_sites(*SITES, report=None), "No checker reports"),

@@ -1,0 +1,19 @@
+"""Filters for the generic names."""
+
+from __future__ import annotations
+
+from collections.abc import Callable
+
+from ansible_collections.egi.secrets.plugins.module_utils.operate import generic_names
+
+
+class FilterModule:
+    """Filters for the entries of endpoint_names."""
+
+    def filters(self) -> dict[str, Callable[..., object]]:
+        """Return the filters by name."""
+        return {
+            "aliases": generic_names.aliases,
+            "movable_names": generic_names.movable,
+            "name_problems": generic_names.problems,
+        }

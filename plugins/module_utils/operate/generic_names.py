@@ -1,0 +1,55 @@
+"""The generic names in the inventory (endpoint_names): which of them checkers move, and what is wrong with them."""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Iterable, Mapping, Sequence
+from typing import Any
+
+Entry = Mapping[str, Any]
+
+_HOST_NAME = re.compile(r"[a-z0-9_-]+(\.[a-z0-9_-]+)*\.?", re.IGNORECASE)
+_ONLY_FOR_MOVES = ("candidates", "dyndns_host", "dyndns_url", "dns_servers", "dns_primary")
+
+
+def movable(names: Iterable[Entry] | None, dyndns_url: str | None) -> list[Entry]:
+    """Return the names that checkers move: all but the aliases, and none without a DynDNS service.
+
+    Args:
+        names: entries of endpoint_names.
+        dyndns_url: endpoint_failover_dyndns_url. A name can have its own.
+    """
+    own = [each for each in names or () if not each.get("alias_of")]
+    return own if dyndns_url or any(each.get("dyndns_url") for each in own) else []
+
+
+def aliases(names: Iterable[Entry] | None) -> dict[str, str]:
+    """Return alias → its generic name."""
+    return {each["name"]: each["alias_of"] for each in names or () if each.get("alias_of")}
+
+
+def problems(names: Sequence[Entry]) -> list[str]:
+    """Return what is wrong with the entries, with or without a DynDNS service, as sentences."""
+    spelled = [str(each.get("name") or "") for each in names]
+    found = [
+        f"endpoint_names has the name '{name}'. Write a host name, such as vault.example.org."
+        for name in spelled
+        if not _HOST_NAME.fullmatch(name)
+    ]
+    found += [
+        f"endpoint_names has {name} more than once. Declare each name once."
+        for name in sorted(set(spelled))
+        if spelled.count(name) > 1
+    ]
+    targets = [name for name, each in zip(spelled, names, strict=True) if not each.get("alias_of")]
+    for name, each in zip(spelled, names, strict=True):
+        if not each.get("alias_of"):
+            continue
+        if each["alias_of"] not in targets:
+            found.append(
+                f"alias_of of {name} is '{each['alias_of']}'. Set it to a name in endpoint_names that is not an alias "
+                f"({', '.join(targets) or 'there is none'})."
+            )
+        if unused := [key for key in _ONLY_FOR_MOVES if each.get(key)]:
+            found.append(f"{name} is an alias, which is never moved. Remove its {', '.join(unused)} in endpoint_names.")
+    return found
