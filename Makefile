@@ -64,7 +64,7 @@ lab: $(CACHE)/packages $(VENV)/ready  ## create the lab with three sites, and pr
 	  echo "The status still has problems, because the checkers have just started. Next check in 15 s."
 	  sleep 15
 	done
-	sed -e 's|@LAB@|$(LAB)|g' -e 's|@SUBNET@|$(LAB_SUBNET)|g' -e 's|@PROJECT@|$(CURDIR)|g' playbooks/lab/files/how-to-use.txt
+	sed -e 's|@LAB@|$(LAB)|g' -e 's|@SUBNET@|$(LAB_SUBNET)|g' playbooks/lab/files/how-to-use.txt
 
 .PHONY: lab-shell
 lab-shell:  ## open a shell on a host of the lab: make lab-shell HOST=vault-infn
@@ -86,9 +86,11 @@ lab-down: $(VENV)/ready  ## remove the lab: hosts, network, images, keys
 check: $(CACHE)/packages $(VENV)/ready $(CACHE)/monitoring  ## run linters, type checks and unit tests, in two to three minutes
 	@.ci/check
 
+TEST_NEEDS := $(CACHE)/packages $(VENV)/ready $(CACHE)/monitoring $(CACHE)/browser-packages $(CACHE)/openbao/bao $(CACHE)/seaweedfs $(CACHE)/vault
+
 .PHONY: test
 test: export VAULT_TEST_BINARY := $(CACHE)/openbao/bao
-test: $(CACHE)/packages $(VENV)/ready $(CACHE)/monitoring $(CACHE)/browser-packages $(CACHE)/openbao/bao $(CACHE)/seaweedfs $(CACHE)/vault  ## run what CI runs: check, integration tests with a real server, and the story `short` on hosts
+test: $(TEST_NEEDS)  ## run what CI runs: check, integration tests with a real server, and the story `short` on hosts
 	@$(MAKE) --jobs 2 --keep-going test-on-hosts test-without-hosts
 
 # These two run at the same time, because the story often waits.
@@ -107,12 +109,33 @@ mutations: export VAULT_TEST_BINARY := $(CACHE)/openbao/bao
 mutations: $(VENV)/ready $(CACHE)/openbao/bao  ## insert known faults into the code, and check that tests find them: ONLY=text, ON_LAB=1
 	@python tests/mutations/play.py
 
+# The parts of test-full. The scheduled workflow runs each in a job of its own.
+FULL_STORIES := lab-itself installed dns upgrade+failover keys tls membership recovery monitoring delivery product access cluster
+FULL_KILLS := site upgrade-cluster rekey replace-site
+FULL_PARTS := test integration simulation $(FULL_STORIES) $(addprefix kill-,$(FULL_KILLS))
+
 .PHONY: test-full
 test-full: export VAULT_TEST_BINARY := $(CACHE)/openbao/bao
-test-full: test $(CACHE)/vault  ## run test, and the tests that are too long for CI
+test-full: test  ## run test, and the tests that are too long for each commit
 	@pytest --quiet --numprocesses 2 -m long tests/integration
-	@LONG=1 .ci/stories dns upgrade+failover keys tls membership recovery monitoring delivery product access cluster -- every-kill
+	@LONG=1 .ci/stories $(FULL_STORIES) -- every-kill
 	@.ci/long-simulation
+
+.PHONY: test-part test-parts
+test-part: export VAULT_TEST_BINARY := $(CACHE)/openbao/bao
+test-part: $(TEST_NEEDS)  ## run one part of test-full, and fail without micromamba: make test-part PART=dns
+	@[[ " $(FULL_PARTS) " == *" $${PART:-?} "* ]] || { echo "PART must be one of: $(FULL_PARTS)" >&2; exit 2; }
+	[[ -d $(CACHE)/vault && -d $(CACHE)/seaweedfs ]] ||
+	  { echo "Install micromamba. Without it, the tests with HashiCorp Vault and SeaweedFS are skipped." >&2; exit 1; }
+	case $$PART in
+	  test) $(MAKE) test ;;
+	  integration) pytest --quiet --numprocesses 2 -m long tests/integration ;;
+	  simulation) .ci/long-simulation ;;
+	  kill-*) LONG=1 KILLS=$${PART#kill-} .ci/stories every-kill ;;
+	  *) LONG=1 .ci/stories "$$PART" ;;
+	esac
+test-parts:
+	@echo $(FULL_PARTS)
 
 .PHONY: bench
 bench: $(CACHE)/packages $(VENV)/ready $(CACHE)/openbao/bao  ## measure deployment and configuration; writes bench/results
@@ -176,7 +199,7 @@ $(CACHE)/openbao/bao: roles/vault_server/vars/main/releases.yml inventories/lab/
 $(CACHE)/seaweedfs:
 	@if command -v micromamba > /dev/null; then micromamba create --yes --quiet --prefix $@ --channel conda-forge seaweedfs; fi
 
-# HashiCorp Vault, for the scenario `product`, which is skipped where micromamba is not installed.
+# HashiCorp Vault, for the scenario `product` and tests of the audit log, which are skipped where micromamba is not installed.
 $(CACHE)/vault:
 	@if command -v micromamba > /dev/null; then micromamba create --yes --quiet --prefix $@ --channel conda-forge vault; fi
 

@@ -182,7 +182,7 @@ class Lab:
         """Deploy the service on new hosts in three runs: alice, bob, alice again."""
         return [
             self.play("deploy/vault.yml", *arguments, operator="alice"),
-            self.play("operate/unseal.yml", *arguments, operator="bob"),
+            self.play("operate/unseal.yml", *arguments, operator="bob", password=False),
             self.play("operate/unseal.yml", *arguments, operator="alice"),
         ]
 

@@ -88,7 +88,7 @@ def test_a_second_run_changes_nothing_and_names_the_first(lab: Lab, alice: str, 
         run = lab.run(playbook, *arguments, *OLD, operator="bob", jwt=bob)
         assert run.returncode != 0, run.output[-3000:]
         assert "Another run is changing the service: alice has held the lock since" in run.text
-        assert f"with playbooks/{UPGRADE}, process {upgrade.pid} of" in run.text
+        assert f"with egi.secrets.operate.upgrade_cluster, process {upgrade.pid} of" in run.text
         assert run.recap("changed") == 0
     assert upgrade.poll() is None, "The first run ended before the second was refused."
     assert "3 of 3 nodes were restarted" in finished(upgrade)

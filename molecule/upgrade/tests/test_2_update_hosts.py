@@ -31,7 +31,8 @@ def test_a_host_that_needs_a_reboot_is_updated_although_the_first_run_was_killed
     lab.play(UPDATE, "-e", homes, *OLD, jwt=jwt)  # the images of the hosts may be old
     before, standby = boots(lab), next(node for node in lab.nodes if node != lab.active())
     lab.ssh(standby, "touch /boot/vmlinuz-6.99.0")  # somebody has installed a kernel
-    assert f"A reboot is needed on {standby}. Run playbooks/{UPDATE}." in lab.run("operate/show-status.yml").text
+    status = lab.run("operate/show-status.yml", password=False)
+    assert f"A reboot is needed on {standby}. Run egi.secrets.operate.update_hosts." in status.text
     plan = lab.play(UPDATE, "--check", *OLD, jwt=jwt)
     assert f"1. {standby}: the last updates need a reboot" in plan.text
     killed = lab.kill_at(UPDATE, lambda header, _: "Reboot the host" in header, "-e", homes, *OLD, jwt=jwt)

@@ -10,7 +10,8 @@
 
     - name: Save the host's private key
       ansible.builtin.copy:
-        content: "{{ lab_host_key.privatekey | ansible.builtin.vault(lab_vault_password) if lab_key_encrypted else lab_host_key.privatekey }}"
+        content: >-
+          {{ lab_host_key.privatekey | ansible.builtin.vault(lab_vault_password) if lab_key_encrypted else lab_host_key.privatekey }}
         dest: "{{ lab_key_file }}"
         decrypt: false
         mode: "0600"

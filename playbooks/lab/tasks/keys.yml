@@ -50,7 +50,8 @@
 
 - name: Encrypt the secret of the web client for the inventory
   ansible.builtin.copy:
-    content: "{{ lookup('ansible.builtin.file', lab_state_dir ~ '/checkin/web-client-secret') | ansible.builtin.vault(lab_vault_password) }}"
+    content: >-
+      {{ lookup('ansible.builtin.file', lab_state_dir ~ '/checkin/web-client-secret') | ansible.builtin.vault(lab_vault_password) }}
     dest: "{{ lab_state_dir }}/web-client-secret"
     decrypt: false
     force: false

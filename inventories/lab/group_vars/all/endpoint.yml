@@ -17,7 +17,8 @@ endpoint_secrets: "{{ lab_moved_names | map(attribute='name') | egi.secrets.secr
 lab_checkers: "{{ groups['vault'] | map('extract', hostvars, 'vault_peer_addresses') | flatten + [lab_subnet ~ '.1'] }}"
 lab_update_keys: "{{ endpoint_zones | egi.secrets.secrets_of(lab_state_dir ~ '/dns/update-%s.key') }}"  # zone → base64
 lab_transfer_key: "{{ ['transfer'] | egi.secrets.secrets_of(lab_state_dir ~ '/dns/%s.key') | dict2items | map(attribute='value') | first }}"
-lab_host_secret_files: "{{ lab_moved_names | map(attribute='name') | map('regex_replace', '^(.*)$', lab_state_dir ~ '/dyndns/\\1.secret') }}"
+lab_host_secret_files: >-
+  {{ lab_moved_names | map(attribute='name') | map('regex_replace', '^(.*)$', lab_state_dir ~ '/dyndns/\1.secret') }}
 lab_dns_key_files: >-
   {{ (endpoint_zones | map('regex_replace', '^', 'update-') | list + ['transfer'])
      | map('regex_replace', '^(.*)$', lab_state_dir ~ '/dns/\1.key') }}

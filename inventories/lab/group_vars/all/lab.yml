@@ -4,7 +4,6 @@ lab_subnet: "{{ lookup('ansible.builtin.env', 'LAB_SUBNET', default='10.213.10')
 lab_resource: "egi-secrets-{{ lab_name }}"  # name of the network, and prefix of container names
 lab_state_dir: "{{ ansible_config_file | dirname }}/.lab/{{ lab_name }}"  # CA, SSH and PGP keys; 0700, ignored by git
 lab_cache_dir: "{{ ansible_config_file | dirname }}/.cache/lab"  # host images; kept between labs
-vault_cache_dir: "{{ ansible_config_file | dirname }}/.cache"  # downloads of the roles
 lab_vault_password: "{{ lookup('ansible.builtin.file', lab_state_dir ~ '/vault-password') }}"  # only to encrypt new secrets
 lab_zone: lab.test
 lab_operators: [alice, bob, carol]

@@ -1,0 +1,49 @@
+# Runs `make test-full` once a week. Each of its parts is a job, because a job may last only six hours. The Makefile lists the
+# parts, and ci.yml explains the container.
+name: Full tests
+on:
+  schedule:
+    - cron: "17 1 * * 6"
+  workflow_dispatch:
+permissions:
+  contents: read
+concurrency:
+  group: test-full
+jobs:
+  parts:
+    runs-on: ubuntu-24.04
+    timeout-minutes: 5
+    outputs:
+      parts: ${{ steps.list.outputs.parts }}
+    steps:
+      - uses: actions/checkout@v4
+      - name: List the parts
+        id: list
+        shell: bash
+        run: make test-parts | jq --raw-input --raw-output '"parts=" + (split(" ") | tojson)' >> "$GITHUB_OUTPUT"
+  test:
+    name: ${{ matrix.part }}
+    needs: parts
+    strategy:
+      fail-fast: false
+      matrix:
+        part: ${{ fromJSON(needs.parts.outputs.parts) }}
+    runs-on: ubuntu-24.04
+    container:
+      image: debian:12
+      options: --privileged --cgroupns=host --volume /sys/fs/cgroup:/sys/fs/cgroup:rw
+    timeout-minutes: 350
+    steps:
+      - name: Install what the README asks for
+        run: |
+          apt-get update --quiet=2
+          apt-get install --quiet=2 --yes --no-install-recommends ca-certificates git make python3 python3-venv
+      - uses: actions/checkout@v4
+      - name: Let git read the checkout, which belongs to the runner's user
+        run: git config --global --add safe.directory "$GITHUB_WORKSPACE"
+      - name: Install micromamba, for HashiCorp Vault and SeaweedFS
+        uses: mamba-org/setup-micromamba@v2
+        with:
+          micromamba-binary-path: /usr/local/bin/micromamba
+          init-shell: none
+      - run: make test-part PART=${{ matrix.part }}
