@@ -9,13 +9,16 @@ personas:
   anonymous: nobody, without a token
   ada: a person who logged in at the command line (role `personal`)
   ben: another person, logged in the same way
-  ada-vo: ada, logged in for vo.access.egi.eu
+  ada-vo: ada, logged in for vo.access.egi.eu with an access token that has her entitlements
   ben-reader: ben, logged in for vo.reading.egi.eu, whose members only read
   ada-writer: ada, logged in as one of the writers of vo.reading.egi.eu
+  ada-device: ada, logged in for vo.access.egi.eu with a device code
+  ben-device: ben, logged in for vo.reading.egi.eu with a device code
   ada-web: ada in the web UI
   dan-web: a member of no VO in the web UI
   locker: a locker that ada made
   locker-vo: a locker that ada made while she was logged in for vo.access.egi.eu
+  locker-device: the same after her login with a device code
   locker-once: a locker that opens once
   operator: alice in the operators' daily role
   configurator: alice while she changes the configuration
@@ -27,11 +30,13 @@ personas:
 groups:
   anyone:
     [anonymous, ada, ben, ada-vo, ben-reader, ada-writer, ada-web, dan-web, locker, locker-vo, locker-once, operator, configurator,
-     backup, monitoring, checker, orchestrator]
-  everyone: [ada, ben, ada-vo, ben-reader, ada-writer, ada-web, dan-web, locker, locker-vo, locker-once, operator, configurator]
-  command line: [ada, ben, ada-vo, ben-reader, ada-writer]
-  ada: [ada, ada-vo, ada-writer, ada-web]
-  ben: [ben, ben-reader]
+     ada-device, ben-device, locker-device, backup, monitoring, checker, orchestrator]
+  everyone:
+    [ada, ben, ada-vo, ben-reader, ada-writer, ada-web, dan-web, locker, locker-vo, locker-once, operator, configurator,
+     ada-device, ben-device, locker-device]
+  command line: [ada, ben, ada-vo, ben-reader, ada-writer, ada-device, ben-device]
+  ada: [ada, ada-vo, ada-writer, ada-device, ada-web]
+  ben: [ben, ben-reader, ben-device]
 
 rows:
   # --- people's and VOs' secrets
@@ -42,16 +47,16 @@ rows:
   - what: secrets of vo.access.egi.eu
     kind: kv
     path: secrets/vos/vo.access.egi.eu/
-    may: { ada-vo: crudl, ada-web: crudl, configurator: dl }
+    may: { ada-vo: crudl, ada-device: crudl, ada-web: crudl, configurator: dl }
   - what: secrets that an orchestrator may pass on. It gets only tokens that open one once
     kind: kv
     path: secrets/vos/vo.access.egi.eu/vms/
     untried: r  # the orchestrator is refused without response wrapping: tests/integration/test_delivery.py
-    may: { ada-vo: crudl, ada-web: crudl, configurator: dl, orchestrator: r }
+    may: { ada-vo: crudl, ada-device: crudl, ada-web: crudl, configurator: dl, orchestrator: r }
   - what: secrets of vo.reading.egi.eu
     kind: kv
     path: secrets/vos/vo.reading.egi.eu/
-    may: { ben-reader: rl, ada-writer: crudl, ada-web: crudl, configurator: dl }
+    may: { ben-reader: rl, ben-device: rl, ada-writer: crudl, ada-web: crudl, configurator: dl }
   - { what: secrets of a VO that neither is in, kind: kv, path: secrets/vos/training.egi.eu/, may: { configurator: dl } }
   - { what: a folder whose name starts as a VO's, kind: kv, path: secrets/vos/vo.access.egi.eux/, may: { configurator: dl } }
   - { what: which VOs have secrets, kind: kv, path: secrets/vos/, may: { configurator: dl } }
@@ -86,6 +91,18 @@ rows:
     body: { disabled: true }
     only: rud
     may: { configurator: ru }
+  - what: make the entity of a person, to block them before their first login
+    kind: api
+    path: identity/entity-alias
+    body: { name: matrix }
+    only: u
+    may: { configurator: u }
+  - what: give an alias to another entity
+    kind: api
+    path: identity/entity-alias
+    body: { name: matrix, canonical_id: matrix }
+    refused_body: true
+    may: {}
   - { what: aliases of entities, kind: api, path: identity/entity-alias/id/, may: {} }
   - { what: change an entity, kind: api, path: identity/entity/name/matrix, body: { policies: [operator] }, may: {} }
   - { what: merge two entities, kind: api, path: identity/entity/merge, body: { from_entity_ids: [a], to_entity_id: b }, may: {} }
@@ -122,6 +139,7 @@ rows:
   - { what: login settings, kind: api, path: auth/jwt/config, body: {}, only: ru, untried: u, may: { operator: r, configurator: ru } }
   - { what: roles of logins, kind: api, path: auth/jwt/role/matrix, body: {}, only: rud, may: { operator: r, configurator: rud } }
   - { what: web login settings, kind: api, path: auth/oidc/config, body: {}, only: ru, untried: u, may: { operator: r, configurator: ru } }
+  - { what: roles of VOs, kind: api, path: auth/vo/role/matrix, body: {}, only: rud, may: { operator: r, configurator: rud } }
   - { what: roles of services, kind: api, path: auth/approle/role/matrix, body: {}, only: rud, may: { operator: r, configurator: rud } }
   - what: what services log in with
     kind: api

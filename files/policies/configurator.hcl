@@ -97,6 +97,16 @@ path "identity/lookup/entity" {
   capabilities = ["update"]
 }
 
+# Creates the entity of a user who has not used a login yet. Without `canonical_id`, no alias can be moved to another entity.
+path "identity/entity-alias" {
+  capabilities = ["update"]
+
+  allowed_parameters = {
+    name           = []
+    mount_accessor = []
+  }
+}
+
 path "identity/entity/id/+" {
   capabilities = ["read", "update"]
 

@@ -8,7 +8,7 @@ from typing import Any
 from ansible_collections.egi.secrets.plugins.module_utils import arguments, bundle
 from ansible_collections.egi.secrets.plugins.module_utils.api import Secret
 from ansible_collections.egi.secrets.plugins.module_utils.cluster import active_node
-from ansible_collections.egi.secrets.plugins.module_utils.errors import ReconcileError
+from ansible_collections.egi.secrets.plugins.module_utils.errors import DeclarationError, ReconcileError
 from ansible_collections.egi.secrets.plugins.module_utils.reconcile import audit, declare, settings
 from ansible_collections.egi.secrets.plugins.module_utils.reconcile.apply import Result, Run
 from ansible_collections.egi.secrets.plugins.module_utils.reconcile.login import (
@@ -27,16 +27,22 @@ class ActionModule(Operation):
 
     def secrets(self, options: dict[str, Any]) -> list[str]:
         """Return the secrets among the settings of auth methods."""
-        return [str(value) for method in options["declared"]["auth"] for value in method["secret_settings"].values()]
+        values = [value for method in options["declared"]["auth"] for value in method["secret_settings"].values()]
+        return [str(value) for value in values if value is not None]
 
     def operate(self, options: dict[str, Any]) -> dict[str, Any]:
         """Run the operation."""
         declared = options["declared"]
         declared["policies"] = [*declared["policies"], *settings.service_policies(declared["services"])]
         declared["roles"] = [*declared["roles"], *settings.service_roles(declared["services"])]
+        not_compared = _drop_unknown_secrets(declared["auth"]) if self.check_mode and not options["validate_only"] else []
         declaration = declare.read(declared, Path(options["policy_dir"]), options["remove"])
         if options["concurrency"] < 1:
             raise ReconcileError(f"concurrency is {options['concurrency']}: set it to 1 or more.")
+        if options["validate_only"]:
+            if problems := declaration.policy_problems():
+                raise DeclarationError("\n".join(problems))
+            return {"changed": False}
         devices, audited = declared["audit"], audit.AuditChanges()
         leader, _ = active_node(arguments.connection(options))
         server = Server(leader.node, options["ca_file"], options["timeout"], options["concurrency"])
@@ -56,9 +62,22 @@ class ActionModule(Operation):
             "foreign": [*map(str, result.plan.foreign), *(f"audit:{each}" for each in audited.foreign)],
             "kept": kept_objects(result.plan),
             "notes": [*result.notes, *audited.notes],
+            "not_compared": not_compared,
             "acted_as": name,
             "diff": diff_of(result.plan) if self._task.diff else {},
         }
+
+
+def _drop_unknown_secrets(methods: list[dict[str, Any]]) -> list[str]:
+    """Remove the secret settings that are None from auth methods. Return a message for each."""
+    unknown = [(method, key) for method in methods for key, value in method["secret_settings"].items() if value is None]
+    for method, key in unknown:
+        del method["secret_settings"][key]
+    return [
+        f"The secret {key} of auth/{method['path']} was not compared, because its value in the inventory cannot be read. "
+        "If it is encrypted, add --ask-vault-pass."
+        for method, key in unknown
+    ]
 
 
 def _credentials(options: dict[str, Any]) -> Credentials:

@@ -31,6 +31,7 @@ class Product:
         pypi_package: package with the program, or None.
         validate: arguments of the command that checks a configuration file (`%s`), or empty.
         audit_in_configuration: whether audit devices are set in the configuration file, not through the API.
+        device_login: whether the OIDC login has the device flow (RFC 8628).
         paths: absolute paths on a node.
         oldest: first supported release, or empty.
         api: paths of endpoints, below /v1/.
@@ -45,6 +46,7 @@ class Product:
     pypi_package: str | None
     validate: tuple[str, ...]
     audit_in_configuration: bool
+    device_login: bool
     paths: Mapping[str, str]
     oldest: tuple[int, ...] = ()
     api: Mapping[str, str] = field(default_factory=dict)
@@ -97,6 +99,7 @@ OPENBAO = Product(
     # It also refuses unknown keys, with exit status 2, so a typing error never reaches a server.
     validate=("operator", "validate-config", "-config=%s"),
     audit_in_configuration=True,
+    device_login=True,
     paths=_paths("openbao", "/etc/openbao"),
     api={
         "rekey_init": "sys/rotate/root/init",
@@ -119,6 +122,7 @@ VAULT = Product(
     pypi_package=None,
     validate=(),  # `vault operator diagnose` opens the storage, which a running server locks
     audit_in_configuration=False,
+    device_login=False,
     oldest=(1, 13),  # the first release that can listen on a Unix socket
     paths=_paths("vault", "/etc/vault.d"),
     api={

@@ -92,6 +92,7 @@ class ServiceFacts:
         aliases: alias → its generic name, by the inventory.
         drift: changes that would make the configuration match the inventory; None if it was not compared.
         drift_error: why it was not compared although there is a login.
+        not_compared: a message for each secret setting that the comparison left out.
         foreign: objects of the configuration that this project did not create.
         updates: host → what Debian wants to update there; None if apt-get fails.
         alerts: alerts of the monitoring host, each with its name and summary.
@@ -107,6 +108,7 @@ class ServiceFacts:
     aliases: Mapping[str, str] = field(default_factory=dict)
     drift: Sequence[str] | None = None
     drift_error: str = ""
+    not_compared: Sequence[str] = ()
     foreign: Sequence[str] = ()
     updates: Mapping[str, HostUpdates | None] = field(default_factory=dict)
     alerts: Sequence[str] = ()
@@ -540,6 +542,7 @@ def _notes(root_token: RootToken | None, facts: ServiceFacts) -> list[str]:
         )
     if facts.lock_error:
         notes.append(f"It is not known who is changing the service, because the lock could not be read: {facts.lock_error}")
+    notes += facts.not_compared
     if facts.foreign:
         notes.append(f"The configuration has objects that this project did not create: {', '.join(facts.foreign)}.")
     notes += [f"Alert {each}" for each in sorted(set(facts.alerts))]

@@ -31,6 +31,10 @@ options:
     description: Whether to log in with C(OIDC_ACCESS_TOKEN) even if C(VAULT_TOKEN) is set. This tests the operators' login.
     type: bool
     default: false
+  validate_only:
+    description: Only validate O(declared) and the policies. This needs no server and no login.
+    type: bool
+    default: false
   access_only:
     description: Write only the objects with C(access), which operators need to log in. Remove nothing.
     type: bool
@@ -73,7 +77,7 @@ options:
           tune: {description: Its tuning., type: dict, default: {}}
           settings: {description: "Written to C(auth/<path>/config).", type: dict, default: {}}
           secret_settings:
-            description: The same, for secret fields, which the server does not return.
+            description: The same, for secret fields, which the server does not return. In check mode, null is not compared.
             type: dict
             default: {}
           access: {description: Whether operators need it to log in., type: bool, default: false}
@@ -137,6 +141,15 @@ options:
           write_policy: {description: Policy file for entitlements that write., type: str, required: true}
           role_policies: {description: Further policies of each role., type: list, elements: str, required: true}
           role_settings: {description: Further fields of each role., type: dict, required: true}
+          more_logins:
+            description: Further auth methods that get the roles of each VO.
+            type: list
+            elements: dict
+            default: []
+            suboptions:
+              cli_auth: {description: Its path., type: str, required: true}
+              role_policies: {description: Further policies of each role., type: list, elements: str, required: true}
+              role_settings: {description: Further fields of each role., type: dict, required: true}
   policy_dir:
     description: Folder with the policies.
     type: path
@@ -173,5 +186,6 @@ kept:
   type: list
   elements: str
 notes: {description: Further messages for the operator., returned: always, type: list, elements: str}
+not_compared: {description: A message for each secret setting that is null., returned: always, type: list, elements: str}
 acted_as: {description: The login that was used., returned: always, type: str, sample: role configurator}
 """

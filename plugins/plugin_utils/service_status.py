@@ -73,7 +73,7 @@ def _configuration(result: Mapping[str, Any]) -> dict[str, Any]:
     if result.get("failed"):
         return {"drift_error": _sentence(str(result.get("msg") or "no reason given"))}
     changes = [f"{step['action']} {step['id']}" for step in result["plan"]]
-    return {"drift": changes, "foreign": result["foreign"]}
+    return {"drift": changes, "foreign": result["foreign"], "not_compared": result.get("not_compared", ())}
 
 
 def _read_error(host: HostVars) -> dict[str, str]:

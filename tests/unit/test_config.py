@@ -78,6 +78,7 @@ ISSUER = "https://aai.egi.eu/auth/realms/egi"
 
 def test_valid_login_has_no_problems() -> None:
     assert settings.login_problems(OPERATORS, ISSUER, ["cli"], "*@egi.eu") == []
+    assert settings.login_problems(OPERATORS, ISSUER, ["cli"], ["*@egi.eu", "*@eduteams.org"]) == []
 
 
 @pytest.mark.parametrize(
@@ -91,11 +92,13 @@ def test_valid_login_has_no_problems() -> None:
         (OPERATORS, ISSUER, ["cli"], "*", "Set it to a star and the end of all subjects"),
         (OPERATORS, ISSUER, ["cli"], "*@*", "Set it to a star and the end of all subjects"),
         (OPERATORS, ISSUER, ["cli"], "@egi.eu", "Set it to a star and the end of all subjects"),
+        (OPERATORS, ISSUER, ["cli"], ["*@egi.eu", "*"], "Set it to a star and the end of all subjects"),
+        (OPERATORS, ISSUER, ["cli"], [], "Set it to a star and the end of all subjects"),
         (OPERATORS, "http://aai.egi.eu", ["cli"], "*@egi.eu", "Set it to an https URL"),
     ],
 )
 def test_login_for_nobody_or_everybody_is_refused(
-    operators: list[dict[str, str]], issuer: str, clients: list[str], subjects: str, words: str
+    operators: list[dict[str, str]], issuer: str, clients: list[str], subjects: str | list[str], words: str
 ) -> None:
     assert words in " ".join(settings.login_problems(operators, issuer, clients, subjects))
 

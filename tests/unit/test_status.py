@@ -628,6 +628,12 @@ def test_a_changed_policy_is_a_problem() -> None:
     assert any("policy:by-hand" in note for note in status.notes)
 
 
+def test_a_secret_that_was_not_compared_is_named() -> None:
+    outcome = {"plan": [], "foreign": [], "not_compared": ["The secret x was not compared."]}
+    status = service_status(inventory(vault_config_outcome=outcome))
+    assert (list(status.todo), "The secret x was not compared." in screen(status)) == ([], True)
+
+
 def inventory(**found: Any) -> list[dict[str, Any]]:
     """Variables of healthy hosts, with further results of tasks."""
     return [

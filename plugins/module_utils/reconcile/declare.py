@@ -83,6 +83,12 @@ class Declaration:
         """Paths of the auth methods."""
         return [each.ident.name for each in self.objects if each.ident.kind == "auth"]
 
+    def policy_problems(self) -> list[str]:
+        """Return a message for each error in the policies. Of those that share a file, one is read."""
+        names = {each.file: each.name for each in self.policies}.values()
+        texts = {each.ident.name: each.content["policy"] for each in self.all_objects({}) if each.ident.kind == "policy"}
+        return [problem for name in names for problem in policies.problems(name, texts[name])]
+
     def all_objects(self, accessors: Mapping[str, str]) -> list[DeclaredObject]:
         """Return all objects, including the policies with their texts.
 
@@ -179,18 +185,20 @@ def _vo_policies(vos: Iterable[Vo], template: Mapping[str, Any]) -> list[Policy]
 
 def _vo_objects(vos: Iterable[Vo], template: Mapping[str, Any]) -> Iterator[DeclaredObject]:
     """Return each VO's roles for the command line, and its groups for the web page, one for each entitlement."""
+    logins = [template, *template.get("more_logins", [])]
     for vo in vos:
         roles = [(vo.name, [vo.entitlement], vo.members)]
         if vo.writers:
             roles.append((f"{vo.name}.writers", list(vo.writers), "write"))
         for name, entitlements, may in roles:
-            common = template["role_settings"]
-            settings = {
-                **common,
-                "bound_claims": {**common.get("bound_claims", {}), template["claim"]: entitlements},
-                "token_policies": [*template["role_policies"], _vo_policy(vo.name, may)],
-            }
-            yield DeclaredObject(Ident("role", f"{template['cli_auth']}/{name}"), settings, exact=True)
+            for login in logins:
+                common = login["role_settings"]
+                settings = {
+                    **common,
+                    "bound_claims": {**common.get("bound_claims", {}), template["claim"]: entitlements},
+                    "token_policies": [*login["role_policies"], _vo_policy(vo.name, may)],
+                }
+                yield DeclaredObject(Ident("role", f"{login['cli_auth']}/{name}"), settings, exact=True)
         if not template["web_auth"]:
             continue
         for number, (entitlement, may) in enumerate(vo.entitlements):

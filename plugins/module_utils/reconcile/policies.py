@@ -8,7 +8,7 @@ from pathlib import Path
 from string import Template
 from typing import Any
 
-from ..errors import DeclarationError
+from ..errors import DeclarationError, install_advice
 
 CAPABILITIES = {"create", "read", "update", "patch", "delete", "list", "scan", "sudo", "deny"}
 FIELDS = {
@@ -74,7 +74,10 @@ def problems(name: str, text: str) -> list[str]:
         name: name of the policy.
         text: its text, with all variables filled in.
     """
-    import hcl2  # noqa: PLC0415 - slow to load, and only needed when a policy changes
+    try:
+        import hcl2  # noqa: PLC0415 - slow to load, and not needed to compare
+    except ImportError as missing:
+        raise ImportError(f"{missing}. {install_advice()}") from missing
 
     # The server's own templates, {{identity…}}, are part of strings in HCL.
     try:

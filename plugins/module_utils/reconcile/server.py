@@ -10,13 +10,16 @@ from types import TracebackType
 from typing import Any, BinaryIO, Self, TypeVar
 from urllib.parse import quote
 
-import requests
-
 from ..api import Node, Secret, original_error, session_with
-from ..errors import RefusedError, UnreachableError
+from ..errors import RefusedError, UnreachableError, install_advice
 from ..pem import certificates_in
 from ..raft import ELECTION
 from ..waiting import Wait
+
+try:
+    import requests
+except ImportError as missing:
+    raise ImportError(f"{missing}. {install_advice()}") from missing
 
 RATE_LIMIT_PATIENCE = 30.0  # seconds; the limits for users also apply to this address
 TOO_MANY = 429

@@ -50,7 +50,7 @@ def service_roles(services: Iterable[Mapping[str, Any]]) -> list[dict[str, Any]]
 
 
 def login_problems(
-    operators: Iterable[Mapping[str, str]], issuer: str, client_ids: Sequence[str], subjects: str
+    operators: Iterable[Mapping[str, str]], issuer: str, client_ids: Sequence[str], subjects: str | Sequence[str]
 ) -> list[str]:
     """Return a message for each setting that would let everybody log in, or nobody.
 
@@ -58,7 +58,7 @@ def login_problems(
         operators: `subject` of each operator.
         issuer: URL of the identity provider.
         client_ids: clients whose access tokens are accepted.
-        subjects: pattern of the subjects.
+        subjects: one or several patterns of the subjects.
     """
     found, everyone = [], [str(operator["subject"] or "") for operator in operators]
     if not str(issuer).startswith("https://"):
@@ -77,10 +77,11 @@ def login_problems(
             "vault_config_client_ids is empty, so any service that receives a user's access token could log in as that "
             "user. Add the clients whose tokens are accepted."
         )
-    if not _SUBJECTS.fullmatch(subjects):
+    patterns = subjects if isinstance(subjects, Sequence) and not isinstance(subjects, str) else [subjects]
+    if not patterns or not all(_SUBJECTS.fullmatch(str(pattern)) for pattern in patterns):
         found.append(
-            f"vault_config_subjects is {subjects!r}. Set it to a star and the end of all subjects, such as *@egi.eu. "
-            "Subjects are the names of users' folders."
+            f"vault_config_subjects is {subjects!r}. Set it to a star and the end of all subjects, such as *@egi.eu, "
+            "or to a list of such patterns. Subjects are the names of users' folders."
         )
     return found
 

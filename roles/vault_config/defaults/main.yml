@@ -6,12 +6,12 @@ vault_config_issuer: ""  # https://…; empty: nobody can log in, and nothing is
 vault_config_issuer_ca_file: ""  # on the controller: CA of the issuer's certificate; empty: the CAs of the nodes' operating system
 vault_config_client_ids: []  # clients whose access tokens are accepted on the command line (claim azp)
 vault_config_audiences: []  # accepted audiences (claim aud), for tokens that have this claim
-vault_config_subjects: "*@egi.eu"  # pattern of the subjects; a subject is the name of the user's folder
+vault_config_subjects: "*@egi.eu"  # pattern of the subjects, or a list of patterns; a subject is the name of the user's folder
 vault_config_signing_algorithms: [RS256]
-vault_config_claim: entitlements  # claim with the user's entitlements
-vault_config_web_client_id: ""  # the web page's client at Check-in; empty: no login on the web page
+vault_config_claim: entitlements  # claim with the user's entitlements; its older name is eduperson_entitlement
+vault_config_web_client_id: ""  # the service's client at Check-in; empty: no login on the web page, and none with a device code
 vault_config_web_client_secret: ""
-vault_config_web_scopes: [openid, entitlements]
+vault_config_web_scopes: [openid, "{{ 'eduperson_entitlement' if vault_config_claim == 'eduperson_entitlement' else 'entitlements' }}"]
 vault_config_web_redirect_uris: "{{ groups['vault'] | map('extract', hostvars) | egi.secrets.web_redirect_uris }}"
 
 # Users and services.

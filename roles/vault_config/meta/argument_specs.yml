@@ -28,9 +28,9 @@ argument_specs:
         default: []
         description: Accepted audiences (claim aud), for tokens that have this claim.
       vault_config_subjects:
-        type: str
+        type: raw
         default: "*@egi.eu"
-        description: Pattern of the subjects. A subject is the name of the user's folder.
+        description: Pattern of the subjects, or a list of patterns. A subject is the name of the user's folder.
       vault_config_signing_algorithms:
         type: list
         elements: str
@@ -39,11 +39,13 @@ argument_specs:
       vault_config_claim:
         type: str
         default: entitlements
-        description: Claim with the user's entitlements.
+        description: Claim with the user's entitlements. Its older name at Check-in is C(eduperson_entitlement).
       vault_config_web_client_id:
         type: str
         default: ""
-        description: Client of the web page at the identity provider. Empty for no login on the web page.
+        description: >-
+          Client of this service at the identity provider, for the web page and for the login of VO members with a device code.
+          Empty for neither.
       vault_config_web_client_secret:
         type: str
         default: ""
@@ -52,8 +54,8 @@ argument_specs:
       vault_config_web_scopes:
         type: list
         elements: str
-        default: [openid, entitlements]
-        description: Scopes that the web page requests.
+        description: >-
+          Scopes that this client requests. By default C(openid) and C(entitlements), or C(eduperson_entitlement) if that is the claim.
       vault_config_web_redirect_uris:
         type: list
         elements: str
@@ -204,9 +206,13 @@ argument_specs:
         type: int
         default: 32
         description: Number of parallel requests.
+  preflight:
+    short_description: Validates the variables and the policies. Needs no server, and changes nothing
+    options: *config_options
+  # These two use the same variables. Ansible would decrypt every variable that is listed here, which needs the password.
   compare:
     short_description: Compares the configuration with the inventory, for show-status. Changes nothing
-    options: *config_options
+    options: {}
   show-drift:
     short_description: Shows how the configuration differs from the inventory. Changes nothing
-    options: *config_options
+    options: {}

@@ -11,6 +11,8 @@
     policy_dir: "{{ vault_config_policy_dir }}"
     remove: "{{ vault_config_remove }}"
     concurrency: "{{ vault_config_concurrency }}"
+  vars:
+    __vault_config_comparing: true  # secrets that cannot be decrypted are left out
   run_once: true
   check_mode: true
   register: vault_config_outcome

@@ -1,8 +1,6 @@
 ---
-- name: Validate the settings of the logins
-  egi.secrets.validate:
-    what: logins
-  run_once: true
+- name: Validate the settings, and read the declared audit devices
+  ansible.builtin.import_tasks: preflight.yml
 
 - name: Require a login
   ansible.builtin.assert:
@@ -12,12 +10,6 @@
       again. The configuration was not changed. To deploy only the nodes, run egi.secrets.deploy.vault, which needs no login.
     quiet: true
   run_once: true
-
-- name: Read the declared audit devices
-  ansible.builtin.include_role:
-    name: vault_server
-    tasks_from: declare-audit
-  when: not __vault_config_profile.audit_in_configuration
 
 - name: Create the operators' login with the first root token
   egi.secrets.configure:
@@ -51,7 +43,7 @@
     - vault_config_outcome.acted_as == 'role configurator'
 
 - name: Show objects that were not changed
-  ansible.builtin.debug:
+  egi.secrets.show:
     msg: "{{ __vault_config_messages }}"
   run_once: true
   when: vault_config_outcome is not skipped and __vault_config_messages | length > 0

@@ -4,7 +4,7 @@
   diff: true
 
 - name: Show objects that site.yml would not change
-  ansible.builtin.debug:
+  egi.secrets.show:
     msg: "{{ __vault_config_messages }}"
   run_once: true
   when: __vault_config_messages | length > 0
@@ -17,5 +17,5 @@
 
 - name: Report that nothing differs
   ansible.builtin.debug:
-    msg: The service is as in the inventory.
+    msg: The service is as in the inventory{{ '. Its secrets were not compared' if vault_config_outcome.not_compared else '' }}.
   run_once: true

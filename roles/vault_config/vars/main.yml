@@ -27,7 +27,7 @@ __vault_config_available: "{{ __vault_config_has_leader or 2 * __vault_config_un
 __vault_config_declared:
   audit: "{{ [] if __vault_config_profile.audit_in_configuration else vault_server_declared_audit_devices }}"
   mounts: "{{ __vault_config_base_mounts + vault_config_mounts }}"
-  auth: "{{ __vault_config_base_auth + (__vault_config_base_web_auth if __vault_config_web else []) + vault_config_auth_methods }}"
+  auth: "{{ __vault_config_auth | egi.secrets.readable_secrets if __vault_config_comparing | default(false) else __vault_config_auth }}"
   policies: >-
     {{ __vault_config_base_policies + (__vault_config_base_web_policies if __vault_config_web else []) + vault_config_policies }}
   roles: "{{ __vault_config_base_roles + (__vault_config_base_web_roles if __vault_config_web else []) + vault_config_roles }}"
@@ -43,6 +43,9 @@ __vault_config_declared:
     write_policy: vo-write.hcl
     role_policies: [personal]
     role_settings: "{{ __vault_config_cli_settings | combine({'token_max_ttl': vault_config_vo_max_ttl}) }}"
+    more_logins: "{{ [__vault_config_vo_login] if __vault_config_web else [] }}"
+__vault_config_auth: >-
+  {{ __vault_config_base_auth + (__vault_config_base_web_auth if __vault_config_web else []) + vault_config_auth_methods }}
 
 __vault_config_base_mounts:
   - path: secrets
@@ -83,6 +86,19 @@ __vault_config_base_web_auth:
       default_role: web
     secret_settings:
       oidc_client_secret: "{{ vault_config_web_client_secret }}"
+  # Check-in tells entitlements only at its userinfo endpoint, which the server asks only in an OIDC login. This is not part of
+  # `oidc`, because lockers would inherit the groups of its entities.
+  - path: vo
+    type: oidc
+    description: EGI Check-in, for members of VOs on the command line
+    settings:
+      oidc_discovery_url: "{{ vault_config_issuer }}"
+      oidc_discovery_ca_pem: "{{ __vault_config_ca }}"
+      bound_issuer: "{{ vault_config_issuer }}"
+      oidc_client_id: "{{ vault_config_web_client_id }}"
+      jwt_supported_algs: "{{ vault_config_signing_algorithms }}"
+    secret_settings:
+      oidc_client_secret: "{{ vault_config_web_client_secret }}"
 
 __vault_config_base_policies:
   - { name: default, file: default.hcl }
@@ -91,11 +107,12 @@ __vault_config_base_policies:
   - { name: configurator, file: configurator.hcl, access: true }
 __vault_config_base_web_policies:
   - { name: web, file: web.hcl }
+  - { name: personal-vo, file: personal-vo.hcl }
 
 # Claims are compared as globs because of vault_config_subjects. login_problems refuses stars in all other values.
 __vault_config_bound_claims:
   azp: "{{ vault_config_client_ids }}"
-  sub: "{{ [vault_config_subjects] }}"
+  sub: "{{ [vault_config_subjects] | flatten }}"
 __vault_config_cli_settings:
   role_type: jwt
   user_claim: sub
@@ -145,12 +162,21 @@ __vault_config_web_settings:
   role_type: oidc
   user_claim: sub
   bound_claims_type: glob
-  bound_claims: { sub: "{{ [vault_config_subjects] }}" }
+  bound_claims: { sub: "{{ [vault_config_subjects] | flatten }}" }
   oidc_scopes: "{{ vault_config_web_scopes }}"
   allowed_redirect_uris: "{{ vault_config_web_redirect_uris }}"
   token_policies: [web]
   token_ttl: "{{ vault_config_login_ttl }}"
   token_max_ttl: "{{ vault_config_web_max_ttl }}"
+__vault_config_vo_login:
+  cli_auth: vo
+  role_policies: [personal, personal-vo]
+  role_settings: >-
+    {{ __vault_config_web_settings | combine(__vault_config_vo_settings,
+                                             {'callback_mode': 'device'} if __vault_config_profile.device_login else {}) }}
+__vault_config_vo_settings:
+  allowed_redirect_uris: ["http://localhost:8250/oidc/callback"]  # of `vault login`. The device flow uses none, but a role needs one
+  token_max_ttl: "{{ vault_config_vo_max_ttl }}"
 
 # Limits for each client address on each node. Operators' requests to sys/ and identity/ are not limited.
 __vault_config_base_quotas:
@@ -162,6 +188,11 @@ __vault_config_base_quotas:
 __vault_config_base_web_quotas:
   - { name: logins-oidc-begun, settings: { path: auth/oidc/oidc/auth_url, rate: "{{ vault_config_login_rate }}" } }
   - { name: logins-oidc, settings: { path: auth/oidc/oidc/callback, rate: "{{ vault_config_login_rate }}" } }
+  - { name: logins-vo-begun, settings: { path: auth/vo/oidc/auth_url, rate: "{{ vault_config_login_rate }}" } }
+  - name: logins-vo
+    settings:
+      path: auth/vo/oidc/{{ 'poll' if __vault_config_profile.device_login else 'callback' }}
+      rate: "{{ vault_config_login_rate }}"
 
 __vault_config_profile: "{{ vault_product | egi.secrets.product_profile }}"
 
@@ -174,10 +205,18 @@ __vault_config_no_issuer: >-
 __vault_config_sealed: >-
   The cluster has no active node, so nothing was configured. Start stopped servers, and let the operators unseal the nodes
   (egi.secrets.operate.unseal). Then run egi.secrets.site again.
+__vault_config_vo_limits: >-
+  {{ __vault_config_no_client if not __vault_config_web else ('' if __vault_config_profile.device_login else __vault_config_no_device) }}
+__vault_config_no_client: >-
+  vault_config_web_client_id is empty, so members of VOs can only log in with access tokens that have the claim
+  {{ vault_config_claim }}. Those of EGI Check-in do not. Register a client: docs/runbooks/stand-up.md.
+__vault_config_no_device: >-
+  {{ __vault_config_profile.title }} has no login with a device code, so members of VOs need a browser on their machine, or a token
+  from the web page: docs/client.md.
 __vault_config_messages: >-
   {{ (['Not created by this project, and not changed: ' ~ (vault_config_outcome.foreign | join(', '))]
       if vault_config_outcome.foreign else [])
-     + vault_config_outcome.kept + vault_config_outcome.notes }}
+     + vault_config_outcome.kept + vault_config_outcome.notes + vault_config_outcome.not_compared }}
 __vault_config_drift: >-
   {{ vault_config_outcome.plan | map(attribute='action') | zip(vault_config_outcome.plan | map(attribute='id')) | map('join', ' ') | list
      + (['update the ledger of managed objects'] if vault_config_outcome.changed and not vault_config_outcome.plan else []) }}

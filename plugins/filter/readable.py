@@ -1,0 +1,42 @@
+"""Lets a comparison go on without the password of ansible-vault."""
+
+from __future__ import annotations
+
+from collections.abc import Callable, Iterable, Mapping
+from typing import Any
+
+from ansible.template import accept_lazy_markers, get_first_marker_arg
+
+DOCUMENTATION = """
+name: readable_secrets
+author: EGI Cloud secret management
+short_description: Replace secret settings that cannot be read with null
+description: [A value that is encrypted with ansible-vault cannot be read without the password.]
+options:
+  _input: {description: Auth methods as for M(egi.secrets.configure)., type: list, elements: dict, required: true}
+"""
+
+RETURN = """
+_value: {description: The auth methods., type: list, elements: dict}
+"""
+
+
+@accept_lazy_markers  # Ansible then gives a marker for a value that it cannot read, instead of failing
+def readable_secrets(methods: Iterable[Mapping[str, Any]]) -> list[dict[str, Any]]:
+    """Return auth methods, with None for each value in `secret_settings` that cannot be read."""
+    return [
+        {**method, "secret_settings": {key: _or_none(value) for key, value in method.get("secret_settings", {}).items()}}
+        for method in methods
+    ]
+
+
+def _or_none(value: object) -> object:
+    return value if get_first_marker_arg([value], {}) is None else None
+
+
+class FilterModule:
+    """The filter `egi.secrets.readable_secrets`."""
+
+    def filters(self) -> dict[str, Callable[..., object]]:
+        """Return the filters by name."""
+        return {"readable_secrets": readable_secrets}

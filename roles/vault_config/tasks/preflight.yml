@@ -1,0 +1,38 @@
+---
+- name: Validate the configuration, unless nothing is configured
+  when: vault_config_issuer | length > 0
+  block:
+    - name: Validate the settings of the logins
+      egi.secrets.validate:
+        what: logins
+      run_once: true
+
+    - name: Require the secret of the client at Check-in
+      ansible.builtin.assert:
+        that: not __vault_config_web or vault_config_web_client_secret | default('', true) | string | length > 0
+        fail_msg: >-
+          vault_config_web_client_secret is empty, but vault_config_web_client_id is '{{ vault_config_web_client_id }}'. Set both, or
+          neither (docs/runbooks/stand-up.md).
+        quiet: true
+      run_once: true
+
+    - name: Read the declared audit devices
+      ansible.builtin.include_role:
+        name: vault_server
+        tasks_from: declare-audit
+      when: not __vault_config_profile.audit_in_configuration
+
+    - name: Validate mounts, logins, policies, VOs and quotas
+      egi.secrets.configure:
+        validate_only: true
+        declared: "{{ __vault_config_declared }}"
+        policy_dir: "{{ vault_config_policy_dir }}"
+        remove: "{{ vault_config_remove }}"
+        concurrency: "{{ vault_config_concurrency }}"
+      run_once: true
+
+    - name: Say which login members of VOs do not get
+      ansible.builtin.debug:
+        msg: "{{ __vault_config_vo_limits }}"
+      run_once: true
+      when: vault_config_vos | length > 0 and __vault_config_vo_limits | length > 0
