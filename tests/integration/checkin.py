@@ -19,6 +19,7 @@ from tests.integration.servers import Authority
 from tests.tls_services import context_of, serving
 
 CLIENT, WEB_CLIENT = "fedcloud-cli", "vault-web"
+WITH_ENTITLEMENTS = "entitlements-in-token"  # the client whose access tokens have them
 
 
 class Checkin(Provider):
@@ -32,6 +33,8 @@ class Checkin(Provider):
         self.issuer = f"https://localhost:{port}"
         self.key = rsa.generate_private_key(65537, 2048)
         self.codes: dict[str, dict[str, Any]] = {}
+        self.devices: dict[str, dict[str, Any]] = {}  # by code; empty until somebody confirms it
+        self.userinfo: dict[str, dict[str, Any]] = {}  # by access token
 
     def token(self, subject: str, *, key: rsa.RSAPrivateKey | None = None, **claims: Any) -> str:
         """Return a token, signed with another key if `key` is set. Claims that are None are omitted."""
@@ -47,15 +50,34 @@ class Checkin(Provider):
         self.codes[code] = {"subject": subject, "aud": WEB_CLIENT, "azp": WEB_CLIENT, "nonce": asked["nonce"], **claims}
         return f"state={asked['state']}&code={code}"
 
-    def answer(self, path: str, form: str) -> dict[str, Any]:
+    def confirm(self, address: str, subject: str, **claims: Any) -> None:
+        """Have somebody confirm the code in the address that a device shows."""
+        (code,) = parse_qs(urlsplit(address).query)["user_code"]
+        self.devices[code] |= {"subject": subject, "aud": WEB_CLIENT, "azp": WEB_CLIENT, **claims}
+
+    def _tokens(self, claims: dict[str, Any]) -> dict[str, Any]:
+        """Return the tokens of a login. Only userinfo tells the entitlements."""
+        access, entitlements = secrets.token_hex(), claims.pop("entitlements", None)
+        self.userinfo[access] = {"sub": claims["subject"]} | ({} if entitlements is None else {"entitlements": entitlements})
+        return {"access_token": access, "token_type": "Bearer", "id_token": self.token(**claims)}
+
+    def answer(self, path: str, form: str, bearer: str) -> dict[str, Any]:
         """Return what the server is told."""
+        asked = {name: values[0] for name, values in parse_qs(form).items()}
+        if path == "/device":
+            code = secrets.token_hex()
+            self.devices[code] = {}
+            return {"device_code": code, "verification_uri_complete": f"{self.issuer}/?user_code={code}", "interval": 1}
         if path == "/token":
-            identity = self.token(**self.codes.pop(parse_qs(form)["code"][0]))
-            return {"access_token": "none", "token_type": "Bearer", "id_token": identity}
+            claims = self.codes.pop(asked["code"]) if "code" in asked else self.devices[asked["device_code"]]
+            return self._tokens(claims) if claims else {"error": "authorization_pending"}
+        if path == "/userinfo":
+            return self.userinfo[bearer]
         if path == "/certs":
             public = json.loads(jwt.algorithms.RSAAlgorithm.to_jwk(self.key.public_key()))
             return {"keys": [{**public, "kid": "1", "use": "sig", "alg": "RS256"}]}
         places = {"authorization_endpoint": "auth", "token_endpoint": "token", "jwks_uri": "certs"}
+        places |= {"userinfo_endpoint": "userinfo", "device_authorization_endpoint": "device"}
         return {"issuer": self.issuer, **{name: f"{self.issuer}/{place}" for name, place in places.items()}}
 
 
@@ -70,7 +92,8 @@ def checkin(authority: Authority, port: int) -> Iterator[Checkin]:
 
         def do_GET(self) -> None:
             form = self.rfile.read(int(self.headers.get("Content-Length") or 0)).decode()
-            body = json.dumps(made.answer(self.path, form)).encode()
+            bearer = self.headers.get("Authorization", "").removeprefix("Bearer ")
+            body = json.dumps(made.answer(self.path, form, bearer)).encode()
             self.send_response(200)
             self.send_header("Content-Type", "application/json")
             self.send_header("Content-Length", str(len(body)))

@@ -10,19 +10,21 @@ import time
 from collections.abc import Callable, Iterator
 from dataclasses import dataclass
 from pathlib import Path
+from textwrap import indent
 from typing import Any
 
 import pytest
+from ansible.parsing.vault import VaultLib, VaultSecret
 from ansible.template import trust_as_template
 from cryptography.hazmat.primitives.asymmetric import rsa
 from matrix import read_matrix
 
 from ansible_collections.egi.secrets.plugins.module_utils.errors import RefusedError
 from ansible_collections.egi.secrets.plugins.module_utils.reconcile import server as requests
-from tests.integration.checkin import CLIENT, Checkin, checkin
+from tests.integration.checkin import CLIENT, WITH_ENTITLEMENTS, Checkin, checkin
 from tests.integration.configured import OPERATOR, Configured
 from tests.integration.plugins import REPOSITORY
-from tests.integration.servers import LOOPBACK, Authority, Cluster, free_ports
+from tests.integration.servers import LOOPBACK, Authority, Cluster, free_ports, server_binary
 from tests.inventories import Inventory
 
 MATRIX = read_matrix(REPOSITORY / "files/access-matrix.yml")
@@ -47,8 +49,8 @@ class Service:
     declared: dict[str, Any]
 
     def login(self, name: str, role: str = "", **claims: Any) -> str:
-        """Log in as on the command line."""
-        given = {"entitlements": ENTITLEMENTS.get(name, []), **claims}
+        """Log in with an access token that has the entitlements."""
+        given = {"azp": WITH_ENTITLEMENTS, "entitlements": ENTITLEMENTS.get(name, []), **claims}
         return self.login_with(self.checkin.token(PEOPLE.get(name, OPERATOR), **given), role)
 
     def login_with(self, token: str, role: str = "") -> str:
@@ -64,6 +66,20 @@ class Service:
         status, text = client._exchange("GET", f"/v1/auth/oidc/oidc/callback?{back}", None, {})
         assert status == 200, text
         return str(json.loads(text)["auth"]["client_token"])
+
+    def device(self, subject: str, role: str, entitlements: list[str] | None) -> str:
+        """Log in for a VO with a device code."""
+        client, nonce = self.server.client("none"), {"client_nonce": "once"}
+        asked = client.write("auth/vo/oidc/auth_url", {"role": role, **nonce})["data"]
+        self.checkin.confirm(asked["auth_url"], subject, entitlements=entitlements)
+        return str(client.write("auth/vo/oidc/poll", {"state": asked["state"], **nonce})["auth"]["client_token"])
+
+    @property
+    def environment(self) -> dict[str, str]:
+        """The variables with which a user's commands find the service."""
+        server = self.server.cluster.servers[0]
+        address = {"VAULT_ADDR": f"https://localhost:{server.port}", "SSL_CERT_FILE": str(server.ca_file)}
+        return {"PATH": os.environ["PATH"], **address}
 
     def locker(self, owner: str, **more: object) -> str:
         answer = self.server.client(owner).write("auth/token/create", {**LOCKER, **more})
@@ -85,10 +101,13 @@ class Service:
             "ada-vo": lambda: self.login("ada", VO),
             "ben-reader": lambda: self.login("ben", "vo.reading.egi.eu"),
             "ada-writer": lambda: self.login("ada", "vo.reading.egi.eu.writers"),
+            "ada-device": lambda: self.device(PEOPLE["ada"], VO, ENTITLEMENTS["ada"]),
+            "ben-device": lambda: self.device(PEOPLE["ben"], "vo.reading.egi.eu", ENTITLEMENTS["ben"]),
             "ada-web": lambda: self.web("ada"),
             "dan-web": lambda: self.web("dan"),
             "locker": lambda: self.locker(self.login("ada")),
             "locker-vo": lambda: self.locker(self.login("ada", VO)),
+            "locker-device": lambda: self.locker(self.persona("ada-device")),
             "locker-once": lambda: self.locker(self.login("ada"), num_uses=1),
             "operator": lambda: self.login("alice", "operator"),
             "configurator": lambda: self.login("alice", "configurator"),
@@ -102,12 +121,14 @@ def service(tmp_path_factory: pytest.TempPathFactory) -> Iterator[Service]:
     directory = tmp_path_factory.mktemp("access")
     authority = Authority(directory)
     cluster = Cluster(directory, ["one"], authority)
+    authority.issue(cluster.servers[0].fqdn, "localhost")
     with checkin(authority, *free_ports(1)) as provider:
         variables = {
             "vault_config_issuer": provider.issuer,
             "vault_config_issuer_ca_file": str(authority.ca_file),
             "vault_config_operators": [{"name": "alice", "subject": OPERATOR}],
             "vault_config_web_client_secret": "correct horse",
+            "vault_config_subjects": ["*@egi.eu", "*@community.test"],
             "vault_peer_addresses": [LOOPBACK],
             "vault_cluster_ca_file": str(authority.ca_file),
             "vault_api_address": cluster.servers[0].url,
@@ -145,21 +166,65 @@ def test_configured_service_has_no_drift(service: Service) -> None:
     assert (shown["plan"], shown["foreign"]) == ([], [])
 
 
-def test_show_drift_fails_for_a_difference(service: Service) -> None:
-    """Objects that others created are listed, but are not an error."""
-    root = service.server.client()
-    for policy in ("by-hand", "personal"):
-        root.write(f"sys/policies/acl/{policy}", {"policy": 'path "x" { capabilities = ["read"] }'})
+def play(service: Service, playbook: str, *options: str) -> subprocess.CompletedProcess[str]:
     ansible = Path(sys.executable).with_name("ansible-playbook")
     login = {"OIDC_ACCESS_TOKEN": service.checkin.token(OPERATOR), "VAULT_TOKEN": ""}
-    shown = subprocess.run(
-        [ansible, "-i", "inventories/lab", "-e", json.dumps(service.variables), "egi.secrets.operate.show_drift"],
+    return subprocess.run(
+        [ansible, "-i", "inventories/lab", "-e", json.dumps(service.variables), *options, playbook],
         cwd=REPOSITORY,
         env={**os.environ, "ANSIBLE_CONFIG": str(REPOSITORY / "ansible.cfg"), **login},
         capture_output=True,
         text=True,
         check=False,
     )
+
+
+def encrypted(directory: Path, secret: str) -> str:
+    """Write the web client's secret as `ansible-vault encrypt_string` does, and the password. Return the value for -e."""
+    (directory / "password").write_text("of the inventory")
+    text = VaultLib().encrypt(secret, VaultSecret(b"of the inventory")).decode()
+    (directory / "secret.yml").write_text(f"vault_config_web_client_secret: !vault |\n{indent(text, '  ')}")
+    return f"@{directory}/secret.yml"
+
+
+@pytest.mark.long
+def test_show_drift_compares_an_encrypted_secret_only_with_the_password(service: Service, tmp_path: Path) -> None:
+    options = ("egi.secrets.operate.show_drift", "-e", encrypted(tmp_path, "another horse"))
+    without = play(service, *options)
+    compared = play(service, *options, "--vault-password-file", str(tmp_path / "password"))
+    assert (without.returncode, "was not compared" in without.stdout) == (0, True), without.stdout + without.stderr
+    assert (compared.returncode, "update config:oidc" in compared.stdout) == (2, True), compared.stdout + compared.stderr
+    assert ("was not compared" in compared.stdout, "horse" in compared.stdout) == (False, False)
+
+
+@pytest.mark.long
+@pytest.mark.parametrize(
+    ("mistake", "words"),
+    [
+        ({}, ""),
+        ({"vault_product": "vault"}, ""),
+        ({"vault_config_issuer": "", "vault_config_operators": []}, ""),
+        ({"vault_config_operators": []}, "vault_config_operators is empty"),
+        ({"vault_config_web_client_secret": ""}, "vault_config_web_client_secret is empty"),
+        ({"vault_config_issuer_ca_file": "/no/such.crt"}, "vault_config_issuer_ca_file (/no/such.crt) does not exist"),
+        ({"vault_config_vos": [{"name": "a", "entitlement": "*"}]}, "can match several"),
+    ],
+    ids=str,
+)
+def test_preflight_needs_no_server(service: Service, tmp_path: Path, mistake: dict[str, Any], words: str) -> None:
+    task = {"import_role": {"name": "egi.secrets.vault_config", "tasks_from": "preflight"}}
+    (tmp_path / "play.yml").write_text(json.dumps([{"hosts": "vault", "gather_facts": False, "tasks": [task]}]))
+    closed = {"vault_api_address": f"https://localhost:{free_ports(1)[0]}"}
+    done = play(service, str(tmp_path / "play.yml"), "-e", json.dumps(closed | mistake))
+    assert (done.returncode, words in done.stdout) == (2 if words else 0, True), done.stdout + done.stderr
+
+
+def test_show_drift_fails_for_a_difference(service: Service, tmp_path: Path) -> None:
+    """Objects that others created are listed, but are not an error. The password of ansible-vault is not needed."""
+    root = service.server.client()
+    for policy in ("by-hand", "personal"):
+        root.write(f"sys/policies/acl/{policy}", {"policy": 'path "x" { capabilities = ["read"] }'})
+    shown = play(service, "egi.secrets.operate.show_drift", "-e", encrypted(tmp_path, "correct horse"))
     root.delete("sys/policies/acl/by-hand")
     service.server.run(service.declared).succeeded()
     listed, _, error = shown.stdout.partition("FAILED!")
@@ -191,12 +256,95 @@ def test_roles_of_others_are_refused(service: Service, role: str) -> None:
         service.login("ben", role)
 
 
+@pytest.mark.parametrize(("subject", "client"), [("ada@egi.eu", "mytoken"), ("ada@community.test", CLIENT)])
+def test_each_declared_client_and_pattern_of_subjects_is_accepted(service: Service, subject: str, client: str) -> None:
+    user = service.server.client(service.login_with(service.checkin.token(subject, azp=client)))
+    user.write(f"secrets/users/{subject}/own", {"a": "1"})
+    assert user.read(f"secrets/users/{subject}/own") == {"a": "1"}
+
+
+@pytest.mark.parametrize(
+    ("subject", "role", "entitlements"),
+    [
+        ("ben@egi.eu", "training.egi.eu", [MEMBER]),
+        ("ben@egi.eu", "vo.reading.egi.eu.writers", [READER]),
+        ("ben@egi.eu", VO, None),
+        ("ben@elsewhere.test", VO, [MEMBER]),
+        (OPERATOR, "configurator", [MEMBER]),
+    ],
+    ids=str,
+)
+def test_device_logins_of_others_are_refused(
+    service: Service, subject: str, role: str, entitlements: list[str] | None
+) -> None:
+    with pytest.raises(RefusedError, match="HTTP 400"):
+        service.device(subject, role, entitlements)
+
+
+def test_a_locker_inherits_nothing_from_the_web_login_of_its_owner(service: Service) -> None:
+    service.server.client(service.web("ada")).write(f"secrets/vos/{VO}/ours", {"a": "1"})
+    with pytest.raises(RefusedError, match="403"):
+        service.server.client(service.persona("locker-device")).read(f"secrets/vos/{VO}/ours")
+
+
+def log_in_by_command(service: Service, role: str, entitlements: list[str] | None) -> tuple[int, str, str]:
+    """Run `secrets-for-vm --login`, and confirm its code as ada. Return exit code, standard output and error."""
+    command = [sys.executable, str(REPOSITORY / "files/delivery/secrets-for-vm"), "--login", role]
+    with subprocess.Popen(
+        command, env=service.environment, stdout=subprocess.PIPE, stderr=subprocess.PIPE, text=True
+    ) as run:
+        assert run.stdout and run.stderr
+        said = run.stderr.readline()
+        if "user_code" in said:
+            service.checkin.confirm(said.split()[-1], PEOPLE["ada"], entitlements=entitlements)
+        said += run.stderr.read()
+        return run.wait(), run.stdout.read(), said
+
+
+def test_a_member_logs_in_by_command(service: Service) -> None:
+    code, token, said = log_in_by_command(service, VO, [MEMBER])
+    assert (code, token.strip() in said) == (0, False), said
+    member = service.server.client(token.strip())
+    member.write(f"secrets/vos/{VO}/ours", {"a": "1"})
+    assert (member.read("auth/token/lookup-self") or {})["display_name"].split("-") == ["vo", PEOPLE["ada"]]  # as fedcloud
+
+
+@pytest.mark.parametrize(
+    ("role", "entitlements", "words"),
+    [(VO, [READER], "not a member"), (VO, None, "sent no entitlements"), ("vo.unknown", [MEMBER], "has no folder")],
+)
+def test_a_refused_login_names_its_cause(service: Service, role: str, entitlements: list[str] | None, words: str) -> None:
+    code, token, said = log_in_by_command(service, role, entitlements)
+    assert (code, token, words in said) == (1, "", True), said
+
+
+def test_the_runbook_blocks_every_login_also_one_that_was_never_used(service: Service, tmp_path: Path) -> None:
+    subject = "mallory@egi.eu"
+    before = service.server.client(service.login_with(service.checkin.token(subject)))
+    runbook = (REPOSITORY / "docs/runbooks/block-user.md").read_text().split("```\n")[1]
+    _, _, commands = runbook.partition("\n")  # the first line has the address of production
+    functions = f'oidc-token() {{ printf %s "$JWT"; }}; bao() {{ {server_binary()} "$@"; }}\n'
+    variables = {"SUBJECT": subject, "JWT": service.checkin.token(OPERATOR), "HOME": str(tmp_path)}
+    subprocess.run(["bash", "-ec", functions + commands], env=service.environment | variables, check=True)
+    with pytest.raises(RefusedError, match="403"):
+        before.read(f"secrets/users/{subject}/own")
+    with pytest.raises(RefusedError, match="403"):
+        service.device(subject, VO, [MEMBER])
+
+
 HOUR = 3600
 
 
 @pytest.mark.parametrize(
     ("persona", "hours", "at_most"),
-    [("ada", 1, 768), ("ada-vo", 1, 24), ("ada-web", 1, 12), ("operator", 8, 8), ("checker", 1 / 3, 24)],
+    [
+        ("ada", 1, 768),
+        ("ada-vo", 1, 24),
+        ("ada-device", 1, 24),
+        ("ada-web", 1, 12),
+        ("operator", 8, 8),
+        ("checker", 1 / 3, 24),
+    ],
 )
 def test_lifetimes_of_logins(service: Service, persona: str, hours: float, at_most: int) -> None:
     client = service.server.client(service.persona(persona))
@@ -265,7 +413,14 @@ def test_other_redirect_uris_are_refused(service: Service) -> None:
 
 
 @pytest.mark.parametrize(
-    ("path", "body"), [("auth/jwt/login", {"jwt": "guess"}), ("auth/approle/login", {"role_id": "guess"})], ids=str
+    ("path", "body"),
+    [
+        ("auth/jwt/login", {"jwt": "guess"}),
+        ("auth/approle/login", {"role_id": "guess"}),
+        pytest.param("auth/vo/oidc/auth_url", {"role": "guess"}, marks=pytest.mark.long),
+        pytest.param("auth/vo/oidc/poll", {"state": "guess"}, marks=pytest.mark.long),
+    ],
+    ids=str,
 )
 def test_rate_limit_of_logins(service: Service, monkeypatch: pytest.MonkeyPatch, path: str, body: dict[str, str]) -> None:
     monkeypatch.setattr(requests, "RATE_LIMIT_PATIENCE", 0.0)

@@ -9,6 +9,7 @@ import subprocess
 import sys
 import time
 from collections.abc import Iterator, Mapping
+from datetime import UTC, datetime
 from pathlib import Path
 from typing import Any
 
@@ -27,14 +28,16 @@ ORCHESTRATORS = [
 
 
 @pytest.fixture(scope="module")
-def service(tmp_path_factory: pytest.TempPathFactory) -> Iterator[Configured]:
+def service(tmp_path_factory: pytest.TempPathFactory, request: pytest.FixtureRequest) -> Iterator[Configured]:
     """A service with secrets of ada and of her VO."""
     directory = tmp_path_factory.mktemp("delivery")
     authority = Authority(directory)
     cluster = Cluster(directory, ["one"], authority)
     authority.issue(cluster.servers[0].fqdn, "localhost")
     try:
-        made = Configured.start(cluster, REPOSITORY / "files/policies")
+        with pytest.MonkeyPatch.context() as patch:
+            patch.setenv("TZ", getattr(request, "param", "Europe/Bratislava"))  # the API gives times in the server's zone
+            made = Configured.start(cluster, REPOSITORY / "files/policies")
         declaration = declared(made.provider)
         declaration["services"] = ORCHESTRATORS
         made.run(declaration).succeeded()
@@ -210,6 +213,23 @@ def test_a_missing_secret_is_found_before_there_is_a_vm(service: Configured) -> 
     assert "app/dbb: there is no such secret" in done.stderr
 
 
+@pytest.mark.parametrize(
+    ("path", "claims", "words"),
+    [
+        ("secrets/vos/vo.one/shared", {}, "secrets-for-vm --login vo.one"),
+        ("secrets/vos/vo.one/shared", {"entitlements": ["urn:two"]}, "not a member"),
+        ("secrets/vos/vo.three/shared", {}, "has no folder"),
+        ("app/db", {"azp": "other"}, "client that the service does not accept"),
+        ("app/db", {"iat": 1_700_000_000, "exp": 1_700_003_600}, "has expired"),
+    ],
+)
+def test_a_refusal_names_its_cause(service: Configured, path: str, claims: dict[str, Any], words: str) -> None:
+    done = run(service, path, OIDC_ACCESS_TOKEN=service.provider.token(ADA, **claims))
+
+    assert (done.returncode, words in done.stderr) == (1, True), done.stderr
+    assert ("new access token" in done.stderr) == ("exp" in claims)
+
+
 def test_a_service_waits_for_the_secrets(service: Configured, tmp_path: Path) -> None:
     vm = Vm(tmp_path, user_data(service, "app/db", "--service", "app"))
 
@@ -303,3 +323,13 @@ def test_a_program_starts_with_its_secrets(service: Configured, orchestrator: di
     assert {path.stat().st_mode & 0o077 for path in (folder, folder / "app_key")} == {0}
     assert (second.returncode, second.stdout) == (1, "")
     assert "SOMEBODY ELSE HAS OPENED THIS SECRET" in second.stderr
+
+
+@pytest.mark.parametrize(
+    "service", ["Europe/Bratislava", "America/St_Johns", pytest.param("UTC", marks=pytest.mark.long)], indirect=True
+)
+def test_the_end_of_a_token_is_in_utc(service: Configured) -> None:
+    before = int(time.time())
+    until = tokens(user_data(service, "app/db"))["db"]["until"]
+
+    assert before <= datetime.fromisoformat(until).astimezone(UTC).timestamp() - 3600 <= time.time()

@@ -3,5 +3,8 @@ fedcloud_client_endpoint: https://vault.services.fedcloud.eu:8200  # address of 
 fedcloud_client_ca_file: ""  # on the controller: CA of the service's certificate; empty: the VM trusts it already
 fedcloud_client_settings: {log_level: WARNING}  # more settings (FEDCLOUD_*), with the client's own names. No tokens
 fedcloud_client_install_dir: /opt/fedcloudclient  # other files in it are removed
-fedcloud_client_cache_dir: "{{ role_path | dirname | dirname }}/.cache/fedcloud_client"  # verified packages, on the controller
+# Verified packages, on the controller.
+fedcloud_client_cache_dir: >-
+  {{ vault_cache_dir | default((lookup('ansible.builtin.env', 'XDG_CACHE_HOME') or '~/.cache' | expanduser) ~ '/egi-secrets')
+  }}/fedcloud_client
 fedcloud_client_verify_service: true  # connect to the service from the VM at the end

@@ -29,8 +29,7 @@ argument_specs:
         description: Installation directory. The role removes all other files in it.
       fedcloud_client_cache_dir:
         type: path
-        default: "{{ role_path | dirname | dirname }}/.cache/fedcloud_client"
-        description: Directory on the controller for verified packages.
+        description: Directory on the controller for verified packages. By default in C(vault_cache_dir) or C(~/.cache/egi-secrets).
       fedcloud_client_verify_service:
         type: bool
         default: true

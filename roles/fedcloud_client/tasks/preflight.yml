@@ -9,3 +9,9 @@
       without a path or a slash at the end. fedcloud_client_settings has {{ fedcloud_client_settings | join(', ') }}. Use names from
       `fedcloud config show`, but not {{ __fedcloud_client_secret_settings | join(', ') }}, because every user of the VM can read them.
     quiet: true
+
+- name: Validate the CA file
+  ansible.builtin.assert:
+    that: not fedcloud_client_ca_file or __fedcloud_client_authorities | length > 0
+    fail_msg: fedcloud_client_ca_file ({{ fedcloud_client_ca_file }}) has no certificate. Correct the variable.
+    quiet: true

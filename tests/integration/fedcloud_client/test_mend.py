@@ -113,6 +113,22 @@ def named(name: str, **members: Any) -> ModuleType:
 # --- the published release ------------------------------------------------------------------------------------------------
 
 
+@pytest.mark.parametrize(
+    ("vo", "variables", "words"),
+    [
+        ("vo.one", {}, "secrets-for-vm --login vo.one"),
+        ("vo.one", {"FEDCLOUD_LOCKER_TOKEN": "a-locker"}, "A locker cannot open"),
+        ("", {"VAULT_TOKEN": "a-token"}, "Give the name of a VO"),
+    ],
+)
+def test_the_option_for_a_vo_never_uses_another_folder(
+    published: Client, vo: str, variables: dict[str, str], words: str
+) -> None:
+    nowhere = {"FEDCLOUD_VAULT_ENDPOINT": "https://localhost:1", **variables}
+    done = published.try_python(COMMAND, "secret", "put", "--vo", vo, "db", "k=v", corrected=True, **nowhere)
+    assert (done.returncode, words in done.stderr) == (2, True), done.stderr
+
+
 def test_published_release_has_each_corrected_error(published: Client) -> None:
     """If this fails after a change of the version, the new release has no such error: remove the correction."""
     done = published.try_python(LOOK, "--without-mends")

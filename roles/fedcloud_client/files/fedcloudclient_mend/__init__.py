@@ -12,7 +12,7 @@ from __future__ import annotations
 import builtins
 import os
 import sys
-from functools import wraps
+from functools import partialmethod, wraps
 from importlib.machinery import PathFinder, SourceFileLoader
 
 TYPE_CHECKING = False  # the same as typing.TYPE_CHECKING, without the import
@@ -143,9 +143,47 @@ def fix_tracebacks(exception: ModuleType) -> None:
     sys.excepthook = excepthook
 
 
+def add_vo_option(secret: ModuleType) -> None:
+    """Give `get`, `list`, `put` and `delete` the option --vo.
+
+    The release can address the folder of a VO, but no command has an option for it.
+
+    Args:
+        secret: the module fedcloudclient.secret.
+    """
+    click, token = secret.click, secret.VaultToken
+
+    def with_vo(original: Callable[..., object]) -> Callable[..., object]:
+        @wraps(original)
+        def command(vo: str | None = None, **options: object) -> object:
+            if vo is not None:
+                if not vo or "/" in vo:
+                    raise click.UsageError(f"--vo is {vo!r}. Give the name of a VO.")
+                if options["locker_token"]:
+                    raise click.UsageError("A locker cannot open the folder of a VO. Unset FEDCLOUD_LOCKER_TOKEN.")
+                options["vault_token"] = options["vault_token"] or os.environ.get("VAULT_TOKEN")
+                if not options["vault_token"]:
+                    raise click.UsageError(
+                        f"--vo needs a login for the VO. Run: export VAULT_TOKEN=$(secrets-for-vm --login {vo})"
+                    )
+                token.vault_command = partialmethod(token.vault_command, vo=vo)
+                # The release allows only tokens of the web page. The server decides who has access.
+                token.get_vault_auth_method = lambda _: "oidc"
+            return original(**options)
+
+        return command
+
+    for name in ("get", "list", "put", "delete"):
+        found = secret.secret.commands[name]
+        if all(parameter.name != "vo" for parameter in found.params):
+            found.params.append(click.Option(["--vo"], help="Use the folder of this VO, with the login in VAULT_TOKEN"))
+            found.callback = with_vo(found.callback)
+
+
 FIXES: Mapping[str, Sequence[Callable[[ModuleType], None]]] = {
     "fedcloudclient.exception": (fix_tracebacks,),
     "fedcloudclient.auth": (fix_user_id, fix_saved_settings),
+    "fedcloudclient.secret": (add_vo_option,),
     "fedcloudclient.secret_helper": (fix_encryption, fix_binary_files),
 }
 
