@@ -13,6 +13,7 @@ from sign_in import Browser, CommandLine, SignInError, Tokens
 HOST = "checkin"
 ISSUER = f"https://{HOST}.lab.test/auth/realms/egi"
 COMMAND_LINE = "fedcloud-cli"  # client id of EGI's command line
+WITH_ENTITLEMENTS = "entitlements-in-token"  # client id whose tokens have the entitlements, as at other issuers
 OTHER_CLIENT = "other-service"  # client id of an unrelated service
 
 
@@ -62,6 +63,16 @@ class Checkin:
         """Log in at the authorization URL of a service. Return the URL of the final redirect."""
         password = self.password(person)
         return Browser(*self._where).sign_in(url, person, password).left
+
+    def confirm_device(self, url: str, person: str) -> None:
+        """Confirm a device code as a person, at the URL that the device shows.
+
+        Raises:
+            SignInError: Check-in refuses the code or the person.
+        """
+        page = Browser(*self._where).sign_in(url, person, self.password(person))
+        if "Your device is connected" not in page.text:
+            raise SignInError(f"Check-in did not confirm the device of {person}: it ended at {page.url}")
 
     def password(self, person: str) -> str:
         """Return a person's password.

@@ -3,11 +3,12 @@
 from __future__ import annotations
 
 import json
+import secrets
 from collections.abc import Callable
 from typing import Any
 from urllib.parse import parse_qs, urlsplit
 
-from checkin import Checkin
+from checkin import COMMAND_LINE, WITH_ENTITLEMENTS, Checkin
 from lab import PROJECT, Answer, Lab
 
 Request = tuple[str, str, Any, str]  # method, path, body, token
@@ -31,13 +32,16 @@ class Personas:
             "anonymous": lambda: "",
             "ada": lambda: self.login("ada", "personal"),
             "ben": lambda: self.login("ben", "personal"),
-            "ada-vo": lambda: self.login("ada", "vo.access.egi.eu"),
-            "ben-reader": lambda: self.login("ben", "vo.reading.egi.eu"),
-            "ada-writer": lambda: self.login("ada", "vo.reading.egi.eu.writers"),
+            "ada-vo": lambda: self.login("ada", "vo.access.egi.eu", WITH_ENTITLEMENTS),
+            "ben-reader": lambda: self.login("ben", "vo.reading.egi.eu", WITH_ENTITLEMENTS),
+            "ada-writer": lambda: self.login("ada", "vo.reading.egi.eu.writers", WITH_ENTITLEMENTS),
+            "ada-device": lambda: self.device_login("ada", "vo.access.egi.eu"),
+            "ben-device": lambda: self.device_login("ben", "vo.reading.egi.eu"),
             "ada-web": lambda: self.web_login("ada"),
             "dan-web": lambda: self.web_login("dan"),
             "locker": lambda: self.locker(self.token("ada")),
             "locker-vo": lambda: self.locker(self.token("ada-vo")),
+            "locker-device": lambda: self.locker(self.token("ada-device")),
             "locker-once": lambda: self.locker(self.token("ada"), uses=1),
             "operator": lambda: self.login("alice", "operator"),
             "configurator": lambda: self.login("alice", "configurator"),
@@ -66,9 +70,21 @@ class Personas:
         """Log in with an access token, as the EGI client does."""
         return self.lab.api(NODE, "POST", "auth/jwt/login", {"jwt": jwt, "role": role})
 
-    def login(self, person: str, role: str = "") -> str:
+    def login(self, person: str, role: str = "", client: str = COMMAND_LINE) -> str:
         """Log a person in on the command line. Return the token."""
-        return _token(self.try_login(self.checkin.token(person), role))
+        return _token(self.try_login(self.checkin.token(person, client), role))
+
+    def try_device_login(self, person: str, role: str) -> Answer:
+        """Log a member of a VO in with a device code."""
+        nonce = {"client_nonce": secrets.token_hex()}
+        asked = self.lab.api(NODE, "POST", "auth/vo/oidc/auth_url", {"role": role, **nonce})
+        assert asked.status == 200, asked
+        self.checkin.confirm_device(asked.body["data"]["auth_url"], person)
+        return self.lab.api(NODE, "POST", "auth/vo/oidc/poll", {"state": asked.body["data"]["state"], **nonce})
+
+    def device_login(self, person: str, role: str) -> str:
+        """Log a member of a VO in with a device code. Return the token."""
+        return _token(self.try_device_login(person, role))
 
     def try_web_login(
         self, person: str, role: str = "web", *, before_the_answer: Callable[[], None] = lambda: None

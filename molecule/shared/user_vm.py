@@ -2,11 +2,13 @@
 
 from __future__ import annotations
 
+import re
 import shlex
 from collections.abc import Mapping
 from dataclasses import dataclass, field
 
-from lab import Lab
+from checkin import Checkin
+from lab import Lab, wait_for
 
 
 @dataclass(frozen=True)
@@ -55,4 +57,33 @@ class Account:
         """Run a script that must succeed, and return its output; see `try_run`."""
         done = self.try_run(script, variables, login=login)
         assert done.code == 0, f"{self.name} at {self.host}: exit code {done.code}\n{script}\n{done.output[-2000:]}"
+        return done.output
+
+    def try_device_login(self, command: str, person: str, variables: Mapping[str, str] | None = None) -> Done:
+        """Run a command that shows a device code, and confirm the code at Check-in as a person.
+
+        Returns:
+            The command's standard output if it succeeds, otherwise its standard error.
+        """
+        waiting = f"timeout 120 {command} > out 2> err; echo $? > part; mv part code"
+        start = f"umask 077; rm -rf .device; mkdir .device; cd .device; setsid --fork sh -c {shlex.quote(waiting)}"
+        self.run(f"{start} > /dev/null 2>&1", variables)
+
+        def read(name: str) -> str:
+            return self.try_run(f"cat .device/{name} 2> /dev/null").output
+
+        try:
+            wait_for(lambda: "user_code=" in read("err") or bool(read("code")), 60, "a device code")
+            if url := re.search(r"https://\S+user_code=\S+", read("err")):
+                Checkin(self.lab).confirm_device(url[0], person)
+            wait_for(lambda: bool(read("code")), 60, "the end of the login")
+            code = int(read("code"))
+            return Done(code, read("err" if code else "out").strip())
+        finally:
+            self.run("rm -r .device")
+
+    def log_in_for_vo(self, person: str, role: str, variables: Mapping[str, str] | None = None) -> str:
+        """Log a member of a VO in, as on a VM without a browser. Return the value for VAULT_TOKEN."""
+        done = self.try_device_login(f"secrets-for-vm --login {role}", person, variables)
+        assert done.code == 0, done.output
         return done.output

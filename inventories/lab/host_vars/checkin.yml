@@ -4,6 +4,7 @@ lab_release: bookworm
 
 checkin_issuer: "https://{{ inventory_hostname }}.{{ lab_zone }}/auth/realms/egi"
 checkin_access_token_lifetime: 3600  # seconds
+checkin_entitlements_in_tokens_of: [entitlements-in-token]  # other clients get them only from userinfo, as at EGI
 # As in OpenID Connect Dynamic Client Registration 1.0, section 2.
 checkin_clients:
   # Client of EGI's command line. The port of http://localhost is ignored. oidc-agent 4 and 5 use paths with and without a slash,
@@ -17,13 +18,19 @@ checkin_clients:
       - http://localhost/
       - http://localhost/callback
       - edu.kit.data.oidc-agent:/redirect
-  # Client of this service, for its web UI and `bao login -method=oidc`.
+  # Client of this service, for its web UI and the login of VO members.
   - client_id: vault-web
     application_type: web
     token_endpoint_auth_method: client_secret_basic
     client_secret: "{{ (checkin_credentials.stdout | from_json).web_client_secret_sha256 }}"  # a digest; see server.mjs
-    grant_types: [authorization_code]
+    grant_types: [authorization_code, "urn:ietf:params:oauth:grant-type:device_code"]
     redirect_uris: "{{ groups['vault'] | map('extract', hostvars) | egi.secrets.web_redirect_uris }}"
+  # Stands for other issuers than EGI's, whose access tokens have the entitlements.
+  - client_id: entitlements-in-token
+    application_type: native
+    token_endpoint_auth_method: none
+    grant_types: *command_line_grants
+    redirect_uris: *command_line_redirects
   # Client of another service in the same federation. Its tokens must be refused.
   - client_id: other-service
     application_type: native

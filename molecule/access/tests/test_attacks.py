@@ -8,7 +8,7 @@ from collections.abc import Callable
 from typing import Any
 
 import pytest
-from checkin import OTHER_CLIENT
+from checkin import OTHER_CLIENT, WITH_ENTITLEMENTS
 from lab import Lab, wait_for
 from personas import NODE, Personas
 from sign_in import claims_of
@@ -81,11 +81,11 @@ def test_a_real_token_of_another_service_is_refused(personas: Personas) -> None:
 
 @pytest.mark.parametrize("role", ["operator", "configurator", "training.egi.eu", "vo.reading.egi.eu.writers", "nobody"])
 def test_a_role_of_others_is_refused(personas: Personas, role: str) -> None:
-    assert personas.try_login(personas.checkin.token("ben"), role).status in REFUSED
+    assert personas.try_login(personas.checkin.token("ben", WITH_ENTITLEMENTS), role).status in REFUSED
 
 
 def test_people_without_the_claim_have_their_own_space_and_no_vo(personas: Personas) -> None:
-    jwt = personas.checkin.token("eve")
+    jwt = personas.checkin.token("eve", WITH_ENTITLEMENTS)
     assert personas.try_login(jwt).status == 200
     assert personas.try_login(jwt, VO).status in REFUSED
 
@@ -275,7 +275,8 @@ def test_withdrawn_membership_ends_with_the_next_login(lab: Lab, personas: Perso
     assert lab.api(NODE, "GET", f"secrets/vos/{VO}/ours", token=web).status == 200
     had = personas.checkin.set_entitlements("ben", [])
     try:
-        assert personas.try_login(personas.checkin.token("ben"), VO).status in REFUSED
+        assert personas.try_login(personas.checkin.token("ben", WITH_ENTITLEMENTS), VO).status in REFUSED
+        assert personas.try_device_login("ben", VO).status in REFUSED
         again = personas.web_login("ben")
         assert lab.api(NODE, "GET", f"secrets/vos/{VO}/ours", token=again).status == 403
         # Groups belong to the person, not to the login, so older tokens lose them too.

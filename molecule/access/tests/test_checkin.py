@@ -10,7 +10,7 @@ from urllib.parse import parse_qs, urlencode, urlsplit
 
 import pytest
 import requests
-from checkin import ISSUER, OTHER_CLIENT, Checkin
+from checkin import ISSUER, OTHER_CLIENT, WITH_ENTITLEMENTS, Checkin
 from cryptography.exceptions import InvalidSignature
 from cryptography.hazmat.primitives import hashes
 from cryptography.hazmat.primitives.asymmetric import padding, rsa
@@ -81,8 +81,7 @@ def test_an_access_token_has_the_shape_of_egis(checkin: Checkin, ada: Tokens) ->
     assert re.fullmatch(r"[0-9a-f]{64}@egi\.eu", claims["sub"])
     assert (claims["iss"], claims["azp"]) == (ISSUER, "fedcloud-cli")
     assert claims["sub"] == claims["voperson_id"] == checkin.people["ada"]
-    assert claims["entitlements"] == claims["eduperson_entitlement"]
-    assert "urn:mace:egi.eu:group:vo.access.egi.eu:role=member#aai.egi.eu" in claims["entitlements"]
+    assert not {"entitlements", "eduperson_entitlement"} & (claims.keys() | claims_of(ada.id).keys())
     assert claims["exp"] - claims["iat"] == ada.expires_in == 3600
     assert abs(claims["iat"] - time.time()) < 60
     assert claims["jti"] != claims_of(checkin.token("ada"))["jti"]
@@ -96,18 +95,18 @@ def test_tokens_are_signed_with_a_published_key(client: requests.Session, ada: T
 def test_an_id_token_is_for_its_client_and_carries_the_same_claims(ada: Tokens) -> None:
     access, identity = claims_of(ada.access), claims_of(ada.id)
     assert identity["aud"] == "fedcloud-cli"
-    assert {name: identity[name] for name in ("iss", "sub", "entitlements", "voperson_id")} == {
-        name: access[name] for name in ("iss", "sub", "entitlements", "voperson_id")
+    assert {name: identity[name] for name in ("iss", "sub", "voperson_id")} == {
+        name: access[name] for name in ("iss", "sub", "voperson_id")
     }
 
 
 def test_an_empty_claim_differs_from_a_missing_one(checkin: Checkin) -> None:
-    assert claims_of(checkin.token("dan"))["entitlements"] == []
-    assert "entitlements" not in claims_of(checkin.token("eve"))
+    assert claims_of(checkin.token("dan", WITH_ENTITLEMENTS))["entitlements"] == []
+    assert "entitlements" not in claims_of(checkin.token("eve", WITH_ENTITLEMENTS))
 
 
 def test_claims_come_with_their_scopes(checkin: Checkin) -> None:
-    claims = claims_of(checkin.tokens("ada", scope="openid entitlements").access)
+    claims = claims_of(checkin.tokens("ada", WITH_ENTITLEMENTS, scope="openid entitlements").access)
     assert "entitlements" in claims
     assert not {"eduperson_entitlement", "voperson_id", "email"} & claims.keys()
 
@@ -145,7 +144,8 @@ def test_the_web_client_exchanges_its_code_with_its_secret_once(
     assert ask("x" * len(secret)).status_code == 401
     answer = ask(secret)
     assert claims_of(answer.json()["id_token"])["nonce"] == "n1"
-    assert "entitlements" in claims_of(answer.json()["id_token"])
+    assert "entitlements" not in claims_of(answer.json()["id_token"])
+    assert "entitlements" in checkin.client().userinfo(answer.json()["access_token"])
     assert ask(secret).json()["error"] == "invalid_grant"
 
 
@@ -159,7 +159,7 @@ def test_an_unknown_redirect_is_shown_and_not_followed(client: requests.Session)
 def test_a_refresh_token_gives_a_new_access_token(checkin: Checkin, ada: Tokens) -> None:
     again = checkin.refresh(ada)
     assert claims_of(again.access)["jti"] != claims_of(ada.access)["jti"]
-    assert claims_of(again.access)["entitlements"] == claims_of(ada.access)["entitlements"]
+    assert claims_of(again.access)["sub"] == claims_of(ada.access)["sub"]
 
 
 def test_a_public_client_may_give_its_name_with_an_empty_secret_as_oidc_agent_does(
@@ -182,7 +182,8 @@ def test_a_device_gets_tokens_once_its_person_agreed(checkin: Checkin) -> None:
 
 def test_userinfo_tells_the_claims_of_an_access_token_alone(checkin: Checkin, ada: Tokens) -> None:
     told = checkin.client().userinfo(ada.access)
-    assert told["entitlements"] == claims_of(ada.access)["entitlements"]
+    assert told["entitlements"] == told["eduperson_entitlement"]
+    assert "urn:mace:egi.eu:group:vo.access.egi.eu:role=member#aai.egi.eu" in told["entitlements"]
     for wrong in (ada.id, ada.access[:-8] + "AAAAAAAA", checkin.sign(claims_of(ada.access), {"alg": "none"})):
         with pytest.raises(SignInError, match="HTTP 401"):
             checkin.client().userinfo(wrong)
@@ -207,13 +208,13 @@ def test_a_forged_token_names_a_published_key(checkin: Checkin, client: requests
 def test_a_membership_that_is_withdrawn_is_not_in_the_next_token(checkin: Checkin, ada: Tokens) -> None:
     had = checkin.set_entitlements("ada", [])
     try:
-        assert claims_of(checkin.refresh(ada).access)["entitlements"] == []
-        assert claims_of(checkin.token("ada"))["entitlements"] == []
+        assert checkin.client().userinfo(ada.access)["entitlements"] == []
+        assert claims_of(checkin.token("ada", WITH_ENTITLEMENTS))["entitlements"] == []
         checkin.set_entitlements("ada", None)
-        assert "entitlements" not in claims_of(checkin.token("ada"))
+        assert "entitlements" not in claims_of(checkin.token("ada", WITH_ENTITLEMENTS))
     finally:
         checkin.set_entitlements("ada", had)
-    assert claims_of(checkin.token("ada"))["entitlements"] == had
+    assert claims_of(checkin.token("ada", WITH_ENTITLEMENTS))["entitlements"] == had
 
 
 def test_rotated_keys_sign_and_the_old_ones_stay_published_until_dropped(

@@ -10,13 +10,14 @@ from typing import Any
 
 import pytest
 import yaml
-from checkin import ISSUER, Checkin
+from checkin import ISSUER, WITH_ENTITLEMENTS, Checkin
 from lab import Lab, wait_for
 from personas import Personas
 from sign_in import SCOPES
 from user_vm import Account
 
 SERVICE = "https://vault.services.lab.test:8200"
+VO = "vo.access.egi.eu"
 NODE = "https://vault-infn.lab.test:8200"  # for the job's VM, which has no resolver
 # The client without the patches of this project.
 UNMENDED = r"""
@@ -324,12 +325,38 @@ def test_the_plain_command_line(ada: Account, signed_in: dict[str, str], subject
     assert ada.run(session, signed_in).split() == ["v", "1", "w"]
 
 
-def test_a_folder_of_a_vo_by_the_plain_command_line(lab: Lab, ada: Account, signed_in: dict[str, str]) -> None:
+def test_members_share_a_secret_on_a_vm_without_a_browser(ada: Account, signed_in: dict[str, str]) -> None:
+    """As in docs/client.md. Access tokens of Check-in have no entitlements, so they do not open the folder."""
+    refused = ada.try_run(
+        f"secrets-for-vm secrets/vos/{VO}/app/db", {"OIDC_ACCESS_TOKEN": signed_in["FEDCLOUD_OIDC_ACCESS_TOKEN"]}
+    )
+    assert (refused.code, f"secrets-for-vm --login {VO}" in refused.output) == (1, True), refused.output
+
+    member = {"VAULT_TOKEN": ada.log_in_for_vo("ada", VO)}
+    ada.run(f"fedcloud secret put --vo {VO} app/db password=from-ada", member)
+    assert ada.run(f"fedcloud secret list --vo {VO} app", member).split() == ["db"]
+    assert ada.run(f"bao kv get -field=password secrets/vos/{VO}/app/db", member).strip() == "from-ada"
+    assert "can be opened once" in ada.run(f"secrets-for-vm secrets/vos/{VO}/app/db > /dev/null", member)
+
+
+@pytest.mark.long
+def test_the_login_of_a_vo_with_bao(ada: Account) -> None:
+    log_in = f"bao login -token-only -method=oidc -path=vo role={VO} callbackmode=device skip_browser=true"
+    ben = ada.try_device_login(log_in, "ben")
+    assert ben.code == 0, ben.output
+    own = "fedcloud secret put own k=v; fedcloud secret get own k"
+    assert ada.run(own, {"FEDCLOUD_VAULT_TOKEN": ben.output}) == "v"
+    shared = f"fedcloud secret put --vo {VO} b k=v; fedcloud secret get --vo {VO} b k; fedcloud secret delete --vo {VO} b"
+    assert ada.run(shared, {"VAULT_TOKEN": ben.output}) == "v"
+
+
+def test_a_folder_of_a_vo_with_entitlements_in_the_token(lab: Lab, ada: Account) -> None:
+    signed_in = {"FEDCLOUD_OIDC_ACCESS_TOKEN": Checkin(lab).token("ada", WITH_ENTITLEMENTS)}
     log_in = """umask 077; printf %s "$FEDCLOUD_OIDC_ACCESS_TOKEN" > jwt
         export VAULT_TOKEN=$(bao write -field=token auth/jwt/login role=vo.access.egi.eu jwt=@jwt)
     """
     ada.run(log_in + "bao kv put secrets/vos/vo.access.egi.eu/shared k=from-ada", signed_in)
-    ben = {"FEDCLOUD_OIDC_ACCESS_TOKEN": Checkin(lab).token("ben")}
+    ben = {"FEDCLOUD_OIDC_ACCESS_TOKEN": Checkin(lab).token("ben", WITH_ENTITLEMENTS)}
     assert ada.run(log_in + "bao kv get -field=k secrets/vos/vo.access.egi.eu/shared", ben).strip() == "from-ada"
 
 

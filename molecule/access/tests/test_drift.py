@@ -8,7 +8,7 @@ from collections.abc import Iterator
 from typing import Any
 
 import pytest
-from checkin import Checkin
+from checkin import WITH_ENTITLEMENTS, Checkin
 from lab import Lab
 from personas import NODE, Personas
 
@@ -49,7 +49,8 @@ def test_drift_is_shown_and_corrected(lab: Lab, personas: Personas, jwt: str, by
     assert "token_period: 360000" in shown.text
 
     assert lab.play("deploy/config.yml", jwt=jwt).recap("changed") == 1
-    clean = lab.play("operate/show-drift.yml", jwt=jwt)
+    clean = lab.run("operate/show-drift.yml", jwt=jwt, password=False)
+    assert (clean.returncode, "was not compared" in clean.text) == (0, True), clean.text
     assert "policy:by-hand" in clean.text
     assert lab.api(NODE, "GET", "sys/policies/acl/by-hand", token=by_hand).status == 200
     assert personas.try_login(personas.checkin.token("ada")).body["auth"]["policies"] == ["default", "personal"]
@@ -64,17 +65,17 @@ def test_vo_is_added_and_removed_but_keeps_its_secrets(lab: Lab, personas: Perso
     had = personas.checkin.set_entitlements("dan", [new["entitlement"]])
     try:
         lab.play("deploy/config.yml", *extra(vault_config_vos=[new]), jwt=jwt)
-        member = personas.login("dan", "new.egi.eu")
+        member = personas.login("dan", "new.egi.eu", WITH_ENTITLEMENTS)
         assert lab.api(NODE, "PUT", "secrets/vos/new.egi.eu/key", {"a": "1"}, token=member).status == 204
 
         back = lab.play("deploy/config.yml", jwt=jwt)
         assert "vo:new.egi.eu is kept" in back.text
-        assert personas.try_login(personas.checkin.token("dan"), "new.egi.eu").status == 400
+        assert personas.try_login(personas.checkin.token("dan", WITH_ENTITLEMENTS), "new.egi.eu").status == 400
         assert lab.api(NODE, "GET", "secrets/vos/new.egi.eu/key", token=member).status == 403
 
         lab.play("deploy/config.yml", *extra(vault_config_remove=["vo:new.egi.eu"]), jwt=jwt)
         lab.play("deploy/config.yml", *extra(vault_config_vos=[new]), jwt=jwt)
-        again = personas.login("dan", "new.egi.eu")
+        again = personas.login("dan", "new.egi.eu", WITH_ENTITLEMENTS)
         assert lab.api(NODE, "GET", "secrets/vos/new.egi.eu/key", token=again).status == 404
     finally:
         personas.checkin.set_entitlements("dan", had)

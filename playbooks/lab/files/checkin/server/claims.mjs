@@ -1,5 +1,5 @@
 // The claims of EGI Check-in, by scope.
-import { personBySubject } from './settings.mjs';
+import { personBySubject, settings } from './settings.mjs';
 
 export const claimsByScope = {
   openid: ['sub'],
@@ -34,4 +34,12 @@ export function claimsOf(subject, grantedScopes) {
   if (!person) return undefined;
   const granted = new Set(grantedScopes.flatMap((scope) => claimsByScope[scope] ?? []));
   return Object.fromEntries(Object.entries(allClaims(person)).filter(([claim]) => granted.has(claim)));
+}
+
+// Returns the claims for an access token or ID token. Check-in tells entitlements only at its userinfo endpoint.
+export function tokenClaimsOf(subject, grantedScopes, client) {
+  const claims = claimsOf(subject, grantedScopes);
+  if (!claims || settings.entitlements_in_tokens_of.includes(client)) return claims;
+  const { entitlements, eduperson_entitlement: olderName, ...others } = claims;
+  return others;
 }

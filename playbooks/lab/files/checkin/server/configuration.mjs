@@ -1,5 +1,5 @@
 // Configures oidc-provider with the paths, claims and access tokens of EGI Check-in, which is a Keycloak.
-import { claimsByScope, claimsOf, scopes } from './claims.mjs';
+import { claimsByScope, scopes, tokenClaimsOf } from './claims.mjs';
 import { publicKeys } from './keys.mjs';
 import * as pages from './pages.mjs';
 import { personBySubject, settings } from './settings.mjs';
@@ -35,7 +35,7 @@ async function findAccount(ctx, subject) {
   if (!personBySubject(subject)) return undefined;
   return {
     accountId: subject,
-    claims: async (use, scope) => claimsOf(subject, scope.split(' ')),
+    claims: async (use, scope) => tokenClaimsOf(subject, scope.split(' '), ctx.oidc.client.clientId),
   };
 }
 
@@ -55,7 +55,7 @@ export function configuration(keys) {
     scopes,
     findAccount,
     loadExistingGrant: grantWithoutConsent,
-    extraTokenClaims: async (ctx, token) => claimsOf(token.accountId, token.scope?.split(' ') ?? []),
+    extraTokenClaims: async (ctx, token) => tokenClaimsOf(token.accountId, token.scope?.split(' ') ?? [], token.clientId),
     conformIdTokenClaims: false, // ID tokens have the claims of the scopes too, not only userinfo
     cookies: { keys: keys.cookies },
     jwks: { keys: keys.signing },
