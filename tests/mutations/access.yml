@@ -149,6 +149,24 @@
   old: '\*@[A-Za-z0-9.-]+'
   new: ".*"
   test: tests/unit/test_config.py::test_login_for_nobody_or_everybody_is_refused
+- fault: secrets-for-vm reads the server's local time as UTC
+  promise: docs/vm-secrets.md
+  file: files/delivery/secrets-for-vm
+  old: local.astimezone(timezone.utc)
+  new: local
+  test: tests/integration/test_delivery.py::test_the_end_of_a_token_is_in_utc
+- fault: Everybody can log in for a VO with a device code
+  promise: docs/access.md
+  file: plugins/module_utils/reconcile/declare.py
+  old: 'template["claim"]: entitlements}'
+  new: '**({template["claim"]: entitlements} if login is template else {})}'
+  test: tests/integration/test_access.py::test_device_logins_of_others_are_refused
+- fault: A blocked person can log in for a VO
+  promise: docs/runbooks/block-user.md
+  file: docs/runbooks/block-user.md
+  old: jwt oidc vo;
+  new: jwt oidc;
+  test: tests/integration/test_access.py::test_the_runbook_blocks_every_login_also_one_that_was_never_used
 - fault: Whoever guesses access tokens is not slowed down
   promise: docs/variables.md, vault_config_login_rate
   file: roles/vault_config/defaults/main.yml
