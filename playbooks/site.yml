@@ -1,6 +1,9 @@
 # Installs the whole service, and corrects what differs from the inventory. Safe to run at any time: if nothing differs, it changes
 # nothing. It can restart the DNS and DynDNS servers, but never OpenBao, which would be sealed: egi.secrets.operate.upgrade_cluster does.
 ---
+- name: Validate the inventory and the hosts
+  ansible.builtin.import_playbook: deploy/check.yml
+
 - name: Deploy the DNS servers
   ansible.builtin.import_playbook: deploy/dns.yml
 
@@ -13,11 +16,11 @@
 - name: Configure logins, policies and VOs
   ansible.builtin.import_playbook: deploy/config.yml
 
-- name: Deploy the failover checkers
-  ansible.builtin.import_playbook: deploy/failover.yml
-
 - name: Deploy the backups
   ansible.builtin.import_playbook: deploy/backup.yml
+
+- name: Deploy the failover checkers
+  ansible.builtin.import_playbook: deploy/failover.yml
 
 - name: Deploy the monitoring
   ansible.builtin.import_playbook: deploy/monitoring.yml

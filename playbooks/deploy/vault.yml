@@ -7,6 +7,11 @@
   vars:
     vault_cluster_lock_required: false  # before the first ceremony there is no login
   tasks:
+    - name: Check the operators and their PGP keys
+      ansible.builtin.import_role:
+        name: vault_cluster
+        tasks_from: preflight
+
     - name: Hold the lock while the service is changed
       block:
         - name: Take the lock

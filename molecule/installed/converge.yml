@@ -1,0 +1,25 @@
+# What others run: Check-in, DNS with DynDNS, and users' VMs. The three nodes stay bare.
+---
+- name: Install the test identity provider
+  ansible.builtin.import_playbook: ../../playbooks/lab/checkin.yml
+
+- name: Deploy the DNS servers, with the second generic name as a CNAME
+  ansible.builtin.import_playbook: ../../playbooks/deploy/dns.yml
+  vars:
+    endpoint_zones: [services.lab.test, egi.lab.test]
+    endpoint_names:
+      - { name: vault.services.lab.test }
+      - { name: secrets.egi.lab.test, alias_of: vault.services.lab.test }
+
+- name: Deploy the DynDNS server
+  ansible.builtin.import_playbook: ../../playbooks/deploy/dyndns.yml
+
+- name: Set up the resolvers of the VMs
+  ansible.builtin.import_playbook: ../../playbooks/lab/resolver.yml
+  vars:
+    lab_resolver_hosts: clients:jobs
+
+- name: Install the EGI client on the user's VM
+  ansible.builtin.import_playbook: ../../playbooks/deploy/client.yml
+  vars:
+    fedcloud_client_verify_service: false  # there is no service yet

@@ -1,0 +1,68 @@
+"""The collection from git stands up the service without a DynDNS service."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator
+
+import pytest
+from controller import Controller
+from lab import Lab, leaks, wait_for
+from new_operators import assert_all_is_well, controller_with_inventory, stand_up
+
+# Reports each file that is created in the temporary directories of Ansible with one of the lines of /run/watched.
+WATCH = """while :; do grep -rlaFf /run/watched /home/debian/.ansible /root/.ansible /tmp >> /run/seen; sleep 0.1; done"""
+
+
+def is_bare(lab: Lab, node: str) -> bool:
+    return lab.ssh(node, "ls -d /etc/openbao /opt/openbao /usr/local/*bin/* 2> /dev/null", check=False) == ""
+
+
+@pytest.fixture(scope="module")
+def controller(lab: Lab, tmp_path_factory: pytest.TempPathFactory) -> Iterator[Controller]:
+    yield from controller_with_inventory(lab, tmp_path_factory, "git")
+
+
+def test_a_mistake_in_the_last_part_of_the_inventory_stops_the_first_run(lab: Lab, controller: Controller) -> None:
+    run = controller.run(
+        "site", "-e", "endpoint_failover_dyndns_url=https://dyndns-iisas.lab.test/nic/update", password=True
+    )
+
+    assert run.returncode != 0
+    assert "endpoint_failover_dns_servers" in run.text or "endpoint_secrets" in run.text, run.output[-3000:]
+    assert all(is_bare(lab, node) for node in lab.nodes)
+
+
+def test_a_stopped_vault_that_was_installed_by_hand_is_refused(lab: Lab, controller: Controller) -> None:
+    lab.ssh("vault-ifca", "mkdir -p /etc/vault.d /opt/vault/data; touch /etc/vault.d/vault.hcl /opt/vault/data/vault.db")
+    run = controller.run("deploy.vault", password=True)
+    lab.ssh("vault-ifca", "rm -r /etc/vault.d /opt/vault")
+
+    assert run.returncode != 0
+    assert "/etc/vault.d/vault.hcl" in run.text, run.output[-3000:]
+    assert all(is_bare(lab, node) for node in lab.nodes)
+
+
+def test_three_runs_stand_it_up_and_no_temporary_file_has_the_tls_key(lab: Lab, controller: Controller) -> None:
+    node = "vault-iisas"
+    lines = [line for line in lab.secret(f"tls/{node}.key").splitlines() if len(line) > 40]
+    lab.ssh(node, f"cat > /run/watched; systemd-run --quiet --unit=watch sh -c '{WATCH}'", stdin="\n".join(lines) + "\n")
+
+    stand_up(lab, controller)
+
+    assert lab.ssh(node, "cat /run/seen") == ""
+    lab.ssh(node, "cp /run/watched /tmp/planted")
+    wait_for(lambda: "/tmp/planted" in lab.ssh(node, "cat /run/seen"), 10, "the watcher to find a planted key")
+    lab.ssh(node, "systemctl stop watch; rm /tmp/planted")
+    assert leaks((controller.home / "runs.log").read_text(), lines) == []
+
+
+def test_there_are_backups_and_no_problems(lab: Lab, controller: Controller) -> None:
+    assert all(lab.ssh(node, "systemctl is-active secrets-backup.timer").strip() == "active" for node in lab.nodes)
+    assert_all_is_well(lab, controller)
+
+
+def test_two_operators_make_a_root_token(controller: Controller) -> None:
+    controller.play("operate.generate_root", "-e", "operator=alice", operator="bob")
+    controller.play("operate.generate_root", "-e", "operator=alice")
+
+    assert "BEGIN PGP MESSAGE" in (controller.service / ".state/root-token.asc").read_text()

@@ -1,0 +1,53 @@
+"""The first boot of a VM with cloud-init. Its application copies a secret to /run/app-has."""
+
+from __future__ import annotations
+
+from lab import Lab, wait_for
+
+VM = "vm-job"
+APPLICATION = """\
+#cloud-config
+write_files:
+  - path: /etc/systemd/system/app.service
+    content: |
+      [Service]
+      Type=oneshot
+      RemainAfterExit=yes
+      ExecStart=/bin/cp ${CREDENTIALS_DIRECTORY}/db_password /run/app-has
+"""
+# A container needs the first two. cloud-init would replace the host keys of the lab.
+SEED = """
+cat > /etc/systemd/system/shared-mounts.service << END
+[Unit]
+DefaultDependencies=no
+[Service]
+ExecStart=/bin/mount --make-rshared /
+[Install]
+WantedBy=sysinit.target
+END
+systemctl enable --quiet shared-mounts.service
+printf 'datasource_list: [NoCloud]\\nssh_deletekeys: false\\n' > /etc/cloud/cloud.cfg.d/99-lab.cfg
+rm -rf /var/lib/cloud/* /etc/egi-secrets* /run/app-has
+mkdir -p /var/lib/cloud/seed/nocloud
+echo "instance-id: $(date +%s)" > /var/lib/cloud/seed/nocloud/meta-data
+cat > /var/lib/cloud/seed/nocloud/user-data
+"""
+
+
+def install(lab: Lab) -> None:
+    """Make the VM one of a cloud image."""
+    lab.ssh(VM, "apt-get update -qq && apt-get install -qq --yes --no-install-recommends cloud-init > /dev/null")
+
+
+def first_boot(lab: Lab, given: str) -> str:
+    """Boot the VM with this user data. Return the state of the application."""
+    lab.ssh(VM, SEED, stdin=given)
+    lab.reboot(VM)
+    lab.ssh(VM, "cloud-init status --wait", check=False)
+
+    def settled() -> bool:
+        return lab.ssh(VM, "systemctl is-active egi-secrets", check=False).strip() in ("active", "failed")
+
+    wait_for(settled, 120, "the unit to end")
+    lab.ssh(VM, "systemctl start app", check=False)
+    return lab.ssh(VM, "systemctl is-active app", check=False).strip()

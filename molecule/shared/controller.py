@@ -1,0 +1,132 @@
+"""The computer of an operator who has installed the collection: no checkout, no ansible.cfg, a copy of the example."""
+
+from __future__ import annotations
+
+import os
+import shutil
+import subprocess
+import sys
+import sysconfig
+from pathlib import Path
+from typing import Any
+
+import yaml
+from lab import ANSI, PROJECT, Lab, Run
+
+SSH_CONFIG = """\
+User debian
+IdentityFile {state}/ssh/ansible_ed25519
+HostKeyAlias {address}
+UserKnownHostsFile {state}/ssh/known_hosts
+"""
+
+
+class Encrypted(str):
+    """A value from `ansible-vault encrypt_string`."""
+
+    __slots__ = ()
+
+
+yaml.SafeDumper.add_representer(Encrypted, lambda dumper, text: dumper.represent_scalar("!vault", str(text), style="|"))
+
+
+class Controller:
+    """Installs the collection and its declared requirements, and nothing else.
+
+    Args:
+        lab: the lab whose hosts it reaches by their names.
+        home: an empty directory.
+        source: `git` for the last commit, or `package` for a package built from the checkout.
+    """
+
+    def __init__(self, lab: Lab, home: Path, source: str) -> None:
+        self.lab = lab
+        self.home = home
+        self.collection = home / ".ansible/collections/ansible_collections/egi/secrets"
+        self.service = home / "service"
+        self.variables: dict[str, Any] = {}
+        self._environment = {
+            name: value for name, value in os.environ.items() if not name.startswith(("ANSIBLE_", "PYTHON"))
+        }
+        self._environment |= {
+            "PATH": f"{home}/venv/bin:{os.environ['PATH']}",
+            "ANSIBLE_HOME": str(home / ".ansible"),
+            "XDG_CACHE_HOME": str(home / ".cache"),
+            "ANSIBLE_SSH_COMMON_ARGS": f"-F {home}/ssh-config",  # in place of ~/.ssh/config
+            "VAULT_TOKEN": "",
+        }
+        self._install(source)
+        self._copy_example()
+        hosts = [
+            f"Host {node}.lab.test\n" + SSH_CONFIG.format(state=lab.state, address=lab.addresses[node]) for node in lab.nodes
+        ]
+        (home / "ssh-config").write_text("".join(hosts))
+        names = "".join(f"{address} {host}.lab.test\n" for host, address in lab.addresses.items())
+        (home / "hosts").write_text(f"{Path('/etc/hosts').read_text()}\n{names}")
+
+    def _call(self, *command: str | Path, stdin: str = "") -> str:
+        done = subprocess.run(
+            command, cwd=self.home, env=self._environment, input=stdin, capture_output=True, text=True, check=False
+        )
+        assert done.returncode == 0, done.stdout + done.stderr
+        return done.stdout
+
+    def _install(self, source: str) -> None:
+        (self.home / "pins").write_text(self._call(sys.executable, "-m", "pip", "freeze"))
+        self._call(sys.executable, "-m", "venv", "venv")
+        pip = ("python", "-m", "pip", "install", "--constraint", "pins")
+        self._call(*pip, "ansible-core")
+        url = f"git+file://{PROJECT}"
+        if source == "package":
+            self._call("ansible-galaxy", "collection", "build", PROJECT)
+            url = str(next(self.home.glob("egi-secrets-*.tar.gz")))
+        self._call("ansible-galaxy", "collection", "install", "--no-deps", url)
+        self._call(*pip, "--requirement", self.collection / "meta/requirements.txt")
+        # The lab does not need Galaxy: the checkout's environment has these collections.
+        for name in yaml.safe_load((PROJECT / "galaxy.yml").read_text())["dependencies"]:
+            link = self.collection.parents[1] / name.replace(".", "/")
+            link.parent.mkdir(exist_ok=True)
+            link.symlink_to(Path(sysconfig.get_path("purelib"), "ansible_collections", name.replace(".", "/")))
+
+    def _copy_example(self) -> None:
+        shutil.copytree(self.collection / "example", self.service)
+        (self.service / "ansible.cfg").unlink()
+        for file in (*self.lab.state.glob("tls/vault-*"), self.lab.state / "ca/ca.crt"):
+            shutil.copy(file, self.service / "tls")
+        shutil.copytree(self.lab.state / "pgp", self.service / "pgp", dirs_exist_ok=True)
+        self.variables = yaml.safe_load((self.service / "inventory/group_vars/all.yml").read_text())
+
+    def set(self, **variables: object) -> None:
+        """Edit the copy of the example."""
+        self.variables |= variables
+        (self.service / "inventory/group_vars/all.yml").write_text(yaml.safe_dump(self.variables))
+
+    def encrypt(self, secret: str) -> Encrypted:
+        """Encrypt a value for the inventory."""
+        password = f"--vault-password-file={self.lab.state}/vault-password"
+        return Encrypted(self._call("ansible-vault", "encrypt", password, "--output", "-", stdin=secret))
+
+    def files(self) -> dict[Path, int]:
+        """Return all paths of the installed collection, with the times of their last change."""
+        return {path: path.lstat().st_mtime_ns for path in self.collection.rglob("*")}
+
+    def run(self, playbook: str, *arguments: str, operator: str = "alice", jwt: str = "", password: bool = False) -> Run:
+        """Run a playbook by its name in the collection. Only this run sees the lab's names in /etc/hosts."""
+        private = ["unshare", "--mount", *(["--map-current-user", "--keep-caps"] if os.geteuid() else [])]
+        names = ["sh", "-c", 'mount --bind "$0" /etc/hosts && exec "$@"', str(self.home / "hosts")]
+        options = [f"--vault-password-file={self.lab.state}/vault-password"] if password else []
+        done = subprocess.run(
+            [*private, *names, "ansible-playbook", "-i", "inventory", f"egi.secrets.{playbook}", *options, *arguments],
+            cwd=self.service, text=True, check=False,
+            stdin=subprocess.DEVNULL, stdout=subprocess.PIPE, stderr=subprocess.STDOUT,
+            env=self._environment | {"GNUPGHOME": str(self.lab.state / "gpg" / operator), "OIDC_ACCESS_TOKEN": jwt},
+        )  # fmt: skip
+        with (self.home / "runs.log").open("a") as log:
+            log.write(done.stdout)
+        return Run(done.returncode, ANSI.sub("", done.stdout))
+
+    def play(self, playbook: str, *arguments: str, operator: str = "alice", jwt: str = "", password: bool = False) -> Run:
+        """Run a playbook that must succeed."""
+        run = self.run(playbook, *arguments, operator=operator, jwt=jwt, password=password)
+        assert run.returncode == 0, f"{playbook} failed:\n{run.output[-6000:]}"
+        return run

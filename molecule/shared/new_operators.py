@@ -1,0 +1,57 @@
+"""New operators follow the README with the installed collection."""
+
+from __future__ import annotations
+
+import json
+from collections.abc import Iterator
+
+import pytest
+from checkin import ISSUER, Checkin
+from controller import Controller
+from lab import Lab, wait_for
+
+NAME, ALIAS, VO = "vault.services.lab.test", "secrets.egi.lab.test", "vo.access.egi.eu"
+
+
+def controller_with_inventory(lab: Lab, factory: pytest.TempPathFactory, source: str) -> Iterator[Controller]:
+    """Yield a controller with the example filled in. Afterwards the installed collection must be unchanged."""
+    one, people = Controller(lab, factory.mktemp(source), source), Checkin(lab).people
+    installed = one.files()
+    one.set(
+        service_zone="lab.test",
+        endpoint_names=[{"name": NAME, "candidates": ["infn", "ifca"]}, {"name": ALIAS, "alias_of": NAME, "port": 443}],
+        vault_config_issuer=ISSUER,
+        vault_config_issuer_ca_file="{{ vault_cluster_ca_file }}",  # the lab's CA is no public one
+        vault_config_client_ids=["fedcloud-cli"],
+        vault_config_web_client_id="vault-web",
+        vault_config_web_client_secret=one.encrypt(lab.secret("checkin/web-client-secret").strip()),
+        vault_config_operators=[{"name": name, "subject": people[name]} for name in ("alice", "bob", "carol")],
+        vault_config_vos=[{"name": VO, "entitlement": f"urn:mace:egi.eu:group:{VO}:role=member#aai.egi.eu"}],
+    )
+    yield one
+    assert one.files() == installed
+
+
+def stand_up(lab: Lab, controller: Controller) -> None:
+    """The three runs of the README."""
+    assert "egi.secrets.operate.unseal" in controller.play("site", password=True).text
+    controller.play("operate.unseal", operator="bob")
+    controller.play("site", password=True, jwt=Checkin(lab).token("alice"))
+    assert sorted(lab.api(node, "GET", "sys/health").status for node in lab.nodes) == [200, 429, 429]
+    assert json.loads((controller.service / ".state/unseal-bundle.json").read_text())["root_token"]["revoked_at"]
+
+
+def assert_all_is_well(lab: Lab, controller: Controller) -> None:
+    """The status needs no password of ansible-vault, and has real lines."""
+    jwt, output = Checkin(lab).token("alice"), [""]
+
+    def well() -> bool:
+        run = controller.run("operate.show_status", jwt=jwt)
+        output[0] = run.output
+        return run.returncode == 0
+
+    try:
+        wait_for(well, 180, "a status without problems")
+    finally:
+        print(output[0][-3000:])
+    assert "\nNothing needs doing." in output[0]

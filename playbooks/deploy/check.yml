@@ -1,0 +1,92 @@
+# Validates the whole inventory, its files and its hosts, and changes nothing. site.yml begins with it.
+# A mistake on one host stops the run for all (max_fail_percentage). A host that is down does not.
+---
+- name: Check the controller
+  hosts: localhost
+  connection: local
+  gather_facts: false
+  tasks:
+    - name: Check the controller's packages
+      egi.secrets.requirements:
+
+    # Ansible only warns of an inventory that it cannot read, and would then end with success.
+    - name: Check that the inventory has members
+      ansible.builtin.assert:
+        that: groups['vault'] | default([]) | length > 0
+        fail_msg: The inventory has no hosts in the group vault. Name your inventory with -i. Nothing was changed.
+        quiet: true
+
+- name: Check the nodes and the settings of the service
+  hosts: vault
+  gather_facts: false
+  become: true
+  max_fail_percentage: 0
+  tasks:
+    - name: Check the nodes, their TLS files and the release
+      ansible.builtin.import_role:
+        name: vault_server
+        tasks_from: preflight
+
+    - name: Check the logins, policies and VOs
+      ansible.builtin.import_role:
+        name: vault_config
+        tasks_from: preflight
+
+    - name: Check the operators and their PGP keys
+      ansible.builtin.import_role:
+        name: vault_cluster
+        tasks_from: preflight
+
+    - name: Check the generic names and their failover
+      ansible.builtin.import_role:
+        name: endpoint_failover
+        tasks_from: preflight
+
+    - name: Check the settings of the metrics
+      ansible.builtin.import_role:
+        name: monitoring
+        tasks_from: preflight
+
+- name: Check the settings of the backups
+  hosts: vault:backup
+  gather_facts: false
+  become: true
+  max_fail_percentage: 0
+  tasks:
+    - name: Check the hosts that store backups
+      ansible.builtin.import_role:
+        name: backup
+        tasks_from: preflight
+
+- name: Check the DNS servers
+  hosts: dns
+  gather_facts: false
+  become: true
+  max_fail_percentage: 0
+  tasks:
+    - name: Check the hosts and their settings
+      ansible.builtin.import_role:
+        name: dns_server
+        tasks_from: preflight
+
+- name: Check the DynDNS server
+  hosts: dyndns
+  gather_facts: false
+  become: true
+  max_fail_percentage: 0
+  tasks:
+    - name: Check the hosts and their settings
+      ansible.builtin.import_role:
+        name: dyndns_server
+        tasks_from: preflight
+
+- name: Check the monitoring host
+  hosts: monitoring
+  gather_facts: false
+  become: true
+  max_fail_percentage: 0
+  tasks:
+    - name: Check the hosts and their settings
+      ansible.builtin.import_role:
+        name: monitoring_server
+        tasks_from: preflight
