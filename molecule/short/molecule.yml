@@ -1,6 +1,6 @@
 ---
 # For `make test`: the life of one service, told by the short tests of four other stories. The cluster is installed with the previous
-# release, configured and upgraded. Then users work with it, and sites fail.
+# release, configured and upgraded. Then users work with it, sites fail, and site.yml adds backups and monitoring.
 prerun: false
 ansible:
   env:
@@ -18,7 +18,8 @@ ansible:
 verifier:
   name: testinfra
   directory: ../cluster/tests
-  additional_files_or_dirs: [../../access/tests, ../../failover/tests, ../../upgrade/tests]  # ../conftest.py has their order
+  # ../conftest.py has their order.
+  additional_files_or_dirs: [../../access/tests, ../../failover/tests, ../../upgrade/tests, ../../short/tests]
   options:
     v: true
     m: not long

@@ -1,12 +1,13 @@
-"""Backups and node metrics after a finished site.yml."""
+"""All of site.yml, with backups and node metrics."""
 
 from __future__ import annotations
 
 import json
-import os
 
 import pytest
-from lab import Lab, wait_for
+from alerts import Alerts
+from checkin import Checkin
+from lab import Lab, Run, wait_for
 
 SETTINGS = "/etc/secrets-backup/settings.json"
 # Makes it this host's turn in each interval, for one run of the unit.
@@ -18,10 +19,15 @@ systemctl start secrets-backup
 cp -p /run/backup-settings.json {SETTINGS}"""
 
 
-@pytest.fixture(autouse=True)
-def deployed(lab: Lab) -> None:
-    if os.environ.get("MOLECULE_SCENARIO_NAME") == "recovery":
-        pytest.skip(f"the story `short` runs site.yml on {', '.join(lab.nodes)}, and then these tests")
+@pytest.fixture(scope="module", autouse=True)
+def site(lab: Lab) -> Run:
+    """Adds what the tests before have not deployed: backups, metrics, and a new host with Prometheus."""
+    lab.install("monitor")
+    return lab.play("site.yml", jwt=Checkin(lab).token("alice"))
+
+
+def test_no_node_is_changed_again(site: Run) -> None:
+    assert [each for each in site.changes if each.startswith(("vault_", "dns_server", "dyndns_server"))] == []
 
 
 def test_each_node_takes_a_backup_that_another_verifies(lab: Lab) -> None:
@@ -49,12 +55,9 @@ def test_a_node_publishes_its_metrics(lab: Lab) -> None:
     wait_for(lambda: all(map(published, lab.nodes)), 60, "the metrics of the server and of its audit log")
 
 
-def test_only_monitoring_clients_can_read_the_metrics(lab: Lab) -> None:
-    """The clients are those of the node's firewall table. The other nodes are none."""
+def test_only_prometheus_can_read_the_metrics(lab: Lab) -> None:
     node, other = lab.nodes[:2]
     connect = f"timeout 5 bash -c '< /dev/tcp/{lab.addresses[node]}/9100' && echo connected"
+
     assert lab.ssh(other, connect, check=False) == ""
-    table = lab.ssh(node, "cat /etc/metrics-connections.nft").replace(",", " ").split()
-    clients = [host for host, address in lab.addresses.items() if address in table and lab.ssh(host, "echo up", check=False)]
-    assert clients, "monitoring_clients has no running host of the lab"
-    assert lab.ssh(clients[0], connect) == "connected\n"
+    wait_for(lambda: len(Alerts(lab).query('up{job="secrets"} == 1')) == len(lab.nodes), 60, "Prometheus to read all nodes")
