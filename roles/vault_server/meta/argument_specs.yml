@@ -130,7 +130,7 @@ argument_specs:
         description: Rotated audit files to keep. There is one for each day, or more if they reach the maximum size.
       vault_server_audit_max_size: {type: str, default: 1G, description: Size at which the audit file is rotated before the day is over.}
 
-      hide_secrets: {type: bool, default: true, description: Whether to hide the output of tasks with secrets.}
+      hide_secrets: {type: bool, required: true, description: Whether to hide the output of tasks with secrets.}
 
   preflight:
     short_description: Checks the controller, the inventory, the TLS files, the host and the release

@@ -5,3 +5,4 @@ vault_node_ipv4: ["{{ ansible_host }}"]
 vault_files_dir: "{{ lab_state_dir }}"
 vault_server_tls_ca_file: "{{ lab_state_dir }}/ca/ca.crt"
 vault_cluster_bundle_file: "{{ lab_state_dir }}/unseal-bundle.json"
+vault_cache_dir: "{{ lab_cache_dir | dirname }}"
