@@ -96,6 +96,7 @@ def _checker(content: dict[str, Any]) -> list[str]:
     """Return what is wrong with the settings of a checker, as sentences."""
     if str(_CHECKER) not in sys.path:
         sys.path.append(str(_CHECKER))
+        sys.dont_write_bytecode = True  # into the installed collection
     from endpoint_failover.errors import SettingsError  # noqa: PLC0415 - needs the path above
     from endpoint_failover.settings import parse  # noqa: PLC0415
 

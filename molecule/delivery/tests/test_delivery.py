@@ -7,37 +7,11 @@ import re
 import pytest
 from alerts import Alerts
 from checkin import Checkin
+from cloud_init import APPLICATION, VM, first_boot, install
 from lab import Lab, wait_for
 
-USER, VM = "vm", "vm-job"
+USER = "vm"
 SERVICE = "https://vault-infn.lab.test:8200"
-APPLICATION = """\
-#cloud-config
-write_files:
-  - path: /etc/systemd/system/app.service
-    content: |
-      [Service]
-      Type=oneshot
-      RemainAfterExit=yes
-      ExecStart=/bin/cp ${CREDENTIALS_DIRECTORY}/db_password /run/app-has
-"""
-# A container needs the first two. cloud-init would replace the host keys of the lab.
-SEED = """
-cat > /etc/systemd/system/shared-mounts.service << END
-[Unit]
-DefaultDependencies=no
-[Service]
-ExecStart=/bin/mount --make-rshared /
-[Install]
-WantedBy=sysinit.target
-END
-systemctl enable --quiet shared-mounts.service
-printf 'datasource_list: [NoCloud]\\nssh_deletekeys: false\\n' > /etc/cloud/cloud.cfg.d/99-lab.cfg
-rm -rf /var/lib/cloud/* /etc/egi-secrets* /run/app-has
-mkdir -p /var/lib/cloud/seed/nocloud
-echo "instance-id: $(date +%s)" > /var/lib/cloud/seed/nocloud/meta-data
-cat > /var/lib/cloud/seed/nocloud/user-data
-"""
 
 
 @pytest.fixture(scope="module", autouse=True)
@@ -46,7 +20,7 @@ def alerts(lab: Lab) -> Alerts:
     lab.play("deploy/config.yml", jwt=Checkin(lab).token("alice"))
     lab.play("deploy/monitoring.yml")
     as_ada(lab, "fedcloud secret put app/db password=correct-horse")
-    lab.ssh(VM, "apt-get update -qq && apt-get install -qq --yes --no-install-recommends cloud-init > /dev/null")
+    install(lab)
     return Alerts(lab)
 
 
@@ -60,20 +34,6 @@ def user_data(lab: Lab, within: str = "1h") -> str:
     ca = "/usr/local/share/ca-certificates/secret-management-service*.crt"
     options = f"--within {within} --service app --cloud-config /dev/stdin --ca-file {ca}"
     return as_ada(lab, f"secrets-for-vm app/db {options}", stdin=APPLICATION)
-
-
-def first_boot(lab: Lab, given: str) -> str:
-    """Boot the VM with this user data. Return the state of the application."""
-    lab.ssh(VM, SEED, stdin=given)
-    lab.reboot(VM)
-    lab.ssh(VM, "cloud-init status --wait", check=False)
-
-    def settled() -> bool:
-        return lab.ssh(VM, "systemctl is-active egi-secrets", check=False).strip() in ("active", "failed")
-
-    wait_for(settled, 120, "the unit to end")
-    lab.ssh(VM, "systemctl start app", check=False)
-    return lab.ssh(VM, "systemctl is-active app", check=False).strip()
 
 
 def test_a_secret_that_no_vm_opens_causes_an_alert(lab: Lab, alerts: Alerts) -> None:
