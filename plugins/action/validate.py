@@ -94,6 +94,7 @@ class ActionModule(Operation):
 
 def _checker(content: dict[str, Any]) -> list[str]:
     """Return what is wrong with the settings of a checker, as sentences."""
+    sys.dont_write_bytecode = True  # nothing is written into the installed collection
     if str(_CHECKER) not in sys.path:
         sys.path.append(str(_CHECKER))
         sys.dont_write_bytecode = True  # into the installed collection

@@ -57,7 +57,7 @@ def nsupdate(lab: Lab, what: str, key: str = "", zone: str = ZONE) -> str:
 
 
 def key(lab: Lab, name: str, file: str) -> str:
-    return f"hmac-sha512:{name} {(lab.state / 'dns' / f'{file}.key').read_text().strip()}"
+    return f"hmac-sha512:{name} {lab.secret(f'dns/{file}.key').strip()}"
 
 
 @pytest.fixture
@@ -423,11 +423,11 @@ def test_invalid_dump_changes_nothing(lab: Lab) -> None:
 
 def test_new_host_secret(lab: Lab) -> None:
     file = lab.state / f"dyndns/{NAME}.secret"
-    old = file.read_text()
+    old, clear = file.read_text(), lab.secret(file)
     file.write_text("a-new-secret-of-this-name")
     try:
         assert lab.play("deploy/dyndns.yml").recap("changed") == 1
-        assert update(lab, "192.0.2.72", secret=old.strip()).body == "badauth"
+        assert update(lab, "192.0.2.72", secret=clear.strip()).body == "badauth"
         move(lab, "192.0.2.72")
     finally:
         file.write_text(old)

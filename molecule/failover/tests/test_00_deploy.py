@@ -17,7 +17,7 @@ PLACES = {
     "journal": "journalctl --no-pager --output=cat",
     "arguments of processes": "ps -eo args",
     "environments of processes": "cat /proc/*/environ 2> /dev/null | tr '\\0' '\\n'",
-    "temporary files": "cat /tmp/* /var/tmp/* /root/.ansible/tmp/*/* 2> /dev/null",
+    "temporary files": "cat /tmp/* /var/tmp/* /root/.ansible/tmp/*/* /home/debian/.ansible/tmp/*/* 2> /dev/null",
 }
 NAMES = ("vault.services.lab.test", "secrets.egi.lab.test")
 
@@ -46,8 +46,8 @@ def status(lab: Lab, node: str) -> dict[str, object]:
 def secrets_of(lab: Lab) -> list[str]:
     on_hosts = [lab.ssh(node, "cat /etc/endpoint-failover/secret-id").strip() for node in lab.nodes]
     tokens = [json.loads(lab.ssh(node, "cat /var/lib/endpoint-failover/token.json"))["value"] for node in lab.nodes]
-    dyndns = [path.read_text().strip() for path in sorted((lab.state / "dyndns").glob("*.secret"))]
-    dns = [path.read_text().strip() for path in sorted((lab.state / "dns").glob("*.key"))]
+    dyndns = [lab.secret(path).strip() for path in sorted((lab.state / "dyndns").glob("*.secret"))]
+    dns = [lab.secret(path).strip() for path in sorted((lab.state / "dns").glob("*.key"))]
     return [*on_hosts, *tokens, *dyndns, *dns]
 
 

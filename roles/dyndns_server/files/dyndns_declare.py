@@ -88,6 +88,8 @@ def declare(declaration: dict[str, Any], *, check: bool) -> tuple[list[str], lis
         elif set_fields(domain, fields):
             changed.append(f"settings of domain {each['name']}")
         for name in each["hosts"]:
+            if name in declaration["aliases"]:
+                continue
             label = name.removesuffix("." + each["name"])
             host = Host.objects.filter(name=label, domain=domain).first()
             if host is None:

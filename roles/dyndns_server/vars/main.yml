@@ -10,15 +10,17 @@ __dyndns_server_service_files:
   dyndns.service: [/etc/systemd/system/dyndns.service, /usr/local/lib/dyndns/*.py, "{{ __dyndns_server_current }}"]
   nginx.service: [/etc/systemd/system/nginx.service.d/dyndns.conf]
 
+__dyndns_server_aliases: "{{ endpoint_names | default([]) | egi.secrets.aliases | list }}"  # never updated, so they need no secret
 __dyndns_server_domains_without_key: >-
   {{ dyndns_server_domains | map(attribute='name')
      | difference(dyndns_server_update_keys | dict2items | selectattr('value') | map(attribute='key')) | sort }}
 __dyndns_server_hosts_without_secret: >-
-  {{ dyndns_server_domains | map(attribute='hosts') | flatten
+  {{ dyndns_server_domains | map(attribute='hosts') | flatten | difference(__dyndns_server_aliases)
      | difference(dyndns_server_secrets | dict2items | selectattr('value') | map(attribute='key')) | sort }}
 __dyndns_server_declaration:
   domains: "{{ dyndns_server_domains }}"
   update_keys: "{{ dyndns_server_update_keys }}"
+  aliases: "{{ __dyndns_server_aliases }}"
   secrets: "{{ dyndns_server_secrets }}"
   clear_flags: "{{ dyndns_server_clear_flags }}"
 __dyndns_server_manage:
