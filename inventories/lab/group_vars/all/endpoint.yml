@@ -10,7 +10,7 @@ endpoint_names:
     port: 443
     candidates: [ifca, infn]
 lab_moved_names: "{{ endpoint_names | rejectattr('alias_of', 'defined') }}"
-endpoint_zones: "{{ lab_moved_names | map(attribute='zone') | unique }}"
+endpoint_zones: "{{ endpoint_names | selectattr('zone', 'defined') | map(attribute='zone') | unique }}"
 # Host secrets of the names at the DynDNS server, and TSIG keys. The files are encrypted with ansible-vault.
 endpoint_secrets: "{{ lab_moved_names | map(attribute='name') | egi.secrets.secrets_of(lab_state_dir ~ '/dyndns/%s.secret') }}"
 # Clients without a rate limit: the nodes, and this machine, which runs the tests.
