@@ -11,7 +11,7 @@ vault_config_signing_algorithms: [RS256]
 vault_config_claim: entitlements  # claim with the user's entitlements; its older name is eduperson_entitlement
 vault_config_web_client_id: ""  # the service's client at Check-in; empty: no login on the web page, and none with a device code
 vault_config_web_client_secret: ""
-vault_config_web_scopes: [openid, "{{ 'eduperson_entitlement' if vault_config_claim == 'eduperson_entitlement' else 'entitlements' }}"]
+vault_config_web_scopes: "{{ ['openid', 'eduperson_entitlement' if vault_config_claim == 'eduperson_entitlement' else 'entitlements'] }}"
 vault_config_web_redirect_uris: "{{ groups['vault'] | map('extract', hostvars) | egi.secrets.web_redirect_uris }}"
 
 # Users and services.
