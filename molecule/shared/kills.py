@@ -240,7 +240,7 @@ class Walker:
         also = [str(PROJECT / "playbooks" / playbook) for playbook in step.also]
         return [step.playbook, *also, "-e", _keyrings(self.lab, *step.operators), *step.arguments, *self.given]
 
-    def _operator(self, step: Step) -> dict[str, str]:
+    def _operator(self, step: Step) -> dict[str, Any]:
         """Return the operator of a step, with a new access token if the lab has a Check-in."""
         try:
             token = Checkin(self.lab).token(step.operators[0])

@@ -75,7 +75,7 @@ def can_take(report: Report, site: str, name: str) -> bool:
 def _lost_aliases(report: Report, site: str, name: str) -> list[str]:
     """Return the aliases of a name that its current site serves, and another site does not."""
     aliases = [alias for alias, each in report.get("aliases", {}).items() if each["alias_of"] == name]
-    at = report["names"][name]["at"] if aliases else None
+    at = report["names"][name]["at"] if aliases else ""
     return [
         alias for alias in aliases if at in report["sites"] and serves(report, at, alias) and not serves(report, site, alias)
     ]

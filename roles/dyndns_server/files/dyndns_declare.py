@@ -87,9 +87,7 @@ def declare(declaration: dict[str, Any], *, check: bool) -> tuple[list[str], lis
             set_fields(domain, fields)
         elif set_fields(domain, fields):
             changed.append(f"settings of domain {each['name']}")
-        for name in each["hosts"]:
-            if name in declaration["aliases"]:
-                continue
+        for name in (host for host in each["hosts"] if host not in declaration["aliases"]):
             label = name.removesuffix("." + each["name"])
             host = Host.objects.filter(name=label, domain=domain).first()
             if host is None:
