@@ -80,7 +80,9 @@ def _home_again(s: decide.Situation) -> tuple[str, str]:
     return _reason_to_move(s)
 
 
-def _one_failure(old: dict[str, Score], outcomes: dict[str, ProbeResult], rules: Rules, now: float) -> dict[str, Score]:
+def _one_failure(
+    old: dict[str, Score], outcomes: dict[str, ProbeResult], rules: Rules, now: float, **_: bool
+) -> dict[str, Score]:
     return _score(old, outcomes, replace(rules, fall=1), now)
 
 
@@ -88,11 +90,15 @@ def _standing_at_once(history: Score, rules: Rules) -> SiteStatus:
     return _status(history, replace(rules, fall=1))
 
 
-def _one_success(old: dict[str, Score], outcomes: dict[str, ProbeResult], rules: Rules, now: float) -> dict[str, Score]:
+def _one_success(
+    old: dict[str, Score], outcomes: dict[str, ProbeResult], rules: Rules, now: float, **_: bool
+) -> dict[str, Score]:
     return _score(old, outcomes, replace(rules, rise=1), now)
 
 
-def _every_failure(old: dict[str, Score], outcomes: dict[str, ProbeResult], rules: Rules, now: float) -> dict[str, Score]:
+def _every_failure(
+    old: dict[str, Score], outcomes: dict[str, ProbeResult], rules: Rules, now: float, **_: bool
+) -> dict[str, Score]:
     """Count every failure, and count a site as up after one success."""
     new = {}
     for site, outcome in outcomes.items():
@@ -169,6 +175,7 @@ def _no_wait(tries: int, least: float, most: float) -> float:
 
 
 def _never_too_many(s: decide.Situation) -> str:
+    s = replace(s, memory=replace(s.memory, futile=0))
     return _obstacle(replace(s, memory=replace(s.memory, sends=())))
 
 
