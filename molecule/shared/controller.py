@@ -107,8 +107,9 @@ class Controller:
         return Encrypted(self._call("ansible-vault", "encrypt", password, "--output", "-", stdin=secret))
 
     def files(self) -> dict[Path, int]:
-        """Return all paths of the installed collection, with the times of their last change."""
-        return {path: path.lstat().st_mtime_ns for path in self.collection.rglob("*")}
+        """Return the files of the installed collection with their times, without Ansible's own bytecode of plugins."""
+        found = (path for path in self.collection.rglob("*") if not path.is_dir())
+        return {path: path.lstat().st_mtime_ns for path in found if not path.match("plugins/*/__pycache__/*")}
 
     def run(self, playbook: str, *arguments: str, operator: str = "alice", jwt: str = "", password: bool = False) -> Run:
         """Run a playbook by its name in the collection. Only this run sees the lab's names in /etc/hosts."""
