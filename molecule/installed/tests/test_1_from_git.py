@@ -33,10 +33,8 @@ def test_a_mistake_in_the_last_part_of_the_inventory_stops_the_first_run(lab: La
 
 
 def test_a_stopped_vault_that_was_installed_by_hand_is_refused(lab: Lab, controller: Controller) -> None:
-    lab.ssh(
-        "vault-ifca",
-        "mkdir -p /etc/vault.d /opt/vault/data; echo ui=true | tee /etc/vault.d/vault.hcl /opt/vault/data/vault.db",
-    )
+    lab.ssh("vault-ifca", "mkdir -p /etc/vault.d /opt/vault/data; touch /opt/vault/data/vault.db")
+    lab.ssh("vault-ifca", "cat > /etc/vault.d/vault.hcl", stdin='storage "raft" { path = "/opt/vault/data" }\n')
     run = controller.run("deploy.vault", password=True)
     lab.ssh("vault-ifca", "rm -r /etc/vault.d /opt/vault")
 
