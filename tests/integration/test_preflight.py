@@ -48,6 +48,7 @@ def check(tmp_path: Path, authority: Authority, people: dict[str, PgpHome]) -> C
         "vault_connect_address": "127.0.0.{{ 1 if inventory_hostname == 'here' else 2 }}",
         "ansible_python_interpreter": sys.executable,
         "vault_generic_names": ["secrets.test"],
+        "hide_secrets": True,
         "vault_product": "openbao",
         "vault_version": "2.7.2",
         "vault_server_source": "file",

@@ -20,7 +20,7 @@
     warn_days: "{{ vault_server_tls_warn_days }}"
   register: vault_server_tls_checked
   any_errors_fatal: true
-  no_log: "{{ hide_secrets | default(true) }}"
+  no_log: "{{ hide_secrets }}"
 
 - name: Refuse unusable TLS files
   ansible.builtin.assert:

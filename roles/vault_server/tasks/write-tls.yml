@@ -4,7 +4,7 @@
       egi.secrets.host_files:
         files: "{{ __vault_server_tls_dirs + __vault_server_tls_to_write }}"
       register: __vault_server_tls_files
-      no_log: "{{ hide_secrets | default(true) }}"
+      no_log: "{{ hide_secrets }}"
 
     - name: Report the changed TLS files
       ansible.builtin.debug:
