@@ -15,7 +15,10 @@ vault_cluster_address: "https://{{ vault_node_fqdn }}:{{ vault_cluster_port }}"
 vault_connect_address: ""
 vault_node_ipv4: "{{ vault_node_fqdn | egi.secrets.ipv4_addresses }}"
 vault_node_ipv6: []
-vault_peer_addresses: "{{ vault_node_ipv4 + vault_node_ipv6 }}"
+# A host that only stores backups can be in another zone, and needs no DNS name.
+vault_peer_addresses: >-
+  {{ [ansible_host] if 'backup' in group_names and 'vault' not in group_names and ansible_host | default(vault_node_fqdn) != vault_node_fqdn
+     else vault_node_ipv4 + vault_node_ipv6 }}
 
 # Generic names.
 endpoint_address: "{{ vault_node_ipv4 | first }}"

@@ -71,6 +71,13 @@ def test_the_inventory_has_priority(copy: Path, file: str, content: object) -> N
     assert value(copy / "inventory", "vault_server_extra_ports") == [8200]
 
 
+def test_a_host_for_backups_needs_no_name(copy: Path) -> None:
+    (copy / "inventory/storage.yml").write_text("backup: {hosts: {storage: {ansible_host: 192.0.2.9}}}")
+
+    assert value(copy / "inventory", "vault_peer_addresses", "storage") == ["192.0.2.9"]
+    assert value(copy / "inventory", "vault_peer_addresses", vault_node_ipv4=["192.0.2.1"]) == ["192.0.2.1"]
+
+
 def test_hosts_can_have_full_names(copy: Path) -> None:
     (copy / "inventory/hosts.yml").write_text("vault: {hosts: {vault-lip.example.net: }}")
 

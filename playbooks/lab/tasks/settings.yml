@@ -27,3 +27,12 @@
   ansible.builtin.file:
     path: "{{ lab_state_dir }}/hosts"
     mode: "0644"
+
+# start-host creates them.
+- name: Update the copies of hosts whose own name is on loopback
+  ansible.builtin.shell:
+    cmd: sed -E 's/^[0-9.]+ ({{ item }}\.)/127.0.1.1 \1/' hosts > hosts-{{ item }}
+    chdir: "{{ lab_state_dir }}"
+  loop: "{{ groups['lab'] }}"
+  when: lab_hosts_file is changed and (lab_state_dir ~ '/hosts-' ~ item) is file
+  changed_when: true
