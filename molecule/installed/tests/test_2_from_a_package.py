@@ -42,6 +42,8 @@ def test_a_vm_gets_the_secret_of_a_vo_also_after_a_site_was_killed(lab: Lab) -> 
         return lab.ssh("vm", f"getent ahostsv4 {ALIAS}", check=False).partition(" ")[0]
 
     cloud_init.install(lab)
+    # podman writes this file at each start.
+    lab.ssh(cloud_init.VM, "echo 'f+ /etc/resolv.conf - - - - nameserver 127.0.0.1' > /etc/tmpfiles.d/resolver.conf")
     wait_for(lambda: address() == lab.addresses["vault-infn"], 120, "the alias to lead to the first candidate")
     ada = Account(lab, "vm")
     login = {"VAULT_TOKEN": ada.log_in_for_vo("ada", VO), "APPLICATION": cloud_init.APPLICATION}
