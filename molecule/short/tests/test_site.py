@@ -4,10 +4,10 @@ from __future__ import annotations
 
 import json
 
-import pytest
 from alerts import Alerts
 from checkin import Checkin
-from lab import Lab, Run, wait_for
+from lab import Lab, wait_for
+from upgrades import server_pids
 
 SETTINGS = "/etc/secrets-backup/settings.json"
 # Makes it this host's turn in each interval, for one run of the unit.
@@ -19,15 +19,14 @@ systemctl start secrets-backup
 cp -p /run/backup-settings.json {SETTINGS}"""
 
 
-@pytest.fixture(scope="module", autouse=True)
-def site(lab: Lab) -> Run:
-    """Adds what the tests before have not deployed: backups, metrics, and a new host with Prometheus."""
+def test_site_adds_backups_and_monitoring_and_restarts_no_server(lab: Lab) -> None:
+    """The tests before have deployed the rest. The tests below need this one."""
     lab.install("monitor")
-    return lab.play("site.yml", jwt=Checkin(lab).token("alice"))
+    before = server_pids(lab)
 
+    lab.play("site.yml", jwt=Checkin(lab).token("alice"))
 
-def test_no_node_is_changed_again(site: Run) -> None:
-    assert [each for each in site.changes if each.startswith(("vault_", "dns_server", "dyndns_server"))] == []
+    assert server_pids(lab) == before
 
 
 def test_each_node_takes_a_backup_that_another_verifies(lab: Lab) -> None:
