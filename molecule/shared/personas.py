@@ -14,6 +14,7 @@ from lab import PROJECT, Answer, Lab
 Request = tuple[str, str, Any, str]  # method, path, body, token
 
 NODE = "vault-infn"
+SENDER = "vault-iisas"  # not vault-infn, which reaches its own name from 127.0.0.1
 REDIRECT = f"https://{NODE}.lab.test:8200/ui/vault/auth/oidc/oidc/callback"
 
 
@@ -129,11 +130,11 @@ class Personas:
         """
         task = {"host": f"{self.lab.active()}.lab.test", "port": 8200, "ca": "/etc/openbao/tls/ca.crt", "chains": chains}
         place = "/run/try_requests.py"
-        self.lab.ssh(NODE, f"cat > {place}", stdin=(PROJECT / "molecule/shared/try_requests.py").read_text())
+        self.lab.ssh(SENDER, f"cat > {place}", stdin=(PROJECT / "molecule/shared/try_requests.py").read_text())
         try:
-            answers = json.loads(self.lab.ssh(NODE, f"python3 {place}", stdin=json.dumps(task)))
+            answers = json.loads(self.lab.ssh(SENDER, f"python3 {place}", stdin=json.dumps(task)))
         finally:
-            self.lab.ssh(NODE, f"rm {place}")
+            self.lab.ssh(SENDER, f"rm {place}")
         return [[Answer(status, body) for status, body in chain] for chain in answers]
 
 
