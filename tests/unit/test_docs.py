@@ -70,3 +70,42 @@ def test_the_command_for_the_redirect_uris_works() -> None:
     assert found
     done = subprocess.run(["bash", "-c", found[1]], cwd=ROOT, capture_output=True, text=True, check=False)
     assert "https://secrets.egi.eu/ui/vault/auth/oidc/oidc/callback" in done.stdout, done.stdout + done.stderr
+
+
+def test_the_list_of_playbooks_that_take_the_lock_is_complete() -> None:
+    section = (ROOT / "docs/runbooks/two-operators.md").read_text().partition("## Which playbooks take the lock")[2]
+    listed = {
+        name for cell in re.findall(r"^\| (`.*?) \|", section, flags=re.MULTILINE) for name in re.findall(r"`(.+?)`", cell)
+    }
+    files = [*ROOT.glob("playbooks/operate/*.yml"), *ROOT.glob("playbooks/deploy/*.yml")]
+    locking = {file.resolve() for file in files if "tasks_from: lock" in file.read_text()}
+
+    assert listed == {f"{file.parent.name}.{file.stem}".removeprefix("operate.") for file in locking}
+
+
+def test_every_alert_has_its_row() -> None:
+    alerts = set(re.findall(r"- alert: (\w+)", (ROOT / "files/alerts/secrets.yml").read_text())) - {
+        "SecretsSiteHeld"
+    }  # not sent
+
+    assert set(re.findall(r"`(Secrets\w+)`", (ROOT / "docs/monitoring.md").read_text())) == alerts
+
+
+def test_pages_and_anchors_in_messages_exist() -> None:
+    """Sphinx checks only the links between pages."""
+    command = [
+        "git",
+        "grep",
+        "-ohE",
+        r"(^|[ (\"])docs/[a-z/-]+\.md(#[a-z-]+)?",
+        "--",
+        "plugins",
+        "roles",
+        "playbooks",
+        "files",
+    ]
+    found = subprocess.run(command, cwd=ROOT, capture_output=True, text=True, check=True).stdout
+    for link in set(re.findall(r"docs/\S+", found)):
+        page, _, anchor = link.partition("#")
+        headings = re.findall(r"^#+ (.+)", (ROOT / page).read_text(), flags=re.MULTILINE)
+        assert not anchor or anchor in {re.sub(r"[^\w -]", "", each).lower().replace(" ", "-") for each in headings}, link
