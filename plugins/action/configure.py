@@ -2,20 +2,17 @@
 
 from __future__ import annotations
 
+from contextlib import AbstractContextManager
 from pathlib import Path
 from typing import Any
 
-from ansible_collections.egi.secrets.plugins.module_utils import arguments, bundle
+from ansible_collections.egi.secrets.plugins.module_utils import arguments, bundle, root_token
 from ansible_collections.egi.secrets.plugins.module_utils.api import Secret
 from ansible_collections.egi.secrets.plugins.module_utils.cluster import active_node
 from ansible_collections.egi.secrets.plugins.module_utils.errors import DeclarationError, ReconcileError
 from ansible_collections.egi.secrets.plugins.module_utils.reconcile import audit, declare, settings
 from ansible_collections.egi.secrets.plugins.module_utils.reconcile.apply import Result, Run
-from ansible_collections.egi.secrets.plugins.module_utils.reconcile.login import (
-    Credentials,
-    RootTokenRevokedError,
-    logged_in,
-)
+from ansible_collections.egi.secrets.plugins.module_utils.reconcile.login import Credentials, logged_in
 from ansible_collections.egi.secrets.plugins.module_utils.reconcile.plan import NO_CHANGES
 from ansible_collections.egi.secrets.plugins.module_utils.reconcile.report import diff_of, kept_objects, steps_of
 from ansible_collections.egi.secrets.plugins.module_utils.reconcile.server import Server
@@ -47,14 +44,14 @@ class ActionModule(Operation):
         leader, _ = active_node(arguments.connection(options))
         server = Server(leader.node, options["ca_file"], options["timeout"], options["concurrency"])
         try:
-            with server, logged_in(server, _credentials(options)) as name:
+            with server, _login(server, options) as name:
                 if options["access_only"]:  # the first root token: what it does must be in the audit log
                     audited = audit.enable(server, devices, check_mode=self.check_mode)
                 run = Run(server, declaration, Secret(options["jwt"]), access_only=options["access_only"])
                 result = run.run(check_mode=self.check_mode)
                 if not options["access_only"]:  # after the policy is written that allows it
                     audited = audit.enable(server, devices, check_mode=self.check_mode)
-        except RootTokenRevokedError as error:  # the operators' login exists, and the next step uses it
+        except root_token.RootTokenRevokedError as error:  # the operators' login exists, and the next step uses it
             result, name = Result(NO_CHANGES, changed=False, notes=[str(error)]), "nobody"
         return {
             "changed": result.changed or bool(audited.enabled),
@@ -80,8 +77,9 @@ def _drop_unknown_secrets(methods: list[dict[str, Any]]) -> list[str]:
     ]
 
 
-def _credentials(options: dict[str, Any]) -> Credentials:
-    """Return what to log in with: the first root token, the operator's token, or their access token."""
-    root = bundle.parse(options["bundle"], "that the nodes have") if options["bundle"] else None
+def _login(server: Server, options: dict[str, Any]) -> AbstractContextManager[str]:
+    """Log in with the first root token, the operator's token, or their access token."""
+    if options["bundle"]:
+        return root_token.logged_in(server, bundle.parse(options["bundle"], "that the nodes have"), options["gnupg_homes"])
     token = "" if options["prefer_access_token"] and options["jwt"] else options["token"]
-    return Credentials(Secret(token), Secret(options["jwt"]), options["login_role"], root, options["gnupg_homes"])
+    return logged_in(server, Credentials(Secret(token), Secret(options["jwt"]), options["login_role"]))

@@ -8,6 +8,7 @@ from __future__ import annotations
 
 from typing import Any
 
+from ansible_collections.egi.secrets.plugins.module_utils import arguments
 from ansible_collections.egi.secrets.plugins.module_utils.operate import root_shares
 from ansible_collections.egi.secrets.plugins.module_utils.products import product_named
 from ansible_collections.egi.secrets.plugins.plugin_utils.operation import Operation
@@ -34,4 +35,7 @@ class ActionModule(Operation):
             answer = self.run_on_host("egi.secrets.root_attempt", server | attempt, secret=bool(attempt["shares"]))
             return {name: answer[name] for name in _RETURNED if name in answer}
 
-        return root_shares.continue_attempt(options, run_on_node, check_mode=self.check_mode)
+        bundle = arguments.bundle(options, check_mode=self.check_mode)
+        return root_shares.continue_attempt(
+            options, bundle, arguments.operators(options), run_on_node, check_mode=self.check_mode
+        )

@@ -3,6 +3,8 @@
 from __future__ import annotations
 
 import datetime
+from collections.abc import Iterator
+from contextlib import contextmanager
 from dataclasses import dataclass, field
 from pathlib import Path
 
@@ -10,8 +12,13 @@ from . import bundle as bundles
 from .api import Api, Secret
 from .bundle import Bundle
 from .cluster import active_node
-from .errors import WRONG_BUNDLE, BundleError, CeremonyError
+from .errors import WRONG_BUNDLE, BundleError, CeremonyError, ReconcileError, RefusedError
 from .pgp import Keyrings
+from .reconcile.server import FORBIDDEN, Server
+
+
+class RootTokenRevokedError(ReconcileError):
+    """The server no longer accepts the first root token, although the bundle does not say that it was revoked."""
 
 
 @dataclass
@@ -53,6 +60,30 @@ def decrypt(bundle: Bundle, homes: list[str]) -> Secret:
             f"key. Ask {token.operator} to run this, or add the GnuPG home to vault_cluster_gnupg_homes."
         )
     return keyrings.decrypt(token.ciphertext, token.fingerprint, "the first root token")
+
+
+@contextmanager
+def logged_in(server: Server, bundle: Bundle, homes: list[str]) -> Iterator[str]:
+    """Use the first root token for the requests of `server`.
+
+    Yields:
+        The login that is used, for messages.
+
+    Raises:
+        RootTokenRevokedError: the token was revoked.
+        SecretsError: the token cannot be decrypted.
+    """
+    server.act_with(decrypt(bundle, homes))
+    try:
+        server.request("GET", "auth/token/lookup-self")
+    except RefusedError as error:
+        if error.status != FORBIDDEN:
+            raise
+        raise RootTokenRevokedError(
+            "The first root token is no longer valid, although the bundle does not say that it was revoked: the run that "
+            "revoked it was interrupted. The operators' own login is used."
+        ) from None
+    yield "the first root token"
 
 
 def revoke(apis: list[Api], bundle: Bundle, bundle_file: str, homes: list[str], *, check_mode: bool) -> RevokeResult:

@@ -22,6 +22,7 @@ from typing import Any
 
 import pytest
 
+from ansible_collections.egi.secrets.plugins.module_utils import arguments
 from ansible_collections.egi.secrets.plugins.module_utils.api import Secret
 from ansible_collections.egi.secrets.plugins.module_utils.errors import CeremonyError, SecretsError
 from ansible_collections.egi.secrets.plugins.module_utils.operate import root_record, root_shares, root_status
@@ -34,6 +35,11 @@ from tests.integration.servers import Authority, Cluster, Server
 from tests.pgp_homes import PgpHome
 
 ATTEMPT, UPDATE = OPENBAO.api["generate_root_attempt"], OPENBAO.api["generate_root_update"]
+
+
+def continue_attempt(given, run_on_node, *, check_mode):
+    bundle = arguments.bundle(given, check_mode=check_mode)
+    return root_shares.continue_attempt(given, bundle, arguments.operators(given), run_on_node, check_mode=check_mode)
 
 
 @dataclass
@@ -98,7 +104,7 @@ class Turns:
         told: dict[str, Any] = {}
         messages: list[str] = []
         for homes in ([], self.ceremony.homes(*names)):
-            told = root_shares.continue_attempt(
+            told = continue_attempt(
                 {
                     "operator": operator,
                     "operators": self.ceremony.operators,
@@ -637,7 +643,7 @@ def test_check_mode_uses_the_nodes_bundle_if_the_controller_has_none(turns: Turn
         "records": [],
         "now": time.time(),
     }
-    assert "has 0 of 2 shares" in root_shares.continue_attempt(given, turns.run_on_node, check_mode=True)["missing"]
+    assert "has 0 of 2 shares" in continue_attempt(given, turns.run_on_node, check_mode=True)["missing"]
 
 
 ENDPOINTS = [

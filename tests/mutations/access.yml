@@ -447,7 +447,7 @@
   test: tests/unit/module_utils/reconcile/test_login.py::test_logout_is_repeated_during_an_election
 - fault: site.yml, killed after it revoked the first root token, fails each time it is run again
   promise: docs/runbooks/stand-up.md, when it stops halfway
-  file: plugins/module_utils/reconcile/login.py
+  file: plugins/module_utils/root_token.py
   old: if error.status != FORBIDDEN
   new: if error.status
   test: tests/unit/module_utils/reconcile/test_login.py::test_revoked_first_root_token_has_its_own_error

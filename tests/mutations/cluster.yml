@@ -777,7 +777,7 @@
 
 - fault: After site.yml was killed while it revoked the first root token, it always fails.
   promise: docs/runbooks/stand-up.md, when it stops halfway
-  file: plugins/module_utils/reconcile/login.py
+  file: plugins/module_utils/root_token.py
   old: if error.status != FORBIDDEN
   new: if error.status
   test: tests/integration/test_ceremony.py::test_first_root_token_is_revoked_once

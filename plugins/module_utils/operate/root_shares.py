@@ -11,7 +11,6 @@ from collections.abc import Callable, Mapping, Sequence
 from dataclasses import replace
 from typing import Any
 
-from .. import arguments
 from ..bundle import Bundle, shares_of
 from ..errors import CeremonyError, PgpError
 from ..keys import Share
@@ -25,12 +24,19 @@ DISCARD = "egi.secrets.operate.discard_root"
 
 
 def continue_attempt(
-    given: Mapping[str, Any], run_on_node: Callable[[dict[str, Any]], dict[str, Any]], *, check_mode: bool
+    given: Mapping[str, Any],
+    bundle: Bundle,
+    operators: Sequence[Operator],
+    run_on_node: Callable[[dict[str, Any]], dict[str, Any]],
+    *,
+    check_mode: bool,
 ) -> dict[str, Any]:
     """Start or continue the operators' attempt, and submit the available shares.
 
     Args:
         given: options of the operation generate_root.
+        bundle: the cluster's unseal bundle.
+        operators: the operators in the inventory.
         run_on_node: runs the module root_attempt on the active node with more options, and returns its result.
         check_mode: decrypt and send nothing.
 
@@ -41,9 +47,8 @@ def continue_attempt(
         CeremonyError: refused.
         PgpError, BundleError: a step failed.
     """
-    bundle = arguments.bundle(given, check_mode=check_mode)
     operator, now = given["operator"], given["now"]
-    key = recipient_key(operator, arguments.operators(given), bundle)
+    key = recipient_key(operator, operators, bundle)
     previous = newest(given["records"])
     record = next_record(previous, Record(operator, key.fingerprint, bundle.bundle_id, since=now, written=now))
     messages = [unused_token_message(previous)] if previous is not None and previous.message and not record.message else []

@@ -13,10 +13,10 @@ from dataclasses import dataclass
 from ..api import Secret
 from ..errors import ReconcileError, RefusedError, SecretsError
 from .ledger import MOUNT
+from .login import OPERATORS_AUTH, log_in
 from .objects import DeclaredObject, Ident, api_path
 from .server import Server
 
-OPERATORS_AUTH = "jwt"  # path of the auth method that operators log in at
 OPERATORS_ROLES = ("operator", "configurator")  # the last one changes the configuration
 CANDIDATE_POLICY = ".candidate"
 CANDIDATE_AUTH = "_candidate"
@@ -134,20 +134,6 @@ class Candidate:
                     f"role {name} would not have the capability {'/'.join(sorted(missing))} on {path}, which the next run "
                     "needs."
                 )
-
-
-def log_in(server: Server, jwt: Secret, path: str, role: str) -> tuple[Secret, int]:
-    """Log in with an access token, and return the new token and its lifetime in seconds.
-
-    Raises:
-        RefusedError: the login was refused.
-        ReconcileError: the answer contains no token.
-    """
-    answer = server.request("POST", f"auth/{path}/login", {"jwt": jwt.reveal(), "role": role}) or {}
-    auth = answer.get("auth") or {}
-    if not auth.get("client_token"):
-        raise ReconcileError(f"{server.node.name} returned no token for the login at auth/{path}. Run this again.")
-    return Secret(str(auth["client_token"])), int(auth.get("lease_duration") or 0)
 
 
 def required_capabilities(declared: Sequence[DeclaredObject]) -> Iterator[tuple[str, set[str]]]:

@@ -1,25 +1,19 @@
-"""The login of a run: a token, an operator's access token, or the first root token."""
+"""The login of a run: a token, or an operator's access token."""
 
 from __future__ import annotations
 
 import time
-from collections.abc import Iterator, Sequence
+from collections.abc import Iterator
 from contextlib import contextmanager, suppress
 from dataclasses import dataclass
 
-from .. import root_token
 from ..api import Secret
-from ..bundle import Bundle
 from ..errors import ReconcileError, RefusedError, SecretsError, UnreachableError
 from ..raft import ELECTION
-from .candidate import OPERATORS_AUTH, log_in
-from .server import FORBIDDEN, SERVER_ERROR, Server
+from .server import SERVER_ERROR, Server
 
+OPERATORS_AUTH = "jwt"  # path of the auth method that operators log in at
 _PAUSE = 0.2
-
-
-class RootTokenRevokedError(ReconcileError):
-    """The server no longer accepts the first root token, although the bundle does not say that it was revoked."""
 
 
 @dataclass(frozen=True)
@@ -30,15 +24,11 @@ class Credentials:
         token: a token of the service, or empty.
         jwt: an operator's access token, or empty. Not used if there is a token.
         login_role: role for the access token.
-        bundle: the unseal bundle. If it is set, the first root token in it is used instead of the operator's login.
-        gnupg_homes: GnuPG homes to decrypt the root token with; "" is the operator's own.
     """
 
     token: Secret
     jwt: Secret
     login_role: str
-    bundle: Bundle | None = None
-    gnupg_homes: Sequence[str] = ()
 
 
 @contextmanager
@@ -49,15 +39,9 @@ def logged_in(server: Server, credentials: Credentials) -> Iterator[str]:
         The login that is used, for messages.
 
     Raises:
-        RootTokenRevokedError: the first root token was revoked.
         ReconcileError: there are no credentials, or the login was refused.
-        SecretsError: the root token cannot be decrypted.
     """
-    if credentials.bundle is not None:
-        server.act_with(root_token.decrypt(credentials.bundle, list(credentials.gnupg_homes)))
-        _require_valid_root_token(server)
-        yield "the first root token"
-    elif credentials.token.reveal():
+    if credentials.token.reveal():
         server.act_with(credentials.token)
         yield "the given token"
     elif credentials.jwt.reveal():
@@ -74,16 +58,18 @@ def logged_in(server: Server, credentials: Credentials) -> Iterator[str]:
         raise ReconcileError("No login found. Set OIDC_ACCESS_TOKEN or VAULT_TOKEN.")
 
 
-def _require_valid_root_token(server: Server) -> None:
-    try:
-        server.request("GET", "auth/token/lookup-self")
-    except RefusedError as error:
-        if error.status != FORBIDDEN:
-            raise
-        raise RootTokenRevokedError(
-            "The first root token is no longer valid, although the bundle does not say that it was revoked: the run that "
-            "revoked it was interrupted. The operators' own login is used."
-        ) from None
+def log_in(server: Server, jwt: Secret, path: str, role: str) -> tuple[Secret, int]:
+    """Log in with an access token, and return the new token and its lifetime in seconds.
+
+    Raises:
+        RefusedError: the login was refused.
+        ReconcileError: the answer contains no token.
+    """
+    answer = server.request("POST", f"auth/{path}/login", {"jwt": jwt.reveal(), "role": role}) or {}
+    auth = answer.get("auth") or {}
+    if not auth.get("client_token"):
+        raise ReconcileError(f"{server.node.name} returned no token for the login at auth/{path}. Run this again.")
+    return Secret(str(auth["client_token"])), int(auth.get("lease_duration") or 0)
 
 
 def _log_out(server: Server, token: Secret) -> None:

@@ -105,9 +105,8 @@ class RejectsAllTokens(Node):
 def test_revoked_first_root_token_has_its_own_error(monkeypatch: pytest.MonkeyPatch) -> None:
     """Otherwise a run that was killed after the revocation could never be repeated."""
     monkeypatch.setattr(root_token, "decrypt", lambda *_arguments: Secret("gone"))
-    first = login.Credentials(Secret(""), Secret(""), "configurator", cast("Bundle", "a bundle"))
     with (
-        pytest.raises(login.RootTokenRevokedError, match="no longer valid"),
-        login.logged_in(RejectsAllTokens([]).server, first),
+        pytest.raises(root_token.RootTokenRevokedError, match="no longer valid"),
+        root_token.logged_in(RejectsAllTokens([]).server, cast("Bundle", "a bundle"), []),
     ):
         pass
