@@ -2,21 +2,20 @@
 
 from __future__ import annotations
 
-import sys
 from concurrent.futures import ThreadPoolExecutor
-from pathlib import Path
 from typing import Any
 
 from ansible_collections.egi.secrets.plugins.module_utils import identity, members, ports
 from ansible_collections.egi.secrets.plugins.module_utils.operate import drain, rolling
 from ansible_collections.egi.secrets.plugins.module_utils.products import product_named
+from ansible_collections.egi.secrets.plugins.module_utils.programs.endpoint_failover.decide import place_of
+from ansible_collections.egi.secrets.plugins.module_utils.programs.endpoint_failover.dns_lookup import lookup
+from ansible_collections.egi.secrets.plugins.module_utils.programs.endpoint_failover.errors import SettingsError
+from ansible_collections.egi.secrets.plugins.module_utils.programs.endpoint_failover.settings import parse
 from ansible_collections.egi.secrets.plugins.module_utils.reconcile import settings
 from ansible_collections.egi.secrets.plugins.plugin_utils import tls_rotation
 from ansible_collections.egi.secrets.plugins.plugin_utils.operation import Operation
 from ansible_collections.egi.secrets.plugins.plugin_utils.rolling_nodes import rolling_nodes
-
-# The program that runs on the nodes also validates its settings here.
-_CHECKER = Path(__file__).resolve().parents[2] / "roles/endpoint_failover/files"
 
 
 class ActionModule(Operation):
@@ -94,13 +93,6 @@ class ActionModule(Operation):
 
 def _checker(content: dict[str, Any]) -> list[str]:
     """Return what is wrong with the settings of a checker, as sentences."""
-    sys.dont_write_bytecode = True  # nothing is written into the installed collection
-    if str(_CHECKER) not in sys.path:
-        sys.path.append(str(_CHECKER))
-        sys.dont_write_bytecode = True  # into the installed collection
-    from endpoint_failover.errors import SettingsError  # noqa: PLC0415 - needs the path above
-    from endpoint_failover.settings import parse  # noqa: PLC0415
-
     try:
         parse(content)
     except SettingsError as error:
@@ -112,10 +104,6 @@ def _records(content: dict[str, Any]) -> list[str]:
     """Return the same, or else the names that are CNAMEs. A DNS server that does not answer the controller is no problem."""
     if problems := _checker(content):
         return problems
-    from endpoint_failover.decide import place_of  # noqa: PLC0415 - needs the path that _checker adds
-    from endpoint_failover.dns_lookup import lookup  # noqa: PLC0415
-    from endpoint_failover.settings import parse  # noqa: PLC0415
-
     checker = parse(content)
     with ThreadPoolExecutor() as pool:
         asked = {

@@ -14,7 +14,7 @@ def package_files(package: str, directory: str) -> list[dict[str, str]]:
     """Return the files of a Python package, for the module host_files.
 
     Args:
-        package: its directory in this collection, such as "plugins/module_utils/backup".
+        package: its directory in this collection, such as "plugins/module_utils/programs/backup".
         directory: its directory on the host.
     """
     return [

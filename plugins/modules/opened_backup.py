@@ -7,8 +7,8 @@ from __future__ import annotations
 
 from ansible.module_utils.basic import AnsibleModule
 
-from ansible_collections.egi.secrets.plugins.module_utils.backup import opened
-from ansible_collections.egi.secrets.plugins.module_utils.backup.errors import BackupError
+from ansible_collections.egi.secrets.plugins.module_utils.programs.backup import opened
+from ansible_collections.egi.secrets.plugins.module_utils.programs.backup.errors import BackupError
 
 DOCUMENTATION = r"""
 module: opened_backup

@@ -16,7 +16,7 @@ import pytest
 
 from tests.integration.plugins import REPOSITORY
 from tests.integration.servers import Authority
-from tests.unit.endpoint_failover import servers
+from tests.unit.module_utils.programs.endpoint_failover import servers
 
 NAMES = [{"name": "a.test"}, {"name": "b.test", "alias_of": "a.test", "port": 443}]
 DYNDNS = {"endpoint_failover_dyndns_url": "https://dyndns.test/nic/update", "endpoint_secrets": {"a.test": "secret"}}

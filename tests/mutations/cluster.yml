@@ -1051,7 +1051,7 @@
 
 - fault: An incomplete snapshot is accepted.
   promise: docs/runbooks/upgrade-cluster.md, what it does
-  file: plugins/module_utils/backup/snapshots.py
+  file: plugins/module_utils/programs/backup/snapshots.py
   old: or any(sums.get(name) != digest
   new: or any(name not in sums and not digest
   test: tests/unit/module_utils/test_snapshot.py::test_an_incomplete_snapshot_is_refused
@@ -1090,14 +1090,14 @@
 
 - fault: A killed run leaves a temporary server, which may be unsealed.
   promise: An interrupted test of a snapshot leaves no server running
-  file: plugins/module_utils/backup/trial.py
+  file: plugins/module_utils/programs/backup/trial.py
   old: _LIBC.prctl(_PR_SET_PDEATHSIG, signal.SIGKILL)
   new: _LIBC.prctl(_PR_SET_PDEATHSIG, 0)
   test: tests/integration/test_rolling.py::test_a_killed_run_leaves_no_server_and_the_next_run_cleans_up
 
 - fault: Each test of a snapshot leaves a copy of the cluster's data in /tmp of the controller.
   promise: A test of a snapshot leaves no data in /tmp
-  file: plugins/module_utils/backup/trial.py
+  file: plugins/module_utils/programs/backup/trial.py
   old: '"TMPDIR": str(self.directory)'
   new: '"LANG": "C"'
   test: tests/integration/test_rolling.py::test_a_snapshot_is_restored_and_unsealed_as_a_test
@@ -1368,17 +1368,17 @@
 
 - fault: A host can overwrite the backups that it sent.
   promise: docs/backup.md, a stolen member cannot change backups
-  file: plugins/module_utils/backup/receive.py
+  file: plugins/module_utils/programs/backup/receive.py
   old: "os.link(partial, settings.storage / name)  # fails where the name exists"
   new: Path(partial).replace(settings.storage / name)
-  test: tests/integration/test_backup.py::test_a_backup_of_the_same_second_is_not_replaced
+  test: tests/integration/programs/test_backup.py::test_a_backup_of_the_same_second_is_not_replaced
 
 - fault: A stolen host pushes out the backups of other hosts with its own.
   promise: docs/backup.md, a stolen member cannot remove backups
-  file: plugins/module_utils/backup/storage.py
+  file: plugins/module_utils/programs/backup/storage.py
   old: newest.setdefault(time, {}).setdefault(each.sender, each.name)
   new: newest.setdefault(time, {}).setdefault("", each.name)
-  test: tests/integration/test_backup.py::test_a_sender_cannot_remove_or_block_the_backups_of_others
+  test: tests/integration/programs/test_backup.py::test_a_sender_cannot_remove_or_block_the_backups_of_others
 
 - fault: A backup with keys of a stranger is restored, who then knows the keys of the service.
   promise: docs/runbooks/restore-cluster.md, the keys in the backup are compared
@@ -1389,31 +1389,31 @@
 
 - fault: An old snapshot counts as a new backup.
   promise: docs/backup.md, an old snapshot is refused
-  file: plugins/module_utils/backup/verify.py
+  file: plugins/module_utils/programs/backup/verify.py
   old: "if backup.index < newest:"
   new: "if backup.index < 0:"
-  test: tests/integration/test_backup.py::test_a_cut_an_altered_and_an_old_backup_are_found
+  test: tests/integration/programs/test_backup.py::test_a_cut_an_altered_and_an_old_backup_are_found
 
 - fault: After a restore, revoked tokens are valid again.
   promise: docs/runbooks/restore-cluster.md, all tokens become invalid
   file: plugins/action/open_backup.py
   old: dropped = (*snapshots.AUDIT, *snapshots.TOKENS)
   new: dropped = snapshots.AUDIT
-  test: tests/integration/test_backup.py::test_a_backup_is_restored_to_a_bare_server
+  test: tests/integration/programs/test_backup.py::test_a_backup_is_restored_to_a_bare_server
 
 - fault: A rehearsal decrypts the secrets of all users on a node.
   promise: docs/runbooks/rehearse-restore.md, without users' secrets
-  file: plugins/module_utils/backup/opened.py
+  file: plugins/module_utils/programs/backup/opened.py
   old: return bool(own and own.match(path))
   new: return not own or bool(own.match(path))
-  test: tests/integration/test_backup.py::test_an_opened_backup_has_no_tokens_and_one_folder_at_most
+  test: tests/integration/programs/test_backup.py::test_an_opened_backup_has_no_tokens_and_one_folder_at_most
 
 - fault: Newer secrets are overwritten with those of a backup.
   promise: docs/runbooks/restore-secrets.md, secrets that exist are not changed
-  file: plugins/module_utils/backup/cluster.py
+  file: plugins/module_utils/programs/backup/cluster.py
   old: missing = [path for path in secrets if path not in existing]
   new: missing = list(secrets)
-  test: tests/integration/test_backup.py::test_lost_secrets_of_one_folder_are_written_back
+  test: tests/integration/programs/test_backup.py::test_lost_secrets_of_one_folder_are_written_back
 
 - fault: A folder with a wildcard gives the login rights on other users' secrets.
   promise: docs/runbooks/restore-secrets.md, the login is for this folder
@@ -1438,24 +1438,24 @@
 
 - fault: A backup that could not be copied is never tried again.
   promise: docs/backup.md
-  file: plugins/module_utils/backup/copies.py
+  file: plugins/module_utils/programs/backup/copies.py
   old: "copied_to=\"\" if problem else settings.copy_to"
   new: "copied_to=settings.copy_to"
-  test: tests/integration/test_backup.py::test_verified_backups_are_copied_once_and_can_be_opened
+  test: tests/integration/programs/test_backup.py::test_verified_backups_are_copied_once_and_can_be_opened
 
 - fault: Root on a node alters a rotated audit file, and replaces its digest on the other hosts.
   promise: docs/audit.md, altered and missing files
-  file: plugins/module_utils/backup/audit.py
+  file: plugins/module_utils/programs/backup/audit.py
   old: 'first = {name: digest for name, digest in sent.items() if digest} | json_files.read(path).get("first", {})'
   new: 'first = json_files.read(path).get("first", {}) | {name: digest for name, digest in sent.items() if digest}'
-  test: tests/integration/test_backup.py::test_altered_and_removed_audit_files_are_found
+  test: tests/integration/programs/test_backup.py::test_altered_and_removed_audit_files_are_found
 
 - fault: Nobody is told that an audit file was removed too early.
   promise: docs/audit.md, altered and missing files
-  file: plugins/module_utils/backup/audit.py
+  file: plugins/module_utils/programs/backup/audit.py
   old: _age(name) < kept - 1
   new: _age(name) > kept
-  test: tests/integration/test_backup.py::test_altered_and_removed_audit_files_are_found
+  test: tests/integration/programs/test_backup.py::test_altered_and_removed_audit_files_are_found
 
 - fault: A host that needs a reboot is not rebooted.
   promise: docs/runbooks/update-hosts.md, when to use it

@@ -2,412 +2,412 @@
 # --- When a site counts as down
 - fault: A site counts as down after one failed check.
   promise: docs/failover.md, Up and down
-  file: roles/endpoint_failover/files/endpoint_failover/decide.py
+  file: plugins/module_utils/programs/endpoint_failover/decide.py
   old: if history.fails >= rules.fall
   new: if history.fails
-  test: tests/unit/endpoint_failover/test_decide.py::test_a_site_is_down_after_fall_failures_while_another_serves
+  test: tests/unit/module_utils/programs/endpoint_failover/test_decide.py::test_a_site_is_down_after_fall_failures_while_another_serves
 - fault: A site that was down gets a name after its first good check.
   promise: docs/failover.md, Up and down
-  file: roles/endpoint_failover/files/endpoint_failover/decide.py
+  file: plugins/module_utils/programs/endpoint_failover/decide.py
   old: if oks >= rules.rise
   new: if oks
-  test: tests/unit/endpoint_failover/test_decide.py::test_a_site_that_was_down_is_up_only_after_rise_successes
+  test: tests/unit/module_utils/programs/endpoint_failover/test_decide.py::test_a_site_that_was_down_is_up_only_after_rise_successes
 - fault: An election of the cluster counts as a failure of every site.
   promise: docs/failover.md, Up and down
-  file: roles/endpoint_failover/files/endpoint_failover/decide.py
+  file: plugins/module_utils/programs/endpoint_failover/decide.py
   old: "elif any_serves:"
   new: "elif True:"
-  test: tests/unit/endpoint_failover/test_decide.py::test_failed_writes_at_all_sites_are_not_counted
+  test: tests/unit/module_utils/programs/endpoint_failover/test_decide.py::test_failed_writes_at_all_sites_are_not_counted
 - fault: A checker that stood still sends an update for what it saw before.
   promise: docs/failover.md, Up and down
-  file: roles/endpoint_failover/files/endpoint_failover/cycle.py
+  file: plugins/module_utils/programs/endpoint_failover/cycle.py
   old: return began is None or self.clock() - began > self.settings.rules.view_ttl
   new: return False
-  test: tests/unit/endpoint_failover/test_cycle.py::test_the_last_checker_sends_nothing_after_it_was_frozen
+  test: tests/unit/module_utils/programs/endpoint_failover/test_cycle.py::test_the_last_checker_sends_nothing_after_it_was_frozen
 - fault: A checker that was away goes on counting where it stopped.
   promise: docs/failover.md, Up and down
-  file: roles/endpoint_failover/files/endpoint_failover/cycle.py
+  file: plugins/module_utils/programs/endpoint_failover/cycle.py
   old: if not 0 <= pause <= rules.view_ttl
   new: if False
-  test: tests/unit/endpoint_failover/test_cycle.py::test_after_a_pause_the_checker_starts_to_count_again
+  test: tests/unit/module_utils/programs/endpoint_failover/test_cycle.py::test_after_a_pause_the_checker_starts_to_count_again
 - fault: A standby that lost its leader counts as serving, because it answers health checks.
   promise: docs/failover.md, Serving
-  file: roles/endpoint_failover/files/endpoint_failover/probe.py
+  file: plugins/module_utils/programs/endpoint_failover/probe.py
   old: return connection.request(write.method, write.path, write.headers, write.body)
   new: return connection.request("GET", "/v1/sys/health", {})
-  test: tests/unit/endpoint_failover/test_probe.py::test_a_site_serves_if_the_write_is_committed
+  test: tests/unit/module_utils/programs/endpoint_failover/test_probe.py::test_a_site_serves_if_the_write_is_committed
 - fault: A site with a certificate for another name counts as serving.
   promise: docs/failover.md, Serving
-  file: roles/endpoint_failover/files/endpoint_failover/https.py
+  file: plugins/module_utils/programs/endpoint_failover/https.py
   old: context.minimum_version = ssl.TLSVersion.TLSv1_2
   new: context.check_hostname = False
-  test: tests/unit/endpoint_failover/test_https.py::test_a_certificate_for_another_name_is_refused
+  test: tests/unit/module_utils/programs/endpoint_failover/test_https.py::test_a_certificate_for_another_name_is_refused
 - fault: A site that serves one generic name counts as serving the other, whose certificate is wrong.
   promise: docs/failover.md, Serving
-  file: roles/endpoint_failover/files/endpoint_failover/probe.py
+  file: plugins/module_utils/programs/endpoint_failover/probe.py
   old: if isinstance(answer, UnreachableError) and (answer.stage != "answer" or verdict.serves)
   new: if False
-  test: tests/unit/endpoint_failover/test_probe.py::test_one_write_is_enough_but_each_name_needs_its_certificate
+  test: tests/unit/module_utils/programs/endpoint_failover/test_probe.py::test_one_write_is_enough_but_each_name_needs_its_certificate
 - fault: A checker that the cluster refuses (403) takes all sites for down.
   promise: docs/failover.md, Serving
-  file: roles/endpoint_failover/files/endpoint_failover/model.py
+  file: plugins/module_utils/programs/endpoint_failover/model.py
   old: return self.kind in (ProbeStatus.OK, ProbeStatus.FORBIDDEN)
   new: return self.kind is ProbeStatus.OK
-  test: tests/unit/endpoint_failover/test_decide.py::test_http_403_in_time_counts_as_a_success
+  test: tests/unit/module_utils/programs/endpoint_failover/test_decide.py::test_http_403_in_time_counts_as_a_success
 - fault: A server that answers one byte at a time holds up the check of all sites.
   promise: docs/failover.md, Settings (timeout)
-  file: roles/endpoint_failover/files/endpoint_failover/https.py
+  file: plugins/module_utils/programs/endpoint_failover/https.py
   old: self._deadline = time.monotonic() + timeout
   new: self._deadline = time.monotonic() + 15 * timeout
-  test: tests/unit/endpoint_failover/test_probe.py::test_a_response_that_is_too_slow_is_a_site_fault
+  test: tests/unit/module_utils/programs/endpoint_failover/test_probe.py::test_a_response_that_is_too_slow_is_a_site_fault
 
 # --- Who decides
 - fault: One checker that cannot reach a site moves its names, although the other sites see it serve.
   promise: docs/failover.md, Reports
-  file: roles/endpoint_failover/files/endpoint_failover/decide.py
+  file: plugins/module_utils/programs/endpoint_failover/decide.py
   old: return 2 * votes > counted
   new: return votes > 0
-  test: tests/unit/endpoint_failover/test_cycle.py::test_without_the_others_agreement_nothing_is_moved
+  test: tests/unit/module_utils/programs/endpoint_failover/test_cycle.py::test_without_the_others_agreement_nothing_is_moved
 - fault: With two checkers dead, the third does not move a name off a site that is down.
   promise: docs/failover.md, Reports
-  file: roles/endpoint_failover/files/endpoint_failover/decide.py
+  file: plugins/module_utils/programs/endpoint_failover/decide.py
   old: if is_stale(watched, s.rules, s.now)
   new: if False
-  test: tests/unit/endpoint_failover/test_decide.py::test_a_site_is_down_if_a_majority_of_active_checkers_reports_it
+  test: tests/unit/module_utils/programs/endpoint_failover/test_decide.py::test_a_site_is_down_if_a_majority_of_active_checkers_reports_it
 - fault: A checker that has just started decides alone, before it has heard the others.
   promise: docs/failover.md, Reports
-  file: roles/endpoint_failover/files/endpoint_failover/decide.py
+  file: plugins/module_utils/programs/endpoint_failover/decide.py
   old: if is_stale(watched, s.rules, s.now)
   new: if not is_fresh(watched, s.rules, s.now)
-  test: tests/unit/endpoint_failover/test_decide.py::test_a_site_is_down_if_a_majority_of_active_checkers_reports_it
+  test: tests/unit/module_utils/programs/endpoint_failover/test_decide.py::test_a_site_is_down_if_a_majority_of_active_checkers_reports_it
 - fault: Two checkers get the lease of a name at the same time, and move it to two sites.
   promise: docs/failover.md, The lease
-  file: roles/endpoint_failover/files/endpoint_failover/cluster.py
+  file: plugins/module_utils/programs/endpoint_failover/cluster.py
   old: '{"options": {"cas": cas}'
   new: '{"options": {}'
-  test: tests/integration/test_endpoint_failover.py::test_only_one_of_two_checkers_gets_the_lease
+  test: tests/integration/programs/test_endpoint_failover.py::test_only_one_of_two_checkers_gets_the_lease
 - fault: A checker moves a name that another one is moving.
   promise: docs/failover.md, The lease
-  file: roles/endpoint_failover/files/endpoint_failover/decide.py
+  file: plugins/module_utils/programs/endpoint_failover/decide.py
   old: and value.phase is Phase.MOVING
   new: and False
-  test: tests/unit/endpoint_failover/test_decide.py::test_the_lease_of_another_checker_is_respected
+  test: tests/unit/module_utils/programs/endpoint_failover/test_decide.py::test_the_lease_of_another_checker_is_respected
 - fault: A checker that dies during a move keeps the others from moving that name for good.
   promise: docs/failover.md, The lease
-  file: roles/endpoint_failover/files/endpoint_failover/decide.py
+  file: plugins/module_utils/programs/endpoint_failover/decide.py
   old: and s.now - lease.seen_since < s.rules.lease_time
   new: ''
-  test: tests/unit/endpoint_failover/test_decide.py::test_a_lease_that_is_free_is_taken
+  test: tests/unit/module_utils/programs/endpoint_failover/test_decide.py::test_a_lease_that_is_free_is_taken
 - fault: A slow checker sends its update when another may have the lease already.
   promise: docs/failover.md, The lease
-  file: roles/endpoint_failover/files/endpoint_failover/decide.py
+  file: plugins/module_utils/programs/endpoint_failover/decide.py
   old: if has_lease and in_time
   new: if has_lease
-  test: tests/unit/endpoint_failover/test_decide.py::test_a_lease_that_expires_soon_is_taken_again_before_an_update
+  test: tests/unit/module_utils/programs/endpoint_failover/test_decide.py::test_a_lease_that_expires_soon_is_taken_again_before_an_update
 - fault: A name is moved to a site that stopped committing writes a moment ago.
   promise: docs/failover.md, The lease
-  file: roles/endpoint_failover/files/endpoint_failover/cycle.py
+  file: plugins/module_utils/programs/endpoint_failover/cycle.py
   old: decision.cas, decision.target)
   new: decision.cas, self._usable_sites()[0])
-  test: tests/unit/endpoint_failover/test_cycle.py::test_the_lease_is_written_through_the_target
+  test: tests/unit/module_utils/programs/endpoint_failover/test_cycle.py::test_the_lease_is_written_through_the_target
 - fault: A name is moved to a site that an operator held while the lease was taken.
   promise: docs/failover.md, The lease
-  file: roles/endpoint_failover/files/endpoint_failover/cycle.py
+  file: plugins/module_utils/programs/endpoint_failover/cycle.py
   old: "self._cluster_read = False\n        yield from self._read_cluster()\n        return self._cluster_read"
   new: return True
-  test: tests/unit/endpoint_failover/test_cycle.py::test_nothing_is_sent_when_the_target_is_held_meanwhile
+  test: tests/unit/module_utils/programs/endpoint_failover/test_cycle.py::test_nothing_is_sent_when_the_target_is_held_meanwhile
 
 # --- Whether and where a name moves
 - fault: A name goes back to its first candidate by itself.
   promise: docs/failover.md, When a name moves
-  file: roles/endpoint_failover/files/endpoint_failover/decide.py
+  file: plugins/module_utils/programs/endpoint_failover/decide.py
   old: return fault if fault[0] else _requested_move(s)
   new: return fault if fault[0] else _requested_move(replace(s, requested_site=s.name.candidates[0]))
-  test: tests/unit/endpoint_failover/test_decide.py::test_a_name_stays_at_a_site_without_problems
+  test: tests/unit/module_utils/programs/endpoint_failover/test_decide.py::test_a_name_stays_at_a_site_without_problems
 - fault: A name is not moved to the first candidate in the inventory's order.
   promise: docs/failover.md, The new site
-  file: roles/endpoint_failover/files/endpoint_failover/decide.py
+  file: plugins/module_utils/programs/endpoint_failover/decide.py
   old: return min(able,
   new: return min(reversed(able),
-  test: tests/unit/endpoint_failover/test_decide.py::test_the_target_is_the_first_candidate_that_serves
+  test: tests/unit/module_utils/programs/endpoint_failover/test_decide.py::test_the_target_is_the_first_candidate_that_serves
 - fault: A name is moved to a held site.
   promise: docs/failover.md, The new site
-  file: roles/endpoint_failover/files/endpoint_failover/decide.py
+  file: plugins/module_utils/programs/endpoint_failover/decide.py
   old: and not is_held(site, s.holds, s.cluster_now)
   new: ''
-  test: tests/unit/endpoint_failover/test_decide.py::test_a_target_serves_now_and_is_not_held
+  test: tests/unit/module_utils/programs/endpoint_failover/test_decide.py::test_a_target_serves_now_and_is_not_held
 - fault: A name stays at a site that an operator holds.
   promise: docs/runbooks/drain-site.md, What it does
-  file: roles/endpoint_failover/files/endpoint_failover/decide.py
+  file: plugins/module_utils/programs/endpoint_failover/decide.py
   old: if is_held(place, s.holds, s.cluster_now)
   new: if False
-  test: tests/unit/endpoint_failover/test_cycle.py::test_a_hold_moves_a_name_away_once_it_is_read
+  test: tests/unit/module_utils/programs/endpoint_failover/test_cycle.py::test_a_hold_moves_a_name_away_once_it_is_read
 - fault: A hold with an end never ends.
   promise: docs/runbooks/drain-site.md, You need
-  file: roles/endpoint_failover/files/endpoint_failover/decide.py
+  file: plugins/module_utils/programs/endpoint_failover/decide.py
   old: hold.until > cluster_now
   new: hold.until > 0
-  test: tests/unit/endpoint_failover/test_decide.py::test_a_hold_lasts_until_its_end_or_its_release
+  test: tests/unit/module_utils/programs/endpoint_failover/test_decide.py::test_a_hold_lasts_until_its_end_or_its_release
 - fault: A checker that cannot read the holds forgets them.
   promise: docs/failover.md, Holds
-  file: roles/endpoint_failover/files/endpoint_failover/cluster.py
+  file: plugins/module_utils/programs/endpoint_failover/cluster.py
   old: "answer = self._request(site, \"LIST\", path)\n        if answer.status not in (*OK, 404)"
   new: "answer = self._request(site, \"LIST\", path)\n        if False"
-  test: tests/unit/endpoint_failover/test_cluster.py::test_an_unreadable_list_of_holds_is_not_an_empty_one
+  test: tests/unit/module_utils/programs/endpoint_failover/test_cluster.py::test_an_unreadable_list_of_holds_is_not_an_empty_one
 - fault: A reboot makes a checker forget the holds.
   promise: docs/failover.md, Holds
-  file: roles/endpoint_failover/files/endpoint_failover/state.py
+  file: plugins/module_utils/programs/endpoint_failover/state.py
   old: return Memory(holds=memory.holds), {}
   new: return Memory(), {}
-  test: tests/unit/endpoint_failover/test_state.py::test_after_a_reboot_only_holds_are_kept
+  test: tests/unit/module_utils/programs/endpoint_failover/test_state.py::test_after_a_reboot_only_holds_are_kept
 - fault: A name without an address record gets none.
   promise: docs/failover.md, When a name moves
-  file: roles/endpoint_failover/files/endpoint_failover/decide.py
+  file: plugins/module_utils/programs/endpoint_failover/decide.py
   old: return "no record", "it has no address record"
   new: return "", ""
-  test: tests/unit/endpoint_failover/test_decide.py::test_each_reason_moves_the_name_once_it_has_lasted
+  test: tests/unit/module_utils/programs/endpoint_failover/test_decide.py::test_each_reason_moves_the_name_once_it_has_lasted
 - fault: A name stays at an address that belongs to no site.
   promise: docs/failover.md, When a name moves
-  file: roles/endpoint_failover/files/endpoint_failover/decide.py
+  file: plugins/module_utils/programs/endpoint_failover/decide.py
   old: return "foreign", f"{place} is not the address of a site"
   new: return "", ""
-  test: tests/unit/endpoint_failover/test_decide.py::test_each_reason_moves_the_name_once_it_has_lasted
+  test: tests/unit/module_utils/programs/endpoint_failover/test_decide.py::test_each_reason_moves_the_name_once_it_has_lasted
 - fault: One odd answer of a DNS server moves a name.
   promise: docs/failover.md, When a name moves
-  file: roles/endpoint_failover/files/endpoint_failover/decide.py
+  file: plugins/module_utils/programs/endpoint_failover/decide.py
   old: return (s.rules.fall - 1) * s.rules.retry
   new: return 0.0
-  test: tests/unit/endpoint_failover/test_decide.py::test_a_reason_must_have_lasted_before_the_name_moves
+  test: tests/unit/module_utils/programs/endpoint_failover/test_decide.py::test_a_reason_must_have_lasted_before_the_name_moves
 - fault: A secondary that is behind the primary causes an update that changes nothing.
   promise: docs/failover.md, When a name moves
-  file: roles/endpoint_failover/files/endpoint_failover/decide.py
+  file: plugins/module_utils/programs/endpoint_failover/decide.py
   old: (s.place.primary is not None and not faults[s.place.primary][0])
   new: 'False'
-  test: tests/unit/endpoint_failover/test_decide.py::test_no_update_is_sent_if_only_the_secondary_is_wrong
+  test: tests/unit/module_utils/programs/endpoint_failover/test_decide.py::test_no_update_is_sent_if_only_the_secondary_is_wrong
 - fault: One silent DNS server keeps a name at a site that is down.
   promise: docs/failover.md, DNS
-  file: roles/endpoint_failover/files/endpoint_failover/model.py
+  file: plugins/module_utils/programs/endpoint_failover/model.py
   old: if len(set(self.places)) == 1
   new: if len(set(self.places)) == 1 and not self.silent
-  test: tests/unit/endpoint_failover/test_decide.py::test_a_dns_server_that_does_not_answer_raises_an_alarm_and_does_not_stop_a_move
+  test: tests/unit/module_utils/programs/endpoint_failover/test_decide.py::test_a_dns_server_that_does_not_answer_raises_an_alarm_and_does_not_stop_a_move
 - fault: A resolver's cached answer is taken for the DNS server's own.
   promise: docs/failover.md, DNS
-  file: roles/endpoint_failover/files/endpoint_failover/dns_lookup.py
+  file: plugins/module_utils/programs/endpoint_failover/dns_lookup.py
   old: not answer.flags & dns.flags.AA
   new: 'False'
-  test: tests/unit/endpoint_failover/test_dns_lookup.py::test_an_answer_without_authority_is_an_error
+  test: tests/unit/module_utils/programs/endpoint_failover/test_dns_lookup.py::test_an_answer_without_authority_is_an_error
 
 # --- Updates and the DynDNS server
 - fault: An update is sent while the primary DNS server is silent, and locks the domain for two minutes.
   promise: docs/dns.md, Behaviour of nsupdate.info
-  file: roles/endpoint_failover/files/endpoint_failover/decide.py
+  file: plugins/module_utils/programs/endpoint_failover/decide.py
   old: if s.name.primary in s.place.silent
   new: if False
-  test: tests/unit/endpoint_failover/test_decide.py::test_an_obstacle_delays_an_update_and_raises_an_alarm
+  test: tests/unit/module_utils/programs/endpoint_failover/test_decide.py::test_an_obstacle_delays_an_update_and_raises_an_alarm
 - fault: A primary that only this checker cannot reach stops moves for good.
   promise: docs/failover.md, DNS
-  file: roles/endpoint_failover/files/endpoint_failover/decide.py
+  file: plugins/module_utils/programs/endpoint_failover/decide.py
   old: PRIMARY_WAIT = 120.0
   new: PRIMARY_WAIT = 1e9
-  test: tests/unit/endpoint_failover/test_cycle.py::test_a_silent_primary_delays_an_update_by_two_minutes
+  test: tests/unit/module_utils/programs/endpoint_failover/test_cycle.py::test_a_silent_primary_delays_an_update_by_two_minutes
 - fault: After dnserr, updates are sent while the domain is still locked.
   promise: docs/failover.md, Answers of the DynDNS server
-  file: roles/endpoint_failover/files/endpoint_failover/decide.py
+  file: plugins/module_utils/programs/endpoint_failover/decide.py
   old: LOCK_WAIT = 125.0
   new: LOCK_WAIT = 5.0
-  test: tests/unit/endpoint_failover/test_cycle.py::test_the_pause_after_an_update_depends_on_the_answer
+  test: tests/unit/module_utils/programs/endpoint_failover/test_cycle.py::test_the_pause_after_an_update_depends_on_the_answer
 - fault: After dnserr for one name, another name of the locked domain is updated.
   promise: docs/failover.md, Answers of the DynDNS server
-  file: roles/endpoint_failover/files/endpoint_failover/cycle.py
+  file: plugins/module_utils/programs/endpoint_failover/cycle.py
   old: (other.dyndns.url, other.servers) == (name.dyndns.url, name.servers)
   new: 'False'
-  test: tests/unit/endpoint_failover/test_cycle.py::test_a_lock_applies_to_all_names_of_the_domain
+  test: tests/unit/module_utils/programs/endpoint_failover/test_cycle.py::test_a_lock_applies_to_all_names_of_the_domain
 - fault: After dnserr at one checker, another checker sends an update to the locked domain.
   promise: docs/failover.md, Answers of the DynDNS server
-  file: roles/endpoint_failover/files/endpoint_failover/decide.py
+  file: plugins/module_utils/programs/endpoint_failover/decide.py
   old: lease.value.lock > s.now - lease.seen_since
   new: 'False'
-  test: tests/unit/endpoint_failover/test_decide.py::test_an_obstacle_delays_an_update_and_raises_an_alarm
+  test: tests/unit/module_utils/programs/endpoint_failover/test_decide.py::test_an_obstacle_delays_an_update_and_raises_an_alarm
 - fault: A wrong host secret is sent again within seconds.
   promise: docs/failover.md, Answers of the DynDNS server
-  file: roles/endpoint_failover/files/endpoint_failover/decide.py
+  file: plugins/module_utils/programs/endpoint_failover/decide.py
   old: REFUSED_WAIT = 900.0
   new: REFUSED_WAIT = 5.0
-  test: tests/unit/endpoint_failover/test_cycle.py::test_the_pause_after_an_update_depends_on_the_answer
+  test: tests/unit/module_utils/programs/endpoint_failover/test_cycle.py::test_the_pause_after_an_update_depends_on_the_answer
 - fault: A corrected host secret is not tried for 15 minutes.
   promise: docs/failover.md, Answers of the DynDNS server
-  file: roles/endpoint_failover/files/endpoint_failover/decide.py
+  file: plugins/module_utils/programs/endpoint_failover/decide.py
   old: and not (memory.blocked and memory.blocked != s.account)
   new: ''
-  test: tests/unit/endpoint_failover/test_cycle.py::test_a_changed_account_is_tried_at_once_after_a_refusal
+  test: tests/unit/module_utils/programs/endpoint_failover/test_cycle.py::test_a_changed_account_is_tried_at_once_after_a_refusal
 - fault: The checkers believe the DynDNS server when it reports success, and do not look at DNS.
   promise: docs/failover.md, DNS
-  file: roles/endpoint_failover/files/endpoint_failover/decide.py
+  file: plugins/module_utils/programs/endpoint_failover/decide.py
   old: s.now - memory.sent_at < s.rules.verify
   new: 'True'
-  test: tests/unit/endpoint_failover/test_cycle.py::test_a_lost_update_is_repeated_with_growing_pauses
+  test: tests/unit/module_utils/programs/endpoint_failover/test_cycle.py::test_a_lost_update_is_repeated_with_growing_pauses
 - fault: Updates that fail are repeated without a pause.
   promise: docs/failover.md, Answers of the DynDNS server
-  file: roles/endpoint_failover/files/endpoint_failover/decide.py
+  file: plugins/module_utils/programs/endpoint_failover/decide.py
   old: return min(most, least * 2.0 ** min(tries - 1, 16))
   new: return 0.0
-  test: tests/unit/endpoint_failover/test_cycle.py::test_a_lost_update_is_repeated_with_growing_pauses
+  test: tests/unit/module_utils/programs/endpoint_failover/test_cycle.py::test_a_lost_update_is_repeated_with_growing_pauses
 - fault: A checker sends more than max_sends updates of a name in ten minutes.
   promise: docs/failover.md, Settings (max_sends)
-  file: roles/endpoint_failover/files/endpoint_failover/decide.py
+  file: plugins/module_utils/programs/endpoint_failover/decide.py
   old: '>= s.rules.max_sends'
   new: '>= 1000'
-  test: tests/unit/endpoint_failover/test_decide.py::test_an_obstacle_delays_an_update_and_raises_an_alarm
+  test: tests/unit/module_utils/programs/endpoint_failover/test_decide.py::test_an_obstacle_delays_an_update_and_raises_an_alarm
 - fault: A name that arrives late is reported for good as one that could not be moved.
   promise: A name that arrives late is reported as moved
-  file: roles/endpoint_failover/files/endpoint_failover/decide.py
+  file: plugins/module_utils/programs/endpoint_failover/decide.py
   old: if not memory.lease and memory.tries > 0
   new: if False
-  test: tests/unit/endpoint_failover/test_cycle.py::test_a_late_update_is_reported_as_a_move
+  test: tests/unit/module_utils/programs/endpoint_failover/test_cycle.py::test_a_late_update_is_reported_as_a_move
 
 # --- The fence
 - fault: A leader with a full disk is not stopped, and the whole cluster stalls.
   promise: docs/failover.md, Fencing
-  file: roles/endpoint_failover/files/endpoint_failover/cycle.py
+  file: plugins/module_utils/programs/endpoint_failover/cycle.py
   old: if memory.stalled < settings.rules.fence_after
   new: if True
-  test: tests/unit/endpoint_failover/test_cycle.py::test_an_active_node_that_cannot_write_is_stopped
+  test: tests/unit/module_utils/programs/endpoint_failover/test_cycle.py::test_an_active_node_that_cannot_write_is_stopped
 - fault: A leader is stopped although the other nodes have no quorum.
   promise: docs/failover.md, Fencing
-  file: roles/endpoint_failover/files/endpoint_failover/cycle.py
+  file: plugins/module_utils/programs/endpoint_failover/cycle.py
   old: if standbys < len(settings.sites) // 2 + 1
   new: if False
-  test: tests/unit/endpoint_failover/test_cycle.py::test_an_active_node_is_not_stopped_if_the_others_are_no_quorum
+  test: tests/unit/module_utils/programs/endpoint_failover/test_cycle.py::test_an_active_node_is_not_stopped_if_the_others_are_no_quorum
 - fault: An election that takes long stops all nodes of the cluster.
   promise: docs/failover.md, Fencing
-  file: roles/endpoint_failover/files/endpoint_failover/cycle.py
+  file: plugins/module_utils/programs/endpoint_failover/cycle.py
   old: and each.role == "active"
   new: ''
-  test: tests/unit/endpoint_failover/test_cycle.py::test_no_node_is_stopped_during_an_election
+  test: tests/unit/module_utils/programs/endpoint_failover/test_cycle.py::test_no_node_is_stopped_during_an_election
 
 # --- Alarms
 - fault: One lost datagram raises an alarm.
   promise: docs/failover.md, Alarms
-  file: roles/endpoint_failover/files/endpoint_failover/cycle.py
+  file: plugins/module_utils/programs/endpoint_failover/cycle.py
   old: ALARM_CHECKS = 3
   new: ALARM_CHECKS = 1
-  test: tests/unit/endpoint_failover/test_cycle.py::test_short_faults_raise_no_alarm
+  test: tests/unit/module_utils/programs/endpoint_failover/test_cycle.py::test_short_faults_raise_no_alarm
 - fault: Nobody is told that an alarm is over.
   promise: docs/failover.md, Alarms
-  file: roles/endpoint_failover/files/endpoint_failover/cycle.py
+  file: plugins/module_utils/programs/endpoint_failover/cycle.py
   old: if old.told_at is not None
   new: if False
-  test: tests/unit/endpoint_failover/test_cycle.py::test_the_end_of_an_alarm_is_reported_after_three_checks
+  test: tests/unit/module_utils/programs/endpoint_failover/test_cycle.py::test_the_end_of_an_alarm_is_reported_after_three_checks
 - fault: An alarm that lasts is reported only once.
   promise: docs/failover.md, Settings (alarm_repeat)
-  file: roles/endpoint_failover/files/endpoint_failover/cycle.py
+  file: plugins/module_utils/programs/endpoint_failover/cycle.py
   old: not 0 <= now - new.told_at < self.settings.rules.alarm_repeat
   new: 'False'
-  test: tests/unit/endpoint_failover/test_cycle.py::test_a_lasting_alarm_is_repeated
+  test: tests/unit/module_utils/programs/endpoint_failover/test_cycle.py::test_a_lasting_alarm_is_repeated
 - fault: A checker that the cluster refuses (403) raises no alarm.
   promise: docs/failover.md, Alarms
-  file: roles/endpoint_failover/files/endpoint_failover/cycle.py
+  file: plugins/module_utils/programs/endpoint_failover/cycle.py
   old: "if memory.identity:"
   new: "if False:"
-  test: tests/unit/endpoint_failover/test_cycle.py::test_a_checker_that_the_cluster_refuses_raises_an_alarm_and_moves_nothing
+  test: tests/unit/module_utils/programs/endpoint_failover/test_cycle.py::test_a_checker_that_the_cluster_refuses_raises_an_alarm_and_moves_nothing
 - fault: A checker whose login is refused does not say so.
   promise: docs/failover.md, Alarms
-  file: roles/endpoint_failover/files/endpoint_failover/cluster.py
+  file: plugins/module_utils/programs/endpoint_failover/cluster.py
   old: self.login_error = str(error)
   new: pass
-  test: tests/integration/test_endpoint_failover.py::test_a_destroyed_secret_id_gives_a_message
+  test: tests/integration/programs/test_endpoint_failover.py::test_a_destroyed_secret_id_gives_a_message
 - fault: A silent checker raises no alarm at the others.
   promise: docs/failover.md, Alarms
-  file: roles/endpoint_failover/files/endpoint_failover/cycle.py
+  file: plugins/module_utils/programs/endpoint_failover/cycle.py
   old: if decide.is_stale(watched, settings.rules, watched.read_at)
   new: if False
-  test: tests/unit/endpoint_failover/test_cycle.py::test_a_checker_that_does_not_report_raises_an_alarm
+  test: tests/unit/module_utils/programs/endpoint_failover/test_cycle.py::test_a_checker_that_does_not_report_raises_an_alarm
 - fault: No alarm is raised while no site takes a write.
   promise: docs/failover.md, Alarms
-  file: roles/endpoint_failover/files/endpoint_failover/cycle.py
+  file: plugins/module_utils/programs/endpoint_failover/cycle.py
   old: elif self._outcomes and not self._usable_sites()
   new: elif False
-  test: tests/unit/endpoint_failover/test_cycle.py::test_an_outage_of_all_sites_raises_an_alarm
+  test: tests/unit/module_utils/programs/endpoint_failover/test_cycle.py::test_an_outage_of_all_sites_raises_an_alarm
 - fault: A name that cannot leave a site that is down raises no alarm.
   promise: docs/failover.md, Alarms
-  file: roles/endpoint_failover/files/endpoint_failover/decide.py
+  file: plugins/module_utils/programs/endpoint_failover/decide.py
   old: return _postpone(s, obstacle, (*alarms, nowhere))
   new: return _postpone(s, obstacle, alarms)
-  test: tests/unit/endpoint_failover/test_decide.py::test_without_a_target_the_name_stays_and_an_alarm_is_raised
+  test: tests/unit/module_utils/programs/endpoint_failover/test_decide.py::test_without_a_target_the_name_stays_and_an_alarm_is_raised
 - fault: A silent DNS server raises no alarm.
   promise: docs/failover.md, Alarms
-  file: roles/endpoint_failover/files/endpoint_failover/decide.py
+  file: plugins/module_utils/programs/endpoint_failover/decide.py
   old: for server in s.place.silent
   new: for server in ()
-  test: tests/unit/endpoint_failover/test_decide.py::test_a_dns_server_that_does_not_answer_raises_an_alarm_and_does_not_stop_a_move
+  test: tests/unit/module_utils/programs/endpoint_failover/test_decide.py::test_a_dns_server_that_does_not_answer_raises_an_alarm_and_does_not_stop_a_move
 - fault: A secondary that gets no transfers raises no alarm.
   promise: docs/failover.md, Alarms
-  file: roles/endpoint_failover/files/endpoint_failover/decide.py
+  file: plugins/module_utils/programs/endpoint_failover/decide.py
   old: if since is not None and s.now - since >= s.rules.settle
   new: if False
-  test: tests/unit/endpoint_failover/test_decide.py::test_dns_servers_that_differ_for_long_raise_an_alarm
+  test: tests/unit/module_utils/programs/endpoint_failover/test_decide.py::test_dns_servers_that_differ_for_long_raise_an_alarm
 - fault: A full disk under the checker's memory raises no alarm.
   promise: docs/failover.md, Alarms
-  file: roles/endpoint_failover/files/endpoint_failover/loop.py
+  file: plugins/module_utils/programs/endpoint_failover/loop.py
   old: if self.state.write_error
   new: if False
-  test: tests/unit/endpoint_failover/test_loop.py::test_a_run_continues_with_a_full_disk_and_raises_alarms
+  test: tests/unit/module_utils/programs/endpoint_failover/test_loop.py::test_a_run_continues_with_a_full_disk_and_raises_alarms
 - fault: A monitoring text file that cannot be written raises no alarm.
   promise: docs/failover.md, When it raises an alarm
-  file: roles/endpoint_failover/files/endpoint_failover/loop.py
+  file: plugins/module_utils/programs/endpoint_failover/loop.py
   old: if self._metrics_error
   new: if False
-  test: tests/unit/endpoint_failover/test_loop.py::test_unwritable_metrics_raise_an_alarm_until_they_can_be_written
+  test: tests/unit/module_utils/programs/endpoint_failover/test_loop.py::test_unwritable_metrics_raise_an_alarm_until_they_can_be_written
 
 # --- Runs of the checker
 - fault: A damaged memory file keeps the checker from starting.
   promise: docs/failover.md, Files
-  file: roles/endpoint_failover/files/endpoint_failover/state.py
+  file: plugins/module_utils/programs/endpoint_failover/state.py
   old: except (OSError, ValueError, KeyError, TypeError, AttributeError, RecursionError)
   new: except OSError
-  test: tests/unit/endpoint_failover/test_state.py::test_an_invalid_state_file_gives_a_message_and_is_replaced
+  test: tests/unit/module_utils/programs/endpoint_failover/test_state.py::test_an_invalid_state_file_gives_a_message_and_is_replaced
 - fault: The run that cron starts does not take over, and nobody checks until the next minute.
   promise: docs/failover.md, introduction
-  file: roles/endpoint_failover/files/endpoint_failover/lock.py
+  file: plugins/module_utils/programs/endpoint_failover/lock.py
   old: self._wait_for_holder(timeout)
   new: return False
-  test: tests/unit/endpoint_failover/test_lock.py::test_a_new_run_takes_over_without_a_gap
+  test: tests/unit/module_utils/programs/endpoint_failover/test_lock.py::test_a_new_run_takes_over_without_a_gap
 - fault: A run that hangs keeps all later runs from checking.
   promise: docs/failover.md, introduction
-  file: roles/endpoint_failover/files/endpoint_failover/lock.py
+  file: plugins/module_utils/programs/endpoint_failover/lock.py
   old: (signal.SIGKILL, KILL_TIMEOUT)
   new: (signal.SIGTERM, KILL_TIMEOUT)
-  test: tests/unit/endpoint_failover/test_lock.py::test_a_hanging_run_is_killed_after_the_timeout
+  test: tests/unit/module_utils/programs/endpoint_failover/test_lock.py::test_a_hanging_run_is_killed_after_the_timeout
 - fault: After a nudge, a checker still learns of a new hold only half a minute later.
   promise: docs/failover.md, Settings (shared_interval)
-  file: roles/endpoint_failover/files/endpoint_failover/loop.py
+  file: plugins/module_utils/programs/endpoint_failover/loop.py
   old: self._full_checks = FULL_CHECKS
   new: self._full_checks = 0
-  test: tests/unit/endpoint_failover/test_loop.py::test_a_triggered_check_starts_at_once_and_reads_the_holds
+  test: tests/unit/module_utils/programs/endpoint_failover/test_loop.py::test_a_triggered_check_starts_at_once_and_reads_the_holds
 - fault: A checker that cannot start leaves no reason in the journal.
   promise: docs/failover.md, When it raises an alarm
-  file: roles/endpoint_failover/files/endpoint_failover/__main__.py
+  file: plugins/module_utils/programs/endpoint_failover/__main__.py
   old: 'journal.log_event(syslog.LOG_ERR, "failed", {"text": text})'
   new: pass
-  test: tests/unit/endpoint_failover/test_main.py::test_an_error_at_the_start_is_in_the_journal
+  test: tests/unit/module_utils/programs/endpoint_failover/test_main.py::test_an_error_at_the_start_is_in_the_journal
 - fault: A checker logs in anew each time instead of renewing its token, and leases pile up in the cluster.
   promise: docs/failover.md, Settings (what the lab measured)
-  file: roles/endpoint_failover/files/endpoint_failover/cluster.py
+  file: plugins/module_utils/programs/endpoint_failover/cluster.py
   old: or not self._renew(via)
   new: or True
-  test: tests/integration/test_endpoint_failover.py::test_a_checker_logs_in_once_and_renews_its_token
+  test: tests/integration/programs/test_endpoint_failover.py::test_a_checker_logs_in_once_and_renews_its_token
 - fault: While all is well, each check writes through every site, and the audit logs grow three times as fast.
   promise: docs/failover.md, Settings (idle_interval)
-  file: roles/endpoint_failover/files/endpoint_failover/cycle.py
+  file: plugins/module_utils/programs/endpoint_failover/cycle.py
   old: or site in with_name
   new: or True
-  test: tests/unit/endpoint_failover/test_cycle.py::test_without_faults_only_the_site_with_the_name_is_probed_in_each_check
+  test: tests/unit/module_utils/programs/endpoint_failover/test_cycle.py::test_without_faults_only_the_site_with_the_name_is_probed_in_each_check
 - fault: A site that was repaired or upgraded is a candidate only after half a minute, so names move twice in an upgrade.
   promise: docs/failover.md, Settings (interval)
-  file: roles/endpoint_failover/files/endpoint_failover/cycle.py
+  file: plugins/module_utils/programs/endpoint_failover/cycle.py
   old: or any(self._status(name.name, site) is SiteStatus.DOWN for name in self.settings.probed)
   new: ""
-  test: tests/unit/endpoint_failover/test_cycle.py::test_a_site_that_is_down_is_probed_in_each_check
+  test: tests/unit/module_utils/programs/endpoint_failover/test_cycle.py::test_a_site_that_is_down_is_probed_in_each_check
 - fault: A checker may place and release holds.
   promise: docs/access.md, service checker
   file: files/policies/service-checker.hcl
@@ -418,72 +418,72 @@
 # --- Settings
 - fault: A generic name in capitals is accepted, and the DynDNS server refuses it at the first failover.
   promise: Generic names are lower case without a final dot; other spellings are refused
-  file: roles/endpoint_failover/files/endpoint_failover/settings.py
+  file: plugins/module_utils/programs/endpoint_failover/settings.py
   old: if spelled != (plain := spelled.lower().rstrip("."))
   new: if not (plain := spelled)
-  test: tests/unit/endpoint_failover/test_settings.py::test_an_invalid_setting_is_refused
+  test: tests/unit/module_utils/programs/endpoint_failover/test_settings.py::test_an_invalid_setting_is_refused
 - fault: The host secret is sent to a DynDNS server without TLS.
   promise: docs/dns.md, Your own servers
-  file: roles/endpoint_failover/files/endpoint_failover/settings.py
+  file: plugins/module_utils/programs/endpoint_failover/settings.py
   old: return url.scheme == "https" and
   new: return
-  test: tests/unit/endpoint_failover/test_settings.py::test_an_invalid_setting_is_refused
+  test: tests/unit/module_utils/programs/endpoint_failover/test_settings.py::test_an_invalid_setting_is_refused
 - fault: Rules that contradict each other are deployed.
   promise: docs/failover.md, Settings
-  file: roles/endpoint_failover/files/endpoint_failover/settings.py
+  file: plugins/module_utils/programs/endpoint_failover/settings.py
   old: if value < least
   new: if False
-  test: tests/unit/endpoint_failover/test_settings.py::test_each_rule_has_a_minimum
+  test: tests/unit/module_utils/programs/endpoint_failover/test_settings.py::test_each_rule_has_a_minimum
 - fault: With default rules, a name leaves a failed site only after a quarter of a minute.
   promise: docs/failover.md, Settings
-  file: roles/endpoint_failover/files/endpoint_failover/settings.py
+  file: plugins/module_utils/programs/endpoint_failover/settings.py
   old: 'interval: float = 2.0'
   new: 'interval: float = 15.0'
-  test: tests/unit/endpoint_failover/test_settings.py::test_the_default_rules_send_an_update_within_ten_seconds_of_a_failure
+  test: tests/unit/module_utils/programs/endpoint_failover/test_settings.py::test_the_default_rules_send_an_update_within_ten_seconds_of_a_failure
 
 # --- Status and monitoring
 - fault: endpoint-failover status ends without an error although the checker makes no checks.
   promise: docs/failover.md, introduction
-  file: roles/endpoint_failover/files/endpoint_failover/__main__.py
+  file: plugins/module_utils/programs/endpoint_failover/__main__.py
   old: return int(status.is_inactive(found))
   new: return 0
-  test: tests/unit/endpoint_failover/test_main.py::test_status_of_a_checker_that_makes_no_checks_is_an_error
+  test: tests/unit/module_utils/programs/endpoint_failover/test_main.py::test_status_of_a_checker_that_makes_no_checks_is_an_error
 - fault: endpoint-failover status says "Nothing needs doing" of a checker that does not run.
   promise: docs/failover.md, introduction
-  file: roles/endpoint_failover/files/endpoint_failover/status.py
+  file: plugins/module_utils/programs/endpoint_failover/status.py
   old: 'if is_inactive({"age": age})'
   new: if False
-  test: tests/unit/endpoint_failover/test_status.py::test_each_format_has_a_message_about_a_stopped_checker
+  test: tests/unit/module_utils/programs/endpoint_failover/test_status.py::test_each_format_has_a_message_about_a_stopped_checker
 - fault: endpoint-failover status --now answers with what was seen before.
   promise: docs/failover.md, Settings (shared_interval)
-  file: roles/endpoint_failover/files/endpoint_failover/__main__.py
+  file: plugins/module_utils/programs/endpoint_failover/__main__.py
   old: triggered = move_requests.trigger_check(settings.state_dir)
   new: triggered = False
-  test: tests/unit/endpoint_failover/test_main.py::test_status_now_waits_for_a_new_check
+  test: tests/unit/module_utils/programs/endpoint_failover/test_main.py::test_status_now_waits_for_a_new_check
 - fault: A user without rights who runs endpoint-failover status is told to deploy the checker again.
   promise: docs/failover.md, When it raises an alarm
-  file: roles/endpoint_failover/files/endpoint_failover/settings.py
+  file: plugins/module_utils/programs/endpoint_failover/settings.py
   old: except PermissionError
   new: except InterruptedError
-  test: tests/unit/endpoint_failover/test_settings.py::test_the_message_about_unreadable_settings_names_the_right_user
+  test: tests/unit/module_utils/programs/endpoint_failover/test_settings.py::test_the_message_about_unreadable_settings_names_the_right_user
 - fault: The first lost datagram counts as an alarm in endpoint-failover status --json.
   promise: docs/failover.md, When it raises an alarm
-  file: roles/endpoint_failover/files/endpoint_failover/status.py
+  file: plugins/module_utils/programs/endpoint_failover/status.py
   old: '"told": raised.told_at is not None'
   new: '"told": True'
-  test: tests/unit/endpoint_failover/test_status.py::test_alarms_that_have_lasted_are_marked
+  test: tests/unit/module_utils/programs/endpoint_failover/test_status.py::test_alarms_that_have_lasted_are_marked
 - fault: Nagios gets no CRITICAL when a name is at a site that does not serve.
   promise: docs/failover.md, Alarms
-  file: roles/endpoint_failover/files/endpoint_failover/status.py
+  file: plugins/module_utils/programs/endpoint_failover/status.py
   old: "if not_served:"
   new: "if False:"
-  test: tests/unit/endpoint_failover/test_status.py::test_a_name_at_a_site_that_does_not_serve_is_critical
+  test: tests/unit/module_utils/programs/endpoint_failover/test_status.py::test_a_name_at_a_site_that_does_not_serve_is_critical
 - fault: The node exporter cannot read the monitoring text file.
   promise: docs/failover.md, Alarms
-  file: roles/endpoint_failover/files/endpoint_failover/metrics.py
+  file: plugins/module_utils/programs/endpoint_failover/metrics.py
   old: mode=0o644
   new: mode=0o600
-  test: tests/unit/endpoint_failover/test_status.py::test_metrics_are_complete_and_readable
+  test: tests/unit/module_utils/programs/endpoint_failover/test_status.py::test_metrics_are_complete_and_readable
 - fault: check_secrets reports a committed write without making one.
   promise: docs/probe.md, introduction
   file: files/probes/check_secrets
@@ -506,16 +506,16 @@
 # --- Moves, drains and restores by operators
 - fault: endpoint-failover move does not move a name that is served where it is.
   promise: docs/runbooks/move-endpoint.md, What it does
-  file: roles/endpoint_failover/files/endpoint_failover/decide.py
+  file: plugins/module_utils/programs/endpoint_failover/decide.py
   old: if s.requested_site and s.place.agreed not in (None, s.requested_site)
   new: if False
-  test: tests/integration/test_endpoint_failover.py::test_an_operator_moves_a_name_from_the_command_line
+  test: tests/integration/programs/test_endpoint_failover.py::test_an_operator_moves_a_name_from_the_command_line
 - fault: A move that an operator gave up an hour ago is made when the site serves again.
   promise: docs/runbooks/move-endpoint.md, If a run is interrupted
-  file: roles/endpoint_failover/files/endpoint_failover/move_requests.py
+  file: plugins/module_utils/programs/endpoint_failover/move_requests.py
   old: and now < request.until
   new: ''
-  test: tests/unit/endpoint_failover/test_move_requests.py::test_a_request_expires_and_ends_with_a_reboot
+  test: tests/unit/module_utils/programs/endpoint_failover/test_move_requests.py::test_a_request_expires_and_ends_with_a_reboot
 - fault: move-endpoint.yml tries to move a name to a held site.
   promise: docs/runbooks/move-endpoint.md, What can go wrong
   file: plugins/module_utils/operate/planned.py
@@ -575,7 +575,7 @@
   file: plugins/action/wait_for_site.py
   old: 'if not errors + warnings'
   new: 'if not errors'
-  test: tests/integration/test_endpoint_failover.py::test_a_drain_waits_for_a_dns_server_that_is_slow
+  test: tests/integration/programs/test_endpoint_failover.py::test_a_drain_waits_for_a_dns_server_that_is_slow
 - fault: drain-site.yml does not name a DNS server that may still send users to the drained site.
   promise: docs/runbooks/drain-site.md, What it does
   file: plugins/module_utils/operate/drain.py
@@ -590,10 +590,10 @@
   test: tests/unit/module_utils/test_drain.py::test_the_ttl_starts_when_the_name_leaves_the_site
 - fault: Planned work waits for a fixed time and not for the TTL that DNS tells.
   promise: docs/dns.md, TTL
-  file: roles/endpoint_failover/files/endpoint_failover/dns_lookup.py
+  file: plugins/module_utils/programs/endpoint_failover/dns_lookup.py
   old: ttl=chain.minimum_ttl
   new: ttl=5
-  test: tests/unit/endpoint_failover/test_dns_lookup.py::test_the_answer_has_sorted_addresses_and_the_ttl
+  test: tests/unit/module_utils/programs/endpoint_failover/test_dns_lookup.py::test_the_answer_has_sorted_addresses_and_the_ttl
 - fault: Before an upgrade a name is moved to a site that is to be stopped next, and so moves twice.
   promise: docs/runbooks/upgrade-cluster.md
   file: plugins/module_utils/operate/planned.py
@@ -754,31 +754,31 @@
   file: plugins/action/wait_for_site.py
   old: 'time.sleep(seconds)'
   new: 'pass'
-  test: tests/integration/test_endpoint_failover.py::test_a_drain_asks_each_dns_server_and_waits_for_the_ttl
+  test: tests/integration/programs/test_endpoint_failover.py::test_a_drain_asks_each_dns_server_and_waits_for_the_ttl
 - fault: A report from before a checker stopped decides whether a site can be drained.
   promise: docs/runbooks/drain-site.md
   file: plugins/module_utils/operate/drain_server.py
   old: timestamp() >= oldest
   new: timestamp()
-  test: tests/integration/test_endpoint_failover.py::test_a_drain_ignores_old_reports
+  test: tests/integration/programs/test_endpoint_failover.py::test_a_drain_ignores_old_reports
 - fault: The checkers fill the audit log with test writes.
   promise: docs/failover.md
-  file: roles/endpoint_failover/files/endpoint_failover/cycle.py
+  file: plugins/module_utils/programs/endpoint_failover/cycle.py
   old: ping = self._may_ping(now)
   new: ping = False
-  test: tests/unit/endpoint_failover/test_cycle.py::test_without_faults_a_standbys_checker_writes_in_each_third_check
+  test: tests/unit/module_utils/programs/endpoint_failover/test_cycle.py::test_without_faults_a_standbys_checker_writes_in_each_third_check
 - fault: An active node that cannot write is stopped late, because it answers pings.
   promise: docs/failover.md
-  file: roles/endpoint_failover/files/endpoint_failover/cycle.py
+  file: plugins/module_utils/programs/endpoint_failover/cycle.py
   old: return not standby or
   new: return
-  test: tests/unit/endpoint_failover/test_cycle.py::test_pings_do_not_delay_the_stop_of_an_active_node_that_cannot_write
+  test: tests/unit/module_utils/programs/endpoint_failover/test_cycle.py::test_pings_do_not_delay_the_stop_of_an_active_node_that_cannot_write
 - fault: A site that cannot write is up again, because it answers pings.
   promise: docs/failover.md
-  file: roles/endpoint_failover/files/endpoint_failover/cycle.py
+  file: plugins/module_utils/programs/endpoint_failover/cycle.py
   old: is SiteStatus.UP and not self._is_write_due
   new: and not self._is_write_due
-  test: tests/unit/endpoint_failover/test_cycle.py::test_a_site_that_only_answers_pings_goes_down_and_stays_down
+  test: tests/unit/module_utils/programs/endpoint_failover/test_cycle.py::test_a_site_that_only_answers_pings_goes_down_and_stays_down
 
 - fault: A slow restart causes an alert at the moment when its site is released.
   promise: docs/monitoring.md
@@ -789,13 +789,13 @@
 # --- Aliases, and updates without effect
 - fault: A name that is a CNAME gets updates.
   promise: docs/failover.md, Updates without effect
-  file: roles/endpoint_failover/files/endpoint_failover/decide.py
+  file: plugins/module_utils/programs/endpoint_failover/decide.py
   old: "if s.place.cname:"
   new: "if False:"
-  test: tests/unit/endpoint_failover/test_aliases.py::test_a_cname_gets_no_update_and_is_reported_with_its_remedy
+  test: tests/unit/module_utils/programs/endpoint_failover/test_aliases.py::test_a_cname_gets_no_update_and_is_reported_with_its_remedy
 - fault: Updates without effect never end.
   promise: docs/failover.md, Updates without effect
-  file: roles/endpoint_failover/files/endpoint_failover/decide.py
+  file: plugins/module_utils/programs/endpoint_failover/decide.py
   old: memory.futile >= MAX_FUTILE
   new: "False"
-  test: tests/unit/endpoint_failover/test_aliases.py::test_updates_without_effect_end_until_an_operator_acts
+  test: tests/unit/module_utils/programs/endpoint_failover/test_aliases.py::test_updates_without_effect_end_until_an_operator_acts

@@ -28,10 +28,10 @@
 
 - fault: One expired key of an operator stops all backups.
   promise: docs/backup.md
-  file: plugins/module_utils/backup/send.py
+  file: plugins/module_utils/programs/backup/send.py
   old: " if not state.problem]"
   new: "]"
-  test: tests/integration/test_backup.py::test_backups_go_on_while_one_key_of_an_operator_is_usable
+  test: tests/integration/programs/test_backup.py::test_backups_go_on_while_one_key_of_an_operator_is_usable
 
 - fault: An audit log in an unknown format gives the answer that nothing was found.
   promise: docs/runbooks/ask-audit.md

@@ -13,11 +13,11 @@ from contextlib import contextmanager, suppress
 from dataclasses import dataclass
 from pathlib import Path
 
-from ..backup import snapshots
-from ..backup.errors import BackupError
-from ..backup.trial import sweep, trial_server
 from ..bundle import Bundle
 from ..errors import WRONG_BUNDLE, SecretsError
+from ..programs.backup import snapshots
+from ..programs.backup.errors import BackupError
+from ..programs.backup.trial import sweep, trial_server
 from ..reconcile.server import Server
 from ..unseal import OperatorShares
 

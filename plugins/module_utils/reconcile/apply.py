@@ -9,8 +9,8 @@ from dataclasses import dataclass, replace
 from typing import Any
 
 from ..api import Secret
-from ..backup.cluster import tree
 from ..errors import DeclarationError, ReconcileError, RefusedError, SecretsError
+from ..programs.backup.cluster import tree
 from . import ledger as ledgers
 from . import live as lives
 from . import plan as plans

@@ -7,8 +7,8 @@ from collections.abc import Iterable, Mapping, Sequence
 from ipaddress import ip_network
 from typing import Any
 
-from ansible_collections.egi.secrets.plugins.module_utils.errors import DeclarationError
-from ansible_collections.egi.secrets.plugins.module_utils.reconcile.compare import seconds
+from ..errors import DeclarationError
+from .compare import seconds
 
 _SUBJECTS = re.compile(r"\*@[A-Za-z0-9.-]+")
 SERVICE_TTL = "20m"  # enough for one job; a longer one renews its token

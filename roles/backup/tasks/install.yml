@@ -69,7 +69,7 @@
 # The timer may start the program at any time, so its files change together.
 - name: Write the program
   egi.secrets.host_files:
-    files: "{{ 'plugins/module_utils/backup' | egi.secrets.package_files(__backup_library ~ '/backup') }}"
+    files: "{{ 'plugins/module_utils/programs/backup' | egi.secrets.package_files(__backup_library ~ '/backup') }}"
 
 # Runs on the controller only, with the settings of the first member.
 - name: Download the release for hosts that only store backups

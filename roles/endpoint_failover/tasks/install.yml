@@ -26,7 +26,7 @@
   egi.secrets.host_files:
     files: >-
       {{ __endpoint_failover_files + __endpoint_failover_ca_files
-         + 'roles/endpoint_failover/files/endpoint_failover'
+         + 'plugins/module_utils/programs/endpoint_failover'
          | egi.secrets.package_files('/usr/local/lib/endpoint-failover/endpoint_failover')
          + endpoint_failover_secrets | dict2items | selectattr('key', 'in', __endpoint_failover_generic_names) | items2dict
          | egi.secrets.failover_secret_files('/etc/endpoint-failover/dyndns') }}

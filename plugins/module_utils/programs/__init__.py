@@ -1,0 +1,1 @@
+"""Programs that are copied whole to hosts. Each imports only itself."""

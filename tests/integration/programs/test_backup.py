@@ -1,0 +1,567 @@
+"""Backups of a real cluster: taken with its service login, encrypted with GnuPG, verified by a real server.
+
+`ssh` alone is replaced, by a script that runs at once what the receiver's sshd would run. The story `backup` has real hosts.
+"""
+
+from __future__ import annotations
+
+import gzip
+import hashlib
+import io
+import json
+import os
+import shutil
+import socket
+import subprocess
+import sys
+import time
+from collections.abc import Callable, Iterator
+from contextlib import nullcontext
+from dataclasses import dataclass, replace
+from pathlib import Path
+from typing import Any
+
+import pytest
+
+from ansible_collections.egi.secrets.plugins.module_utils.bundle import Bundle
+from ansible_collections.egi.secrets.plugins.module_utils.errors import RefusedError
+from ansible_collections.egi.secrets.plugins.module_utils.initialise import Plan, make_bundle
+from ansible_collections.egi.secrets.plugins.module_utils.operate import lost_secrets
+from ansible_collections.egi.secrets.plugins.module_utils.pgp import PublicKey
+from ansible_collections.egi.secrets.plugins.module_utils.preflight import Operator
+from ansible_collections.egi.secrets.plugins.module_utils.programs.backup import (
+    __main__,
+    audit,
+    copies,
+    opened,
+    package,
+    receive,
+    recipients,
+    send,
+    snapshots,
+    storage,
+    verify,
+)
+from ansible_collections.egi.secrets.plugins.module_utils.programs.backup.errors import BackupError
+from ansible_collections.egi.secrets.plugins.module_utils.programs.backup.settings import SSH_KEY, Member, Settings, load
+from ansible_collections.egi.secrets.plugins.module_utils.status_backups import backups_todo
+from tests.integration.configured import OPERATOR, Configured
+from tests.integration.plugins import run_plugin
+from tests.integration.servers import LOOPBACK, Authority, Cluster, free_ports, server_binary, wait_for
+from tests.pgp_homes import PgpHome
+
+PROGRAM = Path(__file__).resolve().parents[3] / "plugins/module_utils/programs"
+SSH = f"""#!/bin/sh
+# ssh … secrets-backup@<settings of the receiver> <request>
+for last; do before=$request; request=$last; done
+export SSH_ORIGINAL_COMMAND="$request" PYTHONPATH={PROGRAM}
+exec {sys.executable} -c '
+import sys
+from pathlib import Path
+from backup import __main__, settings
+known = settings.load(Path(sys.argv.pop().partition("@")[2]))
+settings.load = lambda: known
+sys.exit(__main__.main())' receive infn "$before"
+"""
+
+
+def bundle_of(shares: int) -> Bundle:
+    """Return an unseal bundle whose shares nobody can decrypt."""
+    key, plan = (
+        PublicKey("A" * 40, "alice", b"\x99", None),
+        Plan("test", [Operator("alice", "a", shares)], 2 if shares > 1 else 1, "alice"),
+    )
+    return make_bundle(["gQ=="] * shares, "hA==", plan, {"alice": key}, "2026-11-22T23:00:00Z")
+
+
+UUID = "145594cf-5653-5759-d289-0ee63622647f"
+# Restores a backup and waits for shares: settings, state, backup, folder, socket.
+OPEN = """
+import sys
+from pathlib import Path
+from backup import opened, settings
+directory, state, name, folder, place = sys.argv[1:]
+with opened.opened(settings.load(Path(directory)), Path(state), name, folder) as copy:
+    opened.serve(copy, Path(state), Path(place))
+"""
+
+
+@dataclass
+class Host:
+    """A host with the program's settings and state."""
+
+    settings: Settings
+    state: Path
+    pgp: PgpHome
+
+
+@dataclass
+class Sites:
+    """infn takes the backups, ifca stores them."""
+
+    infn: Host
+    ifca: Host
+    operator: PgpHome
+
+    def send(self) -> str:
+        """Send a backup, and return what went wrong."""
+        return send.run(self.infn.settings, self.infn.state, self.infn.settings.receivers)["ifca"].problem
+
+    def stored(self) -> list[storage.Stored]:
+        return verify.run(self.ifca.settings, self.ifca.state)
+
+    def file(self, backup: storage.Stored) -> Path:
+        return self.ifca.settings.storage / backup.name
+
+
+@pytest.fixture(scope="module")
+def service(tmp_path_factory: pytest.TempPathFactory) -> Iterator[Configured]:
+    directory = tmp_path_factory.mktemp("service")
+    cluster = Cluster(directory, ["one"], Authority(directory))
+    try:
+        made = Configured.start(
+            cluster, Path(shutil.copytree(PROGRAM.parents[1] / "files/policies", directory / "policies"))
+        )
+        made.run().succeeded()
+        yield made
+    finally:
+        cluster.stop()
+
+
+@pytest.fixture
+def sites(service: Configured, people: dict[str, PgpHome], tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> Sites:
+    homes = dict(zip(("infn", "ifca", "alice"), people.values(), strict=True))
+    keys = {name: home.export(tmp_path / f"{name}.asc").read_text() for name, home in homes.items()}
+    hosts = {}
+    receiver = {"name": "ifca", "address": str(tmp_path / "ifca"), "port": 22, "pgp_key": keys["ifca"]}
+    member = service.cluster.arguments[0]
+    for name in ("infn", "ifca"):
+        directory, state = tmp_path / name, tmp_path / f"{name}-state"
+        for folder in (directory / "bundles", directory / "storage", state):
+            folder.mkdir(parents=True)
+        (directory / "ca.crt").write_text(service.cluster.ca_file.read_text())
+        (directory / "bundles/unseal-bundle.json").write_text(bundle_of(1).render())
+        (state / package.HOME).symlink_to(homes[name].path)
+        given = {
+            "host": name,
+            "members": [{"name": member["name"], "url": member["url"], "address": member["connect_address"]}],
+            "receivers": [receiver] if name == "infn" else [],
+            "operators": [keys["alice"]],
+            "binary": str(server_binary()),
+            "bundles": str(directory / "bundles"),
+            "storage": str(directory / "storage"),
+            **{"interval": 3600, "turn": 0, "turns": 1, "limit": 10**9, "hourly": 48, "daily": 30, "monthly": 12},
+        }
+        (directory / "settings.json").write_text(json.dumps(given))
+        hosts[name] = Host(load(directory), state, homes[name])
+    (tmp_path / "bin").mkdir()
+    (tmp_path / "bin/ssh").write_text(SSH)
+    (tmp_path / "bin/ssh").chmod(0o755)
+    monkeypatch.setenv("PATH", f"{tmp_path}/bin:{os.environ['PATH']}")
+    role, policy = "auth/approle/role/copies", "service-backup"
+    client = service.client()
+    client.write(f"sys/policies/acl/{policy}", {"policy": (service.policy_dir / f"{policy}.hcl").read_text()})
+    client.write(role, {"token_policies": [policy], "token_no_default_policy": True, "token_ttl": "20m"})
+    login = tmp_path / "infn/approle"
+    login.mkdir()
+    (login / "role-id").write_text((client.read(f"{role}/role-id") or {})["role_id"])
+    (login / "secret-id").write_text(client.write(f"{role}/secret-id", {})["data"]["secret_id"])
+    return Sites(hosts["infn"], hosts["ifca"], homes["alice"])
+
+
+@pytest.fixture
+def same_hour(sites: Sites) -> None:
+    """Wait for the next hour if it is near. One backup of each hour is kept, so a new hour changes what is stored."""
+    left = 3600 - time.time() % 3600
+    if left < 60:
+        time.sleep(left)
+
+
+def test_a_backup_is_taken_stored_elsewhere_and_verified(sites: Sites, service: Configured, tmp_path: Path) -> None:
+    service.client().write("secrets/users/ada", {"password": "correct horse"})
+    assert sites.send() == ""
+    (backup,) = sites.stored()
+    assert (backup.verified, backup.problem, backup.sender) == (True, "", "infn")
+    assert abs(backup.taken - time.time()) < 60
+
+    assert package.unpack(sites.file(backup), tmp_path, sites.operator.path)["index"] == backup.index
+    with pytest.raises(BackupError, match="gpg failed"):  # the host that took it cannot read it
+        package.unpack(sites.file(backup), tmp_path, sites.infn.pgp.path)
+    assert not list(sites.infn.state.glob("tmp*"))
+
+
+@pytest.mark.usefixtures("same_hour")
+def test_a_cut_an_altered_and_an_old_backup_are_found(sites: Sites, service: Configured) -> None:
+    assert sites.send() == ""
+    (first,) = sites.stored()
+    content = sites.file(first).read_bytes()
+    service.client().write("secrets/users/ada", {"password": "another"})
+    time.sleep(1)  # a name for each second
+    assert sites.send() == ""
+    altered = content[:-40] + bytes([content[-40] ^ 1]) + content[-39:]
+    for second, wrong in enumerate((content[: len(content) // 2], altered, content)):
+        (sites.ifca.settings.storage / storage.name_of("infn", time.time() + 2 + second)).write_bytes(wrong)
+    # Of this hour the newest verified backup is kept, and of failed ones the last two.
+    assert [each.verified for each in sites.stored()] == [True, False, False]
+    assert "is old" in sites.stored()[-1].problem
+
+
+@pytest.mark.long
+def test_altered_and_removed_audit_files_are_found(sites: Sites, tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
+    monkeypatch.setattr(audit, "_CHANGING", 0)
+    logs = tmp_path / "logs"
+    logs.mkdir()
+    days = [logs / f"audit.log-20261201-{time.time() - 86400 * day:.0f}" for day in (61, 30, 20, 10)]
+    for number, file in enumerate(days):
+        file.write_text(f"entry {number}\n")
+    (logs / "audit.log").write_text("current\n")
+    sites.infn.settings = replace(sites.infn.settings, audit_logs=logs)
+    (sites.ifca.settings.directory / "ssh").mkdir()
+    (sites.ifca.settings.directory / SSH_KEY).touch()
+    sites.ifca.settings = replace(sites.ifca.settings, audit_days={"infn": 60})
+
+    def found() -> list[str]:
+        assert sites.send() == ""
+        assert sites.stored()[-1].problem == ""
+        report = __main__.status(sites.ifca.settings, sites.ifca.state)
+        return [each.what for each in backups_todo({"ifca": report}, has_leader=True)]
+
+    assert found() == []
+    for file in days[1:]:  # as logrotate does
+        with gzip.open(f"{file}.gz", "wb") as packed:
+            packed.write(file.read_bytes())
+        file.unlink()
+    days[0].unlink()
+    (logs / "audit.log").write_text("more\n")
+    time.sleep(1)  # a name for each second
+    assert found() == []
+
+    with gzip.open(f"{days[1]}.gz", "wb") as packed:
+        packed.write(b"entry x\n")
+    Path(f"{days[2]}.gz").unlink()
+    time.sleep(1)
+    assert found() == [
+        f"Rotated audit files of infn are altered: 1. The newest is {days[1].name}.",
+        f"Rotated audit files of infn are missing: 1. The newest is {days[2].name}.",
+    ]
+
+
+@pytest.fixture(params=["sftp", "s3"])
+def remote(request: pytest.FixtureRequest, tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> Iterator[str]:
+    """The rclone configuration for a server with the folder `backups`. SFTP: of rclone; S3: SeaweedFS.
+
+    The S3 key may only write.
+    """
+    place = tmp_path / "remote"
+    (place / "backups").mkdir(parents=True)
+    monkeypatch.delenv("AWS_CA_BUNDLE", raising=False)  # Debian's rclone does not support it
+    port, *others = free_ports(8)
+    if request.param == "sftp":
+        command = f"rclone serve sftp {place} --addr {LOOPBACK}:{port} --user egi --pass x"
+        password = subprocess.run(["rclone", "obscure", "x"], capture_output=True, text=True, check=True).stdout
+        config = f"[remote]\ntype = sftp\nhost = {LOOPBACK}\nport = {port}\nuser = egi\npass = {password}"
+    else:
+        weed = Path(os.environ["VAULT_TEST_BINARY"]).parents[1] / "seaweedfs/bin/weed"
+        if not weed.exists():
+            pytest.skip("the S3 server comes from conda-forge, and micromamba is not installed")
+        rights = {"egi": ["Write:backups"], "admin": ["Admin"]}
+        logins = [
+            {"name": name, "credentials": [{"accessKey": name, "secretKey": "x"}], "actions": actions}
+            for name, actions in rights.items()
+        ]
+        (tmp_path / "s3.json").write_text(json.dumps({"identities": logins}))
+        names = ("s3.port.grpc", *(f"{part}.port{kind}" for part in ("master", "volume", "filer") for kind in ("", ".grpc")))
+        command = f"{weed} server -s3 -s3.config={tmp_path}/s3.json -dir={place} -ip={LOOPBACK} -s3.port={port} "
+        command += " ".join(f"-{name}={each}" for name, each in zip(names, others, strict=True))
+        config = f"[remote]\ntype = s3\nprovider = Other\nendpoint = http://{LOOPBACK}:{port}\n"
+        config += "access_key_id = egi\nsecret_access_key = x"
+    with (tmp_path / "remote.log").open("w") as log, subprocess.Popen(command.split(), stdout=log, stderr=log) as server:
+        yield config
+        server.kill()
+
+
+@pytest.mark.long
+def test_verified_backups_are_copied_once_and_can_be_opened(sites: Sites, remote: str, tmp_path: Path) -> None:
+    ifca, config = sites.ifca, sites.ifca.settings.directory / "rclone.conf"
+    ifca.settings = replace(ifca.settings, copy_to="remote:backups")
+    config.write_text("")
+    assert sites.send() == ""
+    (failed,) = copies.run(ifca.settings, sites.stored())
+    assert (failed.copied_to, "didn't find section" in failed.problem) == ("", True), failed.problem
+    config.write_text(remote)
+    (tmp_path / "admin.conf").write_text(remote.replace("access_key_id = egi", "access_key_id = admin"))
+    admin = ["rclone", "--config", str(tmp_path / "admin.conf")]
+    wait_for(lambda: subprocess.run([*admin, "mkdir", "remote:backups"], check=False).returncode == 0, 60)
+    done: list[storage.Stored] = []
+
+    def copied() -> bool:
+        done[:] = copies.run(ifca.settings, sites.stored())
+        return done[0].copied_to == "remote:backups"
+
+    wait_for(copied, 60, lambda: done[0].problem)  # the server has just started
+    assert copies.run(ifca.settings, sites.stored()) == []
+    rclone = [*admin, "copy", f"remote:backups/ifca/{done[0].name}", str(tmp_path / "back")]
+    subprocess.run(rclone, check=True)
+    package.unpack(tmp_path / "back" / done[0].name, tmp_path, sites.operator.path)
+
+
+def test_backups_go_on_while_one_key_of_an_operator_is_usable(sites: Sites, tmp_path: Path) -> None:
+    home, past = PgpHome.create(), ("--faked-system-time", "20200101T000000!")
+    try:
+        made = {
+            "expired": home.make_key("expired", expire="1d", extra=past),
+            "subkey": home.make_key("subkey", expire="never", encryption=None, extra=past),
+            "revoked": home.make_key("revoked"),
+            "soon": home.make_key("soon", expire="59d"),
+        }
+        home.gpg(
+            *past, "--pinentry-mode=loopback", "--passphrase=", "--quick-add-key", made["subkey"], "cv25519", "encr", "1d"
+        )
+        home.revoke(made["revoked"])
+        keys = tuple(home.export(tmp_path / name, each).read_text() for name, each in made.items())
+        home.gpg("--quick-set-expire", made["soon"], "1y")
+        home.gpg("--quick-set-expire", made["soon"], "1y", "*")
+        extended = home.export(tmp_path / "extended", made["soon"]).read_text()
+    finally:
+        home.destroy()
+    infn, alice = sites.infn, sites.infn.settings.operators
+    infn.settings = replace(infn.settings, operators=keys[:3], operator_names=tuple(made)[:3])
+    assert "No operator's PGP key can be used: that of expired has expired" in sites.send()
+
+    infn.settings = replace(infn.settings, operators=(*keys, extended, *alice), operator_names=(*made, "extended", "alice"))
+    assert sites.send() == ""
+    package.unpack(sites.file(storage.stored(sites.ifca.settings.storage)[0]), tmp_path, sites.operator.path)
+    (infn.settings.directory / "ssh").mkdir()
+    (infn.settings.directory / SSH_KEY).touch()
+    todo = backups_todo({"infn": __main__.status(infn.settings, infn.state)}, has_leader=True)
+    assert [" ".join(each.what.split()[4:7]) for each in todo] == [
+        "expired has expired,",
+        "subkey has no",
+        "revoked is revoked,",
+        "soon expires on",
+    ]
+    assert recipients.states(infn.settings)[-1].problem == ""
+
+
+def test_a_name_that_leads_to_loopback_is_not_used(sites: Sites) -> None:
+    """The address that /etc/hosts gives accepts connections here, but is not the server."""
+    member = sites.infn.settings.members[0]
+    with socket.create_server(("127.0.1.1", int(member.url.rpartition(":")[2]))):
+        members = (replace(member, address="127.0.1.1", peer_address=LOOPBACK),)
+        sites.infn.settings = replace(sites.infn.settings, members=members)
+        assert sites.send() == ""
+
+
+def test_a_backup_without_the_unseal_bundle_is_not_sent(sites: Sites) -> None:
+    (sites.infn.settings.bundles / "unseal-bundle.json").unlink()
+    assert "unseal-bundle.json" in sites.send()
+    assert sites.stored() == []
+
+
+def test_an_unseal_bundle_of_another_time_is_found(sites: Sites) -> None:
+    (sites.infn.settings.bundles / "unseal-bundle.json").write_text(bundle_of(3).render())
+    assert sites.send() == ""
+    assert "2 of 3 shares, not 1 of 1" in sites.stored()[0].problem
+
+
+@pytest.mark.parametrize("problem", ["full", "gone", "sealed", "no login"])
+def test_a_backup_that_cannot_be_taken_or_stored_is_told_and_leaves_nothing(problem: str, sites: Sites) -> None:
+    infn = sites.infn
+    if problem == "full":
+        path = sites.ifca.settings.directory / "settings.json"
+        path.write_text(json.dumps(json.loads(path.read_text()) | {"limit": 10}))
+    elif problem == "gone":
+        infn.settings = replace(infn.settings, receivers=(replace(infn.settings.receivers[0], address="/nowhere"),))
+    elif problem == "no login":
+        (infn.settings.directory / "approle/secret-id").unlink()
+    else:
+        infn.settings = replace(infn.settings, members=(Member("one", "https://one.bao.test:1", "127.0.0.1"),))
+    assert sites.send() != ""
+    assert {path.name for path in sites.ifca.settings.storage.iterdir()} <= {".infn.lock"}
+    assert {path.name for path in infn.state.iterdir()} == {package.HOME, "sent.json"}
+
+
+def test_a_senders_key_can_store_and_nothing_else(sites: Sites) -> None:
+    assert sites.send() == ""
+    before = {path.name for path in sites.ifca.settings.storage.iterdir()}
+    for request in ("status", "rm -rf /", "store 5 ../x", f"store 3 {'0' * 64}", "", "check; id"):
+        done = subprocess.run(
+            ["ssh", f"secrets-backup@{sites.ifca.settings.directory}", request],
+            input=b"abc",
+            capture_output=True,
+            check=False,
+        )
+        assert done.returncode == 1, request
+    assert {path.name for path in sites.ifca.settings.storage.iterdir()} == before
+
+
+def test_a_backup_of_the_same_second_is_not_replaced(sites: Sites, monkeypatch: pytest.MonkeyPatch) -> None:
+    known = sites.ifca.settings
+    monkeypatch.setattr(storage, "name_of", lambda sender, _: f"20261218T120007Z-{sender}.backup")
+    for content, refused in ((b"first", False), (b"second", True)):
+        request = f"store {len(content)} {hashlib.sha256(content).hexdigest()}"
+        with pytest.raises(BackupError, match="of this second exists") if refused else nullcontext():
+            receive.serve(known, "infn", request, io.BytesIO(content))
+    assert [path.read_bytes() for path in known.storage.glob("*.backup")] == [b"first"]
+
+
+def test_a_filtered_snapshot_has_only_what_was_asked(sites: Sites, tmp_path: Path) -> None:
+    assert sites.send() == ""
+    package.unpack(sites.file(sites.stored()[0]), tmp_path, sites.operator.path)
+    snapshots.copy_filtered(tmp_path / package.SNAPSHOT, tmp_path / "some", lambda path: path.startswith("core/"))
+    kept = snapshots.read_values(tmp_path / "some", lambda _: True)
+    assert len(kept) > 5
+    assert all(path.startswith("core/") for path in kept)
+    assert snapshots.check(tmp_path / "some") == snapshots.check(tmp_path / package.SNAPSHOT)
+
+
+@pytest.mark.parametrize(
+    ("path", "rehearsal", "folder"),
+    [
+        ("core/keyring", True, True),
+        ("sys/policy/operator", True, True),
+        (f"logical/{UUID}/users/ada/vm", False, True),
+        (f"logical/{UUID}/users/adam/vm", False, False),
+        (f"logical/{UUID}/7a9f/users/ada/vm", False, False),  # a cubbyhole
+        ("sys/token/id/h1", False, False),
+        ("sys/expire/id/auth", False, False),
+        ("sys/quotas/rate-limit/secrets", False, False),
+    ],
+)
+def test_an_opened_backup_has_no_tokens_and_one_folder_at_most(path: str, rehearsal: bool, folder: bool) -> None:
+    assert (opened.keeps("")(path), opened.keeps("users/ada")(path)) == (rehearsal, folder)
+
+
+@pytest.fixture
+def opened_backup(
+    sites: Sites, service: Configured, tmp_path: Path
+) -> Iterator[Callable[[str], Callable[..., dict[str, Any]]]]:
+    """Returns what restores the newest backup for a folder, and then sends requests to the program that has it open."""
+    running: list[subprocess.Popen[bytes]] = []
+
+    def start(folder: str) -> Callable[..., dict[str, Any]]:
+        assert sites.send() == ""
+        name, place = sites.stored()[-1].name, tmp_path / "open"
+        arguments = [str(sites.ifca.settings.directory), str(sites.ifca.state), name, folder, str(place)]
+        environment = os.environ | {"PYTHONPATH": str(PROGRAM)}
+        running.append(subprocess.Popen([sys.executable, "-c", OPEN, *arguments], env=environment))
+        wait_for(place.exists, 60, lambda: "the backup is not open")
+
+        def ask(**request: Any) -> dict[str, Any]:
+            answer = opened.ask(place, request)
+            assert answer is not None
+            return answer
+
+        return ask
+
+    yield start
+    for each in running:
+        each.kill()
+        each.wait()
+
+
+def test_the_shares_open_a_backup_without_users_secrets(
+    sites: Sites, service: Configured, opened_backup: Callable[[str], Callable[..., dict[str, Any]]]
+) -> None:
+    ask = opened_backup("")
+    state = ask()
+    assert (state["given"], state["threshold"], state["done"]) == ([], 1, False)
+    wrong = ask(shares={"1": "00" * 33})
+    assert (wrong["done"], wrong["given"]) == (False, [])
+    assert wrong["problem"]
+    assert ask(shares={"1": service.share})["done"]
+    rehearsal = json.loads((sites.ifca.state / opened.RECORD).read_text())
+    assert rehearsal["seal"] == sites.stored()[-1].seal
+
+
+def test_lost_secrets_of_one_folder_are_written_back(
+    service: Configured, opened_backup: Callable[[str], Callable[..., dict[str, Any]]]
+) -> None:
+    client, folder = service.client(), "users/ada"
+    before = {
+        f"{folder}/web/db": {"password": "lost"},
+        f"{folder}/vm": {"password": "old"},
+        "users/ben/vm": {"password": "ben's"},
+    }
+    for path, values in before.items():
+        client.write(f"secrets/{path}", values)
+    ask = opened_backup(folder)
+    client.delete(f"secrets/{folder}/web/db")
+    client.delete("secrets/users/ben/vm")
+    client.write(f"secrets/{folder}/vm", {"password": "new"})
+    with lost_secrets.writer(client, folder) as login:
+        state = ask(shares={"1": service.share}, login=login)
+    assert (state["problem"], state["written"], state["kept"]) == ("", [f"{folder}/web/db"], [f"{folder}/vm"])
+    assert client.read(f"secrets/{folder}/web/db") == before[f"{folder}/web/db"]
+    assert client.read(f"secrets/{folder}/vm") == {"password": "new"}
+    assert client.read("secrets/users/ben/vm") is None
+    assert lost_secrets.NAME not in client.names("auth/approle/role")
+
+
+def test_a_backup_is_restored_to_a_bare_server(sites: Sites, service: Configured, tmp_path: Path) -> None:
+    """Users have their secrets, the shares of then unseal it, and no token of then is valid."""
+    service.client().write("secrets/users/ada", {"password": "correct horse"})
+    assert sites.send() == ""
+    home = sites.operator.path
+    controllers = tmp_path / "unseal-bundle.json"
+    given: dict[str, Any] = {
+        "backup": str(sites.file(sites.stored()[0])),
+        "directory": str(tmp_path / "opened"),
+        "gnupg_homes": [str(home)],
+        "bundle_file": str(controllers),
+    }
+    assert f"-e bundle_id={bundle_of(1).bundle_id}" in run_plugin("open_backup", **given).refused()
+    controllers.write_text(bundle_of(1).render())
+    opened_backup = run_plugin("open_backup", **given).succeeded()
+    assert set(opened_backup["bundles"]) == {"unseal-bundle.json"}
+
+    place = tmp_path / "bare"
+    place.mkdir()
+    bare = Cluster(place, ["one"], Authority(place))
+    try:
+        bare.start()
+        server = bare.servers[0]
+        where = {
+            "socket": str(server.socket),
+            "data_dir": str(server.directory / "raft"),
+            "snapshot": opened_backup["snapshot"],
+        }
+        run_plugin("restore_snapshot", **where).succeeded()
+        server.restart()
+        restored = replace(service, cluster=bare)
+        restored.client("none").write("sys/unseal", {"key": service.share})
+        wait_for(lambda: Configured.is_active(restored.client("none")), 60, server.journal)
+        with pytest.raises(RefusedError, match="403"):
+            restored.client().read("secrets/users/ada")
+        answer = restored.client("none").write(
+            "auth/jwt/login", {"jwt": service.provider.token(OPERATOR), "role": "operator"}
+        )
+        assert answer["auth"]["client_token"]
+    finally:
+        bare.stop()
+
+
+@pytest.mark.usefixtures("same_hour")
+def test_a_sender_cannot_remove_or_block_the_backups_of_others(sites: Sites) -> None:
+    """It sends an own backup after each one of another host, one from the future, and damaged ones."""
+    hour = 1_800_000_000
+    honest, stolen = (
+        storage.Stored(storage.name_of(sender, hour + more), sender, hour + more, 9, verified=True, index=index)
+        for sender, more, index in (("infn", 0, 5), ("iisas", 60, 10**12))
+    )
+    assert storage.expired([honest, stolen], hourly=1, daily=0, monthly=0) == []
+    assert storage.expired([honest, stolen], hourly=0, daily=0, monthly=0, restored=hour + 30) == [stolen]
+    assert sites.send() == ""
+    (own,) = sites.stored()
+    storage.record(
+        sites.ifca.settings.storage, replace(own, name=own.name.replace("infn", "iisas"), sender="iisas", index=10**12)
+    )
+    (sites.ifca.settings.storage / own.name.replace("infn", "iisas")).write_bytes(b"")
+    (sites.ifca.settings.storage / "notes.backup").write_bytes(b"")
+    time.sleep(1)
+    assert sites.send() == ""
+    assert [(each.sender, each.verified) for each in sites.stored()] == [("iisas", True), ("infn", True)]
+    (sites.ifca.state / verify.RESTORED).write_text(str(time.time()))
+    time.sleep(1)
+    assert sites.send() == ""
+    assert len(sites.stored()) == 3, "the newest from before the restore is kept"

@@ -1,0 +1,570 @@
+"""The failover checker with a real server behind three sites that can fail."""
+
+from __future__ import annotations
+
+import json
+import shutil
+import signal
+import socket
+import ssl
+import threading
+import time
+from collections.abc import Callable, Iterator
+from concurrent.futures import ThreadPoolExecutor
+from contextlib import ExitStack, contextmanager, suppress
+from dataclasses import asdict, dataclass, field, replace
+from pathlib import Path
+from types import SimpleNamespace
+from typing import Any
+from urllib.parse import parse_qs, urlsplit
+
+import pytest
+
+from ansible_collections.egi.secrets.plugins.action import wait_for_site
+from ansible_collections.egi.secrets.plugins.module_utils.operate import drain_server
+from ansible_collections.egi.secrets.plugins.module_utils.programs.endpoint_failover.__main__ import main
+from ansible_collections.egi.secrets.plugins.module_utils.programs.endpoint_failover.cluster import ClusterClient
+from ansible_collections.egi.secrets.plugins.module_utils.programs.endpoint_failover.https import tls_context
+from ansible_collections.egi.secrets.plugins.module_utils.programs.endpoint_failover.loop import Run
+from ansible_collections.egi.secrets.plugins.module_utils.programs.endpoint_failover.model import (
+    Hold,
+    Lease,
+    Phase,
+    ProbeResult,
+    ProbeStatus,
+    SiteStatus,
+    View,
+)
+from ansible_collections.egi.secrets.plugins.module_utils.programs.endpoint_failover.probe import PING, probe
+from ansible_collections.egi.secrets.plugins.module_utils.programs.endpoint_failover.settings import (
+    ClusterLogin,
+    DnsServer,
+    Dyndns,
+    Name,
+    Rules,
+    Settings,
+    Site,
+)
+from ansible_collections.egi.secrets.plugins.module_utils.programs.endpoint_failover.state import StateFile
+from tests.integration.configured import Configured, declared
+from tests.integration.plugins import Result, run_plugin
+from tests.integration.servers import Authority, Cluster
+from tests.unit.module_utils.programs.endpoint_failover import servers
+from tests.unit.module_utils.programs.endpoint_failover.servers import PATIENT, TcpServer, eventually, in_time, saying
+from tests.unit.module_utils.programs.endpoint_failover.sites import SITES
+
+POLICIES = Path(__file__).resolve().parents[3] / "files/policies"
+NAME = "one.bao.test"
+HEARTBEATS = 1000
+# Short valid intervals.
+RULES = replace(
+    Rules(),
+    interval=0.5,
+    idle_interval=1.0,
+    retry=0.25,
+    timeout=2.0,
+    view_ttl=7.0,
+    shared_interval=1.0,
+    lease_time=12.0,
+    dyndns_timeout=2.0,
+    dns_timeout=1.0,
+    settle=5.0,
+    verify=3.0,
+)
+
+
+@dataclass
+class Service:
+    """A configured server behind three sites.
+
+    Args:
+        configured: the server.
+        directory: for what belongs to checkers.
+        port: of the sites.
+        sites: site → what forwards its connections.
+    """
+
+    configured: Configured
+    directory: Path
+    port: int
+    sites: dict[str, TcpServer] = field(default_factory=dict)
+
+    @property
+    def audit(self) -> Path:
+        return self.configured.cluster.servers[0].directory / "audit.log"
+
+    @property
+    def database(self) -> Path:
+        return self.configured.cluster.servers[0].directory / "raft/vault.db"
+
+    def forward(self, _: TcpServer, connection: socket.socket) -> None:
+        """Forward a connection to the server."""
+        with connection, socket.create_connection(("127.0.0.1", self.configured.cluster.servers[0].port)) as there:
+            back = threading.Thread(target=_pump, args=(there, connection), daemon=True)
+            back.start()
+            _pump(connection, there)
+            back.join()
+
+    def settings(self, observer: str = "iisas", **changes: Any) -> Settings:
+        """Return the settings of a checker, and create its credentials."""
+        directory = self.directory / observer
+        directory.mkdir(exist_ok=True)
+        state_dir = directory / "state"
+        state_dir.mkdir(mode=0o700, exist_ok=True)
+        if not (directory / "secret-id").exists():
+            role = self.configured.client().read("auth/approle/role/checker/role-id") or {}
+            made = self.configured.client().write("auth/approle/role/checker/secret-id", {})["data"]
+            for file, content in (
+                ("role-id", role["role_id"]),
+                ("secret-id", made["secret_id"]),
+                ("accessor", made["secret_id_accessor"]),
+                ("host-secret", "host-secret-of-the-test"),
+            ):
+                (directory / file).touch(mode=0o600)
+                (directory / file).write_text(content)
+        dyndns = Dyndns("https://dyndns.test/nic/update", NAME, str(directory / "host-secret"), address="127.0.0.1")
+        name = Name(NAME, self.port, ("infn", "ifca"), (DnsServer("ns1", "127.0.0.1", 9),), dyndns)
+        base = Settings(
+            observer=observer,
+            sites={site: Site(address) for site, address in SITES.items()},
+            names=(name,),
+            cluster=ClusterLogin(str(directory / "role-id"), str(directory / "secret-id")),
+            ca_file=str(self.configured.cluster.ca_file),
+            state_dir=state_dir,
+            rules=RULES,
+        )
+        return replace(base, **changes)
+
+    def checker(self, observer: str = "iisas", clock: Callable[[], float] = time.monotonic) -> ClusterClient:
+        """Return a cluster client that is logged in."""
+        settings = self.settings(observer, rules=replace(RULES, timeout=PATIENT))
+        made = ClusterClient(settings, tls_context(settings.ca_file), "this boot", clock)
+        made.log_in(list(SITES))
+        assert made.login_error == ""
+        return made
+
+    def look(self, checker: ClusterClient, site: str = "infn", timeout: float = PATIENT) -> ProbeResult:
+        """Probe a site as a checker."""
+        settings = self.settings()
+        write = checker.heartbeat(View({NAME: dict.fromkeys(SITES, SiteStatus.UP)}))
+        found = probe(SITES[site], settings.names, write, tls_context(settings.ca_file), timeout)
+        return found.outcomes[NAME]
+
+    def logins(self) -> int:
+        return sum('"auth/approle/login"' in line and '"type":"response"' in line for line in self.audit.open())
+
+
+def _pump(source: socket.socket, sink: socket.socket) -> None:
+    with suppress(OSError):
+        while block := source.recv(65536):
+            sink.sendall(block)
+    for each in (source, sink):
+        with suppress(OSError):
+            each.shutdown(socket.SHUT_RDWR)
+
+
+@pytest.fixture(scope="module")
+def service(tmp_path_factory: pytest.TempPathFactory) -> Iterator[Service]:
+    directory = tmp_path_factory.mktemp("failover")
+    cluster = Cluster(directory, ["one"], Authority(directory))
+    server = cluster.servers[0]
+    with (server.directory / "server.hcl").open("a") as file:
+        file.write(f'\naudit "file" "file" {{\n  options {{\n    file_path = "{server.directory / "audit.log"}"\n  }}\n}}\n')
+    try:
+        made = Configured.start(cluster, Path(shutil.copytree(POLICIES, directory / "policies")))
+        declaration = declared(made.provider)
+        declaration["services"] = [{"name": "checker", "addresses": ["127.0.0.1"]}]
+        made.run(declaration).succeeded()
+        service = Service(made, directory, servers.free_port(list(SITES.values())))
+        with ExitStack() as stack:
+            for site, address in SITES.items():
+                service.sites[site] = stack.enter_context(TcpServer(service.forward, address, service.port))
+            yield service
+    finally:
+        cluster.stop()
+
+
+@pytest.fixture(autouse=True)
+def repaired(service: Service) -> Iterator[None]:
+    yield
+    for server in service.sites.values():
+        server.behave = service.forward
+    for site in SITES:
+        service.configured.client().delete(f"operations/metadata/holds/{site}")
+
+
+def hold(service: Service, site: str, **arguments: Any) -> None:
+    run_plugin(
+        "site_hold",
+        nodes=service.configured.cluster.arguments,
+        ca_file=str(service.configured.cluster.ca_file),
+        jwt=service.configured.operator_token,
+        login_role="operator",
+        site=site,
+        by="alice",
+        **arguments,
+    ).succeeded()
+
+
+# --- login
+
+
+def test_a_checker_logs_in_once_and_renews_its_token(service: Service) -> None:
+    before, now = service.logins(), [1000.0]
+    checker = service.checker(clock=lambda: now[0])
+    for _ in range(3):
+        now[0] += 660.0  # more than half of the token's lifetime of 20 minutes
+        checker.log_in(list(SITES))
+        assert (checker.login_error, service.look(checker).kind) == ("", ProbeStatus.OK)
+
+    assert service.logins() - before == 1
+    token = checker.heartbeat(View()).headers["X-Vault-Token"]
+    data = service.configured.client(token).request("GET", "sys/health")
+    assert data is not None
+    own = service.configured.client().write("auth/token/lookup", {"token": token})["data"]
+    assert (own["policies"], own["renewable"], own["num_uses"]) == (["service-checker"], True, 0)
+
+
+def test_a_revoked_token_is_replaced(service: Service) -> None:
+    checker = service.checker()
+    token = checker.heartbeat(View()).headers["X-Vault-Token"]
+    service.configured.client().write("auth/token/revoke", {"token": token})
+
+    found = service.look(checker)
+    assert (found.kind, found.serves) == (ProbeStatus.FORBIDDEN, True)
+
+    now = time.monotonic()
+    later = ClusterClient(service.settings(), tls_context(service.settings().ca_file), "this boot", lambda: now + 20)
+    later.log_in(list(SITES), refused=True)
+    assert (later.login_error, service.look(later).kind) == ("", ProbeStatus.OK)
+
+
+def test_a_destroyed_secret_id_gives_a_message(service: Service) -> None:
+    settings = service.settings("ifca")
+    accessor = (service.directory / "ifca/accessor").read_text()
+    service.configured.client().write(
+        "auth/approle/role/checker/secret-id-accessor/destroy", {"secret_id_accessor": accessor}
+    )
+    checker = ClusterClient(settings, tls_context(settings.ca_file), "this boot")
+    checker.log_in(list(SITES))
+    try:
+        assert "HTTP 400" in checker.login_error and "egi.secrets.deploy.failover" in checker.login_error
+        assert service.look(checker).kind is ProbeStatus.FORBIDDEN
+    finally:
+        (service.directory / "ifca/secret-id").unlink()
+
+
+# --- probes
+
+
+def test_a_stopped_server_is_a_site_fault_until_it_continues(service: Service) -> None:
+    checker = service.checker()
+    process = service.configured.cluster.servers[0].process
+    assert process is not None
+    process.send_signal(signal.SIGSTOP)
+    try:
+        with in_time():
+            assert service.look(checker, timeout=RULES.timeout).kind is ProbeStatus.SITE_FAULT
+    finally:
+        process.send_signal(signal.SIGCONT)
+    eventually(lambda: service.look(checker).kind is ProbeStatus.OK)
+
+
+def test_an_uninitialised_server_is_a_site_fault(
+    service: Service, tmp_path: Path, tmp_path_factory: pytest.TempPathFactory
+) -> None:
+    authority = Authority(tmp_path)
+    cluster = Cluster(tmp_path, ["one"], authority)
+    cluster.start()
+    try:
+        settings = service.settings()
+        name = replace(settings.names[0], port=cluster.servers[0].port)
+        write = service.checker().heartbeat(View())
+        found = probe("127.0.0.1", [name], write, tls_context(str(authority.ca_file)), RULES.timeout).outcomes[NAME]
+    finally:
+        cluster.stop()
+    assert (found.kind, found.role, found.why) == (ProbeStatus.SITE_FAULT, "uninitialised", "uninitialised")
+
+
+def test_a_write_returns_the_servers_time(service: Service) -> None:
+    checker, began = service.checker(), time.time()
+    stamp = checker.publish(View(), ["infn"])
+    assert stamp is not None and began - 1 < stamp < time.time() + 1
+
+
+# --- leases and holds
+
+
+def test_only_one_of_two_checkers_gets_the_lease(service: Service) -> None:
+    checkers = {observer: service.checker(observer) for observer in ("iisas", "infn")}
+    version, winners = 0, []
+    with ThreadPoolExecutor(2) as pool:
+        for _ in range(25):
+            wanted = {
+                observer: pool.submit(
+                    checker.write_lease, "race.test", _lease(observer), version, "infn" if observer == "iisas" else "ifca"
+                )
+                for observer, checker in checkers.items()
+            }
+            got = {observer: attempt.result() for observer, attempt in wanted.items() if attempt.result()}
+            assert len(got) == 1, got
+            ((winner, version),) = got.items()
+            winners.append(winner)
+            shared = checkers["iisas"].read_shared(["race.test"], ["ifca"])
+            assert shared is not None and shared.leases["race.test"] == (_lease(winner), version)
+    assert version == 25
+
+
+def _lease(holder: str) -> Lease:
+    return Lease(holder, Phase.MOVING, "infn", "ifca", "infn is down", 0.0, 1795457000.0)
+
+
+def test_checkers_read_the_operators_holds(service: Service) -> None:
+    checker = service.checker()
+    hold(service, "ifca", state="held", duration="2h", why="a new disk")
+    shared = checker.read_shared([NAME], list(SITES))
+    assert shared is not None
+    found = shared.holds["ifca"]
+    assert (found.by, found.why) == ("alice", "a new disk")
+    assert abs(found.until - time.time() - 7200) < 60
+
+    hold(service, "ifca", state="released")
+    shared = checker.read_shared([NAME], list(SITES))
+    assert shared is not None and shared.holds == {}
+
+
+def test_a_folder_among_the_holds_is_ignored(service: Service) -> None:
+    client = service.configured.client()
+    client.write("operations/data/holds/strange/folder", {"data": {"x": 1}})
+    client.write("operations/data/holds/infn", {"data": {"until": "whenever"}})
+    try:
+        shared = service.checker().read_shared([NAME], list(SITES))
+        assert shared is not None and shared.holds == {"infn": Hold()}
+    finally:
+        client.delete("operations/metadata/holds/strange/folder")
+        client.delete("operations/metadata/holds/infn")
+
+
+def test_reports_of_others_are_read_with_their_versions(service: Service) -> None:
+    checker, other = service.checker("iisas"), service.checker("infn")
+    view = View({NAME: {"infn": SiteStatus.UP, "ifca": SiteStatus.DOWN}})
+    versions = []
+    for _ in range(3):
+        other.publish(view, list(SITES))
+        shared = checker.read_shared([NAME], list(SITES))
+        assert shared is not None and shared.views["infn"][0] == view
+        versions.append(shared.views["infn"][1])
+    assert versions == [versions[0], versions[0] + 1, versions[0] + 2]
+
+
+# --- load
+
+
+@pytest.mark.long
+def test_repeated_writes_leave_no_growing_data(service: Service, capsys: pytest.CaptureFixture[str]) -> None:
+    client, checker = service.configured.client(), service.checker()
+
+    def leases() -> int:
+        """Return the number of tokens on the server. Each has a lease."""
+        return len(client.names("auth/token/accessors"))
+
+    for _ in range(20):  # fills the ten versions that KV keeps
+        service.look(checker)
+    audit, database, count = service.audit.stat().st_size, service.database.stat().st_size, leases()
+    with ThreadPoolExecutor(4) as pool:
+        outcomes = list(pool.map(lambda _: service.look(checker).kind, range(HEARTBEATS)))
+    grown = service.database.stat().st_size - database
+    per = (service.audit.stat().st_size - audit) / HEARTBEATS
+    kept = client.read("operations/metadata/failover/views/iisas") or {}
+
+    with capsys.disabled():
+        print(f"\n{HEARTBEATS} heartbeats: {per:.0f} B of audit each, vault.db {grown / 1024:+.0f} KiB, {leases()} tokens")
+    assert set(outcomes) == {ProbeStatus.OK}
+    assert leases() == count
+    assert len(kept["versions"]) == 10
+    assert per < 4000
+    assert grown < 4 * 1024 * 1024  # Raft truncates its log
+
+
+# --- three checkers together
+
+
+@dataclass
+class Zone:
+    """Two DNS servers, and a DynDNS server that updates them.
+
+    Args:
+        at: addresses of the name.
+        updates: address and time of each update.
+    """
+
+    at: str = SITES["infn"]
+    updates: list[tuple[str, float]] = field(default_factory=list)
+
+    def answer(self, question: Any) -> Any:
+        return saying(self.at)(question)
+
+    def update(self, request: servers.Request) -> bytes:
+        address = parse_qs(urlsplit(request.path).query)["myip"][0]
+        self.updates.append((address, time.monotonic()))
+        self.at = address
+        return servers.http(200, f"good {address}")
+
+
+@pytest.fixture
+def zone(service: Service, tmp_path: Path) -> Iterator[tuple[Zone, Callable[[str], Settings]]]:
+    made = Zone()
+    authority = servers.Authority(tmp_path)
+    context: ssl.SSLContext = authority.context("dyndns.test")
+    with (
+        servers.DnsServer(made.answer) as first,
+        servers.DnsServer(made.answer) as second,
+        TcpServer(servers.answering(context, made.update)) as dyndns,
+    ):
+
+        def settings(observer: str) -> Settings:
+            base = service.settings(observer)
+            name = replace(
+                base.names[0],
+                servers=tuple(DnsServer(f"ns{at}", "127.0.0.1", each.port) for at, each in enumerate((first, second), 1)),
+                primary="ns1",
+                dyndns=replace(
+                    base.names[0].dyndns, url=f"https://dyndns.test:{dyndns.port}/nic/update", ca_file=authority.ca_file
+                ),
+            )
+            return replace(base, names=(name,))
+
+        yield made, settings
+
+
+@contextmanager
+def checkers(settings: Callable[[str], Settings]) -> Iterator[dict[str, Run]]:
+    """Run a checker for each site, in threads of this process."""
+    runs = {site: Run(settings(site)) for site in SITES}
+    threads = [threading.Thread(target=run.run, name=site) for site, run in runs.items()]
+    for thread in threads:
+        thread.start()
+    try:
+        eventually(lambda: all(_settled(run) for run in runs.values()))
+        yield runs
+    finally:
+        for run in runs.values():
+            run.stop()
+        for thread in threads:
+            thread.join(PATIENT)
+
+
+def _settled(run: Run) -> bool:
+    memory = run.checker.memory
+    scores = memory.scores.get(NAME, {})
+    return len(scores) == len(SITES) and all(each.serving for each in scores.values()) and len(memory.views) == 2
+
+
+def test_three_checkers_move_a_name_once_and_only_if_necessary(
+    service: Service, zone: tuple[Zone, Callable[[str], Settings]], capsys: pytest.CaptureFixture[str]
+) -> None:
+    made, settings = zone
+    with checkers(settings) as runs:
+        # Without a fault, nothing is sent.
+        assert made.updates == []
+
+        # The site with the name hangs.
+        began = time.monotonic()
+        service.sites["infn"].behave = servers.silent
+        eventually(lambda: made.at == SITES["ifca"])
+        took = made.updates[0][1] - began
+        eventually(lambda: any(run.checker.memory.names[NAME].last for run in runs.values()))
+
+        # When it is back, the name stays at the new site.
+        service.sites["infn"].behave = service.forward
+        eventually(lambda: all(_settled(run) for run in runs.values()))
+        assert [address for address, _ in made.updates] == [SITES["ifca"]]
+
+        # An operator holds the new site.
+        hold(service, "ifca", state="held", duration="1h", why="a new disk")
+        for run in runs.values():
+            run.trigger_check()
+        eventually(lambda: made.at == SITES["infn"])
+
+        # Without a target, the name stays and an alarm is raised.
+        service.sites["infn"].behave = servers.resetting
+        eventually(lambda: all("nowhere" in " ".join(run.checker.memory.alarms) for run in runs.values()))
+        service.sites["infn"].behave = service.forward
+        eventually(lambda: all(_settled(run) for run in runs.values()))
+        assert [address for address, _ in made.updates] == [SITES["ifca"], SITES["infn"]]
+        for run in runs.values():
+            run.trigger_check()
+        eventually(lambda: len({run.checker.memory.leases[NAME].value for run in runs.values()}) == 1)
+    with capsys.disabled():
+        print(f"\na site that hangs: the update was sent after {took:.1f} s")
+
+
+def test_an_operator_moves_a_name_from_the_command_line(
+    service: Service, zone: tuple[Zone, Callable[[str], Settings]], tmp_path: Path, capsys: pytest.CaptureFixture[str]
+) -> None:
+    made, settings = zone
+    given = settings("iisas")
+    content: dict[str, Any] = {**asdict(given), "state_dir": str(given.state_dir)}
+    content["check"] = content.pop("rules")
+    file = tmp_path / "settings.json"
+    file.write_text(json.dumps(content))
+    with checkers(settings):
+        # Signals do not reach the threads, but each check reads the requests.
+        assert main(["--settings", str(file), "move", "--to", "ifca", "--timeout", "60"]) == 0
+        said = capsys.readouterr().out
+        assert made.at == SITES["ifca"]
+        assert f"{NAME}: all DNS servers have ifca after" in said
+        assert main(["--settings", str(file), "move", "--to", "ifca", "--timeout", "60"]) == 0  # and again
+    assert [address for address, _ in made.updates] == [SITES["ifca"]]
+    assert StateFile(given.state_dir).load()[0].names[NAME].target == ""
+
+
+def test_a_ping_is_not_in_the_audit_log(service: Service) -> None:
+    settings, size = service.settings(), service.audit.stat().st_size
+
+    found = probe(SITES["infn"], settings.names, PING, tls_context(settings.ca_file), PATIENT)
+
+    assert found.outcomes[NAME].kind is ProbeStatus.OK
+    assert service.audit.stat().st_size == size
+
+
+def wait_for_infn(service: Service, state: str, *dns_ports: int, patience: float = 0) -> Result:
+    cluster = service.configured.cluster
+    nodes = {"infn": cluster.arguments[0], "ifca": {"name": "down", "url": "https://localhost:9"}}
+    return run_plugin(
+        "wait_for_site",
+        nodes=[node | {"site_name": site, "endpoint_address": SITES[site]} for site, node in nodes.items()],
+        ca_file=str(cluster.ca_file),
+        jwt=service.configured.operator_token,
+        generic_names=[{"name": NAME, "candidates": ["infn", "ifca"]}],
+        dns_servers=[{"name": f"ns{at}", "address": "127.0.0.1", "port": port} for at, port in enumerate(dns_ports)],
+        site="infn",
+        state=state,
+        patience=patience,
+    )
+
+
+def test_a_drain_asks_each_dns_server_and_waits_for_the_ttl(service: Service, monkeypatch: pytest.MonkeyPatch) -> None:
+    lease = Lease("ifca", Phase.FAILED, "infn", "ifca", "held")
+    service.configured.client().write(f"operations/data/failover/lease/{NAME}", {"data": asdict(lease)})
+    waits: list[float] = []
+    monkeypatch.setattr(wait_for_site, "time", SimpleNamespace(sleep=waits.append))
+    with servers.DnsServer(saying(SITES["infn"])) as old, servers.DnsServer(saying(SITES["ifca"])) as new:
+        assert f"{NAME} is still at infn" in wait_for_infn(service, "drained", new.port, old.port).refused()
+        assert "ns1 does not answer" in wait_for_infn(service, "drained", new.port, 9).succeeded().warnings
+    assert waits == [61]
+
+
+def test_a_drain_waits_for_a_dns_server_that_is_slow(service: Service) -> None:
+    moved = saying(SITES["ifca"], ttl=0)
+    with servers.DnsServer(moved) as fast, servers.DnsServer(moved) as slow:
+        slow.answer = lambda question: moved(question) if len(fast.questions) > 1 else None
+        assert wait_for_infn(service, "drained", fast.port, slow.port, patience=90).succeeded()["warnings"] == []
+
+
+def test_a_drain_ignores_old_reports(service: Service, monkeypatch: pytest.MonkeyPatch) -> None:
+    service.look(service.checker("infn"))
+    assert "No checker reports" not in wait_for_infn(service, "drainable").refused()
+
+    monkeypatch.setattr(drain_server, "FRESH", 0)
+    eventually(lambda: "No checker reports" in wait_for_infn(service, "drainable").refused())

@@ -1,0 +1,203 @@
+"""Faults for simulations: single ones and random histories. Also the settings of the simulated checkers."""
+
+from __future__ import annotations
+
+import random
+from dataclasses import dataclass
+from pathlib import Path
+
+from ansible_collections.egi.secrets.plugins.module_utils.programs.endpoint_failover.settings import (
+    ClusterLogin,
+    DnsServer,
+    Dyndns,
+    Name,
+    Rules,
+    Settings,
+    Site,
+)
+from tests.unit.module_utils.programs.endpoint_failover.simulation.simulated_service import (
+    DYNDNS,
+    NAMESERVERS,
+    SERVERS,
+    SimulatedService,
+)
+
+SITES = ("iisas", "infn", "ifca")
+
+
+@dataclass(frozen=True, slots=True)
+class Fault:
+    """A fault, or its end.
+
+    Args:
+        at: time from the start, s.
+        what: what changes, see `WHAT`.
+        who: the site; `a-b` for the link between two sites; `primary` or `secondary` for a DNS server; empty for the DynDNS
+            server, and for the logins of all checkers.
+        to: its new state.
+
+    Raises:
+        ValueError: `what` or `to` is unknown.
+    """
+
+    at: float
+    what: str
+    who: str
+    to: str
+
+    def __post_init__(self) -> None:
+        if self.to not in WHAT.get(self.what, ()) and self.what not in ("hold", "clock"):
+            raise ValueError(f"There is no fault {self.what!r} with the state {self.to!r}. These exist: {WHAT}")
+
+
+# what → its possible states. For a hold, `to` is its duration in s (0: until it is released), or `released`. For a clock, it
+# is the error of the host's clock in s.
+WHAT = {
+    "server": SERVERS,
+    "power": ("on", "off"),
+    "certificate": ("valid", "expired"),
+    "link": ("up", "cut", "one-way"),
+    "alone": ("no", "yes"),
+    "site": ("up", "dark"),
+    "checker": ("started", "killed", "frozen", "started without memory"),
+    "clock": ("0",),
+    "dns": NAMESERVERS,
+    "dyndns": DYNDNS,
+    "hold": ("0", "released"),
+    "identity": ("valid", "revoked"),
+}
+
+
+def default_settings(names: int = 1, rules: Rules | None = None) -> dict[str, Settings]:
+    """Return the settings of three checkers, with one or two generic names.
+
+    Args:
+        names: number of names. The candidates of the second are all three sites.
+        rules: intervals and thresholds; None: the defaults.
+    """
+    sites = {site: Site(f"192.0.2.{number}") for number, site in enumerate(SITES, start=1)}
+    servers = (DnsServer("primary", "192.0.2.53"), DnsServer("secondary", "192.0.2.54"))
+
+    def name(text: str, candidates: tuple[str, ...]) -> Name:
+        dyndns = Dyndns("https://dyndns.test/nic/update", text, "/nonexistent")
+        return Name(text, 8200, candidates, servers, dyndns, primary="primary")
+
+    both = (name("vault.services.test", ("infn", "ifca")), name("secrets.test", ("ifca", "iisas", "infn")))
+    return {
+        observer: Settings(
+            observer=observer,
+            sites=sites,
+            names=both[:names],
+            cluster=ClusterLogin("/nonexistent", "/nonexistent"),
+            ca_file="/nonexistent",
+            state_dir=Path("/nonexistent"),
+            rules=rules or Rules(),
+            fence_file="/nonexistent",
+        )
+        for observer in SITES
+    }
+
+
+def apply(service: SimulatedService, fault: Fault) -> None:
+    """Apply a fault now."""
+    to = fault.to
+    match fault.what:
+        case "server":
+            service.sites[fault.who].server = to
+        case "power":
+            service.sites[fault.who].power = to == "on"
+        case "site":
+            _switch_site(service, fault.who, to == "dark")
+        case "certificate":
+            service.sites[fault.who].certificate = to == "valid"
+        case "link":
+            one, _, other = fault.who.partition("-")
+            service.cut([(one, other)], {"up": (), "one-way": (True, False), "cut": (True, True)}[to])
+        case "alone":
+            service.cut(
+                [(fault.who, other) for other in service.sites if other != fault.who], (True, True) if to == "yes" else ()
+            )
+        case "checker":
+            service.restart_checker(fault.who, to)
+        case "clock":
+            service.clock_skew[fault.who] = float(to)
+        case "dns":
+            (service.primary if fault.who == "primary" else service.secondary).state = to
+        case "dyndns":
+            service.dyndns = to
+        case "hold":
+            service.hold(fault.who, None if to == "released" else float(to))
+        case _:
+            whose = {fault.who} if fault.who else set(service.processes)
+            service.revoked = service.revoked - whose if to == "valid" else service.revoked | whose
+    service.update_leader()
+
+
+def _switch_site(service: SimulatedService, site: str, dark: bool) -> None:
+    """Switch everything at a site off or on."""
+    service.sites[site].power = not dark
+    service.restart_checker(site, "killed" if dark else "started without memory")
+    if site == service.primary_at:
+        service.primary.state = service.dyndns = "down" if dark else "up"
+    if site == service.secondary_at:
+        service.secondary.state = "down" if dark else "up"
+
+
+def random_history(rng: random.Random, duration: float, most: int = 6) -> list[Fault]:
+    """Return random faults. Some of them end.
+
+    Args:
+        rng: source of all random numbers.
+        duration: latest time at which a fault begins or ends, s.
+        most: maximum number of faults.
+    """
+    found: list[Fault] = []
+    for _ in range(rng.randint(1, most)):
+        start = rng.uniform(5, duration * 0.8)
+        end = min(duration, start + rng.choice((1.0, 3.0, 8.0, 20.0, 60.0)) * rng.uniform(0.7, 1.5))
+        lasting = rng.random() < 0.25  # a quarter of the faults does not end
+        what, who, bad, good = _random_fault(rng)
+        if what == "flicker":
+            found.extend(_flicker(rng, who, start, end))
+            continue
+        found.append(Fault(start, what, who, bad))
+        if not lasting:
+            found.append(Fault(end, what, who, good))
+    return sorted(found, key=lambda fault: fault.at)
+
+
+def _random_fault(rng: random.Random) -> tuple[str, str, str, str]:
+    """Return what, who, the state of the fault, and the state at its end."""
+    site = rng.choice(SITES)
+    # The two candidates cut from each other, both linked to the third site: simple checkers would move the name repeatedly.
+    pair = "infn-ifca" if rng.random() < 0.5 else "-".join(rng.sample(SITES, 2))
+    bad_server = rng.choice(SERVERS[1:])
+    restart = rng.choice(("started", "started without memory"))
+    choices = (
+        (10, ("server", site, bad_server, "ok")),
+        (3, ("power", site, "off", "on")),
+        (2, ("site", site, "dark", "up")),
+        (2, ("certificate", site, "expired", "valid")),
+        (8, ("link", pair, rng.choice(("cut", "one-way")), "up")),
+        (4, ("alone", site, "yes", "no")),
+        (5, ("checker", site, "killed", restart)),
+        (3, ("checker", site, "frozen", "started")),
+        (1, ("clock", site, rng.choice(("-3600", "-30", "30", "3600")), "0")),
+        (3, ("dns", rng.choice(("primary", "secondary")), rng.choice(("down", "down", "slow")), "up")),
+        (1, ("dns", rng.choice(("primary", "secondary")), "refuses updates", "up")),
+        (2, ("dyndns", "", rng.choice(DYNDNS[1:]), "up")),
+        (4, ("hold", site, rng.choice(("0", "10", "40")), "released")),
+        (1, ("identity", rng.choice(("", site)), "revoked", "valid")),
+        (3, ("flicker", site, "", "")),
+    )
+    return rng.choices([choice for _, choice in choices], [weight for weight, _ in choices])[0]
+
+
+def _flicker(rng: random.Random, site: str, start: float, end: float) -> list[Fault]:
+    """Return the faults of a server that stops and starts repeatedly."""
+    found, at, up = [], start, True
+    while at < end:
+        up = not up
+        found.append(Fault(at, "server", site, "ok" if up else "dead"))
+        at += rng.uniform(0.5, 5.0)
+    return [*found, Fault(at, "server", site, "ok")]

@@ -1,0 +1,337 @@
+"""Invariants of every simulation. They use the real state of the simulated service, not the checkers' view."""
+
+from __future__ import annotations
+
+import random
+from collections import defaultdict
+from collections.abc import Sequence
+from dataclasses import dataclass, field
+
+from ansible_collections.egi.secrets.plugins.module_utils.programs.endpoint_failover.cycle import Notify
+from ansible_collections.egi.secrets.plugins.module_utils.programs.endpoint_failover.model import UpdateStatus
+from ansible_collections.egi.secrets.plugins.module_utils.programs.endpoint_failover.settings import Settings
+from tests.unit.module_utils.programs.endpoint_failover.simulation.faults import Fault, apply
+from tests.unit.module_utils.programs.endpoint_failover.simulation.simulated_service import SimulatedService
+
+HELD = "never to a held site"
+SERVING = "never to a site that does not serve"
+CANDIDATE = "never to a site that is no candidate"
+FLAPPING = "no flapping"
+FIGHTING = "no fighting"
+LOCK = "the lock is waited out"
+RATE = "the rate is bounded"
+NEEDED = "no update that is not needed"
+BOUND = "within a bound at a serving site"
+FENCE = "only a stalled leader that others can replace is fenced"
+STALLED = "a leader that cannot write is stopped"
+
+# s. A change of the service so shortly before an update is no fault of the decision.
+UNDER_WAY = 2.0
+# s. Checkers know the clock of the active node from their last write, so they may notice a change so late.
+STAMP = 4.0
+# s. A failure that moves a name must have existed within this time: `fall` checks, and the exchange of reports.
+SEEN = 15.0
+# A site that was down for AWAY seconds while others served must serve in `rise` checks before it is a target. Clocks run at
+# different speeds, so only a SHARE of this time is required.
+AWAY, SHARE = 20.0, 0.9
+# s. If nothing has changed for so long, a name moves once at most.
+STILL = 20.0
+# s. The DynDNS server refuses the whole domain for so long.
+LOCKED = 120.0
+RATE_WINDOW = 600.0
+# s. While nothing changes, a name must be at a serving site after this time; after a lock or lost updates; after a refusal.
+# The transfer to the secondary takes additional time.
+BOUND_WELL, BOUND_TROUBLE, BOUND_REFUSED = 60.0, 420.0, 1300.0
+# s. At the end, the correct state must last for so long.
+CALM = 12.0
+
+
+class BrokenError(AssertionError):
+    """An invariant is broken.
+
+    Args:
+        invariant: which.
+        text: what happened.
+    """
+
+    def __init__(self, invariant: str, text: str) -> None:
+        super().__init__(f"{invariant}: {text}")
+        self.invariant = invariant
+
+
+@dataclass
+class Truth:
+    """A condition, and when it was last true and last false."""
+
+    now: bool
+    yes: float = float("-inf")
+    no: float = float("-inf")
+
+    def become(self, so: bool, at: float) -> None:
+        if self.now:
+            self.yes = at
+        else:
+            self.no = at
+        self.now = so
+
+    def within(self, so: bool, at: float, seconds: float) -> bool:
+        """Whether its value was `so` at some time in the last seconds."""
+        return self.now == so or at - (self.yes if so else self.no) <= seconds
+
+
+@dataclass
+class Invariants:
+    """A Monitor that raises BrokenError.
+
+    Attributes:
+        only: the only invariant to check; empty: all.
+        updates: number of updates sent.
+        moves: number of updates that moved a name.
+        most: largest number of updates that are needed, if known.
+        trouble: whether the DynDNS server ever locked the domain, refused, did not answer, or reported a false success.
+        refused: whether it ever refused a checker's account.
+    """
+
+    only: str = ""
+    updates: int = 0
+    moves: int = 0
+    most: float = float("inf")
+    trouble: bool = False
+    refused: bool = False
+    _serves: dict[str, Truth] = field(default_factory=dict)
+    _sees: dict[tuple[str, str], Truth] = field(default_factory=dict)
+    _alive: dict[str, Truth] = field(default_factory=dict)
+    _locked: dict[str, float] = field(default_factory=dict)
+    _away: dict[str, tuple[float, float]] = field(default_factory=dict)
+    _back: dict[str, float] = field(default_factory=dict)
+    _held: set[str] = field(default_factory=set)
+    _released: dict[str, float] = field(default_factory=dict)
+    _state: tuple[object, ...] = ()
+    _changed_at: float = 0.0
+    _clock: tuple[str, float] = ("", 0.0)
+    _clock_at: float = float("-inf")
+    _moved_at: dict[str, list[float]] = field(default_factory=lambda: defaultdict(list))
+    _sent_at: dict[tuple[str, str], list[float]] = field(default_factory=lambda: defaultdict(list))
+    _fenceable: dict[str, Truth] = field(default_factory=dict)
+    _some_served: float = 0.0
+    _at: float = 0.0
+
+    def changed(self, service: SimulatedService) -> None:
+        now = service.now
+        if any(truth.now for truth in self._serves.values()):
+            self._some_served += now - self._at
+        self._at = now
+        for site in service.sites:
+            serves = service.serves(site)
+            self._come_and_go(site, serves, now)
+            self._serves.setdefault(site, Truth(serves)).become(serves, now)
+            for observer in service.processes:
+                sees = service.sees(observer, site)
+                self._sees.setdefault((observer, site), Truth(sees)).become(sees, now)
+            # The role of a node without a valid certificate is unknown. It is not fenced, and does not count as a standby.
+            at = service.sites[site]
+            stalled = service.leader == site and at.server in ("stalled", "slow") and at.certificate
+            others = sum(
+                service.is_voter(other) and service.linked(site, other) and service.sites[other].certificate
+                for other in service.sites
+                if other != site
+            )
+            fenceable = stalled and 2 * others > len(service.sites)
+            self._fenceable.setdefault(site, Truth(fenceable)).become(fenceable, now)
+        clock = (service.leader, service.clock_skew.get(service.leader, 0.0))
+        if clock != self._clock:
+            self._clock, self._clock_at = clock, now
+        self._released.update(dict.fromkeys(self._held - set(service.holds), now))
+        self._held = set(service.holds)
+        for observer, process in service.processes.items():
+            # A checker that the cluster refuses cannot report.
+            alive = process.is_running and observer not in service.revoked
+            self._alive.setdefault(observer, Truth(alive)).become(alive, now)
+        state = (
+            *(truth.now for truth in (*self._sees.values(), *self._alive.values())),
+            *service.holds.items(),
+            service.primary.state,
+            service.secondary.state,
+            service.dyndns,
+            *sorted(service.revoked),
+            self._clock,
+        )
+        if state != self._state:
+            self._state, self._changed_at = state, now
+
+    def _come_and_go(self, site: str, serves: bool, now: float) -> None:
+        before = self._serves.get(site)
+        if before is None or before.now == serves:
+            return
+        if not serves:
+            self._away[site] = (now, self._some_served)
+        elif self._some_served - self._away[site][1] >= AWAY:
+            self._back[site] = now
+
+    def sent(self, service: SimulatedService, observer: str, name: str, target: str) -> None:
+        self.updates += 1
+        now = service.now
+        event = f"at {now:.2f} s {observer} sends {name} to {target}"
+        hold = service.holds.get(target)
+        if hold is not None and service.is_held(target) and now - max(hold[1], self._clock_at) > STAMP:
+            self._broken(HELD, event)
+        if not self._serves[target].within(True, now, UNDER_WAY):
+            self._broken(SERVING, event)
+        if target not in service.settings[observer].name(name).candidates:
+            self._broken(CANDIDATE, event)
+        rules = service.settings[observer].rules
+        back = SHARE * (rules.rise - 1) * rules.retry
+        if now - self._back.get(target, float("-inf")) < back and self._serves[target].now:
+            self._broken(FLAPPING, f"{event}, which came back {now - self._back[target]:.2f} s ago")
+        if now - self._locked.get(observer, float("-inf")) < LOCKED:
+            self._broken(LOCK, event)
+        self._count(service, observer, name, event)
+        place = service.primary.records[name]
+        calm = [at for at in self._moved_at[name] if at - self._changed_at > STILL]
+        if calm and place != target and not self.trouble:
+            self._broken(FIGHTING, f"{event}, and nothing has happened since it was moved to {place}")
+        if service.primary.up and self._may_stay(service, name, place):
+            self._broken(NEEDED, f"{event}, and it was well at {place}")
+        if self.updates > self.most:
+            self._broken(NEEDED, f"{event}, the {self.updates}th where {self.most} would do")
+
+    def _broken(self, invariant: str, text: str) -> None:
+        if self.only in ("", invariant):
+            raise BrokenError(invariant, text)
+
+    def _count(self, service: SimulatedService, observer: str, name: str, event: str) -> None:
+        sent = self._sent_at[observer, name]
+        sent.append(service.now)
+        lately = [at for at in sent if service.now - at < RATE_WINDOW]
+        most = service.settings[observer].rules.max_sends
+        if len(lately) > most:
+            self._broken(RATE, f"{event}, the {len(lately)}th in ten minutes")
+
+    def _may_stay(self, service: SimulatedService, name: str, place: str) -> bool:
+        now = service.now
+        some = next(iter(service.settings.values()))
+        hold, _ = service.holds.get(place, (None, 0.0))
+        held = hold is not None and (hold.until == 0 or hold.until > service.cluster_now() - UNDER_WAY)
+        held = held or (hold is not None and now - self._clock_at < STAMP)
+        if place not in some.name(name).candidates or held or now - self._released.get(place, float("-inf")) < UNDER_WAY:
+            return False
+        observers = [observer for observer, truth in self._alive.items() if truth.within(True, now, SEEN)]
+        lost = [
+            observer
+            for observer in observers
+            if self._sees[observer, place].within(False, now, SEEN)
+            # Sometimes so many requests are lost in a row that the site counts as down.
+            or sum(now - at <= SEEN for at in service.losses.get((observer, place), ())) >= some.rules.fall
+        ]
+        alive = [observer for observer, truth in self._alive.items() if truth.now]
+        return 2 * len(lost) <= len(alive)
+
+    def answered(self, service: SimulatedService, observer: str, name: str, consequence: UpdateStatus) -> None:
+        if consequence is not UpdateStatus.SENT or service.dyndns != "up":
+            self.trouble = True
+        self.refused |= consequence is UpdateStatus.REFUSED
+        if consequence is UpdateStatus.LOCKED:
+            self._locked[observer] = service.now
+
+    def moved(self, service: SimulatedService, name: str, source: str, target: str) -> None:
+        self.moves += 1
+        self._moved_at[name].append(service.now)
+
+    def notified(self, service: SimulatedService, observer: str, event: Notify) -> None:
+        if event.event == "fence" and not self._fenceable[observer].within(True, service.now, SEEN):
+            self._broken(FENCE, f"at {service.now:.2f} s {observer}: {event.text}")
+
+    def at_rest(self, service: SimulatedService) -> None:
+        """Check the final state, after a time without changes."""
+        for site, process in service.processes.items():
+            if process.is_running and self._fenceable[site].now:
+                self._broken(STALLED, f"at {service.now:.0f} s {site} leads and commits nothing")
+        transfers = service.secondary.takes_updates and service.linked(service.primary_at, service.secondary_at)
+        for observer, settings in service.settings.items():
+            for name in settings.names:
+                target = self._should_be(service, observer, name.name)
+                place = service.primary.records[name.name]
+                fine = place in name.candidates and service.serves(place) and not service.is_held(place)
+                if target and not fine:
+                    text = f"at {service.now:.0f} s {name.name} is at {place}, and {observer} could move it to {target}"
+                    self._broken(BOUND, text)
+                if transfers and service.primary.up and service.secondary.records != service.primary.records:
+                    self._broken(BOUND, "the secondary was left behind")
+
+    def come_to_rest(self, service: SimulatedService) -> None:
+        """Continue without changes until the state is correct and stays so. Fail if that takes too long."""
+        began = service.now
+        calm_since: float | None = None
+        while True:
+            service.run(service.now + 2.0)
+            service.monitor.changed(service)
+            try:
+                self.at_rest(service)
+            except BrokenError:
+                calm_since = None
+                bound = BOUND_REFUSED if self.refused else BOUND_TROUBLE if self.trouble else BOUND_WELL
+                if service.now - began >= bound + service.lag:
+                    raise
+            else:
+                calm_since = service.now if calm_since is None else calm_since
+                if service.now - calm_since >= CALM:
+                    return
+
+    def _should_be(self, service: SimulatedService, observer: str, name: str) -> str:
+        """Return a site to which a checker should have moved a name; empty if it could not."""
+        able = (
+            service.processes[observer].is_running
+            and service.dyndns == "up"
+            and service.primary.takes_updates
+            # With an outdated secondary, the DynDNS server answers that nothing has to change.
+            and service.secondary.state != "refuses updates"
+            and observer not in service.revoked
+            and service.linked(observer, service.primary_at)
+        )
+        writers = [
+            each
+            for each, process in service.processes.items()
+            if process.is_running and each not in service.revoked and any(service.sees(each, s) for s in service.sites)
+        ]
+        if not able or observer not in writers:
+            return ""
+        for site in service.settings[observer].name(name).candidates:
+            lost = sum(not service.sees(each, site) for each in writers)
+            if service.sees(observer, site) and not service.is_held(site) and 2 * lost <= len(writers):
+                return site
+        return ""
+
+
+def play(
+    history: Sequence[Fault],
+    settings: dict[str, Settings],
+    seed: int,
+    *,
+    most: float = float("inf"),
+    only: str = "",
+    **service_settings: float,
+) -> Invariants:
+    """Simulate a history and the time after it, and check the invariants.
+
+    Args:
+        history: faults.
+        settings: site → settings of its checker.
+        seed: seed of all random numbers.
+        most: largest number of updates that are needed, if known.
+        only: the only invariant to check; empty: all.
+        service_settings: fields of the SimulatedService.
+
+    Raises:
+        BrokenError: an invariant is broken.
+    """
+    rng = random.Random(seed)  # noqa: S311  # a simulation, not a secret
+    judge = Invariants(most=most, only=only)
+    service = SimulatedService.make(settings, rng, judge, rng.choice(("infn", "ifca")))
+    for key, value in service_settings.items():
+        setattr(service, key, value)
+    for fault in history:
+        service.schedule(fault.at, lambda fault=fault: apply(service, fault))  # type: ignore[misc]
+    service.run(max((fault.at for fault in history), default=0.0))
+    service.loss = service.answer_loss = 0.0
+    judge.come_to_rest(service)
+    return judge

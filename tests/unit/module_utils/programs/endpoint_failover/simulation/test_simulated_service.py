@@ -1,0 +1,117 @@
+"""Faults of the simulated service have the effects that they have on real servers."""
+
+from __future__ import annotations
+
+import os
+import random
+import subprocess
+import sys
+from pathlib import Path
+from unittest import mock
+
+import pytest
+
+from ansible_collections.egi.secrets.plugins.module_utils.programs.endpoint_failover.settings import problems
+from tests.unit.module_utils.programs.endpoint_failover.simulation.faults import (
+    SITES,
+    WHAT,
+    Fault,
+    apply,
+    default_settings,
+    random_history,
+)
+from tests.unit.module_utils.programs.endpoint_failover.simulation.simulated_service import SimulatedService
+
+PROJECT = Path(__file__).parents[6]
+
+
+@pytest.fixture
+def service() -> SimulatedService:
+    made = SimulatedService.make(default_settings(), random.Random(1), mock.Mock(), "infn")  # noqa: S311
+    made.leader = "iisas"
+    return made
+
+
+@pytest.mark.parametrize("names", [1, 2])
+def test_the_settings_of_the_simulation_are_valid(names: int) -> None:
+    assert [problems(settings) for settings in default_settings(names).values()] == [[], [], []]
+
+
+def test_random_histories_have_all_kinds_of_faults() -> None:
+    found = {(fault.what, fault.to) for seed in range(400) for fault in random_history(random.Random(seed), 120.0)}  # noqa: S311
+
+    assert {(what, to) for what, become in WHAT.items() for to in become} <= found | {("clock", "0")}
+
+
+@pytest.mark.parametrize("state", ["dead", "hung", "sealed", "slow"])
+def test_a_faulty_server_does_not_serve(service: SimulatedService, state: str) -> None:
+    apply(service, Fault(0, "server", "infn", state))
+
+    assert [service.serves(site) for site in SITES] == [True, False, True]
+
+
+@pytest.mark.parametrize("state", ["ok", "laggy"])
+def test_a_working_server_serves(service: SimulatedService, state: str) -> None:
+    apply(service, Fault(0, "server", "infn", state))
+
+    assert service.serves("infn")
+
+
+@pytest.mark.parametrize("how", ["cut", "one-way"])
+def test_a_site_cut_from_the_active_node_does_not_serve(service: SimulatedService, how: str) -> None:
+    apply(service, Fault(0, "link", "iisas-infn", how))
+
+    assert (service.serves("infn"), service.leader) == (False, "iisas")
+
+
+def test_a_stalled_active_node_stays_active_and_no_site_serves(service: SimulatedService) -> None:
+    apply(service, Fault(0, "server", "iisas", "stalled"))
+    service.run(1.0)
+
+    assert [service.serves(site) for site in SITES] == [False, False, False]
+    assert service.leader == "iisas"
+
+
+def test_another_node_becomes_active_after_an_election(service: SimulatedService) -> None:
+    apply(service, Fault(0, "server", "iisas", "dead"))
+
+    assert not service.leader
+    service.run(4.0)
+    assert service.leader in ("infn", "ifca")
+
+
+def test_without_a_quorum_no_node_is_active(service: SimulatedService) -> None:
+    apply(service, Fault(0, "server", "infn", "sealed"))
+    apply(service, Fault(0, "site", "ifca", "dark"))
+    service.run(10.0)
+
+    assert (service.leader, service.serves("iisas")) == ("", False)
+
+
+def test_a_dark_site_has_no_dns_and_no_checker(service: SimulatedService) -> None:
+    apply(service, Fault(0, "site", "iisas", "dark"))
+
+    assert (service.primary.up, service.dyndns, service.processes["iisas"].is_running) == (False, "down", False)
+
+
+def test_a_hold_expires_by_the_clock_of_the_active_node(service: SimulatedService) -> None:
+    apply(service, Fault(0, "hold", "infn", "40"))
+    held = service.is_held("infn")
+    apply(service, Fault(0, "clock", "iisas", "3600"))
+
+    assert (held, service.is_held("infn")) == (True, False)
+
+
+def test_the_command_prints_what_happens_and_draws_it(tmp_path: Path) -> None:
+    """docs/failover.md shows contributors this command."""
+    history, drawing = tmp_path / "faults.json", tmp_path / "faults.svg"
+    history.write_text('[{"at": 20, "what": "server", "who": "infn", "to": "dead"}]')
+    command = [sys.executable, "-m", "tests.unit.module_utils.programs.endpoint_failover.simulation", "--set", "fall=2"]
+    printed = subprocess.check_output(
+        [*command, "--history", history, "--duration", "60", "--svg", drawing],
+        env={**os.environ, "PYTHONPATH": "collections"},
+        cwd=PROJECT,
+        text=True,
+    )
+    assert "vault.services.test was moved from infn to ifca: infn is down: refused." in printed
+    assert drawing.read_text().startswith("<svg")

@@ -1,0 +1,259 @@
+from __future__ import annotations
+
+import datetime
+import os
+import socket
+import ssl
+from collections.abc import Callable
+from contextlib import suppress
+from pathlib import Path
+
+import pytest
+
+from ansible_collections.egi.secrets.plugins.module_utils.programs.endpoint_failover.errors import UnreachableError
+from ansible_collections.egi.secrets.plugins.module_utils.programs.endpoint_failover.https import (
+    MAX_RESPONSE,
+    Connection,
+    Response,
+    tls_context,
+)
+from tests.unit.module_utils.programs.endpoint_failover import servers
+from tests.unit.module_utils.programs.endpoint_failover.servers import (
+    PATIENT,
+    Authority,
+    Behaviour,
+    TcpServer,
+    eventually,
+    given_time,
+    in_time,
+)
+from tests.unit.module_utils.programs.endpoint_failover.sites import NAME
+
+TIMEOUT = 0.3
+ANSWER = servers.http(200, {"well": True})
+
+
+def ask(
+    port: int, authority: Authority, *, name: str = NAME, address: str = "127.0.0.1", timeout: float = PATIENT
+) -> Response:
+    connection = Connection(address, port, name, tls_context(authority.ca_file), timeout)
+    return connection.request("PUT", "/v1/x", {"X-Some": "thing"}, b'{"a": 1}')
+
+
+def trouble(behave: Behaviour, authority: Authority, timeout: float = PATIENT) -> UnreachableError:
+    with TcpServer(behave) as server, in_time(), pytest.raises(UnreachableError) as caught:
+        ask(server.port, authority, timeout=timeout)
+    return caught.value
+
+
+def test_a_request_and_its_response(authority: Authority, certified: ssl.SSLContext) -> None:
+    with TcpServer(servers.answering(certified, lambda _: servers.http(204, ""))) as server:
+        assert ask(server.port, authority) == Response(204, b"")
+
+    request = server.requests[0]
+    assert (request.method, request.path, request.json) == ("PUT", "/v1/x", {"a": 1})
+    assert (request.headers["host"], request.headers["x-some"], request.headers["connection"]) == (NAME, "thing", "close")
+
+
+@pytest.mark.parametrize(
+    ("encoding", "body"),
+    [
+        (b"Transfer-Encoding: chunked\r\n\r\n", b'6\r\n{"a": \r\n3\r\n 1}\r\n0\r\n\r\n'),
+        (b"\r\n", b'{"a":  1}'),  # ends with the connection
+        (b"content-length: 9\r\n\r\n", b'{"a":  1}'),
+    ],
+)
+def test_each_kind_of_response_body_is_read(
+    authority: Authority, certified: ssl.SSLContext, encoding: bytes, body: bytes
+) -> None:
+    with TcpServer(servers.answering(certified, lambda _: b"HTTP/1.1 200 OK\r\n" + encoding + body)) as server:
+        assert ask(server.port, authority).json == {"a": 1}
+
+
+@pytest.mark.parametrize("body", ["", "no JSON", "[1]", "3", '"text"', "null"])
+def test_a_body_without_a_json_object_is_an_empty_object(body: str) -> None:
+    assert Response(200, body.encode()).json == {}
+
+
+@pytest.mark.parametrize(
+    ("behave", "stage"),
+    [
+        (lambda _: servers.silent, "tls"),
+        (lambda _: servers.resetting, "tls"),
+        (lambda _: servers.closing, "tls"),
+        (lambda _: servers.babbling, "tls"),
+        (servers.half_open, "tls"),
+        (lambda context: servers.half_open(context, 0.02), "tls"),
+        (lambda context: servers.after_request(context, servers.never_answering), "answer"),
+        (lambda context: servers.after_request(context, servers.dripping(ANSWER, 0.05)), "answer"),
+        (lambda context: servers.after_request(context, servers.endless), "answer"),
+        (lambda context: servers.after_request(context, servers.trickling), "answer"),
+        (lambda context: servers.after_request(context, servers.cutting(b"")), "answer"),
+        (lambda context: servers.after_request(context, servers.cutting(ANSWER[:-1])), "answer"),
+        (lambda context: servers.after_request(context, servers.cutting(b"HTTP/1.1 200")), "answer"),
+        (lambda context: servers.after_request(context, servers.cutting(b"SSH-2.0-OpenSSH_9\r\n")), "answer"),
+    ],
+)
+def test_each_fault_of_a_server_ends_in_time_with_its_stage(
+    authority: Authority, certified: ssl.SSLContext, behave: Callable[[ssl.SSLContext], Behaviour], stage: str
+) -> None:
+    def came_to(timeout: float) -> tuple[str, bool]:
+        error = trouble(behave(certified), authority, timeout)
+        return error.stage, bool(error.why)
+
+    assert given_time(came_to, (stage, True)) == (stage, True)
+
+
+def test_a_stopped_process_accepts_connections_and_times_out(authority: Authority) -> None:
+    def came_to(timeout: float) -> tuple[str, str]:
+        with servers.frozen() as port, in_time(), pytest.raises(UnreachableError) as caught:
+            ask(port, authority, timeout=timeout)
+        return caught.value.stage, caught.value.why
+
+    said = ("tls", "no answer in time")
+    assert given_time(came_to, said) == said
+
+
+def test_a_host_that_drops_packets_takes_one_timeout() -> None:
+    with socket.socket() as full, in_time(), pytest.raises(UnreachableError) as caught:
+        full.bind(("127.0.0.1", 0))
+        full.listen(0)
+        # With a full queue, the kernel drops new connections.
+        waiting = [socket.socket() for _ in range(3)]
+        for each in waiting:
+            each.setblocking(False)
+            each.connect_ex(full.getsockname())
+        try:
+            Connection("127.0.0.1", full.getsockname()[1], NAME, ssl.create_default_context(), TIMEOUT)
+        finally:
+            for each in waiting:
+                each.close()
+    assert (caught.value.stage, caught.value.why) == ("connect", "no answer in time")
+
+
+def test_a_closed_port_is_refused_at_once(authority: Authority) -> None:
+    port = servers.free_port(["127.0.0.1"])
+    with in_time(), pytest.raises(UnreachableError) as caught:
+        ask(port, authority)
+    assert (caught.value.stage, caught.value.why) == ("connect", "connection refused")
+
+
+def test_an_invalid_host_name_is_a_connection_error(authority: Authority) -> None:
+    with pytest.raises(UnreachableError) as caught:
+        ask(443, authority, address=f"{'x' * 64}.test")
+    assert caught.value.stage == "connect"
+
+
+def test_a_hanging_resolver_takes_one_timeout(authority: Authority, monkeypatch: pytest.MonkeyPatch) -> None:
+    def hang(*_: object, flags: int = 0, **__: object) -> list[object]:
+        if flags & socket.AI_NUMERICHOST:
+            raise socket.gaierror(socket.EAI_NONAME, "Name or service not known")
+        stopped.wait(servers.LONG)
+        return []
+
+    with TcpServer(servers.silent) as server:
+        stopped = server.stopped
+        monkeypatch.setattr(socket, "getaddrinfo", hang)
+        with in_time(), pytest.raises(UnreachableError) as caught:
+            ask(443, authority, address="dyndns.test", timeout=TIMEOUT)
+    assert (caught.value.stage, caught.value.why) == ("connect", "no answer in time")
+
+
+def test_all_addresses_of_a_name_are_tried(
+    authority: Authority, certified: ssl.SSLContext, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    with TcpServer(servers.answering(certified, lambda _: ANSWER)) as server:
+        closed_port = servers.free_port(["127.0.0.1"])
+        found = [(socket.AF_INET, socket.SOCK_STREAM, 6, "", ("127.0.0.1", port)) for port in (closed_port, server.port)]
+        monkeypatch.setattr(socket, "getaddrinfo", lambda *_, **__: found)
+        assert ask(443, authority, address="dyndns.test").status == 200
+
+
+def test_a_complete_response_ends_the_request_although_the_connection_stays_open(
+    authority: Authority, certified: ssl.SSLContext
+) -> None:
+    for text in (ANSWER, b"HTTP/1.1 200 OK\r\nTransfer-Encoding: chunked\r\n\r\n2\r\n{}\r\n0\r\n\r\n"):
+        with TcpServer(servers.after_request(certified, servers.lingering(text))) as server:
+            assert ask(server.port, authority).status == 200
+
+
+def test_responses_have_a_maximum_size(authority: Authority, certified: ssl.SSLContext) -> None:
+    body = "x" * (MAX_RESPONSE - 1024)
+    with TcpServer(servers.answering(certified, lambda _: servers.http(200, body))) as server:
+        assert ask(server.port, authority).body == body.encode()
+    error = trouble(servers.answering(certified, lambda _: servers.http(200, "x" * MAX_RESPONSE)), authority)
+    assert error.why == "a response of more than 256 kB"
+
+
+# --- certificates
+
+
+def test_an_expired_certificate_is_refused(authority: Authority) -> None:
+    expired = authority.context(NAME, left=datetime.timedelta(hours=-1))
+    error = trouble(servers.answering(expired, lambda _: ANSWER), authority)
+    assert (error.stage, error.why) == ("tls", "certificate: certificate has expired")
+
+
+def test_a_certificate_for_another_name_is_refused(authority: Authority) -> None:
+    other = authority.context("other.test")
+    error = trouble(servers.answering(other, lambda _: ANSWER), authority)
+    assert error.stage == "tls"
+    assert NAME in error.why
+
+
+def test_a_certificate_for_the_address_only_is_refused(authority: Authority) -> None:
+    other = authority.context("127.0.0.1")
+    assert trouble(servers.answering(other, lambda _: ANSWER), authority).stage == "tls"
+
+
+def test_a_certificate_of_another_authority_is_refused(
+    authority: Authority, tmp_path_factory: pytest.TempPathFactory
+) -> None:
+    other_ca = Authority(tmp_path_factory.mktemp("other"), "other CA").context(NAME)
+    error = trouble(servers.answering(other_ca, lambda _: ANSWER), authority)
+    assert (error.stage, error.why) == ("tls", "certificate: unable to get local issuer certificate")
+
+
+@pytest.mark.filterwarnings("ignore:ssl.TLSVersion:DeprecationWarning")
+def test_tls_before_version_1_2_is_refused(authority: Authority) -> None:
+    old = authority.context(NAME)
+    old.minimum_version, old.maximum_version = ssl.TLSVersion.TLSv1, ssl.TLSVersion.TLSv1_1
+    old.set_ciphers("ALL:@SECLEVEL=0")
+    assert trouble(servers.answering(old, lambda _: ANSWER), authority).stage == "tls"
+
+
+# --- invalid requests
+
+
+def test_a_token_with_a_line_break_is_not_sent(authority: Authority, certified: ssl.SSLContext) -> None:
+    with TcpServer(servers.answering(certified, lambda _: ANSWER)) as server:
+        connection = Connection("127.0.0.1", server.port, NAME, tls_context(authority.ca_file), PATIENT)
+        with in_time(), pytest.raises(UnreachableError):
+            connection.request("GET", "/v1/x", {"X-Vault-Token": "a\r\nX-Other: b"})
+    assert server.requests == []
+
+
+def test_no_file_descriptor_stays_open(authority: Authority, certified: ssl.SSLContext) -> None:
+    """A run makes hundreds of connections in three minutes."""
+    expired = authority.context(NAME, left=datetime.timedelta(hours=-1))
+    ways = [
+        servers.answering(certified, lambda _: ANSWER),
+        servers.answering(expired, lambda _: ANSWER),
+        servers.resetting,
+        servers.after_request(certified, servers.cutting(b"HTTP/1.1")),
+    ]
+
+    def ask_all() -> None:
+        for behave in ways:
+            with TcpServer(behave) as server:
+                for _ in range(5):
+                    with suppress(UnreachableError):
+                        ask(server.port, authority)
+
+    def left() -> int:
+        return len(list(Path(f"/proc/{os.getpid()}/fd").iterdir()))
+
+    ask_all()
+    before = left()
+    ask_all()
+    eventually(lambda: left() <= before)  # the threads of the server close theirs later

@@ -1,0 +1,232 @@
+from __future__ import annotations
+
+import errno
+import os
+import signal
+import subprocess
+import sys
+import textwrap
+import time
+from collections.abc import Iterator
+from contextlib import ExitStack, contextmanager
+from pathlib import Path
+
+import pytest
+
+from ansible_collections.egi.secrets.plugins.module_utils.programs.endpoint_failover import lock
+from ansible_collections.egi.secrets.plugins.module_utils.programs.endpoint_failover.errors import FailoverError
+from ansible_collections.egi.secrets.plugins.module_utils.programs.endpoint_failover.lock import Holder, Lock, start_time
+from tests.unit.module_utils.programs.endpoint_failover.servers import PATIENT, eventually, full_disk, in_time
+
+PACKAGE = "ansible_collections.egi.secrets.plugins.module_utils.programs.endpoint_failover"
+PROGRAM = str(Path(__file__).resolve().parents[5] / "plugins/module_utils/programs")
+# A run that takes the lock, writes that to a file, and ends on SIGTERM.
+RUN = """
+    import signal, sys, threading
+    from pathlib import Path
+    from endpoint_failover.lock import Lock
+    directory, journal, patience = Path(sys.argv[1]), Path(sys.argv[2]), float(sys.argv[3])
+    def say(word):
+        with journal.open("a") as file:
+            file.write(word + "\\n")
+    ended = threading.Event()
+    signal.signal(signal.SIGTERM, lambda *_: ended.set())
+    with Lock(directory) as lock:
+        if not lock.take(patience):
+            say("not needed")
+            sys.exit(0)
+        say("in")
+        ended.wait()
+        say("out")
+"""
+DEAF = RUN.replace("lambda *_: ended.set()", "signal.SIG_IGN")
+
+
+@contextmanager
+def started(directory: Path, text: str = RUN, *, timeout: float = 5.0) -> Iterator[subprocess.Popen[bytes]]:
+    process = subprocess.Popen(
+        [sys.executable, "-c", textwrap.dedent(text), str(directory), str(directory / "journal"), str(timeout)],
+        env={"PYTHONPATH": PROGRAM},
+    )
+    try:
+        yield process
+    finally:
+        process.kill()
+        process.wait(PATIENT)
+
+
+def journal(directory: Path) -> list[str]:
+    try:
+        return (directory / "journal").read_text().split("\n")[:-1]
+    except FileNotFoundError:
+        return []
+
+
+def is_in(directory: Path) -> bool:
+    said = journal(directory)
+    return bool(said) and said[-1] == "in"
+
+
+def test_a_free_lock_is_taken_and_shows_its_holder(tmp_path: Path) -> None:
+    assert Lock(tmp_path).holder() is None
+    with Lock(tmp_path) as mine:
+        assert mine.take()
+        assert Lock(tmp_path).holder() == Holder(os.getpid(), start_time(os.getpid()))
+    assert Lock(tmp_path).holder() is None
+
+
+def test_a_new_run_takes_over_without_a_gap(tmp_path: Path) -> None:
+    with started(tmp_path) as first:
+        eventually(lambda: is_in(tmp_path))
+        with Lock(tmp_path) as mine, in_time():
+            assert mine.take()
+        assert (first.wait(PATIENT), journal(tmp_path)) == (0, ["in", "out"])
+
+
+def test_a_hanging_run_is_killed_after_the_timeout(tmp_path: Path) -> None:
+    with started(tmp_path, DEAF) as deaf:
+        eventually(lambda: is_in(tmp_path))
+        with Lock(tmp_path) as mine, in_time():
+            assert mine.take(timeout=0.3)
+        assert deaf.wait(PATIENT) == -signal.SIGKILL
+
+
+def test_a_stopped_run_is_killed_too(tmp_path: Path) -> None:
+    with started(tmp_path) as stopped:
+        eventually(lambda: is_in(tmp_path))
+        stopped.send_signal(signal.SIGSTOP)
+        with Lock(tmp_path) as mine, in_time():
+            assert mine.take(timeout=0.3)
+        assert stopped.wait(PATIENT) == -signal.SIGKILL
+
+
+def test_a_third_run_ends_at_once(tmp_path: Path) -> None:
+    with started(tmp_path, DEAF), ExitStack() as stack:
+        eventually(lambda: is_in(tmp_path))
+        second = stack.enter_context(started(tmp_path))
+        eventually(lambda: lock._locking_process(tmp_path / "next.lock") == second.pid)
+        with Lock(tmp_path) as third, in_time():
+            assert not third.take()
+        assert second.poll() is None
+    assert journal(tmp_path) == ["in"]
+
+
+def test_of_many_runs_that_start_together_one_stays(tmp_path: Path) -> None:
+    with ExitStack() as stack:
+        runs = [stack.enter_context(started(tmp_path)) for _ in range(8)]
+        eventually(lambda: sum(each.poll() is None for each in runs) == 1 and is_in(tmp_path))
+        (left,) = (each for each in runs if each.poll() is None)
+        holder = Lock(tmp_path).holder()
+        left.send_signal(signal.SIGTERM)
+        assert left.wait(PATIENT) == 0
+    assert holder is not None and holder.pid == left.pid
+    assert {each.returncode for each in runs} <= {0, -signal.SIGTERM}  # SIGTERM before its handler was installed
+    said = [word for word in journal(tmp_path) if word != "not needed"]
+    assert said == ["in", "out"] * (len(said) // 2)
+
+
+def test_a_holder_is_found_that_has_written_nothing(tmp_path: Path) -> None:
+    late = """
+        import fcntl, signal, sys, threading
+        from pathlib import Path
+        ended = threading.Event()
+        signal.signal(signal.SIGTERM, lambda *_: ended.set())
+        file = open(Path(sys.argv[1]) / "run.lock", "a")
+        fcntl.flock(file, fcntl.LOCK_EX)
+        Path(sys.argv[2]).write_text("in\\n")
+        sys.exit(0 if ended.wait(20) else 1)
+    """
+    with started(tmp_path, late) as other:
+        eventually(lambda: is_in(tmp_path))
+        with Lock(tmp_path) as mine, in_time():
+            assert mine.take(timeout=10.0)
+        assert other.wait(PATIENT) == 0
+
+
+def test_the_content_of_the_lock_file_is_ignored(tmp_path: Path) -> None:
+    """Process ids are reused."""
+    with subprocess.Popen(["/bin/sleep", "30"]) as unrelated:
+        try:
+            (tmp_path / "run.lock").write_text(f'{{"pid": {unrelated.pid}, "began": {start_time(unrelated.pid)}}}')
+            assert Lock(tmp_path).holder() is None
+            with started(tmp_path) as run:
+                eventually(lambda: is_in(tmp_path))
+                with Lock(tmp_path) as mine:
+                    assert mine.take(timeout=2.0)
+                run.wait(PATIENT)
+            assert unrelated.poll() is None
+        finally:
+            unrelated.kill()
+
+
+def test_another_process_with_the_same_id_gets_no_signal() -> None:
+    with subprocess.Popen(["/bin/sleep", "30"]) as unrelated:
+        try:
+            former = Holder(unrelated.pid, start_time(unrelated.pid) - 1)
+            former.signal(signal.SIGKILL)
+            time.sleep(0)  # the signal would have been delivered with the call
+            assert (former.alive, unrelated.poll()) == (False, None)
+        finally:
+            unrelated.kill()
+
+
+def test_a_process_name_may_contain_brackets() -> None:
+    text = (
+        "import pathlib, sys; pathlib.Path('/proc/self/comm').write_text(') S 1 (x'); print(1, flush=True); sys.stdin.read()"
+    )
+    with subprocess.Popen([sys.executable, "-c", text], stdin=subprocess.PIPE, stdout=subprocess.PIPE) as process:
+        assert process.stdout is not None and process.stdout.readline()
+        assert start_time(os.getpid()) <= start_time(process.pid)
+        process.communicate(b"\n")
+    assert start_time(process.pid) == 0
+
+
+# --- disks
+
+
+def test_the_lock_works_with_a_full_disk(tmp_path: Path) -> None:
+    with started(tmp_path) as first:
+        eventually(lambda: is_in(tmp_path))
+        with Lock(tmp_path) as mine:
+            with full_disk():
+                assert mine.take()
+            assert first.wait(PATIENT) == 0
+            assert Lock(tmp_path).holder() == Holder(os.getpid(), start_time(os.getpid()))
+
+
+def test_the_lock_works_on_a_read_only_disk(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
+    with Lock(tmp_path) as mine:
+        assert mine.take()
+    opened = os.open
+
+    def read_only(path: str, flags: int, *rest: int) -> int:
+        if flags & (os.O_WRONLY | os.O_RDWR):
+            raise OSError(errno.EROFS, os.strerror(errno.EROFS))
+        return opened(path, flags, *rest)
+
+    monkeypatch.setattr(os, "open", read_only)
+    with Lock(tmp_path) as mine:
+        assert mine.take()
+        assert Lock(tmp_path).holder() is not None
+
+
+def test_a_missing_directory_gives_a_message(tmp_path: Path) -> None:
+    with pytest.raises(FailoverError, match=r"gone/run\.lock cannot be opened .*egi\.secrets\.deploy\.failover"):
+        Lock(tmp_path / "gone").take()
+
+
+def test_a_link_is_not_followed(tmp_path: Path) -> None:
+    (tmp_path / "run.lock").symlink_to(tmp_path / "elsewhere")
+    with pytest.raises(FailoverError):
+        Lock(tmp_path).take()
+    assert not (tmp_path / "elsewhere").exists()
+
+
+def test_a_run_that_does_not_end_gives_a_message(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
+    """For example a process of another user."""
+    monkeypatch.setattr(f"{PACKAGE}.lock.KILL_TIMEOUT", 0.1)
+    with started(tmp_path, DEAF):
+        eventually(lambda: is_in(tmp_path))
+        monkeypatch.setattr(Holder, "signal", lambda *_: None)
+        with Lock(tmp_path) as mine, pytest.raises(FailoverError, match=r"Another run \(process \d+\) holds"):
+            mine.take(timeout=0.1)
