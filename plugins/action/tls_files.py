@@ -5,8 +5,9 @@ from __future__ import annotations
 import datetime as dt
 from typing import Any
 
-from ansible_collections.egi.secrets.plugins.module_utils import pem, tls
+from ansible_collections.egi.secrets.plugins.module_utils import tls
 from ansible_collections.egi.secrets.plugins.module_utils.errors import PemError
+from ansible_collections.egi.secrets.plugins.module_utils.node import pem
 from ansible_collections.egi.secrets.plugins.plugin_utils.operation import Operation
 
 SYSTEM = "/etc/ssl/certs/ca-certificates.crt"

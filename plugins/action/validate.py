@@ -5,7 +5,8 @@ from __future__ import annotations
 from concurrent.futures import ThreadPoolExecutor
 from typing import Any
 
-from ansible_collections.egi.secrets.plugins.module_utils import identity, members, ports
+from ansible_collections.egi.secrets.plugins.module_utils import identity
+from ansible_collections.egi.secrets.plugins.module_utils.node import members, ports
 from ansible_collections.egi.secrets.plugins.module_utils.operate import drain, rolling
 from ansible_collections.egi.secrets.plugins.module_utils.products import product_named
 from ansible_collections.egi.secrets.plugins.module_utils.programs.endpoint_failover.decide import place_of

@@ -5,8 +5,9 @@ from __future__ import annotations
 from collections.abc import Callable, Iterable, Mapping
 from typing import Any
 
-from ansible_collections.egi.secrets.plugins.module_utils import members, products
-from ansible_collections.egi.secrets.plugins.module_utils.members import Member
+from ansible_collections.egi.secrets.plugins.module_utils import products
+from ansible_collections.egi.secrets.plugins.module_utils.node import members
+from ansible_collections.egi.secrets.plugins.module_utils.node.members import Member
 from ansible_collections.egi.secrets.plugins.module_utils.operate import planned
 
 HostVars = Mapping[str, Any]

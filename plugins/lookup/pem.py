@@ -7,8 +7,8 @@ from collections.abc import Mapping, Sequence
 from ansible.errors import AnsibleError
 from ansible.plugins.lookup import LookupBase
 
-from ansible_collections.egi.secrets.plugins.module_utils import pem
 from ansible_collections.egi.secrets.plugins.module_utils.errors import PemError
+from ansible_collections.egi.secrets.plugins.module_utils.node import pem
 
 DOCUMENTATION = """
 name: pem

@@ -17,7 +17,7 @@ from typing import Any, TypeVar
 from urllib.parse import urlsplit
 
 from .errors import NodeError, RefusedError, SecretsError, TlsError, UnreachableError, install_advice
-from .pem import certificates_in
+from .node.pem import certificates_in
 
 try:
     import hvac

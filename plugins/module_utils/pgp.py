@@ -15,7 +15,7 @@ from pathlib import Path
 
 from .api import Secret
 from .errors import PgpError
-from .pem import text_of
+from .node.pem import text_of
 
 # Seconds. gpg itself needs milliseconds; a person who enters a PIN or touches a smart card needs longer.
 GPG_TIMEOUT = 30.0

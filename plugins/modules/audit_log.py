@@ -11,7 +11,7 @@ from pathlib import Path
 
 from ansible.module_utils.basic import AnsibleModule
 
-from ansible_collections.egi.secrets.plugins.module_utils import audit_log
+from ansible_collections.egi.secrets.plugins.module_utils.node import audit_log
 
 DOCUMENTATION = r"""
 ---

@@ -7,7 +7,7 @@ from __future__ import annotations
 
 from ansible.module_utils.basic import AnsibleModule
 
-from ansible_collections.egi.secrets.plugins.module_utils import host_files
+from ansible_collections.egi.secrets.plugins.module_utils.node import host_files
 
 DOCUMENTATION = r"""
 ---

@@ -9,7 +9,7 @@ from pathlib import Path
 
 from ansible.module_utils.basic import AnsibleModule
 
-from ansible_collections.egi.secrets.plugins.module_utils import member_state
+from ansible_collections.egi.secrets.plugins.module_utils.node import member_state
 
 DOCUMENTATION = r"""
 ---

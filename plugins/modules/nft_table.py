@@ -9,7 +9,7 @@ import shutil
 
 from ansible.module_utils.basic import AnsibleModule
 
-from ansible_collections.egi.secrets.plugins.module_utils import nft
+from ansible_collections.egi.secrets.plugins.module_utils.node import nft
 
 DOCUMENTATION = r"""
 ---

@@ -9,7 +9,7 @@ from pathlib import Path
 
 from ansible.module_utils.basic import AnsibleModule
 
-from ansible_collections.egi.secrets.plugins.module_utils import node_state
+from ansible_collections.egi.secrets.plugins.module_utils.node import state
 
 DOCUMENTATION = r"""
 ---
@@ -98,7 +98,7 @@ def main() -> None:
         supports_check_mode=True,
     )
     options = module.params
-    node = node_state.Node(
+    node = state.Node(
         unit=options["unit"],
         install_dir=Path(options["install_dir"]),
         binary=options["binary"],
@@ -118,7 +118,7 @@ def main() -> None:
         raft_log=Path(options["raft_log"]),
         firewall=(options["firewall_table"], options["firewall_definition"]) if options["firewall_definition"] else None,
     )
-    module.exit_json(changed=False, state=node_state.read_state(node))
+    module.exit_json(changed=False, state=state.read_state(node))
 
 
 if __name__ == "__main__":

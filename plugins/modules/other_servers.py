@@ -7,7 +7,7 @@ from __future__ import annotations
 
 from ansible.module_utils.basic import AnsibleModule
 
-from ansible_collections.egi.secrets.plugins.module_utils import installations
+from ansible_collections.egi.secrets.plugins.module_utils.node import installations
 from ansible_collections.egi.secrets.plugins.module_utils.products import product_named
 
 DOCUMENTATION = r"""

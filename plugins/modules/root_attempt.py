@@ -10,7 +10,7 @@ from pathlib import Path
 from ansible.module_utils.basic import AnsibleModule
 
 from ansible_collections.egi.secrets.plugins.module_utils.errors import SecretsError
-from ansible_collections.egi.secrets.plugins.module_utils.operate import root_attempt
+from ansible_collections.egi.secrets.plugins.module_utils.node import root_attempt
 
 DOCUMENTATION = r"""
 module: root_attempt

@@ -11,9 +11,9 @@ from typing import Any
 
 from ansible.module_utils.basic import AnsibleModule
 
-from ansible_collections.egi.secrets.plugins.module_utils import listeners, pem
 from ansible_collections.egi.secrets.plugins.module_utils.errors import PemError
-from ansible_collections.egi.secrets.plugins.module_utils.listeners import Listener, ListenerState
+from ansible_collections.egi.secrets.plugins.module_utils.node import listeners, pem
+from ansible_collections.egi.secrets.plugins.module_utils.node.listeners import Listener, ListenerState
 
 DOCUMENTATION = r"""
 ---

@@ -10,7 +10,7 @@ from typing import Any
 
 from ansible.module_utils.basic import AnsibleModule
 
-from ansible_collections.egi.secrets.plugins.module_utils import host_files, tls_rollback
+from ansible_collections.egi.secrets.plugins.module_utils.node import host_files, tls_rollback
 
 DOCUMENTATION = r"""
 ---

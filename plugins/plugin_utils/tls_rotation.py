@@ -8,7 +8,7 @@ from collections.abc import Iterable, Mapping, Sequence
 from typing import Any
 from urllib.parse import urlsplit
 
-from ansible_collections.egi.secrets.plugins.module_utils import certificates, pem
+from ansible_collections.egi.secrets.plugins.module_utils.node import certificates, pem
 from ansible_collections.egi.secrets.plugins.module_utils.operate import trust
 
 HostVars = Mapping[str, Any]

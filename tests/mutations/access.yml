@@ -623,19 +623,19 @@
 # --- questions to the audit logs
 - fault: Who used a VO's folder also lists the use of folders whose names begin the same
   promise: docs/runbooks/ask-audit.md, "this path, or a path below it"
-  file: plugins/module_utils/audit_log.py
+  file: plugins/module_utils/node/audit_log.py
   old: 'f"{request.path}/".startswith(f"{path}/")'
   new: request.path.startswith(path)
-  test: tests/unit/module_utils/test_audit_log.py::test_a_path_includes_what_is_below_it_and_nothing_else
+  test: tests/unit/module_utils/node/test_audit_log.py::test_a_path_includes_what_is_below_it_and_nothing_else
 - fault: What a thief did with somebody's lockers is missing among what this person did
   promise: docs/runbooks/ask-audit.md, "What did this person do?"
-  file: plugins/module_utils/audit_log.py
+  file: plugins/module_utils/node/audit_log.py
   old: people.append(entity.encode())
   new: people.append(people[0])
-  test: tests/unit/module_utils/test_audit_log.py::test_a_person_is_found_with_their_lockers
+  test: tests/unit/module_utils/node/test_audit_log.py::test_a_person_is_found_with_their_lockers
 - fault: A wrapped answer that a thief opened first is not reported
   promise: docs/runbooks/ask-audit.md, "opened twice"
-  file: plugins/module_utils/audit_log.py
+  file: plugins/module_utils/node/audit_log.py
   old: '"refused" if request.outcome == "failed" else'
   new: '"" if request.outcome == "failed" else'
   test: tests/integration/test_ask_audit.py::test_tokens_that_may_be_stolen

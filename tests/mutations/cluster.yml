@@ -4,31 +4,31 @@
 
 - fault: A CA file to which a certificate was appended without a line break is refused.
   promise: docs/architecture.md, one parser for certificates and keys
-  file: plugins/module_utils/pem.py
+  file: plugins/module_utils/node/pem.py
   old: (r"-----BEGIN
   new: (r"(?m)^-----BEGIN
-  test: tests/unit/module_utils/test_pem.py::test_variants_of_pem
+  test: tests/unit/module_utils/node/test_pem.py::test_variants_of_pem
 
 - fault: A damaged certificate in a CA file is skipped in silence.
   promise: docs/runbooks/rotate-tls.md, what it refuses
-  file: plugins/module_utils/pem.py
+  file: plugins/module_utils/node/pem.py
   old: if _REST.search(
   new: if not text and _REST.search(
-  test: tests/unit/module_utils/test_pem.py::test_damaged_files_are_refused
+  test: tests/unit/module_utils/node/test_pem.py::test_damaged_files_are_refused
 
 - fault: A private key in a certificate file is accepted.
   promise: docs/runbooks/rotate-tls.md, what it refuses
-  file: plugins/module_utils/pem.py
+  file: plugins/module_utils/node/pem.py
   old: if any(label.endswith(_SECRET)
   new: if any(label == _SECRET * 2
-  test: tests/unit/module_utils/test_pem.py::test_private_key_in_a_certificate_file_is_refused_and_not_quoted
+  test: tests/unit/module_utils/node/test_pem.py::test_private_key_in_a_certificate_file_is_refused_and_not_quoted
 
 - fault: A private key with a passphrase is refused without the remedy.
   promise: docs/runbooks/rotate-tls.md, what it refuses
-  file: plugins/module_utils/pem.py
+  file: plugins/module_utils/node/pem.py
   old: label.startswith("ENCRYPTED") or "ENCRYPTED" in body
   new: "False"
-  test: tests/unit/module_utils/test_pem.py::test_key_with_a_passphrase_is_refused
+  test: tests/unit/module_utils/node/test_pem.py::test_key_with_a_passphrase_is_refused
 
 - fault: An operator's PGP key that was saved with a byte order mark is refused.
   promise: docs/architecture.md, one parser for certificates and keys
@@ -104,10 +104,10 @@
 
 - fault: An intermediate that ends before the certificate is noticed when users are locked out.
   promise: A certificate file expires with the first of its certificates
-  file: plugins/module_utils/certificates.py
+  file: plugins/module_utils/node/certificates.py
   old: min(each.not_after for each in found)
   new: found[0].not_after
-  test: tests/unit/module_utils/test_certificates.py::test_first_certificate_has_the_earliest_expiry
+  test: tests/unit/module_utils/node/test_certificates.py::test_first_certificate_has_the_earliest_expiry
 
 # Another CA, and new certificates
 
@@ -204,60 +204,60 @@
 
 - fault: A run that is killed while it puts an old certificate back loses the old key.
   promise: docs/runbooks/rotate-tls.md, when it stops halfway
-  file: plugins/module_utils/tls_rollback.py
+  file: plugins/module_utils/node/tls_rollback.py
   old: |-
     (source.key, target.key, True, key),
                 (source.certificate, target.certificate, False, certificate),
   new: |-
     (source.certificate, target.certificate, False, certificate),
                 (source.key, target.key, True, key),
-  test: tests/unit/module_utils/test_tls_rollback.py::test_an_interrupted_rollback_continues_while_the_new_certificate_is_served
+  test: tests/unit/module_utils/node/test_tls_rollback.py::test_an_interrupted_rollback_continues_while_the_new_certificate_is_served
 
 - fault: A new key is kept beside the old certificate as what can be put back.
   promise: docs/runbooks/rotate-tls.md, when it stops halfway
-  file: plugins/module_utils/tls_rollback.py
+  file: plugins/module_utils/node/tls_rollback.py
   old: if served and disk.sha256 == served
   new: if served
-  test: tests/unit/module_utils/test_tls_rollback.py::test_a_new_certificate_without_its_key_does_not_replace_the_backup
+  test: tests/unit/module_utils/node/test_tls_rollback.py::test_a_new_certificate_without_its_key_does_not_replace_the_backup
 
 - fault: A generic name that the served certificate lacks is not noticed.
   promise: docs/runbooks/rotate-tls.md, run
-  file: plugins/module_utils/listeners.py
+  file: plugins/module_utils/node/listeners.py
   old: for name in listener.names if
   new: for name in listener.names[:1] if
   test: tests/integration/test_tls.py::test_missing_name
 
 - fault: A served certificate that clients with Python 3.13 refuse is not noticed.
   promise: docs/runbooks/show-status.md
-  file: plugins/module_utils/listeners.py
+  file: plugins/module_utils/node/listeners.py
   old: context.verify_flags |= ssl.VERIFY_X509_STRICT
   new: context.verify_flags |= ssl.VERIFY_DEFAULT
   test: tests/integration/test_tls.py::test_certificate_that_strict_clients_refuse
 
 - fault: A listener that does not answer in time is taken for one that nobody trusts.
   promise: A listener that times out does not count as untrusted
-  file: plugins/module_utils/listeners.py
+  file: plugins/module_utils/node/listeners.py
   old: |-
     except (ssl.SSLError, ValueError):
             return False
   new: |-
     except (OSError, ValueError):
             return False
-  test: tests/unit/module_utils/test_listeners.py::test_timeout_is_not_a_refused_certificate
+  test: tests/unit/module_utils/node/test_listeners.py::test_timeout_is_not_a_refused_certificate
 
 - fault: After a reload nobody notices that a listener serves other intermediates than those on disk.
   promise: docs/runbooks/rotate-tls.md, when it stops halfway
-  file: plugins/module_utils/node_state.py
+  file: plugins/module_utils/node/state.py
   old: if any(chain != disk for
   new: if any(chain[:1] != disk[:1] for
-  test: tests/unit/module_utils/test_node_state.py::test_a_reload_is_pending_until_all_listeners_serve_the_certificate_on_disk
+  test: tests/unit/module_utils/node/test_state.py::test_a_reload_is_pending_until_all_listeners_serve_the_certificate_on_disk
 
 - fault: rotate-tls.yml --diff shows a private key.
   promise: rotate-tls.yml --diff shows no private key
-  file: plugins/module_utils/tls_rollback.py
+  file: plugins/module_utils/node/tls_rollback.py
   old: (source.key, target.key, True, key)
   new: (source.key, target.key, False, key)
-  test: tests/unit/module_utils/test_tls_rollback.py::test_the_next_run_completes_an_interrupted_rollback
+  test: tests/unit/module_utils/node/test_tls_rollback.py::test_the_next_run_completes_an_interrupted_rollback
 
 # Releases, and their installation
 
@@ -319,10 +319,10 @@
 
 - fault: A configuration or firewall that its checker refuses is written all the same.
   promise: docs/architecture.md, one task for all files of a node
-  file: plugins/module_utils/host_files.py
+  file: plugins/module_utils/node/host_files.py
   old: "if done.returncode != 0:"
   new: "if done.returncode is None:"
-  test: tests/unit/module_utils/test_host_files.py::test_one_refused_file_leaves_all_others_unchanged
+  test: tests/unit/module_utils/node/test_host_files.py::test_one_refused_file_leaves_all_others_unchanged
 
 - fault: A crash upgrades a node before its turn.
   promise: docs/runbooks/upgrade-cluster.md
@@ -370,10 +370,10 @@
 
 - fault: A host whose cluster port something else has is stood up, and leads alone.
   promise: docs/runbooks/stand-up.md, what it refuses
-  file: plugins/module_utils/ports.py
+  file: plugins/module_utils/node/ports.py
   old: '!= own'
   new: '== own'
-  test: tests/unit/module_utils/test_ports.py::test_another_process_is_named
+  test: tests/unit/module_utils/node/test_ports.py::test_another_process_is_named
 
 - fault: Raft's port is open to strangers.
   promise: docs/security.md, firewall
@@ -638,14 +638,14 @@
 
 - fault: A member with an empty disk is unsealed and votes with an empty log.
   promise: docs/architecture.md, a host with an empty disk joins as a new member
-  file: plugins/module_utils/members.py
+  file: plugins/module_utils/node/members.py
   old: return [name for name in empty if name in known]
   new: return [name for name in empty if name not in known]
-  test: tests/unit/test_members.py::test_only_members_with_an_empty_disk_are_reported
+  test: tests/unit/module_utils/node/test_members.py::test_only_members_with_an_empty_disk_are_reported
 
 - fault: A disk that was never a member's is taken for one, and the other way round.
   promise: docs/runbooks/replace-site.md
-  file: plugins/module_utils/node_state.py
+  file: plugins/module_utils/node/state.py
   old: return content.find(b"CurrentTerm") >= 0
   new: return len(content) > 0
   test: tests/integration/test_membership.py::test_only_members_have_raft_data_on_their_disk
@@ -682,14 +682,14 @@
 
 - fault: A share is sent to an attempt that somebody else started.
   promise: docs/security.md, doors
-  file: plugins/module_utils/operate/root_attempt.py
+  file: plugins/module_utils/node/root_attempt.py
   old: "    if attempt.nonce != nonce:"
   new: "    if not attempt.nonce:"
   test: tests/unit/module_utils/test_generate_root.py::test_attempts_are_restarted_with_a_reason
 
 - fault: A root token is made for the PGP key of somebody else.
   promise: docs/security.md, doors
-  file: plugins/module_utils/operate/root_attempt.py
+  file: plugins/module_utils/node/root_attempt.py
   old: |-
     if attempt.fingerprint != request.fingerprint.upper():
             return (
@@ -700,14 +700,14 @@
 
 - fault: A wrong share that arrives between two of ours ends the run with a wrong number of missing shares.
   promise: docs/runbooks/generate-root.md, what can go wrong
-  file: plugins/module_utils/operate/root_attempt.py
+  file: plugins/module_utils/node/root_attempt.py
   old: if not attempt.message and attempt.progress != len(given)
   new: if not attempt
   test: tests/unit/module_utils/test_generate_root.py::test_shares_that_a_wrong_share_removed_are_submitted_again
 
 - fault: A root token that never expires is made on a controller that cannot decrypt it.
   promise: docs/runbooks/generate-root.md, "That operator runs it last"
-  file: plugins/module_utils/operate/root_attempt.py
+  file: plugins/module_utils/node/root_attempt.py
   old: "others[: missing - 1] if missing > 0"
   new: others[:missing] if missing > 0
   test: tests/unit/module_utils/test_generate_root.py::test_the_last_share_is_the_recipients
@@ -1035,17 +1035,17 @@
 
 - fault: The status does not say that a restart is pending after a change of the configuration.
   promise: docs/runbooks/restart-pending.md
-  file: plugins/module_utils/node_state.py
+  file: plugins/module_utils/node/state.py
   old: elif started != digest_of(path)
   new: elif not started
-  test: tests/unit/module_utils/test_node_state.py::test_a_restart_is_pending_until_the_server_runs_with_the_configuration_on_disk
+  test: tests/unit/module_utils/node/test_state.py::test_a_restart_is_pending_until_the_server_runs_with_the_configuration_on_disk
 
 - fault: The status does not say that a restart is pending after a new release.
   promise: docs/runbooks/restart-pending.md
-  file: plugins/module_utils/node_state.py
+  file: plugins/module_utils/node/state.py
   old: elif versions["running"] != node.version
   new: elif not versions["running"]
-  test: tests/unit/module_utils/test_node_state.py::test_every_other_reason_for_a_restart_is_reported
+  test: tests/unit/module_utils/node/test_state.py::test_every_other_reason_for_a_restart_is_reported
 
 # Snapshots
 
@@ -1176,24 +1176,24 @@
 
 - fault: site.yml blocks a running member that is missing in the inventory.
   promise: docs/runbooks/stand-up.md, what it refuses
-  file: plugins/module_utils/members.py
+  file: plugins/module_utils/node/members.py
   old: return sorted(nodes - set(expected))
   new: return []
-  test: tests/unit/test_members.py::test_a_running_member_missing_in_the_inventory_is_reported
+  test: tests/unit/module_utils/node/test_members.py::test_a_running_member_missing_in_the_inventory_is_reported
 
 - fault: site.yml blocks the active node if it is missing in the inventory.
   promise: docs/runbooks/stand-up.md, what it refuses
-  file: plugins/module_utils/members.py
+  file: plugins/module_utils/node/members.py
   old: return sorted(leaders - set(expected.values()))
   new: return []
-  test: tests/unit/test_members.py::test_an_active_node_missing_in_the_inventory_is_reported
+  test: tests/unit/module_utils/node/test_members.py::test_an_active_node_missing_in_the_inventory_is_reported
 
 - fault: A cluster with a member that does not vote counts as healthy.
   promise: docs/architecture.md, status needs no login
-  file: plugins/module_utils/members.py
+  file: plugins/module_utils/node/members.py
   old: and autopilot.failure_tolerance != tolerance
   new: and autopilot.failure_tolerance > tolerance
-  test: tests/unit/test_members.py::test_each_problem_is_reported
+  test: tests/unit/module_utils/node/test_members.py::test_each_problem_is_reported
 
 # What show-status says
 
@@ -1306,10 +1306,10 @@
 
 - fault: A diff shows a private key.
   promise: docs/security.md, secrets and Ansible
-  file: plugins/module_utils/host_files.py
+  file: plugins/module_utils/node/host_files.py
   old: self.entry.path, self.entry.secret
   new: self.entry.path, False
-  test: tests/unit/module_utils/test_host_files.py::test_diffs_and_errors_do_not_show_secrets
+  test: tests/unit/module_utils/node/test_host_files.py::test_diffs_and_errors_do_not_show_secrets
 
 - fault: Hosts' journals have the private keys in clear.
   promise: docs/security.md, journals
@@ -1320,17 +1320,17 @@
 
 - fault: A file is written through a link that a user of the host planted.
   promise: docs/architecture.md, one task for all files of a node
-  file: plugins/module_utils/host_files.py
+  file: plugins/module_utils/node/host_files.py
   old: "if status.st_uid != 0:"
   new: "if status.st_uid < 0:"
-  test: tests/unit/module_utils/test_host_files.py::test_a_link_of_another_user_is_not_followed
+  test: tests/unit/module_utils/node/test_host_files.py::test_a_link_of_another_user_is_not_followed
 
 - fault: A firewall rule that was changed by hand is not found.
   promise: docs/architecture.md, one task for all files of a node
-  file: plugins/module_utils/node_state.py
+  file: plugins/module_utils/node/state.py
   old: return nft.live(table) == nft.normalised(table, definition)
   new: return bool(nft.live(table)) and bool(nft.normalised(table, definition))
-  test: tests/unit/module_utils/test_node_state.py::test_a_firewall_that_was_changed_by_hand_is_reported
+  test: tests/unit/module_utils/node/test_state.py::test_a_firewall_that_was_changed_by_hand_is_reported
 
 - fault: What is built for hosts is built by whatever tools are the newest.
   promise: What is built for hosts is built with pinned tools

@@ -35,7 +35,7 @@
 
 - fault: An audit log in an unknown format gives the answer that nothing was found.
   promise: docs/runbooks/ask-audit.md
-  file: plugins/module_utils/audit_log.py
+  file: plugins/module_utils/node/audit_log.py
   old: "if bad > 0 and not good:"
   new: "if False:"
   test: tests/integration/test_ask_audit.py::test_a_log_that_is_not_understood_is_an_error

@@ -14,9 +14,9 @@ from typing import Any
 from ..bundle import Bundle, shares_of
 from ..errors import CeremonyError, PgpError
 from ..keys import Share
+from ..node.root_attempt import shares_to_submit
 from ..pgp import Keyrings, PublicKey, load_public_key
 from ..preflight import Operator
-from .root_attempt import shares_to_submit
 from .root_record import Record, newest
 
 PLAYBOOK = "egi.secrets.operate.generate_root"

@@ -12,7 +12,7 @@ from urllib.parse import quote
 
 from ..api import Node, Secret, original_error, session_with
 from ..errors import RefusedError, UnreachableError, install_advice
-from ..pem import certificates_in
+from ..node.pem import certificates_in
 from ..raft import ELECTION
 from ..waiting import Wait
 

@@ -16,8 +16,7 @@ from hypothesis import strategies as st
 from ansible_collections.egi.secrets.plugins.module_utils import cluster
 from ansible_collections.egi.secrets.plugins.module_utils.api import Secret
 from ansible_collections.egi.secrets.plugins.module_utils.errors import CeremonyError, NodeError, RefusedError
-from ansible_collections.egi.secrets.plugins.module_utils.operate import root_grant, root_record, root_shares, root_status
-from ansible_collections.egi.secrets.plugins.module_utils.operate.root_attempt import (
+from ansible_collections.egi.secrets.plugins.module_utils.node.root_attempt import (
     Attempt,
     AttemptRequest,
     Share,
@@ -26,6 +25,7 @@ from ansible_collections.egi.secrets.plugins.module_utils.operate.root_attempt i
     shares_to_submit,
     submit_shares,
 )
+from ansible_collections.egi.secrets.plugins.module_utils.operate import root_grant, root_record, root_shares, root_status
 from ansible_collections.egi.secrets.plugins.module_utils.operate.root_grant import (
     TokenResult,
     _revoke_leftovers,

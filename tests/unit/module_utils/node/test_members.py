@@ -9,8 +9,8 @@ import pytest
 from hypothesis import given
 from hypothesis import strategies as st
 
-from ansible_collections.egi.secrets.plugins.module_utils.member_state import wait_until_settled
-from ansible_collections.egi.secrets.plugins.module_utils.members import (
+from ansible_collections.egi.secrets.plugins.module_utils.node.member_state import wait_until_settled
+from ansible_collections.egi.secrets.plugins.module_utils.node.members import (
     Autopilot,
     Member,
     is_settled,

@@ -5,7 +5,7 @@ from subprocess import CompletedProcess
 
 import pytest
 
-from ansible_collections.egi.secrets.plugins.module_utils import nft
+from ansible_collections.egi.secrets.plugins.module_utils.node import nft
 
 TABLE = nft.Table("inet", "peers")
 

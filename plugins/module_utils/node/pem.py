@@ -13,7 +13,7 @@ import re
 import ssl
 from pathlib import Path
 
-from .errors import PemError
+from ..errors import PemError
 
 _BLOCK = re.compile(r"-----BEGIN ([A-Z0-9 ]+)-----(.*?)-----END \1-----", re.DOTALL)
 _REST = re.compile(r"\b(BEGIN|END) [A-Z0-9 ]*(CERTIFICATE|PRIVATE KEY)\b")  # first or last line of an incomplete block

@@ -8,9 +8,9 @@ from typing import Any
 
 import pytest
 
-from ansible_collections.egi.secrets.plugins.module_utils import certificates, listeners, nft, node_state
-from ansible_collections.egi.secrets.plugins.module_utils.listeners import Listener, ListenerState
-from ansible_collections.egi.secrets.plugins.module_utils.node_state import Node
+from ansible_collections.egi.secrets.plugins.module_utils.node import certificates, listeners, nft, state
+from ansible_collections.egi.secrets.plugins.module_utils.node.listeners import Listener, ListenerState
+from ansible_collections.egi.secrets.plugins.module_utils.node.state import Node
 from tests.integration.servers import Authority
 
 METRICS = """\
@@ -59,7 +59,7 @@ def reasons(
     node: Node, *, exe_deleted: bool = False, running: str = "2.7.2", current: str = "2.7.2", unit: dict[str, Any] = UNIT
 ) -> list[str]:
     versions: dict[str, object] = {"running": running, "current": current, "installed": []}
-    return node_state.restart_reasons(node, unit, {"exe_deleted": exe_deleted}, versions)
+    return state.restart_reasons(node, unit, {"exe_deleted": exe_deleted}, versions)
 
 
 def test_no_restart_is_pending_when_the_server_runs_the_files_on_disk(node: Node) -> None:
@@ -67,10 +67,10 @@ def test_no_restart_is_pending_when_the_server_runs_the_files_on_disk(node: Node
 
 
 def test_a_rollback_needs_copies_of_the_files_that_the_server_was_started_with(node: Node) -> None:
-    assert node_state.started_files_known(node)
+    assert state.started_files_known(node)
     (node.started_dir / node.started_files[0].name).unlink()
-    assert not node_state.started_files_known(node)
-    assert not node_state.started_files_known(replace(node, started_dir=Path("/nowhere")))
+    assert not state.started_files_known(node)
+    assert not state.started_files_known(replace(node, started_dir=Path("/nowhere")))
 
 
 def test_file_times_do_not_matter(node: Node) -> None:
@@ -97,43 +97,43 @@ def test_every_other_reason_for_a_restart_is_reported(node: Node) -> None:
 
 
 def test_no_restart_is_pending_on_a_stopped_server(node: Node) -> None:
-    assert node_state.restart_reasons(replace(node, started_dir=Path("/nowhere")), UNIT, None, {}) == []
+    assert state.restart_reasons(replace(node, started_dir=Path("/nowhere")), UNIT, None, {}) == []
 
 
 def test_autopilot_is_read_only_on_the_active_node() -> None:
-    assert node_state.autopilot_from(METRICS) == {
+    assert state.autopilot_from(METRICS) == {
         "healthy": True,
         "failure_tolerance": 1,
         "nodes": {"a": True, "b": False},
     }
-    assert node_state.autopilot_from(METRICS.replace('{cluster="egi"} 1', '{cluster="egi"} 0')) is None
-    assert node_state.autopilot_from("vault_core_active 1\n") is None
+    assert state.autopilot_from(METRICS.replace('{cluster="egi"} 1', '{cluster="egi"} 0')) is None
+    assert state.autopilot_from("vault_core_active 1\n") is None
 
 
 def test_a_missing_answer_of_the_server_is_null() -> None:
     answers = {"sys/seal-status": '{"sealed": true}', "sys/leader": "not JSON"}
 
-    server = node_state.server_of(Path("/socket"), lambda _socket, path: answers.get(path))
+    server = state.server_of(Path("/socket"), lambda _socket, path: answers.get(path))
 
     assert server == {"health": None, "seal": {"sealed": True}, "leader": None, "autopilot": None, "applied_index": None}
 
 
 def test_the_unit_is_read() -> None:
-    unit = node_state.unit_of("a.service", lambda _command: "ActiveState=active\nMainPID=7\nNeedDaemonReload=yes\n")
+    unit = state.unit_of("a.service", lambda _command: "ActiveState=active\nMainPID=7\nNeedDaemonReload=yes\n")
 
     assert (unit["active"], unit["pid"], unit["need_daemon_reload"]) == ("active", 7, True)
 
 
 def test_the_unit_has_a_state_without_systemd() -> None:
-    assert node_state.unit_of("a.service", lambda _command: "")["pid"] == 0
+    assert state.unit_of("a.service", lambda _command: "")["pid"] == 0
 
 
 def test_this_process_is_described() -> None:
-    process = node_state.process_of(os.getpid())
+    process = state.process_of(os.getpid())
 
     assert process is not None
     assert (process["pid"], process["exe_deleted"]) == (os.getpid(), False)
-    assert node_state.process_of(0) is None
+    assert state.process_of(0) is None
 
 
 def test_installed_current_and_running_release_are_reported(tmp_path: Path) -> None:
@@ -142,7 +142,7 @@ def test_installed_current_and_running_release_are_reported(tmp_path: Path) -> N
         (tmp_path / version / "bao").touch()
     (tmp_path / "current").symlink_to("2.7.2")
 
-    versions = node_state.versions_of(tmp_path, "bao", {"exe": str(tmp_path / "2.7.1/bao")})
+    versions = state.versions_of(tmp_path, "bao", {"exe": str(tmp_path / "2.7.1/bao")})
 
     assert versions == {"installed": ["2.7.1", "2.7.2"], "current": "2.7.2", "running": "2.7.1"}
 
@@ -164,7 +164,7 @@ def test_a_listener_is_checked_at_the_address_that_it_binds_to(
         return ListenerState(listener, errors={"": listener.address})
 
     monkeypatch.setattr(listeners, "check", check)
-    found: Any = node_state.tls_of(replace(node, listen_address=bound))
+    found: Any = state.tls_of(replace(node, listen_address=bound))
     assert [each["errors"] for each in found["listeners"]] == [{"": connected}]
 
 
@@ -174,7 +174,7 @@ def test_a_reload_is_pending_until_all_listeners_serve_the_certificate_on_disk(n
 
     def reasons(*served: str, running: bool = True) -> list[str]:
         chains = [{"chain": certificates.fingerprints(each)} for each in served]
-        return node_state.reload_reasons(node, {"listeners": chains}, running=running)
+        return state.reload_reasons(node, {"listeners": chains}, running=running)
 
     assert reasons(leaf + middle, "") == [], "a listener that does not answer does not count"
     assert "another certificate" in reasons(leaf + middle, other)[0]
@@ -185,19 +185,19 @@ def test_a_reload_is_pending_until_all_listeners_serve_the_certificate_on_disk(n
 
 def test_the_form_of_a_pem_file_does_not_matter(tmp_path: Path) -> None:
     for file in Authority(tmp_path).issue("node.example.org"):
-        text, before = file.read_text(), node_state.pem_file_of(file)
+        text, before = file.read_text(), state.pem_file_of(file)
         assert before
         assert before["sha256"] == hashlib.sha256(text.encode()).hexdigest()
         file.write_text(f"# comment\r\n  {text}")
-        assert node_state.pem_file_of(file) == before
+        assert state.pem_file_of(file) == before
         file.write_text("rubbish")
-        assert node_state.pem_file_of(file) != before
+        assert state.pem_file_of(file) != before
 
 
 def test_the_certificate_on_disk_expires_with_the_first_one_of_its_file(node: Node, tmp_path: Path) -> None:
     leaf, middle = (Authority(tmp_path).issue("node.example.org", ended=ended)[0].read_text() for ended in (False, True))
     node.certificate.write_text(leaf + middle)
-    disk = node_state.tls_of(node)["file"]
+    disk = state.tls_of(node)["file"]
     assert isinstance(disk, dict)
     assert disk["days_left"] < 0
     assert disk["sha256"] == certificates.fingerprints(leaf)[0]
@@ -205,29 +205,29 @@ def test_the_certificate_on_disk_expires_with_the_first_one_of_its_file(node: No
 
 def test_an_audit_file_is_open_until_it_is_replaced(tmp_path: Path) -> None:
     path = tmp_path / "audit.log"
-    assert node_state.audit_of(path, os.getpid()) is None
+    assert state.audit_of(path, os.getpid()) is None
     with path.open("w"):
-        assert (node_state.audit_of(path, os.getpid()) or {})["open"] is True
+        assert (state.audit_of(path, os.getpid()) or {})["open"] is True
         path.rename(tmp_path / "audit.log.1")
         path.touch()
-        assert (node_state.audit_of(path, os.getpid()) or {})["open"] is False
-    assert (node_state.audit_of(path, 0) or {})["open"] is None
+        assert (state.audit_of(path, os.getpid()) or {})["open"] is False
+    assert (state.audit_of(path, 0) or {})["open"] is None
 
 
 def test_only_a_member_has_raft_data(tmp_path: Path) -> None:
     log = tmp_path / "raft.db"
-    assert not node_state.has_raft_data(log), "there is no file"
+    assert not state.has_raft_data(log), "there is no file"
     log.write_bytes(b"")
-    assert not node_state.has_raft_data(log)
+    assert not state.has_raft_data(log)
     log.write_bytes(b"\0" * 65536)
-    assert not node_state.has_raft_data(log), "the server was started, but has not joined"
+    assert not state.has_raft_data(log), "the server was started, but has not joined"
     with log.open("ab") as handle:
         handle.write(b"CurrentTerm\0\0\0\7")
-    assert node_state.has_raft_data(log)
+    assert state.has_raft_data(log)
 
 
 @pytest.mark.parametrize(("live", "correct"), [("only members", True), ("everybody", False), ("", False)])
 def test_a_firewall_that_was_changed_by_hand_is_reported(live: str, correct: bool, monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setattr(nft, "live", lambda _: live)
     monkeypatch.setattr(nft, "normalised", lambda _, definition: definition)
-    assert node_state.firewall_correct("openbao_peers", "only members") is correct
+    assert state.firewall_correct("openbao_peers", "only members") is correct

@@ -8,7 +8,7 @@ from cryptography.hazmat.primitives import hashes, serialization
 from cryptography.hazmat.primitives.asymmetric import ec
 from cryptography.x509.oid import NameOID
 
-from ansible_collections.egi.secrets.plugins.module_utils import certificates
+from ansible_collections.egi.secrets.plugins.module_utils.node import certificates
 
 ENDS = dt.datetime(2027, 5, 6, 7, 8, 9, tzinfo=dt.UTC)
 NAME = [(NameOID.COUNTRY_NAME, "SK"), (NameOID.ORGANIZATION_NAME, "IISAS, Košice"), (NameOID.COMMON_NAME, "Some CA")]

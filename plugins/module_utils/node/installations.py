@@ -11,7 +11,7 @@ from collections.abc import Iterable
 from dataclasses import dataclass
 from pathlib import Path
 
-from .products import PRODUCTS, Product
+from ..products import PRODUCTS, Product
 
 # Words in the second line of server.hcl.j2, as each release wrote it. The first line depends on Ansible's settings.
 _OUR_CONFIGURATION = ("It restarts the servers one after the other.", "which only the gated rolling restart makes.")

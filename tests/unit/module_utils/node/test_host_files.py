@@ -9,8 +9,8 @@ from typing import Any
 
 import pytest
 
-from ansible_collections.egi.secrets.plugins.module_utils import host_files
-from ansible_collections.egi.secrets.plugins.module_utils.host_files import Entry, HostFileError
+from ansible_collections.egi.secrets.plugins.module_utils.node import host_files
+from ansible_collections.egi.secrets.plugins.module_utils.node.host_files import Entry, HostFileError
 
 ME = {"owner": pwd.getpwuid(os.geteuid()).pw_name, "group": grp.getgrgid(os.getegid()).gr_name}
 

@@ -20,9 +20,9 @@ from pathlib import Path
 from typing import Any, TypeVar
 
 from ..errors import WRONG_BUNDLE, NodeError, RefusedError, UnreachableError
-from ..node_state import UnixConnection
 from ..products import AUDIT_LOG
 from ..raft import ELECTION
+from .state import UnixConnection
 
 MAX_ATTEMPTS = 5  # attempts that one run starts while somebody else replaces them
 _NO_LEADER = 500  # status of a standby that knows no active node

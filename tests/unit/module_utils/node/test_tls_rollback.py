@@ -10,9 +10,9 @@ from pathlib import Path
 
 import pytest
 
-from ansible_collections.egi.secrets.plugins.module_utils import host_files, tls_rollback
-from ansible_collections.egi.secrets.plugins.module_utils.host_files import Entry
-from ansible_collections.egi.secrets.plugins.module_utils.tls_rollback import NoBackupError, Pair
+from ansible_collections.egi.secrets.plugins.module_utils.node import host_files, tls_rollback
+from ansible_collections.egi.secrets.plugins.module_utils.node.host_files import Entry
+from ansible_collections.egi.secrets.plugins.module_utils.node.tls_rollback import NoBackupError, Pair
 from tests.integration.servers import Authority
 
 ME, MINE = pwd.getpwuid(os.geteuid()).pw_name, grp.getgrgid(os.getegid()).gr_name

@@ -6,10 +6,10 @@ from pathlib import Path
 
 import pytest
 
-from ansible_collections.egi.secrets.plugins.module_utils.installations import Found, find
+from ansible_collections.egi.secrets.plugins.module_utils.node.installations import Found, find
 from ansible_collections.egi.secrets.plugins.module_utils.products import OPENBAO, VAULT, Product
 
-TEMPLATES = Path(__file__).resolve().parents[3] / "roles/vault_server/templates"
+TEMPLATES = Path(__file__).resolve().parents[4] / "roles/vault_server/templates"
 CONFIG, UNIT, DATA = "etc/openbao/openbao.hcl", "etc/systemd/system/openbao.service", "var/lib/openbao/raft/raft.db"
 STORAGE = 'ui = true\nstorage "raft" {\n  path = "/data"\n}\n'
 OURS = {

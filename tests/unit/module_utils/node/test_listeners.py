@@ -9,8 +9,8 @@ from pathlib import Path
 
 import pytest
 
-from ansible_collections.egi.secrets.plugins.module_utils import listeners
-from ansible_collections.egi.secrets.plugins.module_utils.listeners import Listener
+from ansible_collections.egi.secrets.plugins.module_utils.node import listeners
+from ansible_collections.egi.secrets.plugins.module_utils.node.listeners import Listener
 from tests.integration.servers import Authority
 from tests.tls_services import context_of
 

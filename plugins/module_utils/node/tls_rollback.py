@@ -11,8 +11,8 @@ import ssl
 from dataclasses import dataclass
 from pathlib import Path
 
+from ..errors import SecretsError
 from . import certificates
-from .errors import SecretsError
 from .host_files import ABSENT, DIRECTORY, FILE, Entry
 
 

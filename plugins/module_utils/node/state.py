@@ -26,9 +26,9 @@ from dataclasses import dataclass
 from pathlib import Path
 from typing import Any
 
+from ..errors import PemError
 from . import certificates, listeners, nft, pem
 from . import ports as tcp_ports
-from .errors import PemError
 from .listeners import Listener
 
 Json = dict[str, Any]

@@ -9,7 +9,7 @@ from dataclasses import dataclass
 from pathlib import Path
 from typing import Any
 
-from . import node_state
+from . import state
 from .members import Member, is_settled
 
 _POLL_SECONDS = 0.2
@@ -28,7 +28,7 @@ def wait_until_settled(
     socket: Path,
     expected: Sequence[str],
     timeout: float,
-    read: Callable[[Path], Mapping[str, Any]] = node_state.server_of,
+    read: Callable[[Path], Mapping[str, Any]] = state.server_of,
 ) -> SettledState:
     """Wait until the server on this host is settled; see `members.is_settled`.
 
@@ -68,7 +68,7 @@ def root_attempt(socket: Path, path: str, record: str) -> dict[str, Any]:
     except OSError:
         text = ""
     try:
-        attempt = json.loads((node_state.get(socket, path) if path else None) or "null")
+        attempt = json.loads((state.get(socket, path) if path else None) or "null")
     except ValueError:
         attempt = None
     return {"record": text, "attempt": attempt, "now": float(int(time.time()))}

@@ -12,8 +12,8 @@ from cryptography import x509
 from cryptography.hazmat.primitives import serialization
 from cryptography.hazmat.primitives.asymmetric import rsa
 
-from ansible_collections.egi.secrets.plugins.module_utils import pem
 from ansible_collections.egi.secrets.plugins.module_utils.errors import PemError
+from ansible_collections.egi.secrets.plugins.module_utils.node import pem
 from tests.integration.servers import Authority
 
 Saved = Callable[[str, str], bytes]

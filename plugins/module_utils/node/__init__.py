@@ -1,0 +1,1 @@
+"""What modules run on hosts. Needs only the standard library."""
