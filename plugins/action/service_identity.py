@@ -5,9 +5,10 @@ from __future__ import annotations
 from typing import Any
 
 from ansible_collections.egi.secrets.plugins.module_utils import arguments
-from ansible_collections.egi.secrets.plugins.module_utils.cluster import active_node
+from ansible_collections.egi.secrets.plugins.module_utils.client import session
+from ansible_collections.egi.secrets.plugins.module_utils.client.nodes import active_node
 from ansible_collections.egi.secrets.plugins.module_utils.errors import NoLeaderError
-from ansible_collections.egi.secrets.plugins.module_utils.operate import service_identity, session
+from ansible_collections.egi.secrets.plugins.module_utils.operate import service_identity
 from ansible_collections.egi.secrets.plugins.plugin_utils.operation import Operation
 
 

@@ -6,9 +6,10 @@ from dataclasses import asdict
 from typing import Any
 
 from ansible_collections.egi.secrets.plugins.module_utils import arguments
-from ansible_collections.egi.secrets.plugins.module_utils.cluster import active_node
+from ansible_collections.egi.secrets.plugins.module_utils.client import session
+from ansible_collections.egi.secrets.plugins.module_utils.client.nodes import active_node
 from ansible_collections.egi.secrets.plugins.module_utils.errors import HoldError
-from ansible_collections.egi.secrets.plugins.module_utils.operate import holds, session
+from ansible_collections.egi.secrets.plugins.module_utils.operate import holds
 from ansible_collections.egi.secrets.plugins.plugin_utils.operation import Operation
 
 

@@ -6,8 +6,9 @@ from pathlib import Path
 from typing import Any
 
 from ansible_collections.egi.secrets.plugins.module_utils import arguments, bundle, unseal
-from ansible_collections.egi.secrets.plugins.module_utils.cluster import active_node
-from ansible_collections.egi.secrets.plugins.module_utils.operate import session, snapshot
+from ansible_collections.egi.secrets.plugins.module_utils.client import session
+from ansible_collections.egi.secrets.plugins.module_utils.client.nodes import active_node
+from ansible_collections.egi.secrets.plugins.module_utils.operate import snapshot
 from ansible_collections.egi.secrets.plugins.plugin_utils.operation import Operation
 
 

@@ -7,8 +7,8 @@ from collections.abc import Mapping
 from typing import Any
 
 from . import bundle as bundles
-from .api import Api, Node, connect
 from .bundle import Bundle
+from .client.api import Api, Node, connect
 from .preflight import Operator
 
 

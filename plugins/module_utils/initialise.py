@@ -17,9 +17,9 @@ from pathlib import Path
 
 from . import bundle as bundles
 from . import rekey_progress
-from .api import Api
 from .bundle import Bundle, RootToken
-from .cluster import NodeState, observe_nodes
+from .client.api import Api
+from .client.nodes import NodeState, observe_nodes
 from .errors import BundleError, BundleNotWrittenError, CeremonyError, NodeError, RefusedError, UnreachableError
 from .keys import Share
 from .pgp import PublicKey

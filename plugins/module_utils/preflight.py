@@ -11,9 +11,9 @@ import time
 from collections.abc import Callable
 from dataclasses import dataclass, field
 
-from .api import Api, in_parallel
+from .client.api import Api, in_parallel
+from .client.nodes import NodeState, observe_nodes
 from .clock import Judgement, Offset, judge, narrow, observe
-from .cluster import NodeState, observe_nodes
 from .errors import PgpError, SecretsError
 from .pgp import PublicKey, load_public_key
 

@@ -6,8 +6,8 @@ import time
 from collections.abc import Callable
 from dataclasses import replace
 
-from .api import Api, in_parallel
 from .bundle import Bundle
+from .client.api import Api, in_parallel
 from .errors import SecretsError
 
 TIMEOUT = 5.0  # s; standbys follow within moments, and each later run checks the others again

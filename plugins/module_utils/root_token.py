@@ -9,12 +9,12 @@ from dataclasses import dataclass, field
 from pathlib import Path
 
 from . import bundle as bundles
-from .api import Api, Secret
 from .bundle import Bundle
-from .cluster import active_node
+from .client.api import Api, Secret
+from .client.nodes import active_node
+from .client.server import FORBIDDEN, Server
 from .errors import WRONG_BUNDLE, BundleError, CeremonyError, ReconcileError, RefusedError
 from .pgp import Keyrings
-from .reconcile.server import FORBIDDEN, Server
 
 
 class RootTokenRevokedError(ReconcileError):

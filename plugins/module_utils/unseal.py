@@ -22,9 +22,9 @@ import time
 from collections.abc import Callable, Mapping
 from dataclasses import dataclass, field
 
-from .api import Api, SealStatus, Secret, in_parallel
 from .bundle import Bundle, shares_of
-from .cluster import NodeState, observe_nodes, wedged_sentence
+from .client.api import Api, SealStatus, Secret, in_parallel
+from .client.nodes import NodeState, observe_nodes, wedged_sentence
 from .errors import (
     WRONG_BUNDLE,
     CeremonyError,

@@ -16,7 +16,7 @@ from unittest import mock
 
 import pytest
 
-from ansible_collections.egi.secrets.plugins.module_utils.api import session_with
+from ansible_collections.egi.secrets.plugins.module_utils.client.api import session_with
 from ansible_collections.egi.secrets.plugins.module_utils.errors import RefusedError
 from tests.integration.configured import Configured
 from tests.integration.plugins import REPOSITORY, run_plugin

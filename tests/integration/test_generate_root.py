@@ -23,7 +23,7 @@ from typing import Any
 import pytest
 
 from ansible_collections.egi.secrets.plugins.module_utils import arguments
-from ansible_collections.egi.secrets.plugins.module_utils.api import Secret
+from ansible_collections.egi.secrets.plugins.module_utils.client.api import Secret
 from ansible_collections.egi.secrets.plugins.module_utils.errors import CeremonyError, SecretsError
 from ansible_collections.egi.secrets.plugins.module_utils.operate import root_record, root_shares, root_status
 from ansible_collections.egi.secrets.plugins.module_utils.pgp import encrypt, load_public_key

@@ -11,10 +11,10 @@ from typing import Any
 
 import pytest
 
+from ansible_collections.egi.secrets.plugins.module_utils.client.server import Server
 from ansible_collections.egi.secrets.plugins.module_utils.errors import LockedError
 from ansible_collections.egi.secrets.plugins.module_utils.operate import lock as locks
 from ansible_collections.egi.secrets.plugins.module_utils.operate.controller import Process
-from ansible_collections.egi.secrets.plugins.module_utils.reconcile.server import Server
 from tests.integration.configured import OPERATOR, Configured
 from tests.integration.plugins import Result, run_plugin, start_python
 from tests.integration.servers import Authority, Cluster

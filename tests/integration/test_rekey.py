@@ -11,10 +11,10 @@ from typing import Any
 
 import pytest
 
-from ansible_collections.egi.secrets.plugins.module_utils.api import Secret
+from ansible_collections.egi.secrets.plugins.module_utils.client.api import Secret
+from ansible_collections.egi.secrets.plugins.module_utils.client.server import Server as Client
 from ansible_collections.egi.secrets.plugins.module_utils.products import OPENBAO
 from ansible_collections.egi.secrets.plugins.module_utils.reconcile.policies import fill_in
-from ansible_collections.egi.secrets.plugins.module_utils.reconcile.server import Server as Client
 from tests.integration.ceremony import Ceremony
 from tests.integration.interrupt import interrupted
 from tests.integration.plugins import REPOSITORY, Result, run_plugin

@@ -12,10 +12,10 @@ from typing import Any
 
 import pytest
 
-from ansible_collections.egi.secrets.plugins.module_utils.api import Secret
+from ansible_collections.egi.secrets.plugins.module_utils.client.api import Secret
+from ansible_collections.egi.secrets.plugins.module_utils.client.server import Server as Client
 from ansible_collections.egi.secrets.plugins.module_utils.errors import ReconcileError, RefusedError
 from ansible_collections.egi.secrets.plugins.module_utils.reconcile import apply, declare, ledger
-from ansible_collections.egi.secrets.plugins.module_utils.reconcile.server import Server as Client
 from tests.integration.configured import OPERATOR, Configured, declared
 from tests.integration.plugins import Result
 from tests.integration.servers import Authority, Cluster

@@ -433,24 +433,24 @@
   test: tests/integration/test_vault_config.py::test_ledger_with_thousands_of_names
 - fault: A run that meets a moment without a leader fails
   promise: A run waits for an election when a majority is unsealed
-  file: plugins/module_utils/reconcile/server.py
+  file: plugins/module_utils/client/server.py
   old: return status in _REDIRECT or (status == SERVER_ERROR and b"active cluster node not found" in text)
   new: return False
-  test: tests/unit/module_utils/reconcile/test_server.py::test_requests_wait_for_an_election
+  test: tests/unit/module_utils/client/test_server.py::test_requests_wait_for_an_election
 
 # --- tokens that a run has
 - fault: A run leaves the operator's login behind, with which anybody could configure
   promise: docs/security.md, "the playbook revokes it at its end"
-  file: plugins/module_utils/reconcile/login.py
+  file: plugins/module_utils/client/login.py
   old: "        _log_out(server, token)\n"
   new: ""
-  test: tests/unit/module_utils/reconcile/test_login.py::test_logout_is_repeated_during_an_election
+  test: tests/unit/module_utils/client/test_login.py::test_logout_is_repeated_during_an_election
 - fault: site.yml, killed after it revoked the first root token, fails each time it is run again
   promise: docs/runbooks/stand-up.md, when it stops halfway
   file: plugins/module_utils/root_token.py
   old: if error.status != FORBIDDEN
   new: if error.status
-  test: tests/unit/module_utils/reconcile/test_login.py::test_revoked_first_root_token_has_its_own_error
+  test: tests/unit/module_utils/client/test_login.py::test_revoked_first_root_token_has_its_own_error
 - fault: Ansible prints an operator's access token
   promise: docs/security.md, Secrets and Ansible
   file: plugins/plugin_utils/operation.py
@@ -471,7 +471,7 @@
   test: tests/integration/test_operation.py::test_the_connection_comes_from_the_inventory_and_errors_name_the_option
 - fault: A message shows a token that has a line break
   promise: docs/security.md, Secrets and Ansible
-  file: plugins/module_utils/reconcile/server.py
+  file: plugins/module_utils/client/server.py
   old: except (requests.exceptions.InvalidHeader, UnicodeError)
   new: except UnicodeError
   test: tests/integration/test_vault_config.py::test_invalid_token_is_not_shown

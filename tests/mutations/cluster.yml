@@ -770,10 +770,10 @@
 
 - fault: During an election, a run fails with "no active node".
   promise: Playbooks wait for the end of an election
-  file: plugins/module_utils/cluster.py
+  file: plugins/module_utils/client/nodes.py
   old: possible=2 * standbys > len(apis)
   new: possible=False
-  test: tests/unit/module_utils/test_cluster.py::test_the_end_of_an_election_is_awaited
+  test: tests/unit/module_utils/client/test_nodes.py::test_the_end_of_an_election_is_awaited
 
 - fault: After site.yml was killed while it revoked the first root token, it always fails.
   promise: docs/runbooks/stand-up.md, when it stops halfway
@@ -784,10 +784,10 @@
 
 - fault: Right after leadership has moved an operator's run ends with "HTTP 307".
   promise: Playbooks wait until a new active node accepts logins
-  file: plugins/module_utils/reconcile/server.py
+  file: plugins/module_utils/client/server.py
   old: "return status in _REDIRECT or "
   new: "return "
-  test: tests/unit/module_utils/reconcile/test_server.py::test_requests_wait_for_an_election
+  test: tests/unit/module_utils/client/test_server.py::test_requests_wait_for_an_election
 
 - fault: With --check, discard-root.yml reports changes that it did not make.
   promise: With --check, discard-root.yml reports only what it would do

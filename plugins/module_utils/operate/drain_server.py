@@ -8,10 +8,10 @@ from contextlib import suppress
 from datetime import datetime
 from typing import Any
 
-from ..api import Api
-from ..cluster import NodeState, applied_indexes
+from ..client.api import Api
+from ..client.nodes import NodeState, applied_indexes
+from ..client.server import Server
 from ..errors import install_advice
-from ..reconcile.server import Server
 from . import holds
 from .drain import CNAME_TO, Name, Service, Site
 from .gate import AUTOPILOT, AutopilotState

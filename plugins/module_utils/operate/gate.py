@@ -7,12 +7,12 @@ from collections.abc import Mapping, Sequence
 from dataclasses import dataclass, replace
 from typing import Any
 
-from ..api import Api
-from ..cluster import NodeState, applied_indexes, observe_nodes
+from ..client.api import Api
+from ..client.nodes import NodeState, applied_indexes, observe_nodes
+from ..client.server import Server
+from ..client.session import ActiveNode
 from ..raft import BEHIND
-from ..reconcile.server import Server
 from ..waiting import Wait
-from .session import ActiveNode
 
 AUTOPILOT = "sys/storage/raft/autopilot/state"
 _PAUSE = 0.2

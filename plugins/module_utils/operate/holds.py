@@ -13,8 +13,8 @@ from collections.abc import Mapping
 from dataclasses import asdict, dataclass
 from typing import Any
 
+from ..client.server import Server
 from ..errors import HoldError, RefusedError
-from ..reconcile.server import Server
 
 MOUNT = "operations"
 _UNITS = {"s": 1, "m": 60, "h": 3600, "d": 86400}

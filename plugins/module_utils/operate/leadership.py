@@ -6,10 +6,10 @@ import time
 from contextlib import suppress
 from dataclasses import dataclass
 
-from ..api import Api, in_parallel
+from ..client.api import Api, in_parallel
+from ..client.server import Server
 from ..errors import LeadershipError, RefusedError, SecretsError, UnreachableError
 from ..raft import ELECTION
-from ..reconcile.server import Server
 from ..waiting import Wait
 
 ATTEMPTS = 5  # a node that has stepped down may win the next election

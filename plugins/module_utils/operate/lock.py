@@ -15,8 +15,8 @@ from collections.abc import Callable, Mapping
 from dataclasses import asdict, dataclass
 from typing import Any, Literal
 
+from ..client.server import Server
 from ..errors import LockedError, RefusedError
-from ..reconcile.server import Server
 from .controller import Process
 
 PATH = "operations/data/lock/run"

@@ -7,9 +7,9 @@ from collections.abc import Iterator, Mapping
 from contextlib import contextmanager
 from typing import Any
 
+from ..client.server import Server
 from ..errors import CeremonyError
 from ..keys import KeySet
-from ..reconcile.server import Server
 
 NAME = "restore-secrets"  # of the policy and the AppRole, which exist only meanwhile
 _POLICY = """# Creates secrets that do not exist. It can neither read nor change those that do.

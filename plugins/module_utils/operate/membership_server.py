@@ -7,12 +7,13 @@ from collections.abc import Mapping, Sequence
 from dataclasses import dataclass, replace
 from typing import Any
 
-from ..api import Api
-from ..cluster import active_node, applied_indexes, observe_nodes
+from ..client import session
+from ..client.api import Api
+from ..client.nodes import active_node, applied_indexes, observe_nodes
+from ..client.server import Server
 from ..errors import MembershipError
-from ..reconcile.server import Server
 from ..waiting import Wait
-from . import leadership, session
+from . import leadership
 from .gate import AUTOPILOT
 from .membership import DEAD, Host, Kind, Peer, Request, Step, next_step, notes, peers_of, plan
 

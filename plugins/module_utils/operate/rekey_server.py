@@ -21,11 +21,11 @@ from collections.abc import Mapping
 from dataclasses import dataclass, replace
 from typing import Any
 
-from ..api import Secret
+from ..client.api import Secret
+from ..client.server import Server
 from ..errors import CeremonyError, RefusedError
 from ..keys import Holder, RecordedAttempt
 from ..products import Product
-from ..reconcile.server import Server
 from ..unseal import is_wrong_key
 
 

@@ -17,11 +17,11 @@ from pathlib import Path
 from typing import Any
 
 from .. import bundle as bundles
-from ..api import Api, Secret
-from ..cluster import active_node
+from ..client.api import Api, Secret
+from ..client.nodes import active_node
+from ..client.server import Server
 from ..errors import CeremonyError, PgpError, RefusedError, SecretsError
 from ..pgp import Keyrings, PublicKey, encrypt
-from ..reconcile.server import Server
 from .root_record import Record
 from .root_shares import DISCARD, PLAYBOOK, format_time
 

@@ -11,9 +11,9 @@ from __future__ import annotations
 from collections.abc import Mapping
 from dataclasses import dataclass
 
-from ..api import Secret
+from ..client.api import Secret
+from ..client.server import Server
 from ..errors import ReconcileError
-from ..reconcile.server import Server
 
 
 @dataclass(frozen=True)

@@ -14,11 +14,11 @@ from dataclasses import dataclass
 from pathlib import Path
 
 from ..bundle import Bundle
+from ..client.server import Server
 from ..errors import WRONG_BUNDLE, SecretsError
 from ..programs.backup import snapshots
 from ..programs.backup.errors import BackupError
 from ..programs.backup.trial import sweep, trial_server
-from ..reconcile.server import Server
 from ..unseal import OperatorShares
 
 SUFFIX = ".snap"

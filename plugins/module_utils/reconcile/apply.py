@@ -8,7 +8,8 @@ from contextlib import suppress
 from dataclasses import dataclass, replace
 from typing import Any
 
-from ..api import Secret
+from ..client.api import Secret
+from ..client.server import Server
 from ..errors import DeclarationError, ReconcileError, RefusedError, SecretsError
 from ..programs.backup.cluster import tree
 from . import ledger as ledgers
@@ -21,7 +22,6 @@ from .ledger import Ledger
 from .live import Live
 from .objects import KINDS, DeclaredObject, Ident, api_path
 from .plan import Plan, Step
-from .server import Server
 
 VERSIONS_TIMEOUT = 15.0  # seconds until a new KV mount can store versions
 MOUNTED = ("mount", "auth")

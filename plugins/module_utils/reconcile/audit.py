@@ -6,8 +6,8 @@ from collections.abc import Iterable, Mapping
 from dataclasses import dataclass, field
 from typing import Any
 
+from ..client.server import Server
 from .compare import same
-from .server import Server
 
 
 @dataclass(frozen=True)

@@ -10,12 +10,12 @@ from collections.abc import Iterable, Iterator, Mapping, Sequence
 from contextlib import suppress
 from dataclasses import dataclass
 
-from ..api import Secret
+from ..client.api import Secret
+from ..client.login import OPERATORS_AUTH, log_in
+from ..client.server import Server
 from ..errors import ReconcileError, RefusedError, SecretsError
 from .ledger import MOUNT
-from .login import OPERATORS_AUTH, log_in
 from .objects import DeclaredObject, Ident, api_path
-from .server import Server
 
 OPERATORS_ROLES = ("operator", "configurator")  # the last one changes the configuration
 CANDIDATE_POLICY = ".candidate"

@@ -15,9 +15,9 @@ import os
 from collections.abc import Iterable, Mapping
 from dataclasses import dataclass, field
 
+from ..client.server import Server
 from ..errors import ReconcileError, RefusedError
 from .objects import KINDS, Ident
-from .server import Server
 
 MOUNT = "operations"
 SECRETS, VOS = "secrets", "vos"

@@ -6,9 +6,9 @@ from collections.abc import Iterable, Mapping
 from dataclasses import dataclass, field
 from typing import Any
 
+from ..client.server import Server
 from .declare import BUILT_IN_MOUNTS, BUILT_IN_POLICIES
 from .objects import DeclaredObject, Ident, api_path
-from .server import Server
 
 _BUILT_IN_TYPES = (
     "system",

@@ -10,11 +10,11 @@ from typing import Any
 
 import pytest
 
-from ansible_collections.egi.secrets.plugins.module_utils.api import SealStatus
-from ansible_collections.egi.secrets.plugins.module_utils.cluster import NodeState
+from ansible_collections.egi.secrets.plugins.module_utils.client.api import SealStatus
+from ansible_collections.egi.secrets.plugins.module_utils.client.nodes import NodeState
+from ansible_collections.egi.secrets.plugins.module_utils.client.session import ActiveNode
 from ansible_collections.egi.secrets.plugins.module_utils.operate import gate, membership, membership_server
 from ansible_collections.egi.secrets.plugins.module_utils.operate.gate import AutopilotState, Peer, gate_problems
-from ansible_collections.egi.secrets.plugins.module_utils.operate.session import ActiveNode
 from ansible_collections.egi.secrets.plugins.module_utils.raft import BEHIND
 
 

@@ -13,8 +13,8 @@ import pytest
 from hypothesis import given
 from hypothesis import strategies as st
 
-from ansible_collections.egi.secrets.plugins.module_utils import cluster
-from ansible_collections.egi.secrets.plugins.module_utils.api import Secret
+from ansible_collections.egi.secrets.plugins.module_utils.client import nodes
+from ansible_collections.egi.secrets.plugins.module_utils.client.api import Secret
 from ansible_collections.egi.secrets.plugins.module_utils.errors import CeremonyError, NodeError, RefusedError
 from ansible_collections.egi.secrets.plugins.module_utils.node.root_attempt import (
     Attempt,
@@ -323,7 +323,7 @@ class Member:
 
 
 def test_the_end_of_an_election_is_awaited(monkeypatch: pytest.MonkeyPatch, tmp_path: Path) -> None:
-    monkeypatch.setattr(cluster, "_PAUSE", 0.0)
+    monkeypatch.setattr(nodes, "_PAUSE", 0.0)
     members: Any = [Member(active_from=3)]
     assert discard(members, None, [], tmp_path / "root-token.asc") == TokenResult(None, False)
 

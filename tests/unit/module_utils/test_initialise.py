@@ -5,9 +5,9 @@ import threading
 
 import pytest
 
-from ansible_collections.egi.secrets.plugins.module_utils.api import SealStatus
 from ansible_collections.egi.secrets.plugins.module_utils.bundle import Bundle, RootToken
-from ansible_collections.egi.secrets.plugins.module_utils.cluster import NodeState
+from ansible_collections.egi.secrets.plugins.module_utils.client.api import SealStatus
+from ansible_collections.egi.secrets.plugins.module_utils.client.nodes import NodeState
 from ansible_collections.egi.secrets.plugins.module_utils.errors import BundleError, CeremonyError
 from ansible_collections.egi.secrets.plugins.module_utils.initialise import (
     Plan,

@@ -12,11 +12,11 @@ import pytest
 from hypothesis import given
 from hypothesis import strategies as st
 
+from ansible_collections.egi.secrets.plugins.module_utils.client.server import Server
 from ansible_collections.egi.secrets.plugins.module_utils.errors import LockedError, RefusedError
 from ansible_collections.egi.secrets.plugins.module_utils.operate import controller, lock
 from ansible_collections.egi.secrets.plugins.module_utils.operate.controller import ProcEntry, Process
 from ansible_collections.egi.secrets.plugins.module_utils.operate.lock import Lease, LockResult, Run
-from ansible_collections.egi.secrets.plugins.module_utils.reconcile.server import Server
 
 NOW = 1_800_000_000
 LEASE = 600

@@ -4,9 +4,9 @@ import pytest
 from hypothesis import given
 from hypothesis import strategies as st
 
-from ansible_collections.egi.secrets.plugins.module_utils.api import SealStatus
+from ansible_collections.egi.secrets.plugins.module_utils.client.api import SealStatus
+from ansible_collections.egi.secrets.plugins.module_utils.client.nodes import NodeState
 from ansible_collections.egi.secrets.plugins.module_utils.clock import Judgement
-from ansible_collections.egi.secrets.plugins.module_utils.cluster import NodeState
 from ansible_collections.egi.secrets.plugins.module_utils.preflight import (
     Operator,
     check_membership,

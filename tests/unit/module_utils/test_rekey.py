@@ -19,8 +19,9 @@ from hypothesis import strategies as st
 
 from ansible_collections.egi.secrets.plugins.module_utils import bundle as bundles
 from ansible_collections.egi.secrets.plugins.module_utils import initialise, rekey_progress, unseal
-from ansible_collections.egi.secrets.plugins.module_utils.api import Node, SealStatus, Secret
 from ansible_collections.egi.secrets.plugins.module_utils.bundle import Bundle, RootToken
+from ansible_collections.egi.secrets.plugins.module_utils.client import session
+from ansible_collections.egi.secrets.plugins.module_utils.client.api import Node, SealStatus, Secret
 from ansible_collections.egi.secrets.plugins.module_utils.errors import CeremonyError, RefusedError
 from ansible_collections.egi.secrets.plugins.module_utils.keys import (
     Holder,
@@ -30,7 +31,7 @@ from ansible_collections.egi.secrets.plugins.module_utils.keys import (
     RecordedAttempt,
     Share,
 )
-from ansible_collections.egi.secrets.plugins.module_utils.operate import rekey, session
+from ansible_collections.egi.secrets.plugins.module_utils.operate import rekey
 from ansible_collections.egi.secrets.plugins.module_utils.operate.rekey_plan import (
     DeclaredKeys,
     decide,

@@ -11,9 +11,9 @@ from hypothesis import given
 from hypothesis import strategies as st
 
 from ansible_collections.egi.secrets.plugins.module_utils import unseal
-from ansible_collections.egi.secrets.plugins.module_utils.api import Health, Node, SealStatus, Secret
 from ansible_collections.egi.secrets.plugins.module_utils.bundle import Bundle, RootToken
-from ansible_collections.egi.secrets.plugins.module_utils.cluster import NodeState
+from ansible_collections.egi.secrets.plugins.module_utils.client.api import Health, Node, SealStatus, Secret
+from ansible_collections.egi.secrets.plugins.module_utils.client.nodes import NodeState
 from ansible_collections.egi.secrets.plugins.module_utils.errors import PgpError, RefusedError
 from ansible_collections.egi.secrets.plugins.module_utils.keys import KeySet, Previous, Share
 from ansible_collections.egi.secrets.plugins.module_utils.pgp import Keyrings

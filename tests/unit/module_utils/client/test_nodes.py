@@ -8,9 +8,9 @@ from typing import Any, ClassVar
 
 import pytest
 
-from ansible_collections.egi.secrets.plugins.module_utils import cluster
-from ansible_collections.egi.secrets.plugins.module_utils.api import Node
-from ansible_collections.egi.secrets.plugins.module_utils.cluster import NodeState, active_node, applied_indexes
+from ansible_collections.egi.secrets.plugins.module_utils.client import nodes
+from ansible_collections.egi.secrets.plugins.module_utils.client.api import Node
+from ansible_collections.egi.secrets.plugins.module_utils.client.nodes import NodeState, active_node, applied_indexes
 from ansible_collections.egi.secrets.plugins.module_utils.errors import NoLeaderError, UnreachableError
 
 
@@ -51,7 +51,7 @@ class Member:
 
 @pytest.mark.parametrize("patience", [0.0, 15.0])
 def test_the_end_of_an_election_is_awaited(monkeypatch: pytest.MonkeyPatch, patience: float) -> None:
-    monkeypatch.setattr(cluster, "_PAUSE", 0.0)
+    monkeypatch.setattr(nodes, "_PAUSE", 0.0)
     members: Any = [Member(active_from=99), Member(active_from=3)]
     assert active_node(members, patience)[0] is members[1]
 

@@ -6,11 +6,11 @@ from collections.abc import Callable, Iterator, Mapping, Sequence
 from contextlib import ExitStack, contextmanager, suppress
 from typing import Any, TypeVar
 
-from ..api import Api, Secret
-from ..cluster import NodeState
 from ..errors import ReconcileError, RefusedError, SecretsError, UnreachableError
-from ..reconcile.login import Credentials, logged_in
-from ..reconcile.server import Server
+from .api import Api, Secret
+from .login import Credentials, logged_in
+from .nodes import NodeState
+from .server import Server
 
 _CONCURRENCY = 4  # parallel requests
 

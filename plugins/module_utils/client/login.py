@@ -7,9 +7,9 @@ from collections.abc import Iterator
 from contextlib import contextmanager, suppress
 from dataclasses import dataclass
 
-from ..api import Secret
 from ..errors import ReconcileError, RefusedError, SecretsError, UnreachableError
 from ..raft import ELECTION
+from .api import Secret
 from .server import SERVER_ERROR, Server
 
 OPERATORS_AUTH = "jwt"  # path of the auth method that operators log in at

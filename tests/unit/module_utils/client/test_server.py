@@ -9,9 +9,9 @@ from pathlib import Path
 
 import pytest
 
-from ansible_collections.egi.secrets.plugins.module_utils.api import Node
+from ansible_collections.egi.secrets.plugins.module_utils.client import server as subject
+from ansible_collections.egi.secrets.plugins.module_utils.client.api import Node
 from ansible_collections.egi.secrets.plugins.module_utils.errors import RefusedError
-from ansible_collections.egi.secrets.plugins.module_utils.reconcile import server as subject
 from tests.integration.servers import Authority
 from tests.tls_services import context_of, serving
 

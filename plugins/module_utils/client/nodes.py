@@ -6,10 +6,10 @@ import time
 from collections.abc import Sequence
 from dataclasses import asdict, dataclass
 
+from ..errors import NoLeaderError, SecretsError, UnreachableError
+from ..raft import ELECTION
+from ..waiting import Wait
 from .api import Api, Health, SealStatus, in_parallel
-from .errors import NoLeaderError, SecretsError, UnreachableError
-from .raft import ELECTION
-from .waiting import Wait
 
 _PAUSE = 0.2
 RESTART = 15.0  # seconds to wait for members that may be restarting

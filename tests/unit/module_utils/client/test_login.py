@@ -9,16 +9,16 @@ from typing import Any, cast
 import pytest
 
 from ansible_collections.egi.secrets.plugins.module_utils import root_token
-from ansible_collections.egi.secrets.plugins.module_utils.api import Secret
 from ansible_collections.egi.secrets.plugins.module_utils.bundle import Bundle
+from ansible_collections.egi.secrets.plugins.module_utils.client import login
+from ansible_collections.egi.secrets.plugins.module_utils.client.api import Secret
+from ansible_collections.egi.secrets.plugins.module_utils.client.server import Server
 from ansible_collections.egi.secrets.plugins.module_utils.errors import (
     ReconcileError,
     RefusedError,
     SecretsError,
     UnreachableError,
 )
-from ansible_collections.egi.secrets.plugins.module_utils.reconcile import login
-from ansible_collections.egi.secrets.plugins.module_utils.reconcile.server import Server
 
 NO_LEADER = RefusedError("n1", 500, ["local node not active but active cluster node not found"], "")
 ALICE = login.Credentials(Secret(""), Secret("jwt"), "operator")

@@ -16,8 +16,8 @@ from dataclasses import dataclass
 from typing import Any, TypeVar
 from urllib.parse import urlsplit
 
-from .errors import NodeError, RefusedError, SecretsError, TlsError, UnreachableError, install_advice
-from .node.pem import certificates_in
+from ..errors import NodeError, RefusedError, SecretsError, TlsError, UnreachableError, install_advice
+from ..node.pem import certificates_in
 
 try:
     import hvac

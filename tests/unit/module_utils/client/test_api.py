@@ -4,7 +4,7 @@ from pathlib import Path
 
 import pytest
 
-from ansible_collections.egi.secrets.plugins.module_utils.api import Node, Secret, connect, in_parallel
+from ansible_collections.egi.secrets.plugins.module_utils.client.api import Node, Secret, connect, in_parallel
 from ansible_collections.egi.secrets.plugins.module_utils.errors import PgpError, SecretsError
 from tests.integration.servers import Authority
 

@@ -10,11 +10,11 @@ from types import TracebackType
 from typing import Any, BinaryIO, Self, TypeVar
 from urllib.parse import quote
 
-from ..api import Node, Secret, original_error, session_with
 from ..errors import RefusedError, UnreachableError, install_advice
 from ..node.pem import certificates_in
 from ..raft import ELECTION
 from ..waiting import Wait
+from .api import Node, Secret, original_error, session_with
 
 try:
     import requests

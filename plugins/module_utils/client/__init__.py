@@ -1,0 +1,1 @@
+"""The controller's client of the servers' API: requests, logins, and the search for the active node."""
