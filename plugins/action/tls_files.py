@@ -5,9 +5,9 @@ from __future__ import annotations
 import datetime as dt
 from typing import Any
 
-from ansible_collections.egi.secrets.plugins.module_utils import tls
 from ansible_collections.egi.secrets.plugins.module_utils.errors import PemError
 from ansible_collections.egi.secrets.plugins.module_utils.node import pem
+from ansible_collections.egi.secrets.plugins.module_utils.tls import validate
 from ansible_collections.egi.secrets.plugins.plugin_utils.operation import Operation
 
 SYSTEM = "/etc/ssl/certs/ca-certificates.crt"
@@ -26,10 +26,10 @@ class ActionModule(Operation):
         of_certificate, of_key, of_ca = options["variables"]
         name, file, ca_file = self.variable("inventory_hostname"), options["certificate_file"], options["ca_file"] or SYSTEM
         try:
-            result = tls.check(
-                certificate=tls.Pem(of_certificate, file, pem.certificates_in(file, of_certificate)),
-                key=tls.Pem(of_key, options["key_file"], options["key"]),
-                ca=tls.Pem(of_ca, ca_file, pem.certificates_in(ca_file, of_ca)),
+            result = validate.check(
+                certificate=validate.Pem(of_certificate, file, pem.certificates_in(file, of_certificate)),
+                key=validate.Pem(of_key, options["key_file"], options["key"]),
+                ca=validate.Pem(of_ca, ca_file, pem.certificates_in(ca_file, of_ca)),
                 names=options["names"],
                 now=now,
                 warn_days=options["warn_days"],

@@ -1,4 +1,4 @@
-"""Reads certificates and CAs from the variables of hosts, for the decisions in module_utils/operate/trust.py."""
+"""Reads certificates and CAs from the variables of hosts, for the decisions in module_utils/tls/rotation.py."""
 
 from __future__ import annotations
 
@@ -9,7 +9,7 @@ from typing import Any
 from urllib.parse import urlsplit
 
 from ansible_collections.egi.secrets.plugins.module_utils.node import certificates, pem
-from ansible_collections.egi.secrets.plugins.module_utils.operate import trust
+from ansible_collections.egi.secrets.plugins.module_utils.tls import rotation
 
 HostVars = Mapping[str, Any]
 
@@ -90,11 +90,11 @@ def next_step(
     nodes, cas = list(hosts), _Authorities()
     clients = [client for host in nodes for client in _node_clients(host, cas)]
     own = cas.in_file("vault_cluster_ca_file", nodes[0]["vault_cluster_ca_file"])
-    clients.append(trust.Client("this controller", "vault_cluster_ca_file", own, own))
+    clients.append(rotation.Client("this controller", "vault_cluster_ca_file", own, own))
     clients += [client for host in vms for client in _vm_clients(host, cas)]
     pending = [host["inventory_hostname"] for host in sorted(nodes, key=_is_active) if host["tls_rotation_pending"]]
-    renewals = [trust.Renewal(name, frozenset((new.get(name) or {}).get("authorities", []))) for name in pending]
-    plan = trust.decide(clients, _served(nodes, listeners), renewals, cas.names)
+    renewals = [rotation.Renewal(name, frozenset((new.get(name) or {}).get("authorities", []))) for name in pending]
+    plan = rotation.decide(clients, _served(nodes, listeners), renewals, cas.names)
     renewed = pending if plan.phase == "certificates" else []
     return {
         **dataclasses.asdict(plan),
@@ -125,8 +125,8 @@ def skips_steps(host: HostVars, new: Mapping[str, Any]) -> bool:
     if issuers and all(each["days_left"] < 0 for each in issuers):
         return False
     trusts, declared = (frozenset(each["sha256"] for each in source["trust"]) for source in (tls, new))
-    node = trust.Client(host["inventory_hostname"], "vault_server_tls_ca_file", trusts, declared)
-    return trust.skips_steps(node, frozenset(tls["authorities"]), frozenset(new["authorities"]))
+    node = rotation.Client(host["inventory_hostname"], "vault_server_tls_ca_file", trusts, declared)
+    return rotation.skips_steps(node, frozenset(tls["authorities"]), frozenset(new["authorities"]))
 
 
 def silent_problems(listeners: Iterable[Mapping[str, Any]]) -> list[str]:
@@ -192,30 +192,30 @@ class _Authorities:
         return frozenset(found)
 
 
-def _node_clients(host: HostVars, cas: _Authorities) -> Iterable[trust.Client]:
+def _node_clients(host: HostVars, cas: _Authorities) -> Iterable[rotation.Client]:
     """Return the node, and its checker if it has one."""
     name = host["inventory_hostname"]
     trusts = cas.in_result(host["vault_server_state"]["tls"]["trust"])
     declared = cas.in_file("vault_server_tls_ca_file", host["vault_server_tls_ca_file"])
-    yield trust.Client(name, "vault_server_tls_ca_file", trusts, declared)
+    yield rotation.Client(name, "vault_server_tls_ca_file", trusts, declared)
     checker = host.get("tls_rotation_checker_ca") or {}
     if checker.get("content"):
         trusts = cas.in_text(base64.b64decode(checker["content"]).decode(errors="replace"))
         declared = cas.in_file("vault_cluster_ca_file", host["vault_cluster_ca_file"])
-        yield trust.Client(f"the checker on {name}", "vault_cluster_ca_file", trusts, declared)
+        yield rotation.Client(f"the checker on {name}", "vault_cluster_ca_file", trusts, declared)
 
 
-def _vm_clients(host: HostVars, cas: _Authorities) -> Iterable[trust.Client]:
+def _vm_clients(host: HostVars, cas: _Authorities) -> Iterable[rotation.Client]:
     """Return the VM, unless it uses only the CAs of its operating system."""
     file = host.get("fedcloud_client_ca_file", "")
     if file:
         trusted = host.get("fedcloud_client_trusted")
         trusts = None if trusted is None else cas.in_text("\n".join(trusted))
         declared = cas.in_file("fedcloud_client_ca_file", file)
-        yield trust.Client(host["inventory_hostname"], "fedcloud_client_ca_file", trusts, declared)
+        yield rotation.Client(host["inventory_hostname"], "fedcloud_client_ca_file", trusts, declared)
 
 
-def _served(nodes: Iterable[HostVars], listeners: Iterable[Mapping[str, Any]]) -> list[trust.Served]:
+def _served(nodes: Iterable[HostVars], listeners: Iterable[Mapping[str, Any]]) -> list[rotation.Served]:
     """Return the served certificates, with the CAs that the controller knows and those that the node itself knows."""
     own = {
         (host["inventory_hostname"], each["port"]): each["authorities"]
@@ -223,7 +223,7 @@ def _served(nodes: Iterable[HostVars], listeners: Iterable[Mapping[str, Any]]) -
         for each in host["vault_server_state"]["tls"]["listeners"]
     }
     return [
-        trust.Served(
+        rotation.Served(
             f"{each['node']}:{each['port']}",
             each["node"],
             frozenset(each["authorities"]) | frozenset(own.get((each["node"], each["port"]), [])),

@@ -41,66 +41,66 @@
 
 - fault: A certificate with the key of another one is accepted.
   promise: docs/runbooks/rotate-tls.md, what it refuses
-  file: plugins/module_utils/tls.py
+  file: plugins/module_utils/tls/validate.py
   old: if _public(leaf.public_key()) != _public(private.public_key())
   new: if not private
-  test: tests/unit/module_utils/test_tls.py::test_key_of_another_certificate_is_refused
+  test: tests/unit/module_utils/tls/test_validate.py::test_key_of_another_certificate_is_refused
 
 - fault: A certificate without a generic name is accepted.
   promise: docs/runbooks/rotate-tls.md, what it refuses
-  file: plugins/module_utils/tls.py
+  file: plugins/module_utils/tls/validate.py
   old: missing = [name for name in names
   new: missing = [name for name in names[:1]
-  test: tests/unit/module_utils/test_tls.py::test_missing_names
+  test: tests/unit/module_utils/tls/test_validate.py::test_missing_names
 
 - fault: A certificate that has ended is accepted.
   promise: docs/runbooks/rotate-tls.md, what it refuses
-  file: plugins/module_utils/tls.py
+  file: plugins/module_utils/tls/validate.py
   old: if now > leaf.not_valid_after_utc
   new: if now < leaf.not_valid_before_utc
-  test: tests/unit/module_utils/test_tls.py::test_expired_certificate_is_refused_and_warned_about_before
+  test: tests/unit/module_utils/tls/test_validate.py::test_expired_certificate_is_refused_and_warned_about_before
 
 - fault: A certificate of an unknown CA is accepted.
   promise: docs/runbooks/rotate-tls.md, what it refuses
-  file: plugins/module_utils/tls.py
+  file: plugins/module_utils/tls/validate.py
   old: "if not valid_with:"
   new: "if valid_with is None:"
-  test: tests/unit/module_utils/test_tls.py::test_another_ca_with_the_same_name_is_refused
+  test: tests/unit/module_utils/tls/test_validate.py::test_another_ca_with_the_same_name_is_refused
 
 - fault: A key of a kind that the server cannot use is accepted, and the node does not start again.
   promise: docs/runbooks/rotate-tls.md, what it refuses
-  file: plugins/module_utils/tls.py
+  file: plugins/module_utils/tls/validate.py
   old: if not _is_supported(private)
   new: if not private
-  test: tests/unit/module_utils/test_tls.py::test_unsupported_key_is_refused
+  test: tests/unit/module_utils/tls/test_validate.py::test_unsupported_key_is_refused
 
 - fault: Nobody is warned of a key that Chrome refuses.
   promise: docs/runbooks/rotate-tls.md, what it refuses
-  file: plugins/module_utils/tls.py
+  file: plugins/module_utils/tls/validate.py
   old: if p521 or
   new: if p521 and
-  test: tests/unit/module_utils/test_tls.py::test_warning_about_a_key_that_browsers_refuse
+  test: tests/unit/module_utils/tls/test_validate.py::test_warning_about_a_key_that_browsers_refuse
 
 - fault: An intermediate certificate in the CA file is accepted.
   promise: docs/runbooks/rotate-tls.md, what it refuses
-  file: plugins/module_utils/tls.py
+  file: plugins/module_utils/tls/validate.py
   old: "if not _issued_by(one, one):"
   new: "if not one:"
-  test: tests/unit/module_utils/test_tls.py::test_intermediate_certificate_in_the_ca_file_is_refused
+  test: tests/unit/module_utils/tls/test_validate.py::test_intermediate_certificate_in_the_ca_file_is_refused
 
 - fault: Two CAs that clients cannot tell apart are accepted.
   promise: docs/runbooks/rotate-tls.md, what it refuses
-  file: plugins/module_utils/tls.py
+  file: plugins/module_utils/tls/validate.py
   old: for other in roots[:place]
   new: for other in roots[:0]
-  test: tests/unit/module_utils/test_tls.py::test_two_cas_that_clients_cannot_distinguish_are_refused
+  test: tests/unit/module_utils/tls/test_validate.py::test_two_cas_that_clients_cannot_distinguish_are_refused
 
 - fault: A certificate that clients with Python 3.13 refuse is accepted.
   promise: docs/runbooks/rotate-tls.md, what it refuses
-  file: plugins/module_utils/tls.py
+  file: plugins/module_utils/tls/validate.py
   old: "if without:"
   new: "if without is None:"
-  test: tests/unit/module_utils/test_tls.py::test_certificate_without_authority_key_identifier_is_refused
+  test: tests/unit/module_utils/tls/test_validate.py::test_certificate_without_authority_key_identifier_is_refused
 
 - fault: An intermediate that ends before the certificate is noticed when users are locked out.
   promise: A certificate file expires with the first of its certificates
@@ -113,38 +113,38 @@
 
 - fault: A CA is dropped while listeners still lead to it.
   promise: docs/runbooks/rotate-tls.md, what it refuses
-  file: plugins/module_utils/operate/trust.py
+  file: plugins/module_utils/tls/rotation.py
   old: "if needed:"
   new: "if needed is None:"
-  test: tests/unit/module_utils/test_trust.py::test_removal_of_a_ca_that_listeners_need_is_refused
+  test: tests/unit/module_utils/tls/test_rotation.py::test_removal_of_a_ca_that_listeners_need_is_refused
 
 - fault: A CA is dropped while a listener serves a certificate that no known CA vouches for.
   promise: docs/runbooks/rotate-tls.md, what it refuses
-  file: plugins/module_utils/operate/trust.py
+  file: plugins/module_utils/tls/rotation.py
   old: if removed and unknown
   new: if removed is unknown
-  test: tests/unit/module_utils/test_trust.py::test_no_ca_is_removed_while_the_ca_of_a_listener_is_unknown
+  test: tests/unit/module_utils/tls/test_rotation.py::test_no_ca_is_removed_while_the_ca_of_a_listener_is_unknown
 
 - fault: Nodes get certificates of a CA that clients are not to trust.
   promise: docs/runbooks/rotate-tls.md, what it refuses
-  file: plugins/module_utils/operate/trust.py
+  file: plugins/module_utils/tls/rotation.py
   old: "if untrusted:"
   new: "if untrusted is None:"
-  test: tests/unit/module_utils/test_trust.py::test_certificate_of_an_undeclared_ca_is_refused
+  test: tests/unit/module_utils/tls/test_rotation.py::test_certificate_of_an_undeclared_ca_is_refused
 
 - fault: Certificates of a new CA are served before everybody trusts it.
   promise: docs/runbooks/rotate-tls.md, another CA
-  file: plugins/module_utils/operate/trust.py
+  file: plugins/module_utils/tls/rotation.py
   old: if any(client.new
   new: if not renewals and any(client.new
-  test: tests/unit/module_utils/test_trust.py::test_new_certificates_wait_until_their_ca_is_trusted
+  test: tests/unit/module_utils/tls/test_rotation.py::test_new_certificates_wait_until_their_ca_is_trusted
 
 - fault: A user's VM that is down is locked out by certificates of another CA.
   promise: docs/runbooks/rotate-tls.md, what it refuses
-  file: plugins/module_utils/operate/trust.py
+  file: plugins/module_utils/tls/rotation.py
   old: if client.trusts is None and other_ca
   new: if client.trusts and not other_ca
-  test: tests/unit/module_utils/test_trust.py::test_client_without_an_answer_blocks_another_ca
+  test: tests/unit/module_utils/tls/test_rotation.py::test_client_without_an_answer_blocks_another_ca
 
 - fault: A user's VM that is down ends a renewal in a raw error.
   promise: docs/runbooks/rotate-tls.md
@@ -155,10 +155,10 @@
 
 - fault: site.yml goes to another CA in one go, and locks users out.
   promise: docs/architecture.md, a new CA takes three runs
-  file: plugins/module_utils/operate/trust.py
+  file: plugins/module_utils/tls/rotation.py
   old: return not (served & node.declared and new & node.trusts)
   new: return not (served or new)
-  test: tests/unit/module_utils/test_trust.py::test_change_to_another_ca_in_one_step
+  test: tests/unit/module_utils/tls/test_rotation.py::test_change_to_another_ca_in_one_step
 
 - fault: site.yml puts a new certificate on all nodes at once, untried.
   promise: docs/runbooks/stand-up.md
@@ -225,14 +225,14 @@
   file: plugins/module_utils/node/listeners.py
   old: for name in listener.names if
   new: for name in listener.names[:1] if
-  test: tests/integration/test_tls.py::test_missing_name
+  test: tests/integration/tls/test_tls.py::test_missing_name
 
 - fault: A served certificate that clients with Python 3.13 refuse is not noticed.
   promise: docs/runbooks/show-status.md
   file: plugins/module_utils/node/listeners.py
   old: context.verify_flags |= ssl.VERIFY_X509_STRICT
   new: context.verify_flags |= ssl.VERIFY_DEFAULT
-  test: tests/integration/test_tls.py::test_certificate_that_strict_clients_refuse
+  test: tests/integration/tls/test_tls.py::test_certificate_that_strict_clients_refuse
 
 - fault: A listener that does not answer in time is taken for one that nobody trusts.
   promise: A listener that times out does not count as untrusted

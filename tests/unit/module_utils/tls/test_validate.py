@@ -10,8 +10,8 @@ from cryptography.hazmat.primitives import hashes, serialization
 from cryptography.hazmat.primitives.asymmetric import ec, ed448, ed25519, rsa
 from cryptography.x509.oid import ExtendedKeyUsageOID, NameOID
 
-from ansible_collections.egi.secrets.plugins.module_utils import tls
 from ansible_collections.egi.secrets.plugins.module_utils.errors import PemError
+from ansible_collections.egi.secrets.plugins.module_utils.tls import validate
 from tests.integration.servers import SIGNS
 
 NOW = dt.datetime(2026, 11, 1, tzinfo=dt.UTC)
@@ -84,11 +84,11 @@ ROOT = Issuer("root")
 
 def check(
     certificate: str, key: str, ca: str | None = None, now: dt.datetime = NOW, *, system: bool = False
-) -> tls.CheckResult:
-    return tls.check(
-        certificate=tls.Pem("certificate_variable", "/a.crt", certificate),
-        key=tls.Pem("key_variable", "/a.key", key),
-        ca=tls.Pem("ca_variable", "/ca.crt", ca or pem(ROOT.certificate)),
+) -> validate.CheckResult:
+    return validate.check(
+        certificate=validate.Pem("certificate_variable", "/a.crt", certificate),
+        key=validate.Pem("key_variable", "/a.key", key),
+        ca=validate.Pem("ca_variable", "/ca.crt", ca or pem(ROOT.certificate)),
         names=NAMES,
         now=now,
         warn_days=30,
@@ -142,7 +142,7 @@ def test_missing_names(names: list[str], missing: str) -> None:
     ],
 )
 def test_wildcard_covers_one_label(pattern: str, name: str, covered: bool) -> None:
-    assert tls.covers(pattern, name) is covered
+    assert validate.covers(pattern, name) is covered
 
 
 def test_expired_certificate_is_refused_and_warned_about_before() -> None:

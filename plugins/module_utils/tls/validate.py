@@ -14,9 +14,9 @@ from cryptography.hazmat.primitives.asymmetric import ec, ed25519, rsa
 from cryptography.hazmat.primitives.asymmetric.types import PrivateKeyTypes
 from cryptography.x509.oid import ExtendedKeyUsageOID
 
-from .errors import PemError
-from .node import certificates
-from .node.certificates import Certificate
+from ..errors import PemError
+from ..node import certificates
+from ..node.certificates import Certificate
 
 MAX_CHAIN = 8
 Extension = TypeVar("Extension", bound=x509.ExtensionType)

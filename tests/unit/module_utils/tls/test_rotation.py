@@ -8,7 +8,7 @@ import pytest
 from hypothesis import given
 from hypothesis import strategies as st
 
-from ansible_collections.egi.secrets.plugins.module_utils.operate.trust import (
+from ansible_collections.egi.secrets.plugins.module_utils.tls.rotation import (
     Client,
     Plan,
     Renewal,

@@ -1,0 +1,1 @@
+"""Validation and rotation of certificates. Runs on the controller."""
