@@ -9,7 +9,7 @@ from __future__ import annotations
 from typing import Any
 
 from ansible_collections.egi.secrets.plugins.module_utils import arguments
-from ansible_collections.egi.secrets.plugins.module_utils.operate import root_shares
+from ansible_collections.egi.secrets.plugins.module_utils.keys import root_shares
 from ansible_collections.egi.secrets.plugins.module_utils.products import product_named
 from ansible_collections.egi.secrets.plugins.plugin_utils.operation import Operation
 

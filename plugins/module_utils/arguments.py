@@ -6,10 +6,10 @@ import json
 from collections.abc import Mapping
 from typing import Any
 
-from . import bundle as bundles
-from .bundle import Bundle
 from .client.api import Api, Node, connect
-from .preflight import Operator
+from .keys import bundle as bundles
+from .keys.bundle import Bundle
+from .keys.preflight import Operator
 
 
 def connection(params: Mapping[str, Any]) -> list[Api]:

@@ -21,7 +21,7 @@ from .status_tls import days_left, served_by, soonest, tls_todo, unused_authorit
 from .todo import DRIFT, INDEX, RECOVER, REPLACE, ROTATE, STAND_UP, UNSEAL, Todo
 
 if TYPE_CHECKING:
-    from .bundle import RootToken  # slow to load, and the filters of each task import this file
+    from .keys.bundle import RootToken  # slow to load, and the filters of each task import this file
 
 # Limits: a value beyond one of them is a problem.
 DISK_PERCENT = 10.0  # free space in a filesystem of the server

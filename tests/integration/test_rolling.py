@@ -16,9 +16,9 @@ from typing import Any
 
 import pytest
 
-from ansible_collections.egi.secrets.plugins.module_utils import bundle
+from ansible_collections.egi.secrets.plugins.module_utils.keys import bundle
+from ansible_collections.egi.secrets.plugins.module_utils.keys.unseal import OperatorShares
 from ansible_collections.egi.secrets.plugins.module_utils.operate.snapshot import SnapshotError, prove
-from ansible_collections.egi.secrets.plugins.module_utils.unseal import OperatorShares
 from tests.integration.ceremony import Ceremony
 from tests.integration.plugins import Result, run_plugin, start_plugin
 from tests.integration.servers import Authority, Cluster, server_binary

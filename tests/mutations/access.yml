@@ -447,7 +447,7 @@
   test: tests/unit/module_utils/client/test_login.py::test_logout_is_repeated_during_an_election
 - fault: site.yml, killed after it revoked the first root token, fails each time it is run again
   promise: docs/runbooks/stand-up.md, when it stops halfway
-  file: plugins/module_utils/root_token.py
+  file: plugins/module_utils/keys/root_token.py
   old: if error.status != FORBIDDEN
   new: if error.status
   test: tests/unit/module_utils/client/test_login.py::test_revoked_first_root_token_has_its_own_error
@@ -477,10 +477,10 @@
   test: tests/integration/test_vault_config.py::test_invalid_token_is_not_shown
 - fault: Others on the controller read the unseal bundle
   promise: docs/security.md, What is where
-  file: plugins/module_utils/bundle.py
+  file: plugins/module_utils/keys/bundle.py
   old: DIRECTORY_MODE = 0o700
   new: DIRECTORY_MODE = 0o755
-  test: tests/unit/module_utils/test_bundle.py
+  test: tests/unit/module_utils/keys/test_bundle.py
 
 # --- audit devices
 - fault: What the first root token does is in no audit log of HashiCorp Vault

@@ -32,10 +32,10 @@
 
 - fault: An operator's PGP key that was saved with a byte order mark is refused.
   promise: docs/architecture.md, one parser for certificates and keys
-  file: plugins/module_utils/pgp.py
+  file: plugins/module_utils/keys/pgp.py
   old: content = _normalised(Path(path).read_bytes())
   new: content = Path(path).read_bytes()
-  test: tests/unit/module_utils/test_pgp.py::test_a_key_is_read_in_every_encoding
+  test: tests/unit/module_utils/keys/test_pgp.py::test_a_key_is_read_in_every_encoding
 
 # TLS files that would not do
 
@@ -442,10 +442,10 @@
 
 - fault: A rekey of HashiCorp Vault 1.20 cannot be cancelled.
   promise: docs/architecture.md, product differences in one table
-  file: plugins/module_utils/operate/rekey_server.py
+  file: plugins/module_utils/keys/rekey_server.py
   old: '{"nonce": attempt.nonce} if attempt else None'
   new: None
-  test: tests/unit/module_utils/test_rekey.py::test_another_controller_continues_after_an_interruption_at_any_request
+  test: tests/unit/module_utils/keys/test_rekey.py::test_another_controller_continues_after_an_interruption_at_any_request
 
 - fault: What HashiCorp Vault does is recorded by no audit device.
   promise: docs/security.md, audit
@@ -458,183 +458,183 @@
 
 - fault: A cluster is initialised while a member that may have its data is down.
   promise: docs/key-ceremony.md, the first ceremony
-  file: plugins/module_utils/preflight.py
+  file: plugins/module_utils/keys/preflight.py
   old: "        if initialised:"
   new: "        if states:"
-  test: tests/unit/module_utils/test_preflight.py::test_a_member_that_is_down_prevents_only_the_initialisation
+  test: tests/unit/module_utils/keys/test_preflight.py::test_a_member_that_is_down_prevents_only_the_initialisation
 
 - fault: Two clusters in one inventory are not noticed.
   promise: docs/security.md, doors
-  file: plugins/module_utils/preflight.py
+  file: plugins/module_utils/keys/preflight.py
   old: "if len(members) > 1:"
   new: "if not members:"
-  test: tests/unit/module_utils/test_preflight.py::test_nodes_of_two_clusters_are_listed
+  test: tests/unit/module_utils/keys/test_preflight.py::test_nodes_of_two_clusters_are_listed
 
 - fault: A cluster is initialised with a threshold that nobody can reach.
   promise: docs/key-ceremony.md, the first ceremony
-  file: plugins/module_utils/preflight.py
+  file: plugins/module_utils/keys/preflight.py
   old: "if threshold > total:"
   new: "if threshold > 2 * total:"
-  test: tests/unit/module_utils/test_preflight.py::test_wrong_numbers_of_shares_are_refused
+  test: tests/unit/module_utils/keys/test_preflight.py::test_wrong_numbers_of_shares_are_refused
 
 - fault: One operator alone can unseal.
   promise: docs/key-ceremony.md, "no operator can unseal alone"
-  file: plugins/module_utils/preflight.py
+  file: plugins/module_utils/keys/preflight.py
   old: if operator.shares >= threshold
   new: if operator.shares > threshold
-  test: tests/unit/module_utils/test_preflight.py::test_wrong_numbers_of_shares_are_refused
+  test: tests/unit/module_utils/keys/test_preflight.py::test_wrong_numbers_of_shares_are_refused
 
 - fault: A share is encrypted to a PGP key that expires in a few days.
   promise: docs/key-ceremony.md, before
-  file: plugins/module_utils/preflight.py
+  file: plugins/module_utils/keys/preflight.py
   old: if left is not None and left < min_days
   new: if left is not None and left < 0
-  test: tests/unit/module_utils/test_pgp.py::test_expiring_and_shared_keys_are_reported_separately
+  test: tests/unit/module_utils/keys/test_pgp.py::test_expiring_and_shared_keys_are_reported_separately
 
 - fault: Two operators with the same PGP key are accepted.
   promise: docs/key-ceremony.md, before
-  file: plugins/module_utils/preflight.py
+  file: plugins/module_utils/keys/preflight.py
   old: holders.setdefault(key.fingerprint, [])
   new: holders.setdefault(name, [])
-  test: tests/unit/module_utils/test_pgp.py::test_expiring_and_shared_keys_are_reported_separately
+  test: tests/unit/module_utils/keys/test_pgp.py::test_expiring_and_shared_keys_are_reported_separately
 
 - fault: Members with different clocks pass the checks before a ceremony.
   promise: docs/key-ceremony.md, the first ceremony
-  file: plugins/module_utils/preflight.py
+  file: plugins/module_utils/keys/preflight.py
   old: if judgement.verdict == "within" or
   new: if judgement.verdict == "beyond" or
-  test: tests/unit/module_utils/test_preflight.py::test_different_clocks_are_reported_with_the_remedy
+  test: tests/unit/module_utils/keys/test_preflight.py::test_different_clocks_are_reported_with_the_remedy
 
 - fault: A run that is terminated while it initialises the cluster loses the only copy of the keys.
   promise: docs/key-ceremony.md, "If a run was killed, run it again"
-  file: plugins/module_utils/initialise.py
+  file: plugins/module_utils/keys/initialise.py
   old: signal.SIG_BLOCK
   new: signal.SIG_UNBLOCK
-  test: tests/unit/module_utils/test_initialise.py::test_signals_are_delivered_after_the_bundle_is_written
+  test: tests/unit/module_utils/keys/test_initialise.py::test_signals_are_delivered_after_the_bundle_is_written
 
 - fault: A cluster is initialised although its bundle cannot be stored safely.
   promise: docs/key-ceremony.md, the first ceremony
-  file: plugins/module_utils/initialise.py
+  file: plugins/module_utils/keys/initialise.py
   old: |-
     bundles.prepare_directory(path)
         with signals_blocked():
   new: "with signals_blocked():"
-  test: tests/integration/test_ceremony.py::test_no_cluster_is_initialised_without_a_safe_place_for_the_bundle
+  test: tests/integration/keys/test_ceremony.py::test_no_cluster_is_initialised_without_a_safe_place_for_the_bundle
 
 - fault: The temporary bundle file of a killed run is not found.
   promise: docs/key-ceremony.md, "If a run was killed, run it again"
-  file: plugins/module_utils/initialise.py
+  file: plugins/module_utils/keys/initialise.py
   old: "found = None if copies else _find_interrupted_write(path, states)"
   new: "found = _find_interrupted_write(path, [])"
-  test: tests/integration/test_ceremony.py::test_lost_answer_of_init_is_recognised
+  test: tests/integration/keys/test_ceremony.py::test_lost_answer_of_init_is_recognised
 
 - fault: Nodes with empty disks are initialised although the unseal bundle of their cluster still exists.
   promise: docs/key-ceremony.md, a cluster that is initialised, and no bundle anywhere
-  file: plugins/module_utils/initialise.py
+  file: plugins/module_utils/keys/initialise.py
   old: "    if copies:"
   new: "    if copies and initialised:"
-  test: tests/unit/module_utils/test_initialise.py::test_what_would_lose_or_mix_up_keys_is_refused
+  test: tests/unit/module_utils/keys/test_initialise.py::test_what_would_lose_or_mix_up_keys_is_refused
 
 - fault: A cluster is initialised while a host that may have its keys is excluded from the run.
   promise: docs/key-ceremony.md, "compares all copies, stops if they differ"
-  file: plugins/module_utils/initialise.py
+  file: plugins/module_utils/keys/initialise.py
   old: if unread and not copies
   new: if unread and copies
-  test: tests/unit/module_utils/test_initialise.py::test_no_cluster_is_initialised_while_an_unread_host_may_have_the_keys
+  test: tests/unit/module_utils/keys/test_initialise.py::test_no_cluster_is_initialised_while_an_unread_host_may_have_the_keys
 
 - fault: Shares of another cluster's bundle are sent.
   promise: docs/runbooks/unseal.md, what can go wrong
-  file: plugins/module_utils/initialise.py
+  file: plugins/module_utils/keys/initialise.py
   old: "if reported not in known:"
   new: "if not known:"
-  test: tests/unit/module_utils/test_initialise.py::test_what_would_lose_or_mix_up_keys_is_refused
+  test: tests/unit/module_utils/keys/test_initialise.py::test_what_would_lose_or_mix_up_keys_is_refused
 
 - fault: Bundles of two clusters are accepted as copies of one.
   promise: docs/key-ceremony.md, "compares all copies, stops if they differ"
-  file: plugins/module_utils/bundle.py
+  file: plugins/module_utils/keys/bundle.py
   old: "if len(kinds) > 1:"
   new: "if not kinds:"
-  test: tests/unit/module_utils/test_bundle.py::test_copies_of_different_bundles_are_refused_and_named
+  test: tests/unit/module_utils/keys/test_bundle.py::test_copies_of_different_bundles_are_refused_and_named
 
 - fault: A damaged bundle is accepted.
   promise: docs/key-ceremony.md, the unseal bundle
-  file: plugins/module_utils/bundle.py
+  file: plugins/module_utils/keys/bundle.py
   old: if content["bundle_id"] != bundle.bundle_id
   new: if not content["bundle_id"]
-  test: tests/unit/module_utils/test_bundle.py::test_a_damaged_bundle_is_refused_with_the_reason
+  test: tests/unit/module_utils/keys/test_bundle.py::test_a_damaged_bundle_is_refused_with_the_reason
 
 - fault: The bundle is written to a directory where other users can replace it.
   promise: docs/key-ceremony.md, the unseal bundle
-  file: plugins/module_utils/bundle.py
+  file: plugins/module_utils/keys/bundle.py
   old: if existing == directory and directory.stat().st_mode & (stat.S_IWGRP | stat.S_IWOTH)
   new: if not directory.stat().st_mode
-  test: tests/unit/module_utils/test_bundle.py::test_a_directory_that_other_users_can_write_to_is_refused
+  test: tests/unit/module_utils/keys/test_bundle.py::test_a_directory_that_other_users_can_write_to_is_refused
 
 - fault: On a full disk, the bundle is replaced by an incomplete one.
   promise: docs/architecture.md, shares are never stored in clear text
-  file: plugins/module_utils/bundle.py
+  file: plugins/module_utils/keys/bundle.py
   old: temporary = _write_beside(path, text)
   new: path.write_text(text[:9]); temporary = _write_beside(path, text)
-  test: tests/unit/module_utils/test_bundle.py::test_a_failed_write_leaves_the_old_bundle_and_nothing_else
+  test: tests/unit/module_utils/keys/test_bundle.py::test_a_failed_write_leaves_the_old_bundle_and_nothing_else
 
 # Unsealing
 
 - fault: A wrong share of somebody else prevents operators from unsealing.
   promise: docs/runbooks/unseal.md, what can go wrong
-  file: plugins/module_utils/unseal.py
+  file: plugins/module_utils/keys/unseal.py
   old: |-
     if not others:
             return SubmitResult(fresh, wrong=True)
   new: |-
     if fresh:
             return SubmitResult(fresh, wrong=True)
-  test: tests/unit/module_utils/test_unseal.py::test_correct_shares_unseal_whatever_others_sent
+  test: tests/unit/module_utils/keys/test_unseal.py::test_correct_shares_unseal_whatever_others_sent
 
 - fault: Operators have to enter more PINs than necessary.
   promise: docs/runbooks/unseal.md, if a run is interrupted
-  file: plugins/module_utils/unseal.py
+  file: plugins/module_utils/keys/unseal.py
   old: "return self._available()[: self._keys.threshold]"
   new: return self._available()
-  test: tests/unit/module_utils/test_unseal.py::test_only_needed_shares_are_decrypted_and_each_once
+  test: tests/unit/module_utils/keys/test_unseal.py::test_only_needed_shares_are_decrypted_and_each_once
 
 - fault: After a rekey with a new smart card, no share is sent.
   promise: docs/runbooks/unseal.md, what it refuses
-  file: plugins/module_utils/unseal.py
+  file: plugins/module_utils/keys/unseal.py
   old: decrypted = [shares.decrypt_possible() for shares in sets]
   new: decrypted = [shares.decrypt() for shares in sets]
-  test: tests/unit/module_utils/test_unseal.py::test_an_operator_with_a_new_card_unseals_nodes_that_need_the_new_shares
+  test: tests/unit/module_utils/keys/test_unseal.py::test_an_operator_with_a_new_card_unseals_nodes_that_need_the_new_shares
 
 - fault: A joining node hangs for good after a wrong share.
   promise: docs/security.md, doors
-  file: plugins/module_utils/unseal.py
+  file: plugins/module_utils/keys/unseal.py
   old: |-
     if completes:
                 prepare()
   new: |-
     if begins and completes:
                 prepare()
-  test: tests/unit/module_utils/test_unseal.py::test_the_join_is_requested_only_before_the_last_share
+  test: tests/unit/module_utils/keys/test_unseal.py::test_the_join_is_requested_only_before_the_last_share
 
 - fault: If shares are missing, the run does not say who has them.
   promise: docs/runbooks/unseal.md, what it does
-  file: plugins/module_utils/unseal.py
+  file: plugins/module_utils/keys/unseal.py
   old: others = [name for name in keys.operators if name not in present]
   new: others = list[str]()
-  test: tests/integration/test_ceremony.py::test_operators_unseal_in_turns
+  test: tests/integration/keys/test_ceremony.py::test_operators_unseal_in_turns
 
 - fault: A node that was down during a rekey cannot be unsealed any more.
   promise: docs/runbooks/rekey.md, a node that was down or sealed
-  file: plugins/module_utils/bundle.py
+  file: plugins/module_utils/keys/bundle.py
   old: return [self.previous.keys, self.keys]
   new: return [self.keys]
-  test: tests/unit/module_utils/test_rekey.py::test_old_keys_are_kept_until_a_node_has_applied_the_change
+  test: tests/unit/module_utils/keys/test_rekey.py::test_old_keys_are_kept_until_a_node_has_applied_the_change
 
 - fault: After a rekey, another run is needed to notice that a node has caught up.
   promise: unseal.yml waits until a node has caught up after a rekey
-  file: plugins/module_utils/rekey_progress.py
+  file: plugins/module_utils/keys/rekey_progress.py
   old: or clock() > deadline
   new: or clock() <= deadline
-  test: tests/unit/module_utils/test_rekey.py::test_an_unsealed_node_has_time_to_catch_up
+  test: tests/unit/module_utils/keys/test_rekey.py::test_an_unsealed_node_has_time_to_catch_up
 
 - fault: A member with an empty disk is unsealed and votes with an empty log.
   promise: docs/architecture.md, a host with an empty disk joins as a new member
@@ -655,16 +655,16 @@
   file: plugins/module_utils/arguments.py
   old: if check_mode else ""
   new: if not check_mode else ""
-  test: tests/integration/test_ceremony.py::test_check_mode_uses_the_nodes_bundle_if_the_controller_has_none
+  test: tests/integration/keys/test_ceremony.py::test_check_mode_uses_the_nodes_bundle_if_the_controller_has_none
 
 # Root tokens
 
 - fault: The first root token is reported as revoked, but is still valid.
   promise: docs/runbooks/revoke-root.md
-  file: plugins/module_utils/root_token.py
+  file: plugins/module_utils/keys/root_token.py
   old: "if policies is None:"
   new: "if policies:"
-  test: tests/integration/test_ceremony.py::test_first_root_token_is_revoked_once
+  test: tests/integration/keys/test_ceremony.py::test_first_root_token_is_revoked_once
 
 - fault: show-status does not mention that the first root token is still valid.
   promise: docs/key-ceremony.md, the first ceremony
@@ -675,17 +675,17 @@
 
 - fault: With an older copy of the bundle on a node, a revoked root token is reported as valid.
   promise: docs/key-ceremony.md, "compares all copies, stops if they differ"
-  file: plugins/module_utils/bundle.py
+  file: plugins/module_utils/keys/bundle.py
   old: mark_revoked(newest, min(revocations)) if revocations else newest
   new: newest
-  test: tests/unit/module_utils/test_bundle.py::test_a_revocation_in_any_copy_counts
+  test: tests/unit/module_utils/keys/test_bundle.py::test_a_revocation_in_any_copy_counts
 
 - fault: A share is sent to an attempt that somebody else started.
   promise: docs/security.md, doors
   file: plugins/module_utils/node/root_attempt.py
   old: "    if attempt.nonce != nonce:"
   new: "    if not attempt.nonce:"
-  test: tests/unit/module_utils/test_generate_root.py::test_attempts_are_restarted_with_a_reason
+  test: tests/unit/module_utils/keys/test_generate_root.py::test_attempts_are_restarted_with_a_reason
 
 - fault: A root token is made for the PGP key of somebody else.
   promise: docs/security.md, doors
@@ -696,77 +696,77 @@
   new: |-
     if not request.fingerprint:
             return (
-  test: tests/unit/module_utils/test_generate_root.py::test_attempts_are_restarted_with_a_reason
+  test: tests/unit/module_utils/keys/test_generate_root.py::test_attempts_are_restarted_with_a_reason
 
 - fault: A wrong share that arrives between two of ours ends the run with a wrong number of missing shares.
   promise: docs/runbooks/generate-root.md, what can go wrong
   file: plugins/module_utils/node/root_attempt.py
   old: if not attempt.message and attempt.progress != len(given)
   new: if not attempt
-  test: tests/unit/module_utils/test_generate_root.py::test_shares_that_a_wrong_share_removed_are_submitted_again
+  test: tests/unit/module_utils/keys/test_generate_root.py::test_shares_that_a_wrong_share_removed_are_submitted_again
 
 - fault: A root token that never expires is made on a controller that cannot decrypt it.
   promise: docs/runbooks/generate-root.md, "That operator runs it last"
   file: plugins/module_utils/node/root_attempt.py
   old: "others[: missing - 1] if missing > 0"
   new: others[:missing] if missing > 0
-  test: tests/unit/module_utils/test_generate_root.py::test_the_last_share_is_the_recipients
+  test: tests/unit/module_utils/keys/test_generate_root.py::test_the_last_share_is_the_recipients
 
 - fault: A root token from shares never expires.
   promise: docs/runbooks/generate-root.md
-  file: plugins/module_utils/operate/root_grant.py
+  file: plugins/module_utils/keys/root_grant.py
   old: _token_request(record, ttl)
   new: _token_request(record, 0)
-  test: tests/integration/test_generate_root.py::test_the_token_expires
+  test: tests/integration/keys/test_generate_root.py::test_the_token_expires
 
 - fault: A root token from shares is stored in clear text on the controller.
   promise: docs/architecture.md, shares are never stored in clear text
-  file: plugins/module_utils/operate/root_grant.py
+  file: plugins/module_utils/keys/root_grant.py
   old: encrypt(Secret(str(created["client_token"])), key)
   new: str(created["client_token"])
-  test: tests/integration/test_generate_root.py::test_the_token_is_stored_only_encrypted
+  test: tests/integration/keys/test_generate_root.py::test_the_token_is_stored_only_encrypted
 
 - fault: A root token that a killed run left stays valid.
   promise: docs/runbooks/generate-root.md, when it stops halfway
-  file: plugins/module_utils/operate/root_grant.py
+  file: plugins/module_utils/keys/root_grant.py
   old: token.get("path") == "auth/token/root" and
   new: token.get("path") == "auth/token/create" and
-  test: tests/unit/module_utils/test_generate_root.py::test_root_tokens_of_killed_runs_are_recognised
+  test: tests/unit/module_utils/keys/test_generate_root.py::test_root_tokens_of_killed_runs_are_recognised
 
 - fault: If a user's token expires at the wrong moment, a root token that never expires is not revoked.
   promise: docs/runbooks/generate-root.md
-  file: plugins/module_utils/operate/root_grant.py
+  file: plugins/module_utils/keys/root_grant.py
   old: if error.status in _EXPIRED or any(
   new: if error.status in _EXPIRED and any(
-  test: tests/unit/module_utils/test_generate_root.py::test_a_token_that_expires_during_the_search_is_skipped
+  test: tests/unit/module_utils/keys/test_generate_root.py::test_a_token_that_expires_during_the_search_is_skipped
 
 - fault: discard-root removes the record of a valid root token on a controller with the file of an earlier one.
   promise: docs/runbooks/discard-root.md, what it refuses
-  file: plugins/module_utils/operate/root_grant.py
+  file: plugins/module_utils/keys/root_grant.py
   old: record.digest not in ("", _digest(content))
   new: not content
-  test: tests/unit/module_utils/test_generate_root.py::test_the_file_of_another_token_does_not_revoke_the_valid_one
+  test: tests/unit/module_utils/keys/test_generate_root.py::test_the_file_of_another_token_does_not_revoke_the_valid_one
 
 - fault: A root token of a cancelled attempt is never revoked.
   promise: docs/runbooks/generate-root.md, when it stops halfway
-  file: plugins/module_utils/operate/root_grant.py
+  file: plugins/module_utils/keys/root_grant.py
   old: if not (unfinished or record.unswept)
   new: if not record.unswept
-  test: tests/unit/module_utils/test_generate_root.py::test_a_cancelled_attempt_stays_recorded_for_the_next_run
+  test: tests/unit/module_utils/keys/test_generate_root.py::test_a_cancelled_attempt_stays_recorded_for_the_next_run
 
 - fault: If one operator's key is lost, nobody else can make a root token.
   promise: docs/runbooks/generate-root.md, when it stops halfway
-  file: plugins/module_utils/operate/root_shares.py
+  file: plugins/module_utils/keys/root_shares.py
   old: if record.operator != new.operator and record.needs_shares
   new: if record.operator != new.operator
-  test: tests/unit/module_utils/test_generate_root.py::test_an_unused_token_does_not_prevent_one_for_another_operator
+  test: tests/unit/module_utils/keys/test_generate_root.py::test_an_unused_token_does_not_prevent_one_for_another_operator
 
 - fault: An earlier attempt of a playbook is reported as unknown.
   promise: docs/runbooks/generate-root.md, what it refuses
   file: plugins/module_utils/operate/root_status.py
   old: "{record.nonce, *record.earlier}"
   new: "{record.nonce}"
-  test: tests/unit/module_utils/test_generate_root.py::test_show_status_reports_attempts_and_tokens
+  test: tests/unit/module_utils/keys/test_generate_root.py::test_show_status_reports_attempts_and_tokens
 
 - fault: During an election, a run fails with "no active node".
   promise: Playbooks wait for the end of an election
@@ -777,10 +777,10 @@
 
 - fault: After site.yml was killed while it revoked the first root token, it always fails.
   promise: docs/runbooks/stand-up.md, when it stops halfway
-  file: plugins/module_utils/root_token.py
+  file: plugins/module_utils/keys/root_token.py
   old: if error.status != FORBIDDEN
   new: if error.status
-  test: tests/integration/test_ceremony.py::test_first_root_token_is_revoked_once
+  test: tests/integration/keys/test_ceremony.py::test_first_root_token_is_revoked_once
 
 - fault: Right after leadership has moved an operator's run ends with "HTTP 307".
   promise: Playbooks wait until a new active node accepts logins
@@ -801,93 +801,93 @@
   file: plugins/plugin_utils/operation.py
   old: if secret and (problem
   new: if not options and (problem
-  test: tests/integration/test_generate_root.py::test_ansible_sends_shares_and_shows_none
+  test: tests/integration/keys/test_generate_root.py::test_ansible_sends_shares_and_shows_none
 
 # New unseal keys
 
 - fault: Shares are sent to a rekey that somebody else started.
   promise: docs/runbooks/rekey.md
-  file: plugins/module_utils/operate/rekey_server.py
+  file: plugins/module_utils/keys/rekey_server.py
   old: same = (self.nonce, self.threshold
   new: same = (recorded.nonce, self.threshold
-  test: tests/unit/module_utils/test_rekey.py::test_the_next_step_follows_from_bundle_attempt_and_inventory
+  test: tests/unit/module_utils/keys/test_rekey.py::test_the_next_step_follows_from_bundle_attempt_and_inventory
 
 - fault: The new shares replace the old ones without a verification.
   promise: docs/key-ceremony.md, when a share-holder leaves
-  file: plugins/module_utils/operate/rekey_server.py
+  file: plugins/module_utils/keys/rekey_server.py
   old: '"require_verification": True'
   new: '"require_verification": False'
-  test: tests/integration/test_rekey.py::test_operators_in_turn_change_the_threshold
+  test: tests/integration/keys/test_rekey.py::test_operators_in_turn_change_the_threshold
 
 - fault: A rekey fails if a share was already submitted.
   promise: docs/runbooks/rekey.md, if a run is interrupted
-  file: plugins/module_utils/operate/rekey_server.py
+  file: plugins/module_utils/keys/rekey_server.py
   old: if "already been provided" in
   new: 'if "already been provided" == '
-  test: tests/unit/module_utils/test_rekey.py::test_no_sequence_of_events_loses_the_keys_or_blocks_the_rekey
+  test: tests/unit/module_utils/keys/test_rekey.py::test_no_sequence_of_events_loses_the_keys_or_blocks_the_rekey
 
 - fault: The last new share is submitted before the nodes record this, and a power cut loses the valid keys.
   promise: docs/architecture.md, rekey progress is stored on every node
-  file: plugins/module_utils/operate/rekey.py
+  file: plugins/module_utils/keys/rekey.py
   old: "early = available[: max(self.pending.keys.threshold - 1 - progress, 0)]"
   new: "early = available"
-  test: tests/unit/module_utils/test_rekey.py::test_another_controller_continues_after_an_interruption_at_any_request
+  test: tests/unit/module_utils/keys/test_rekey.py::test_another_controller_continues_after_an_interruption_at_any_request
 
 - fault: New shares with the old threshold are reported as valid without a test.
   promise: docs/runbooks/rekey.md, when it stops halfway
-  file: plugins/module_utils/operate/rekey_plan.py
+  file: plugins/module_utils/keys/rekey_plan.py
   old: if numbers == pending.keys.numbers != bundle.keys.numbers
   new: if numbers == pending.keys.numbers
-  test: tests/unit/module_utils/test_rekey.py::test_operators_in_turn_find_out_which_shares_are_valid
+  test: tests/unit/module_utils/keys/test_rekey.py::test_operators_in_turn_find_out_which_shares_are_valid
 
 - fault: The shares for older snapshots are lost after a rekey.
   promise: docs/runbooks/rekey.md
-  file: plugins/module_utils/operate/rekey.py
+  file: plugins/module_utils/keys/rekey.py
   old: self.result.retired = _without_rekey(old)
   new: self.result.retired = None
-  test: tests/unit/module_utils/test_rekey.py::test_replaced_keys_reach_every_node_after_any_interruption
+  test: tests/unit/module_utils/keys/test_rekey.py::test_replaced_keys_reach_every_node_after_any_interruption
 
 - fault: The new shares of a cancelled rekey are lost although they could be valid.
   promise: docs/runbooks/rekey.md, when it stops halfway
-  file: plugins/module_utils/bundle.py
+  file: plugins/module_utils/keys/bundle.py
   old: if keys.key_id not in known
   new: if not known
-  test: tests/unit/module_utils/test_rekey.py::test_cancelling_an_unclear_rekey_keeps_the_valid_keys
+  test: tests/unit/module_utils/keys/test_rekey.py::test_cancelling_an_unclear_rekey_keeps_the_valid_keys
 
 - fault: A second rekey starts while a node needs the shares from before the first, and that node can never be unsealed again.
   promise: docs/runbooks/rekey.md
-  file: plugins/module_utils/operate/rekey.py
+  file: plugins/module_utils/keys/rekey.py
   old: "    if bundle.previous is not None:"
   new: "    if not bundle:"
-  test: tests/unit/module_utils/test_rekey.py::test_a_rekey_is_refused_while_a_node_may_need_older_keys
+  test: tests/unit/module_utils/keys/test_rekey.py::test_a_rekey_is_refused_while_a_node_may_need_older_keys
 
 - fault: A rekey starts with a PGP key that cannot encrypt.
   promise: docs/runbooks/rekey.md
-  file: plugins/module_utils/operate/rekey.py
+  file: plugins/module_utils/keys/rekey.py
   old: "if unusable or wrong:"
   new: "if wrong:"
-  test: tests/integration/test_rekey.py::test_a_key_that_cannot_encrypt_is_refused_before_the_rekey
+  test: tests/integration/keys/test_rekey.py::test_a_key_that_cannot_encrypt_is_refused_before_the_rekey
 
 - fault: If another node becomes active between two steps, a rekey ends without a message.
   promise: docs/runbooks/rekey.md, when it stops halfway
-  file: plugins/module_utils/operate/rekey.py
+  file: plugins/module_utils/keys/rekey.py
   old: decision.action in ("begin", "begin proof", "switch") and
   new: decision.action == "prove" and
-  test: tests/integration/test_rekey.py::test_the_rekey_restarts_when_another_node_becomes_active
+  test: tests/integration/keys/test_rekey.py::test_the_rekey_restarts_when_another_node_becomes_active
 
 - fault: A copy of the bundle from before a rekey is refused as that of another cluster.
   promise: docs/runbooks/upgrade-cluster.md
-  file: plugins/module_utils/bundle.py
+  file: plugins/module_utils/keys/bundle.py
   old: older = newest.known_ids
   new: older = {newest.bundle_id}
-  test: tests/unit/module_utils/test_rekey.py::test_replaced_keys_reach_every_node_after_any_interruption
+  test: tests/unit/module_utils/keys/test_rekey.py::test_replaced_keys_reach_every_node_after_any_interruption
 
 - fault: With --check the encryption key is rotated.
   promise: docs/runbooks/rotate-encryption-key.md
   file: plugins/action/rotate_encryption_key.py
   old: "if not self.check_mode:"
   new: "if before:"
-  test: tests/integration/test_rekey.py::test_the_encryption_key_is_rotated
+  test: tests/integration/keys/test_rekey.py::test_the_encryption_key_is_rotated
 
 # Two operators at once
 
@@ -1382,10 +1382,10 @@
 
 - fault: A backup with keys of a stranger is restored, who then knows the keys of the service.
   promise: docs/runbooks/restore-cluster.md, the keys in the backup are compared
-  file: plugins/module_utils/bundle.py
+  file: plugins/module_utils/keys/bundle.py
   old: "if backup.bundle_id == accepted:"
   new: "if backup:"
-  test: tests/unit/module_utils/test_bundle.py::test_a_backup_with_unknown_keys_is_restored_only_after_a_comparison
+  test: tests/unit/module_utils/keys/test_bundle.py::test_a_backup_with_unknown_keys_is_restored_only_after_a_comparison
 
 - fault: An old snapshot counts as a new backup.
   promise: docs/backup.md, an old snapshot is refused

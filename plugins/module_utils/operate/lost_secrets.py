@@ -9,7 +9,7 @@ from typing import Any
 
 from ..client.server import Server
 from ..errors import CeremonyError
-from ..keys import KeySet
+from ..keys.shares import KeySet
 
 NAME = "restore-secrets"  # of the policy and the AppRole, which exist only meanwhile
 _POLICY = """# Creates secrets that do not exist. It can neither read nor change those that do.

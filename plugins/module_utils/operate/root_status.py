@@ -5,8 +5,8 @@ from __future__ import annotations
 from collections.abc import Iterable, Mapping, Sequence
 from typing import Any
 
-from .root_record import newest
-from .root_shares import DISCARD, PLAYBOOK, format_time
+from ..keys.root_record import newest
+from ..keys.root_shares import DISCARD, PLAYBOOK, format_time
 
 
 def todo(records: Iterable[str], attempts: Sequence[Mapping[str, Any]], now: float) -> list[str]:

@@ -13,13 +13,13 @@ from contextlib import contextmanager, suppress
 from dataclasses import dataclass
 from pathlib import Path
 
-from ..bundle import Bundle
 from ..client.server import Server
 from ..errors import WRONG_BUNDLE, SecretsError
+from ..keys.bundle import Bundle
+from ..keys.unseal import OperatorShares
 from ..programs.backup import snapshots
 from ..programs.backup.errors import BackupError
 from ..programs.backup.trial import sweep, trial_server
-from ..unseal import OperatorShares
 
 SUFFIX = ".snap"
 

@@ -23,12 +23,12 @@ from typing import Any
 
 import pytest
 
-from ansible_collections.egi.secrets.plugins.module_utils.bundle import Bundle
 from ansible_collections.egi.secrets.plugins.module_utils.errors import RefusedError
-from ansible_collections.egi.secrets.plugins.module_utils.initialise import Plan, make_bundle
+from ansible_collections.egi.secrets.plugins.module_utils.keys.bundle import Bundle
+from ansible_collections.egi.secrets.plugins.module_utils.keys.initialise import Plan, make_bundle
+from ansible_collections.egi.secrets.plugins.module_utils.keys.pgp import PublicKey
+from ansible_collections.egi.secrets.plugins.module_utils.keys.preflight import Operator
 from ansible_collections.egi.secrets.plugins.module_utils.operate import lost_secrets
-from ansible_collections.egi.secrets.plugins.module_utils.pgp import PublicKey
-from ansible_collections.egi.secrets.plugins.module_utils.preflight import Operator
 from ansible_collections.egi.secrets.plugins.module_utils.programs.backup import (
     __main__,
     audit,

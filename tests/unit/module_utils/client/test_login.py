@@ -8,8 +8,6 @@ from typing import Any, cast
 
 import pytest
 
-from ansible_collections.egi.secrets.plugins.module_utils import root_token
-from ansible_collections.egi.secrets.plugins.module_utils.bundle import Bundle
 from ansible_collections.egi.secrets.plugins.module_utils.client import login
 from ansible_collections.egi.secrets.plugins.module_utils.client.api import Secret
 from ansible_collections.egi.secrets.plugins.module_utils.client.server import Server
@@ -19,6 +17,8 @@ from ansible_collections.egi.secrets.plugins.module_utils.errors import (
     SecretsError,
     UnreachableError,
 )
+from ansible_collections.egi.secrets.plugins.module_utils.keys import root_token
+from ansible_collections.egi.secrets.plugins.module_utils.keys.bundle import Bundle
 
 NO_LEADER = RefusedError("n1", 500, ["local node not active but active cluster node not found"], "")
 ALICE = login.Credentials(Secret(""), Secret("jwt"), "operator")

@@ -15,15 +15,15 @@ from contextlib import contextmanager, suppress
 from dataclasses import dataclass, field
 from pathlib import Path
 
+from ..client.api import Api
+from ..client.nodes import NodeState, observe_nodes
+from ..errors import BundleError, BundleNotWrittenError, CeremonyError, NodeError, RefusedError, UnreachableError
 from . import bundle as bundles
 from . import rekey_progress
 from .bundle import Bundle, RootToken
-from .client.api import Api
-from .client.nodes import NodeState, observe_nodes
-from .errors import BundleError, BundleNotWrittenError, CeremonyError, NodeError, RefusedError, UnreachableError
-from .keys import Share
 from .pgp import PublicKey
 from .preflight import Operator, check_membership, check_shares, load_key
+from .shares import Share
 
 CONTROLLER = "the controller"
 

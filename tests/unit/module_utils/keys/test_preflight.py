@@ -6,8 +6,8 @@ from hypothesis import strategies as st
 
 from ansible_collections.egi.secrets.plugins.module_utils.client.api import SealStatus
 from ansible_collections.egi.secrets.plugins.module_utils.client.nodes import NodeState
-from ansible_collections.egi.secrets.plugins.module_utils.clock import Judgement
-from ansible_collections.egi.secrets.plugins.module_utils.preflight import (
+from ansible_collections.egi.secrets.plugins.module_utils.keys.clock import Judgement
+from ansible_collections.egi.secrets.plugins.module_utils.keys.preflight import (
     Operator,
     check_membership,
     check_shares,

@@ -22,21 +22,13 @@ import time
 from collections.abc import Callable, Mapping
 from dataclasses import dataclass, field
 
+from ..client.api import Api, SealStatus, Secret, in_parallel
+from ..client.nodes import NodeState, observe_nodes, wedged_sentence
+from ..errors import WRONG_BUNDLE, CeremonyError, NodeError, PgpError, RefusedError, SecretsError, UnreachableError
+from ..waiting import Wait
 from .bundle import Bundle, shares_of
-from .client.api import Api, SealStatus, Secret, in_parallel
-from .client.nodes import NodeState, observe_nodes, wedged_sentence
-from .errors import (
-    WRONG_BUNDLE,
-    CeremonyError,
-    NodeError,
-    PgpError,
-    RefusedError,
-    SecretsError,
-    UnreachableError,
-)
-from .keys import KeySet, Share
 from .pgp import Keyrings
-from .waiting import Wait
+from .shares import KeySet, Share
 
 UNSEAL_PLAYBOOK = "egi.secrets.operate.unseal"
 MISSING_KEY_HINT = "No keyring has a share-holder's secret key. Insert the smart card, or set vault_cluster_gnupg_homes."

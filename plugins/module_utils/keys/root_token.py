@@ -8,12 +8,12 @@ from contextlib import contextmanager
 from dataclasses import dataclass, field
 from pathlib import Path
 
+from ..client.api import Api, Secret
+from ..client.nodes import active_node
+from ..client.server import FORBIDDEN, Server
+from ..errors import WRONG_BUNDLE, BundleError, CeremonyError, ReconcileError, RefusedError
 from . import bundle as bundles
 from .bundle import Bundle
-from .client.api import Api, Secret
-from .client.nodes import active_node
-from .client.server import FORBIDDEN, Server
-from .errors import WRONG_BUNDLE, BundleError, CeremonyError, ReconcileError, RefusedError
 from .pgp import Keyrings
 
 

@@ -18,20 +18,20 @@ from dataclasses import dataclass, field, replace
 from pathlib import Path
 from typing import Any, Literal
 
-from .. import bundle as bundles
-from .. import initialise, rekey_progress
-from ..bundle import Bundle
 from ..client import session
 from ..client.api import Api
 from ..client.nodes import active_node
 from ..errors import WRONG_BUNDLE, BundleError, CeremonyError
-from ..keys import Holder, KeySet, Pending, Previous, RecordedAttempt, Retired, Share
-from ..pgp import PublicKey
-from ..preflight import Operator, check_keys
 from ..products import AUDIT_LOG, Product
-from ..unseal import MISSING_KEY_HINT, OperatorShares
+from . import bundle as bundles
+from . import initialise, rekey_progress
+from .bundle import Bundle
+from .pgp import PublicKey
+from .preflight import Operator, check_keys
 from .rekey_plan import Decision, DeclaredKeys, decide, rekey_needed
 from .rekey_server import Attempt, RekeyServer, SubmitResult
+from .shares import Holder, KeySet, Pending, Previous, RecordedAttempt, Retired, Share
+from .unseal import MISSING_KEY_HINT, OperatorShares
 
 PLAYBOOK = "egi.secrets.operate.rekey"
 Step = Literal["begin", "give", "verify", "close"]

@@ -16,6 +16,17 @@ from hypothesis import strategies as st
 from ansible_collections.egi.secrets.plugins.module_utils.client import nodes
 from ansible_collections.egi.secrets.plugins.module_utils.client.api import Secret
 from ansible_collections.egi.secrets.plugins.module_utils.errors import CeremonyError, NodeError, RefusedError
+from ansible_collections.egi.secrets.plugins.module_utils.keys import root_grant, root_record, root_shares
+from ansible_collections.egi.secrets.plugins.module_utils.keys.root_grant import (
+    TokenResult,
+    _revoke_leftovers,
+    discard,
+    grant,
+    is_leftover,
+    remaining_record,
+)
+from ansible_collections.egi.secrets.plugins.module_utils.keys.root_record import Record
+from ansible_collections.egi.secrets.plugins.module_utils.keys.root_shares import next_record
 from ansible_collections.egi.secrets.plugins.module_utils.node.root_attempt import (
     Attempt,
     AttemptRequest,
@@ -25,17 +36,7 @@ from ansible_collections.egi.secrets.plugins.module_utils.node.root_attempt impo
     shares_to_submit,
     submit_shares,
 )
-from ansible_collections.egi.secrets.plugins.module_utils.operate import root_grant, root_record, root_shares, root_status
-from ansible_collections.egi.secrets.plugins.module_utils.operate.root_grant import (
-    TokenResult,
-    _revoke_leftovers,
-    discard,
-    grant,
-    is_leftover,
-    remaining_record,
-)
-from ansible_collections.egi.secrets.plugins.module_utils.operate.root_record import Record
-from ansible_collections.egi.secrets.plugins.module_utils.operate.root_shares import next_record
+from ansible_collections.egi.secrets.plugins.module_utils.operate import root_status
 from ansible_collections.egi.secrets.plugins.module_utils.products import AUDIT_LOG
 
 OURS, THEIRS = "A" * 40, "B" * 40

@@ -6,8 +6,8 @@ from hypothesis import given
 from hypothesis import strategies as st
 
 from ansible_collections.egi.secrets.plugins.module_utils.client.api import Health
-from ansible_collections.egi.secrets.plugins.module_utils.clock import Offset, judge, narrow, observe
-from ansible_collections.egi.secrets.plugins.module_utils.preflight import clock_sentence, measure_clocks
+from ansible_collections.egi.secrets.plugins.module_utils.keys.clock import Offset, judge, narrow, observe
+from ansible_collections.egi.secrets.plugins.module_utils.keys.preflight import clock_sentence, measure_clocks
 
 offsets = st.floats(min_value=-5, max_value=5)
 network = st.floats(min_value=0.0001, max_value=0.08)

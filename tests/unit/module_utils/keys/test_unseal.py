@@ -10,14 +10,14 @@ import pytest
 from hypothesis import given
 from hypothesis import strategies as st
 
-from ansible_collections.egi.secrets.plugins.module_utils import unseal
-from ansible_collections.egi.secrets.plugins.module_utils.bundle import Bundle, RootToken
 from ansible_collections.egi.secrets.plugins.module_utils.client.api import Health, Node, SealStatus, Secret
 from ansible_collections.egi.secrets.plugins.module_utils.client.nodes import NodeState
 from ansible_collections.egi.secrets.plugins.module_utils.errors import PgpError, RefusedError
-from ansible_collections.egi.secrets.plugins.module_utils.keys import KeySet, Previous, Share
-from ansible_collections.egi.secrets.plugins.module_utils.pgp import Keyrings
-from ansible_collections.egi.secrets.plugins.module_utils.unseal import NodeResult, OperatorShares, SubmitResult, submit
+from ansible_collections.egi.secrets.plugins.module_utils.keys import unseal
+from ansible_collections.egi.secrets.plugins.module_utils.keys.bundle import Bundle, RootToken
+from ansible_collections.egi.secrets.plugins.module_utils.keys.pgp import Keyrings
+from ansible_collections.egi.secrets.plugins.module_utils.keys.shares import KeySet, Previous, Share
+from ansible_collections.egi.secrets.plugins.module_utils.keys.unseal import NodeResult, OperatorShares, SubmitResult, submit
 
 
 @dataclass

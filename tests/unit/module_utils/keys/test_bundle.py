@@ -12,10 +12,16 @@ from hypothesis import given
 from hypothesis import strategies as st
 
 from ansible_collections.egi.secrets.plugins.module_utils import arguments
-from ansible_collections.egi.secrets.plugins.module_utils import bundle as bundles
-from ansible_collections.egi.secrets.plugins.module_utils.bundle import Bundle, RootToken, mark_revoked, parse, reconcile
 from ansible_collections.egi.secrets.plugins.module_utils.errors import BundleError
-from ansible_collections.egi.secrets.plugins.module_utils.keys import Retired, Share
+from ansible_collections.egi.secrets.plugins.module_utils.keys import bundle as bundles
+from ansible_collections.egi.secrets.plugins.module_utils.keys.bundle import (
+    Bundle,
+    RootToken,
+    mark_revoked,
+    parse,
+    reconcile,
+)
+from ansible_collections.egi.secrets.plugins.module_utils.keys.shares import Retired, Share
 
 
 def message(seed: str) -> str:

@@ -13,9 +13,9 @@ import tempfile
 from dataclasses import dataclass, field
 from pathlib import Path
 
-from .client.api import Secret
-from .errors import PgpError
-from .node.pem import text_of
+from ..client.api import Secret
+from ..errors import PgpError
+from ..node.pem import text_of
 
 # Seconds. gpg itself needs milliseconds; a person who enters a PIN or touches a smart card needs longer.
 GPG_TIMEOUT = 30.0

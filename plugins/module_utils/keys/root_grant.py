@@ -16,12 +16,12 @@ from datetime import datetime
 from pathlib import Path
 from typing import Any
 
-from .. import bundle as bundles
 from ..client.api import Api, Secret
 from ..client.nodes import active_node
 from ..client.server import Server
 from ..errors import CeremonyError, PgpError, RefusedError, SecretsError
-from ..pgp import Keyrings, PublicKey, encrypt
+from . import bundle as bundles
+from .pgp import Keyrings, PublicKey, encrypt
 from .root_record import Record
 from .root_shares import DISCARD, PLAYBOOK, format_time
 

@@ -17,13 +17,21 @@ import pytest
 from hypothesis import given
 from hypothesis import strategies as st
 
-from ansible_collections.egi.secrets.plugins.module_utils import bundle as bundles
-from ansible_collections.egi.secrets.plugins.module_utils import initialise, rekey_progress, unseal
-from ansible_collections.egi.secrets.plugins.module_utils.bundle import Bundle, RootToken
 from ansible_collections.egi.secrets.plugins.module_utils.client import session
 from ansible_collections.egi.secrets.plugins.module_utils.client.api import Node, SealStatus, Secret
 from ansible_collections.egi.secrets.plugins.module_utils.errors import CeremonyError, RefusedError
-from ansible_collections.egi.secrets.plugins.module_utils.keys import (
+from ansible_collections.egi.secrets.plugins.module_utils.keys import bundle as bundles
+from ansible_collections.egi.secrets.plugins.module_utils.keys import initialise, rekey, rekey_progress, unseal
+from ansible_collections.egi.secrets.plugins.module_utils.keys.bundle import Bundle, RootToken
+from ansible_collections.egi.secrets.plugins.module_utils.keys.pgp import PublicKey
+from ansible_collections.egi.secrets.plugins.module_utils.keys.preflight import Operator
+from ansible_collections.egi.secrets.plugins.module_utils.keys.rekey_plan import (
+    DeclaredKeys,
+    decide,
+    unknown_attempt_message,
+)
+from ansible_collections.egi.secrets.plugins.module_utils.keys.rekey_server import Attempt
+from ansible_collections.egi.secrets.plugins.module_utils.keys.shares import (
     Holder,
     KeySet,
     Pending,
@@ -31,15 +39,6 @@ from ansible_collections.egi.secrets.plugins.module_utils.keys import (
     RecordedAttempt,
     Share,
 )
-from ansible_collections.egi.secrets.plugins.module_utils.operate import rekey
-from ansible_collections.egi.secrets.plugins.module_utils.operate.rekey_plan import (
-    DeclaredKeys,
-    decide,
-    unknown_attempt_message,
-)
-from ansible_collections.egi.secrets.plugins.module_utils.operate.rekey_server import Attempt
-from ansible_collections.egi.secrets.plugins.module_utils.pgp import PublicKey
-from ansible_collections.egi.secrets.plugins.module_utils.preflight import Operator
 from ansible_collections.egi.secrets.plugins.module_utils.products import AUDIT_LOG, OPENBAO
 
 NODES = ("n1", "n2", "n3")

@@ -5,10 +5,10 @@ from __future__ import annotations
 from dataclasses import dataclass
 from typing import Literal
 
-from ..bundle import Bundle
-from ..keys import Holder, KeySet, Pending
 from ..products import AUDIT_LOG
+from .bundle import Bundle
 from .rekey_server import Attempt
+from .shares import Holder, KeySet, Pending
 
 # `begin proof` and `prove` find out which shares are valid, `switch` records that the new ones are.
 Action = Literal["nothing", "begin", "give", "verify", "prove", "begin proof", "switch"]

@@ -11,10 +11,10 @@ import time
 from collections.abc import Callable
 from dataclasses import dataclass, field
 
-from .client.api import Api, in_parallel
-from .client.nodes import NodeState, observe_nodes
+from ..client.api import Api, in_parallel
+from ..client.nodes import NodeState, observe_nodes
+from ..errors import PgpError, SecretsError
 from .clock import Judgement, Offset, judge, narrow, observe
-from .errors import PgpError, SecretsError
 from .pgp import PublicKey, load_public_key
 
 # Seconds between two requests for the time, and their number. The precision of the result is about one pause.

@@ -24,9 +24,9 @@ from typing import Any
 from ..client.api import Secret
 from ..client.server import Server
 from ..errors import CeremonyError, RefusedError
-from ..keys import Holder, RecordedAttempt
 from ..products import Product
-from ..unseal import is_wrong_key
+from .shares import Holder, RecordedAttempt
+from .unseal import is_wrong_key
 
 
 @dataclass(frozen=True)

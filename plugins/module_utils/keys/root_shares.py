@@ -11,13 +11,13 @@ from collections.abc import Callable, Mapping, Sequence
 from dataclasses import replace
 from typing import Any
 
-from ..bundle import Bundle, shares_of
 from ..errors import CeremonyError, PgpError
-from ..keys import Share
 from ..node.root_attempt import shares_to_submit
-from ..pgp import Keyrings, PublicKey, load_public_key
-from ..preflight import Operator
+from .bundle import Bundle, shares_of
+from .pgp import Keyrings, PublicKey, load_public_key
+from .preflight import Operator
 from .root_record import Record, newest
+from .shares import Share
 
 PLAYBOOK = "egi.secrets.operate.generate_root"
 DISCARD = "egi.secrets.operate.discard_root"

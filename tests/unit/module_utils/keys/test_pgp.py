@@ -9,8 +9,8 @@ from pathlib import Path
 import pytest
 
 from ansible_collections.egi.secrets.plugins.module_utils.errors import PgpError
-from ansible_collections.egi.secrets.plugins.module_utils.pgp import Keyrings, load_public_key
-from ansible_collections.egi.secrets.plugins.module_utils.preflight import Operator, check_keys
+from ansible_collections.egi.secrets.plugins.module_utils.keys.pgp import Keyrings, load_public_key
+from ansible_collections.egi.secrets.plugins.module_utils.keys.preflight import Operator, check_keys
 from tests.pgp_homes import PgpHome
 
 NOW = datetime.datetime.now(datetime.UTC)

@@ -18,8 +18,8 @@ from dataclasses import asdict, dataclass, replace
 from pathlib import Path
 from typing import Any
 
-from .errors import BundleError
-from .keys import (
+from ..errors import BundleError
+from .shares import (
     KeySet,
     Pending,
     Previous,

@@ -25,8 +25,9 @@ import pytest
 from ansible_collections.egi.secrets.plugins.module_utils import arguments
 from ansible_collections.egi.secrets.plugins.module_utils.client.api import Secret
 from ansible_collections.egi.secrets.plugins.module_utils.errors import CeremonyError, SecretsError
-from ansible_collections.egi.secrets.plugins.module_utils.operate import root_record, root_shares, root_status
-from ansible_collections.egi.secrets.plugins.module_utils.pgp import encrypt, load_public_key
+from ansible_collections.egi.secrets.plugins.module_utils.keys import root_record, root_shares
+from ansible_collections.egi.secrets.plugins.module_utils.keys.pgp import encrypt, load_public_key
+from ansible_collections.egi.secrets.plugins.module_utils.operate import root_status
 from ansible_collections.egi.secrets.plugins.module_utils.products import OPENBAO
 from tests.integration.ceremony import OPERATORS, Ceremony
 from tests.integration.interrupt import interrupted

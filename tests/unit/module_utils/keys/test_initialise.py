@@ -5,11 +5,11 @@ import threading
 
 import pytest
 
-from ansible_collections.egi.secrets.plugins.module_utils.bundle import Bundle, RootToken
 from ansible_collections.egi.secrets.plugins.module_utils.client.api import SealStatus
 from ansible_collections.egi.secrets.plugins.module_utils.client.nodes import NodeState
 from ansible_collections.egi.secrets.plugins.module_utils.errors import BundleError, CeremonyError
-from ansible_collections.egi.secrets.plugins.module_utils.initialise import (
+from ansible_collections.egi.secrets.plugins.module_utils.keys.bundle import Bundle, RootToken
+from ansible_collections.egi.secrets.plugins.module_utils.keys.initialise import (
     Plan,
     compare_with_inventory,
     decide,
@@ -17,9 +17,9 @@ from ansible_collections.egi.secrets.plugins.module_utils.initialise import (
     make_bundle,
     signals_blocked,
 )
-from ansible_collections.egi.secrets.plugins.module_utils.keys import Share
-from ansible_collections.egi.secrets.plugins.module_utils.pgp import PublicKey
-from ansible_collections.egi.secrets.plugins.module_utils.preflight import Operator
+from ansible_collections.egi.secrets.plugins.module_utils.keys.pgp import PublicKey
+from ansible_collections.egi.secrets.plugins.module_utils.keys.preflight import Operator
+from ansible_collections.egi.secrets.plugins.module_utils.keys.shares import Share
 
 KEYS = {name: PublicKey(name.upper(), name, b"\x99", None) for name in ("alice", "bob")}
 PLAN = Plan("test", [Operator("alice", "a", 2), Operator("bob", "b", 1)], 3, "bob")

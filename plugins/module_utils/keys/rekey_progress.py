@@ -6,9 +6,9 @@ import time
 from collections.abc import Callable
 from dataclasses import replace
 
+from ..client.api import Api, in_parallel
+from ..errors import SecretsError
 from .bundle import Bundle
-from .client.api import Api, in_parallel
-from .errors import SecretsError
 
 TIMEOUT = 5.0  # s; standbys follow within moments, and each later run checks the others again
 SEALED = -1  # instead of the Raft index of a sealed node

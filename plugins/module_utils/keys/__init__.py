@@ -1,0 +1,1 @@
+"""Key shares and root tokens: initialise, unseal, rekey, generate root. Runs on the controller."""
