@@ -4,7 +4,8 @@ from __future__ import annotations
 
 from typing import Any
 
-from ansible_collections.egi.secrets.plugins.module_utils.operate import planned, rolling
+from ansible_collections.egi.secrets.plugins.module_utils.cluster import rolling
+from ansible_collections.egi.secrets.plugins.module_utils.operate import planned
 from ansible_collections.egi.secrets.plugins.plugin_utils.operation import Operation
 from ansible_collections.egi.secrets.plugins.plugin_utils.rolling_nodes import rolling_nodes
 

@@ -6,7 +6,7 @@ import subprocess
 from pathlib import Path
 from typing import Any
 
-from ansible_collections.egi.secrets.plugins.module_utils import releases
+from ansible_collections.egi.secrets.plugins.module_utils.cluster import releases
 from ansible_collections.egi.secrets.plugins.plugin_utils.operation import Operation
 
 

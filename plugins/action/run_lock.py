@@ -9,8 +9,8 @@ from ansible_collections.egi.secrets.plugins.module_utils import arguments
 from ansible_collections.egi.secrets.plugins.module_utils.client import session
 from ansible_collections.egi.secrets.plugins.module_utils.client.nodes import active_node
 from ansible_collections.egi.secrets.plugins.module_utils.client.server import Server
+from ansible_collections.egi.secrets.plugins.module_utils.cluster import lock, lock_owner
 from ansible_collections.egi.secrets.plugins.module_utils.errors import LockedError, SecretsError
-from ansible_collections.egi.secrets.plugins.module_utils.operate import controller, lock
 from ansible_collections.egi.secrets.plugins.module_utils.raft import ELECTION
 from ansible_collections.egi.secrets.plugins.plugin_utils.operation import Operation
 
@@ -48,7 +48,7 @@ class ActionModule(Operation):
                     lease=options["lease"],
                     kept=options["kept"],
                     take_over=options["take_over"],
-                    ended=controller.ended,
+                    ended=lock_owner.ended,
                     check_mode=self.check_mode,
                 )
         except LockedError:
@@ -87,7 +87,7 @@ class ActionModule(Operation):
 
 def _this_run(options: dict[str, Any], server: Server) -> lock.Run:
     login = str((server.read("auth/token/lookup-self") or {}).get("display_name") or "somebody")
-    process, playbook = controller.current()
+    process, playbook = lock_owner.current()
     return lock.Run(str(options["people"].get(login.removeprefix("jwt-")) or login), playbook, process)
 
 

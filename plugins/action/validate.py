@@ -5,9 +5,9 @@ from __future__ import annotations
 from concurrent.futures import ThreadPoolExecutor
 from typing import Any
 
-from ansible_collections.egi.secrets.plugins.module_utils import identity
+from ansible_collections.egi.secrets.plugins.module_utils.cluster import inventory, rolling
 from ansible_collections.egi.secrets.plugins.module_utils.node import members, ports
-from ansible_collections.egi.secrets.plugins.module_utils.operate import drain, rolling
+from ansible_collections.egi.secrets.plugins.module_utils.operate import drain
 from ansible_collections.egi.secrets.plugins.module_utils.products import product_named
 from ansible_collections.egi.secrets.plugins.module_utils.programs.endpoint_failover.decide import place_of
 from ansible_collections.egi.secrets.plugins.module_utils.programs.endpoint_failover.dns_lookup import lookup
@@ -41,7 +41,7 @@ class ActionModule(Operation):
 
     def _members(self) -> list[str]:
         hosts = {host["inventory_hostname"]: host for host in self.hosts()}
-        return [*identity.problems(hosts), *identity.audit_problems(hosts, self.variable("vault_server_audit_devices"))]
+        return [*inventory.problems(hosts), *inventory.audit_problems(hosts, self.variable("vault_server_audit_devices"))]
 
     def _logins(self) -> list[str]:
         login = ("vault_config_operators", "vault_config_issuer", "vault_config_client_ids", "vault_config_subjects")

@@ -1,12 +1,13 @@
-"""Reads the nodes from the variables of hosts, for the decisions in module_utils/operate/rolling.py."""
+"""Reads the nodes from the variables of hosts, for the decisions in module_utils/cluster/rolling.py."""
 
 from __future__ import annotations
 
 from collections.abc import Iterable, Mapping
 from typing import Any
 
-from ansible_collections.egi.secrets.plugins.module_utils.operate import planned, rolling
-from ansible_collections.egi.secrets.plugins.module_utils.operate.rolling import HostUpdates
+from ansible_collections.egi.secrets.plugins.module_utils.cluster import rolling
+from ansible_collections.egi.secrets.plugins.module_utils.cluster.rolling import HostUpdates
+from ansible_collections.egi.secrets.plugins.module_utils.operate import planned
 
 HostVars = Mapping[str, Any]
 

@@ -263,45 +263,45 @@
 
 - fault: A release that is not what was pinned is installed.
   promise: docs/architecture.md, "The controller verifies the release"
-  file: plugins/module_utils/releases.py
+  file: plugins/module_utils/cluster/releases.py
   old: if found != release.sha256
   new: if not found
-  test: tests/unit/module_utils/test_releases.py::test_a_wrong_checksum_is_reported_and_leaves_no_file
+  test: tests/unit/module_utils/cluster/test_releases.py::test_a_wrong_checksum_is_reported_and_leaves_no_file
 
 - fault: A version without a pinned checksum is downloaded and installed.
   promise: docs/runbooks/upgrade-cluster.md, before
-  file: plugins/module_utils/releases.py
+  file: plugins/module_utils/cluster/releases.py
   old: if len(release.sha256) != hashlib.sha256().digest_size * 2
   new: if release.sha256 is None
-  test: tests/unit/module_utils/test_releases.py::test_nothing_is_downloaded_without_a_checksum
+  test: tests/unit/module_utils/cluster/test_releases.py::test_nothing_is_downloaded_without_a_checksum
 
 - fault: A binary that was changed in the controller's cache is installed.
   promise: docs/architecture.md, "The controller verifies the release"
-  file: plugins/module_utils/releases.py
+  file: plugins/module_utils/cluster/releases.py
   old: if known == digest_of(binary)
   new: if known and binary.exists()
-  test: tests/unit/module_utils/test_releases.py::test_a_changed_binary_in_the_cache_is_replaced
+  test: tests/unit/module_utils/cluster/test_releases.py::test_a_changed_binary_in_the_cache_is_replaced
 
 - fault: A release signed by somebody else than its publisher is installed.
   promise: docs/security.md, release
-  file: plugins/module_utils/releases.py
+  file: plugins/module_utils/cluster/releases.py
   old: "if done.returncode != 0:"
   new: "if done.returncode is None:"
-  test: tests/unit/module_utils/test_releases.py::test_only_the_publishers_key_is_accepted
+  test: tests/unit/module_utils/cluster/test_releases.py::test_only_the_publishers_key_is_accepted
 
 - fault: A signed list of checksums that lacks the release's proves it.
   promise: docs/security.md, release
-  file: plugins/module_utils/releases.py
+  file: plugins/module_utils/cluster/releases.py
   old: if signature.of_url and not _lists(
   new: if not signature.of_url and not _lists(
-  test: tests/unit/module_utils/test_releases.py::test_a_signed_list_must_have_the_checksum_of_the_release
+  test: tests/unit/module_utils/cluster/test_releases.py::test_a_signed_list_must_have_the_checksum_of_the_release
 
 - fault: A release that is asked for with a signature is taken from the cache, where nobody proved one.
   promise: docs/security.md, release
-  file: plugins/module_utils/releases.py
+  file: plugins/module_utils/cluster/releases.py
   old: '"signed" if release.signature else "pinned"'
   new: '"pinned"'
-  test: tests/unit/module_utils/test_releases.py::test_the_cache_does_not_replace_a_signature
+  test: tests/unit/module_utils/cluster/test_releases.py::test_the_cache_does_not_replace_a_signature
 
 - fault: A configuration that the release that runs does not accept is written, and a node that crashes does not start again.
   promise: docs/runbooks/upgrade-cluster.md, what can go wrong
@@ -312,7 +312,7 @@
 
 - fault: A host joins with an older release than members run.
   promise: docs/runbooks/replace-site.md, what it refuses
-  file: plugins/module_utils/operate/rolling.py
+  file: plugins/module_utils/cluster/rolling.py
   old: if node.running is None or node.running == node.wanted
   new: if node.running != nodes[0].running or node.running == node.wanted
   test: tests/unit/test_filters.py::test_a_new_member_may_not_be_older_than_the_others
@@ -342,31 +342,31 @@
 
 - fault: A release of HashiCorp Vault without a Unix socket is installed.
   promise: docs/architecture.md, product differences in one table
-  file: plugins/module_utils/identity.py
+  file: plugins/module_utils/cluster/inventory.py
   old: if complete and product.too_old(version)
   new: if not complete and product.too_old(version)
-  test: tests/unit/module_utils/test_identity.py::test_each_mistake_is_reported
+  test: tests/unit/module_utils/cluster/test_inventory.py::test_each_mistake_is_reported
 
 - fault: A second cluster port takes the place of the real one.
   promise: Each cluster port that the inventory declares must be unique
-  file: plugins/module_utils/identity.py
+  file: plugins/module_utils/cluster/inventory.py
   old: and cluster - 1 in extra
   new: and cluster in extra
-  test: tests/unit/module_utils/test_identity.py::test_each_mistake_is_reported
+  test: tests/unit/module_utils/cluster/test_inventory.py::test_each_mistake_is_reported
 
 - fault: Nodes whose audit devices differ are accepted, and cannot take over from each other.
   promise: docs/security.md, audit
-  file: plugins/module_utils/identity.py
+  file: plugins/module_utils/cluster/inventory.py
   old: "if not differing:"
   new: "if differing:"
-  test: tests/unit/module_utils/test_identity.py::test_different_audit_devices_are_refused
+  test: tests/unit/module_utils/cluster/test_inventory.py::test_different_audit_devices_are_refused
 
 - fault: Two nodes with the same Raft node id are accepted.
   promise: docs/architecture.md, the inventory defines the members
-  file: plugins/module_utils/identity.py
+  file: plugins/module_utils/cluster/inventory.py
   old: "if times > 1:"
   new: "if times > 2:"
-  test: tests/unit/module_utils/test_identity.py::test_each_mistake_is_reported
+  test: tests/unit/module_utils/cluster/test_inventory.py::test_each_mistake_is_reported
 
 - fault: A host whose cluster port something else has is stood up, and leads alone.
   promise: docs/runbooks/stand-up.md, what it refuses
@@ -648,7 +648,7 @@
   file: plugins/module_utils/node/state.py
   old: return content.find(b"CurrentTerm") >= 0
   new: return len(content) > 0
-  test: tests/integration/test_membership.py::test_only_members_have_raft_data_on_their_disk
+  test: tests/integration/cluster/test_membership.py::test_only_members_have_raft_data_on_their_disk
 
 - fault: With --check, unseal.yml fails on a controller without an unseal bundle.
   promise: unseal.yml --check works on a controller without an unseal bundle
@@ -893,117 +893,117 @@
 
 - fault: A second operator changes the service at the same time.
   promise: docs/runbooks/two-operators.md
-  file: plugins/module_utils/operate/lock.py
+  file: plugins/module_utils/cluster/lock.py
   old: '"abandoned" if take_over == lease.label else "held"'
   new: '"abandoned"'
-  test: tests/unit/module_utils/test_lock.py::test_a_second_run_is_refused_and_told_who_holds_the_lock
+  test: tests/unit/module_utils/cluster/test_lock.py::test_a_second_run_is_refused_and_told_who_holds_the_lock
 
 - fault: Two operators who start at the same moment both get the lock.
   promise: docs/runbooks/two-operators.md, how it works
-  file: plugins/module_utils/operate/lock.py
+  file: plugins/module_utils/cluster/lock.py
   old: '"options": {"cas": replaces}'
   new: '"options": {}'
-  test: tests/integration/test_lock.py::test_only_one_of_two_simultaneous_runs_gets_the_lock
+  test: tests/integration/cluster/test_lock.py::test_only_one_of_two_simultaneous_runs_gets_the_lock
 
 - fault: After a killed run, its own operator must wait ten minutes for the lock.
   promise: docs/runbooks/two-operators.md, if the other run died
-  file: plugins/module_utils/operate/lock.py
+  file: plugins/module_utils/cluster/lock.py
   old: "if ended(lease.run.process):"
   new: "if ended is None:"
-  test: tests/unit/module_utils/test_lock.py::test_the_lock_of_an_ended_process_is_taken_over_at_once
+  test: tests/unit/module_utils/cluster/test_lock.py::test_the_lock_of_an_ended_process_is_taken_over_at_once
 
 - fault: A run continues after it has lost the lock.
   promise: docs/runbooks/two-operators.md, if the other run died
-  file: plugins/module_utils/operate/lock.py
+  file: plugins/module_utils/cluster/lock.py
   old: if kept and stored.version != kept
   new: if kept and not stored.version
-  test: tests/unit/module_utils/test_lock.py::test_a_run_that_lost_the_lock_stops_even_if_the_lock_is_free
+  test: tests/unit/module_utils/cluster/test_lock.py::test_a_run_that_lost_the_lock_stops_even_if_the_lock_is_free
 
 - fault: The label of a dead run's lock also takes over the lock of a later run.
   promise: docs/runbooks/two-operators.md, if the other run died
-  file: plugins/module_utils/operate/lock.py
+  file: plugins/module_utils/cluster/lock.py
   old: f"{self.run.process.identity} {self.since}"
   new: '"the lock"'
-  test: tests/unit/module_utils/test_lock.py::test_a_label_takes_over_only_the_lock_that_it_names
+  test: tests/unit/module_utils/cluster/test_lock.py::test_a_label_takes_over_only_the_lock_that_it_names
 
 - fault: A run releases the lock of another run.
   promise: docs/runbooks/two-operators.md, how it works
-  file: plugins/module_utils/operate/lock.py
+  file: plugins/module_utils/cluster/lock.py
   old: stored.lease is not None and stored.lease.run.process.identity == run.process.identity
   new: stored.lease is not None
-  test: tests/unit/module_utils/test_lock.py::test_only_its_holder_releases_the_lock
+  test: tests/unit/module_utils/cluster/test_lock.py::test_only_its_holder_releases_the_lock
 
 - fault: Without an active node, playbooks for repairs refuse to run without the lock.
   promise: docs/runbooks/two-operators.md, which playbooks take the lock
   file: plugins/action/run_lock.py
   old: if options["required"]
   new: if options["lease"]
-  test: tests/integration/test_lock.py::test_without_an_active_node_recovery_works_without_the_lock
+  test: tests/integration/cluster/test_lock.py::test_without_an_active_node_recovery_works_without_the_lock
 
 - fault: A run that cannot renew its lock continues without it.
   promise: docs/runbooks/two-operators.md
   file: plugins/action/run_lock.py
   old: 'if options["kept"]:'
   new: 'if not options["lease"]:'
-  test: tests/integration/test_lock.py::test_a_lock_that_cannot_be_renewed_is_released
+  test: tests/integration/cluster/test_lock.py::test_a_lock_that_cannot_be_renewed_is_released
 
 # Upgrades and rolling restarts
 
 - fault: An older server opens data that a newer one has written.
   promise: docs/runbooks/upgrade-cluster.md, downgrade
-  file: plugins/module_utils/operate/rolling.py
+  file: plugins/module_utils/cluster/rolling.py
   old: "if new < old:"
   new: "if not new:"
-  test: tests/unit/module_utils/test_rolling.py::test_what_upstream_does_not_support_is_refused
+  test: tests/unit/module_utils/cluster/test_rolling.py::test_what_upstream_does_not_support_is_refused
 
 - fault: Another major version is brought as a rolling upgrade.
   promise: docs/runbooks/upgrade-cluster.md, what it does
-  file: plugins/module_utils/operate/rolling.py
+  file: plugins/module_utils/cluster/rolling.py
   old: "if new[0] != old[0]:"
   new: "if not new:"
-  test: tests/unit/module_utils/test_rolling.py::test_what_upstream_does_not_support_is_refused
+  test: tests/unit/module_utils/cluster/test_rolling.py::test_what_upstream_does_not_support_is_refused
 
 - fault: An upgrade begins on a node whose disk is full.
   promise: docs/runbooks/upgrade-cluster.md, what it does
-  file: plugins/module_utils/operate/rolling.py
+  file: plugins/module_utils/cluster/rolling.py
   old: if free < min_free
   new: if free < 0
-  test: tests/unit/module_utils/test_rolling.py::test_a_full_filesystem_is_reported
+  test: tests/unit/module_utils/cluster/test_rolling.py::test_a_full_filesystem_is_reported
 
 - fault: The active node is upgraded before the standbys, which then follow a newer leader.
   promise: docs/runbooks/upgrade-cluster.md, what it does
-  file: plugins/module_utils/operate/rolling.py
+  file: plugins/module_utils/cluster/rolling.py
   old: "key=lambda node: (node.active, len(node.names))"
   new: "key=lambda node: len(node.names)"
-  test: tests/unit/module_utils/test_rolling.py::test_every_pending_node_restarts_once_and_the_active_one_last
+  test: tests/unit/module_utils/cluster/test_rolling.py::test_every_pending_node_restarts_once_and_the_active_one_last
 
 - fault: A node is restarted while another one is not healthy.
   promise: docs/runbooks/upgrade-cluster.md, "At most one node is out of service"
-  file: plugins/module_utils/operate/gate.py
+  file: plugins/module_utils/cluster/health.py
   old: "elif not peer.healthy:"
   new: "elif peer is ...:"
-  test: tests/unit/module_utils/test_gate.py::test_an_unhealthy_member_blocks_the_next_restart
+  test: tests/unit/module_utils/cluster/test_health.py::test_an_unhealthy_member_blocks_the_next_restart
 
 - fault: A node is restarted while another one has not caught up.
   promise: docs/runbooks/upgrade-cluster.md, "At most one node is out of service"
-  file: plugins/module_utils/operate/gate.py
+  file: plugins/module_utils/cluster/health.py
   old: elif newest_index - peer.index > BEHIND
   new: elif newest_index < peer.index
-  test: tests/unit/module_utils/test_gate.py::test_an_unhealthy_member_blocks_the_next_restart
+  test: tests/unit/module_utils/cluster/test_health.py::test_an_unhealthy_member_blocks_the_next_restart
 
 - fault: A node is restarted although the cluster cannot lose it.
   promise: docs/runbooks/upgrade-cluster.md, what it does
-  file: plugins/module_utils/operate/gate.py
+  file: plugins/module_utils/cluster/health.py
   old: if not problems and autopilot.tolerance < tolerance
   new: if not problems and autopilot.tolerance < 0
-  test: tests/unit/module_utils/test_gate.py::test_other_problems_block_the_next_restart
+  test: tests/unit/module_utils/cluster/test_health.py::test_other_problems_block_the_next_restart
 
 - fault: Under load an upgrade waits for ever for nodes that have caught up.
   promise: docs/runbooks/upgrade-cluster.md
-  file: plugins/module_utils/operate/gate.py
+  file: plugins/module_utils/cluster/health.py
   old: autopilot = autopilot.with_indexes(applied_indexes(apis, states))
   new: applied_indexes(apis, states)
-  test: tests/unit/module_utils/test_gate.py::test_the_gate_uses_the_nodes_indexes
+  test: tests/unit/module_utils/cluster/test_health.py::test_the_gate_uses_the_nodes_indexes
 
 - fault: Nodes are restarted while another operator works on a site.
   promise: docs/runbooks/upgrade-cluster.md
@@ -1028,7 +1028,7 @@
 
 - fault: The active node is stopped before another one is active.
   promise: docs/runbooks/upgrade-cluster.md, what it does
-  file: plugins/module_utils/operate/leadership.py
+  file: plugins/module_utils/cluster/leadership.py
   old: "if leader != name:"
   new: "if leader:"
   test: tests/integration/test_operate.py::test_leadership_is_handed_over
@@ -1061,7 +1061,7 @@
   file: plugins/module_utils/operate/snapshot.py
   old: "if restored != cluster_id:"
   new: "if not restored:"
-  test: tests/integration/test_rolling.py::test_a_snapshot_of_another_cluster_is_refused
+  test: tests/integration/cluster/test_rolling.py::test_a_snapshot_of_another_cluster_is_refused
 
 - fault: A snapshot that failed the test replaces an older one.
   promise: A snapshot gets its name only after it was test-restored
@@ -1072,7 +1072,7 @@
   new: |-
     with suppress(OSError, SnapshotError):
                 self.keep(1)
-  test: tests/integration/test_rolling.py::test_a_snapshot_that_fails_the_test_replaces_no_older_one
+  test: tests/integration/cluster/test_rolling.py::test_a_snapshot_that_fails_the_test_replaces_no_older_one
 
 - fault: A backup that was not verified is shown as the newest one.
   promise: show-status shows the age of the newest verified backup
@@ -1093,86 +1093,86 @@
   file: plugins/module_utils/programs/backup/trial.py
   old: _LIBC.prctl(_PR_SET_PDEATHSIG, signal.SIGKILL)
   new: _LIBC.prctl(_PR_SET_PDEATHSIG, 0)
-  test: tests/integration/test_rolling.py::test_a_killed_run_leaves_no_server_and_the_next_run_cleans_up
+  test: tests/integration/cluster/test_rolling.py::test_a_killed_run_leaves_no_server_and_the_next_run_cleans_up
 
 - fault: Each test of a snapshot leaves a copy of the cluster's data in /tmp of the controller.
   promise: A test of a snapshot leaves no data in /tmp
   file: plugins/module_utils/programs/backup/trial.py
   old: '"TMPDIR": str(self.directory)'
   new: '"LANG": "C"'
-  test: tests/integration/test_rolling.py::test_a_snapshot_is_restored_and_unsealed_as_a_test
+  test: tests/integration/cluster/test_rolling.py::test_a_snapshot_is_restored_and_unsealed_as_a_test
 
 - fault: Every user of the controller can list and copy its snapshots.
   promise: docs/security.md, what is where
   file: plugins/module_utils/operate/snapshot.py
   old: directory.mkdir(mode=0o700
   new: directory.mkdir(mode=0o755
-  test: tests/integration/test_rolling.py::test_a_snapshot_is_restored_and_unsealed_as_a_test
+  test: tests/integration/cluster/test_rolling.py::test_a_snapshot_is_restored_and_unsealed_as_a_test
 
 - fault: A snapshot has the name of an older version than the one that wrote it.
   promise: docs/runbooks/upgrade-cluster.md, downgrade
-  file: plugins/module_utils/operate/rolling.py
+  file: plugins/module_utils/cluster/rolling.py
   old: "key=lambda version: numbers(version) or (0, 0, 0)"
   new: key=str
-  test: tests/unit/module_utils/test_rolling.py::test_the_newest_version_is_found_by_its_numbers
+  test: tests/unit/module_utils/cluster/test_rolling.py::test_the_newest_version_is_found_by_its_numbers
 
 # Who is a member
 
 - fault: A removal costs the quorum.
   promise: docs/runbooks/replace-site.md, what can go wrong
-  file: plugins/module_utils/operate/membership.py
+  file: plugins/module_utils/cluster/membership.py
   old: if healthy >= len(voters) // 2 + 1
   new: if alive
-  test: tests/unit/module_utils/test_membership.py::test_no_removal_costs_the_quorum
+  test: tests/unit/module_utils/cluster/test_membership.py::test_no_removal_costs_the_quorum
 
 - fault: A reinstalled host votes with an empty log, and written data is lost.
   promise: docs/runbooks/replace-site.md
-  file: plugins/module_utils/operate/membership.py
+  file: plugins/module_utils/cluster/membership.py
   old: "if host.empty:"
   new: "if host.lost and host.empty:"
-  test: tests/unit/module_utils/test_membership.py::test_a_host_with_an_empty_disk_does_not_rejoin_as_the_old_voter
+  test: tests/unit/module_utils/cluster/test_membership.py::test_a_host_with_an_empty_disk_does_not_rejoin_as_the_old_voter
 
 - fault: A member that the inventory names and that has its data is removed.
   promise: docs/runbooks/replace-site.md, what can go wrong
-  file: plugins/module_utils/operate/membership.py
+  file: plugins/module_utils/cluster/membership.py
   old: if name in self.peers and (name not in self.hosts or self.hosts[name].empty or self.hosts[name].lost)
   new: if name in self.peers
-  test: tests/unit/module_utils/test_membership.py::test_a_member_with_its_data_is_never_removed
+  test: tests/unit/module_utils/cluster/test_membership.py::test_a_member_with_its_data_is_never_removed
 
 - fault: Firewalls block a running member that is missing in the inventory before its successor votes.
   promise: docs/runbooks/replace-site.md, what it refuses
-  file: plugins/module_utils/operate/membership.py
+  file: plugins/module_utils/cluster/membership.py
   old: "if unknown and added:"
   new: "if unknown and not added:"
-  test: tests/unit/module_utils/test_membership.py::test_a_running_site_missing_in_the_inventory_stays_until_its_successor_votes
+  test: tests/unit/module_utils/cluster/test_membership.py::test_a_running_site_missing_in_the_inventory_stays_until_its_successor_votes
 
 - fault: A removal leaves a cluster that cannot lose a member.
   promise: docs/runbooks/replace-site.md, what can go wrong
-  file: plugins/module_utils/operate/membership.py
+  file: plugins/module_utils/cluster/membership.py
   old: and remaining < MIN_VOTERS
   new: and not remaining
-  test: tests/unit/module_utils/test_membership.py::test_problems_stop_the_plan
+  test: tests/unit/module_utils/cluster/test_membership.py::test_problems_stop_the_plan
 
 - fault: A member is removed as dead after a short network failure.
   promise: replace-site.yml removes a member as dead only when it does not answer either
-  file: plugins/module_utils/operate/membership.py
+  file: plugins/module_utils/cluster/membership.py
   old: if peer.answers and peer.voter
   new: if peer.answers and not peer.voter
-  test: tests/unit/module_utils/test_membership.py::test_a_site_that_answers_is_not_dead
+  test: tests/unit/module_utils/cluster/test_membership.py::test_a_site_that_answers_is_not_dead
 
 - fault: A member that seems dead is removed without a second check.
   promise: replace-site.yml checks twice before it removes a dead member
-  file: plugins/module_utils/operate/membership_server.py
+  file: plugins/module_utils/cluster/membership_server.py
   old: if step == Step(Kind.REMOVE, name, DEAD)
   new: if step == Step(Kind.WAIT, name, DEAD)
-  test: tests/unit/module_utils/test_membership.py::test_a_dead_member_is_checked_twice
+  test: tests/unit/module_utils/cluster/test_membership.py::test_a_dead_member_is_checked_twice
 
 - fault: A disk is emptied although the operator did not ask for it.
   promise: docs/runbooks/replace-site.md
-  file: plugins/module_utils/operate/membership.py
+  file: plugins/module_utils/cluster/membership.py
   old: if self.request.wipe and name in self.request.remove
   new: if name in self.hosts
-  test: tests/unit/module_utils/test_membership.py::test_problems_stop_the_plan
+  test: tests/unit/module_utils/cluster/test_membership.py::test_problems_stop_the_plan
 
 - fault: site.yml blocks a running member that is missing in the inventory.
   promise: docs/runbooks/stand-up.md, what it refuses
@@ -1459,17 +1459,17 @@
 
 - fault: A host that needs a reboot is not rebooted.
   promise: docs/runbooks/update-hosts.md, when to use it
-  file: plugins/module_utils/operate/rolling.py
+  file: plugins/module_utils/cluster/rolling.py
   old: ', "/run/reboot-required"))'
   new: ",))"
-  test: tests/unit/module_utils/test_rolling.py::test_updates_of_a_host_are_read_from_apt
+  test: tests/unit/module_utils/cluster/test_rolling.py::test_updates_of_a_host_are_read_from_apt
 
 - fault: A host with a new kernel is not rebooted, unless it has unattended-upgrades.
   promise: docs/runbooks/show-status.md, what it checks
-  file: plugins/module_utils/operate/rolling.py
+  file: plugins/module_utils/cluster/rolling.py
   old: '"/boot/", '
   new: ""
-  test: tests/unit/module_utils/test_rolling.py::test_updates_of_a_host_are_read_from_apt
+  test: tests/unit/module_utils/cluster/test_rolling.py::test_updates_of_a_host_are_read_from_apt
 
 - fault: The status does not name hosts with security updates.
   promise: docs/runbooks/show-status.md, what it checks

@@ -8,8 +8,8 @@ from typing import Any
 
 import pytest
 
+from ansible_collections.egi.secrets.plugins.module_utils.cluster.rolling import HostUpdates
 from ansible_collections.egi.secrets.plugins.module_utils.keys.bundle import RootToken
-from ansible_collections.egi.secrets.plugins.module_utils.operate.rolling import HostUpdates
 from ansible_collections.egi.secrets.plugins.module_utils.status import ServiceFacts, Status, status_of
 from ansible_collections.egi.secrets.plugins.module_utils.status_screen import WIDTH, clock, duration, screen
 from ansible_collections.egi.secrets.plugins.module_utils.status_tls import tls_todo

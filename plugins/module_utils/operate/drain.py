@@ -7,8 +7,8 @@ from collections.abc import Collection, Mapping, Sequence
 from dataclasses import dataclass
 from typing import Any
 
+from ..cluster.health import AutopilotState
 from ..raft import BEHIND
-from .gate import AutopilotState
 
 CNAME_TO = "CNAME to "  # as in the checker's model.py
 NO_REPORT = (

@@ -11,10 +11,10 @@ from typing import Any
 from ..client.api import Api
 from ..client.nodes import NodeState, applied_indexes
 from ..client.server import Server
+from ..cluster.health import AUTOPILOT, AutopilotState
 from ..errors import install_advice
 from . import holds
 from .drain import CNAME_TO, Name, Service, Site
-from .gate import AUTOPILOT, AutopilotState
 
 try:
     import dns.exception

@@ -17,7 +17,7 @@ from typing import Any, Literal
 
 from ..client.server import Server
 from ..errors import LockedError, RefusedError
-from .controller import Process
+from .lock_owner import Process
 
 PATH = "operations/data/lock/run"
 _METADATA = PATH.replace("/data/", "/metadata/")

@@ -13,10 +13,10 @@ from hypothesis import given
 from hypothesis import strategies as st
 
 from ansible_collections.egi.secrets.plugins.module_utils.client.server import Server
+from ansible_collections.egi.secrets.plugins.module_utils.cluster import lock, lock_owner
+from ansible_collections.egi.secrets.plugins.module_utils.cluster.lock import Lease, LockResult, Run
+from ansible_collections.egi.secrets.plugins.module_utils.cluster.lock_owner import ProcEntry, Process
 from ansible_collections.egi.secrets.plugins.module_utils.errors import LockedError, RefusedError
-from ansible_collections.egi.secrets.plugins.module_utils.operate import controller, lock
-from ansible_collections.egi.secrets.plugins.module_utils.operate.controller import ProcEntry, Process
-from ansible_collections.egi.secrets.plugins.module_utils.operate.lock import Lease, LockResult, Run
 
 NOW = 1_800_000_000
 LEASE = 600
@@ -205,11 +205,11 @@ def test_the_outermost_fork_of_ansible_playbook_is_found() -> None:
     look = processes(
         (1, 0, ("init",)), (5, 1, ("bash",)), (6, 5, PLAY), (7, 6, PLAY), (8, 7, ("sh", "-c", "…")), (9, 8, ("python3",))
     )
-    assert controller.playbook_process(9, look) == 6
+    assert lock_owner.playbook_process(9, look) == 6
 
 
 def test_without_ansible_playbook_the_parent_is_found() -> None:
-    assert controller.playbook_process(9, processes((5, 1, ("pytest",)), (9, 5, ("python3",)), (1, 0, ("init",)))) == 5
+    assert lock_owner.playbook_process(9, processes((5, 1, ("pytest",)), (9, 5, ("python3",)), (1, 0, ("init",)))) == 5
 
 
 @pytest.mark.parametrize(
@@ -223,15 +223,15 @@ def test_without_ansible_playbook_the_parent_is_found() -> None:
     ],
 )
 def test_only_the_playbook_is_taken_from_the_arguments(arguments: tuple[str, ...], playbook: str) -> None:
-    assert controller.playbook_of(arguments) == playbook
+    assert lock_owner.playbook_of(arguments) == playbook
 
 
 def test_a_process_has_ended_if_its_id_is_free_or_used_again() -> None:
-    mine = controller.current()[0]
-    assert not controller.ended(mine)
-    assert controller.ended(replace(mine, started=mine.started + 1))
-    assert controller.ended(replace(mine, pid=2**22 + 1))
-    assert not controller.ended(replace(mine, pid=2**22 + 1, boot="another's"))
-    assert controller.ended(mine, lambda _pid: ProcEntry(1, mine.started, (), zombie=True))
+    mine = lock_owner.current()[0]
+    assert not lock_owner.ended(mine)
+    assert lock_owner.ended(replace(mine, started=mine.started + 1))
+    assert lock_owner.ended(replace(mine, pid=2**22 + 1))
+    assert not lock_owner.ended(replace(mine, pid=2**22 + 1, boot="another's"))
+    assert lock_owner.ended(mine, lambda _pid: ProcEntry(1, mine.started, (), zombie=True))
     # /proc may hide the processes of other users.
-    assert not controller.ended(replace(mine, pid=os.getpid()), lambda _pid: None)
+    assert not lock_owner.ended(replace(mine, pid=os.getpid()), lambda _pid: None)

@@ -4,7 +4,7 @@ from typing import Any
 
 import pytest
 
-from ansible_collections.egi.secrets.plugins.module_utils import identity
+from ansible_collections.egi.secrets.plugins.module_utils.cluster import inventory
 
 
 def member(name: str, **changed: Any) -> dict[str, Any]:
@@ -30,7 +30,7 @@ def valid() -> dict[str, dict[str, Any]]:
 
 
 def test_a_correct_inventory_has_no_problems() -> None:
-    assert identity.problems(valid()) == []
+    assert inventory.problems(valid()) == []
 
 
 @pytest.mark.parametrize(
@@ -55,19 +55,19 @@ def test_a_correct_inventory_has_no_problems() -> None:
 def test_each_mistake_is_reported(changed: dict[str, Any], message: str) -> None:
     members = valid() | {"b": member("b", **changed)}
 
-    assert any(message in sentence for sentence in identity.problems(members))
+    assert any(message in sentence for sentence in inventory.problems(members))
 
 
 @pytest.mark.parametrize("version", ["1.13.0", "1.14.3", "2.0.0+ent"])
 def test_later_releases_of_vault_are_accepted(version: str) -> None:
     members = {name: member(name, vault_product="vault", vault_version=version) for name in ("a", "b", "c")}
 
-    assert identity.problems(members) == []
+    assert inventory.problems(members) == []
 
 
 def test_different_audit_devices_are_refused() -> None:
     default = [{"name": "file", "type": "file", "options": {}}]
     members = valid() | {"c": member("c", vault_server_audit_devices=[])}
 
-    assert "is different on a and c" in identity.audit_problems(members, default)[0]
-    assert identity.audit_problems(valid(), default) == []
+    assert "is different on a and c" in inventory.audit_problems(members, default)[0]
+    assert inventory.audit_problems(valid(), default) == []

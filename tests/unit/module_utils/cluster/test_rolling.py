@@ -8,7 +8,7 @@ import pytest
 from hypothesis import given
 from hypothesis import strategies as st
 
-from ansible_collections.egi.secrets.plugins.module_utils.operate.rolling import (
+from ansible_collections.egi.secrets.plugins.module_utils.cluster.rolling import (
     HostUpdates,
     Node,
     disk_problems,

@@ -10,9 +10,8 @@ import pytest
 from hypothesis import given, settings
 from hypothesis import strategies as st
 
-from ansible_collections.egi.secrets.plugins.module_utils.errors import MembershipError
-from ansible_collections.egi.secrets.plugins.module_utils.operate import membership_server
-from ansible_collections.egi.secrets.plugins.module_utils.operate.membership import (
+from ansible_collections.egi.secrets.plugins.module_utils.cluster import membership_server
+from ansible_collections.egi.secrets.plugins.module_utils.cluster.membership import (
     DEAD,
     Host,
     Kind,
@@ -25,6 +24,7 @@ from ansible_collections.egi.secrets.plugins.module_utils.operate.membership imp
     peers_of,
     plan,
 )
+from ansible_collections.egi.secrets.plugins.module_utils.errors import MembershipError
 
 THREE = ("iisas", "infn", "ifca")
 FIVE = (*THREE, "cesnet", "lip")

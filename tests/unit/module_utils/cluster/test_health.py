@@ -13,8 +13,8 @@ import pytest
 from ansible_collections.egi.secrets.plugins.module_utils.client.api import SealStatus
 from ansible_collections.egi.secrets.plugins.module_utils.client.nodes import NodeState
 from ansible_collections.egi.secrets.plugins.module_utils.client.session import ActiveNode
-from ansible_collections.egi.secrets.plugins.module_utils.operate import gate, membership, membership_server
-from ansible_collections.egi.secrets.plugins.module_utils.operate.gate import AutopilotState, Peer, gate_problems
+from ansible_collections.egi.secrets.plugins.module_utils.cluster import health, membership, membership_server
+from ansible_collections.egi.secrets.plugins.module_utils.cluster.health import AutopilotState, Peer, gate_problems
 from ansible_collections.egi.secrets.plugins.module_utils.raft import BEHIND
 
 
@@ -31,10 +31,10 @@ EVEN = {"a": 50_100, "b": 50_101, "c": 50_102}  # indexes reported by the nodes
 @pytest.mark.parametrize(("indexes", "passed"), [(EVEN, True), ({}, False), ({"a": 50_100, "b": 50_101}, False)])
 def test_the_gate_uses_the_nodes_indexes(monkeypatch: pytest.MonkeyPatch, indexes: Any, passed: bool) -> None:
     autopilot = AutopilotState(1, {name: Peer(healthy=True, voter=True, index=at) for name, at in LATE.items()})
-    monkeypatch.setattr(gate, "observe_nodes", lambda _: NODES)
-    monkeypatch.setattr(gate, "applied_indexes", lambda *_: indexes)
+    monkeypatch.setattr(health, "observe_nodes", lambda _: NODES)
+    monkeypatch.setattr(health, "applied_indexes", lambda *_: indexes)
     monkeypatch.setattr(ActiveNode, "read", lambda *_: autopilot)
-    assert (gate.wait_until_healthy({}, [], {}, 0.0).problems == []) is passed
+    assert (health.wait_until_healthy({}, [], {}, 0.0).problems == []) is passed
 
 
 def test_changes_of_the_members_use_them_as_well(monkeypatch: pytest.MonkeyPatch) -> None:

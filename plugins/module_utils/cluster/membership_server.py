@@ -14,7 +14,7 @@ from ..client.server import Server
 from ..errors import MembershipError
 from ..waiting import Wait
 from . import leadership
-from .gate import AUTOPILOT
+from .health import AUTOPILOT
 from .membership import DEAD, Host, Kind, Peer, Request, Step, next_step, notes, peers_of, plan
 
 _PAUSE = 0.3

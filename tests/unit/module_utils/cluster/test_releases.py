@@ -10,7 +10,7 @@ from pathlib import Path
 
 import pytest
 
-from ansible_collections.egi.secrets.plugins.module_utils.releases import (
+from ansible_collections.egi.secrets.plugins.module_utils.cluster.releases import (
     Release,
     ReleaseError,
     Signature,
@@ -169,7 +169,7 @@ def test_the_cache_does_not_replace_a_signature(tmp_path: Path) -> None:
 
 
 def test_the_pinned_checksums_are_complete() -> None:
-    table = Path(__file__).parents[3] / "roles/vault_server/vars/main/releases.yml"
+    table = Path(__file__).parents[4] / "roles/vault_server/vars/main/releases.yml"
     sums = [line.split(": ")[1] for line in table.read_text().splitlines() if line.strip()[:1].isdigit()]
 
     assert sums

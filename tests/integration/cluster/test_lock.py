@@ -12,14 +12,14 @@ from typing import Any
 import pytest
 
 from ansible_collections.egi.secrets.plugins.module_utils.client.server import Server
+from ansible_collections.egi.secrets.plugins.module_utils.cluster import lock as locks
+from ansible_collections.egi.secrets.plugins.module_utils.cluster.lock_owner import Process
 from ansible_collections.egi.secrets.plugins.module_utils.errors import LockedError
-from ansible_collections.egi.secrets.plugins.module_utils.operate import lock as locks
-from ansible_collections.egi.secrets.plugins.module_utils.operate.controller import Process
 from tests.integration.configured import OPERATOR, Configured
 from tests.integration.plugins import Result, run_plugin, start_python
 from tests.integration.servers import Authority, Cluster
 
-REPOSITORY = Path(__file__).resolve().parents[2]
+REPOSITORY = Path(__file__).resolve().parents[3]
 POLICIES = REPOSITORY / "files/policies"
 # This process takes the place of another ansible-playbook, which forks a worker for each task.
 OTHER = """
