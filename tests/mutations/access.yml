@@ -18,13 +18,13 @@
   file: files/policies/personal.hcl
   old: '[["default"]]'
   new: "[]"
-  test: tests/integration/test_vault_config.py::test_users_create_lockers_and_no_other_tokens
+  test: tests/integration/reconcile/test_vault_config.py::test_users_create_lockers_and_no_other_tokens
 - fault: With HashiCorp Vault 1.21 a locker without policies may do all that its owner may
   promise: docs/access.md
   file: files/policies/personal.hcl
   old: policies = [[], ""]
   new: policies = ["none"]
-  test: tests/integration/test_vault_config.py::test_tokens_without_policies_are_denied
+  test: tests/integration/reconcile/test_vault_config.py::test_tokens_without_policies_are_denied
 - fault: A locker can be made that its holder renews
   promise: docs/access.md, "cannot be renewed"
   file: files/policies/personal.hcl
@@ -54,13 +54,13 @@
   file: files/policies/configurator.hcl
   old: disabled = []
   new: '"*" = []'
-  test: tests/integration/test_vault_config.py::test_role_configurator_blocks_a_user
+  test: tests/integration/reconcile/test_vault_config.py::test_role_configurator_blocks_a_user
 - fault: Operators cannot block a person
   promise: docs/runbooks/block-user.md
   file: files/policies/configurator.hcl
   old: identity/entity/id/+
   new: identity/entity/name/+
-  test: tests/integration/test_vault_config.py::test_role_configurator_blocks_a_user
+  test: tests/integration/reconcile/test_vault_config.py::test_role_configurator_blocks_a_user
 
 # --- VOs
 - fault: Members who may only read log in as writers
@@ -136,19 +136,19 @@
   file: plugins/module_utils/reconcile/settings.py
   old: '"*" in value or not value.strip()'
   new: not value.strip()
-  test: tests/unit/test_config.py::test_login_for_nobody_or_everybody_is_refused
+  test: tests/unit/module_utils/reconcile/test_config.py::test_login_for_nobody_or_everybody_is_refused
 - fault: With no client named, tokens of every service are accepted
   promise: docs/variables.md, vault_config_client_ids
   file: plugins/module_utils/reconcile/settings.py
   old: if not client_ids
   new: if client_ids is None
-  test: tests/unit/test_config.py::test_login_for_nobody_or_everybody_is_refused
+  test: tests/unit/module_utils/reconcile/test_config.py::test_login_for_nobody_or_everybody_is_refused
 - fault: Subjects of any form become names of folders
   promise: docs/security.md, "It must match vault_config_subjects"
   file: plugins/module_utils/reconcile/settings.py
   old: '\*@[A-Za-z0-9.-]+'
   new: ".*"
-  test: tests/unit/test_config.py::test_login_for_nobody_or_everybody_is_refused
+  test: tests/unit/module_utils/reconcile/test_config.py::test_login_for_nobody_or_everybody_is_refused
 - fault: secrets-for-vm reads the server's local time as UTC
   promise: docs/vm-secrets.md
   file: files/delivery/secrets-for-vm
@@ -210,13 +210,13 @@
   file: plugins/filter/hosts.py
   old: '"" if int(port) == _HTTPS else '
   new: ""
-  test: tests/unit/test_config.py::test_redirect_uris_for_every_name_and_port
+  test: tests/unit/module_utils/reconcile/test_config.py::test_redirect_uris_for_every_name_and_port
 - fault: Nobody signs in at a generic name that the inventory has in capitals
   promise: docs/runbooks/stand-up.md
   file: plugins/filter/hosts.py
   old: name.lower()
   new: name
-  test: tests/unit/test_config.py::test_redirect_uris_for_every_name_and_port
+  test: tests/unit/module_utils/reconcile/test_config.py::test_redirect_uris_for_every_name_and_port
 
 # --- operators and services
 - fault: Operators change policies in their daily role
@@ -242,7 +242,7 @@
   file: files/policies/operator.hcl
   old: auth/token/revoke-self
   new: auth/token/revoke
-  test: tests/integration/test_vault_config.py::test_drift_of_each_kind_is_shown_and_corrected
+  test: tests/integration/reconcile/test_vault_config.py::test_drift_of_each_kind_is_shown_and_corrected
 - fault: Who configures reads the secrets of VOs
   promise: docs/access.md
   file: files/policies/configurator.hcl
@@ -278,19 +278,19 @@
   file: plugins/module_utils/reconcile/settings.py
   old: '"token_no_default_policy": True'
   new: '"token_no_default_policy": False'
-  test: tests/unit/test_config.py::test_service_logs_in_from_its_addresses_only
+  test: tests/unit/module_utils/reconcile/test_config.py::test_service_logs_in_from_its_addresses_only
 - fault: The token of a service works from anywhere
   promise: docs/access.md, "from declared addresses only"
   file: plugins/module_utils/reconcile/settings.py
   old: '"token_bound_cidrs": _blocks(service["name"], service["addresses"])'
   new: '"token_bound_cidrs": []'
-  test: tests/unit/test_config.py::test_service_logs_in_from_its_addresses_only
+  test: tests/unit/module_utils/reconcile/test_config.py::test_service_logs_in_from_its_addresses_only
 - fault: A service with an empty list of addresses logs in from anywhere
   promise: docs/access.md, "from declared addresses only"
   file: plugins/module_utils/reconcile/settings.py
   old: if not listed
   new: if listed is None
-  test: tests/unit/test_config.py::test_invalid_addresses_are_refused
+  test: tests/unit/module_utils/reconcile/test_config.py::test_invalid_addresses_are_refused
 
 # --- the inventory is the truth
 - fault: What others made on the service is removed
@@ -298,7 +298,7 @@
   file: plugins/module_utils/reconcile/plan.py
   old: (ledger.has(ident) and (ident.kind
   new: ((ident.kind
-  test: tests/integration/test_vault_config.py::test_undeclared_objects_are_removed_unless_they_have_data
+  test: tests/integration/reconcile/test_vault_config.py::test_undeclared_objects_are_removed_unless_they_have_data
 - fault: A mount that the inventory lost is removed with all that users keep there
   promise: docs/architecture.md, "A ledger of managed objects"
   file: plugins/module_utils/reconcile/objects.py
@@ -310,7 +310,7 @@
   file: plugins/module_utils/reconcile/plan.py
   old: if f"vo:{name}" in removable]
   new: "]"
-  test: tests/integration/test_vault_config.py::test_undeclared_objects_are_removed_unless_they_have_data
+  test: tests/integration/reconcile/test_vault_config.py::test_undeclared_objects_are_removed_unless_they_have_data
 - fault: What is declared can be named for removal at the same time, and is emptied
   promise: docs/variables.md, vault_config_remove
   file: plugins/module_utils/reconcile/declare.py
@@ -322,37 +322,37 @@
   file: plugins/module_utils/reconcile/plan.py
   old: if kind not in LISTED or Ident(kind, name) in known
   new: if name
-  test: tests/integration/test_vault_config.py::test_deleted_object_is_no_longer_managed
+  test: tests/integration/reconcile/test_vault_config.py::test_deleted_object_is_no_longer_managed
 - fault: A role that was given more by hand is no drift
   promise: docs/runbooks/show-drift.md
   file: plugins/module_utils/reconcile/declare.py
   old: access=each["access"], exact=exact)
   new: access=each["access"])
-  test: tests/integration/test_vault_config.py::test_drift_of_each_kind_is_shown_and_corrected
+  test: tests/integration/reconcile/test_vault_config.py::test_drift_of_each_kind_is_shown_and_corrected
 - fault: A service that was made to log in without a secret is no drift
   promise: An AppRole that logs in without a secret id is drift
   file: plugins/module_utils/reconcile/compare.py
   old: value is False and _DEFAULTS.get(key) is True
   new: "False"
-  test: tests/integration/test_vault_config.py::test_drift_of_each_kind_is_shown_and_corrected
+  test: tests/integration/reconcile/test_vault_config.py::test_drift_of_each_kind_is_shown_and_corrected
 - fault: A mount that was tuned to log secrets in clear is no drift
   promise: docs/runbooks/show-drift.md
   file: plugins/module_utils/reconcile/compare.py
   old: if key in declared or _is_set(key, value)}
   new: if key in declared}
-  test: tests/integration/test_vault_config.py::test_undeclared_tuning_is_drift
+  test: tests/integration/reconcile/test_vault_config.py::test_undeclared_tuning_is_drift
 - fault: A new secret of the web client is not written
   promise: docs/runbooks/show-drift.md, "compared with a salted hash"
   file: plugins/module_utils/reconcile/plan.py
   old: if not matches(value, ledger.hashes.get(f"{each.ident}:{key}", ""))
   new: if f"{each.ident}:{key}" not in ledger.hashes
-  test: tests/integration/test_vault_config.py::test_secret_settings_are_compared_and_never_shown
+  test: tests/integration/reconcile/test_vault_config.py::test_secret_settings_are_compared_and_never_shown
 - fault: The diff shows the web client's secret
   promise: docs/security.md, Secrets and Ansible
   file: plugins/module_utils/reconcile/plan.py
   old: "key: HIDDEN\n"
   new: "key: value\n"
-  test: tests/integration/test_vault_config.py::test_secret_settings_are_compared_and_never_shown
+  test: tests/integration/reconcile/test_vault_config.py::test_secret_settings_are_compared_and_never_shown
 - fault: Equal secrets have equal hashes, so a list of common ones opens them
   promise: docs/runbooks/show-drift.md, "compared with a salted hash"
   file: plugins/module_utils/reconcile/ledger.py
@@ -382,25 +382,25 @@
   file: plugins/module_utils/reconcile/apply.py
   old: critical = {step.ident for step in self._login_changes(plan)}
   new: critical = set()
-  test: tests/integration/test_vault_config.py::test_role_that_locks_operators_out_is_not_written
+  test: tests/integration/reconcile/test_vault_config.py::test_role_that_locks_operators_out_is_not_written
 - fault: A change of the operators' login is made without anybody to try it
   promise: docs/runbooks/stand-up.md
   file: plugins/module_utils/reconcile/apply.py
   old: if not critical or self.jwt.reveal()
   new: if critical or self.jwt.reveal()
-  test: tests/integration/test_vault_config.py::test_change_of_the_login_needs_an_access_token
+  test: tests/integration/reconcile/test_vault_config.py::test_change_of_the_login_needs_an_access_token
 - fault: A denial in the policy default locks operators out
   promise: docs/architecture.md, "Login changes are tested on a copy"
   file: plugins/module_utils/reconcile/candidate.py
   old: if DEFAULT in self.changed
   new: if DEFAULT not in self.changed
-  test: tests/integration/test_vault_config.py::test_policy_default_that_locks_operators_out_is_not_written
+  test: tests/integration/reconcile/test_vault_config.py::test_policy_default_that_locks_operators_out_is_not_written
 - fault: A policy with which the next run could not even begin is written
   promise: docs/architecture.md, "Login changes are tested on a copy"
   file: plugins/module_utils/reconcile/candidate.py
   old: ("sys/mounts", "sys/auth")
   new: ()
-  test: tests/integration/test_vault_config.py::test_policy_without_a_required_path_is_not_written
+  test: tests/integration/reconcile/test_vault_config.py::test_policy_without_a_required_path_is_not_written
 - fault: An auth method with a / in its path ends every later run
   promise: An auth method with a / in its path is refused
   file: plugins/module_utils/reconcile/declare.py
@@ -412,25 +412,25 @@
   file: plugins/module_utils/reconcile/apply.py
   old: ' or {"alias", "auth"} & step.after.keys()'
   new: ""
-  test: tests/integration/test_vault_config.py::test_changes_of_vos_update_their_groups
+  test: tests/integration/reconcile/test_vault_config.py::test_changes_of_vos_update_their_groups
 - fault: After the first run nobody reaches their own folder
   promise: Users reach their own folder after the first run
   file: plugins/module_utils/reconcile/apply.py
   old: steps = self._with_accessors(steps, live)
   new: steps = list(steps)
-  test: tests/integration/test_vault_config.py::test_second_run_changes_nothing
+  test: tests/integration/reconcile/test_vault_config.py::test_second_run_changes_nothing
 - fault: Two operators who configure at the same time undo each other's work
   promise: docs/runbooks/two-operators.md
   file: plugins/module_utils/reconcile/ledger.py
   old: '"options": {"cas": ledger.versions.get(document, 0)}'
   new: '"options": {}'
-  test: tests/integration/test_vault_config.py::test_two_runs_at_the_same_time
+  test: tests/integration/reconcile/test_vault_config.py::test_two_runs_at_the_same_time
 - fault: With a thousand VOs the configuration cannot be written any more
   promise: docs/capacity.md
   file: plugins/module_utils/reconcile/ledger.py
   old: '"\n".join(sorted(after.managed[document]))'
   new: sorted(after.managed[document])
-  test: tests/integration/test_vault_config.py::test_ledger_with_thousands_of_names
+  test: tests/integration/reconcile/test_vault_config.py::test_ledger_with_thousands_of_names
 - fault: A run that meets a moment without a leader fails
   promise: A run waits for an election when a majority is unsealed
   file: plugins/module_utils/client/server.py
@@ -474,7 +474,7 @@
   file: plugins/module_utils/client/server.py
   old: except (requests.exceptions.InvalidHeader, UnicodeError)
   new: except UnicodeError
-  test: tests/integration/test_vault_config.py::test_invalid_token_is_not_shown
+  test: tests/integration/reconcile/test_vault_config.py::test_invalid_token_is_not_shown
 - fault: Others on the controller read the unseal bundle
   promise: docs/security.md, What is where
   file: plugins/module_utils/keys/bundle.py
@@ -488,13 +488,13 @@
   file: plugins/action/configure.py
   old: 'if options["access_only"]:  # the first'
   new: 'if not options["access_only"]:  # the first'
-  test: tests/integration/test_vault_config.py::test_audit_devices_are_enabled_by_the_root_token_and_later_by_operators
+  test: tests/integration/reconcile/test_vault_config.py::test_audit_devices_are_enabled_by_the_root_token_and_later_by_operators
 - fault: An audit device that the inventory declares later is never enabled
   promise: docs/security.md, Audit
   file: plugins/module_utils/reconcile/audit.py
   old: if name not in live]
   new: if not live]
-  test: tests/integration/test_vault_config.py::test_audit_devices_are_enabled_by_the_root_token_and_later_by_operators
+  test: tests/integration/reconcile/test_vault_config.py::test_audit_devices_are_enabled_by_the_root_token_and_later_by_operators
 - fault: OpenBao runs without an audit log
   promise: docs/security.md, Audit
   file: roles/vault_server/templates/server.hcl.j2
@@ -618,7 +618,7 @@
   file: plugins/module_utils/reconcile/settings.py
   old: if not _VO_SECRET.fullmatch(path)
   new: if not path
-  test: tests/unit/test_config.py::test_orchestrators_get_secrets_of_named_vos_only
+  test: tests/unit/module_utils/reconcile/test_config.py::test_orchestrators_get_secrets_of_named_vos_only
 
 # --- questions to the audit logs
 - fault: Who used a VO's folder also lists the use of folders whose names begin the same

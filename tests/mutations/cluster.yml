@@ -452,7 +452,7 @@
   file: plugins/module_utils/reconcile/audit.py
   old: missing = [name for name in declared if name not in live]
   new: missing = [name for name in declared if name in live]
-  test: tests/integration/test_vault_config.py::test_audit_devices_are_enabled_by_the_root_token_and_later_by_operators
+  test: tests/integration/reconcile/test_vault_config.py::test_audit_devices_are_enabled_by_the_root_token_and_later_by_operators
 
 # The first ceremony
 

@@ -20,7 +20,7 @@ from tests.integration.configured import OPERATOR, Configured, declared
 from tests.integration.plugins import Result
 from tests.integration.servers import Authority, Cluster
 
-POLICIES = Path(__file__).resolve().parents[2] / "files/policies"
+POLICIES = Path(__file__).resolve().parents[3] / "files/policies"
 
 
 @pytest.fixture(scope="module")
