@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from typing import Any
 
-from ansible_collections.egi.secrets.plugins.module_utils.operate import planned
+from ansible_collections.egi.secrets.plugins.module_utils.failover import moves
 from ansible_collections.egi.secrets.plugins.plugin_utils.operation import Operation
 
 
@@ -14,10 +14,10 @@ class ActionModule(Operation):
     def operate(self, options: dict[str, Any]) -> dict[str, Any]:
         """Run the operation."""
         hosts, site, stopped = self.hosts(), options["to"], options["away_from"]
-        report = planned.freshest(planned.checker_reports(hosts)) or {}
+        report = moves.freshest(moves.checker_reports(hosts)) or {}
         if stopped:
-            return {"changed": False, "moves": planned.destinations(report, stopped[0], stopped)}
-        if problems := planned.move_problems(report, site, options["names"]):
+            return {"changed": False, "moves": moves.destinations(report, stopped[0], stopped)}
+        if problems := moves.move_problems(report, site, options["names"]):
             return {"failed": True, "msg": f"{' '.join(problems)} Nothing was changed."}
         names = options["names"] or [name for name, each in report["names"].items() if site in each["candidates"]]
         checker = next(host["inventory_hostname"] for host in hosts if host["site_name"] == report["observer"])

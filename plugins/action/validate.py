@@ -6,8 +6,8 @@ from concurrent.futures import ThreadPoolExecutor
 from typing import Any
 
 from ansible_collections.egi.secrets.plugins.module_utils.cluster import inventory, rolling
+from ansible_collections.egi.secrets.plugins.module_utils.failover import drain
 from ansible_collections.egi.secrets.plugins.module_utils.node import members, ports
-from ansible_collections.egi.secrets.plugins.module_utils.operate import drain
 from ansible_collections.egi.secrets.plugins.module_utils.products import product_named
 from ansible_collections.egi.secrets.plugins.module_utils.programs.endpoint_failover.decide import place_of
 from ansible_collections.egi.secrets.plugins.module_utils.programs.endpoint_failover.dns_lookup import lookup

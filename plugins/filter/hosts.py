@@ -6,9 +6,9 @@ from collections.abc import Callable, Iterable, Mapping
 from typing import Any
 
 from ansible_collections.egi.secrets.plugins.module_utils import products
+from ansible_collections.egi.secrets.plugins.module_utils.failover import moves
 from ansible_collections.egi.secrets.plugins.module_utils.node import members
 from ansible_collections.egi.secrets.plugins.module_utils.node.members import Member
-from ansible_collections.egi.secrets.plugins.module_utils.operate import planned
 
 HostVars = Mapping[str, Any]
 
@@ -54,7 +54,7 @@ def root_records(hosts: Iterable[HostVars]) -> list[str]:
 
 def checker_report(result: Mapping[str, Any]) -> dict[str, Any]:
     """Return the checker's report from a task result; empty if there is none."""
-    return dict(planned.report_in(result) or {})
+    return dict(moves.report_in(result) or {})
 
 
 def tls_listeners(hosts: Iterable[HostVars]) -> list[dict[str, object]]:

@@ -11,9 +11,9 @@ from itertools import permutations
 from typing import TYPE_CHECKING, Any
 
 from .cluster.rolling import HostUpdates
+from .failover.moves import freshest
 from .node.members import Member, cluster_problems, members_without_data, removed_members, standby_problems, voter_problems
 from .node.ports import taken
-from .operate.planned import freshest
 from .raft import BEHIND
 from .status_backups import NewestBackup, backups_todo, newest_backup
 from .status_names import checkers_todo, holds, locations

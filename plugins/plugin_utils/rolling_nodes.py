@@ -7,7 +7,7 @@ from typing import Any
 
 from ansible_collections.egi.secrets.plugins.module_utils.cluster import rolling
 from ansible_collections.egi.secrets.plugins.module_utils.cluster.rolling import HostUpdates
-from ansible_collections.egi.secrets.plugins.module_utils.operate import planned
+from ansible_collections.egi.secrets.plugins.module_utils.failover import moves
 
 HostVars = Mapping[str, Any]
 
@@ -30,7 +30,7 @@ def rolling_nodes(hosts: Iterable[HostVars], report: Mapping[str, Any] | None = 
                 wanted=str(host["vault_version"]),
                 pending=(*state["restart_pending"], *_host_updates(host)),
                 active=bool((server.get("leader") or {}).get("is_self")),
-                names=tuple(planned.at_site(report, host["site_name"])) if report else (),
+                names=tuple(moves.at_site(report, host["site_name"])) if report else (),
                 free_space={path: each["free_percent"] for path, each in state["filesystems"].items() if each},
             )
         )

@@ -12,10 +12,11 @@ from ansible.errors import AnsibleError
 from ansible_collections.egi.secrets.plugins.filter.hosts import root_records
 from ansible_collections.egi.secrets.plugins.module_utils.cluster.rolling import HostUpdates
 from ansible_collections.egi.secrets.plugins.module_utils.errors import BundleError
+from ansible_collections.egi.secrets.plugins.module_utils.failover import generic_names
+from ansible_collections.egi.secrets.plugins.module_utils.failover.moves import checker_reports
 from ansible_collections.egi.secrets.plugins.module_utils.keys import bundle as bundles
 from ansible_collections.egi.secrets.plugins.module_utils.keys import rekey_progress
-from ansible_collections.egi.secrets.plugins.module_utils.operate import generic_names, root_status
-from ansible_collections.egi.secrets.plugins.module_utils.operate.planned import checker_reports
+from ansible_collections.egi.secrets.plugins.module_utils.operate import root_status
 from ansible_collections.egi.secrets.plugins.module_utils.status import ServiceFacts, Status, status_of
 from ansible_collections.egi.secrets.plugins.module_utils.todo import CEREMONY, GENERATE_ROOT, REKEY, Todo
 

@@ -518,58 +518,58 @@
   test: tests/unit/module_utils/programs/endpoint_failover/test_move_requests.py::test_a_request_expires_and_ends_with_a_reboot
 - fault: move-endpoint.yml tries to move a name to a held site.
   promise: docs/runbooks/move-endpoint.md, What can go wrong
-  file: plugins/module_utils/operate/planned.py
+  file: plugins/module_utils/failover/moves.py
   old: "if hold:"
   new: "if False:"
-  test: tests/unit/module_utils/test_planned.py::test_names_are_not_moved_to_unsuitable_sites
+  test: tests/unit/module_utils/failover/test_moves.py::test_names_are_not_moved_to_unsuitable_sites
 - fault: move-endpoint.yml tries to move a name to a site that does not serve.
   promise: docs/runbooks/move-endpoint.md, What can go wrong
-  file: plugins/module_utils/operate/planned.py
+  file: plugins/module_utils/failover/moves.py
   old: if not serves(report, site, name)
   new: if False
-  test: tests/unit/module_utils/test_planned.py::test_names_are_not_moved_to_unsuitable_sites
+  test: tests/unit/module_utils/failover/test_moves.py::test_names_are_not_moved_to_unsuitable_sites
 - fault: move-endpoint.yml tries to move a name to a site that is no candidate.
   promise: docs/runbooks/move-endpoint.md, What can go wrong
-  file: plugins/module_utils/operate/planned.py
+  file: plugins/module_utils/failover/moves.py
   old: if refused or not movable
   new: if False
-  test: tests/unit/module_utils/test_planned.py::test_names_are_not_moved_to_unsuitable_sites
+  test: tests/unit/module_utils/failover/test_moves.py::test_names_are_not_moved_to_unsuitable_sites
 - fault: A report from before a checker stopped decides whether a name can be moved.
   promise: docs/runbooks/move-endpoint.md, What can go wrong
-  file: plugins/module_utils/operate/planned.py
+  file: plugins/module_utils/failover/moves.py
   old: and each["age"] <= FRESH
   new: ''
-  test: tests/unit/module_utils/test_planned.py::test_old_reports_are_ignored
+  test: tests/unit/module_utils/failover/test_moves.py::test_old_reports_are_ignored
 - fault: Planned work relies on a checker that the cluster refuses (403), which has old holds.
   promise: Planned work uses the report of a checker that the cluster accepts
-  file: plugins/module_utils/operate/planned.py
+  file: plugins/module_utils/failover/moves.py
   old: return not report.get("identity", True), _unknown(report)
   new: return False, _unknown(report)
-  test: tests/unit/module_utils/test_planned.py::test_the_report_of_a_refused_checker_is_used_last
+  test: tests/unit/module_utils/failover/test_moves.py::test_the_report_of_a_refused_checker_is_used_last
 - fault: drain-site.yml takes the site that the cluster needs for its quorum.
   promise: docs/runbooks/drain-site.md, What can go wrong
-  file: plugins/module_utils/operate/drain.py
+  file: plugins/module_utils/failover/drain.py
   old: 'if remaining < quorum'
   new: 'if False'
-  test: tests/unit/module_utils/test_drain.py::test_a_site_that_is_needed_cannot_be_drained
+  test: tests/unit/module_utils/failover/test_drain.py::test_a_site_that_is_needed_cannot_be_drained
 - fault: drain-site.yml counts a node that is cut off from the leader as ready to take over.
   promise: docs/runbooks/drain-site.md, What it refuses
-  file: plugins/module_utils/operate/drain.py
+  file: plugins/module_utils/failover/drain.py
   old: 'peer and peer.healthy'
   new: 'peer'
-  test: tests/unit/module_utils/test_drain.py::test_a_site_that_is_needed_cannot_be_drained
+  test: tests/unit/module_utils/failover/test_drain.py::test_a_site_that_is_needed_cannot_be_drained
 - fault: drain-site.yml drains the only site that can serve a name.
   promise: docs/runbooks/drain-site.md, What can go wrong
-  file: plugins/module_utils/operate/drain.py
+  file: plugins/module_utils/failover/drain.py
   old: 'all(obstacles.values())'
   new: 'False'
-  test: tests/unit/module_utils/test_drain.py::test_a_site_that_is_needed_cannot_be_drained
+  test: tests/unit/module_utils/failover/test_drain.py::test_a_site_that_is_needed_cannot_be_drained
 - fault: drain-site.yml takes a name of which no DNS server says anything for one that has left.
   promise: docs/runbooks/drain-site.md, What it does
-  file: plugins/module_utils/operate/drain.py
+  file: plugins/module_utils/failover/drain.py
   old: 'return _dns_problems(service, site) + ['
   new: 'return ['
-  test: tests/unit/module_utils/test_drain.py::test_a_name_has_left_if_no_dns_server_has_it_at_the_site
+  test: tests/unit/module_utils/failover/test_drain.py::test_a_name_has_left_if_no_dns_server_has_it_at_the_site
 - fault: drain-site.yml does not wait for a DNS server that is slow to answer.
   promise: docs/runbooks/drain-site.md, What it does
   file: plugins/action/wait_for_site.py
@@ -578,16 +578,16 @@
   test: tests/integration/programs/test_endpoint_failover.py::test_a_drain_waits_for_a_dns_server_that_is_slow
 - fault: drain-site.yml does not name a DNS server that may still send users to the drained site.
   promise: docs/runbooks/drain-site.md, What it does
-  file: plugins/module_utils/operate/drain.py
+  file: plugins/module_utils/failover/drain.py
   old: 'if answer is None}'
   new: 'if False}'
-  test: tests/unit/module_utils/test_drain.py::test_a_name_has_left_if_no_dns_server_has_it_at_the_site
+  test: tests/unit/module_utils/failover/test_drain.py::test_a_name_has_left_if_no_dns_server_has_it_at_the_site
 - fault: drain-site.yml says that a site may be stopped while resolvers still send users there.
   promise: docs/runbooks/drain-site.md, What it does
-  file: plugins/module_utils/operate/drain.py
+  file: plugins/module_utils/failover/drain.py
   old: 'each.last_move["phase"] == "done"'
   new: 'True'
-  test: tests/unit/module_utils/test_drain.py::test_the_ttl_starts_when_the_name_leaves_the_site
+  test: tests/unit/module_utils/failover/test_drain.py::test_the_ttl_starts_when_the_name_leaves_the_site
 - fault: Planned work waits for a fixed time and not for the TTL that DNS tells.
   promise: docs/dns.md, TTL
   file: plugins/module_utils/programs/endpoint_failover/dns_lookup.py
@@ -596,37 +596,37 @@
   test: tests/unit/module_utils/programs/endpoint_failover/test_dns_lookup.py::test_the_answer_has_sorted_addresses_and_the_ttl
 - fault: Before an upgrade a name is moved to a site that is to be stopped next, and so moves twice.
   promise: docs/runbooks/upgrade-cluster.md
-  file: plugins/module_utils/operate/planned.py
+  file: plugins/module_utils/failover/moves.py
   old: if other not in excluded and
   new: if other != site and
-  test: tests/unit/module_utils/test_planned.py::test_names_move_to_a_site_that_is_not_stopped_next
+  test: tests/unit/module_utils/failover/test_moves.py::test_names_move_to_a_site_that_is_not_stopped_next
 - fault: restore-site.yml releases a site that does not serve.
   promise: docs/runbooks/restore-site.md, What can go wrong
-  file: plugins/module_utils/operate/drain.py
+  file: plugins/module_utils/failover/drain.py
   old: 'if checker != site'
   new: 'if checker'
-  test: tests/unit/module_utils/test_drain.py::test_a_site_is_only_released_if_it_serves_and_has_caught_up
+  test: tests/unit/module_utils/failover/test_drain.py::test_a_site_is_only_released_if_it_serves_and_has_caught_up
 - fault: restore-site.yml releases a site whose node lags behind the leader.
   promise: docs/runbooks/restore-site.md, What can go wrong
-  file: plugins/module_utils/operate/drain.py
+  file: plugins/module_utils/failover/drain.py
   old: 'newest - own > BEHIND'
   new: 'False'
-  test: tests/unit/module_utils/test_drain.py::test_a_site_is_only_released_if_it_serves_and_has_caught_up
+  test: tests/unit/module_utils/failover/test_drain.py::test_a_site_is_only_released_if_it_serves_and_has_caught_up
 - fault: A second run of drain-site.yml with a shorter time cuts the hold short.
   promise: docs/runbooks/drain-site.md, If a run is interrupted
-  file: plugins/module_utils/operate/holds.py
+  file: plugins/module_utils/failover/holds.py
   old: (before.until == 0 or 0 < hold.until <= before.until)
   new: 'False'
   test: tests/integration/test_operate.py::test_a_hold_lasts_and_is_not_cut_short
 - fault: An operator replaces another operator's hold without noticing.
   promise: docs/runbooks/drain-site.md, What can go wrong
-  file: plugins/module_utils/operate/holds.py
+  file: plugins/module_utils/failover/holds.py
   old: and before.by != hold.by
   new: and False
   test: tests/integration/test_operate.py::test_a_hold_lasts_and_is_not_cut_short
 - fault: With --check, drain-site.yml holds the site.
   promise: With --check, drain-site.yml and restore-site.yml change nothing
-  file: plugins/module_utils/operate/holds.py
+  file: plugins/module_utils/failover/holds.py
   old: "if not check_mode:"
   new: "if True:"
   test: tests/integration/test_operate.py::test_a_hold_lasts_and_is_not_cut_short
@@ -757,7 +757,7 @@
   test: tests/integration/programs/test_endpoint_failover.py::test_a_drain_asks_each_dns_server_and_waits_for_the_ttl
 - fault: A report from before a checker stopped decides whether a site can be drained.
   promise: docs/runbooks/drain-site.md
-  file: plugins/module_utils/operate/drain_server.py
+  file: plugins/module_utils/failover/drain_server.py
   old: timestamp() >= oldest
   new: timestamp()
   test: tests/integration/programs/test_endpoint_failover.py::test_a_drain_ignores_old_reports

@@ -21,7 +21,7 @@ from urllib.parse import parse_qs, urlsplit
 import pytest
 
 from ansible_collections.egi.secrets.plugins.action import wait_for_site
-from ansible_collections.egi.secrets.plugins.module_utils.operate import drain_server
+from ansible_collections.egi.secrets.plugins.module_utils.failover import drain_server
 from ansible_collections.egi.secrets.plugins.module_utils.programs.endpoint_failover.__main__ import main
 from ansible_collections.egi.secrets.plugins.module_utils.programs.endpoint_failover.cluster import ClusterClient
 from ansible_collections.egi.secrets.plugins.module_utils.programs.endpoint_failover.https import tls_context

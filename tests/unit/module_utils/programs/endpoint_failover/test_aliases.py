@@ -9,7 +9,7 @@ from pathlib import Path
 import pytest
 
 from ansible_collections.egi.secrets.plugins.module_utils import status_names
-from ansible_collections.egi.secrets.plugins.module_utils.operate import planned
+from ansible_collections.egi.secrets.plugins.module_utils.failover import moves
 from ansible_collections.egi.secrets.plugins.module_utils.programs.endpoint_failover import metrics, status
 from ansible_collections.egi.secrets.plugins.module_utils.programs.endpoint_failover.cycle import (
     Checker,
@@ -72,7 +72,7 @@ def with_alias(env: Environment, *candidates: str) -> Checker:
     return checker
 
 
-def report_of(checker: Checker, directory: Path, answers: tuple[DnsAnswer, ...] = ()) -> planned.Report:
+def report_of(checker: Checker, directory: Path, answers: tuple[DnsAnswer, ...] = ()) -> moves.Report:
     StateFile(directory).save(replace(checker.memory, checked_at=time.monotonic()), {NAME: answers})
     return status.report(replace(checker.settings, state_dir=directory))
 
@@ -104,9 +104,9 @@ def test_reports_show_an_alias_and_refuse_to_move_it(tmp_path: Path) -> None:
     assert reported(env.pass_checks(checker, 20), "alarm") == ["ifca does not serve alias.test: refused."]
     report = report_of(checker, tmp_path)
     assert f"alias of {NAME}" in status.table(report)
-    assert f"Set -e name={NAME}" in planned.move_problems(report, "iisas", [ALIAS.name])[0]
-    assert "ifca does not serve alias.test" in planned.move_problems(report, "ifca", [])[0]
-    assert planned.move_problems(report, "iisas", []) == []
+    assert f"Set -e name={NAME}" in moves.move_problems(report, "iisas", [ALIAS.name])[0]
+    assert "ifca does not serve alias.test" in moves.move_problems(report, "ifca", [])[0]
+    assert moves.move_problems(report, "iisas", []) == []
 
 
 def test_a_cname_gets_no_update_and_is_reported_with_its_remedy(tmp_path: Path) -> None:
@@ -115,7 +115,7 @@ def test_a_cname_gets_no_update_and_is_reported_with_its_remedy(tmp_path: Path) 
     assert env.updates(checker) == []
     report = report_of(checker, tmp_path, (DnsAnswer("primary", cname="other.test"),))
     (todo,) = status_names.checkers_todo([report], [NAME], ["iisas"], [], has_leader=True)
-    for text in (todo.what, status.table(report), *planned.move_problems(report, "ifca", [])):
+    for text in (todo.what, status.table(report), *moves.move_problems(report, "ifca", [])):
         assert f"{NAME} is a CNAME to other.test" in text
         assert "alias_of" in text
     assert f'endpoint_failover_name_is_cname{{name="{NAME}"}} 1\n' in metrics.lines(checker.settings, checker.memory, {})

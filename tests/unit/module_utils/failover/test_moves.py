@@ -6,7 +6,7 @@ from typing import Any
 
 import pytest
 
-from ansible_collections.egi.secrets.plugins.module_utils.operate import planned
+from ansible_collections.egi.secrets.plugins.module_utils.failover import moves
 
 WELL = {"serving": True, "why": ""}
 ILL = {"serving": False, "why": "sealed"}
@@ -35,23 +35,23 @@ def test_names_move_to_a_site_that_is_not_stopped_next(
     candidates: list[str], ill: tuple[str, ...], wanted: dict[str, list[str]]
 ) -> None:
     seen = report({"a": candidates, "b": candidates}, {"a": "infn", "b": "ifca"}, ill)
-    assert planned.destinations(seen, "infn", ["infn", "ifca"]) == wanted
+    assert moves.destinations(seen, "infn", ["infn", "ifca"]) == wanted
 
 
 def test_names_are_grouped_by_their_new_site() -> None:
     seen = report({"a": ["infn", "iisas"], "b": ["infn", "ifca"], "c": ["infn", "iisas"]}, dict.fromkeys("abc", "infn"))
-    assert planned.destinations(seen, "infn", ["infn"]) == {"iisas": ["a", "c"], "ifca": ["b"]}
+    assert moves.destinations(seen, "infn", ["infn"]) == {"iisas": ["a", "c"], "ifca": ["b"]}
 
 
 def test_no_name_moves_to_a_held_site() -> None:
     seen = report({"a": ["iisas", "infn", "ifca"]}, {"a": "infn"})
     seen["sites"]["iisas"]["hold"] = {"by": "alice"}
-    assert planned.destinations(seen, "infn", ["infn"]) == {"ifca": ["a"]}
-    assert planned.destinations(seen, "infn", ["infn", "ifca"]) == {}
+    assert moves.destinations(seen, "infn", ["infn"]) == {"ifca": ["a"]}
+    assert moves.destinations(seen, "infn", ["infn", "ifca"]) == {}
 
 
 def test_without_a_report_nothing_is_moved() -> None:
-    assert planned.destinations(None, "infn", ["infn"]) == {}
+    assert moves.destinations(None, "infn", ["infn"]) == {}
 
 
 ELSEWHERE, HERE, SILENT = {"at": "ifca", "error": ""}, {"at": "infn", "error": ""}, {"at": "", "error": "no answer"}
@@ -64,8 +64,8 @@ def named(**servers: dict[str, str]) -> dict[str, Any]:
 
 def test_a_name_without_dns_answers_may_be_at_any_candidate() -> None:
     seen = {"names": {"a": named(ns0=SILENT), "b": named(ns0=SILENT, ns1=ELSEWHERE), "c": named(ns0=HERE, ns1=ELSEWHERE)}}
-    assert planned.at_site(seen, "infn") == ["a", "c"]
-    assert planned.at_site(seen, "iisas") == []
+    assert moves.at_site(seen, "infn") == ["a", "c"]
+    assert moves.at_site(seen, "iisas") == []
 
 
 def checker(observer: str, age: float, **given: object) -> dict[str, Any]:
@@ -75,29 +75,29 @@ def checker(observer: str, age: float, **given: object) -> dict[str, Any]:
 def test_the_report_of_a_refused_checker_is_used_last() -> None:
     refused, well = checker("iisas", 1.0, identity=False), checker("ifca", 9.0)
     begun = checker("infn", 1.0, sites={"infn": {"names": {"a": {"serving": None, "why": ""}}}})
-    assert planned.freshest([refused, begun, well]) is well
-    assert planned.freshest([refused, begun]) is begun
-    assert planned.freshest([refused]) is refused
+    assert moves.freshest([refused, begun, well]) is well
+    assert moves.freshest([refused, begun]) is begun
+    assert moves.freshest([refused]) is refused
 
 
 def test_old_reports_are_ignored() -> None:
-    stopped = checker("ifca", planned.FRESH + 1)
-    assert planned.freshest([stopped]) is None
-    assert planned.freshest([stopped, checker("infn", planned.FRESH)]) is not None
-    (problem,) = planned.move_problems(planned.freshest([stopped]), "infn", [])
+    stopped = checker("ifca", moves.FRESH + 1)
+    assert moves.freshest([stopped]) is None
+    assert moves.freshest([stopped, checker("infn", moves.FRESH)]) is not None
+    (problem,) = moves.move_problems(moves.freshest([stopped]), "infn", [])
     assert "No checker made a check" in problem
 
 
 def test_names_are_not_moved_to_unsuitable_sites() -> None:
     seen = report({"a": ["infn", "ifca"]}, {"a": "infn"})
-    assert planned.move_problems(seen, "ifca", []) == []
-    (problem,) = planned.move_problems(seen, "iisas", [])
+    assert moves.move_problems(seen, "ifca", []) == []
+    (problem,) = moves.move_problems(seen, "iisas", [])
     assert "iisas is not a candidate of any name" in problem
 
     ill = report({"a": ["infn", "ifca"]}, {"a": "infn"}, ill=("ifca",))
-    (problem,) = planned.move_problems(ill, "ifca", ["a"])
+    (problem,) = moves.move_problems(ill, "ifca", ["a"])
     assert "ifca does not serve a (sealed)" in problem
 
     seen["sites"]["ifca"]["hold"] = {"by": "alice", "why": "new disks"}
-    (held,) = planned.move_problems(seen, "ifca", [])
+    (held,) = moves.move_problems(seen, "ifca", [])
     assert "ifca is held by alice (new disks)" in held

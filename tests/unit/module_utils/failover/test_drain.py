@@ -9,7 +9,7 @@ from typing import Any
 import pytest
 
 from ansible_collections.egi.secrets.plugins.module_utils.cluster.health import AutopilotState, Peer
-from ansible_collections.egi.secrets.plugins.module_utils.operate import drain
+from ansible_collections.egi.secrets.plugins.module_utils.failover import drain
 
 SITES = ("iisas", "infn", "ifca")
 PEER = Peer(healthy=True, voter=True, index=100_000)
