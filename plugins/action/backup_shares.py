@@ -9,7 +9,7 @@ from ansible_collections.egi.secrets.plugins.module_utils.client import session
 from ansible_collections.egi.secrets.plugins.module_utils.client.nodes import active_node
 from ansible_collections.egi.secrets.plugins.module_utils.errors import CeremonyError
 from ansible_collections.egi.secrets.plugins.module_utils.keys import bundle, unseal
-from ansible_collections.egi.secrets.plugins.module_utils.operate import lost_secrets
+from ansible_collections.egi.secrets.plugins.module_utils.recovery import lost_secrets
 from ansible_collections.egi.secrets.plugins.plugin_utils.operation import Operation
 
 _MODULE = "egi.secrets.opened_backup"

@@ -1054,18 +1054,18 @@
   file: plugins/module_utils/programs/backup/snapshots.py
   old: or any(sums.get(name) != digest
   new: or any(name not in sums and not digest
-  test: tests/unit/module_utils/test_snapshot.py::test_an_incomplete_snapshot_is_refused
+  test: tests/unit/module_utils/recovery/test_snapshot.py::test_an_incomplete_snapshot_is_refused
 
 - fault: A snapshot of another cluster passes the test.
   promise: docs/runbooks/upgrade-cluster.md, what it does
-  file: plugins/module_utils/operate/snapshot.py
+  file: plugins/module_utils/recovery/snapshot.py
   old: "if restored != cluster_id:"
   new: "if not restored:"
   test: tests/integration/cluster/test_rolling.py::test_a_snapshot_of_another_cluster_is_refused
 
 - fault: A snapshot that failed the test replaces an older one.
   promise: A snapshot gets its name only after it was test-restored
-  file: plugins/module_utils/operate/snapshot.py
+  file: plugins/module_utils/recovery/snapshot.py
   old: |-
     with suppress(OSError):
                 self.path.unlink(missing_ok=True)
@@ -1104,7 +1104,7 @@
 
 - fault: Every user of the controller can list and copy its snapshots.
   promise: docs/security.md, what is where
-  file: plugins/module_utils/operate/snapshot.py
+  file: plugins/module_utils/recovery/snapshot.py
   old: directory.mkdir(mode=0o700
   new: directory.mkdir(mode=0o755
   test: tests/integration/cluster/test_rolling.py::test_a_snapshot_is_restored_and_unsealed_as_a_test

@@ -18,7 +18,7 @@ import pytest
 
 from ansible_collections.egi.secrets.plugins.module_utils.keys import bundle
 from ansible_collections.egi.secrets.plugins.module_utils.keys.unseal import OperatorShares
-from ansible_collections.egi.secrets.plugins.module_utils.operate.snapshot import SnapshotError, prove
+from ansible_collections.egi.secrets.plugins.module_utils.recovery.snapshot import SnapshotError, prove
 from tests.integration.ceremony import Ceremony
 from tests.integration.plugins import Result, run_plugin, start_plugin
 from tests.integration.servers import Authority, Cluster, server_binary

@@ -28,7 +28,6 @@ from ansible_collections.egi.secrets.plugins.module_utils.keys.bundle import Bun
 from ansible_collections.egi.secrets.plugins.module_utils.keys.initialise import Plan, make_bundle
 from ansible_collections.egi.secrets.plugins.module_utils.keys.pgp import PublicKey
 from ansible_collections.egi.secrets.plugins.module_utils.keys.preflight import Operator
-from ansible_collections.egi.secrets.plugins.module_utils.operate import lost_secrets
 from ansible_collections.egi.secrets.plugins.module_utils.programs.backup import (
     __main__,
     audit,
@@ -44,6 +43,7 @@ from ansible_collections.egi.secrets.plugins.module_utils.programs.backup import
 )
 from ansible_collections.egi.secrets.plugins.module_utils.programs.backup.errors import BackupError
 from ansible_collections.egi.secrets.plugins.module_utils.programs.backup.settings import SSH_KEY, Member, Settings, load
+from ansible_collections.egi.secrets.plugins.module_utils.recovery import lost_secrets
 from ansible_collections.egi.secrets.plugins.module_utils.status_backups import backups_todo
 from tests.integration.configured import OPERATOR, Configured
 from tests.integration.plugins import run_plugin
