@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from typing import Any
 
-from ansible_collections.egi.secrets.plugins.module_utils import audit_answer
+from ansible_collections.egi.secrets.plugins.module_utils.status import audit_answer
 from ansible_collections.egi.secrets.plugins.plugin_utils.operation import Operation
 
 

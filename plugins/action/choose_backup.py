@@ -5,7 +5,7 @@ from __future__ import annotations
 from typing import Any
 
 from ansible_collections.egi.secrets.plugins.module_utils.programs.backup.errors import BackupError
-from ansible_collections.egi.secrets.plugins.module_utils.status_backups import to_open
+from ansible_collections.egi.secrets.plugins.module_utils.status.backups import to_open
 from ansible_collections.egi.secrets.plugins.plugin_utils.operation import Operation
 from ansible_collections.egi.secrets.plugins.plugin_utils.service_status import backup_reports
 

@@ -6,7 +6,7 @@ import json
 from dataclasses import asdict
 from typing import Any
 
-from ansible_collections.egi.secrets.plugins.module_utils.status_screen import screen
+from ansible_collections.egi.secrets.plugins.module_utils.status.screen import screen
 from ansible_collections.egi.secrets.plugins.plugin_utils.operation import Operation
 from ansible_collections.egi.secrets.plugins.plugin_utils.service_status import service_status
 

@@ -16,9 +16,9 @@ from ansible_collections.egi.secrets.plugins.module_utils.failover import generi
 from ansible_collections.egi.secrets.plugins.module_utils.failover.moves import checker_reports
 from ansible_collections.egi.secrets.plugins.module_utils.keys import bundle as bundles
 from ansible_collections.egi.secrets.plugins.module_utils.keys import rekey_progress
-from ansible_collections.egi.secrets.plugins.module_utils.operate import root_status
-from ansible_collections.egi.secrets.plugins.module_utils.status import ServiceFacts, Status, status_of
-from ansible_collections.egi.secrets.plugins.module_utils.todo import CEREMONY, GENERATE_ROOT, REKEY, Todo
+from ansible_collections.egi.secrets.plugins.module_utils.status import root_status
+from ansible_collections.egi.secrets.plugins.module_utils.status.report import ServiceFacts, Status, status_of
+from ansible_collections.egi.secrets.plugins.module_utils.status.todo import CEREMONY, GENERATE_ROOT, REKEY, Todo
 
 HostVars = Mapping[str, Any]
 

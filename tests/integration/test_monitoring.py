@@ -7,7 +7,7 @@ import subprocess
 from pathlib import Path
 
 from tests.integration.plugins import REPOSITORY
-from tests.integration.test_ask_audit import log_dir
+from tests.integration.status.test_ask_audit import log_dir
 
 __all__ = ["log_dir"]
 PROGRAMS = REPOSITORY / ".cache/monitoring/usr/bin"  # from `make check`

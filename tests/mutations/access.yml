@@ -373,10 +373,10 @@
   test: tests/integration/test_access.py::test_show_drift_fails_for_a_difference
 - fault: show-status says that nothing needs doing after somebody changed a policy
   promise: docs/runbooks/show-status.md
-  file: plugins/module_utils/status.py
+  file: plugins/module_utils/status/report.py
   old: " + _drift_todo(facts.drift)"
   new: ""
-  test: tests/unit/test_status.py
+  test: tests/unit/module_utils/status/test_report.py
 - fault: Operators are locked out by a mistake in how they log in
   promise: docs/architecture.md, "Login changes are tested on a copy"
   file: plugins/module_utils/reconcile/apply.py
@@ -638,4 +638,4 @@
   file: plugins/module_utils/node/audit_log.py
   old: '"refused" if request.outcome == "failed" else'
   new: '"" if request.outcome == "failed" else'
-  test: tests/integration/test_ask_audit.py::test_tokens_that_may_be_stolen
+  test: tests/integration/status/test_ask_audit.py::test_tokens_that_may_be_stolen

@@ -668,10 +668,10 @@
 
 - fault: show-status does not mention that the first root token is still valid.
   promise: docs/key-ceremony.md, the first ceremony
-  file: plugins/module_utils/status.py
+  file: plugins/module_utils/status/report.py
   old: "elif root_token.revoked_at is None:"
   new: "elif not root_token:"
-  test: tests/unit/test_status.py::test_the_first_root_token_is_a_note_until_it_is_revoked
+  test: tests/unit/module_utils/status/test_report.py::test_the_first_root_token_is_a_note_until_it_is_revoked
 
 - fault: With an older copy of the bundle on a node, a revoked root token is reported as valid.
   promise: docs/key-ceremony.md, "compares all copies, stops if they differ"
@@ -763,7 +763,7 @@
 
 - fault: An earlier attempt of a playbook is reported as unknown.
   promise: docs/runbooks/generate-root.md, what it refuses
-  file: plugins/module_utils/operate/root_status.py
+  file: plugins/module_utils/status/root_status.py
   old: "{record.nonce, *record.earlier}"
   new: "{record.nonce}"
   test: tests/unit/module_utils/keys/test_generate_root.py::test_show_status_reports_attempts_and_tokens
@@ -1076,17 +1076,17 @@
 
 - fault: A backup that was not verified is shown as the newest one.
   promise: show-status shows the age of the newest verified backup
-  file: plugins/module_utils/status_backups.py
+  file: plugins/module_utils/status/backups.py
   old: 'if each["verified"] and each["received"] <= report["now"] + GRACE'
   new: 'if each["received"] <= report["now"] + GRACE'
-  test: tests/unit/module_utils/test_status_backups.py::test_a_backup_that_was_not_verified_does_not_count
+  test: tests/unit/module_utils/status/test_backups.py::test_a_backup_that_was_not_verified_does_not_count
 
 - fault: The status hides a backup that cannot be restored.
   promise: show-status tells a damaged or old backup
-  file: plugins/module_utils/status_backups.py
+  file: plugins/module_utils/status/backups.py
   old: if failed and not failed["verified"]
   new: if failed is None
-  test: tests/unit/module_utils/test_status_backups.py::test_a_backup_that_cannot_be_restored_is_told_at_once
+  test: tests/unit/module_utils/status/test_backups.py::test_a_backup_that_cannot_be_restored_is_told_at_once
 
 - fault: A killed run leaves a temporary server, which may be unsealed.
   promise: An interrupted test of a snapshot leaves no server running
@@ -1199,66 +1199,66 @@
 
 - fault: show-status says that nothing needs doing after somebody has changed a policy.
   promise: docs/runbooks/show-status.md
-  file: plugins/module_utils/status.py
+  file: plugins/module_utils/status/report.py
   old: _clock_todo(facts.clocks) + _drift_todo(facts.drift)
   new: _clock_todo(facts.clocks)
-  test: tests/unit/test_status.py::test_a_changed_policy_is_a_problem
+  test: tests/unit/module_utils/status/test_report.py::test_a_changed_policy_is_a_problem
 
 - fault: One sealed node is reported as several problems.
   promise: docs/runbooks/show-status.md
-  file: plugins/module_utils/status.py
+  file: plugins/module_utils/status/report.py
   old: reported = {*not_members, *(node.node for node in down), *lagging}
   new: reported = set(not_members)
-  test: tests/unit/test_status.py::test_a_sealed_node
+  test: tests/unit/module_utils/status/test_report.py::test_a_sealed_node
 
 - fault: show-status says to unseal a member with an empty disk.
   promise: docs/runbooks/show-status.md
-  file: plugins/module_utils/status.py
+  file: plugins/module_utils/status/report.py
   old: for name in members_without_data(members, empty)
   new: for name in members_without_data(members, full)
-  test: tests/unit/test_status.py::test_a_member_with_an_empty_disk_is_replaced_not_unsealed
+  test: tests/unit/module_utils/status/test_report.py::test_a_member_with_an_empty_disk_is_replaced_not_unsealed
 
 - fault: show-status says to start or unseal a host that has never joined.
   promise: docs/runbooks/show-status.md
-  file: plugins/module_utils/status.py
+  file: plugins/module_utils/status/report.py
   old: "        if has_leader:"
   new: "        if has_leader and name not in found and running[name] is None:"
-  test: tests/unit/test_status.py::test_a_new_host_is_added_not_started_or_unsealed
+  test: tests/unit/module_utils/status/test_report.py::test_a_new_host_is_added_not_started_or_unsealed
 
 - fault: show-status says to unseal a node that was removed from Raft.
   promise: docs/runbooks/show-status.md
-  file: plugins/module_utils/status.py
+  file: plugins/module_utils/status/report.py
   old: for name in removed_members(members, full)
   new: for name in removed_members(members, [])
-  test: tests/unit/test_status.py::test_a_removed_member_with_old_data_is_wiped_not_unsealed
+  test: tests/unit/module_utils/status/test_report.py::test_a_removed_member_with_old_data_is_wiped_not_unsealed
 
 - fault: show-status does not report a cluster port that is open to other hosts.
   promise: docs/runbooks/show-status.md
-  file: plugins/module_utils/status.py
+  file: plugins/module_utils/status/report.py
   old: if state["firewall_correct"] is False
   new: if state["firewall_correct"] is ...
-  test: tests/unit/test_status.py::test_a_wrong_firewall_and_a_disabled_unit_are_reported
+  test: tests/unit/module_utils/status/test_report.py::test_a_wrong_firewall_and_a_disabled_unit_are_reported
 
 - fault: show-status does not report another process on the cluster port.
   promise: docs/runbooks/show-status.md
-  file: plugins/module_utils/status.py
+  file: plugins/module_utils/status/report.py
   old: + _ports_todo(node, state)
   new: ""
-  test: tests/unit/test_status.py::test_ports_on_which_the_server_does_not_listen
+  test: tests/unit/module_utils/status/test_report.py::test_ports_on_which_the_server_does_not_listen
 
 - fault: show-status does not report an audit file that the active node does not write.
   promise: docs/runbooks/show-status.md
-  file: plugins/module_utils/status.py
+  file: plugins/module_utils/status/report.py
   old: return todo + _audit_todo(node, state, has_checkers=has_checkers)
   new: return todo
-  test: tests/unit/test_status.py::test_an_audit_file_that_the_active_node_does_not_write
+  test: tests/unit/module_utils/status/test_report.py::test_an_audit_file_that_the_active_node_does_not_write
 
 - fault: A clock with a large measuring error hides two clocks that certainly differ.
   promise: docs/runbooks/show-status.md
-  file: plugins/module_utils/status.py
+  file: plugins/module_utils/status/report.py
   old: max(certain, key=certain.__getitem__, default=("", ""))
   new: 'max(certain, key=lambda pair: clocks[pair[1]][0] - clocks[pair[0]][0], default=("", ""))'
-  test: tests/unit/test_status.py::test_clocks_are_reported_only_if_the_difference_is_certain
+  test: tests/unit/module_utils/status/test_report.py::test_clocks_are_reported_only_if_the_difference_is_certain
 
 - fault: A host on which a task failed is shown as unreachable.
   promise: docs/runbooks/show-status.md
@@ -1276,31 +1276,31 @@
 
 - fault: show-status does not report generic names without any working checker.
   promise: docs/runbooks/show-status.md
-  file: plugins/module_utils/status_names.py
+  file: plugins/module_utils/status/names.py
   old: expected = (names or any(reports)) and
   new: expected = any(reports) and
-  test: tests/unit/test_status.py::test_names_without_any_checker_report_are_a_problem
+  test: tests/unit/module_utils/status/test_report.py::test_names_without_any_checker_report_are_a_problem
 
 - fault: An alarm of a single checker is not shown.
   promise: docs/runbooks/show-status.md
-  file: plugins/module_utils/status_names.py
+  file: plugins/module_utils/status/names.py
   old: return todo + _alarms(current, known)
   new: return todo + _alarms([best], known)
-  test: tests/unit/test_status.py::test_equal_alarms_are_shown_once_with_their_checkers
+  test: tests/unit/module_utils/status/test_report.py::test_equal_alarms_are_shown_once_with_their_checkers
 
 - fault: The status for scripts is not JSON.
   promise: docs/runbooks/show-status.md, for scripts
   file: plugins/action/status.py
   old: 'json.dumps(asdict'
   new: 'str(asdict'
-  test: tests/integration/test_show_status.py::test_json_is_written_to_the_given_file
+  test: tests/integration/status/test_show_status.py::test_json_is_written_to_the_given_file
 
 - fault: show-status ends with status 0 although something needs doing.
   promise: docs/runbooks/show-status.md, for scripts
   file: playbooks/operate/show_status.yml
   old: "when: vault_cluster_status.todo | length > 0"
   new: "when: false"
-  test: tests/integration/test_show_status.py::test_json_is_written_to_the_given_file
+  test: tests/integration/status/test_show_status.py::test_json_is_written_to_the_given_file
 
 # Secrets and files on hosts, and the tools of the environment
 
@@ -1417,24 +1417,24 @@
 
 - fault: A folder with a wildcard gives the login rights on other users' secrets.
   promise: docs/runbooks/restore-secrets.md, the login is for this folder
-  file: plugins/module_utils/status_backups.py
+  file: plugins/module_utils/status/backups.py
   old: "if folder and (not _FOLDER.fullmatch(folder)"
   new: "if folder and (not folder"
-  test: tests/unit/module_utils/test_status_backups.py::test_what_is_no_folder_of_one_user_or_vo_is_refused
+  test: tests/unit/module_utils/status/test_backups.py::test_what_is_no_folder_of_one_user_or_vo_is_refused
 
 - fault: Nobody is told that a restore was not rehearsed since a rekey.
   promise: docs/backup.md, show-status asks for a rehearsal after a rekey
-  file: plugins/module_utils/status_backups.py
+  file: plugins/module_utils/status/backups.py
   old: 'if last and newest and newest["seal"] != last["seal"]:'
   new: "if not known:"
-  test: tests/unit/module_utils/test_status_backups.py::test_a_restore_is_rehearsed_monthly_and_after_a_rekey
+  test: tests/unit/module_utils/status/test_backups.py::test_a_restore_is_rehearsed_monthly_and_after_a_rekey
 
 - fault: The status hides that backups are not copied to S3.
   promise: docs/backup.md
-  file: plugins/module_utils/status_backups.py
+  file: plugins/module_utils/status/backups.py
   old: "due[-1][\"copied_to\"] =="
   new: "due[-1][\"copied_to\"] !="
-  test: tests/unit/module_utils/test_status_backups.py::test_backups_that_are_not_copied_to_the_remote_are_told
+  test: tests/unit/module_utils/status/test_backups.py::test_backups_that_are_not_copied_to_the_remote_are_told
 
 - fault: A backup that could not be copied is never tried again.
   promise: docs/backup.md
@@ -1473,7 +1473,7 @@
 
 - fault: The status does not name hosts with security updates.
   promise: docs/runbooks/show-status.md, what it checks
-  file: plugins/module_utils/status.py
+  file: plugins/module_utils/status/report.py
   old: "if each and each.security"
   new: "if each and each.reboot"
-  test: tests/unit/test_status.py::test_hosts_that_wait_for_updates_or_a_reboot_are_noted
+  test: tests/unit/module_utils/status/test_report.py::test_hosts_that_wait_for_updates_or_a_reboot_are_noted

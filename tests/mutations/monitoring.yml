@@ -38,4 +38,4 @@
   file: plugins/module_utils/node/audit_log.py
   old: "if bad > 0 and not good:"
   new: "if False:"
-  test: tests/integration/test_ask_audit.py::test_a_log_that_is_not_understood_is_an_error
+  test: tests/integration/status/test_ask_audit.py::test_a_log_that_is_not_understood_is_an_error

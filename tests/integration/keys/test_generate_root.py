@@ -27,8 +27,8 @@ from ansible_collections.egi.secrets.plugins.module_utils.client.api import Secr
 from ansible_collections.egi.secrets.plugins.module_utils.errors import CeremonyError, SecretsError
 from ansible_collections.egi.secrets.plugins.module_utils.keys import root_record, root_shares
 from ansible_collections.egi.secrets.plugins.module_utils.keys.pgp import encrypt, load_public_key
-from ansible_collections.egi.secrets.plugins.module_utils.operate import root_status
 from ansible_collections.egi.secrets.plugins.module_utils.products import OPENBAO
+from ansible_collections.egi.secrets.plugins.module_utils.status import root_status
 from tests.integration.ceremony import OPERATORS, Ceremony
 from tests.integration.interrupt import interrupted
 from tests.integration.plugins import REPOSITORY, Result, run_plugin

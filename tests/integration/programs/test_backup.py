@@ -44,7 +44,7 @@ from ansible_collections.egi.secrets.plugins.module_utils.programs.backup import
 from ansible_collections.egi.secrets.plugins.module_utils.programs.backup.errors import BackupError
 from ansible_collections.egi.secrets.plugins.module_utils.programs.backup.settings import SSH_KEY, Member, Settings, load
 from ansible_collections.egi.secrets.plugins.module_utils.recovery import lost_secrets
-from ansible_collections.egi.secrets.plugins.module_utils.status_backups import backups_todo
+from ansible_collections.egi.secrets.plugins.module_utils.status.backups import backups_todo
 from tests.integration.configured import OPERATOR, Configured
 from tests.integration.plugins import run_plugin
 from tests.integration.servers import LOOPBACK, Authority, Cluster, free_ports, server_binary, wait_for

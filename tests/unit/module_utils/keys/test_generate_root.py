@@ -36,8 +36,8 @@ from ansible_collections.egi.secrets.plugins.module_utils.node.root_attempt impo
     shares_to_submit,
     submit_shares,
 )
-from ansible_collections.egi.secrets.plugins.module_utils.operate import root_status
 from ansible_collections.egi.secrets.plugins.module_utils.products import AUDIT_LOG
+from ansible_collections.egi.secrets.plugins.module_utils.status import root_status
 
 OURS, THEIRS = "A" * 40, "B" * 40
 RECORD = Record("alice", OURS, "b" * 64, since=100.0, written=100.0)

@@ -8,7 +8,6 @@ from pathlib import Path
 
 import pytest
 
-from ansible_collections.egi.secrets.plugins.module_utils import status_names
 from ansible_collections.egi.secrets.plugins.module_utils.failover import moves
 from ansible_collections.egi.secrets.plugins.module_utils.programs.endpoint_failover import metrics, status
 from ansible_collections.egi.secrets.plugins.module_utils.programs.endpoint_failover.cycle import (
@@ -33,6 +32,7 @@ from ansible_collections.egi.secrets.plugins.module_utils.programs.endpoint_fail
     problems,
 )
 from ansible_collections.egi.secrets.plugins.module_utils.programs.endpoint_failover.state import StateFile
+from ansible_collections.egi.secrets.plugins.module_utils.status import names as status_names
 from tests.unit.module_utils.programs.endpoint_failover.simulation.faults import SITES
 from tests.unit.module_utils.programs.endpoint_failover.test_cycle import DEAD, GOOD, NAME, FakeEnvironment, only, reported
 

@@ -9,8 +9,8 @@ from __future__ import annotations
 from collections.abc import Collection, Iterator, Mapping, Sequence
 from typing import Any
 
-from .failover.drain import cname_problem
-from .failover.moves import FRESH, Report, fresh, freshest
+from ..failover.drain import cname_problem
+from ..failover.moves import FRESH, Report, fresh, freshest
 from .todo import DNS, FAILOVER, Todo
 
 _NO_RECORD = "no record"  # NO_RECORD in the checker's model.py

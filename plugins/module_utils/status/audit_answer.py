@@ -8,7 +8,7 @@ from collections.abc import Iterable, Iterator, Mapping, Sequence
 from datetime import UTC, datetime, timedelta
 from typing import Any
 
-from .node.audit_log import Request, TokenUse
+from ..node.audit_log import Request, TokenUse
 
 LIMIT = 200  # lines of an answer
 QUESTIONS = """\

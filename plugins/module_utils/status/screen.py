@@ -7,7 +7,7 @@ import time
 from collections.abc import Callable, Iterator, Mapping
 from typing import Any
 
-from .status import NodeStatus, Status
+from .report import NodeStatus, Status
 
 WIDTH = 110
 HEADINGS = ("NODE", "SITE", "STATE", "VERSION", "UP", "VOTER", "LAG", "CLOCK", "TLS", "DISK", "AUDIT", "RESTART")

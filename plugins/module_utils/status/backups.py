@@ -8,7 +8,7 @@ from collections.abc import Mapping
 from dataclasses import dataclass
 from typing import Any
 
-from .programs.backup.errors import BackupError
+from ..programs.backup.errors import BackupError
 from .todo import AUDIT, BACKUP, REHEARSE, Todo
 
 MISSED = 2  # backups in a row that a host may miss

@@ -10,18 +10,18 @@ from dataclasses import dataclass, field
 from itertools import permutations
 from typing import TYPE_CHECKING, Any
 
-from .cluster.rolling import HostUpdates
-from .failover.moves import freshest
-from .node.members import Member, cluster_problems, members_without_data, removed_members, standby_problems, voter_problems
-from .node.ports import taken
-from .raft import BEHIND
-from .status_backups import NewestBackup, backups_todo, newest_backup
-from .status_names import checkers_todo, holds, locations
-from .status_tls import days_left, served_by, soonest, tls_todo, unused_authorities
+from ..cluster.rolling import HostUpdates
+from ..failover.moves import freshest
+from ..node.members import Member, cluster_problems, members_without_data, removed_members, standby_problems, voter_problems
+from ..node.ports import taken
+from ..raft import BEHIND
+from .backups import NewestBackup, backups_todo, newest_backup
+from .names import checkers_todo, holds, locations
+from .tls import days_left, served_by, soonest, tls_todo, unused_authorities
 from .todo import DRIFT, INDEX, RECOVER, REPLACE, ROTATE, STAND_UP, UNSEAL, Todo
 
 if TYPE_CHECKING:
-    from .keys.bundle import RootToken  # slow to load, and the filters of each task import this file
+    from ..keys.bundle import RootToken  # slow to load, and the filters of each task import this file
 
 # Limits: a value beyond one of them is a problem.
 DISK_PERCENT = 10.0  # free space in a filesystem of the server

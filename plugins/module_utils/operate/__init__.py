@@ -1,1 +1,0 @@
-"""What operators do to the running service: give services their identity, hold sites, hand leadership over."""

@@ -1,0 +1,1 @@
+"""What show_status and ask_audit tell the operator. Runs on the controller."""
