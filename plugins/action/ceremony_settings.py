@@ -6,10 +6,10 @@ import datetime
 from pathlib import Path
 from typing import Any
 
-from ansible_collections.egi.secrets.plugins.module_utils import arguments
 from ansible_collections.egi.secrets.plugins.module_utils.client.nodes import observe_nodes
 from ansible_collections.egi.secrets.plugins.module_utils.keys import bundle, preflight
 from ansible_collections.egi.secrets.plugins.module_utils.node import pem
+from ansible_collections.egi.secrets.plugins.plugin_utils import arguments
 from ansible_collections.egi.secrets.plugins.plugin_utils.operation import Operation
 
 

@@ -6,7 +6,6 @@ from contextlib import AbstractContextManager
 from pathlib import Path
 from typing import Any
 
-from ansible_collections.egi.secrets.plugins.module_utils import arguments
 from ansible_collections.egi.secrets.plugins.module_utils.client.api import Secret
 from ansible_collections.egi.secrets.plugins.module_utils.client.login import Credentials, logged_in
 from ansible_collections.egi.secrets.plugins.module_utils.client.nodes import active_node
@@ -17,6 +16,7 @@ from ansible_collections.egi.secrets.plugins.module_utils.reconcile import audit
 from ansible_collections.egi.secrets.plugins.module_utils.reconcile.apply import Result, Run
 from ansible_collections.egi.secrets.plugins.module_utils.reconcile.plan import NO_CHANGES
 from ansible_collections.egi.secrets.plugins.module_utils.reconcile.report import diff_of, kept_objects, steps_of
+from ansible_collections.egi.secrets.plugins.plugin_utils import arguments
 from ansible_collections.egi.secrets.plugins.plugin_utils.operation import Operation
 
 

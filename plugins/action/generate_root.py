@@ -8,9 +8,9 @@ from __future__ import annotations
 
 from typing import Any
 
-from ansible_collections.egi.secrets.plugins.module_utils import arguments
 from ansible_collections.egi.secrets.plugins.module_utils.keys import root_shares
 from ansible_collections.egi.secrets.plugins.module_utils.products import product_named
+from ansible_collections.egi.secrets.plugins.plugin_utils import arguments
 from ansible_collections.egi.secrets.plugins.plugin_utils.operation import Operation
 
 _RETURNED = ("failed", "msg", "unreachable", "changed", "nonce", "given", "message", "messages", "now", "warnings")

@@ -5,8 +5,8 @@ from __future__ import annotations
 import time
 from typing import Any
 
-from ansible_collections.egi.secrets.plugins.module_utils import arguments
 from ansible_collections.egi.secrets.plugins.module_utils.cluster import health as gate
+from ansible_collections.egi.secrets.plugins.plugin_utils import arguments
 from ansible_collections.egi.secrets.plugins.plugin_utils.operation import Operation
 
 

@@ -652,7 +652,7 @@
 
 - fault: With --check, unseal.yml fails on a controller without an unseal bundle.
   promise: unseal.yml --check works on a controller without an unseal bundle
-  file: plugins/module_utils/arguments.py
+  file: plugins/plugin_utils/arguments.py
   old: if check_mode else ""
   new: if not check_mode else ""
   test: tests/integration/keys/test_ceremony.py::test_check_mode_uses_the_nodes_bundle_if_the_controller_has_none

@@ -11,7 +11,6 @@ import pytest
 from hypothesis import given
 from hypothesis import strategies as st
 
-from ansible_collections.egi.secrets.plugins.module_utils import arguments
 from ansible_collections.egi.secrets.plugins.module_utils.errors import BundleError
 from ansible_collections.egi.secrets.plugins.module_utils.keys import bundle as bundles
 from ansible_collections.egi.secrets.plugins.module_utils.keys.bundle import (
@@ -22,6 +21,7 @@ from ansible_collections.egi.secrets.plugins.module_utils.keys.bundle import (
     reconcile,
 )
 from ansible_collections.egi.secrets.plugins.module_utils.keys.shares import Retired, Share
+from ansible_collections.egi.secrets.plugins.plugin_utils import arguments
 
 
 def message(seed: str) -> str:

@@ -6,10 +6,10 @@ import json
 from collections.abc import Mapping
 from typing import Any
 
-from .client.api import Api, Node, connect
-from .keys import bundle as bundles
-from .keys.bundle import Bundle
-from .keys.preflight import Operator
+from ansible_collections.egi.secrets.plugins.module_utils.client.api import Api, Node, connect
+from ansible_collections.egi.secrets.plugins.module_utils.keys import bundle as bundles
+from ansible_collections.egi.secrets.plugins.module_utils.keys.bundle import Bundle
+from ansible_collections.egi.secrets.plugins.module_utils.keys.preflight import Operator
 
 
 def connection(params: Mapping[str, Any]) -> list[Api]:
