@@ -223,6 +223,8 @@ $(VENV)/ready: $(requirements) | $(CACHE)/tool-packages
 	pip="$(VENV)/bin/python -m pip --quiet --quiet --disable-pip-version-check"
 	$$pip install --no-deps --no-compile --only-binary :all: --require-hashes --requirement $<
 	$$pip check
+	# As an editable install does: scripts can import the packages bench, tests and shared (molecule/shared).
+	printf '%s\n' $(CURDIR) $(CURDIR)/molecule > "$$(echo $(VENV)/lib/python3*/site-packages)/checkout.pth"
 	# pip would compile the collections too, which takes a minute. Ansible does not use their bytecode.
 	$(VENV)/bin/python -m compileall -qq -j 0 -x '/ansible_(collections|test)/' $(VENV)/lib
 	touch $@

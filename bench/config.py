@@ -21,12 +21,10 @@ from typing import Any
 
 import yaml
 
+from bench.logins import measure_logins
+from bench.service import POLICIES, Service, declaration, service
+
 PROJECT = Path(__file__).resolve().parents[1]
-sys.path.insert(0, str(PROJECT))
-
-from bench.logins import measure_logins  # noqa: E402
-from bench.service import POLICIES, Service, declaration, service  # noqa: E402
-
 SIZES = (10, 100, 1000)
 LOOP_VOS = 100
 HOST = {

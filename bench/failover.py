@@ -16,7 +16,6 @@ import argparse
 import json
 import os
 import statistics
-import sys
 import time
 from collections.abc import Callable, Iterator, Mapping, Sequence
 from contextlib import AbstractContextManager, contextmanager
@@ -24,16 +23,13 @@ from dataclasses import asdict, dataclass, field
 from functools import partial
 from pathlib import Path
 
+from bench.plot import strips
+from shared.faults import Faults
+from shared.lab import Lab, wait_for
+from shared.rounds import HEADER, NAMES, Round, Stage
+from shared.watch import AS_THE_CHECKER
+
 PROJECT = Path(__file__).resolve().parents[1]
-sys.path[:0] = [str(PROJECT), str(PROJECT / "molecule/shared")]
-
-from faults import Faults  # noqa: E402
-from lab import Lab, wait_for  # noqa: E402
-from rounds import HEADER, NAMES, Round, Stage  # noqa: E402
-from watch import AS_THE_CHECKER  # noqa: E402
-
-from bench.plot import strips  # noqa: E402
-
 CRON = 60.0
 KINDS: dict[str, Callable[[Faults], Callable[[str], AbstractContextManager[float]]]] = {
     "server killed": lambda faults: faults.killed,

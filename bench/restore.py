@@ -14,7 +14,6 @@ import argparse
 import datetime as dt
 import http.client
 import json
-import sys
 import tempfile
 import threading
 import time
@@ -22,12 +21,10 @@ from concurrent.futures import ThreadPoolExecutor
 from dataclasses import asdict, dataclass
 from pathlib import Path
 
+from shared.lab import Lab
+from shared.personas import Personas
+
 PROJECT = Path(__file__).resolve().parents[1]
-sys.path[:0] = [str(PROJECT), str(PROJECT / "molecule/shared")]
-
-from lab import Lab  # noqa: E402
-from personas import Personas  # noqa: E402
-
 BACKUPS = "/var/backups/secrets"
 WRITERS = 32
 VALUE = {"password": "x" * 100}

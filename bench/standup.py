@@ -13,17 +13,15 @@ import os
 import re
 import statistics
 import subprocess
-import sys
 import time
 from dataclasses import asdict, dataclass, field
 from pathlib import Path
 
-PROJECT = Path(__file__).resolve().parents[1]
 os.environ |= {"LAB_NAME": "bench", "LAB_SUBNET": "10.213.30", "LAB_HOSTS": "vault"}
-sys.path.insert(0, str(PROJECT / "molecule" / "shared"))
 
-from lab import Lab, Run  # noqa: E402  (the environment above selects the lab)
+from shared.lab import Lab, Run
 
+PROJECT = Path(__file__).resolve().parents[1]
 AUTOPILOT_SECONDS = 10.0  # server_stabilization_time: a new member must be stable for this time before it votes
 TIMED = re.compile(r"^(?P<name>.+?) -+ (?P<seconds>[\d.]+)s$", re.MULTILINE)
 

@@ -15,21 +15,17 @@ import argparse
 import json
 import os
 import re
-import sys
 import time
 from contextlib import nullcontext
 from dataclasses import asdict, dataclass
 from pathlib import Path
 
+from bench.workload.history import Figures
+from shared.checkin import Checkin
+from shared.lab import Lab
+from shared.load import Load
+
 PROJECT = Path(__file__).resolve().parents[1]
-sys.path[:0] = [str(PROJECT), str(PROJECT / "molecule/shared")]
-
-from checkin import Checkin  # noqa: E402
-from lab import Lab  # noqa: E402
-from load import Load  # noqa: E402
-
-from bench.workload.history import Figures  # noqa: E402
-
 WAITED = re.compile(r"Waiting (\d+) s: resolvers")
 
 

@@ -7,11 +7,9 @@ import argparse
 import sys
 from pathlib import Path
 
+from shared.matrix import read_matrix
+
 ROOT = Path(__file__).resolve().parent.parent
-sys.path.insert(0, str(ROOT / "molecule/shared"))
-
-from matrix import read_matrix  # noqa: E402 - needs the path above
-
 PAGE = ROOT / "docs/access.md"
 INTRODUCTION = ROOT / "docs/access.intro.md"  # by hand
 TABLE = ROOT / "files/access-matrix.yml"

@@ -3,14 +3,10 @@
 from __future__ import annotations
 
 import os
-import sys
-from pathlib import Path
 
 import pytest
 
-sys.path.insert(0, str(Path(__file__).parent / "shared"))
-
-from lab import Lab
+from shared.lab import Lab
 
 # Stories and files that can follow each other on the same hosts, as in the story `short`.
 ORDER = {"cluster": 1, "test_00_hand_over.py": 2, "upgrade": 3, "access": 4, "failover": 5, "short": 6}

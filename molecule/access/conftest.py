@@ -3,9 +3,10 @@
 from __future__ import annotations
 
 import pytest
-from checkin import Checkin
-from lab import NODES, Lab
-from personas import Personas
+
+from shared.checkin import Checkin
+from shared.lab import NODES, Lab
+from shared.personas import Personas
 
 
 @pytest.fixture(scope="session")

@@ -3,8 +3,9 @@
 from __future__ import annotations
 
 import pytest
-from checkin import Checkin
-from lab import NODES, Lab
+
+from shared.checkin import Checkin
+from shared.lab import NODES, Lab
 
 
 @pytest.fixture(scope="session")

@@ -11,7 +11,7 @@ from collections.abc import Iterator
 from contextlib import contextmanager, suppress
 from typing import Any
 
-from lab import Lab, wait_for
+from shared.lab import Lab, wait_for
 
 
 class Alerts:
@@ -68,6 +68,6 @@ class Alerts:
         assert self.query('up{job="secrets"} == 1'), "Prometheus reads no node, so it could not send alerts"
         seen.update(self.sent())
 
-    def _get(self, port: int, path: str) -> Any:  # noqa: ANN401 - JSON
+    def _get(self, port: int, path: str) -> Any:
         with urllib.request.urlopen(f"http://{self._address}:{port}{path}", timeout=10) as answer:
             return json.load(answer)

@@ -7,8 +7,8 @@ import shlex
 from collections.abc import Mapping, Sequence
 from typing import Any
 
-from lab import Lab
-from sign_in import Browser, CommandLine, SignInError, Tokens
+from shared.lab import Lab
+from shared.sign_in import Browser, CommandLine, SignInError, Tokens
 
 HOST = "checkin"
 ISSUER = f"https://{HOST}.lab.test/auth/realms/egi"

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from lab import Lab, wait_for
+from shared.lab import Lab, wait_for
 
 VM = "vm-job"
 APPLICATION = """\

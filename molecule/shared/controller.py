@@ -11,7 +11,8 @@ from pathlib import Path
 from typing import Any
 
 import yaml
-from lab import ANSI, PROJECT, Lab, Run
+
+from shared.lab import ANSI, PROJECT, Lab, Run
 
 SSH_CONFIG = """\
 User debian

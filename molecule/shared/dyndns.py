@@ -9,7 +9,7 @@ import time
 from dataclasses import dataclass
 from urllib.parse import urlencode
 
-from lab import Lab
+from shared.lab import Lab
 
 NAME = "vault.services.lab.test"
 DYNDNS, DYNDNS_NAME = "dyndns-iisas", "dyndns-iisas.lab.test"

@@ -26,7 +26,8 @@ from typing import Literal
 from cryptography import x509
 from cryptography.hazmat.primitives import hashes, serialization
 from cryptography.hazmat.primitives.asymmetric import ec
-from lab import PROJECT, Lab, wait_for
+
+from shared.lab import PROJECT, Lab, wait_for
 
 Direction = Literal["both", "in", "out"]
 

@@ -12,7 +12,7 @@ from dataclasses import dataclass
 from pathlib import Path
 from typing import Literal
 
-from lab import ANSI, Run, kill_tree
+from shared.lab import ANSI, Run, kill_tree
 
 MARK = "event: "
 # Enables the callback plugin that prints a line for each task and result.

@@ -13,12 +13,12 @@ from dataclasses import asdict, dataclass, field
 from pathlib import Path
 from typing import Any
 
-from checkin import Checkin
-from killing import EVENT_CALLBACK, Killed, Point, Task, changing_tasks, kill_after_changes, kill_at, points, record
-from lab import PROJECT, Lab, Run, wait_for
-from load import Load
-from secrets_left import Secret, known, left, now
-from sign_in import SignInError
+from shared.checkin import Checkin
+from shared.killing import EVENT_CALLBACK, Killed, Point, Task, changing_tasks, kill_after_changes, kill_at, points, record
+from shared.lab import PROJECT, Lab, Run, wait_for
+from shared.load import Load
+from shared.secrets_left import Secret, known, left, now
+from shared.sign_in import SignInError
 
 ARTEFACTS = PROJECT / "artefacts"
 BUNDLE = "/etc/openbao/unseal-bundle.json"

@@ -4,21 +4,17 @@ from __future__ import annotations
 
 import json
 import subprocess
-import sys
 import threading
 import time
 import uuid
 from collections.abc import Sequence
 from dataclasses import asdict
 
-from checkin import Checkin
-from lab import PROJECT, Lab, wait_for
-
-sys.path.insert(0, str(PROJECT))
-
 from bench.workload.client import RETRY_AFTER, keys
 from bench.workload.completeness import silent, unread, unserved
 from bench.workload.history import Figures, Request, figures, parse, violations
+from shared.checkin import Checkin
+from shared.lab import PROJECT, Lab, wait_for
 
 PROGRAM = PROJECT / "bench/workload/client.py"
 PERSON = "ada"

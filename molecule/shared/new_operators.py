@@ -6,9 +6,10 @@ import json
 from collections.abc import Iterator
 
 import pytest
-from checkin import ISSUER, Checkin
-from controller import Controller
-from lab import Lab, wait_for
+
+from shared.checkin import ISSUER, Checkin
+from shared.controller import Controller
+from shared.lab import Lab, wait_for
 
 NAME, ALIAS, VO = "vault.services.lab.test", "secrets.egi.lab.test", "vo.access.egi.eu"
 

@@ -8,8 +8,8 @@ from collections.abc import Callable
 from typing import Any
 from urllib.parse import parse_qs, urlsplit
 
-from checkin import COMMAND_LINE, WITH_ENTITLEMENTS, Checkin
-from lab import PROJECT, Answer, Lab
+from shared.checkin import COMMAND_LINE, WITH_ENTITLEMENTS, Checkin
+from shared.lab import PROJECT, Answer, Lab
 
 Request = tuple[str, str, Any, str]  # method, path, body, token
 

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import json
 
-from lab import Lab
+from shared.lab import Lab
 
 
 def refused(lab: Lab, *arguments: str, says: list[str]) -> None:

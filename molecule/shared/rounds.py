@@ -11,10 +11,11 @@ from pathlib import Path
 
 import dns.message
 import dns.query
-from checkin import Checkin
-from faults import SITES, Faults
-from lab import Lab, wait_for
-from watch import AS_THE_CHECKER, Checkers, DnsWatch, Experience, Update, UserClient, moves, updates
+
+from shared.checkin import Checkin
+from shared.faults import SITES, Faults
+from shared.lab import Lab, wait_for
+from shared.watch import AS_THE_CHECKER, Checkers, DnsWatch, Experience, Update, UserClient, moves, updates
 
 DNS_SERVERS = ("ns-iisas", "ns-ifca")
 PERSON, ROLE = "ada", "personal"

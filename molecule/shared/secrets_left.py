@@ -11,8 +11,8 @@ from collections.abc import Iterable, Sequence
 from dataclasses import dataclass
 from pathlib import Path
 
-import scan_for_secrets as scanner
-from lab import PROJECT, Lab
+from shared import scan_for_secrets as scanner
+from shared.lab import PROJECT, Lab
 
 CONTROLLER = "controller"
 HOST_PLACES = ["/etc", "/var", "/root", "/home", "/tmp", "/run", "/usr/local", "/srv", "/dev/shm"]

@@ -6,7 +6,7 @@ import json
 import os
 import re
 
-from lab import Lab, Run
+from shared.lab import Lab, Run
 
 OLD, NEW = "2.7.1", "2.7.2"
 PLAYBOOK = "operate/upgrade-cluster.yml"

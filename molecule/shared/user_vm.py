@@ -7,8 +7,8 @@ import shlex
 from collections.abc import Mapping
 from dataclasses import dataclass, field
 
-from checkin import Checkin
-from lab import Lab, wait_for
+from shared.checkin import Checkin
+from shared.lab import Lab, wait_for
 
 
 @dataclass(frozen=True)

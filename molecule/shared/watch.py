@@ -24,7 +24,8 @@ import dns.message
 import dns.query
 import dns.rcode
 import dns.rdatatype
-from lab import PROJECT, Lab, wait_for
+
+from shared.lab import PROJECT, Lab, wait_for
 
 PROGRAM = PROJECT / "bench/name_client.py"
 AS_THE_CHECKER = "runuser -u endpoint-failover --"

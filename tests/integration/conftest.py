@@ -1,6 +1,5 @@
 from __future__ import annotations
 
-import sys
 from collections.abc import Iterator
 from pathlib import Path
 
@@ -11,7 +10,6 @@ from tests.integration.servers import Authority, Cluster
 from tests.pgp_homes import PgpHome
 
 # The access matrix is read as the stories read it.
-sys.path.insert(0, str(Path(__file__).resolve().parents[2] / "molecule/shared"))
 
 
 @pytest.fixture(scope="session")

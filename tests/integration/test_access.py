@@ -17,10 +17,10 @@ import pytest
 from ansible.parsing.vault import VaultLib, VaultSecret
 from ansible.template import trust_as_template
 from cryptography.hazmat.primitives.asymmetric import rsa
-from matrix import read_matrix
 
 from ansible_collections.egi.secrets.plugins.module_utils.client import server as requests
 from ansible_collections.egi.secrets.plugins.module_utils.errors import RefusedError
+from shared.matrix import read_matrix
 from tests.integration.checkin import CLIENT, WITH_ENTITLEMENTS, Checkin, checkin
 from tests.integration.configured import OPERATOR, Configured
 from tests.integration.plugins import REPOSITORY

@@ -6,9 +6,10 @@ In a lab that is configured already (`make lab`), some tests are skipped.
 from __future__ import annotations
 
 import pytest
-from checkin import Checkin
-from lab import NODES, Lab, leaks
-from personas import Personas
+
+from shared.checkin import Checkin
+from shared.lab import NODES, Lab, leaks
+from shared.personas import Personas
 
 WRONG = "vault_config_issuer=https://checkin.lab.test/auth/realms/elsewhere"
 

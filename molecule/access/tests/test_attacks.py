@@ -8,10 +8,11 @@ from collections.abc import Callable
 from typing import Any
 
 import pytest
-from checkin import OTHER_CLIENT, WITH_ENTITLEMENTS
-from lab import Lab, wait_for
-from personas import NODE, Personas
-from sign_in import claims_of
+
+from shared.checkin import OTHER_CLIENT, WITH_ENTITLEMENTS
+from shared.lab import Lab, wait_for
+from shared.personas import NODE, Personas
+from shared.sign_in import claims_of
 
 Claims = dict[str, Any]
 VO = "vo.access.egi.eu"

@@ -10,12 +10,13 @@ from urllib.parse import parse_qs, urlencode, urlsplit
 
 import pytest
 import requests
-from checkin import ISSUER, OTHER_CLIENT, WITH_ENTITLEMENTS, Checkin
 from cryptography.exceptions import InvalidSignature
 from cryptography.hazmat.primitives import hashes
 from cryptography.hazmat.primitives.asymmetric import padding, rsa
-from lab import Lab
-from sign_in import REDIRECT, Browser, SignInError, Tokens, claims_of, header_of, session
+
+from shared.checkin import ISSUER, OTHER_CLIENT, WITH_ENTITLEMENTS, Checkin
+from shared.lab import Lab
+from shared.sign_in import REDIRECT, Browser, SignInError, Tokens, claims_of, header_of, session
 
 pytestmark = pytest.mark.long  # the other tests show that it works with the service
 

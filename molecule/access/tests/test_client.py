@@ -10,11 +10,12 @@ from typing import Any
 
 import pytest
 import yaml
-from checkin import ISSUER, WITH_ENTITLEMENTS, Checkin
-from lab import Lab, wait_for
-from personas import Personas
-from sign_in import SCOPES
-from user_vm import Account
+
+from shared.checkin import ISSUER, WITH_ENTITLEMENTS, Checkin
+from shared.lab import Lab, wait_for
+from shared.personas import Personas
+from shared.sign_in import SCOPES
+from shared.user_vm import Account
 
 SERVICE = "https://vault.services.lab.test:8200"
 VO = "vo.access.egi.eu"

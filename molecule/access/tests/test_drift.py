@@ -8,9 +8,10 @@ from collections.abc import Iterator
 from typing import Any
 
 import pytest
-from checkin import WITH_ENTITLEMENTS, Checkin
-from lab import Lab
-from personas import NODE, Personas
+
+from shared.checkin import WITH_ENTITLEMENTS, Checkin
+from shared.lab import Lab
+from shared.personas import NODE, Personas
 
 NARROW = 'path "x" { capabilities = ["read"] }'
 

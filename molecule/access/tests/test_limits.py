@@ -8,8 +8,9 @@ from collections.abc import Iterator
 from concurrent.futures import ThreadPoolExecutor
 
 import pytest
-from lab import Lab, wait_for
-from personas import NODE, Personas
+
+from shared.lab import Lab, wait_for
+from shared.personas import NODE, Personas
 
 KIB = 1024
 

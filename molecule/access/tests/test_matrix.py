@@ -5,9 +5,10 @@ from __future__ import annotations
 from collections.abc import Iterator
 
 import pytest
-from lab import PROJECT, Lab
-from matrix import Row, read_matrix
-from personas import NODE, Personas, Request
+
+from shared.lab import PROJECT, Lab
+from shared.matrix import Row, read_matrix
+from shared.personas import NODE, Personas, Request
 
 MATRIX = read_matrix(PROJECT / "files/access-matrix.yml")
 DENIED = (403, 405)  # not allowed to you; not there for anyone

@@ -5,8 +5,9 @@ from __future__ import annotations
 from collections.abc import Iterator
 
 import pytest
-from lab import Lab, wait_for
-from personas import NODE, Personas
+
+from shared.lab import Lab, wait_for
+from shared.personas import NODE, Personas
 
 
 def test_logins_work_after_check_in_changed_its_signing_keys(personas: Personas) -> None:

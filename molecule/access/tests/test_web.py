@@ -6,9 +6,10 @@ from collections.abc import Iterator
 from urllib.parse import quote
 
 import pytest
-from lab import Lab, wait_for
-from personas import NODE, Personas
-from web import Browser, chromium
+
+from shared.lab import Lab, wait_for
+from shared.personas import NODE, Personas
+from shared.web import Browser, chromium
 
 LIST = "/ui/vault/secrets/secrets/list"
 SHOW = "/ui/vault/secrets/secrets/show"

@@ -3,8 +3,9 @@
 from __future__ import annotations
 
 import pytest
-from lab import Lab, wait_for
-from refused import extra, refused
+
+from shared.lab import Lab, wait_for
+from shared.refused import extra, refused
 
 
 def test_unknown_product(lab: Lab) -> None:

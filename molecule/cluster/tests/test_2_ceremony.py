@@ -5,7 +5,8 @@ from __future__ import annotations
 import base64
 
 import pytest
-from lab import Lab, Run, leaks
+
+from shared.lab import Lab, Run, leaks
 
 
 @pytest.fixture(scope="module")

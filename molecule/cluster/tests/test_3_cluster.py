@@ -8,7 +8,8 @@ import time
 from collections.abc import Iterator
 
 import pytest
-from lab import Lab, wait_for
+
+from shared.lab import Lab, wait_for
 
 FOLDER = "story"
 

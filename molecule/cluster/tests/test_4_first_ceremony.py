@@ -8,8 +8,9 @@ from collections.abc import Iterator
 from pathlib import Path
 
 import pytest
-from lab import Lab, wait_for
-from refused import extra, refused
+
+from shared.lab import Lab, wait_for
+from shared.refused import extra, refused
 
 pytestmark = pytest.mark.long
 

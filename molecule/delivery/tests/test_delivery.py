@@ -5,10 +5,11 @@ from __future__ import annotations
 import re
 
 import pytest
-from alerts import Alerts
-from checkin import Checkin
-from cloud_init import APPLICATION, VM, first_boot, install
-from lab import Lab, wait_for
+
+from shared.alerts import Alerts
+from shared.checkin import Checkin
+from shared.cloud_init import APPLICATION, VM, first_boot, install
+from shared.lab import Lab, wait_for
 
 USER = "vm"
 SERVICE = "https://vault-infn.lab.test:8200"

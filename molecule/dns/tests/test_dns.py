@@ -13,8 +13,9 @@ import dns.message
 import dns.query
 import dns.rcode
 import pytest
-from dyndns import DYNDNS, DYNDNS_NAME, update
-from lab import Lab, wait_for
+
+from shared.dyndns import DYNDNS, DYNDNS_NAME, update
+from shared.lab import Lab, wait_for
 
 NAME, OTHER = "vault.services.lab.test", "secrets.egi.lab.test"
 ZONE, OTHER_ZONE = "services.lab.test", "egi.lab.test"

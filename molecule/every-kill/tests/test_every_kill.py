@@ -5,8 +5,9 @@ from __future__ import annotations
 from collections.abc import Iterator
 
 import pytest
-from kills import Place, Walk, Walker, chosen, none_in_the_middle, report, table
-from lab import Lab
+
+from shared.kills import Place, Walk, Walker, chosen, none_in_the_middle, report, table
+from shared.lab import Lab
 
 
 def pytest_generate_tests(metafunc: pytest.Metafunc) -> None:

@@ -5,8 +5,9 @@ from __future__ import annotations
 from collections.abc import Iterator
 
 import pytest
-from lab import PROJECT, Lab
-from rounds import HEADER, Stage, keep, row
+
+from shared.lab import PROJECT, Lab
+from shared.rounds import HEADER, Stage, keep, row
 
 STAGE = pytest.StashKey[Stage]()
 

@@ -8,8 +8,9 @@ from __future__ import annotations
 import json
 
 import pytest
-from checkin import Checkin
-from lab import Lab, leaks, wait_for
+
+from shared.checkin import Checkin
+from shared.lab import Lab, leaks, wait_for
 
 PROGRAM = "runuser -u endpoint-failover -- endpoint-failover"
 # Places where a secret must not be visible.

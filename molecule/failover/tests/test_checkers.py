@@ -7,9 +7,10 @@ from collections.abc import Callable, Iterator
 from contextlib import contextmanager
 
 import pytest
-from lab import wait_for
-from rounds import Stage
-from watch import await_quiet
+
+from shared.lab import wait_for
+from shared.rounds import Stage
+from shared.watch import await_quiet
 
 pytestmark = pytest.mark.long
 CLOCK = "/run/endpoint-failover-clock"

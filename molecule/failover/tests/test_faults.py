@@ -13,10 +13,11 @@ from contextlib import AbstractContextManager, ExitStack
 from functools import partial
 
 import pytest
-from faults import DYNDNS_HOST, SITES, Faults
-from lab import wait_for
-from rounds import Name, Round, Stage
-from watch import await_quiet
+
+from shared.faults import DYNDNS_HOST, SITES, Faults
+from shared.lab import wait_for
+from shared.rounds import Name, Round, Stage
+from shared.watch import await_quiet
 
 Fault = Callable[[Faults], Callable[[str], AbstractContextManager[float]]]
 PRIMARY, SECONDARY = "ns-iisas", "ns-ifca"

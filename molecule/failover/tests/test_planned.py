@@ -7,8 +7,9 @@ from collections.abc import Callable
 from functools import partial
 
 import pytest
-from lab import Run
-from rounds import Stage
+
+from shared.lab import Run
+from shared.rounds import Stage
 
 TTL = 10  # s, the default of dyndns_server_ttl
 

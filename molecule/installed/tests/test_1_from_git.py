@@ -5,9 +5,10 @@ from __future__ import annotations
 from collections.abc import Iterator
 
 import pytest
-from controller import Controller
-from lab import Lab, leaks, wait_for
-from new_operators import assert_all_is_well, controller_with_inventory, stand_up
+
+from shared.controller import Controller
+from shared.lab import Lab, leaks, wait_for
+from shared.new_operators import assert_all_is_well, controller_with_inventory, stand_up
 
 # Reports each file that is created in the temporary directories of Ansible with one of the lines of /run/watched.
 WATCH = """while :; do grep -rlaFf /run/watched /home/debian/.ansible /root/.ansible /tmp >> /run/seen; sleep 0.1; done"""

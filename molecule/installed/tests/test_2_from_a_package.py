@@ -4,13 +4,14 @@ from __future__ import annotations
 
 from collections.abc import Iterator
 
-import cloud_init
 import pytest
-from checkin import Checkin
-from controller import Controller
-from lab import Lab, wait_for
-from new_operators import ALIAS, NAME, VO, assert_all_is_well, controller_with_inventory, stand_up
-from user_vm import Account
+
+from shared import cloud_init
+from shared.checkin import Checkin
+from shared.controller import Controller
+from shared.lab import Lab, wait_for
+from shared.new_operators import ALIAS, NAME, VO, assert_all_is_well, controller_with_inventory, stand_up
+from shared.user_vm import Account
 
 
 @pytest.fixture(scope="module")

@@ -12,7 +12,8 @@ from pathlib import Path
 from typing import Any
 
 import pytest
-from lab import Lab, Run, leaks, wait_for
+
+from shared.lab import Lab, Run, leaks, wait_for
 
 GENERATE, DISCARD = "operate/generate-root.yml", "operate/discard-root.yml"
 FOR_ALICE = ("-e", "operator=alice")

@@ -8,9 +8,10 @@ from collections.abc import Callable
 from pathlib import Path
 
 import pytest
-from checkin import Checkin
-from lab import Lab, Run, leaks, wait_for
-from load import Load, assert_served
+
+from shared.checkin import Checkin
+from shared.lab import Lab, Run, leaks, wait_for
+from shared.load import Load, assert_served
 
 REKEY = "operate/rekey.yml"
 ANEW = ("-e", '{"vault_cluster_rekey_anew": true}')

@@ -7,7 +7,8 @@ from pathlib import Path
 import pytest
 from cryptography import x509
 from cryptography.x509.oid import ExtendedKeyUsageOID
-from lab import Lab, wait_for
+
+from shared.lab import Lab, wait_for
 
 SHORTEST_ROUND_TRIP_MS = 25
 

@@ -10,9 +10,10 @@ from typing import Any
 
 import pytest
 import yaml
-from checkin import Checkin
-from lab import NODES, PROJECT, Lab, Run, wait_for
-from load import Load
+
+from shared.checkin import Checkin
+from shared.lab import NODES, PROJECT, Lab, Run, wait_for
+from shared.load import Load
 
 REPLACE = "operate/replace-site.yml"
 THREE = ("vault-iisas", "vault-infn", "vault-ifca")

@@ -7,9 +7,10 @@ import socket
 from collections.abc import Callable
 
 import pytest
-from alerts import Alerts
-from checkin import Checkin
-from lab import PROJECT, Lab, wait_for
+
+from shared.alerts import Alerts
+from shared.checkin import Checkin
+from shared.lab import PROJECT, Lab, wait_for
 
 EXPORTER = 9100
 FILL_A_DISK = "mkdir -p /srv/full && mount -t tmpfs -o size=10M none /srv/full && head -c 9700k /dev/zero > /srv/full/file"

@@ -8,8 +8,9 @@ import re
 import subprocess
 
 import pytest
-from checkin import Checkin
-from lab import PROJECT, Lab
+
+from shared.checkin import Checkin
+from shared.lab import PROJECT, Lab
 
 BINARY = PROJECT / ".cache/vault/bin/vault"
 pytestmark = pytest.mark.skipif(not BINARY.exists(), reason=f"{BINARY} is missing: molecule/product/molecule.yml")

@@ -9,10 +9,11 @@ from secrets import token_hex
 
 import pytest
 import yaml
-from checkin import Checkin
-from dyndns import update
-from lab import NODES, PROJECT, Lab, Run, leaks, wait_for
-from personas import Personas
+
+from shared.checkin import Checkin
+from shared.dyndns import update
+from shared.lab import NODES, PROJECT, Lab, Run, leaks, wait_for
+from shared.personas import Personas
 
 BACKUP, RESTORE, RECOVER = "deploy/backup.yml", "operate/restore-cluster.yml", "operate/recover-quorum.yml"
 SURVIVOR, *LOST = "vault-infn", "vault-iisas", "vault-ifca"

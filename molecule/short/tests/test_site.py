@@ -4,10 +4,10 @@ from __future__ import annotations
 
 import json
 
-from alerts import Alerts
-from checkin import Checkin
-from lab import Lab, wait_for
-from upgrades import server_pids
+from shared.alerts import Alerts
+from shared.checkin import Checkin
+from shared.lab import Lab, wait_for
+from shared.upgrades import server_pids
 
 SETTINGS = "/etc/secrets-backup/settings.json"
 # Makes it this host's turn in each interval, for one run of the unit.

@@ -11,13 +11,13 @@ from contextlib import contextmanager
 from pathlib import Path
 
 import pytest
-from checkin import Checkin
 from cryptography import x509
 from cryptography.hazmat.primitives import hashes, serialization
 from cryptography.hazmat.primitives.asymmetric import ec
-from lab import NODES, Lab, Run
-from load import Load, assert_served
 
+from shared.checkin import Checkin
+from shared.lab import NODES, Lab, Run
+from shared.load import Load, assert_served
 from tests.odd_keys import unreadable_key
 
 ROTATE = "operate/rotate-tls.yml"

@@ -10,9 +10,10 @@ from typing import Any
 
 import pytest
 import yaml
-from checkin import Checkin
-from lab import PROJECT, Lab
-from upgrades import (
+
+from shared.checkin import Checkin
+from shared.lab import PROJECT, Lab
+from shared.upgrades import (
     MONITORED,
     NEW,
     OLD,

@@ -9,8 +9,9 @@ from collections.abc import Callable, Iterator
 from typing import Any
 
 import pytest
-from checkin import Checkin
-from lab import ANSI, NODES, Lab, kill_tree, wait_for
+
+from shared.checkin import Checkin
+from shared.lab import ANSI, NODES, Lab, kill_tree, wait_for
 
 UPGRADE = "operate/upgrade-cluster.yml"
 OLD = ("-e", "vault_version=2.7.1")  # test_5_upgrade.py changes to the next version

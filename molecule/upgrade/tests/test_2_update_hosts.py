@@ -5,8 +5,9 @@ from __future__ import annotations
 import json
 
 import pytest
-from checkin import Checkin
-from lab import NODES, Lab
+
+from shared.checkin import Checkin
+from shared.lab import NODES, Lab
 
 UPDATE = "operate/update-hosts.yml"
 OLD = ("-e", "vault_version=2.7.1")

@@ -5,8 +5,9 @@ from __future__ import annotations
 import json
 
 import pytest
-from lab import Lab
-from upgrades import (
+
+from shared.lab import Lab
+from shared.upgrades import (
     CHANGE_OF_CONFIGURATION,
     NEW,
     OLD,

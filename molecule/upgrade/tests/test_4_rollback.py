@@ -3,8 +3,9 @@
 from __future__ import annotations
 
 import pytest
-from lab import Lab
-from upgrades import (
+
+from shared.lab import Lab
+from shared.upgrades import (
     PLAYBOOK,
     refusal,
     sealed_nodes,

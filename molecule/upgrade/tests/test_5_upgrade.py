@@ -11,10 +11,11 @@ from contextlib import nullcontext
 from pathlib import Path
 
 import pytest
-from alerts import Alerts
-from lab import Lab, wait_for
-from load import Load, assert_served
-from upgrades import (
+
+from shared.alerts import Alerts
+from shared.lab import Lab, wait_for
+from shared.load import Load, assert_served
+from shared.upgrades import (
     MONITORED,
     NEW,
     OLD,

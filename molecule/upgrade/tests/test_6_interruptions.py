@@ -8,9 +8,10 @@ from __future__ import annotations
 import json
 
 import pytest
-from kills import UPGRADE, Walker, report
-from lab import Lab
-from upgrades import (
+
+from shared.kills import UPGRADE, Walker, report
+from shared.lab import Lab
+from shared.upgrades import (
     CHANGE_OF_CONFIGURATION,
     PLAYBOOK,
     held_sites,

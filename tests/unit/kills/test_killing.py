@@ -8,7 +8,8 @@ import sys
 from pathlib import Path
 
 import pytest
-from killing import (
+
+from shared.killing import (
     EVENT_CALLBACK,
     MARK,
     Point,
@@ -21,7 +22,7 @@ from killing import (
     points,
     record,
 )
-from lab import descendants
+from shared.lab import descendants
 
 PLAYBOOK = """
 - hosts: one,two

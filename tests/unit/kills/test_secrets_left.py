@@ -11,8 +11,9 @@ import time
 from pathlib import Path
 
 import pytest
-import scan_for_secrets as scanner
-from secrets_left import PROGRAM, Secret, encoded, misplaced
+
+from shared import scan_for_secrets as scanner
+from shared.secrets_left import PROGRAM, Secret, encoded, misplaced
 
 SHARE = Secret("share 0", "00c0ffee" * 8)
 KEY = Secret("server.key, line 1", "MHcCAQEEIplantedplantedplanted", ("/etc/openbao/tls/",))

@@ -8,12 +8,13 @@ from pathlib import Path
 from types import SimpleNamespace
 from typing import Any
 
-import kills
 import pytest
-from killing import Point
-from kills import Place, Remedy, Step, Verdict, Walk, Walker, none_in_the_middle, report, sample, table
-from lab import Run
-from secrets_left import Secret
+
+from shared import kills
+from shared.killing import Point
+from shared.kills import Place, Remedy, Step, Verdict, Walk, Walker, none_in_the_middle, report, sample, table
+from shared.lab import Run
+from shared.secrets_left import Secret
 
 DONE = Run(0, "n1 : ok=9 changed=0 unreachable=0 failed=0")
 CHANGED = Run(0, "n1 : ok=9 changed=2 unreachable=0 failed=0")

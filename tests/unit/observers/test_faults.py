@@ -5,7 +5,8 @@ from __future__ import annotations
 from typing import get_args
 
 import pytest
-from faults import SITES, Direction, of_sites, ruleset
+
+from shared.faults import SITES, Direction, of_sites, ruleset
 
 CONTROLLER = "192.0.2.1"
 PEERS = ("192.0.2.11", "192.0.2.12")

@@ -8,10 +8,10 @@ from types import SimpleNamespace
 from typing import Any
 
 import pytest
-from load import Load, assert_served
 
 from bench.workload.client import keys
 from bench.workload.history import Figures, Gap, Request
+from shared.load import Load, assert_served
 
 BEGIN, END = 100.0, 130.0
 LANES = {"vault-a": True, "vault-b": True, "vault-a-at-once": False, "vault-b-at-once": False}

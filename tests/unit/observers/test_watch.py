@@ -5,7 +5,8 @@ from __future__ import annotations
 import math
 
 import pytest
-from watch import (
+
+from shared.watch import (
     NOTHING,
     SILENT,
     Change,
