@@ -109,3 +109,21 @@ def test_pages_and_anchors_in_messages_exist() -> None:
         page, _, anchor = link.partition("#")
         headings = re.findall(r"^#+ (.+)", (ROOT / page).read_text(), flags=re.MULTILINE)
         assert not anchor or anchor in {re.sub(r"[^\w -]", "", each).lower().replace(" ", "-") for each in headings}, link
+
+
+def test_the_map_of_the_code_names_files_and_functions_that_exist():
+    section = (ROOT / "docs/architecture.md").read_text().partition("## Components")[0]
+    named = re.findall(r"`([\w/-]+/[\w.-]*)`(?: \(`(\w+)`\))?", section)
+
+    assert len(named) > 40
+    for path, function in named:
+        (found,) = [place / path for place in (ROOT, ROOT / "plugins/module_utils") if (place / path).exists()]
+        assert not function or f"def {function}(" in found.read_text(), path
+
+
+def test_the_map_of_the_code_has_every_role_and_folder():
+    section = (ROOT / "docs/architecture.md").read_text().partition("## Components")[0]
+    roles = {file.parents[1].name for file in ROOT.glob("roles/*/tasks/main.yml")}
+    folders = {f"`{file.parent.name}/" for file in ROOT.glob("plugins/module_utils/*/__init__.py")}
+
+    assert [name for name in [*(f"{role}`" for role in roles), *folders] if name not in section] == []

@@ -1,0 +1,118 @@
+"""The examples of docs/other-tools.md and docs/runbooks/job-login.md work on a server with the configuration of the lab."""
+
+import json
+import os
+import re
+import subprocess
+import sys
+
+import hvac
+import pytest
+import yaml
+from ansible.template import trust_as_template
+
+from tests.integration.checkin import checkin
+from tests.integration.configured import OPERATOR, Configured
+from tests.integration.plugins import REPOSITORY
+from tests.integration.servers import LOOPBACK, Authority, Cluster, free_ports, server_binary
+from tests.inventories import Inventory
+
+pytestmark = pytest.mark.long
+
+PRODUCTION = "https://vault.services.fedcloud.eu:8200"
+FOLDER = "secrets/vos/vo.access.egi.eu"
+JOB = {"aud": "https://vault.services.fedcloud.eu", "project_id": "22", "ref_protected": "true"}
+
+
+def examples(page, language):
+    return re.findall(rf"```{language}\n(.*?)```", (REPOSITORY / "docs" / page).read_text(), flags=re.DOTALL)
+
+
+def logins_of_the_runbook(issuer, ca_file):
+    """Return its variables, with the test's provider in the place of GitLab, and loopback as the address of the service."""
+    job, approle, _ = (
+        yaml.safe_load(text.replace("https://gitlab.example.org", issuer).replace("192.0.2.10/32", "127.0.0.0/8"))
+        for text in examples("runbooks/job-login.md", "yaml")
+    )
+    job["vault_config_auth_methods"][0]["settings"]["oidc_discovery_ca_pem"] = ca_file.read_text().strip()
+    job["vault_config_roles"] += approle["vault_config_roles"]
+    return job
+
+
+@pytest.fixture(scope="module")
+def server(tmp_path_factory):
+    directory = tmp_path_factory.mktemp("tools")
+    authority = Authority(directory)
+    cluster = Cluster(directory, ["one"], authority)
+    authority.issue(cluster.servers[0].fqdn, "localhost")
+    with checkin(authority, *free_ports(1)) as provider:
+        inventory = Inventory(
+            "lab",
+            vault_config_issuer=provider.issuer,
+            vault_config_issuer_ca_file=str(authority.ca_file),
+            vault_config_operators=[{"name": "alice", "subject": OPERATOR}],
+            vault_config_web_client_secret="correct horse",
+            vault_peer_addresses=[LOOPBACK],
+            **logins_of_the_runbook(provider.issuer, authority.ca_file),
+        )
+        declared = inventory.templar("vault-iisas", "vault_config").template(
+            trust_as_template("{{ __vault_config_declared }}")
+        )
+        try:
+            configured = Configured.start(cluster, REPOSITORY / "files/policies")
+            configured.provider = provider
+            configured.run(declared).succeeded()
+            assert configured.run(declared, check_mode=True).succeeded()["plan"] == []
+            for path in ("ci/db", "other"):
+                configured.client(configured.root).write(f"{FOLDER}/{path}", {"password": "of the VO"})
+            yield configured
+        finally:
+            cluster.stop()
+
+
+def address(server):
+    return f"https://localhost:{server.cluster.servers[0].port}"
+
+
+def run(server, program, text, directory, **variables):
+    """Run an example against the test's server."""
+    assert PRODUCTION in text
+    environment = {"PATH": os.environ["PATH"], "HOME": str(directory), "VAULT_CACERT": str(server.cluster.ca_file)}
+    command = [*program, text.replace(PRODUCTION, address(server))]
+    return subprocess.run(command, cwd=directory, env=environment | variables, capture_output=True, text=True, check=False)
+
+
+def run_job(server, directory, **claims):
+    script = yaml.safe_load(examples("other-tools.md", "yaml")[0])["deploy"]["script"]
+    text = "\n".join([f'bao() {{ {server_binary()} "$@"; }}', *script])
+    return run(server, ["bash", "-ec"], text, directory, ID_TOKEN=server.provider.token("job", **JOB | claims))
+
+
+def test_hvac_writes_and_reads_a_secret_of_the_user(server, tmp_path):
+    (example,) = examples("other-tools.md", "python")
+    done = run(server, [sys.executable, "-c"], example, tmp_path, OIDC_ACCESS_TOKEN=server.provider.token("a-1@egi.eu"))
+    assert done.stdout == "correct horse\n", done.stderr
+
+
+def test_a_ci_job_reads_its_secret(server, tmp_path):
+    done = run_job(server, tmp_path)
+    assert (tmp_path / "password").read_text() == "of the VO", done.stderr
+
+
+@pytest.mark.parametrize(
+    "claims", [{"project_id": "23"}, {"ref_protected": "false"}, {"aud": "https://other.test"}], ids=json.dumps
+)
+def test_another_job_cannot_log_in(server, tmp_path, claims):
+    done = run_job(server, tmp_path, **claims)
+    assert ("error validating" in done.stderr, (tmp_path / "password").read_text()) == (True, ""), done.stderr
+
+
+def test_the_approle_reads_only_its_folder(server):
+    operator, role = server.log_in("configurator"), "auth/approle/role/my-project"
+    client = hvac.Client(url=address(server), token="", verify=str(server.cluster.ca_file))
+    client.auth.approle.login(
+        operator.read(f"{role}/role-id")["role_id"], operator.write(f"{role}/secret-id", {})["data"]["secret_id"]
+    )
+    assert client.read(f"{FOLDER}/ci/db")["data"] == {"password": "of the VO"}
+    with pytest.raises(hvac.exceptions.Forbidden):
+        client.read(f"{FOLDER}/other")
