@@ -2,5 +2,3 @@
 
 It needs only Debian's python3 and python3-dnspython. How it decides: docs/failover.md.
 """
-
-__version__ = "1"

@@ -1,4 +1,4 @@
-"""The command line: `endpoint-failover check | status | move | nudge | reach | validate`."""
+"""The command line: `endpoint-failover check | status | move | nudge | reach | validate | simulate`."""
 
 from __future__ import annotations
 
@@ -16,7 +16,7 @@ from typing import Any
 
 from . import journal
 from .errors import FailoverError
-from .settings import Settings, load
+from .settings import Rules, Settings, load
 
 SETTINGS = Path("/etc/endpoint-failover/settings.json")
 # s. `status --now` waits so long for the check that it triggered. A site that is down takes one `timeout`.
@@ -75,6 +75,15 @@ def _parser() -> argparse.ArgumentParser:
 
     validate = commands.add_parser("validate", help="validate the settings")
     validate.set_defaults(command=lambda given: 0 if load(given.settings) else 1)
+
+    simulate = commands.add_parser("simulate", help="show what the checkers would do during faults; changes nothing")
+    simulate.add_argument("--history", type=Path, metavar="FILE", help="JSON list of {at, what, who, to} (default: random)")
+    simulate.add_argument("--seed", type=int, default=1, help="seed of the random numbers (default: %(default)s)")
+    simulate.add_argument("--duration", type=float, default=180.0, metavar="SECONDS", help="(default: %(default)g)")
+    simulate.add_argument("--svg", type=Path, metavar="FILE", help="write a drawing to this file")
+    simulate.add_argument("--default-rules", action="store_true", help="use the default rules, not those of the settings")
+    simulate.add_argument("--set", action="append", default=[], metavar="RULE=VALUE", help="such as fall=2; can be repeated")
+    simulate.set_defaults(command=_simulate)
     return parser
 
 
@@ -263,6 +272,14 @@ def _reach(given: argparse.Namespace) -> int:
             )
             sys.stdout.write(f"{name.name} has no address in DNS ({reasons})\n")
     return 1 if failed else 0
+
+
+def _simulate(given: argparse.Namespace) -> int:
+    from . import simulate  # noqa: PLC0415
+
+    rules = Rules() if given.default_rules or not given.settings.exists() else load(given.settings).rules
+    simulate.run(simulate.changed_rules(rules, given.set), given.history, given.seed, given.duration, given.svg)
+    return 0
 
 
 if __name__ == "__main__":

@@ -1,7 +1,7 @@
 """One check of the service: observe, read the cluster, decide, act.
 
 A check performs no input or output itself. It is a generator that yields effects and receives their results. So the same
-steps run on real servers (loop.py) and in the tests' simulation of several checkers.
+steps run on real servers (loop.py) and in a simulation of several checkers (simulated_service.py).
 """
 
 from __future__ import annotations

@@ -15,7 +15,6 @@ from pathlib import Path
 from ssl import SSLContext
 from urllib.parse import urlencode, urlsplit
 
-from . import __version__
 from .errors import UnreachableError
 from .https import Connection, printable
 from .model import UpdateReply, UpdateStatus
@@ -68,7 +67,7 @@ def update(dyndns: Dyndns, address: str, context: SSLContext, timeout: float) ->
     except (OSError, UnicodeDecodeError):
         return UpdateReply(UpdateStatus.REFUSED, f"the host secret {dyndns.secret_file} cannot be read")
     credentials = base64.b64encode(f"{dyndns.host}:{secret}".encode()).decode()
-    headers = {"Authorization": f"Basic {credentials}", "User-Agent": f"endpoint-failover/{__version__}"}
+    headers = {"Authorization": f"Basic {credentials}", "User-Agent": "endpoint-failover/1"}
     query = urlencode({"hostname": dyndns.host, "myip": address})
     host, port = url.hostname or "", url.port or 443
     try:

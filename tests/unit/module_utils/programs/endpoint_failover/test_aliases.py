@@ -31,9 +31,9 @@ from ansible_collections.egi.secrets.plugins.module_utils.programs.endpoint_fail
     Settings,
     problems,
 )
+from ansible_collections.egi.secrets.plugins.module_utils.programs.endpoint_failover.simulated_faults import SITES
 from ansible_collections.egi.secrets.plugins.module_utils.programs.endpoint_failover.state import StateFile
 from ansible_collections.egi.secrets.plugins.module_utils.status import names as status_names
-from tests.unit.module_utils.programs.endpoint_failover.simulation.faults import SITES
 from tests.unit.module_utils.programs.endpoint_failover.test_cycle import DEAD, GOOD, NAME, FakeEnvironment, only, reported
 
 ALIAS = Alias("alias.test", 443, NAME)

@@ -41,7 +41,10 @@ from ansible_collections.egi.secrets.plugins.module_utils.programs.endpoint_fail
     View,
 )
 from ansible_collections.egi.secrets.plugins.module_utils.programs.endpoint_failover.settings import Settings
-from tests.unit.module_utils.programs.endpoint_failover.simulation.faults import SITES, default_settings
+from ansible_collections.egi.secrets.plugins.module_utils.programs.endpoint_failover.simulated_faults import (
+    SITES,
+    default_settings,
+)
 
 NAME, SECOND = "vault.services.test", "secrets.test"
 EPOCH = 1_800_000_000.0

@@ -8,7 +8,7 @@ from urllib.parse import parse_qs, urlsplit
 
 import pytest
 
-from ansible_collections.egi.secrets.plugins.module_utils.programs.endpoint_failover import __version__, dyndns
+from ansible_collections.egi.secrets.plugins.module_utils.programs.endpoint_failover import dyndns
 from ansible_collections.egi.secrets.plugins.module_utils.programs.endpoint_failover.https import tls_context
 from ansible_collections.egi.secrets.plugins.module_utils.programs.endpoint_failover.model import UpdateReply, UpdateStatus
 from ansible_collections.egi.secrets.plugins.module_utils.programs.endpoint_failover.settings import Dyndns
@@ -58,7 +58,7 @@ def test_the_request_follows_the_protocol(account: Dyndns, authority: Authority,
     assert parse_qs(url.query) == {"hostname": [NAME], "myip": [ADDRESS]}
     assert HOST_SECRET not in request.path
     assert request.headers["authorization"] == "Basic " + base64.b64encode(f"{NAME}:{HOST_SECRET}".encode()).decode()
-    assert request.headers["user-agent"] == f"endpoint-failover/{__version__}"
+    assert request.headers["user-agent"] == "endpoint-failover/1"
 
 
 @pytest.mark.parametrize(

@@ -10,8 +10,10 @@ from dataclasses import dataclass, field
 from ansible_collections.egi.secrets.plugins.module_utils.programs.endpoint_failover.cycle import Notify
 from ansible_collections.egi.secrets.plugins.module_utils.programs.endpoint_failover.model import UpdateStatus
 from ansible_collections.egi.secrets.plugins.module_utils.programs.endpoint_failover.settings import Settings
-from tests.unit.module_utils.programs.endpoint_failover.simulation.faults import Fault, apply
-from tests.unit.module_utils.programs.endpoint_failover.simulation.simulated_service import SimulatedService
+from ansible_collections.egi.secrets.plugins.module_utils.programs.endpoint_failover.simulated_faults import Fault, apply
+from ansible_collections.egi.secrets.plugins.module_utils.programs.endpoint_failover.simulated_service import (
+    SimulatedService,
+)
 
 HELD = "never to a held site"
 SERVING = "never to a site that does not serve"

@@ -13,14 +13,14 @@ import pytest
 from hypothesis import HealthCheck, given, settings
 from hypothesis import strategies as st
 
-from tests.unit.module_utils.programs.endpoint_failover.simulation import directed, invariants, mutants
-from tests.unit.module_utils.programs.endpoint_failover.simulation.faults import (
+from ansible_collections.egi.secrets.plugins.module_utils.programs.endpoint_failover.simulated_faults import (
     SITES,
     WHAT,
     Fault,
     default_settings,
     random_history,
 )
+from tests.unit.module_utils.programs.endpoint_failover.simulation import directed, invariants, mutants
 from tests.unit.module_utils.programs.endpoint_failover.simulation.invariants import BrokenError, Invariants, play
 
 HISTORIES = int(os.environ.get("FAILOVER_HISTORIES", "50"))

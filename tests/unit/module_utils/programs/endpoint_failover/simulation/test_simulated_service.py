@@ -2,17 +2,16 @@
 
 from __future__ import annotations
 
-import os
+import json
 import random
-import subprocess
-import sys
-from pathlib import Path
+import re
 from unittest import mock
 
 import pytest
 
+from ansible_collections.egi.secrets.plugins.module_utils.programs.endpoint_failover.__main__ import main
 from ansible_collections.egi.secrets.plugins.module_utils.programs.endpoint_failover.settings import problems
-from tests.unit.module_utils.programs.endpoint_failover.simulation.faults import (
+from ansible_collections.egi.secrets.plugins.module_utils.programs.endpoint_failover.simulated_faults import (
     SITES,
     WHAT,
     Fault,
@@ -20,9 +19,9 @@ from tests.unit.module_utils.programs.endpoint_failover.simulation.faults import
     default_settings,
     random_history,
 )
-from tests.unit.module_utils.programs.endpoint_failover.simulation.simulated_service import SimulatedService
-
-PROJECT = Path(__file__).parents[6]
+from ansible_collections.egi.secrets.plugins.module_utils.programs.endpoint_failover.simulated_service import (
+    SimulatedService,
+)
 
 
 @pytest.fixture
@@ -102,16 +101,36 @@ def test_a_hold_expires_by_the_clock_of_the_active_node(service: SimulatedServic
     assert (held, service.is_held("infn")) == (True, False)
 
 
-def test_the_command_prints_what_happens_and_draws_it(tmp_path: Path) -> None:
-    """docs/failover.md shows contributors this command."""
+def test_the_command_prints_what_happens_and_draws_it(tmp_path, capsys):
     history, drawing = tmp_path / "faults.json", tmp_path / "faults.svg"
     history.write_text('[{"at": 20, "what": "server", "who": "infn", "to": "dead"}]')
-    command = [sys.executable, "-m", "tests.unit.module_utils.programs.endpoint_failover.simulation", "--set", "fall=2"]
-    printed = subprocess.check_output(
-        [*command, "--history", history, "--duration", "60", "--svg", drawing],
-        env={**os.environ, "PYTHONPATH": "collections"},
-        cwd=PROJECT,
-        text=True,
-    )
+    options = ["--set", "fall=2", "--history", str(history), "--duration", "120", "--svg", str(drawing)]
+
+    assert main(["--settings", str(tmp_path / "none"), "simulate", *options]) == 0
+
+    printed = capsys.readouterr().out
     assert "vault.services.test was moved from infn to ifca: infn is down: refused." in printed
+    in_dns, for_users = map(float, re.findall(r"test: ([\d.]+) s", printed))
+    assert 0 < in_dns < 15
+    assert for_users == pytest.approx(in_dns + 30, abs=3), "half of the TTL"
+    assert printed.endswith("updates sent: 1\n")
     assert drawing.read_text().startswith("<svg")
+
+
+@pytest.mark.parametrize(
+    ("options", "fault", "words"),
+    [
+        (["--set", "fal=2"], {}, "RULE=VALUE"),
+        (["--set", "interval=nan"], {}, "RULE=VALUE"),
+        (["--duration", "0"], {}, "above 0"),
+        ([], {"who": "nowhere"}, "not one of"),
+        ([], {"to": "asleep"}, "There is no fault"),
+        ([], {"what": "hold", "to": "soon"}, "soon"),
+        ([], {"at": -1}, "not a time"),
+    ],
+)
+def test_the_command_names_wrong_input(options, fault, words, tmp_path, capsys):
+    (tmp_path / "faults.json").write_text(json.dumps([{"at": 1, "what": "server", "who": "infn", "to": "dead"} | fault]))
+
+    assert main(["simulate", "--default-rules", "--history", str(tmp_path / "faults.json"), *options]) == 1
+    assert words in capsys.readouterr().err

@@ -2,11 +2,13 @@
 
 from __future__ import annotations
 
+import itertools
+import math
 import random
 from dataclasses import dataclass
 from pathlib import Path
 
-from ansible_collections.egi.secrets.plugins.module_utils.programs.endpoint_failover.settings import (
+from .settings import (
     ClusterLogin,
     DnsServer,
     Dyndns,
@@ -15,7 +17,7 @@ from ansible_collections.egi.secrets.plugins.module_utils.programs.endpoint_fail
     Settings,
     Site,
 )
-from tests.unit.module_utils.programs.endpoint_failover.simulation.simulated_service import (
+from .simulated_service import (
     DYNDNS,
     NAMESERVERS,
     SERVERS,
@@ -37,7 +39,7 @@ class Fault:
         to: its new state.
 
     Raises:
-        ValueError: `what` or `to` is unknown.
+        ValueError: `what`, `who` or `to` is unknown, or `at` is not a time.
     """
 
     at: float
@@ -46,8 +48,13 @@ class Fault:
     to: str
 
     def __post_init__(self) -> None:
-        if self.to not in WHAT.get(self.what, ()) and self.what not in ("hold", "clock"):
+        known = self.to in WHAT.get(self.what, ()) or (self.what in ("hold", "clock") and math.isfinite(float(self.to)))
+        if not known:
             raise ValueError(f"There is no fault {self.what!r} with the state {self.to!r}. These exist: {WHAT}")
+        if self.who not in WHO.get(self.what, SITES):
+            raise ValueError(f"`who` of a fault {self.what!r} is {self.who!r}, not one of {WHO.get(self.what, SITES)}")
+        if not 0 <= self.at < math.inf:
+            raise ValueError(f"`at` of a fault is {self.at}, not a time from 0 on")
 
 
 # what → its possible states. For a hold, `to` is its duration in s (0: until it is released), or `released`. For a clock, it
@@ -65,6 +72,13 @@ WHAT = {
     "dyndns": DYNDNS,
     "hold": ("0", "released"),
     "identity": ("valid", "revoked"),
+}
+# what → whom it can affect, where that is not a site.
+WHO = {
+    "link": tuple(f"{one}-{other}" for one, other in itertools.permutations(SITES, 2)),
+    "dns": ("primary", "secondary"),
+    "dyndns": ("",),
+    "identity": ("", *SITES),
 }
 
 
@@ -155,7 +169,7 @@ def random_history(rng: random.Random, duration: float, most: int = 6) -> list[F
     for _ in range(rng.randint(1, most)):
         start = rng.uniform(5, duration * 0.8)
         end = min(duration, start + rng.choice((1.0, 3.0, 8.0, 20.0, 60.0)) * rng.uniform(0.7, 1.5))
-        lasting = rng.random() < 0.25  # a quarter of the faults does not end
+        lasting = rng.random() < 0.25  # noqa: PLR2004 - a quarter of the faults does not end
         what, who, bad, good = _random_fault(rng)
         if what == "flicker":
             found.extend(_flicker(rng, who, start, end))
@@ -170,7 +184,7 @@ def _random_fault(rng: random.Random) -> tuple[str, str, str, str]:
     """Return what, who, the state of the fault, and the state at its end."""
     site = rng.choice(SITES)
     # The two candidates cut from each other, both linked to the third site: simple checkers would move the name repeatedly.
-    pair = "infn-ifca" if rng.random() < 0.5 else "-".join(rng.sample(SITES, 2))
+    pair = "infn-ifca" if rng.random() < 0.5 else "-".join(rng.sample(SITES, 2))  # noqa: PLR2004
     bad_server = rng.choice(SERVERS[1:])
     restart = rng.choice(("started", "started without memory"))
     choices = (

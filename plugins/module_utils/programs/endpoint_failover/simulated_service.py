@@ -12,7 +12,7 @@ from collections.abc import Callable, Generator, Iterable
 from dataclasses import dataclass, field, fields, replace
 from typing import Any, Protocol
 
-from ansible_collections.egi.secrets.plugins.module_utils.programs.endpoint_failover.cycle import (
+from .cycle import (
     Checker,
     Effect,
     Fence,
@@ -27,7 +27,7 @@ from ansible_collections.egi.secrets.plugins.module_utils.programs.endpoint_fail
     SharedState,
     WriteLease,
 )
-from ansible_collections.egi.secrets.plugins.module_utils.programs.endpoint_failover.model import (
+from .model import (
     DnsAnswer,
     Hold,
     ProbeResult,
@@ -36,7 +36,7 @@ from ansible_collections.egi.secrets.plugins.module_utils.programs.endpoint_fail
     UpdateStatus,
     View,
 )
-from ansible_collections.egi.secrets.plugins.module_utils.programs.endpoint_failover.settings import Settings
+from .settings import Settings
 
 # Start of the cluster's clock, s since the epoch.
 EPOCH = 1_800_000_000.0
@@ -331,7 +331,7 @@ class SimulatedService:
         process.running = process.checker.check()
         self._resume(process, process.life, None)
 
-    def _resume(self, process: Process, life: int, result: Any) -> None:  # depends on the effect
+    def _resume(self, process: Process, life: int, result: Any) -> None:  # depends on the effect  # noqa: ANN401
         if life != process.life or process.running is None:
             return
         if process.frozen:
@@ -349,7 +349,7 @@ class SimulatedService:
     def _carry_out(self, process: Process, life: int, effect: Effect) -> None:
         observer = process.checker.settings.observer
 
-        def answer(delay: float, result: Any) -> None:
+        def answer(delay: float, result: Any) -> None:  # noqa: ANN401
             self.schedule(delay, lambda: self._resume(process, life, result))
 
         match effect:
@@ -451,7 +451,7 @@ class SimulatedService:
         )
         return next(((took, ProbeResult(ProbeStatus.SITE_FAULT, why)) for so, took, why in faults if so), None)
 
-    def _write(self, observer: str, site: str, key: str, value: Any) -> bool:
+    def _write(self, observer: str, site: str, key: str, value: Any) -> bool:  # noqa: ANN401
         """Write a key through a site, if that works now. Return whether there was an answer."""
         if observer in self.revoked or not self.sees(observer, site):
             return False
