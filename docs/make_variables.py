@@ -110,7 +110,10 @@ def section(role: Role, told: set[str]) -> str:
         lines += [f"Reads from above: {', '.join(f'`{name}`' for name in known)}.", ""]
     lines += ["| Variable | Type | Default | Description |", "| --- | --- | --- | --- |"]
     for name in sorted(role.options.keys() - told):
-        lines += map(str, rows(name, role.options[name], role.defaults.get(name)))
+        option, default = role.options[name], role.defaults.get(name)
+        if _is_template(default):  # such as one that reads the variable's old name
+            default = option.get("default", default)
+        lines += map(str, rows(name, option, default))
     others = {name: point for name, point in sorted(role.entry_points.items()) if name != "main"}
     if others:
         same = all(point.get("options") == main.get("options") for point in others.values())
@@ -151,7 +154,7 @@ def _text(words: str | list[str]) -> str:
 def _code(value: object) -> str:
     if value is None:
         return "none"
-    text = value if isinstance(value, str) and value else json.dumps(value)
+    text = " ".join(value.split()) if isinstance(value, str) and value else json.dumps(value)
     return f"`{text}`".replace("|", "\\|")
 
 

@@ -4,9 +4,11 @@ from __future__ import annotations
 
 import json
 from dataclasses import asdict
+from pathlib import Path
 from typing import Any
 
 from ansible_collections.egi.secrets.plugins.module_utils.status.screen import screen
+from ansible_collections.egi.secrets.plugins.plugin_utils import old_names
 from ansible_collections.egi.secrets.plugins.plugin_utils.operation import Operation
 from ansible_collections.egi.secrets.plugins.plugin_utils.service_status import service_status
 
@@ -21,9 +23,12 @@ class ActionModule(Operation):
         answers = [hostvars[host].get("monitoring_server_alerts", {}) for host in groups.get("monitoring", [])]
         alerts = [alert for answer in answers for alert in answer.get("json", [])]
         status = service_status(self.hosts(), options["clocks"], options["lock"], backups, alerts)
+        snapshot = None
+        if "vault_cluster_snapshot_dir" in self.variables:
+            snapshot = old_names.newest_snapshot(Path(self.variable("vault_cluster_snapshot_dir")))
         return {
             "changed": False,
             "screen": screen(status),
-            "json": json.dumps(asdict(status)),
+            "json": json.dumps(asdict(status) | {"snapshot": snapshot}),
             "todo": [str(todo) for todo in status.todo],
         }

@@ -14,7 +14,10 @@ description:
 options:
   versions: {description: Version that each of these nodes must run., type: dict, default: {}}
   voter_timeout: {description: Time limit in s. Default is C(vault_cluster_voter_timeout)., type: float, default: 300}
-  tolerance: {description: Members that the cluster must be able to lose., type: int, default: 1}
+  tolerance:
+    description: Members that the cluster must be able to lose. C(vault_cluster_tolerance) changes the default.
+    type: int
+    default: 1
 extends_documentation_fragment: [egi.secrets.operation, egi.secrets.operation.login]
 """
 

@@ -10,7 +10,6 @@ import contextlib
 import importlib
 import io
 import json
-import os
 import signal
 import traceback
 from abc import abstractmethod
@@ -26,7 +25,7 @@ from ansible.plugins.action import ActionBase
 from ansible.utils.display import Display
 
 from ansible_collections.egi.secrets.plugins.module_utils.errors import CeremonyError, SecretsError
-from ansible_collections.egi.secrets.plugins.plugin_utils import pipelining
+from ansible_collections.egi.secrets.plugins.plugin_utils import old_names, pipelining
 
 # The inventory variable that an option takes its value from, where the task does not set it.
 VARIABLES = {
@@ -42,24 +41,10 @@ VARIABLES = {
     "gnupg_homes": "vault_cluster_gnupg_homes",
     "join_timeout": "vault_cluster_join_timeout",
     "voter_timeout": "vault_cluster_voter_timeout",
+    "tolerance": "vault_cluster_tolerance",
     "generic_names": "endpoint_failover_names",
     "dns_servers": "endpoint_failover_dns_servers",
     "checker_settings": "endpoint_failover_check",
-}
-
-# Variables that are not read any more, with what replaces them.
-REMOVED = {
-    "vault_cluster_jwt": "export OIDC_ACCESS_TOKEN",
-    "vault_config_jwt": "export OIDC_ACCESS_TOKEN",
-    "endpoint_failover_jwt": "export OIDC_ACCESS_TOKEN",
-    "vault_cluster_token": "export VAULT_TOKEN",
-    "vault_config_token": "export VAULT_TOKEN",
-    "endpoint_failover_token": "export VAULT_TOKEN",
-    "vault_config_gnupg_homes": "set vault_cluster_gnupg_homes",
-    "vault_config_request_timeout": "set vault_cluster_request_timeout",
-    "endpoint_failover_textfile": "remove it, because the role monitoring publishes the metrics",
-    "endpoint_failover_lasts": "set endpoint_failover_duration",
-    "vault_server_afresh": "set vault_server_allow_empty_disk",
 }
 
 
@@ -139,25 +124,32 @@ class Operation(ActionBase):
         return result
 
     def _options(self) -> dict[str, Any]:
-        removed = [f"{name} is not used any more: {advice}." for name, advice in REMOVED.items() if name in self.variables]
-        if removed:
-            raise AnsibleActionFail(" ".join(removed))
+        name = type(self).__module__.rpartition(".")[2]
+        arguments, direct = self._arguments(name)
         documentation = importlib.import_module(type(self).__module__.replace(".action.", ".modules.")).DOCUMENTATION
         specification = _specification(_documented_options(documentation))
         from_inventory = {
             option: self.variable(variable)
-            for option, variable in VARIABLES.items()
+            for option, variable in [*VARIABLES.items(), *old_names.option_variables(name).items()]
             if option in specification and variable in self.variables
         }
-        validated = ArgumentSpecValidator(specification).validate(_plain(from_inventory | self._task.args))
+        validated = ArgumentSpecValidator(specification).validate(_plain(from_inventory | arguments))
         if validated.error_messages:
             raise AnsibleActionFail(f"{self._task.action}: {' '.join(validated.error_messages)}")
         options: dict[str, Any] = validated.validated_parameters
-        if "members" in specification:
+        if "members" in specification and "nodes" not in direct:
             options["nodes"] = self._nodes(options["members"])
-        options["token"] = os.environ.get("VAULT_TOKEN", "").strip()
-        options["jwt"] = os.environ.get("OIDC_ACCESS_TOKEN", "").strip()
-        return options
+        return options | old_names.login(self.variables, self._templar.template) | direct
+
+    def _arguments(self, name: str) -> tuple[dict[str, Any], dict[str, Any]]:
+        """Warn of old names. Return the task's arguments, and the options that only a module of an old name takes."""
+        for sentence in old_names.variable_warnings(self.variables):
+            self.warn(sentence)
+        called = self._task.action.rpartition(".")[2]
+        if called == name:
+            return self._task.args, {}
+        self.warn(old_names.warning(f"the module {called}", f"egi.secrets.{name}"))
+        return old_names.translated(called, _plain(self._task.args))
 
     def _nodes(self, members: list[str] | None) -> list[dict[str, str]]:
         variables = {"name": "vault_node_id", "url": "vault_api_address", "connect_address": "vault_connect_address"}

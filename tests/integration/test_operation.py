@@ -73,7 +73,6 @@ TASKS: dict[str, dict[str, Any]] = {
     "no node": {"egi.secrets.step_down": {}},
     "unknown option": {"egi.secrets.step_down": {"node": "one", "nodes": []}},
     "no number": {"egi.secrets.step_down": {"node": "one", "timeout": "a"}},
-    "old variable": {"egi.secrets.clocks": {}, "vars": {"vault_cluster_jwt": "x"}},
     "returns": {"test.own.own": {"does": "{{ inventory_hostname }}"}, "check_mode": True},
     "raises": {"test.own.own": {"does": "raise"}},
     "module fails": {"test.own.own": {"does": "fail on the host"}, "vars": {"ansible_connection": "local"}},
@@ -99,7 +98,6 @@ def test_the_connection_comes_from_the_inventory_and_errors_name_the_option(play
     assert (results["clocks"]["failed"], results["clocks"]["clocks"]) == (False, {}), "the node does not answer"
     words = {"no duration": "soon", "no node": "node", "unknown option": "nodes", "no number": "timeout"}
     assert [task for task, word in words.items() if not results[task]["failed"] or word not in results[task]["msg"]] == []
-    assert results["old variable"]["msg"] == "vault_cluster_jwt is not used any more: export OIDC_ACCESS_TOKEN."
 
 
 def test_the_login_is_never_shown_and_options_are_plain_values(played: tuple[dict[str, Any], str]) -> None:

@@ -463,12 +463,6 @@
   old: "        raise KeyboardInterrupt\n"
   new: "        os._exit(1)\n"
   test: tests/integration/test_operation.py::test_ctrl_c_lets_it_revoke_its_login
-- fault: A variable of an older release is ignored without a word
-  promise: docs/variables.md
-  file: plugins/plugin_utils/operation.py
-  old: "        if removed:"
-  new: "        if not removed:"
-  test: tests/integration/test_operation.py::test_the_connection_comes_from_the_inventory_and_errors_name_the_option
 - fault: A message shows a token that has a line break
   promise: docs/security.md, Secrets and Ansible
   file: plugins/module_utils/client/server.py

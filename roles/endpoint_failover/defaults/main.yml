@@ -15,6 +15,6 @@ endpoint_failover_verify: true
 
 # Options of the playbooks move_endpoint, drain_site and restore_site.
 endpoint_failover_only: []  # names to move; empty: all that have the site among their candidates
-endpoint_failover_duration: ""  # duration of the hold, such as 2h; empty: until it is released
+endpoint_failover_duration: "{{ endpoint_failover_lasts | default('') }}"  # of the hold, such as 2h; empty: until it is released
 endpoint_failover_why: ""  # reason, for other operators
 endpoint_failover_by: ""  # operator; empty: the display name of the login

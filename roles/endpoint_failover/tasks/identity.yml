@@ -16,7 +16,7 @@
   run_once: true
   register: __endpoint_failover_issued
   no_log: "{{ hide_secrets }}"
-  when: query('ansible.builtin.env', 'OIDC_ACCESS_TOKEN', 'VAULT_TOKEN') | select | length > 0
+  when: lookup('egi.secrets.has_login')
 
 - name: Store the checker's credentials
   egi.secrets.host_files:

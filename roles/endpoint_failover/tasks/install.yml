@@ -25,7 +25,7 @@
 - name: Write the program, its settings and its secrets
   egi.secrets.host_files:
     files: >-
-      {{ __endpoint_failover_files + __endpoint_failover_ca_files
+      {{ __endpoint_failover_files + __endpoint_failover_ca_files + __endpoint_failover_old_metrics_link
          + 'plugins/module_utils/programs/endpoint_failover'
          | egi.secrets.package_files('/usr/local/lib/endpoint-failover/endpoint_failover')
          + endpoint_failover_secrets | dict2items | selectattr('key', 'in', __endpoint_failover_generic_names) | items2dict

@@ -14,6 +14,7 @@ vault_cluster_max_clock_offset: 1.0  # seconds that the clocks of two members ma
 vault_cluster_request_timeout: 5.0  # seconds for one request to a node
 vault_cluster_join_timeout: 300  # seconds until a node has joined; a busy host may need them
 vault_cluster_voter_timeout: 300  # seconds until every member is a voter; autopilot needs ten
+vault_cluster_tolerance: 1  # members that the cluster must be able to lose before a node is restarted
 
 # A root token from a threshold of shares (generate-root).
 vault_cluster_root_for: ""  # the operator who gets it

@@ -77,6 +77,10 @@ argument_specs:
         default: 300
         description: >-
           Seconds to wait until every member is a voter. Autopilot needs ten. For a member that does not serve, at most a minute.
+      vault_cluster_tolerance:
+        type: int
+        default: 1
+        description: Members that the cluster must be able to lose before a node is restarted. With 0, a restart can stop the service.
   preflight:
     short_description: Checks the operators, their PGP keys, the threshold and the files on the controller
     description: Changes nothing, and needs no running node.

@@ -4,7 +4,7 @@
 
 - name: Require a login
   ansible.builtin.assert:
-    that: query('ansible.builtin.env', 'OIDC_ACCESS_TOKEN', 'VAULT_TOKEN') | select | length > 0
+    that: lookup('egi.secrets.has_login')
     fail_msg: >-
       No login found. Set OIDC_ACCESS_TOKEN to an access token of an operator (vault_config_operators), or VAULT_TOKEN, and run this
       again. The configuration was not changed. To deploy only the nodes, run egi.secrets.deploy.vault, which needs no login.

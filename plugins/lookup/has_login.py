@@ -1,0 +1,37 @@
+"""Tells whether the operations on the cluster have a login."""
+
+from __future__ import annotations
+
+from collections.abc import Mapping, Sequence
+
+from ansible.plugins.lookup import LookupBase
+
+from ansible_collections.egi.secrets.plugins.plugin_utils import old_names
+
+DOCUMENTATION = """
+name: has_login
+author: EGI Cloud secret management
+short_description: Tell whether the operations on the cluster have a login
+description:
+  - True if C(VAULT_TOKEN) or C(OIDC_ACCESS_TOKEN) is set, or one of the old variables for them. The login is not tested.
+"""
+
+EXAMPLES = """
+- name: Read the holds
+  egi.secrets.site_hold:
+    state: read
+  when: lookup('egi.secrets.has_login')
+"""
+
+RETURN = """
+_raw: {description: Whether there is a login., type: list, elements: bool}
+"""
+
+
+class LookupModule(LookupBase):
+    """The lookup `egi.secrets.has_login`."""
+
+    def run(self, terms: Sequence[str], variables: Mapping[str, object] | None = None, **kwargs: object) -> list[bool]:
+        """Return whether there is a login, as the only element."""
+        del terms, kwargs
+        return [any(old_names.login(variables or {}, self._templar.template).values())]  # type: ignore[union-attr]

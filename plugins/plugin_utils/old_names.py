@@ -1,0 +1,119 @@
+"""Variables, module options and a key of the status that the release 3a9f7d2 had. docs/upgrading.md lists them.
+
+The warnings are not deprecations: these names stay, and our ansible.cfg hides deprecation warnings.
+"""
+
+from __future__ import annotations
+
+import os
+import time
+from collections.abc import Callable, Container, Mapping
+from pathlib import Path
+from typing import Any
+
+# Old variable → what to use. Those that this file does not read further down are read by their role, or have no effect.
+VARIABLES = {
+    "vault_cluster_jwt": "the environment variable OIDC_ACCESS_TOKEN",
+    "vault_config_jwt": "the environment variable OIDC_ACCESS_TOKEN",
+    "endpoint_failover_jwt": "the environment variable OIDC_ACCESS_TOKEN",
+    "vault_cluster_token": "the environment variable VAULT_TOKEN",
+    "vault_config_token": "the environment variable VAULT_TOKEN",
+    "endpoint_failover_token": "the environment variable VAULT_TOKEN",
+    "vault_config_gnupg_homes": "vault_cluster_gnupg_homes",
+    "vault_config_request_timeout": "vault_cluster_request_timeout",
+    "vault_cluster_versions": "the option versions of egi.secrets.wait_until_healthy",
+    "vault_cluster_leaver": "the option node of egi.secrets.step_down",
+    "vault_server_afresh": "vault_server_allow_empty_disk",
+    "endpoint_failover_lasts": "endpoint_failover_duration",
+    "endpoint_failover_textfile": "the file /var/lib/secrets-metrics/checker/checker.prom, or the role monitoring",
+    "endpoint_failover_gated": "no variable, because the checks that it skipped always run",
+    "endpoint_failover_looked": "no variable, because the checks that it skipped always run",
+}
+
+# Operation → option → the old variable that sets it.
+_OPTION_VARIABLES = {
+    "configure": {"gnupg_homes": "vault_config_gnupg_homes", "timeout": "vault_config_request_timeout"},
+    "wait_until_healthy": {"versions": "vault_cluster_versions"},
+}
+# Old module → old option → new option; None: it is not needed any more.
+_OPTIONS: dict[str, dict[str, str | None]] = {
+    "vault_cluster_gate": {"patience": "voter_timeout"},
+    "vault_site_hold": {"lasts": "duration"},
+    "vault_snapshot": {"product": None},
+}
+_LOGIN = {"token": "VAULT_TOKEN", "jwt": "OIDC_ACCESS_TOKEN"}
+_ROLES_WITH_LOGIN = ("vault_cluster", "vault_config", "endpoint_failover")
+
+
+def warning(old: str, new: str) -> str:
+    """Return the warning about an old name."""
+    return f"Old name: {old}. It still works. Use {new}. See docs/upgrading.md."
+
+
+def variable_warnings(variables: Container[str]) -> list[str]:
+    """Return a warning for each old variable that is set."""
+    return [warning(f"the variable {old}", new) for old, new in VARIABLES.items() if old in variables]
+
+
+def login(variables: Mapping[str, Any], render: Callable[[Any], Any]) -> dict[str, str]:
+    """Return `token` and `jwt` for a task; empty if there is none.
+
+    They come from the environment, unless the task's role has its old variable set. If that gives no login, the old
+    variables of the other roles count too, because newer roles such as backup have none of their own.
+
+    Args:
+        variables: variables of the task.
+        render: renders the value of a variable.
+    """
+
+    def of_role(role: str) -> dict[str, str]:
+        values = {
+            kind: render(variables[f"{role}_{kind}"]) if f"{role}_{kind}" in variables else os.environ.get(name)
+            for kind, name in _LOGIN.items()
+        }
+        return {kind: str(value or "").strip() for kind, value in values.items()}
+
+    own = str(variables.get("role_name", "")).rpartition(".")[2]
+    roles = sorted(_ROLES_WITH_LOGIN, key=lambda role: role != own)
+    return next((found for found in map(of_role, roles) if any(found.values())), dict.fromkeys(_LOGIN, ""))
+
+
+def option_variables(operation: str) -> dict[str, str]:
+    """Return the old variables that set options of an operation: option → variable."""
+    return _OPTION_VARIABLES.get(operation, {})
+
+
+def translated(module: str, arguments: Mapping[str, Any]) -> tuple[dict[str, Any], dict[str, Any]]:
+    """Translate the arguments of a task that calls an operation by its old name.
+
+    Args:
+        module: the old name.
+        arguments: those of the task.
+
+    Returns:
+        The arguments for the operation, and the options that it would otherwise take from the inventory and the
+        environment: `nodes`, `token`, `jwt`.
+    """
+    names = _OPTIONS.get(module, {})
+    given = {new: value for old, value in arguments.items() if (new := names.get(old, old))}
+    if given.get("login_path") == "jwt":  # any other path is refused as an unknown option
+        del given["login_path"]
+    if given.get("state") == "told":
+        given["state"] = "read"
+    if isinstance(given.get("node_bundles"), list):
+        given["node_bundles"] = {copy["node"]: copy.get("content", "") for copy in given["node_bundles"]}
+    direct: dict[str, Any] = {}
+    if given.keys() & _LOGIN.keys():
+        direct |= {kind: str(given.pop(kind, None) or "").strip() for kind in _LOGIN}
+    if "nodes" in given:
+        direct["nodes"] = [{"connect_address": "", **node} for node in given.pop("nodes")]
+    return given, direct
+
+
+def newest_snapshot(directory: Path) -> tuple[str, float] | None:
+    """Return the key `snapshot` of the status: name and age in s of the newest snapshot in a directory; None without one."""
+    try:  # a hidden file was not tested yet
+        ages = {file.name: time.time() - file.stat().st_mtime for file in directory.glob("[!.]*.snap")}
+    except OSError:
+        return None
+    return min(ages.items(), key=lambda each: each[1], default=None)

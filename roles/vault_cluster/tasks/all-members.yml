@@ -1,0 +1,8 @@
+# Old name of an entry point: docs/upgrading.md.
+- name: Warn of the old name
+  egi.secrets.renamed:
+    old: the entry point all-members of the role vault_cluster
+    new: the entry point require-all-members
+
+- name: Require all members
+  ansible.builtin.import_tasks: require-all-members.yml

@@ -1,0 +1,11 @@
+# Old name of an entry point: docs/upgrading.md.
+- name: Warn of the old name
+  egi.secrets.renamed:
+    old: the entry point open of the role vault_cluster
+    new: the module egi.secrets.unseal
+
+- name: Submit the operator's shares to sealed nodes
+  egi.secrets.unseal:
+    bundle: "{{ vault_cluster_init.bundle }}"
+  run_once: true
+  register: vault_cluster_unseal

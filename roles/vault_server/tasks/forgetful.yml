@@ -1,0 +1,8 @@
+# Old name of an entry point: docs/upgrading.md.
+- name: Warn of the old name
+  egi.secrets.renamed:
+    old: the entry point forgetful of the role vault_server
+    new: the entry point refuse-empty-disk
+
+- name: Check that the disk of a member is not empty
+  ansible.builtin.import_tasks: refuse-empty-disk.yml

@@ -1,0 +1,8 @@
+# Old name of an entry point: docs/upgrading.md.
+- name: Warn of the old name
+  egi.secrets.renamed:
+    old: the entry point look of the role vault_server
+    new: the entry point read-state
+
+- name: Read the state of the node
+  ansible.builtin.import_tasks: read-state.yml
