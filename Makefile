@@ -163,6 +163,10 @@ docs: $(VENV)/ready  ## write docs/variables.md and docs/access.md, and build th
 	python docs/make_access_matrix.py
 	sphinx-build --quiet --fresh-env --fail-on-warning --conf-dir docs . .cache/site
 
+.PHONY: interface
+interface: $(VENV)/ready  ## add new public names to meta/interface.txt, which `make check` keeps
+	python .ci/interface.py --add
+
 .PHONY: clean
 clean:  ## remove the venv and the cache (host images, binaries), but not a running lab
 	rm -rf $(VENV) $(CACHE)

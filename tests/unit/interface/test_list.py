@@ -1,0 +1,56 @@
+"""The check of meta/interface.txt notices each kind of name that leaves."""
+
+from __future__ import annotations
+
+import shutil
+import subprocess
+import sys
+from pathlib import Path
+
+import pytest
+
+ROOT = Path(__file__).resolve().parents[3]
+# The line of the list → a file, and a change of it that breaks users' programs.
+LOSSES = {
+    "role rolling_restart main": ("roles/rolling_restart/tasks/main.yml", "- name:", "# name:"),
+    "role vault_cluster gate": ("roles/vault_cluster/tasks/gate.yml", "# Old name", "#"),
+    "variable backup_limit": ("roles/backup/meta/argument_specs.yml", "backup_limit:", "backup_size:"),
+    "variable vault_cluster_jwt": ("plugins/plugin_utils/old_names.py", "vault_cluster_jwt", "jwt"),
+    "option drain_site why": ("playbooks/operate/drain_site.yml", "{{ why |", "{{ reason |"),
+    "module wait_until_healthy option tolerance": (
+        "plugins/modules/wait_until_healthy.py",
+        "default: 1\n",
+        "required: true\n",
+    ),
+    "module vault_clocks": ("meta/runtime.yml", "egi.secrets.clocks", "egi.secrets.time"),
+    "filter secrets_of": ("plugins/filter/files.py", '"secrets_of"', '"secrets"'),
+    "make lab-down": ("Makefile", "\nlab-down:", "\nlab-stop:"),
+    "command secrets-for-vm --within": ("files/delivery/secrets-for-vm", '"--within"', '"--ttl"'),
+    "alert SecretsNameIsCname": ("files/alerts/secrets.yml", "SecretsNameIsCname", "SecretsCname"),
+    "name lock/run": ("docs/names.md", "| `lock/run`", "| `lock/current`"),
+}
+
+
+@pytest.fixture(scope="module")
+def report(tmp_path_factory):
+    """What the check prints for a copy of the collection that has all these losses, and no git history."""
+    copy = tmp_path_factory.mktemp("collection")
+    for folder in ("docs", "files", "meta", "playbooks", "plugins", "roles"):
+        shutil.copytree(ROOT / folder, copy / folder, symlinks=True, ignore=shutil.ignore_patterns("__pycache__", "img"))
+    shutil.copy(ROOT / "Makefile", copy)
+    for file, old, new in LOSSES.values():
+        (copy / file).write_text((copy / file).read_text().replace(old, new))
+    command = [sys.executable, ROOT / ".ci/interface.py", "--root", copy]
+    done = subprocess.run(command, capture_output=True, text=True, check=False)
+    assert done.returncode == 1
+    gone, _, new = done.stderr.partition("These names are new")
+    return {"gone": gone, "new": new}
+
+
+@pytest.mark.parametrize("line", LOSSES)
+def test_a_name_that_leaves_is_reported(report, line):
+    assert f"\n  {line}\n" in report["gone"]
+
+
+def test_a_name_that_is_not_listed_is_reported(report):
+    assert "\n  make lab-stop\n" in report["new"]
