@@ -6,10 +6,10 @@ from contextlib import AbstractContextManager
 from pathlib import Path
 from typing import Any
 
-from ansible_collections.egi.secrets.plugins.module_utils.client.api import Secret
 from ansible_collections.egi.secrets.plugins.module_utils.client.login import Credentials, logged_in
 from ansible_collections.egi.secrets.plugins.module_utils.client.nodes import active_node
 from ansible_collections.egi.secrets.plugins.module_utils.client.server import Server
+from ansible_collections.egi.secrets.plugins.module_utils.client.transport import Secret
 from ansible_collections.egi.secrets.plugins.module_utils.errors import DeclarationError, ReconcileError
 from ansible_collections.egi.secrets.plugins.module_utils.keys import bundle, root_token
 from ansible_collections.egi.secrets.plugins.module_utils.reconcile import audit, declare, settings

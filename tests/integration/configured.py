@@ -12,8 +12,8 @@ from cryptography.hazmat.primitives import serialization
 from cryptography.hazmat.primitives.asymmetric import ec
 
 from ansible_collections.egi.secrets.plugins.module_utils import products
-from ansible_collections.egi.secrets.plugins.module_utils.client.api import Secret
 from ansible_collections.egi.secrets.plugins.module_utils.client.server import Server as Client
+from ansible_collections.egi.secrets.plugins.module_utils.client.transport import Secret
 from ansible_collections.egi.secrets.plugins.module_utils.errors import RefusedError
 from tests.integration.plugins import Result, run_plugin
 from tests.integration.servers import Cluster

@@ -63,9 +63,9 @@ class Service:
         asked = client.write("auth/oidc/oidc/auth_url", {"role": role, "redirect_uri": CALLBACK})["data"]["auth_url"]
         back = self.checkin.authorize(asked, PEOPLE[name], **{"entitlements": ENTITLEMENTS[name], **claims})
         # client.read would quote the question mark.
-        status, text = client._exchange("GET", f"/v1/auth/oidc/oidc/callback?{back}", None, {})
-        assert status == 200, text
-        return str(json.loads(text)["auth"]["client_token"])
+        answer = client._transport.send("GET", "auth/oidc/oidc/callback", params=back)
+        assert answer.status_code == 200, answer.text
+        return str(answer.json()["auth"]["client_token"])
 
     def device(self, subject: str, role: str, entitlements: list[str] | None) -> str:
         """Log in for a VO with a device code."""

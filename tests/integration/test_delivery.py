@@ -290,9 +290,9 @@ def test_an_orchestrator_may_do_nothing_else(
     token = service.client().write("auth/approle/login", login)["auth"]["client_token"]
     headers = {"X-Vault-Token": token, **({"X-Vault-Wrap-TTL": wrapped_for} if wrapped_for else {})}
 
-    status, answer = service.client()._exchange(method, f"/v1/{path}", b"{}" if method[0] == "P" else None, headers)
+    answer = service.client()._transport.request(method, f"/v1/{path}", headers, json={} if method[0] == "P" else None)
 
-    assert status == 403, answer
+    assert answer.status_code == 403, answer.text
 
 
 def start_program(service: Configured, folder: Path, tokens: str, *command: str) -> subprocess.CompletedProcess[str]:

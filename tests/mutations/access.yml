@@ -465,7 +465,7 @@
   test: tests/integration/test_operation.py::test_ctrl_c_lets_it_revoke_its_login
 - fault: A message shows a token that has a line break
   promise: docs/security.md, Secrets and Ansible
-  file: plugins/module_utils/client/server.py
+  file: plugins/module_utils/client/transport.py
   old: except (requests.exceptions.InvalidHeader, UnicodeError)
   new: except UnicodeError
   test: tests/integration/reconcile/test_vault_config.py::test_invalid_token_is_not_shown

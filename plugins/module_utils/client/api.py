@@ -1,8 +1,7 @@
-"""The calls of the server's HTTP API that the key ceremony needs, over hvac.
+"""The calls of the server's HTTP API that the key ceremony needs.
 
-There is one `Api` for each node. `Node.connect_address` replaces the address that the node's name resolves to, as
-`curl --resolve` does; TLS is still verified against the name in the URL. The environment is ignored (`REQUESTS_CA_BUNDLE`,
-proxies, `VAULT_*`), so that it cannot change where a share is sent.
+There is one `Api` for each node. It repeats no request: sys/init answers only once, a share counts each time, and a check
+of health must report a failure.
 
 Source of the calls: https://openbao.org/api-docs/system/ (the same in HashiCorp Vault).
 """
@@ -14,16 +13,12 @@ from collections.abc import Callable, Iterable, Mapping
 from concurrent.futures import ThreadPoolExecutor
 from dataclasses import dataclass
 from typing import Any, TypeVar
-from urllib.parse import urlsplit
 
 from ..errors import NodeError, RefusedError, SecretsError, TlsError, UnreachableError, install_advice
-from ..node.pem import certificates_in
+from .transport import HandshakeError, NoAnswerError, Node, Response, Secret, TimedOutError, Transport, original_error
 
 try:
-    import hvac
-    import requests
-    from hvac.adapters import RawAdapter
-    from requests.adapters import HTTPAdapter
+    from hvac.api import SystemBackend
 except ImportError as missing:
     raise ImportError(f"{missing}. {install_advice()}") from missing
 
@@ -35,60 +30,6 @@ _HTTP_REDIRECT = 300
 
 Item = TypeVar("Item")
 Result = TypeVar("Result")
-
-
-class Secret:
-    """A secret value. Its representation, and so logs and tracebacks, do not show it."""
-
-    __slots__ = ("_value",)
-
-    def __init__(self, value: str) -> None:
-        self._value = value
-
-    def reveal(self) -> str:
-        """Return the value in clear text."""
-        return self._value
-
-    def __repr__(self) -> str:
-        return "Secret(...)"
-
-
-@dataclass(frozen=True)
-class Node:
-    """A member of the cluster, from the inventory.
-
-    Args:
-        name: name of the node.
-        url: address of the API, `https://<fqdn>:<port>`. The certificate must contain this name.
-        connect_address: IP address to connect to. Empty: the address that the name resolves to.
-    """
-
-    name: str
-    url: str
-    connect_address: str = ""
-
-    def __post_init__(self) -> None:
-        parts = urlsplit(self.url)
-        if parts.scheme != "https" or not parts.hostname:
-            raise SecretsError(
-                f"The URL of node {self.name} is {self.url!r}, not https://<fqdn>:<port>. Shares and tokens are sent over "
-                "verified TLS only. Correct vault_api_address."
-            )
-
-    @property
-    def host(self) -> str:
-        """The DNS name in the URL."""
-        return urlsplit(self.url).hostname or ""
-
-    @property
-    def port(self) -> int:
-        """The TCP port in the URL. Default: 443."""
-        return urlsplit(self.url).port or 443
-
-    @property
-    def connect_url(self) -> str:
-        """The API's URL with the address to connect to."""
-        return f"https://{_bracketed(self.connect_address or self.host)}:{self.port}"
 
 
 @dataclass(frozen=True)
@@ -139,49 +80,6 @@ class InitAnswer:
     root_token: str
 
 
-class _Adapter(HTTPAdapter):
-    """Trusts only the given CAs. Connects to `connect_address`, but uses the URL's name for TLS and the Host header."""
-
-    def __init__(self, node: Node, ca: str, connections: int) -> None:
-        self._node = node
-        self._context = ssl.create_default_context(cadata=ca)
-        super().__init__(pool_connections=1, pool_maxsize=connections)
-
-    def init_poolmanager(self, connections: int, maxsize: int, block: bool = False, **pool_kwargs: Any) -> None:  # noqa: ANN401  # passed through
-        super().init_poolmanager(
-            connections,
-            maxsize,
-            block,
-            ssl_context=self._context,
-            server_hostname=self._node.host,
-            **pool_kwargs,
-        )
-
-    def cert_verify(self, conn: Any, url: str, verify: object, cert: object) -> None:  # noqa: ANN401
-        """Do not add the CAs of the Python package certifi, as the base class does."""
-        conn.cert_reqs = "CERT_REQUIRED"
-
-    def send(self, request: requests.PreparedRequest, *args: Any, **kwargs: Any) -> requests.Response:  # noqa: ANN401
-        parts = urlsplit(request.url or "")
-        request.headers["Host"] = parts.netloc
-        request.url = parts._replace(netloc=urlsplit(self._node.connect_url).netloc).geturl()
-        return super().send(request, *args, **kwargs)
-
-
-def session_with(node: Node, ca: str, connections: int = 1) -> requests.Session:
-    """Return the HTTP client for a node. Nothing from the environment, such as a proxy, has an effect on it.
-
-    Args:
-        node: the node. Connections go to its `connect_address`, and its certificate must have the name in its URL.
-        ca: PEM text of the CAs that its certificate may have.
-        connections: number that threads can use at the same time, and that stay open.
-    """
-    session = requests.Session()
-    session.trust_env = False
-    session.mount("https://", _Adapter(node, ca, connections))
-    return session
-
-
 class Api:
     """The API of one node. Not thread-safe.
 
@@ -198,26 +96,16 @@ class Api:
         self.node = node
         self.timeout = timeout
         self.ca_file = ca_file
-        self._ca = certificates_in(ca_file, "vault_cluster_ca_file")
-        session = session_with(node, self._ca)
-        self._client = hvac.Client(
-            url=node.url,
-            token="",  # hvac would otherwise use VAULT_TOKEN or ~/.vault-token
-            verify=True,
-            timeout=timeout,
-            allow_redirects=False,
-            session=session,
-            adapter=RawAdapter,
-            ignore_exceptions=True,  # _accepted() checks the status
-        )
+        self._transport = Transport(node, ca_file, timeout)
+        self._sys = SystemBackend(self._transport)
 
     def seal_status(self) -> SealStatus:
         """Return whether the node is initialised and sealed (GET sys/seal-status)."""
-        return _seal_status(self._checked(self._client.sys.read_seal_status, "return its seal status"))
+        return _seal_status(self._checked(self._sys.read_seal_status, "return its seal status"))
 
     def health(self) -> Health:
         """Return the node's role and time (GET sys/health)."""
-        answer = self._call(lambda: self._client.sys.read_health_status(method="GET"))
+        answer = self._call(lambda: self._sys.read_health_status(method="GET"))
         body = self._object(answer)
         if "server_time_utc" not in body:
             raise self._refused(answer, "return its health")
@@ -231,7 +119,7 @@ class Api:
 
     def raft_index(self) -> int:
         """Return the last Raft index that this node has applied to its disk (GET sys/leader), or 0 if it returns none."""
-        answer = self._checked(self._client.sys.read_leader_status, "return its Raft index")
+        answer = self._checked(self._sys.read_leader_status, "return its Raft index")
         return int(answer.get("raft_applied_index") or 0)
 
     def initialise(self, share_keys: list[str], threshold: int, root_token_key: str) -> InitAnswer:
@@ -256,7 +144,7 @@ class Api:
         }
         # hvac's own method has no timeout parameter.
         answer = self._checked(
-            lambda: self._client.adapter.request("put", "/v1/sys/init", json=body, timeout=INIT_TIMEOUT), "initialise"
+            lambda: self._transport.send("PUT", "sys/init", json=body, timeout=INIT_TIMEOUT), "initialise"
         )
         shares, token = answer.get("keys_base64"), answer.get("root_token")
         if not isinstance(shares, list) or len(shares) != len(share_keys) or not isinstance(token, str):
@@ -281,14 +169,14 @@ class Api:
         """
         return _seal_status(
             self._checked(
-                lambda: self._client.adapter.request("put", "/v1/sys/unseal", json={"key": share.reveal()}, timeout=timeout),
+                lambda: self._transport.send("PUT", "sys/unseal", json={"key": share.reveal()}, timeout=timeout),
                 "accept a share",
             )
         )
 
     def reset_unseal(self) -> SealStatus:
         """Remove all shares of the current unseal attempt (PUT sys/unseal, reset)."""
-        answer = self._checked(lambda: self._client.sys.submit_unseal_key(reset=True), "reset its unseal attempt")
+        answer = self._checked(lambda: self._sys.submit_unseal_key(reset=True), "reset its unseal attempt")
         return _seal_status(answer)
 
     def join(self, leader: Node) -> None:
@@ -299,14 +187,14 @@ class Api:
         Raises:
             NodeError: the node could not reach the leader, or the leader is sealed.
         """
-        bodies = [{"leader_api_addr": leader.url, "leader_ca_cert": self._ca, "retry": False}]
+        bodies = [{"leader_api_addr": leader.url, "leader_ca_cert": self._transport.ca, "retry": False}]
         if leader.connect_address:
             # If the node cannot resolve the leader's name, the address that the controller uses may work.
             bodies.append({**bodies[0], "leader_api_addr": leader.connect_url, "leader_tls_servername": leader.host})
         for last, body in enumerate(bodies, start=1 - len(bodies)):
             try:
                 self._checked(
-                    lambda body=body: self._client.adapter.request("post", "/v1/sys/storage/raft/join", json=body),  # type: ignore[misc]
+                    lambda body=body: self._transport.send("POST", "sys/storage/raft/join", json=body),  # type: ignore[misc]
                     f"join {leader.name}",
                 )
             except RefusedError:
@@ -322,9 +210,7 @@ class Api:
 
     def token(self, token: Secret) -> Mapping[str, Any] | None:
         """Return the properties of `token` (GET auth/token/lookup-self), or None if the token is not valid."""
-        answer = self._call(
-            lambda: self._client.adapter.request("get", "/v1/auth/token/lookup-self", headers=_bearer(token))
-        )
+        answer = self._call(lambda: self._transport.send("GET", "auth/token/lookup-self", token))
         if answer.status_code == 403:  # noqa: PLR2004
             return None
         data: Mapping[str, Any] = self._accepted(answer, "look up the token").get("data", {})
@@ -333,39 +219,39 @@ class Api:
     def revoke_token(self, token: Secret) -> None:
         """Revoke `token` and its children (PUT auth/token/revoke-self)."""
         self._checked(
-            lambda: self._client.adapter.request("put", "/v1/auth/token/revoke-self", headers=_bearer(token)),
+            lambda: self._transport.send("PUT", "auth/token/revoke-self", token),
             "revoke the token",
         )
 
-    def _checked(self, call: Callable[[], requests.Response], action: str) -> Mapping[str, Any]:
+    def _checked(self, call: Callable[[], Response], action: str) -> Mapping[str, Any]:
         return self._accepted(self._call(call), action)
 
-    def _accepted(self, answer: requests.Response, action: str) -> Mapping[str, Any]:
+    def _accepted(self, answer: Response, action: str) -> Mapping[str, Any]:
         if not _HTTP_OK <= answer.status_code < _HTTP_REDIRECT:
             raise self._refused(answer, action)
         return self._object(answer)
 
-    def _call(self, call: Callable[[], requests.Response]) -> requests.Response:
+    def _call(self, call: Callable[[], Response]) -> Response:
         name, url = self.node.name, self.node.url
         at = f" at {self.node.connect_address}" if self.node.connect_address else ""
         try:
             return call()
-        except requests.exceptions.SSLError as error:
+        except HandshakeError as error:
             raise TlsError(name, _tls_sentence(self.node, self.ca_file, error)) from None
-        except requests.exceptions.Timeout:
+        except TimedOutError:
             raise UnreachableError(
                 name,
                 f"{name} ({url}{at}) did not answer in time. Check that its server is running and that the controller can "
                 f"reach port {self.node.port}.",
             ) from None
-        except requests.exceptions.RequestException as error:
+        except NoAnswerError as error:
             raise UnreachableError(
                 name,
                 f"{name} ({url}{at}) cannot be reached ({_cause(error)}). Start its server (systemctl status on the host), "
                 f"and check its name, address and firewall for port {self.node.port}.",
             ) from None
 
-    def _object(self, answer: requests.Response) -> Mapping[str, Any]:
+    def _object(self, answer: Response) -> Mapping[str, Any]:
         if not answer.content:
             return {}
         try:
@@ -380,7 +266,7 @@ class Api:
             )
         return body
 
-    def _refused(self, answer: requests.Response, action: str) -> RefusedError:
+    def _refused(self, answer: Response, action: str) -> RefusedError:
         reasons = [str(reason) for reason in self._object(answer).get("errors") or []]
         reason = "; ".join(reasons) or "no reason given"
         return RefusedError(
@@ -440,14 +326,6 @@ def _seal_status(body: Mapping[str, Any]) -> SealStatus:
     )
 
 
-def _bearer(token: Secret) -> dict[str, str]:
-    return {"X-Vault-Token": token.reveal()}
-
-
-def _bracketed(host: str) -> str:
-    return f"[{host}]" if ":" in host else host
-
-
 def _tls_sentence(node: Node, ca_file: str, error: BaseException) -> str:
     cause = original_error(error)
     reason = cause.verify_message if isinstance(cause, ssl.SSLCertVerificationError) else _cause(error)
@@ -461,18 +339,3 @@ def _cause(error: BaseException) -> str:
     cause = original_error(error)
     text = (cause.strerror if isinstance(cause, OSError) else None) or str(cause)
     return text.rsplit(": ", 1)[-1] or type(cause).__name__
-
-
-def original_error(error: BaseException) -> BaseException:
-    """Return the original exception, which requests and urllib3 wrap several times."""
-    seen: set[int] = set()
-    while id(error) not in seen:
-        seen.add(id(error))
-        inner = getattr(error, "reason", None)
-        if not isinstance(inner, BaseException):
-            inner = next((each for each in error.args if isinstance(each, BaseException)), None)
-        inner = inner or error.__cause__ or error.__context__
-        if inner is None:
-            break
-        error = inner
-    return error

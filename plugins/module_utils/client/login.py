@@ -9,8 +9,8 @@ from dataclasses import dataclass
 
 from ..errors import ReconcileError, RefusedError, SecretsError, UnreachableError
 from ..raft import ELECTION
-from .api import Secret
 from .server import SERVER_ERROR, Server
+from .transport import Secret
 
 OPERATORS_AUTH = "jwt"  # path of the auth method that operators log in at
 _PAUSE = 0.2

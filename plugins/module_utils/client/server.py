@@ -1,4 +1,4 @@
-"""The active node's API for many parallel requests over open connections."""
+"""The active node's API with a login: parallel requests, which are repeated during an election or a rate limit."""
 
 from __future__ import annotations
 
@@ -8,18 +8,11 @@ from collections.abc import Callable, Mapping, Sequence
 from concurrent.futures import ThreadPoolExecutor
 from types import TracebackType
 from typing import Any, BinaryIO, Self, TypeVar
-from urllib.parse import quote
 
-from ..errors import RefusedError, UnreachableError, install_advice
-from ..node.pem import certificates_in
+from ..errors import RefusedError, UnreachableError
 from ..raft import ELECTION
 from ..waiting import Wait
-from .api import Node, Secret, original_error, session_with
-
-try:
-    import requests
-except ImportError as missing:
-    raise ImportError(f"{missing}. {install_advice()}") from missing
+from .transport import NoAnswerError, Node, Secret, Transport, original_error
 
 RATE_LIMIT_PATIENCE = 30.0  # seconds; the limits for users also apply to this address
 TOO_MANY = 429
@@ -52,13 +45,13 @@ class Server:
         self.concurrency = concurrency
         self._token: Secret | None = None
         self._timeout = timeout
-        self._session = session_with(node, certificates_in(ca_file, "vault_cluster_ca_file"), concurrency)
+        self._transport = Transport(node, ca_file, timeout, concurrency)
 
     def __enter__(self) -> Self:
         return self
 
     def __exit__(self, kind: type[BaseException] | None, error: BaseException | None, trace: TracebackType | None) -> None:
-        self._session.close()
+        self._transport.close()
 
     def act_with(self, token: Secret) -> None:
         """Use this token for all further requests."""
@@ -107,33 +100,20 @@ class Server:
             RefusedError: the server answered with an error.
             UnreachableError: it did not answer.
         """
-        bearer = token or self._token
-        headers = {"X-Vault-Token": bearer.reveal()} if bearer else {}
-        content = None
-        if body is not None:
-            content = json.dumps(body).encode()
-            headers["Content-Type"] = "application/json"
-        try:
-            limit, election = Wait(RATE_LIMIT_PATIENCE), Wait(ELECTION)
-            while True:
-                status, text = self._exchange(method, "/v1/" + quote(path), content, headers)
-                if status == TOO_MANY:
-                    over = limit.is_over(f"{self.node.name} limits the rate of requests.")
-                else:
-                    over = not _no_leader(status, text) or election.is_over("no node is active. An election is going on.")
-                if over:
-                    break
-                time.sleep(_PAUSE)
-        except (requests.exceptions.InvalidHeader, UnicodeError):  # the exception would show the token
-            raise RefusedError(
-                self.node.name,
-                0,
-                ["not a token"],
-                f"The token for {self.node.name} contains a character that is not allowed in tokens, such as a line break. "
-                "Set VAULT_TOKEN to the token as it was printed.",
-            ) from None
-        except requests.RequestException as error:
-            raise self._unreachable(method, path, error) from None
+        limit, election = Wait(RATE_LIMIT_PATIENCE), Wait(ELECTION)
+        while True:
+            try:
+                answer = self._transport.send(method, path, token or self._token, json=body)
+            except NoAnswerError as error:
+                raise self._unreachable(method, path, error) from None
+            status, text = answer.status_code, answer.content
+            if status == TOO_MANY:
+                over = limit.is_over(f"{self.node.name} limits the rate of requests.")
+            else:
+                over = not _no_leader(status, text) or election.is_over("no node is active. An election is going on.")
+            if over:
+                break
+            time.sleep(_PAUSE)
         if status in _OK:
             return _object(text)
         if missing_ok and (status == NOT_FOUND or (method == "LIST" and status == METHOD_NOT_ALLOWED)):
@@ -171,23 +151,15 @@ class Server:
             RefusedError: the server answered with an error.
             UnreachableError: it did not answer, or the answer is incomplete.
         """
-        headers = {"X-Vault-Token": self._token.reveal()} if self._token else {}
-        url, timeout = f"{self.node.url}/v1/{quote(path)}", max(self._timeout, _FIRST_BYTE)
+        timeout = max(self._timeout, _FIRST_BYTE)
         try:
-            with self._session.get(url, headers=headers, timeout=timeout, stream=True, allow_redirects=False) as answer:
+            with self._transport.send("GET", path, self._token, timeout=timeout, stream=True) as answer:
                 if answer.status_code not in _OK:
                     raise self._refusal("GET", path, answer.status_code, answer.content)
                 for chunk in answer.iter_content(_CHUNK):
                     target.write(chunk)
-        except requests.RequestException as error:
+        except NoAnswerError as error:
             raise self._unreachable("GET", path, error) from None
-
-    def _exchange(self, method: str, url: str, body: bytes | None, headers: Mapping[str, str]) -> tuple[int, bytes]:
-        """Send a request, and return status and body of the answer."""
-        answer = self._session.request(
-            method, self.node.url + url, data=body, headers=headers, timeout=self._timeout, allow_redirects=False
-        )
-        return answer.status_code, answer.content
 
     def each(self, items: Sequence[Item], call: Callable[[Item], Result]) -> list[Result]:
         """Call `call` with each item in parallel, and return the results in order.

@@ -7,10 +7,11 @@ from contextlib import ExitStack, contextmanager, suppress
 from typing import Any, TypeVar
 
 from ..errors import ReconcileError, RefusedError, SecretsError, UnreachableError
-from .api import Api, Secret
+from .api import Api
 from .login import Credentials, logged_in
 from .nodes import NodeState
 from .server import Server
+from .transport import Secret
 
 _CONCURRENCY = 4  # parallel requests
 

@@ -13,7 +13,7 @@ import tempfile
 from dataclasses import dataclass, field
 from pathlib import Path
 
-from ..client.api import Secret
+from ..client.transport import Secret
 from ..errors import PgpError
 from ..node.pem import text_of
 

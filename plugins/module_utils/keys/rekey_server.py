@@ -21,8 +21,8 @@ from collections.abc import Mapping
 from dataclasses import dataclass, replace
 from typing import Any
 
-from ..client.api import Secret
 from ..client.server import Server
+from ..client.transport import Secret
 from ..errors import CeremonyError, RefusedError
 from ..products import Product
 from .shares import Holder, RecordedAttempt

@@ -16,9 +16,10 @@ from datetime import datetime
 from pathlib import Path
 from typing import Any
 
-from ..client.api import Api, Secret
+from ..client.api import Api
 from ..client.nodes import active_node
 from ..client.server import Server
+from ..client.transport import Secret
 from ..errors import CeremonyError, PgpError, RefusedError, SecretsError
 from . import bundle as bundles
 from .pgp import Keyrings, PublicKey, encrypt

@@ -22,8 +22,9 @@ import time
 from collections.abc import Callable, Mapping
 from dataclasses import dataclass, field
 
-from ..client.api import Api, SealStatus, Secret, in_parallel
+from ..client.api import Api, SealStatus, in_parallel
 from ..client.nodes import NodeState, observe_nodes, wedged_sentence
+from ..client.transport import Secret
 from ..errors import WRONG_BUNDLE, CeremonyError, NodeError, PgpError, RefusedError, SecretsError, UnreachableError
 from ..waiting import Wait
 from .bundle import Bundle, shares_of

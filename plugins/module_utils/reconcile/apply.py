@@ -8,8 +8,8 @@ from contextlib import suppress
 from dataclasses import dataclass, replace
 from typing import Any
 
-from ..client.api import Secret
 from ..client.server import Server
+from ..client.transport import Secret
 from ..errors import DeclarationError, ReconcileError, RefusedError, SecretsError
 from ..programs.backup.cluster import tree
 from . import ledger as ledgers

@@ -10,9 +10,9 @@ from collections.abc import Iterable, Iterator, Mapping, Sequence
 from contextlib import suppress
 from dataclasses import dataclass
 
-from ..client.api import Secret
 from ..client.login import OPERATORS_AUTH, log_in
 from ..client.server import Server
+from ..client.transport import Secret
 from ..errors import ReconcileError, RefusedError, SecretsError
 from .ledger import MOUNT
 from .objects import DeclaredObject, Ident, api_path

@@ -22,7 +22,7 @@ from typing import Any
 
 import pytest
 
-from ansible_collections.egi.secrets.plugins.module_utils.client.api import Secret
+from ansible_collections.egi.secrets.plugins.module_utils.client.transport import Secret
 from ansible_collections.egi.secrets.plugins.module_utils.errors import CeremonyError, SecretsError
 from ansible_collections.egi.secrets.plugins.module_utils.keys import root_record, root_shares
 from ansible_collections.egi.secrets.plugins.module_utils.keys.pgp import encrypt, load_public_key

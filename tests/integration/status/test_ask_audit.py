@@ -16,7 +16,7 @@ from unittest import mock
 
 import pytest
 
-from ansible_collections.egi.secrets.plugins.module_utils.client.api import session_with
+from ansible_collections.egi.secrets.plugins.module_utils.client.transport import Transport
 from ansible_collections.egi.secrets.plugins.module_utils.errors import RefusedError
 from tests.integration.configured import Configured
 from tests.integration.plugins import REPOSITORY, run_plugin
@@ -79,7 +79,7 @@ def use(service: Configured) -> None:
     with pytest.raises(RefusedError):
         opener.read("cubbyhole/job")
 
-    session = session_with(service.cluster.servers[0].node, service.cluster.ca_file.read_text())
+    session = Transport(service.cluster.servers[0].node, str(service.cluster.ca_file), 30).session
 
     def wrap(ttl: str = "1s") -> str:
         """Read a secret, and return the wrapping token of the answer."""

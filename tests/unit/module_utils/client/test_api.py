@@ -4,7 +4,8 @@ from pathlib import Path
 
 import pytest
 
-from ansible_collections.egi.secrets.plugins.module_utils.client.api import Node, Secret, connect, in_parallel
+from ansible_collections.egi.secrets.plugins.module_utils.client.api import connect, in_parallel
+from ansible_collections.egi.secrets.plugins.module_utils.client.transport import Node, Secret
 from ansible_collections.egi.secrets.plugins.module_utils.errors import PgpError, SecretsError
 from tests.integration.servers import Authority
 
@@ -53,9 +54,9 @@ def test_environment_variables_do_not_change_requests(ca_file: str, monkeypatch:
     monkeypatch.setenv("VAULT_TOKEN", "from the shell")
     monkeypatch.setenv("VAULT_ADDR", "https://elsewhere.test")
     (api,) = connect([Node("n1", "https://a.test:8200")], ca_file, 5)
-    client = api._client
-    assert client.token == ""
-    assert client.url == "https://a.test:8200"
+    client = api._transport
+    assert client.token is None
+    assert client.base_uri == "https://a.test:8200"
     assert client.session.trust_env is False
 
 

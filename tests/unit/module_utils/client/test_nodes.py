@@ -9,8 +9,8 @@ from typing import Any, ClassVar
 import pytest
 
 from ansible_collections.egi.secrets.plugins.module_utils.client import nodes
-from ansible_collections.egi.secrets.plugins.module_utils.client.api import Node
 from ansible_collections.egi.secrets.plugins.module_utils.client.nodes import NodeState, active_node, applied_indexes
+from ansible_collections.egi.secrets.plugins.module_utils.client.transport import Node
 from ansible_collections.egi.secrets.plugins.module_utils.errors import NoLeaderError, UnreachableError
 
 

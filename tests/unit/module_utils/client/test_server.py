@@ -5,12 +5,12 @@ from __future__ import annotations
 import http.server
 import json
 from collections.abc import Iterator
-from pathlib import Path
 
 import pytest
 
 from ansible_collections.egi.secrets.plugins.module_utils.client import server as subject
-from ansible_collections.egi.secrets.plugins.module_utils.client.api import Node
+from ansible_collections.egi.secrets.plugins.module_utils.client.api import Api
+from ansible_collections.egi.secrets.plugins.module_utils.client.transport import Node, Secret
 from ansible_collections.egi.secrets.plugins.module_utils.errors import RefusedError
 from tests.integration.servers import Authority
 from tests.tls_services import context_of, serving
@@ -26,6 +26,7 @@ class Handler(http.server.BaseHTTPRequestHandler):
     """Sends the answers of the list, one after the other."""
 
     def do_GET(self) -> None:
+        self.server.paths.append(self.path)
         status, content = self.server.answers.pop(0)  # type: ignore[attr-defined]
         body = json.dumps(content).encode()
         self.send_response(status)
@@ -38,14 +39,25 @@ class Handler(http.server.BaseHTTPRequestHandler):
 
 
 @pytest.fixture
-def answers(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> Iterator[tuple[subject.Server, list[object]]]:
+def paths():
+    """The paths that the node was asked for."""
+    return []
+
+
+@pytest.fixture
+def authority(tmp_path):
+    return Authority(tmp_path)
+
+
+@pytest.fixture
+def answers(authority, paths, monkeypatch: pytest.MonkeyPatch) -> Iterator[tuple[subject.Server, list[object]]]:
     """A node, and the list of its answers."""
     monkeypatch.setattr(subject, "_PAUSE", 0.0)
-    authority = Authority(tmp_path)
     service = http.server.ThreadingHTTPServer(("127.0.0.1", 0), Handler)
     service.socket = context_of(authority, "localhost").wrap_socket(service.socket, server_side=True)
     given: list[object] = []
     service.answers = given  # type: ignore[attr-defined]
+    service.paths = paths
     node = Node("n1", f"https://localhost:{service.server_address[1]}", "127.0.0.1")
     with serving(service), subject.Server(node, str(authority.ca_file), 60.0, 1) as server:
         yield server, given
@@ -69,3 +81,26 @@ def test_other_errors_are_raised_at_once(answers: tuple[subject.Server, list[obj
     with pytest.raises(RefusedError, match="no audit device"):
         server.read("x")
     assert given == [DONE]
+
+
+def test_a_path_arrives_quoted_and_with_its_last_slash(answers, paths):
+    server, given = answers
+    given += [DONE]
+    server.read("secrets/a b?/")
+    assert paths == ["/v1/secrets/a%20b%3F/"]
+
+
+@pytest.mark.parametrize("refusal", [NO_LEADER, NOT_CONNECTED, TOO_MANY])
+def test_the_calls_of_the_ceremony_are_not_repeated(answers, authority, refusal):
+    server, given = answers
+    given += [refusal, DONE]
+    with pytest.raises(RefusedError):
+        Api(server.node, str(authority.ca_file), 60.0).seal_status()
+    assert given == [DONE]
+
+
+def test_the_calls_of_the_ceremony_do_not_show_an_invalid_token(answers, authority):
+    server, _ = answers
+    with pytest.raises(RefusedError, match="not allowed in tokens") as refused:
+        Api(server.node, str(authority.ca_file), 60.0).token(Secret("hu\nsh"))
+    assert "hu" not in str(refused.value)

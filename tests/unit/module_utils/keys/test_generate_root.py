@@ -14,7 +14,7 @@ from hypothesis import given
 from hypothesis import strategies as st
 
 from ansible_collections.egi.secrets.plugins.module_utils.client import nodes
-from ansible_collections.egi.secrets.plugins.module_utils.client.api import Secret
+from ansible_collections.egi.secrets.plugins.module_utils.client.transport import Secret
 from ansible_collections.egi.secrets.plugins.module_utils.errors import CeremonyError, NodeError, RefusedError
 from ansible_collections.egi.secrets.plugins.module_utils.keys import root_grant, root_record, root_shares
 from ansible_collections.egi.secrets.plugins.module_utils.keys.root_grant import (

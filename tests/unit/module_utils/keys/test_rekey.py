@@ -18,7 +18,8 @@ from hypothesis import given
 from hypothesis import strategies as st
 
 from ansible_collections.egi.secrets.plugins.module_utils.client import session
-from ansible_collections.egi.secrets.plugins.module_utils.client.api import Node, SealStatus, Secret
+from ansible_collections.egi.secrets.plugins.module_utils.client.api import SealStatus
+from ansible_collections.egi.secrets.plugins.module_utils.client.transport import Node, Secret
 from ansible_collections.egi.secrets.plugins.module_utils.errors import CeremonyError, RefusedError
 from ansible_collections.egi.secrets.plugins.module_utils.keys import bundle as bundles
 from ansible_collections.egi.secrets.plugins.module_utils.keys import initialise, rekey, rekey_progress, unseal
