@@ -9,6 +9,7 @@ from ansible_collections.egi.secrets.plugins.module_utils.client import session
 from ansible_collections.egi.secrets.plugins.module_utils.client.nodes import active_node
 from ansible_collections.egi.secrets.plugins.module_utils.errors import HoldError
 from ansible_collections.egi.secrets.plugins.module_utils.failover import holds
+from ansible_collections.egi.secrets.plugins.module_utils.programs.endpoint_failover.model import Hold
 from ansible_collections.egi.secrets.plugins.plugin_utils import arguments
 from ansible_collections.egi.secrets.plugins.plugin_utils.operation import Operation
 
@@ -29,7 +30,7 @@ class ActionModule(Operation):
             before, after = None, None
             if state == "held":
                 by = options["by"] or str((server.read("auth/token/lookup-self") or {}).get("display_name") or "")
-                wanted = holds.Hold(until=now + duration if duration else 0, by=by, why=options["why"])
+                wanted = Hold(until=now + duration if duration else 0, by=by, why=options["why"])
                 before, after = holds.place(server, site, wanted, now, check_mode=self.check_mode)
             elif state == "released":
                 before = holds.release(server, site, check_mode=self.check_mode)

@@ -144,9 +144,9 @@
   test: tests/unit/module_utils/programs/endpoint_failover/test_cycle.py::test_a_hold_moves_a_name_away_once_it_is_read
 - fault: A hold with an end never ends.
   promise: docs/runbooks/drain-site.md, You need
-  file: plugins/module_utils/programs/endpoint_failover/decide.py
-  old: hold.until > cluster_now
-  new: hold.until > 0
+  file: plugins/module_utils/programs/endpoint_failover/model.py
+  old: self.until > now
+  new: self.until > 0
   test: tests/unit/module_utils/programs/endpoint_failover/test_decide.py::test_a_hold_lasts_until_its_end_or_its_release
 - fault: A checker that cannot read the holds forgets them.
   promise: docs/failover.md, Holds

@@ -11,7 +11,7 @@ from ..client.api import Api
 from ..client.nodes import NodeState, applied_indexes, observe_nodes
 from ..client.server import Server
 from ..client.session import ActiveNode
-from ..raft import BEHIND
+from ..raft import BEHIND, Peer
 from ..waiting import Wait
 
 AUTOPILOT = "sys/storage/raft/autopilot/state"
@@ -67,21 +67,6 @@ def _autopilot(server: Server) -> AutopilotState:
 
 
 @dataclass(frozen=True)
-class Peer:
-    """A member of Raft, as autopilot reports it.
-
-    Attributes:
-        healthy: autopilot considers it healthy.
-        voter: it is a voter.
-        index: index of its last known Raft entry.
-    """
-
-    healthy: bool
-    voter: bool
-    index: int
-
-
-@dataclass(frozen=True)
 class AutopilotState:
     """The state of the cluster, as autopilot reports it.
 
@@ -107,6 +92,7 @@ class AutopilotState:
             int(str(state["failure_tolerance"])),
             {
                 name: Peer(
+                    name,
                     healthy=bool(each["healthy"]),
                     voter=each["status"] in ("leader", "voter"),
                     index=int(each["last_index"]),

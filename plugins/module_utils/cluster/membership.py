@@ -18,7 +18,7 @@ from collections.abc import Mapping, Sequence
 from dataclasses import dataclass, replace
 from enum import StrEnum
 
-from ..raft import BEHIND
+from ..raft import BEHIND, Peer
 
 MIN_VOTERS = 3  # fewer cannot lose one
 DEAD = "it is dead"  # reason for a removal that comes before hosts are added
@@ -52,27 +52,6 @@ class Step:
     kind: Kind
     name: str = ""
     why: str = ""
-
-
-@dataclass(frozen=True)
-class Peer:
-    """A server in Raft's configuration.
-
-    Attributes:
-        name: its Raft node id.
-        voter: it is a voter.
-        healthy: autopilot considers it healthy.
-        leader: it is the active node.
-        index: index of its last known Raft entry.
-        answers: its own API reports that it is active or standby, whatever autopilot reports.
-    """
-
-    name: str
-    voter: bool = True
-    healthy: bool = True
-    leader: bool = False
-    index: int = 0
-    answers: bool = False
 
 
 @dataclass(frozen=True)

@@ -12,10 +12,11 @@ from ..client.api import Api
 from ..client.nodes import active_node, applied_indexes, observe_nodes
 from ..client.server import Server
 from ..errors import MembershipError
+from ..raft import Peer
 from ..waiting import Wait
 from . import leadership
 from .health import AUTOPILOT
-from .membership import DEAD, Host, Kind, Peer, Request, Step, next_step, notes, peers_of, plan
+from .membership import DEAD, Host, Kind, Request, Step, next_step, notes, peers_of, plan
 
 _PAUSE = 0.3
 _SETTLE = 15.0  # seconds for Raft to commit a removal

@@ -8,9 +8,9 @@ from dataclasses import dataclass
 from typing import Any
 
 from ..cluster.health import AutopilotState
+from ..programs.endpoint_failover.model import CNAME_TO
 from ..raft import BEHIND
 
-CNAME_TO = "CNAME to "  # as in the checker's model.py
 NO_REPORT = (
     "No checker reports to the cluster, so it is unknown which sites serve. See `endpoint-failover status` on the nodes, "
     "and run egi.secrets.deploy.failover."

@@ -13,8 +13,9 @@ from ..client.nodes import NodeState, applied_indexes
 from ..client.server import Server
 from ..cluster.health import AUTOPILOT, AutopilotState
 from ..errors import install_advice
+from ..programs.endpoint_failover.model import CNAME_TO
 from . import holds
-from .drain import CNAME_TO, Name, Service, Site
+from .drain import Name, Service, Site
 
 try:
     import dns.exception

@@ -10,33 +10,15 @@ from __future__ import annotations
 
 import re
 from collections.abc import Mapping
-from dataclasses import asdict, dataclass
+from dataclasses import asdict
 from typing import Any
 
 from ..client.server import Server
 from ..errors import HoldError, RefusedError
+from ..programs.endpoint_failover.model import Hold
 
 MOUNT = "operations"
 _UNITS = {"s": 1, "m": 60, "h": 3600, "d": 86400}
-
-
-@dataclass(frozen=True)
-class Hold:
-    """A hold on a site.
-
-    Attributes:
-        until: when it expires, seconds since the epoch by the cluster's clock; 0: when it is released.
-        by: the operator.
-        why: the reason.
-    """
-
-    until: int = 0
-    by: str = ""
-    why: str = ""
-
-    def is_active(self, now: int) -> bool:
-        """Whether it is valid at `now`, seconds since the epoch."""
-        return self.until == 0 or self.until > now
 
 
 def seconds(text: str) -> int:

@@ -212,7 +212,7 @@ def is_stale(watched: WatchedKey[View], rules: Rules, now: float) -> bool:
 def is_held(site: str, holds: Mapping[str, Hold], cluster_now: float) -> bool:
     """Whether a site is on hold now."""
     hold = holds.get(site)
-    return hold is not None and (hold.until == 0 or hold.until > cluster_now)
+    return hold is not None and hold.is_active(cluster_now)
 
 
 def is_down(s: Situation, site: str) -> bool:

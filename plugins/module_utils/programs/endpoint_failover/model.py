@@ -127,6 +127,10 @@ class Hold:
     by: str = ""
     why: str = ""
 
+    def is_active(self, now: float) -> bool:
+        """Whether it is valid at `now`, seconds since the epoch by the cluster's clock."""
+        return self.until == 0 or self.until > now
+
 
 class Phase(enum.StrEnum):
     """Progress of a move, as its lease says."""

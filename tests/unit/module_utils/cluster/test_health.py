@@ -14,8 +14,8 @@ from ansible_collections.egi.secrets.plugins.module_utils.client.api import Seal
 from ansible_collections.egi.secrets.plugins.module_utils.client.nodes import NodeState
 from ansible_collections.egi.secrets.plugins.module_utils.client.session import ActiveNode
 from ansible_collections.egi.secrets.plugins.module_utils.cluster import health, membership, membership_server
-from ansible_collections.egi.secrets.plugins.module_utils.cluster.health import AutopilotState, Peer, gate_problems
-from ansible_collections.egi.secrets.plugins.module_utils.raft import BEHIND
+from ansible_collections.egi.secrets.plugins.module_utils.cluster.health import AutopilotState, gate_problems
+from ansible_collections.egi.secrets.plugins.module_utils.raft import BEHIND, Peer
 
 
 def node(name: str, role: str = "standby", version: str = "2.7.2") -> NodeState:
@@ -23,14 +23,14 @@ def node(name: str, role: str = "standby", version: str = "2.7.2") -> NodeState:
 
 
 NODES = [node("a", "active"), node("b"), node("c", version="2.7.1")]
-HEALTHY = AutopilotState(1, {name: Peer(healthy=True, voter=True, index=5000) for name in "abc"})
+HEALTHY = AutopilotState(1, {name: Peer(name, healthy=True, voter=True, index=5000) for name in "abc"})
 LATE = {"a": 50_000, "b": 49_000, "c": 49_500}  # indexes in autopilot's report
 EVEN = {"a": 50_100, "b": 50_101, "c": 50_102}  # indexes reported by the nodes
 
 
 @pytest.mark.parametrize(("indexes", "passed"), [(EVEN, True), ({}, False), ({"a": 50_100, "b": 50_101}, False)])
 def test_the_gate_uses_the_nodes_indexes(monkeypatch: pytest.MonkeyPatch, indexes: Any, passed: bool) -> None:
-    autopilot = AutopilotState(1, {name: Peer(healthy=True, voter=True, index=at) for name, at in LATE.items()})
+    autopilot = AutopilotState(1, {name: Peer(name, healthy=True, voter=True, index=at) for name, at in LATE.items()})
     monkeypatch.setattr(health, "observe_nodes", lambda _: NODES)
     monkeypatch.setattr(health, "applied_indexes", lambda *_: indexes)
     monkeypatch.setattr(ActiveNode, "read", lambda *_: autopilot)
@@ -41,7 +41,7 @@ def test_changes_of_the_members_use_them_as_well(monkeypatch: pytest.MonkeyPatch
     monkeypatch.setattr(membership_server, "observe_nodes", lambda _: NODES)
     monkeypatch.setattr(membership_server, "applied_indexes", lambda *_: EVEN)
     active: Any = ActiveNode({})
-    monkeypatch.setattr(active, "read", lambda *_: [membership.Peer(name, index=at) for name, at in LATE.items()])
+    monkeypatch.setattr(active, "read", lambda *_: [Peer(name, index=at) for name, at in LATE.items()])
     _, peers = membership_server._read(membership_server.Inputs({}, [], [], membership.Request()), active)
     assert {peer.name: peer.index for peer in peers or ()} == EVEN
 
@@ -53,9 +53,9 @@ def test_a_healthy_cluster_has_no_problems() -> None:
 @pytest.mark.parametrize(
     ("peer", "words"),
     [
-        (Peer(healthy=False, voter=True, index=5000), "Autopilot reports c as unhealthy"),
-        (Peer(healthy=True, voter=False, index=5000), "c is not a voter yet"),
-        (Peer(healthy=True, voter=True, index=5000 - BEHIND - 1), "c is at Raft entry 4799 of 5000"),
+        (Peer("c", healthy=False, voter=True, index=5000), "Autopilot reports c as unhealthy"),
+        (Peer("c", healthy=True, voter=False, index=5000), "c is not a voter yet"),
+        (Peer("c", healthy=True, voter=True, index=5000 - BEHIND - 1), "c is at Raft entry 4799 of 5000"),
         (None, "c is not a member of Raft"),
     ],
 )
@@ -73,9 +73,9 @@ def test_other_problems_block_the_next_restart() -> None:
     ]
     assert gate_problems(NODES, replace(HEALTHY, tolerance=0), {}, tolerance=0) == [], "nothing is restarted"
     assert gate_problems(NODES, HEALTHY, {"c": "2.7.2"}) == ["c runs 2.7.1 and should run 2.7.2."]
-    late = AutopilotState(1, {**HEALTHY.peers, "c": Peer(healthy=True, voter=True, index=1)})
+    late = AutopilotState(1, {**HEALTHY.peers, "c": Peer("c", healthy=True, voter=True, index=1)})
     assert gate_problems(NODES, late.with_indexes({"a": 5000, "c": 4990}), {}) == [], "the node's own report is newer"
-    unlisted = AutopilotState(1, {**HEALTHY.peers, "d": Peer(healthy=True, voter=True, index=5000)})
+    unlisted = AutopilotState(1, {**HEALTHY.peers, "d": Peer("d", healthy=True, voter=True, index=5000)})
     assert gate_problems(NODES, unlisted, {}) == ["d is a member of Raft but not in the inventory."]
 
 
@@ -88,7 +88,9 @@ def test_autopilots_answer_is_read() -> None:
         },
     }
 
-    assert AutopilotState.from_answer(state) == AutopilotState(1, {"a": Peer(True, True, 7), "b": Peer(False, False, 3)})
+    assert AutopilotState.from_answer(state) == AutopilotState(
+        1, {"a": Peer("a", index=7), "b": Peer("b", voter=False, healthy=False, index=3)}
+    )
     for odd in ({}, {"failure_tolerance": 1, "servers": []}):
         with pytest.raises((KeyError, TypeError)):
             AutopilotState.from_answer(odd)

@@ -15,7 +15,6 @@ from ansible_collections.egi.secrets.plugins.module_utils.cluster.membership imp
     DEAD,
     Host,
     Kind,
-    Peer,
     Request,
     Step,
     describe,
@@ -25,6 +24,7 @@ from ansible_collections.egi.secrets.plugins.module_utils.cluster.membership imp
     plan,
 )
 from ansible_collections.egi.secrets.plugins.module_utils.errors import MembershipError
+from ansible_collections.egi.secrets.plugins.module_utils.raft import Peer
 
 THREE = ("iisas", "infn", "ifca")
 FIVE = (*THREE, "cesnet", "lip")

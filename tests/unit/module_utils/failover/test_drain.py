@@ -8,15 +8,16 @@ from typing import Any
 
 import pytest
 
-from ansible_collections.egi.secrets.plugins.module_utils.cluster.health import AutopilotState, Peer
+from ansible_collections.egi.secrets.plugins.module_utils.cluster.health import AutopilotState
 from ansible_collections.egi.secrets.plugins.module_utils.failover import drain
+from ansible_collections.egi.secrets.plugins.module_utils.raft import Peer
 
 SITES = ("iisas", "infn", "ifca")
-PEER = Peer(healthy=True, voter=True, index=100_000)
+PEERS = {site: Peer(site, index=100_000) for site in SITES}
 HEALTHY = drain.Service(
     sites={site: drain.Site(site, "standby", held=False, report={"a": dict.fromkeys(SITES, "up")}) for site in SITES},
     names={"a": drain.Name(("infn", "ifca"), {"ns0": ["infn"]}, ttl=60, last_move={})},
-    raft=AutopilotState(1, dict.fromkeys(SITES, PEER)),
+    raft=AutopilotState(1, PEERS),
     now=1000.0,
 )
 
@@ -26,7 +27,7 @@ def with_sites(*sites: str, **changes: Any) -> drain.Service:
 
 
 def with_peer(site: str, **changes: Any) -> drain.Service:
-    return replace(HEALTHY, raft=AutopilotState(0, {**HEALTHY.raft.peers, site: replace(PEER, **changes)}))
+    return replace(HEALTHY, raft=AutopilotState(0, {**HEALTHY.raft.peers, site: replace(PEERS[site], **changes)}))
 
 
 def with_name(**changes: Any) -> drain.Service:
