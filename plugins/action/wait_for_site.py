@@ -1,83 +1,33 @@
-"""Wait until a site can be drained, is drained, or serves again."""
+"""Wait until a site is drained, or serves again."""
 
 from __future__ import annotations
 
 import sys
 import time
-from collections.abc import Callable
-from functools import partial
 from typing import Any
 
-from ansible_collections.egi.secrets.plugins.module_utils.client.nodes import observe_nodes
-from ansible_collections.egi.secrets.plugins.module_utils.client.session import ActiveNode
-from ansible_collections.egi.secrets.plugins.module_utils.errors import HoldError
-from ansible_collections.egi.secrets.plugins.module_utils.failover import drain, generic_names
-from ansible_collections.egi.secrets.plugins.module_utils.failover.drain_server import read_service
-from ansible_collections.egi.secrets.plugins.module_utils.waiting import Wait
-from ansible_collections.egi.secrets.plugins.plugin_utils import arguments
-from ansible_collections.egi.secrets.plugins.plugin_utils.operation import Operation
+from ansible_collections.egi.secrets.plugins.module_utils.failover import drain
+from ansible_collections.egi.secrets.plugins.plugin_utils.site_operation import SiteOperation
 
-Check = Callable[[drain.Service, str], list[str]]
-
-NO_ACTIVE_NODE = "No active node answers. See egi.secrets.operate.show_status."
 STILL_HELD = (
     "The site stays held, and the checkers keep trying. `endpoint-failover status --now` on a node shows the reason. Then "
     "run this playbook again."
 )
-PAUSE = 0.5  # s
-_URL = "endpoint_failover_dyndns_url"
 
 
-class ActionModule(Operation):
+class ActionModule(SiteOperation):
     """See plugins/modules/wait_for_site.py."""
 
     def operate(self, options: dict[str, Any]) -> dict[str, Any]:
         """Run the operation."""
         site = options["site"]
-        options["sites"] = {
-            str(host["site_name"]): {"node": str(host["vault_node_id"]), "address": host.get("endpoint_address")}
-            for host in self.hosts(options["members"])
-        }
-        options["aliases"] = generic_names.aliases(options["generic_names"])
-        options["generic_names"] = generic_names.movable(options["generic_names"], self._dyndns_url())
-        if site not in options["sites"]:
-            raise HoldError(
-                f"site is '{site}'. Set it to one of the sites {', '.join(options['sites'])}. Nothing was changed."
-            )
         if options["state"] == "drainable":
-            self._wait(options, drain.drain_problems, lambda *_: [], "The site was not drained.")
+            self.require_drainable(options)
         elif options["state"] == "serving":
-            self._wait(options, drain.release_problems, drain.doubting_checkers, "The site stays held.")
+            self.wait_for(options, drain.release_problems, drain.doubting_checkers, "The site stays held.")
         elif not self.check_mode:
-            service = self._wait(options, drain.leaving_problems, drain.silent_dns_servers, STILL_HELD)
+            service = self.wait_for(options, drain.leaving_problems, drain.silent_dns_servers, STILL_HELD)
             if seconds := drain.ttl_left(service, site):
                 sys.stderr.write(f"The names have left {site}. Waiting {seconds} s: resolvers may still send users there.\n")
                 time.sleep(seconds)
         return {"changed": False}
-
-    def _dyndns_url(self) -> str:
-        """Return the URL of the DynDNS service. Names that the task gives itself are moved by one, whichever it is."""
-        if "generic_names" in self._task.args:
-            return "any"
-        return str(self.variable(_URL) or "") if _URL in self.variables else ""
-
-    def _wait(self, options: dict[str, Any], errors_of: Check, warnings_of: Check, consequence: str) -> drain.Service:
-        """Wait until there are no errors. Warnings are waited for too, but only for a third of the time."""
-        apis, site = arguments.connection(options), options["site"]
-        wait = Wait(options["patience"], stuck_timeout=options["patience"] / 3)
-        with ActiveNode(options) as active:
-            while True:
-                states = observe_nodes(apis)
-                service = active.read(apis, states, partial(read_service, options, apis, states))
-                errors = (
-                    errors_of(service, site) if service else [str(active.refusal or active.read_error or NO_ACTIVE_NODE)]
-                )
-                warnings = warnings_of(service, site) if service else []
-                if not errors + warnings or wait.is_over(" ".join(errors or warnings), possible=bool(errors)):
-                    break
-                time.sleep(PAUSE)
-        if errors or not service:
-            raise HoldError(" ".join([*errors, consequence]))
-        for sentence in warnings:
-            self.warn(sentence)
-        return service

@@ -6,7 +6,7 @@ from __future__ import annotations
 
 DOCUMENTATION = r"""
 module: wait_for_site
-short_description: Wait until a site can be drained, is drained, or serves again
+short_description: Wait until a site is drained, or serves again
 description:
   - Reads the nodes, the holds and the checkers' reports from the cluster, and asks the DNS servers. Changes nothing.
   - Fails with all problems where this takes longer than O(patience). A single DNS server that does not answer, or a single
@@ -15,7 +15,7 @@ options:
   site: {description: "Name of the site, such as V(ifca).", type: str, required: true}
   state:
     description:
-      - V(drainable) means that the other nodes are a quorum, and that another site can take each name.
+      - V(drainable) does the same as M(egi.secrets.check_drain).
       - V(drained) means that no DNS server has a name at the site, and that the TTL of the old records has passed. It is
         not waited for in check mode.
       - V(serving) means that the node has caught up, and that checkers of other sites see it serve.

@@ -572,7 +572,7 @@
   test: tests/unit/module_utils/failover/test_drain.py::test_a_name_has_left_if_no_dns_server_has_it_at_the_site
 - fault: drain-site.yml does not wait for a DNS server that is slow to answer.
   promise: docs/runbooks/drain-site.md, What it does
-  file: plugins/action/wait_for_site.py
+  file: plugins/plugin_utils/site_operation.py
   old: 'if not errors + warnings'
   new: 'if not errors'
   test: tests/integration/programs/test_endpoint_failover.py::test_a_drain_waits_for_a_dns_server_that_is_slow

@@ -35,7 +35,7 @@ def read_service(options: Mapping[str, Any], apis: list[Api], states: Sequence[N
     """Return the state of the service.
 
     Args:
-        options: those of the operation wait_for_site, and `sites`: site → `node` (Raft node id) and `address` (in DNS),
+        options: those of a `SiteOperation`, and `sites`: site → `node` (Raft node id) and `address` (in DNS),
             and `aliases`: alias → generic name.
         apis: APIs of all members.
         states: their current states.

@@ -2,10 +2,10 @@
 - name: Let the checkers test all sites at once
   ansible.builtin.import_tasks: read-status.yml
 
-- name: Check that the other sites can take over
-  egi.secrets.wait_for_site:
+# The reasons are in plugins/module_utils/failover/drain.py.
+- name: Refuse the drain if the other sites cannot take over
+  egi.secrets.check_drain:
     site: "{{ endpoint_failover_site }}"
-    state: drainable
     patience: 30  # seconds, enough for the cluster to recover from an election
   run_once: true
 

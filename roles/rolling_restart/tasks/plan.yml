@@ -25,9 +25,8 @@
     - rolling_restart_plan.order | length > 0
 
 - name: Check that each site can be drained, before the first restart
-  egi.secrets.wait_for_site:
+  egi.secrets.check_drain:
     site: "{{ hostvars[item].site_name }}"
-    state: drainable
   loop: "{{ rolling_restart_plan.order }}"
   loop_control: { break_when: [__rolling_restart_drainable is failed] }
   run_once: true

@@ -1,0 +1,34 @@
+# Copyright: EGI Foundation and contributors
+# SPDX-License-Identifier: Apache-2.0
+"""Documentation of the operation in plugins/action."""
+
+from __future__ import annotations
+
+DOCUMENTATION = r"""
+module: check_drain
+short_description: Refuse to drain a site that the service needs
+description:
+  - Reads the nodes, the holds and the checkers' reports from the cluster, and asks the DNS servers. Changes nothing.
+  - Fails with all reasons if the other nodes are no quorum, if no other site can take a generic name, or if that is unknown
+    because no checker or DNS server answers.
+options:
+  site: {description: "Name of the site, such as V(ifca).", type: str, required: true}
+  patience: {description: "Seconds to wait for the reasons to disappear.", type: float, default: 90.0}
+  generic_names:
+    description: Default is C(endpoint_failover_names), or none without a DynDNS service.
+    type: list
+    elements: dict
+    default: []
+  dns_servers: {description: Default is C(endpoint_failover_dns_servers)., type: list, elements: dict, default: []}
+  checker_settings: {description: Default is C(endpoint_failover_check)., type: dict, default: {}}
+extends_documentation_fragment: [egi.secrets.operation, egi.secrets.operation.login]
+"""
+
+EXAMPLES = r"""
+- name: Refuse the drain if the other sites cannot take over
+  egi.secrets.check_drain:
+    site: ifca
+  run_once: true
+"""
+
+RETURN = ""

@@ -1,0 +1,78 @@
+"""The base class of check_drain and wait_for_site: reads the service until failover/drain.py finds no problem for a site."""
+
+from __future__ import annotations
+
+import time
+from collections.abc import Callable
+from functools import partial
+from typing import Any
+
+from ansible_collections.egi.secrets.plugins.module_utils.client.nodes import observe_nodes
+from ansible_collections.egi.secrets.plugins.module_utils.client.session import ActiveNode
+from ansible_collections.egi.secrets.plugins.module_utils.errors import HoldError
+from ansible_collections.egi.secrets.plugins.module_utils.failover import drain, generic_names
+from ansible_collections.egi.secrets.plugins.module_utils.failover.drain_server import read_service
+from ansible_collections.egi.secrets.plugins.module_utils.waiting import Wait
+from ansible_collections.egi.secrets.plugins.plugin_utils import arguments
+from ansible_collections.egi.secrets.plugins.plugin_utils.operation import Operation
+
+Check = Callable[[drain.Service, str], list[str]]
+
+NO_ACTIVE_NODE = "No active node answers. See egi.secrets.operate.show_status."
+PAUSE = 0.5  # s
+_URL = "endpoint_failover_dyndns_url"
+
+
+class SiteOperation(Operation):
+    """An operation with the options `site`, `patience`, `generic_names`, `dns_servers` and `checker_settings`."""
+
+    def wait_for(self, options: dict[str, Any], errors_of: Check, warnings_of: Check, consequence: str) -> drain.Service:
+        """Wait until there are no errors. Warnings are waited for too, but only for a third of the time.
+
+        Raises:
+            HoldError: errors remain after `patience` seconds. Its message ends with `consequence`.
+        """
+        options = self._with_sites(options)
+        apis, site = arguments.connection(options), options["site"]
+        wait = Wait(options["patience"], stuck_timeout=options["patience"] / 3)
+        with ActiveNode(options) as active:
+            while True:
+                states = observe_nodes(apis)
+                service = active.read(apis, states, partial(read_service, options, apis, states))
+                errors = (
+                    errors_of(service, site) if service else [str(active.refusal or active.read_error or NO_ACTIVE_NODE)]
+                )
+                warnings = warnings_of(service, site) if service else []
+                if not errors + warnings or wait.is_over(" ".join(errors or warnings), possible=bool(errors)):
+                    break
+                time.sleep(PAUSE)
+        if errors or not service:
+            raise HoldError(" ".join([*errors, consequence]))
+        for sentence in warnings:
+            self.warn(sentence)
+        return service
+
+    def require_drainable(self, options: dict[str, Any]) -> None:
+        """Raise HoldError if the service needs the site."""
+        self.wait_for(options, drain.drain_problems, lambda *_: [], "The site was not drained.")
+
+    def _with_sites(self, given: dict[str, Any]) -> dict[str, Any]:
+        """Return the options as `read_service` needs them."""
+        options, site = dict(given), given["site"]
+        options["sites"] = {
+            str(host["site_name"]): {"node": str(host["vault_node_id"]), "address": host.get("endpoint_address")}
+            for host in self.hosts(options["members"])
+        }
+        options["aliases"] = generic_names.aliases(options["generic_names"])
+        options["generic_names"] = generic_names.movable(options["generic_names"], self._dyndns_url())
+        if site not in options["sites"]:
+            raise HoldError(
+                f"site is '{site}'. Set it to one of the sites {', '.join(options['sites'])}. Nothing was changed."
+            )
+        return options
+
+    def _dyndns_url(self) -> str:
+        """Return the URL of the DynDNS service. Names that the task gives itself are moved by one, whichever it is."""
+        if "generic_names" in self._task.args:
+            return "any"
+        return str(self.variable(_URL) or "") if _URL in self.variables else ""
