@@ -45,6 +45,12 @@
             name: rolling_restart
             tasks_from: plan
 
+        # Ansible cannot loop over a block, so these steps are in roles/rolling_restart/tasks/restart-node.yml:
+        #   1. Check that the cluster can lose the node                    check-node.yml
+        #   2. Drain its site: names and leadership move, the TTL passes   drain-node.yml
+        #   3. Restart the node, or roll it back if it does not start      restart.yml of the role vault_server
+        #   4. Unseal the node, or end the run for the next operator       unseal.yml
+        #   5. Wait until the node has caught up, and release its site     release-node.yml
         - name: For one node after the other - drain, restart, unseal, wait until healthy
           ansible.builtin.include_role:
             name: rolling_restart

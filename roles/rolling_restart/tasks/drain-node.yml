@@ -1,16 +1,5 @@
 ---
 # Moves the generic names and the leadership away from rolling_restart_node.
-- name: Renew the lock
-  ansible.builtin.include_role:
-    name: vault_cluster
-    tasks_from: lock
-  run_once: true
-
-- name: Check that the cluster can lose the node
-  egi.secrets.wait_until_healthy:
-    versions: "{{ __rolling_restart_done }}"
-  run_once: true
-
 - name: Read where the generic names are
   ansible.builtin.include_role:
     name: endpoint_failover

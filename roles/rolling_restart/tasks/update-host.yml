@@ -1,5 +1,8 @@
 ---
 # The steps of update-hosts.yml for one host, rolling_restart_node.
+- name: Check that the cluster can lose the node
+  ansible.builtin.import_tasks: check-node.yml
+
 - name: Move the generic names and the leadership to other sites
   ansible.builtin.import_tasks: drain-node.yml
 
