@@ -139,6 +139,13 @@ def test_an_unknown_service_and_a_login_that_may_not_are_refused(service: Config
     assert "OIDC_ACCESS_TOKEN" in ask(service, IDENTITY, role="configurator", jwt="", service="backup", held={}).refused()
 
 
+def test_a_hold_with_an_unreadable_end_lasts_until_it_is_released(service):
+    service.client().write("operations/data/holds/ifca", {"data": {"until": "tomorrow", "by": "bob"}})
+
+    assert hold(service, state="read").succeeded()["holds"] == {"ifca": {"until": 0, "by": "bob", "why": ""}}
+    assert hold(service, state="released").succeeded()["holds"] == {}
+
+
 def test_a_hold_lasts_and_is_not_cut_short(service: Configured) -> None:
     foreseen = hold(service, duration="2h", why="disks", check_mode=True).succeeded()
     assert (foreseen["changed"], foreseen["holds"]) == (True, {})

@@ -8,6 +8,7 @@ Source of the API: https://openbao.org/api-docs/secret/kv/kv-v2/
 
 from __future__ import annotations
 
+import math
 import re
 from collections.abc import Mapping
 from dataclasses import asdict
@@ -39,7 +40,8 @@ def read(server: Server, site: str) -> tuple[Hold | None, int]:
     content: Mapping[str, Any] = (server.read(f"{MOUNT}/data/holds/{site}") or {}).get("data") or {}
     if not content:
         return None, version
-    return Hold(int(content.get("until") or 0), str(content.get("by") or ""), str(content.get("why") or "")), version
+    until = math.ceil(Hold.parse_until(content.get("until")))
+    return Hold(until, str(content.get("by") or ""), str(content.get("why") or "")), version
 
 
 def active(server: Server, now: int) -> dict[str, Hold]:

@@ -529,18 +529,19 @@ def test_a_ping_is_not_in_the_audit_log(service: Service) -> None:
 
 
 def wait_for_infn(service: Service, state: str, *dns_ports: int, patience: float = 0) -> Result:
+    """Run wait_for_site, or check_drain if there is no state."""
     cluster = service.configured.cluster
     nodes = {"infn": cluster.arguments[0], "ifca": {"name": "down", "url": "https://localhost:9"}}
     return run_plugin(
-        "wait_for_site",
+        "wait_for_site" if state else "check_drain",
         nodes=[node | {"site_name": site, "endpoint_address": SITES[site]} for site, node in nodes.items()],
         ca_file=str(cluster.ca_file),
         jwt=service.configured.operator_token,
         generic_names=[{"name": NAME, "candidates": ["infn", "ifca"]}],
         dns_servers=[{"name": f"ns{at}", "address": "127.0.0.1", "port": port} for at, port in enumerate(dns_ports)],
         site="infn",
-        state=state,
         patience=patience,
+        **({"state": state} if state else {}),
     )
 
 
@@ -568,3 +569,4 @@ def test_a_drain_ignores_old_reports(service: Service, monkeypatch: pytest.Monke
 
     monkeypatch.setattr(drain_server, "FRESH", 0)
     eventually(lambda: "No checker reports" in wait_for_infn(service, "drainable").refused())
+    assert "The site was not drained" in wait_for_infn(service, "").refused()

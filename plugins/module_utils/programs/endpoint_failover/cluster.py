@@ -32,8 +32,6 @@ T = TypeVar("T")
 LOGIN_WAIT_MIN, LOGIN_WAIT_MAX = 15.0, 600.0
 # An invalid token. The active node refuses it with 403, which proves that the request was forwarded.
 DUMMY_TOKEN = "s.none"  # noqa: S105
-# The year 9999. A later end, such as one in milliseconds by mistake, means: until the hold is released.
-MAX_TIME = 253_402_300_000.0
 
 
 @dataclass(slots=True)
@@ -326,13 +324,8 @@ def _parse_view(content: dict[str, Any]) -> View:
 
 
 def _parse_hold(content: dict[str, Any]) -> Hold:
-    """Return a hold. An unreadable end means that it lasts until it is released."""
-    try:
-        until = float(content.get("until") or 0)
-    except (ValueError, TypeError):
-        until = 0.0
-    valid = 0.0 < until < MAX_TIME
-    return Hold(until if valid else 0.0, printable(str(content.get("by") or "")), printable(str(content.get("why") or "")))
+    until = Hold.parse_until(content.get("until"))
+    return Hold(until, printable(str(content.get("by") or "")), printable(str(content.get("why") or "")))
 
 
 def _parse_lease(content: dict[str, Any]) -> Lease:

@@ -12,7 +12,10 @@ from __future__ import annotations
 import enum
 from collections.abc import Mapping
 from dataclasses import dataclass, field
-from typing import Generic, TypeVar
+from typing import Any, Generic, TypeVar
+
+# The year 9999. A later end, such as one in milliseconds by mistake, means: until the hold is released.
+MAX_TIME = 253_402_300_000.0
 
 T = TypeVar("T")
 
@@ -126,6 +129,15 @@ class Hold:
     until: float = 0.0
     by: str = ""
     why: str = ""
+
+    @staticmethod
+    def parse_until(stored: Any) -> float:  # noqa: ANN401
+        """Return the stored end of a hold. An unreadable one means that the hold lasts until it is released."""
+        try:
+            until = float(stored or 0)
+        except (ValueError, TypeError):
+            return 0.0
+        return until if 0.0 < until < MAX_TIME else 0.0
 
     def is_active(self, now: float) -> bool:
         """Whether it is valid at `now`, seconds since the epoch by the cluster's clock."""

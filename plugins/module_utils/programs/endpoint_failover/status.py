@@ -8,12 +8,11 @@ from dataclasses import asdict
 from datetime import UTC, datetime
 from typing import Any
 
-from .cluster import MAX_TIME
 from .cycle import AlarmState, Memory
 from .decide import is_fresh, is_held, is_stale
 from .https import printable
 from .lock import Lock
-from .model import CNAME_TO, NEVER, DnsAnswer, Score
+from .model import CNAME_TO, MAX_TIME, NEVER, DnsAnswer, Score
 from .settings import Name, Settings
 from .state import StateFile
 
