@@ -1,6 +1,7 @@
 """Put known faults into the code, one at a time, and see that a test catches each.
 
 Usage: make mutations [ONLY=text] [ON_LAB=1]
+       python tests/mutations/play.py --check    only see that each fault still matches its file and its test (make check)
 
 The YAML files beside this program list the faults. Each entry has
 
@@ -16,6 +17,7 @@ the code that took its place, or the promise is no longer guarded.
 """
 
 import os
+import re
 import subprocess
 import sys
 import tempfile
@@ -44,6 +46,33 @@ class Mutation:
     playbook: str = ""
 
 
+def mutations() -> list[Mutation]:
+    """Return the faults of all lists."""
+    files = sorted(Path(__file__).parent.glob("*.yml"))
+    return [Mutation(**entry) for file in files for entry in yaml.safe_load(file.read_text())]
+
+
+def mismatch(mutation: Mutation, root: Path) -> str:
+    """Return why a fault does not match a checkout any more; empty if it does."""
+    test_file, _, test = mutation.test.partition("::")
+    for file in (mutation.file, test_file):
+        if not (root / file).exists():
+            return f"{file} does not exist"
+    if (count := (root / mutation.file).read_text().count(mutation.old)) != 1:
+        return f"`old` occurs {count} times in {mutation.file}"
+    name = test.partition("[")[0]
+    if name and not re.search(rf"def {re.escape(name)}\(", (root / test_file).read_text()):
+        return f"{test_file} has no test {name}"
+    return ""
+
+
+def check() -> int:
+    """Print the faults that do not match the code. Returns the exit code."""
+    stale = [f"STALE: {why}: {one.fault}" for one in mutations() if (why := mismatch(one, ROOT))]
+    print("\n".join(stale) or "All faults match their files and tests.")
+    return 1 if stale else 0
+
+
 def run(copy: Path, *command: str) -> subprocess.CompletedProcess[str]:
     """Run a command in a copy; Python caches nothing, since a changed file may have the time and size of the old one."""
     environment = os.environ | {"PYTHONDONTWRITEBYTECODE": "1", "ANSIBLE_CONFIG": str(copy / "ansible.cfg"), "LONG": "1"}
@@ -59,10 +88,10 @@ def tests(copy: Path, *names: str) -> subprocess.CompletedProcess[str]:
 
 def play(mutation: Mutation, copy: Path) -> str:
     """Put a fault into a copy, run its test, and take it out again. Returns `caught`, or what is wrong."""
+    if why := mismatch(mutation, copy):
+        return f"STALE: {why}"
     path = copy / mutation.file
     before = path.read_text()
-    if before.count(mutation.old) != 1:
-        return f"STALE: `old` occurs {before.count(mutation.old)} times in {mutation.file}"
     path.write_text(before.replace(mutation.old, mutation.new))
     try:
         if mutation.playbook and (played := run(copy, "ansible-playbook", mutation.playbook)).returncode:
@@ -101,8 +130,7 @@ def copies(count: int) -> Iterator[Queue[Path]]:
 
 def main(only: str, on_lab: bool) -> int:
     """Play all mutations, or those that have a text in them. Returns the exit code."""
-    files = sorted(Path(__file__).parent.glob("*.yml"))
-    listed = [Mutation(**entry) for file in files for entry in yaml.safe_load(file.read_text())]
+    listed = mutations()
     chosen = [one for one in listed if bool(one.playbook) == on_lab and only in f"{one}"]
     workers = 1 if on_lab else 2  # tests on the same hosts would disturb each other
     with copies(workers) as free, ThreadPoolExecutor(workers) as pool:
@@ -130,4 +158,4 @@ def main(only: str, on_lab: bool) -> int:
 
 
 if __name__ == "__main__":
-    sys.exit(main(os.environ.get("ONLY", ""), bool(os.environ.get("ON_LAB"))))
+    sys.exit(check() if sys.argv[1:] == ["--check"] else main(os.environ.get("ONLY", ""), bool(os.environ.get("ON_LAB"))))
