@@ -189,7 +189,8 @@
   file: plugins/module_utils/programs/endpoint_failover/model.py
   old: if len(set(self.places)) == 1
   new: if len(set(self.places)) == 1 and not self.silent
-  test: tests/unit/module_utils/programs/endpoint_failover/test_decide.py::test_a_dns_server_that_does_not_answer_raises_an_alarm_and_does_not_stop_a_move
+  test:
+    tests/unit/module_utils/programs/endpoint_failover/test_decide.py::test_a_dns_server_that_does_not_answer_raises_an_alarm_and_does_not_stop_a_move
 - fault: A resolver's cached answer is taken for the DNS server's own.
   promise: docs/failover.md, DNS
   file: plugins/module_utils/programs/endpoint_failover/dns_lookup.py
@@ -309,7 +310,8 @@
   file: plugins/module_utils/programs/endpoint_failover/cycle.py
   old: "if memory.identity:"
   new: "if False:"
-  test: tests/unit/module_utils/programs/endpoint_failover/test_cycle.py::test_a_checker_that_the_cluster_refuses_raises_an_alarm_and_moves_nothing
+  test:
+    tests/unit/module_utils/programs/endpoint_failover/test_cycle.py::test_a_checker_that_the_cluster_refuses_raises_an_alarm_and_moves_nothing
 - fault: A checker whose login is refused does not say so.
   promise: docs/failover.md, Alarms
   file: plugins/module_utils/programs/endpoint_failover/cluster.py
@@ -339,7 +341,8 @@
   file: plugins/module_utils/programs/endpoint_failover/decide.py
   old: for server in s.place.silent
   new: for server in ()
-  test: tests/unit/module_utils/programs/endpoint_failover/test_decide.py::test_a_dns_server_that_does_not_answer_raises_an_alarm_and_does_not_stop_a_move
+  test:
+    tests/unit/module_utils/programs/endpoint_failover/test_decide.py::test_a_dns_server_that_does_not_answer_raises_an_alarm_and_does_not_stop_a_move
 - fault: A secondary that gets no transfers raises no alarm.
   promise: docs/failover.md, Alarms
   file: plugins/module_utils/programs/endpoint_failover/decide.py
@@ -401,7 +404,8 @@
   file: plugins/module_utils/programs/endpoint_failover/cycle.py
   old: or site in with_name
   new: or True
-  test: tests/unit/module_utils/programs/endpoint_failover/test_cycle.py::test_without_faults_only_the_site_with_the_name_is_probed_in_each_check
+  test:
+    tests/unit/module_utils/programs/endpoint_failover/test_cycle.py::test_without_faults_only_the_site_with_the_name_is_probed_in_each_check
 - fault: A site that was repaired or upgraded is a candidate only after half a minute, so names move twice in an upgrade.
   promise: docs/failover.md, Settings (interval)
   file: plugins/module_utils/programs/endpoint_failover/cycle.py
@@ -439,7 +443,8 @@
   file: plugins/module_utils/programs/endpoint_failover/settings.py
   old: 'interval: float = 2.0'
   new: 'interval: float = 15.0'
-  test: tests/unit/module_utils/programs/endpoint_failover/test_settings.py::test_the_default_rules_send_an_update_within_ten_seconds_of_a_failure
+  test:
+    tests/unit/module_utils/programs/endpoint_failover/test_settings.py::test_the_default_rules_send_an_update_within_ten_seconds_of_a_failure
 
 # --- Status and monitoring
 - fault: endpoint-failover status ends without an error although the checker makes no checks.
@@ -772,7 +777,8 @@
   file: plugins/module_utils/programs/endpoint_failover/cycle.py
   old: return not standby or
   new: return
-  test: tests/unit/module_utils/programs/endpoint_failover/test_cycle.py::test_pings_do_not_delay_the_stop_of_an_active_node_that_cannot_write
+  test:
+    tests/unit/module_utils/programs/endpoint_failover/test_cycle.py::test_pings_do_not_delay_the_stop_of_an_active_node_that_cannot_write
 - fault: A site that cannot write is up again, because it answers pings.
   promise: docs/failover.md
   file: plugins/module_utils/programs/endpoint_failover/cycle.py
