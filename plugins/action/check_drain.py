@@ -12,5 +12,5 @@ class ActionModule(SiteOperation):
 
     def operate(self, options: dict[str, Any]) -> dict[str, Any]:
         """Run the operation."""
-        self.require_drainable(options)
+        self.require_drainable(self.with_sites(options))
         return {"changed": False}

@@ -20,7 +20,7 @@ class ActionModule(SiteOperation):
 
     def operate(self, options: dict[str, Any]) -> dict[str, Any]:
         """Run the operation."""
-        site = options["site"]
+        options, site = self.with_sites(options), options["site"]
         if options["state"] == "drainable":
             self.require_drainable(options)
         elif options["state"] == "serving":

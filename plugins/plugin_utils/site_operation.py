@@ -32,7 +32,6 @@ class SiteOperation(Operation):
         Raises:
             HoldError: errors remain after `patience` seconds. Its message ends with `consequence`.
         """
-        options = self._with_sites(options)
         apis, site = arguments.connection(options), options["site"]
         wait = Wait(options["patience"], stuck_timeout=options["patience"] / 3)
         with ActiveNode(options) as active:
@@ -56,8 +55,8 @@ class SiteOperation(Operation):
         """Raise HoldError if the service needs the site."""
         self.wait_for(options, drain.drain_problems, lambda *_: [], "The site was not drained.")
 
-    def _with_sites(self, given: dict[str, Any]) -> dict[str, Any]:
-        """Return the options as `read_service` needs them."""
+    def with_sites(self, given: dict[str, Any]) -> dict[str, Any]:
+        """Return the options as the other methods need them. Raise HoldError if the site is not in the inventory."""
         options, site = dict(given), given["site"]
         options["sites"] = {
             str(host["site_name"]): {"node": str(host["vault_node_id"]), "address": host.get("endpoint_address")}
