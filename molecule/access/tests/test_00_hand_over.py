@@ -62,9 +62,8 @@ def test_root_token_stays_valid_without_an_operator(lab: Lab) -> None:
 @before
 def test_first_configuration_shows_no_secret(lab: Lab, jwt: str) -> None:
     secrets = [lab.root_token(), *lab.clear_shares(), jwt, (lab.state / "checkin/web-client-secret").read_text().strip()]
-    run = lab.play(*NODES, "-vvv", "--diff", jwt=jwt)
+    run = lab.play("deploy/config.yml", "-vvv", "--diff", jwt=jwt)
     assert leaks(run.output, secrets) == []
-    assert [each for each in run.changes if each.startswith("vault_server")] == [], "the nodes were deployed before"
     for node in lab.nodes:
         journal = lab.ssh(node, "journalctl --no-pager")
         assert leaks(journal, secrets) == []

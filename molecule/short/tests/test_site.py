@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import json
+import re
 
 from shared.alerts import Alerts
 from shared.checkin import Checkin
@@ -24,9 +25,10 @@ def test_site_adds_backups_and_monitoring_and_restarts_no_server(lab: Lab) -> No
     lab.install("monitor")
     before = server_pids(lab)
 
-    lab.play("site.yml", jwt=Checkin(lab).token("alice"))
+    run = lab.play("site.yml", jwt=Checkin(lab).token("alice"))
 
     assert server_pids(lab) == before
+    assert [each for each in run.changes if re.match(r"(egi\.secrets\.)?(vault|dns|dyndns)_server ", each)] == []
 
 
 def test_each_node_takes_a_backup_that_another_verifies(lab: Lab) -> None:

@@ -20,4 +20,5 @@ lab_inotify_instances: 1024
 lab_become: "{{ lookup('ansible.builtin.pipe', 'id -u') != '0' }}"  # podman runs as root, since systemd does
 lab_environment:
   CONTAINERS_CONF: "{{ lab_state_dir }}/containers.conf"
-  LAB_NO_FSYNC: "{{ lookup('ansible.builtin.env', 'LAB_NO_FSYNC') }}"  # for the hosts of stories
+  LAB_NO_FSYNC: "{{ lookup('ansible.builtin.env', 'LAB_NO_FSYNC') }}"  # these two for the hosts of stories
+  LAB_CACHE_BYTECODE: "{{ lookup('ansible.builtin.env', 'LAB_CACHE_BYTECODE') }}"
