@@ -39,6 +39,8 @@ jobs:
           apt-get update --quiet=2
           apt-get install --quiet=2 --yes --no-install-recommends ca-certificates git make python3 python3-venv
       - uses: actions/checkout@v4
+        with:
+          fetch-depth: 0  # some tests run the code of an earlier release
       - name: Let git read the checkout, which belongs to the runner's user
         run: git config --global --add safe.directory "$GITHUB_WORKSPACE"
       - name: Install micromamba, for HashiCorp Vault and SeaweedFS

@@ -14,6 +14,7 @@ import shutil
 import socket
 import subprocess
 import sys
+import tarfile
 import time
 from collections.abc import Callable, Iterator
 from contextlib import nullcontext
@@ -45,6 +46,7 @@ from ansible_collections.egi.secrets.plugins.module_utils.programs.backup.errors
 from ansible_collections.egi.secrets.plugins.module_utils.programs.backup.settings import SSH_KEY, Member, Settings, load
 from ansible_collections.egi.secrets.plugins.module_utils.recovery import lost_secrets
 from ansible_collections.egi.secrets.plugins.module_utils.status.backups import backups_todo
+from shared import history
 from tests.integration.configured import OPERATOR, Configured
 from tests.integration.plugins import run_plugin
 from tests.integration.servers import LOOPBACK, Authority, Cluster, free_ports, server_binary, wait_for
@@ -84,6 +86,13 @@ directory, state, name, folder, place = sys.argv[1:]
 with opened.opened(settings.load(Path(directory)), Path(state), name, folder) as copy:
     opened.serve(copy, Path(state), Path(place))
 """
+# Verifies received backups: settings, state.
+VERIFY = """
+import sys
+from pathlib import Path
+from backup import settings, verify
+verify.run(settings.load(Path(sys.argv[1])), Path(sys.argv[2]))
+"""
 
 
 @dataclass
@@ -120,7 +129,7 @@ def service(tmp_path_factory: pytest.TempPathFactory) -> Iterator[Configured]:
     cluster = Cluster(directory, ["one"], Authority(directory))
     try:
         made = Configured.start(
-            cluster, Path(shutil.copytree(PROGRAM.parents[1] / "files/policies", directory / "policies"))
+            cluster, Path(shutil.copytree(PROGRAM.parents[2] / "files/policies", directory / "policies"))
         )
         made.run().succeeded()
         yield made
@@ -188,6 +197,47 @@ def test_a_backup_is_taken_stored_elsewhere_and_verified(sites: Sites, service: 
     with pytest.raises(BackupError, match="gpg failed"):  # the host that took it cannot read it
         package.unpack(sites.file(backup), tmp_path, sites.infn.pgp.path)
     assert not list(sites.infn.state.glob("tmp*"))
+
+
+@pytest.mark.long
+def test_a_host_with_the_program_of_fc409a7_stores_and_verifies_a_backup(sites: Sites, tmp_path: Path) -> None:
+    """The hosts are not updated at the same moment."""
+    program = history.unpack("fc409a7", tmp_path / "fc409a7") / "plugins/module_utils"
+    (tmp_path / "bin/ssh").write_text(SSH.replace(f"PYTHONPATH={PROGRAM}", f"PYTHONPATH={program}"))
+    assert sites.send() == ""
+    command = [sys.executable, "-c", VERIFY, sites.ifca.settings.directory, sites.ifca.state]
+    subprocess.run(command, env=os.environ | {"PYTHONPATH": str(program)}, check=True)
+    (backup,) = storage.stored(sites.ifca.settings.storage)
+    assert (backup.verified, backup.problem) == (True, "")
+
+
+def test_a_backup_of_a_newer_format_is_refused_with_its_version(sites: Sites, monkeypatch: pytest.MonkeyPatch) -> None:
+    with monkeypatch.context() as later:
+        later.setattr(package, "FORMAT", 2)
+        assert sites.send() == ""
+    (backup,) = sites.stored()
+    assert backup.verified is False
+    assert "has format 2, and this release reads backups up to format 1" in backup.problem
+
+
+@pytest.mark.parametrize(
+    ("manifest", "told"),
+    [
+        ({"format": 2}, "has format 2"),
+        ({"format": "1"}, "is not a version"),
+        ({"format": 0}, "is not a version"),
+        ([], "is not a backup"),
+    ],
+)
+def test_the_format_is_checked_before_the_rest(manifest, told, people: dict[str, PgpHome], tmp_path: Path) -> None:
+    home = people["alice"]
+    (tmp_path / "manifest").write_text(json.dumps(manifest))
+    with tarfile.open(tmp_path / "tar", "w") as archive:
+        archive.add(tmp_path / "manifest", package.MANIFEST)
+        archive.add(tmp_path / "manifest", "a/folder")
+    package.encrypt(tmp_path / "tar", tmp_path / "backup", [home.export(tmp_path / "key").read_text()], home.path)
+    with pytest.raises(BackupError, match=told):
+        package.unpack(tmp_path / "backup", tmp_path, home.path)
 
 
 @pytest.mark.usefixtures("same_hour")

@@ -1,4 +1,8 @@
-"""The file format of backups: a snapshot with the unseal bundles that open it, encrypted with OpenPGP."""
+"""The file format of backups: a snapshot with the unseal bundles that open it, encrypted with OpenPGP.
+
+It is a tar file, whose first member is the manifest. Every later format must keep that, so that its version can be read.
+Readers ignore unknown fields of the manifest, so a new field needs no new version.
+"""
 
 from __future__ import annotations
 
@@ -12,6 +16,7 @@ from typing import Any
 
 from .errors import BackupError
 
+FORMAT = 1  # `format` in the manifest. A manifest without it has format 1
 SNAPSHOT, MANIFEST, BUNDLE = "snapshot.snap", "manifest.json", "unseal-bundle.json"
 HOME = "gnupg"  # below the program's state directory: the host's own PGP key
 _BUNDLES = "unseal-bundle*.json"
@@ -34,7 +39,7 @@ def pack(snapshot: Path, bundles: Path, manifest: Mapping[str, Any], target: Pat
     if bundles / BUNDLE not in found:
         raise BackupError(f"{bundles} has no {BUNDLE}, which is needed to open a snapshot")
     described = target.with_suffix(".manifest")
-    described.write_text(json.dumps(manifest))
+    described.write_text(json.dumps({"format": FORMAT, **manifest}))
     with tarfile.open(target, "w") as archive:
         archive.add(described, MANIFEST)
         for bundle in found:
@@ -74,7 +79,7 @@ def unpack(backup: Path, directory: Path, home: Path | None) -> dict[str, Any]:
         Its manifest.
 
     Raises:
-        BackupError: no key of the home opens it, it was changed, or it is not a backup.
+        BackupError: no key of the home opens it, it was changed, it has a newer format, or it is not a backup.
     """
     opened = directory / "opened"
     opened.touch(mode=0o600)
@@ -87,15 +92,28 @@ def unpack(backup: Path, directory: Path, home: Path | None) -> dict[str, Any]:
                     raise ValueError(f"{member.name} is not a file of a backup")
                 with (directory / member.name).open("wb") as file:
                     shutil.copyfileobj(content, file)
+                if member.name == MANIFEST:  # at once: a newer format can have other members
+                    _check_format(backup, json.loads((directory / MANIFEST).read_text()))
         manifest: dict[str, Any] = json.loads((directory / MANIFEST).read_text())
         int(manifest["index"]), int(manifest["taken"])
         if not (directory / SNAPSHOT).is_file() or not (directory / BUNDLE).is_file():
             raise ValueError("a file is missing")
-    except (tarfile.TarError, OSError, ValueError, KeyError, TypeError) as error:
+    except (tarfile.TarError, OSError, ValueError, KeyError, TypeError, AttributeError) as error:
         raise BackupError(f"{backup.name} is not a backup: {error}") from None
     finally:
         opened.unlink(missing_ok=True)
     return manifest
+
+
+def _check_format(backup: Path, manifest: Mapping[str, Any]) -> None:
+    found = manifest.get("format", 1)
+    if type(found) is not int or found < 1:
+        raise ValueError("`format` in its manifest is not a version")
+    if found > FORMAT:
+        raise BackupError(
+            f"{backup.name} has format {found}, and this release reads backups up to format {FORMAT}. Install a newer "
+            "release of egi.secrets. To update the hosts, run egi.secrets.deploy.backup with it"
+        )
 
 
 def _run(home: Path | None, *arguments: str | Path) -> None:
