@@ -71,9 +71,9 @@ class ActionModule(Operation):
     def _read(self, options: dict[str, Any]) -> lock.LockResult:
         leader, health = active_node(arguments.connection(options), patience=0.0)
         with session.as_operator(options, leader) as server:
-            lease = lock.read(server).lease
-        sentence = lock.describe(lease, health.second)
-        return lock.LockResult(before=lease, after=lease, messages=(sentence,))
+            stored = lock.read(server)
+        sentence = lock.describe(stored, health.second)
+        return lock.LockResult(before=stored.lease, after=stored.lease, messages=(sentence,))
 
     def _release(self, options: dict[str, Any]) -> lock.LockResult:
         try:

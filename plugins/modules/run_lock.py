@@ -11,6 +11,7 @@ description:
   - The lock is a lease in the cluster. It keeps two operators from changing the service at the same time. A run is
     identified by the process of its C(ansible-playbook).
   - A lock is taken over, with a message, where it expired or its process on this controller has ended.
+  - A lock whose content cannot be read counts as held. Only O(take_over) takes it.
   - Writes nothing in check mode, but fails where another run holds the lock.
 options:
   state:

@@ -4,6 +4,9 @@ The lock is a lease in `operations/data/lock/run`, because a killed run cannot r
 it replaces (check-and-set), so only one of two simultaneous runs gets it. The clock of the active node decides when it
 expires. A run renews it between its steps, and stops if another run has taken it.
 
+A released lock is an empty document. Any other content that is not a lease may be the lock of another release. Its end is
+unknown, so it counts as held until an operator takes it over.
+
 Source of the calls: https://openbao.org/api-docs/secret/kv/kv-v2/
 """
 
@@ -23,7 +26,7 @@ PATH = "operations/data/lock/run"
 _METADATA = PATH.replace("/data/", "/metadata/")
 _ATTEMPTS = 5
 
-State = Literal["free", "own", "lost", "held", "expired", "ended", "abandoned"]
+State = Literal["free", "own", "lost", "held", "unreadable", "expired", "ended", "abandoned"]
 
 
 @dataclass(frozen=True)
@@ -86,10 +89,22 @@ class Lease:
 
 @dataclass(frozen=True)
 class StoredLock:
-    """The lock in the cluster: the lease, or None, and the version of its key. Version 0: the key does not exist."""
+    """The lock in the cluster.
+
+    Attributes:
+        lease: its content. None: it is free or unreadable.
+        version: version of its key. 0: the key does not exist.
+        unreadable: whether it has content that is not a lease.
+    """
 
     lease: Lease | None
     version: int
+    unreadable: bool = False
+
+    @property
+    def label(self) -> str:
+        """An id for `-e take_over` if the lock is unreadable. It is valid only until the key is written again."""
+        return f"version-{self.version}"
 
 
 @dataclass(frozen=True)
@@ -123,9 +138,9 @@ def decide(stored: StoredLock, run: Run, now: int, *, kept: int, take_over: str,
         ended: returns whether a process has ended. False for a process on another controller.
 
     Returns:
-        `free`; `own`: this run holds it; `lost`: another run has written it since; `held` by another run. Three states in
-        which the lock of another run can be taken: it has `expired`, its process has `ended`, or it is `abandoned`, as the
-        operator says.
+        `free`; `own`: this run holds it; `lost`: another run has written it since; `held` by another run; `unreadable`.
+        Three states in which the lock of another run can be taken: it has `expired`, its process has `ended`, or it is
+        `abandoned`, as the operator says.
     """
     lease = stored.lease
     if lease and lease.run.process.identity == run.process.identity:
@@ -133,12 +148,18 @@ def decide(stored: StoredLock, run: Run, now: int, *, kept: int, take_over: str,
     if kept and stored.version != kept:
         return "lost"
     if lease is None:
-        return "free"
+        return _without_lease(stored, take_over)
     if lease.until <= now:
         return "expired"
     if ended(lease.run.process):
         return "ended"
     return "abandoned" if take_over == lease.label else "held"
+
+
+def _without_lease(stored: StoredLock, take_over: str) -> State:
+    if not stored.unreadable:
+        return "free"
+    return "abandoned" if take_over == stored.label else "unreadable"
 
 
 def take(
@@ -165,20 +186,20 @@ def take(
         check_mode: change nothing.
 
     Raises:
-        LockedError: another run holds the lock, or has held it since.
+        LockedError: another run holds the lock, or has held it since, or the lock is unreadable.
     """
     for _ in range(_ATTEMPTS):
         stored = read(server)
         state = decide(stored, run, now, kept=kept, take_over=take_over, ended=ended)
-        if state in ("held", "lost"):
-            raise LockedError(refusal(state, stored.lease, now))
+        if state in ("held", "lost", "unreadable"):
+            raise LockedError(refusal(state, stored, now))
         since = stored.lease.since if stored.lease and state == "own" else now
         new = Lease(run, since, now + lease)
         if check_mode:
             return LockResult(before=stored.lease, after=new)
         version = _write(server, asdict(new), stored.version)
         if version:
-            messages = (taken_over(state, stored.lease, now),) if stored.lease and state != "own" else ()
+            messages = () if state in ("free", "own") else (taken_over(state, stored, now),)
             return LockResult(version, new.until, stored.lease, new, messages)
     raise LockedError("The lock changed several times while this run tried to take it. Nothing was changed. Run this again.")
 
@@ -197,7 +218,8 @@ def read(server: Server) -> StoredLock:
     """Return the lock in the cluster."""
     version = int((server.read(_METADATA) or {}).get("current_version") or 0)
     content = (server.read(PATH) or {}).get("data") or {}
-    return StoredLock(Lease.parse(content), version)
+    lease = Lease.parse(content)
+    return StoredLock(lease, version, unreadable=bool(content) and lease is None)
 
 
 def _write(server: Server, content: Mapping[str, Any], replaces: int) -> int:
@@ -211,8 +233,12 @@ def _write(server: Server, content: Mapping[str, Any], replaces: int) -> int:
     return int(answer["data"]["version"])
 
 
-def refusal(state: State, lease: Lease | None, now: int) -> str:
+def refusal(state: State, stored: StoredLock, now: int) -> str:
     """Return why this run does not get the lock, and what to do."""
+    lease = stored.lease
+    if stored.unreadable:
+        stopped = "This run lost the lock, and stops before its next change." if state == "lost" else "Nothing was changed."
+        return f"{describe(stored, now)} {stopped}"
     if lease is None:
         return (
             "This run lost the lock: another run has taken and released it since, and may have changed the service. This "
@@ -230,15 +256,27 @@ def refusal(state: State, lease: Lease | None, now: int) -> str:
     )
 
 
-def describe(lease: Lease | None, now: int) -> str:
+def describe(stored: StoredLock, now: int) -> str:
     """Return who holds the lock, or "" if nobody does."""
+    lease = stored.lease
+    if stored.unreadable:
+        return (
+            f"The lock {PATH} has content that this release cannot read, so it counts as held. A run of another release may "
+            f"be changing the service: ask the other operators. If none is, take the lock with -e take_over={stored.label}."
+        )
     if lease is None:
         return ""
     return f"{_holder(lease, now)}. The lock {'expires' if lease.until > now else 'expired'} at {_time(lease.until)}."
 
 
-def taken_over(state: State, lease: Lease, now: int) -> str:
+def taken_over(state: State, stored: StoredLock, now: int) -> str:
     """Return whose lock was taken over, and why."""
+    lease = stored.lease
+    if lease is None:
+        return (
+            "This run took over a lock that it cannot read, because -e take_over has its label. Another run may have left "
+            "work unfinished: check with egi.secrets.operate.show_status."
+        )
     why = {
         "expired": f"it expired at {_time(lease.until)}",
         "ended": f"process {lease.run.process.pid} on this controller has ended",

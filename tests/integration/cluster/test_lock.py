@@ -152,6 +152,17 @@ def test_only_one_of_two_simultaneous_runs_gets_the_lock(service: Configured, mo
     time.sleep(2.1)  # until it expires
 
 
+def test_an_unreadable_lock_is_shown_and_stops_runs_that_could_work_without_a_lock(service: Configured) -> None:
+    version = service.client().write(locks.PATH, {"data": {"holder": "a later release"}})["data"]["version"]
+
+    assert f"-e take_over=version-{version}" in lock(service, state="read").succeeded()["messages"][0]
+    assert "counts as held" in lock(service, required=False).refused()
+
+    assert lock(service, take_over=f"version-{version}").succeeded()["held"]
+    lock(service, state="released").succeeded()
+    assert lock(service, state="read").succeeded()["messages"] == [""]
+
+
 def test_no_login_and_a_refused_login(service: Configured) -> None:
     assert "OIDC_ACCESS_TOKEN" in lock(service, jwt="").refused()
     (message,) = lock(service, jwt="", required=False).succeeded()["messages"]

@@ -483,6 +483,9 @@ def _next_step(s: Situation, target: str, why: str, lease: WatchedKey[Lease], al
     if has_lease and in_time:
         return Decision(Action.SEND_UPDATE, why, memory, target=target, alarms=alarms)
     value = lease.value
+    unreadable = value is None and lease.version > 0  # a checker of another release may be moving the name
+    if unreadable and s.now < lease.seen_since + s.rules.lease_time:
+        return Decision(Action.WAIT, "its lease cannot be read, and has not expired", memory, alarms=alarms)
     if (
         value is not None
         and value.phase is Phase.MOVING

@@ -5,7 +5,7 @@ from __future__ import annotations
 import copy
 import os
 from collections.abc import Callable, Mapping
-from dataclasses import dataclass, field, replace
+from dataclasses import asdict, dataclass, field, replace
 from typing import Any, cast
 
 import pytest
@@ -144,9 +144,29 @@ def test_check_mode_writes_no_lock() -> None:
     assert "bob has held" in refused(kv, ALICE)
 
 
-def test_other_content_is_not_a_lease() -> None:
-    assert Lease.parse({"run": "alice"}) is None
-    assert Lease.parse({}) is None
+@pytest.mark.parametrize("content", [{"run": "alice"}, {"holder": "alice", "until": 1}, asdict(Lease(ALICE, 1, None))])
+def test_an_unreadable_lock_is_held_until_an_operator_takes_it_over(content) -> None:
+    kv = Kv(content, version=7)
+    assert "-e take_over=version-7" in refused(kv, BOB, NOW + 1000 * LEASE, ended=lambda _process: True)
+    assert "counts as held" in refused(kv, BOB, check_mode=True)
+    lock.release(kv.server, BOB)
+    assert (kv.content, kv.version) == (content, 7)
+
+    assert "took over a lock that it cannot read" in take(kv, BOB, take_over="version-7").messages[0]
+    assert "bob has held" in refused(kv, ALICE)
+
+
+def test_an_unreadable_lock_that_was_renewed_has_another_label() -> None:
+    kv = Kv({"holder": "alice"}, version=7)
+    kv.before_write = [lambda: kv.write(lock.PATH, {"options": {"cas": 7}, "data": {"holder": "alice"}})]
+    assert "-e take_over=version-8" in refused(kv, BOB, take_over="version-7")
+
+
+def test_a_run_stops_if_its_lock_has_become_unreadable() -> None:
+    kv = Kv()
+    kept = take(kv, ALICE).version
+    kv.write(lock.PATH, {"options": {"cas": kept}, "data": {"holder": "bob"}})
+    assert "lost the lock, and stops before its next change" in refused(kv, ALICE, kept=kept)
 
 
 RUNS = [replace(ALICE, operator=name, process=replace(ALICE.process, pid=pid)) for pid, name in enumerate("abc")]

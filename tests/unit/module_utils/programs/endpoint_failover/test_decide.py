@@ -516,6 +516,11 @@ def test_a_lease_that_is_free_is_taken(held: WatchedKey[Lease]) -> None:
     assert decided(situation(["infn"], lease=held)) == (Action.TAKE_LEASE, "ifca")
 
 
+@pytest.mark.parametrize(("age", "action"), [(RULES.lease_time - 0.1, Action.WAIT), (RULES.lease_time, Action.TAKE_LEASE)])
+def test_an_unreadable_lease_is_respected_until_it_expires(age: float, action: Action) -> None:
+    assert decided(situation(["infn"], lease=replace(lease(age=age), value=None)))[0] is action
+
+
 def test_a_lease_that_expires_soon_is_taken_again_before_an_update() -> None:
     in_time = RULES.lease_time - RULES.dyndns_timeout - decide.LEASE_MARGIN
 
