@@ -1477,3 +1477,17 @@
   old: "if each and each.security"
   new: "if each and each.reboot"
   test: tests/unit/module_utils/status/test_report.py::test_hosts_that_wait_for_updates_or_a_reboot_are_noted
+
+- fault: A lock that another release wrote counts as free, so two runs change the service at the same time.
+  promise: docs/runbooks/two-operators.md
+  file: plugins/module_utils/cluster/lock.py
+  old: bool(content) and lease is None
+  new: "False"
+  test: tests/unit/module_utils/cluster/test_lock.py::test_an_unreadable_lock_is_held_until_an_operator_takes_it_over
+
+- fault: Backups without a format version cannot be restored.
+  promise: docs/names.md
+  file: plugins/module_utils/programs/backup/package.py
+  old: manifest.get("format", 1)
+  new: manifest["format"]
+  test: tests/integration/test_samples.py::test_a_backup_without_a_format_is_unpacked_whole
