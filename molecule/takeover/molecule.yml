@@ -1,0 +1,21 @@
+---
+# The release fc409a7 creates its own lab and deploys the service. Today's playbooks take it over with the inventory of then.
+# Needs the history of the repository.
+prerun: false
+ansible:
+  env:
+    ANSIBLE_CONFIG: ${MOLECULE_PROJECT_DIRECTORY}/ansible.cfg
+    LAB_HOSTS: vault,identity_provider,dns,dyndns,monitoring
+  executor:
+    args:
+      ansible_playbook:
+        - --inventory=${MOLECULE_PROJECT_DIRECTORY}/inventories/lab
+  playbooks:
+    create: ../shared/destroy.yml  # only removes the hosts of an earlier story: the tests create theirs
+    destroy: ../shared/destroy.yml
+verifier:
+  name: testinfra
+  options:
+    v: true
+scenario:
+  test_sequence: [create, verify, destroy]

@@ -1,0 +1,183 @@
+"""A service that the release fc409a7 deployed is taken over by today's playbooks, with its inventory unchanged."""
+
+from __future__ import annotations
+
+import json
+import os
+import subprocess
+import sys
+import time
+from dataclasses import dataclass
+from pathlib import Path
+
+import pytest
+
+from shared import backups, history
+from shared.checkin import Checkin
+from shared.lab import PROJECT, Lab, wait_for
+from shared.personas import Personas
+from shared.upgrades import server_pids
+
+RELEASE = "fc409a7"
+VO = "vo.access.egi.eu"
+VO_SECRET = f"secrets/vos/{VO}/shared"
+SECRET = {"password": f"written with {RELEASE}"}
+NAME = "vault.services.lab.test"
+STATUS = "runuser -u endpoint-failover -- endpoint-failover status --json --now"
+
+
+@dataclass
+class Before:
+    """What users and operators had before the takeover."""
+
+    own_secret: str
+    tokens: dict[str, str]
+    bundle: dict
+    backups: set[tuple[str, str, int]]
+    pids: dict[str, str]
+    time: str
+
+
+def keyrings(lab: Lab) -> tuple[str, str]:
+    """Return the option for two operators at one controller."""
+    return "-e", json.dumps({"vault_cluster_gnupg_homes": [str(lab.state / "gpg" / name) for name in ("alice", "bob")]})
+
+
+def play_release(lab: Lab, code: Path, playbook: str, *arguments: str, jwt: str = "") -> None:
+    """Run a playbook of the release with its ansible.cfg, which selects its collection and its inventory."""
+    environment = {name: value for name, value in os.environ.items() if not name.startswith("ANSIBLE_")} | {
+        "ANSIBLE_CONFIG": str(code / "ansible.cfg"),
+        "GNUPGHOME": str(lab.state / "gpg/alice"),
+        "OIDC_ACCESS_TOKEN": jwt,
+        "VAULT_TOKEN": "",
+    }
+    # The inventory keeps the lab's keys beside ansible.cfg. Today's playbooks look beside theirs.
+    state = json.dumps({"lab_state_dir": str(lab.state)})
+    done = subprocess.run(
+        [Path(sys.executable).with_name("ansible-playbook"), f"playbooks/{playbook}", "-e", state, *arguments],
+        cwd=code, env=environment, stdin=subprocess.DEVNULL, capture_output=True, text=True, check=False,
+    )  # fmt: skip
+    assert done.returncode == 0, f"{playbook} of {RELEASE} failed:\n{done.stdout[-6000:]}{done.stderr[-2000:]}"
+
+
+def play(lab: Lab, playbook: str, *arguments: str) -> None:
+    """Run a playbook of today as alice."""
+    downloads = json.dumps({"vault_cache_dir": str(PROJECT / ".cache")})
+    lab.play(playbook, "-e", downloads, *arguments, jwt=Checkin(lab).token("alice"), password=False)
+
+
+def report(lab: Lab, node: str) -> dict:
+    return json.loads(lab.ssh(node, STATUS, check=False) or "{}")
+
+
+def places(lab: Lab, node: str) -> dict[str, str | None]:
+    """Return the site of each generic name, as a checker finds it in DNS."""
+    return {name: each["at"] for name, each in report(lab, node).get("names", {}).items()}
+
+
+def kept_backups(lab: Lab) -> set[tuple[str, str, int]]:
+    """Return host, sender and hour of each verified backup. A later one of the same hour may replace it."""
+    return {(each["host"], each["sender"], each["received"] // 3600) for each in backups.verified(lab)}
+
+
+def read(lab: Lab, path: str, token: str) -> dict | None:
+    return lab.api(lab.active(), "GET", path, token=token).body.get("data")
+
+
+@pytest.fixture(scope="module")
+def release(lab: Lab) -> Path:
+    """The code of the release, after it has created its lab and deployed the service."""
+    code = history.unpack(RELEASE, lab.state / RELEASE)  # removed with the lab
+    (PROJECT / ".cache").mkdir(exist_ok=True)
+    (code / ".cache").symlink_to(PROJECT / ".cache")  # images and downloads
+    play_release(lab, code, "lab/create.yml")
+    play_release(lab, code, "lab/checkin.yml")
+    play_release(lab, code, "site.yml", *keyrings(lab), jwt=Checkin(lab).token("alice"))
+    wait_for(lambda: [at in ("infn", "ifca") for at in places(lab, "vault-iisas").values()] == [True] * 2, 180, "the names")
+    return code
+
+
+@pytest.fixture(scope="module")
+def before(lab: Lab, release: Path) -> Before:
+    """Users work with the service of the release, and an operator drains a site. Then today's site.yml runs."""
+    drain = ("-e", "site=infn", "-e", "by=alice", "-e", "why=disks")
+    play_release(lab, release, "operate/drain-site.yml", *drain, jwt=Checkin(lab).token("alice"))
+    personas, node = Personas(lab), lab.active()
+    own_secret = f"secrets/users/{personas.checkin.people['ada']}/app"
+    tokens = {"own": personas.login("ada", "personal"), "vo": personas.login("ada", VO)}
+    tokens["locker"] = personas.locker(tokens["own"])
+    for path, token in ((own_secret, "own"), (VO_SECRET, "vo"), ("cubbyhole/job", "locker")):
+        assert lab.api(node, "PUT", path, SECRET, token=tokens[token]).status == 204
+    tokens["wrapped"] = lab.api(node, "GET", own_secret, token=tokens["own"], wrap="1h").body["wrap_info"]["token"]
+    backups.take(lab, "vault-iisas")
+    # Only later releases report this, so it shows that the release has used its own code.
+    assert "operator_keys" not in lab.ssh(node, "secrets-backup status")
+    now = time.strftime("%Y-%m-%dT%H:%M:%S", time.gmtime())
+    found = Before(own_secret, tokens, lab.bundle(), kept_backups(lab), server_pids(lab), now)
+
+    lab.inventory = release / "inventories/lab"
+    play(lab, "site.yml")
+    return found
+
+
+def test_the_hosts_have_todays_programs_and_no_server_was_restarted(lab: Lab, before: Before) -> None:
+    assert all("operator_keys" in lab.ssh(node, "secrets-backup status") for node in lab.nodes)
+    assert server_pids(lab) == before.pids
+
+
+def test_earlier_logins_read_personal_and_vo_secrets(lab: Lab, before: Before) -> None:
+    assert read(lab, before.own_secret, before.tokens["own"]) == SECRET
+    assert read(lab, VO_SECRET, before.tokens["vo"]) == SECRET
+
+
+def test_new_logins_read_personal_and_vo_secrets(lab: Lab, before: Before) -> None:
+    personas = Personas(lab)
+    assert read(lab, before.own_secret, personas.login("ada", "personal")) == SECRET
+    assert read(lab, VO_SECRET, personas.login("ben", VO)) == SECRET
+
+
+def test_a_locker_and_a_token_for_a_vm_can_be_opened(lab: Lab, before: Before) -> None:
+    assert read(lab, "cubbyhole/job", before.tokens["locker"]) == SECRET
+    assert lab.api(lab.active(), "POST", "sys/wrapping/unwrap", {}, token=before.tokens["wrapped"]).body["data"] == SECRET
+
+
+def test_the_unseal_bundle_is_the_same_everywhere(lab: Lab, before: Before) -> None:
+    copies = [json.loads(lab.ssh(node, "cat /etc/openbao/unseal-bundle.json")) for node in lab.nodes]
+    assert [lab.bundle(), *copies] == [before.bundle] * 4
+
+
+@pytest.mark.usefixtures("before")
+def test_each_checker_knows_the_hold_and_the_names_have_stayed(lab: Lab) -> None:
+    for node in lab.nodes:
+        wait_for(lambda node=node: set(places(lab, node).values()) == {"ifca"}, 60, f"the names at ifca, as {node} sees")
+        found = report(lab, node)
+        hold = found["sites"]["infn"]["hold"]
+        assert (hold["by"], hold["why"], found["identity"], found["memory"]) == ("alice", "disks", True, "")
+
+
+def test_the_backups_are_kept_and_one_restores_a_deleted_secret(lab: Lab, before: Before) -> None:
+    assert kept_backups(lab) >= before.backups
+    token, folder = before.tokens["own"], before.own_secret.removeprefix("secrets/").removesuffix("/app")
+    assert lab.api(lab.active(), "DELETE", before.own_secret, token=token).status == 204
+
+    play(lab, "operate/restore-secrets.yml", *keyrings(lab), "-e", f"folder={folder}", "-e", f"before={before.time}")
+
+    assert read(lab, before.own_secret, token) == SECRET
+
+
+def test_new_backups_are_verified(lab: Lab, before: Before) -> None:
+    """After the test above, because a new backup replaces the one of the same hour."""
+    backups.take(lab, "vault-iisas")
+    assert kept_backups(lab) >= before.backups
+
+
+@pytest.mark.usefixtures("before")
+def test_the_site_is_released_and_a_name_moves_back(lab: Lab) -> None:
+    play(lab, "operate/restore-site.yml", "-e", "site=infn")
+    play(lab, "operate/move-endpoint.yml", "-e", "to=infn", "-e", f"name={NAME}")
+    wait_for(lambda: places(lab, "vault-iisas").get(NAME) == "infn", 60, "the name to be at infn")
+
+
+@pytest.mark.usefixtures("before")
+def test_the_configuration_is_as_in_the_inventory(lab: Lab) -> None:
+    play(lab, "operate/show-drift.yml")
