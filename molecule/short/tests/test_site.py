@@ -2,22 +2,13 @@
 
 from __future__ import annotations
 
-import json
 import re
 
+from shared import backups
 from shared.alerts import Alerts
 from shared.checkin import Checkin
 from shared.lab import Lab, wait_for
 from shared.upgrades import server_pids
-
-SETTINGS = "/etc/secrets-backup/settings.json"
-# Makes it this host's turn in each interval, for one run of the unit.
-TAKE = f"""
-cp -p {SETTINGS} /run/backup-settings.json
-sed -i -E 's/"turn": [0-9]+/"turn": 0/; s/"turns": [0-9]+/"turns": 1/' {SETTINGS}
-flock /var/lib/secrets-backup/lock rm -f /var/lib/secrets-backup/sent.json
-systemctl start secrets-backup
-cp -p /run/backup-settings.json {SETTINGS}"""
 
 
 def test_site_adds_backups_and_monitoring_and_restarts_no_server(lab: Lab) -> None:
@@ -35,12 +26,11 @@ def test_each_node_takes_a_backup_that_another_verifies(lab: Lab) -> None:
     """Also the node whose name is 127.0.1.1 in its /etc/hosts."""
 
     def verified() -> set[str]:
-        reports = [json.loads(lab.ssh(node, "secrets-backup status")) for node in lab.nodes]
-        return {each["sender"] for report in reports for each in report["backups"] if each["verified"]}
+        return {each["sender"] for each in backups.verified(lab)}
 
     def all_verified() -> bool:
         for node in sorted(set(lab.nodes) - verified()):
-            lab.ssh(node, TAKE)
+            lab.ssh(node, backups.TAKE)
         for node in lab.nodes:
             lab.ssh(node, "systemctl start secrets-backup", check=False)
         return verified() >= set(lab.nodes)

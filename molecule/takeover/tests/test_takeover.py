@@ -14,9 +14,9 @@ import pytest
 
 from shared import backups, history
 from shared.checkin import Checkin
-from shared.lab import PROJECT, Lab, wait_for
+from shared.lab import PROJECT, Lab, Run, wait_for
 from shared.personas import Personas
-from shared.upgrades import server_pids
+from shared.upgrades import CHANGE_OF_CONFIGURATION, sealed_nodes, server_pids
 
 RELEASE = "fc409a7"
 VO = "vo.access.egi.eu"
@@ -60,10 +60,10 @@ def play_release(lab: Lab, code: Path, playbook: str, *arguments: str, jwt: str 
     assert done.returncode == 0, f"{playbook} of {RELEASE} failed:\n{done.stdout[-6000:]}{done.stderr[-2000:]}"
 
 
-def play(lab: Lab, playbook: str, *arguments: str) -> None:
+def play(lab: Lab, playbook: str, *arguments: str) -> Run:
     """Run a playbook of today as alice."""
     downloads = json.dumps({"vault_cache_dir": str(PROJECT / ".cache")})
-    lab.play(playbook, "-e", downloads, *arguments, jwt=Checkin(lab).token("alice"), password=False)
+    return lab.play(playbook, "-e", downloads, *arguments, jwt=Checkin(lab).token("alice"), password=False)
 
 
 def report(lab: Lab, node: str) -> dict:
@@ -181,3 +181,12 @@ def test_the_site_is_released_and_a_name_moves_back(lab: Lab) -> None:
 @pytest.mark.usefixtures("before")
 def test_the_configuration_is_as_in_the_inventory(lab: Lab) -> None:
     play(lab, "operate/show-drift.yml")
+
+
+def test_a_playbook_with_the_roles_of_3a9f7d2_checks_the_members_and_restarts_the_servers(lab: Lab, before: Before) -> None:
+    run = play(lab, str(PROJECT / "molecule/takeover/old_roles.yml"), *keyrings(lab), "-e", CHANGE_OF_CONFIGURATION)
+
+    assert "The members of Raft are vault-ifca, vault-iisas, vault-infn" in run.text
+    assert not set(server_pids(lab).values()) & set(before.pids.values())
+    assert sealed_nodes(lab) == []
+    assert read(lab, VO_SECRET, before.tokens["vo"]) == SECRET
