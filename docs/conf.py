@@ -11,6 +11,7 @@ exclude_patterns = [
     ".*",
     "collections",  # contains a link to the root of the repository
     "docs/*.intro.md",  # parts of generated pages
+    "tests",
 ]
 
 myst_heading_anchors = 6  # headings have the same anchors as on GitHub
