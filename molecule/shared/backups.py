@@ -13,7 +13,7 @@ SETTINGS = "/etc/secrets-backup/settings.json"
 TAKE = f"""
 cp -p {SETTINGS} /run/backup-settings.json
 sed -i -E 's/"turn": [0-9]+/"turn": 0/; s/"turns": [0-9]+/"turns": 1/' {SETTINGS}
-flock /var/lib/secrets-backup/lock rm -f /var/lib/secrets-backup/sent.json
+runuser -u secrets-backup -- flock /var/lib/secrets-backup/lock rm -f /var/lib/secrets-backup/sent.json
 systemctl start secrets-backup
 cp -p /run/backup-settings.json {SETTINGS}"""
 
