@@ -1,11 +1,11 @@
 ---
 # For `make test`: the life of one service, told by the short tests of four other stories. The cluster is installed with the previous
-# release, configured and upgraded. Then users work with it, sites fail, and site.yml adds backups and monitoring.
+# release, configured and upgraded. Then users work with it, sites fail, and the rest of site.yml adds backups and monitoring.
 prerun: false
 ansible:
   env:
     ANSIBLE_CONFIG: ${MOLECULE_PROJECT_DIRECTORY}/ansible.cfg
-    LAB_HOSTS: vault,identity_provider,clients,jobs,dns,dyndns
+    LAB_HOSTS: vault,identity_provider,clients,jobs,dns,dyndns,monitor
     LAB_VERSION: 2.7.1
   executor:
     args:

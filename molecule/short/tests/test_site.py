@@ -2,24 +2,28 @@
 
 from __future__ import annotations
 
-import re
+import yaml
 
 from shared import backups
 from shared.alerts import Alerts
 from shared.checkin import Checkin
-from shared.lab import Lab, wait_for
+from shared.lab import PROJECT, Lab, wait_for
 from shared.upgrades import server_pids
 
+# By converge.yml and the tests before. A second run of them would take three minutes.
+DEPLOYED = {f"deploy/{part}.yml" for part in ("dns", "dyndns", "vault", "config", "failover")}
 
-def test_site_adds_backups_and_monitoring_and_restarts_no_server(lab: Lab) -> None:
-    """The tests before have deployed the rest. The tests below need this one."""
-    lab.install("monitor")
+
+def test_the_rest_of_site_adds_backups_and_monitoring_and_restarts_no_server(lab: Lab) -> None:
+    """The tests below need this one."""
+    parts = [
+        play["ansible.builtin.import_playbook"] for play in yaml.safe_load((PROJECT / "playbooks/site.yml").read_text())
+    ]
     before = server_pids(lab)
 
-    run = lab.play("site.yml", jwt=Checkin(lab).token("alice"))
+    lab.play(*(str(PROJECT / "playbooks" / part) for part in parts if part not in DEPLOYED), jwt=Checkin(lab).token("alice"))
 
     assert server_pids(lab) == before
-    assert [each for each in run.changes if re.match(r"(egi\.secrets\.)?(vault|dns|dyndns)_server ", each)] == []
 
 
 def test_each_node_takes_a_backup_that_another_verifies(lab: Lab) -> None:

@@ -22,8 +22,8 @@
   become: "{{ lab_become }}"
   register: lab_image_built
   until: lab_image_built is finished
-  retries: 90
-  delay: 10
+  retries: 225
+  delay: 4
 
 - name: Check which images podman has
   ansible.builtin.command:
