@@ -5,7 +5,14 @@ from __future__ import annotations
 from pathlib import Path
 
 from ansible.plugins.loader import init_plugin_loader
+from hypothesis import HealthCheck, settings
 
 REPOSITORY = Path(__file__).resolve().parents[1]
 
 init_plugin_loader([str(REPOSITORY / "collections")])
+
+# The same examples in every run, and no verdict on how busy the machine is.
+settings.register_profile(
+    "project", derandomize=True, deadline=None, database=None, max_examples=50, suppress_health_check=[HealthCheck.too_slow]
+)
+settings.load_profile("project")

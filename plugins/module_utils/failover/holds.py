@@ -9,29 +9,32 @@ Source of the API: https://openbao.org/api-docs/secret/kv/kv-v2/
 from __future__ import annotations
 
 import math
-import re
 from collections.abc import Mapping
 from dataclasses import asdict
 from typing import Any
 
+from .. import values
 from ..client.server import Server
 from ..errors import HoldError, RefusedError
 from ..programs.endpoint_failover.model import Hold
 
 MOUNT = "operations"
-_UNITS = {"s": 1, "m": 60, "h": 3600, "d": 86400}
+_LONGEST = 10 * 365 * 86400  # seconds
 
 
 def seconds(text: str) -> int:
-    """Return a duration such as 90s, 30m, 2h or 1d in seconds.
+    """Return the duration of a hold in seconds. It needs a unit, because `for=2` more likely means hours than seconds.
 
     Raises:
         HoldError: it is not valid.
     """
-    found = re.fullmatch(r"([1-9][0-9]{0,5})([smhd])", text.strip())
-    if not found:
-        raise HoldError(f"'{text}' is not a duration. Use a number and a unit, such as 30m, 2h or 1d.")
-    return int(found[1]) * _UNITS[found[2]]
+    try:
+        found = math.ceil(values.duration(text, needs_unit=True))
+    except ValueError as error:
+        raise HoldError(f"The time of the hold {error}") from None
+    if not 0 < found <= _LONGEST:
+        raise HoldError(f"'{text}' is not a duration of 1s to 10y. To hold a site until it is released, give none.")
+    return found
 
 
 def read(server: Server, site: str) -> tuple[Hold | None, int]:

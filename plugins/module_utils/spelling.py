@@ -1,0 +1,46 @@
+"""Finds the name that somebody meant to type."""
+
+from __future__ import annotations
+
+import difflib
+from collections.abc import Collection
+
+_SHORT = 5  # letters; a longer word may have two mistakes
+_TOO_SHORT = 2  # letters; each such word is close to many others
+
+
+def meant(name: str, known: Collection[str]) -> list[str]:
+    """Return the known names of which `name` is a misspelling, the closest first.
+
+    Only the words that differ count, because many names begin alike: vault_config_foo is not vault_config_vos.
+    """
+    found = []
+    for other in known:
+        if abs(len(name) - len(other)) > _TOO_SHORT:
+            continue
+        typed, right = name.lower().split("_"), other.split("_")
+        for end in (0, -1):
+            while typed and right and typed[end] == right[end]:
+                del typed[end], right[end]
+        mistakes, length = _mistakes("_".join(typed), "_".join(right)), len("_".join(right))
+        if mistakes <= (0 if len(other) <= _TOO_SHORT else 1 if length <= _SHORT else 2):
+            found.append((mistakes, other))
+    return [other for _, other in sorted(found)]
+
+
+def nearest(name: str, known: Collection[str]) -> str:
+    """Return the known name that is most like `name`, also if it is no misspelling; empty if none is similar."""
+    return next(iter(meant(name, known) or difflib.get_close_matches(name, known, n=1)), "")
+
+
+def _mistakes(one: str, other: str) -> int:
+    """Return how many letters are missing, extra, wrong or swapped (optimal string alignment distance)."""
+    rows = [list(range(len(other) + 1))]
+    for i, letter in enumerate(one, 1):
+        row = [i]
+        for j, wanted in enumerate(other, 1):
+            row.append(min(rows[-1][j] + 1, row[-1] + 1, rows[-1][j - 1] + (letter != wanted)))
+            if i > 1 and j > 1 and (letter, one[i - 2]) == (other[j - 2], wanted):
+                row[j] = min(row[j], rows[-2][j - 2] + 1)
+        rows.append(row)
+    return rows[-1][-1]

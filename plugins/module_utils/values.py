@@ -1,0 +1,130 @@
+"""Reads what people type: booleans, numbers, durations, times and paths of secrets. docs/input.md has the forms.
+
+A value from `-e name=value` is always text. Each function takes that text, or what YAML makes of it, and raises ValueError
+with the end of a sentence that begins with the name: "is 'maybe'. Write true or false."
+"""
+
+from __future__ import annotations
+
+import codecs
+import datetime as dt
+import json
+import re
+import shlex
+
+SHORTENED = "…"  # follows the first 8 digits of a subject in tables
+_BOOLEANS = dict.fromkeys(("true", "yes", "on", "y", "t", "1"), True)  # as Ansible's modules read them
+_BOOLEANS |= dict.fromkeys(("false", "no", "off", "n", "f", "0"), False)
+_INTEGER = r"-?(?:0|[1-9][0-9]{0,17})"  # YAML and several programs read 010 as 8
+_UNITS = {"ms": 0.001, "s": 1, "min": 60, "m": 60, "h": 3600, "d": 86400, "w": 604800, "y": 31536000}
+_DURATION = re.compile(rf"([0-9]{{1,12}}(?:\.[0-9]+)?) ?({'|'.join(_UNITS)}) ?")
+_TIME = re.compile(
+    r"([0-9]{4}-[0-9]{2}-[0-9]{2}|[0-9]{8})"
+    r"(?:[T ]([0-9]{2}(?::[0-9]{2}(?::[0-9]{2}(?:\.[0-9]+)?)?|[0-9]{2}|[0-9]{4})?) ?([+-][0-9]{2}(?::?[0-5][0-9])?)?)?"
+    r"(?(3)| ?(?:Z|UTC)?)"
+)
+_SHORT_SUBJECT = re.compile(r"([0-9a-f]{8,63})(?:…|\.\.\.)(?:@[\w.-]+)?")
+
+
+def boolean(value: object) -> bool:
+    """Return true for true, yes, on, y, t or 1, and false for their opposites, in any case."""
+    found = _BOOLEANS.get(str(value).strip().lower())
+    if found is None:
+        raise ValueError(f"is {_shown(value)}. Write true or false.")
+    return found
+
+
+def integer(value: object) -> int:
+    """Return a whole number."""
+    text = str(int(value) if isinstance(value, float) and value.is_integer() else value).strip()
+    if not re.fullmatch(_INTEGER, text):
+        raise ValueError(f"is {_shown(value)}. Write a whole number, with digits only and no zero in front.")
+    return int(text)
+
+
+def number(value: object) -> float:
+    """Return a number, which may have a decimal point."""
+    text = str(value).strip()
+    if not re.fullmatch(rf"(?:{_INTEGER}(?:\.[0-9]*)?|\.[0-9]+)(?:e[+-]?[0-9]{{1,2}})?", text):
+        raise ValueError(f"is {_shown(value)}. Write a number, such as 5 or 0.5.")
+    return float(text)
+
+
+def duration(value: object, *, needs_unit: bool = False) -> float:
+    """Return a duration such as 90s, 2h30m, 5 min or 1d in seconds.
+
+    Args:
+        value: the duration.
+        needs_unit: refuse a number alone, which otherwise counts seconds.
+    """
+    text = str(value).strip()
+    if re.fullmatch("[0-9]{1,12}", text) and not needs_unit:
+        return float(text)
+    if not text or _DURATION.sub("", text):
+        raise ValueError(f"is {_shown(value)}, which is not a duration. Write numbers with units, such as 90s, 2h30m or 1d.")
+    return round(sum(float(amount) * _UNITS[unit] for amount, unit in _DURATION.findall(text)), 3)
+
+
+def duration_text(value: object) -> str:
+    """Return a duration in a form that OpenBao, Vault and Prometheus all read. Such a form is returned as it is."""
+    seconds, text = duration(value), str(value).strip()
+    if re.fullmatch("([0-9]+h)?([0-9]+m)?([0-9]+s)?|[0-9]+d", text):
+        return text
+    return f"{seconds:.0f}s" if seconds.is_integer() else f"{seconds * 1000:.0f}ms"
+
+
+def time(value: object) -> dt.datetime:
+    """Return a time in UTC. Without a zone it is in UTC; a date alone is the start of that day."""
+    found = _TIME.fullmatch(str(value).strip().upper())
+    try:
+        if not found:
+            raise ValueError
+        date, clock, offset = found.groups()
+        return dt.datetime.fromisoformat(f"{date}T{clock or '00'}{offset or 'Z'}").astimezone(dt.UTC)
+    except (ValueError, OverflowError):
+        raise ValueError(
+            f"is {_shown(value)}, which is not a time. Write it in UTC, like 2026-12-01 or 2026-12-01T12:30."
+        ) from None
+
+
+def path(value: object) -> str:
+    """Return a path of the API. `users/…` and `vos/…` get `secrets/` in front. A slash or `/*` at the end is dropped."""
+    text = re.sub(r"(/+\*?)\Z", "", str(value).strip()).lstrip("/").removeprefix("v1/")
+    parts = text.split("/")
+    if {"", ".", ".."} & set(parts) or not text.isprintable():
+        raise ValueError(f"is {_shown(value)}, which is not a path. Write it like secrets/vos/<name>/<secret>.")
+    if parts[0] in ("users", "vos"):
+        parts.insert(0, "secrets")
+    if parts[:2] == ["secrets", "users"] and parts[2:]:
+        parts[2] = subject(parts[2])
+    return "/".join(parts)
+
+
+def subject(value: object) -> str:
+    """Return a subject of Check-in. One that a table has shortened ends in `SHORTENED`."""
+    text = str(value).strip()
+    short = _SHORT_SUBJECT.fullmatch(text)
+    return short[1] + SHORTENED if short else text
+
+
+def text_file(content: bytes) -> str:
+    """Return the text of a file as editors save it: UTF-8 or UTF-16, with or without a byte order mark, any line ends."""
+    utf_16 = content.startswith((codecs.BOM_UTF16_LE, codecs.BOM_UTF16_BE))
+    try:
+        return re.sub("\r\n?", "\n", content.decode("utf-16" if utf_16 else "utf-8-sig"))
+    except UnicodeDecodeError:
+        raise ValueError("is not UTF-8. Save it as UTF-8.") from None
+
+
+def option(name: str, value: object) -> str:
+    """Return `-e name=value` for a message, quoted so that the shell and Ansible pass the whole value."""
+    text = str(value)
+    if re.fullmatch(rf"[\w@%+:,./{SHORTENED}-]*", text):
+        return f"-e {name}={text}"
+    if re.fullmatch(rf"[\w@%+:,./{SHORTENED} -]*", text):
+        return f"-e \"{name}='{text}'\""
+    return f"-e {shlex.quote(json.dumps({name: text}, ensure_ascii=False))}"
+
+
+def _shown(value: object) -> str:
+    return "empty" if value in (None, "") else repr(str(value))
