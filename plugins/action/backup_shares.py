@@ -49,4 +49,5 @@ class ActionModule(Operation):
             again = f"All operators run {options['playbook']} again."
             return {"failed": True, "msg": f"{state['problem']}. The shares were discarded. {again}"}
         done = lost_secrets.outcome(state) if state["done"] else lost_secrets.missing(state, found.keys, options["playbook"])
-        return {"changed": bool(shares), "done": state["done"], "message": done}
+        failed = sorted(state.get("not_restored", {}))
+        return {"changed": bool(shares), "done": state["done"], "message": done, "not_restored": failed}

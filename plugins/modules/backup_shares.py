@@ -40,5 +40,6 @@ EXAMPLES = r"""
 
 RETURN = r"""
 done: {description: Whether there were enough shares., returned: success, type: bool}
+not_restored: {description: Paths of the secrets that could not be written., returned: success, type: list, elements: str}
 message: {description: "What was done, or who must continue.", returned: success, type: str}
 """

@@ -10,7 +10,7 @@ short_description: Choose the backup that operators open with their shares
 description:
   - Reads the state of the backups, which an earlier task has registered. Fails if there is none. Changes nothing.
 options:
-  folder: {description: "Whose secrets are written back. Empty: the restore is a rehearsal.", type: str, default: ""}
+  folder: {description: "The folder or secret to write back. Empty: a rehearsal.", type: str, default: ""}
   before: {description: "Time of the backup in UTC. Empty: the newest.", type: str, default: ""}
 author: EGI Cloud secret management
 """
@@ -25,5 +25,7 @@ EXAMPLES = r"""
 RETURN = r"""
 host: {description: The host that has the backup., returned: success, type: str}
 name: {description: Name of the backup., returned: success, type: str}
+folder: {description: "O(folder) without C(secrets/) in front.", returned: success, type: str}
+options: {description: "O(folder) and O(before) as options of a command line.", returned: success, type: str}
 started: {description: Whether an earlier run has restored it to a temporary server., returned: success, type: bool}
 """

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import json
+import time
 from collections.abc import Iterator
 from pathlib import Path
 from secrets import token_hex
@@ -137,7 +138,8 @@ def test_two_operators_restore_a_deleted_secret(lab: Lab, personas: Personas) ->
     backup_at_the_fourth_site(lab)  # the members have it too
     path, token, jwt = f"{folder(personas)}/vm", personas.fresh("ada"), personas.checkin.token("alice")
     assert lab.api(lab.active(), "DELETE", path, token=token).status == 204
-    lost = ("operate/restore-secrets.yml", "-e", f"folder={folder(personas).removeprefix('secrets/')}")
+    now = time.strftime("%Y-%m-%d %H:%M:%S UTC", time.gmtime(time.time() + 1))
+    lost = ("operate/restore-secrets.yml", "-e", f"folder={folder(personas)}/vm", "-e", f"before='{now}'")
     runs = [lab.play(*lost, "-vvv", "--diff", jwt=jwt, operator=operator) for operator in ("bob", "alice")]
     assert "needs 1 more share of 2: alice or carol" in runs[0].text
     assert "1 secret of secrets/users/" in runs[1].text

@@ -3,22 +3,49 @@
 from __future__ import annotations
 
 import datetime as dt
+import json
+import re
 from collections.abc import Iterator, Mapping
 from contextlib import contextmanager
+from itertools import takewhile
 from typing import Any
 
+from .. import values
 from ..client.server import Server
 from ..errors import CeremonyError
 from ..keys.shares import KeySet
 
 NAME = "restore-secrets"  # of the policy and the AppRole, which exist only meanwhile
-_POLICY = """# Creates secrets that do not exist. It can neither read nor change those that do.
-path "secrets/{0}/*" {{
-  capabilities = ["create", "list"]
-}}
-"""
 _LIFETIME = "30m"
-_SHOWN = 20  # names of restored secrets in the message
+_PLAIN = re.compile(r"[\w .@:…-]+")  # parts of a path that mean nothing else in a policy
+
+
+def folder_of(text: str) -> str:
+    """Return the folder or secret of a user or VO that an operator has typed, without `secrets/` in front.
+
+    Raises:
+        CeremonyError: it is something else.
+    """
+    try:
+        mount, *parts = values.path(text).split("/")
+    except ValueError as error:
+        raise CeremonyError(f"folder {error} Nothing was changed.") from None
+    if mount != "secrets" or not parts[1:] or parts[0] not in ("users", "vos") or not _PLAIN.fullmatch(parts[1]):
+        raise CeremonyError(
+            f"{text!r} is not the folder of a user or VO, such as users/<subject at Check-in> or vos/<name>. Nothing was "
+            "changed."
+        )
+    return "/".join(parts)
+
+
+def _policy(folder: str) -> str:
+    """Return a policy that creates what does not exist in a folder, and can neither read nor change what does."""
+    parts = folder_of(folder).split("/")
+    plain = list(takewhile(_PLAIN.fullmatch, parts))
+    rules = {f"{'/'.join(plain)}/*": ["create", "list"]}
+    if plain == parts and parts[2:]:  # it may be one secret
+        rules |= {"/".join(parts): ["create"], f"{'/'.join(parts[:-1])}/": ["list"]}
+    return "".join(f'path "secrets/{path}" {{\n  capabilities = {json.dumps(may)}\n}}\n' for path, may in rules.items())
 
 
 @contextmanager
@@ -35,7 +62,7 @@ def writer(server: Server, folder: str) -> Iterator[dict[str, str]]:
     role = f"auth/approle/role/{NAME}"
     rights = {"token_policies": [NAME], "token_no_default_policy": True, "token_ttl": _LIFETIME}
     rights |= {"secret_id_num_uses": 1, "secret_id_ttl": _LIFETIME}
-    server.write(f"sys/policies/acl/{NAME}", {"policy": _POLICY.format(folder)})
+    server.write(f"sys/policies/acl/{NAME}", {"policy": _policy(folder)})
     try:
         server.write(role, rights)
         role_id = (server.read(f"{role}/role-id") or {})["role_id"]
@@ -69,18 +96,20 @@ def outcome(state: Mapping[str, Any]) -> str:
     """
     if not state["folder"]:
         return f"The operators' shares open the backup {state['backup']}, and its data can be decrypted."
-    written, kept = len(state["written"]), len(state["kept"])
-    if not written and not kept:
-        path = f"secrets/{state['folder']}"
+    path, failed = f"secrets/{state['folder']}", state.get("not_restored", {})
+    if not (state["written"] or state["kept"] or failed):
         raise CeremonyError(
             f"The backup {state['backup']} has no secrets in {path}, so nothing was restored. Check the folder. To see when "
-            f"secrets were written and deleted there, run egi.secrets.operate.ask_audit -e path={path} -e changes=true. "
-            "Then run this again with the time of the deletion in -e before=."
+            f"secrets were written and deleted there, run egi.secrets.operate.ask_audit {values.option('path', path)} "
+            "-e changes=true. Then run this again with the time of the deletion in -e before=."
         )
-    taken = f"{dt.datetime.fromtimestamp(state['taken'], dt.UTC):%Y-%m-%d %H:%M}"
-    names = [path.removeprefix(f"{state['folder']}/") for path in state["written"]]
-    shown = ", ".join(names[:_SHOWN] + ["…"] * (written > _SHOWN)) or "none"
-    return (
-        f"{written} secret{'' if written == 1 else 's'} of secrets/{state['folder']} restored, as of {taken} UTC: {shown}. "
-        f"Not changed, because they exist: {kept}. Later changes are lost: tell the user."
+    taken, written = f"{dt.datetime.fromtimestamp(state['taken'], dt.UTC):%Y-%m-%d %H:%M}", len(state["written"])
+    return "\n".join(
+        [
+            *(f"restored      secrets/{each}" for each in state["written"]),
+            *(f"kept          secrets/{each}" for each in state["kept"]),
+            *(f"NOT RESTORED  secrets/{each}: {reason}" for each, reason in failed.items()),
+            f"{written} secret{'' if written == 1 else 's'} of {path} restored, as of {taken} UTC. Not changed, because "
+            f"they exist: {len(state['kept'])}. Not restored: {len(failed)}. Later changes are lost: tell the user.",
+        ]
     )

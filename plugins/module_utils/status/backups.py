@@ -3,11 +3,11 @@
 from __future__ import annotations
 
 import datetime as dt
-import re
 from collections.abc import Mapping
 from dataclasses import dataclass
 from typing import Any
 
+from .. import values
 from ..programs.backup.errors import BackupError
 from .todo import AUDIT, BACKUP, REHEARSE, Todo
 
@@ -19,7 +19,6 @@ _DAY = 24 * _HOUR
 _REHEARSE = "egi.secrets.operate.rehearse_restore"
 REHEARSAL = 35 * _DAY  # seconds between two rehearsals of a restore: a month, and some days for the operators to meet
 KEY_WARNING = 60 * _DAY  # seconds before an operator's PGP key expires
-_FOLDER = re.compile(r"(users|vos)(/[\w.@:-]+)+")  # no wildcards: it becomes part of a policy
 
 Reports = Mapping[str, Mapping[str, Any] | None]
 
@@ -67,13 +66,11 @@ def to_open(reports: Reports, folder: str, before: str) -> dict[str, Any]:
         `host`, the backup's `name`, and whether another operator has opened it: `started`.
 
     Raises:
-        BackupError: another backup is open, there is no such backup, or `folder` is not that of a user or VO.
+        BackupError: another backup is open, or there is no such backup.
     """
-    if folder and (not _FOLDER.fullmatch(folder) or {".", ".."} & set(folder.split("/"))):
-        raise BackupError(f"{folder!r} is not the folder of a user or VO, such as users/<subject at Check-in> or vos/<name>")
     for host, report in reports.items():
         copy = report.get("open") if report else None
-        if copy and copy["folder"] == folder and before in ("", copy["before"]):
+        if copy and copy["folder"] == folder and (not before or _until(before) == _until(copy["before"])):
             return {"host": host, "name": copy["backup"], "started": True}
         if copy:
             what = f"secrets/{copy['folder']}" if copy["folder"] else "a rehearsal"
@@ -85,14 +82,16 @@ def to_open(reports: Reports, folder: str, before: str) -> dict[str, Any]:
     return {"host": host, "name": name, "started": False}
 
 
+def _until(before: str) -> float:
+    try:
+        return values.time(before).timestamp() if before else float("inf")
+    except ValueError as error:
+        raise BackupError(f"before {error}".rstrip(".")) from None
+
+
 def _newest(reports: Reports, before: str) -> tuple[float, str, str]:
     """Return when the newest verified backup from before a time was received, its host and its name."""
-    try:
-        if before and "T" not in before:
-            raise ValueError
-        until = dt.datetime.fromisoformat(f"{before}+00:00").timestamp() if before else float("inf")
-    except ValueError:
-        raise BackupError(f"{before!r} is not a time. Write it like 2026-12-18T12:00, in UTC") from None
+    until = _until(before)
     found = [
         (each["received"], host, each["name"])
         for host, report in reports.items()

@@ -30,8 +30,9 @@
       - /usr/local/bin/secrets-backup
       - open
       - "{{ __backup_to_open.name }}"
-      - "{{ backup_folder }}"
+      - "{{ __backup_to_open.folder | replace('$', '$$') }}"  # systemd would read $ as a variable
       - "{{ backup_before }}"
+    expand_argument_vars: false
   delegate_to: "{{ __backup_to_open.host }}"
   run_once: true
   when: not __backup_to_open.started
@@ -39,13 +40,21 @@
 
 - name: Submit the operator's shares
   egi.secrets.backup_shares:
-    playbook: "{{ backup_playbook }}"
+    playbook: "{{ backup_playbook }}{{ '' if ' -e ' in backup_playbook else __backup_to_open.options }}"
   delegate_to: "{{ __backup_to_open.host }}"
   run_once: true
   register: __backup_shares
   when: not ansible_check_mode
 
 - name: Report what was done
-  ansible.builtin.debug:
+  egi.secrets.show:
     msg: "{{ __backup_shares.message | default('The backup would be ' ~ __backup_to_open.name ~ ' of ' ~ __backup_to_open.host ~ '.') }}"
   run_once: true
+
+- name: Fail if a secret could not be restored
+  ansible.builtin.fail:
+    msg: >-
+      {{ __backup_shares.not_restored | length }} of the secrets could not be restored: see the reasons above. Correct the cause. Then the
+      operators run this again, which keeps the restored secrets.
+  run_once: true
+  when: __backup_shares.not_restored | default([]) | length > 0

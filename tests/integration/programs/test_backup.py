@@ -47,6 +47,7 @@ from ansible_collections.egi.secrets.plugins.module_utils.programs.backup.settin
 from ansible_collections.egi.secrets.plugins.module_utils.recovery import lost_secrets
 from ansible_collections.egi.secrets.plugins.module_utils.status.backups import backups_todo
 from shared import history
+from tests.integration import secrets
 from tests.integration.configured import OPERATOR, Configured
 from tests.integration.plugins import run_plugin
 from tests.integration.servers import LOOPBACK, Authority, Cluster, free_ports, server_binary, wait_for
@@ -546,6 +547,64 @@ def test_lost_secrets_of_one_folder_are_written_back(
     assert client.read(f"secrets/{folder}/vm") == {"password": "new"}
     assert client.read("secrets/users/ben/vm") is None
     assert lost_secrets.NAME not in client.names("auth/approle/role")
+
+
+def restore(service: Configured, ask: Callable[..., dict[str, Any]]) -> dict[str, Any]:
+    with lost_secrets.writer(service.client(), ask()["folder"]) as login:
+        state = ask(shares={"1": service.share}, login=login)
+    assert state["problem"] == ""
+    return state
+
+
+def test_any_secret_comes_back_with_its_bytes(service: Configured, opened_backup) -> None:
+    folder = "vos/bytes/my c++ $HOME"
+    given = [b'{"v":1.10,"e":1E40,"z":-0}', json.dumps({"v": "я" * 200_000}, ensure_ascii=False).encode()]
+    given += [b'{"data":{"}":"\\"data\\":{\\\\"}}']
+    given += [json.dumps(each).encode() for each in secrets.examples(40)]
+    names = ["a b", "č%2F?#", "x/deep/er", '"', "x", *map(str, range(len(given)))]
+    paths = [f"secrets/{folder}/{name}" for name, _ in zip(names, given, strict=False)]
+    stored = {path: secrets.write(service, path, body) for path, body in zip(paths, given, strict=True)}
+    assert b"1.10" in stored[paths[0]]
+    ask = opened_backup(folder)
+    for path in paths:
+        service.client().delete(path)
+
+    state = restore(service, ask)
+
+    assert (len(state["written"]), state["not_restored"]) == (len(paths), {})
+    assert {path: secrets.read(service, path) for path in paths} == stored
+
+
+def test_one_failure_stops_nothing_and_is_listed(service: Configured, opened_backup) -> None:
+    client, folder = service.client(), "vos/partly"
+    for name in "abc":
+        client.write(f"secrets/{folder}/{name}", {"v": name})
+    ask = opened_backup(folder)
+    for name in "ab":
+        client.delete(f"secrets/{folder}/{name}")
+    with lost_secrets.writer(client, folder) as login:
+        policy = f"sys/policies/acl/{lost_secrets.NAME}"
+        deny = f'path "secrets/{folder}/a" {{ capabilities = ["deny"] }}'
+        client.write(policy, {"policy": client.read(policy)["policy"] + deny})
+        lines = lost_secrets.outcome(ask(shares={"1": service.share}, login=login)).splitlines()
+
+    assert [line.partition(":")[0].split() for line in lines[:3]] == [
+        ["restored", f"secrets/{folder}/b"],
+        ["kept", f"secrets/{folder}/c"],
+        ["NOT", "RESTORED", f"secrets/{folder}/a"],
+    ]
+
+
+def test_one_secret_of_a_user_with_a_shortened_subject(service: Configured, opened_backup) -> None:
+    client, own = service.client(), f"users/{'7d21c0aa' * 8}@egi.eu"
+    for name in ("db", "db2"):
+        client.write(f"secrets/{own}/{name}", {"v": name})
+    ask = opened_backup(lost_secrets.folder_of("secrets/users/7d21c0aa.../db"))
+    for name in ("db", "db2"):
+        client.delete(f"secrets/{own}/{name}")
+
+    assert restore(service, ask)["written"] == [f"{own}/db"]
+    assert client.names(f"secrets/{own}/") == ["db"]
 
 
 def test_a_backup_is_restored_to_a_bare_server(sites: Sites, service: Configured, tmp_path: Path) -> None:

@@ -52,7 +52,7 @@ def main() -> int:
                 opened.serve(copy_of_cluster, STATE, opened.SOCKET, given.before)
         else:
             return work(known, STATE)
-    except BackupError as error:
+    except (BackupError, OSError) as error:
         print(error, file=sys.stderr)
         return 1
     return 0

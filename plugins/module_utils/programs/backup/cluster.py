@@ -38,10 +38,10 @@ def take(settings: Settings, target: Path) -> dict[str, int | str]:
         BackupError: no node is active, this host has no login or it was refused, or the snapshot is incomplete or old.
     """
     login = _credentials(settings)
-    member, health = _active(settings)
-    committed = int(_ask(settings, member, "GET", "sys/leader").get("raft_committed_index") or 0)
-    token = str(_ask(settings, member, "POST", "auth/approle/login", login)["auth"]["client_token"])
-    with target.open("wb") as file, _answer(settings, member, "GET", "sys/storage/raft/snapshot", token=token) as answer:
+    member, health = active(settings)
+    committed = int(ask(settings, member, "GET", "sys/leader").get("raft_committed_index") or 0)
+    token = str(ask(settings, member, "POST", "auth/approle/login", login)["auth"]["client_token"])
+    with target.open("wb") as file, request(settings, member, "GET", "sys/storage/raft/snapshot", token=token) as answer:
         try:
             shutil.copyfileobj(answer, file)
         except (OSError, http.client.HTTPException) as error:
@@ -56,40 +56,6 @@ def take(settings: Settings, target: Path) -> dict[str, int | str]:
         "version": str(health["version"]),
         "node": member.name,
     }
-
-
-def create_missing(
-    settings: Settings, login: Mapping[str, str], folder: str, secrets: Mapping[str, Mapping[str, Any]]
-) -> list[str]:
-    """Write secrets to the cluster. Those that exist there are kept.
-
-    Args:
-        settings: of this host.
-        login: `role_id` and `secret_id` of an AppRole that may list and create in the folder.
-        folder: folder of the secrets, such as `users/ada@egi.eu`.
-        secrets: path below `secrets/` → values.
-
-    Returns:
-        The paths that were written.
-
-    Raises:
-        BackupError: no node is active, or it refused.
-    """
-    member, _ = _active(settings)
-    token = str(_ask(settings, member, "POST", "auth/approle/login", login)["auth"]["client_token"])
-
-    def names(path: str) -> list[str]:
-        with _answer(settings, member, "LIST", f"{MOUNT}/{path}/", token=token, accept=range(500)) as answer:
-            if answer.status not in (http.client.OK, http.client.NOT_FOUND):
-                raise BackupError(f"{member.name} refused to list {MOUNT}/{path}: HTTP {answer.status}")
-            return json.loads(answer.read())["data"]["keys"] if answer.status == http.client.OK else []
-
-    existing = set(tree(folder, names))
-    missing = [path for path in secrets if path not in existing]
-    for path in missing:
-        with _answer(settings, member, "PUT", f"{MOUNT}/{path}", secrets[path], token=token):
-            pass
-    return missing
 
 
 def tree(folder: str, names: Callable[[str], list[str]]) -> Iterator[str]:
@@ -120,11 +86,16 @@ def _credentials(settings: Settings) -> dict[str, str]:
         ) from None
 
 
-def _active(settings: Settings) -> tuple[Member, dict[str, Any]]:
+def active(settings: Settings) -> tuple[Member, dict[str, Any]]:
+    """Return the active node and its health.
+
+    Raises:
+        BackupError: there is none.
+    """
     problems = []
     for member in settings.members:
         try:
-            with _answer(settings, member, "GET", "sys/health", accept=range(600)) as answer:
+            with request(settings, member, "GET", "sys/health", accept=range(600)) as answer:
                 if answer.status == http.client.OK:
                     return member, json.loads(answer.read())
         except (BackupError, ValueError) as error:
@@ -132,30 +103,33 @@ def _active(settings: Settings) -> tuple[Member, dict[str, Any]]:
     raise BackupError(" ".join(["No node is active.", *problems]))
 
 
-def _ask(
-    settings: Settings, member: Member, method: str, path: str, body: Mapping[str, str] | None = None
-) -> dict[str, Any]:
-    with _answer(settings, member, method, path, body) as answer:
+def ask(settings: Settings, member: Member, method: str, path: str, body: Mapping[str, str] | None = None) -> dict[str, Any]:
+    """Return the JSON object of an answer; see `request`."""
+    with request(settings, member, method, path, body) as answer:
         found: dict[str, Any] = json.loads(answer.read())
         return found
 
 
 @contextmanager
-def _answer(
+def request(
     settings: Settings,
     member: Member,
     method: str,
     path: str,
-    body: Mapping[str, Any] | None = None,
+    body: Mapping[str, Any] | bytes | None = None,
     *,
     token: str = "",
     accept: range = range(200, 300),
 ) -> Iterator[http.client.HTTPResponse]:
+    """Send a request to a member, and yield its answer. A body of bytes is sent as it is.
+
+    Raises:
+        BackupError: there is no answer, or its status is not in `accept`.
+    """
     connection = _Connection(member, settings.directory / "ca.crt")
     try:
-        connection.request(
-            method, f"/v1/{quote(path)}", json.dumps(body) if body else None, {"X-Vault-Token": token} if token else {}
-        )
+        content = body if isinstance(body, bytes) else json.dumps(body) if body else None
+        connection.request(method, f"/v1/{quote(path)}", content, {"X-Vault-Token": token} if token else {})
         if token:
             connection.sock.settimeout(_FIRST_BYTE)
         answer = connection.getresponse()

@@ -94,6 +94,17 @@ class LocalServer:
         self, method: str, path: str, body: Mapping[str, Any] | None = None, *, token: str = "", content: Path | None = None
     ) -> tuple[int, dict[str, Any]]:
         """Return the status and the JSON object of an answer; status 0 without one."""
+        status, text = self.exchange_bytes(method, path, body, token=token, content=content)
+        try:
+            parsed = json.loads(text or b"{}")
+        except ValueError:
+            return 0, {}
+        return status, parsed if isinstance(parsed, dict) else {}
+
+    def exchange_bytes(
+        self, method: str, path: str, body: Mapping[str, Any] | None = None, *, token: str = "", content: Path | None = None
+    ) -> tuple[int, bytes]:
+        """Return the status and the content of an answer; status 0 without one."""
         headers = {"X-Vault-Request": "true"} | ({"X-Vault-Token": token} if token else {})
         connection = _UnixConnection(self.socket, self.seconds)
         try:
@@ -105,10 +116,9 @@ class LocalServer:
             else:
                 connection.request(method, f"/v1/{quote(path)}", json.dumps(body) if body is not None else None, headers)
                 answer = connection.getresponse()
-            parsed = json.loads(answer.read() or b"{}")
-            return answer.status, parsed if isinstance(parsed, dict) else {}
+            return answer.status, answer.read()
         except (OSError, http.client.HTTPException, ValueError):
-            return 0, {}
+            return 0, b""
         finally:
             connection.close()
 

@@ -20,11 +20,11 @@ import tempfile
 import time
 from collections.abc import Callable, Iterator, Mapping
 from contextlib import contextmanager
-from dataclasses import dataclass, field
+from dataclasses import asdict, dataclass, field
 from pathlib import Path
 from typing import Any
 
-from . import cluster, json_files, package, snapshots, storage
+from . import cluster, json_files, package, snapshots, storage, write_back
 from .errors import BackupError, ServerError
 from .settings import Settings
 from .trial import TrialServer, trial_server
@@ -46,8 +46,9 @@ class Opened:
         settings: of this host.
         backup: the backup in it.
         bundle: the unseal bundle of the backup, JSON.
-        folder: whose secrets are written back, such as `users/ada@egi.eu`. Empty: none, this is a rehearsal.
+        folder: whose secrets are written back, such as `users/ada@egi.eu`, or one secret. Empty: none, this is a rehearsal.
         threshold: number of shares that open it.
+        asked: `folder` as the operators gave it, perhaps with a shortened subject.
         shares: the shares by their index.
     """
 
@@ -57,6 +58,7 @@ class Opened:
     bundle: str
     folder: str
     threshold: int
+    asked: str = ""
     shares: dict[int, str] = field(default_factory=dict, repr=False)
 
     def answer(self, request: Mapping[str, Any]) -> dict[str, Any]:
@@ -92,12 +94,18 @@ class Opened:
         if not self.folder:
             self.server.ask("GET", _CANARY, token=token)
             return {}
-        found = {
-            path: self.server.ask("GET", f"{cluster.MOUNT}/{path}", token=token)["data"]
-            for path in cluster.tree(self.folder, lambda path: self._names(path, token))
-        }
-        written = cluster.create_missing(self.settings, login, self.folder, found)
-        return {"written": written, "kept": [path for path in found if path not in written]}
+        paths = list(cluster.tree(self.folder, lambda path: self._names(path, token)))
+        parent, _, name = self.folder.rpartition("/")
+        if "/" in parent and name in self._names(parent, token):
+            paths.append(self.folder)
+        return asdict(write_back.create_missing(self.settings, login, sorted(paths), lambda path: self._stored(path, token)))
+
+    def _stored(self, path: str, token: str) -> bytes:
+        status, answer = self.server.exchange_bytes("GET", f"{cluster.MOUNT}/{path}", token=token)
+        try:
+            return write_back.data_of(answer)
+        except ValueError:
+            raise ServerError(f"it cannot be read from the backup (HTTP {status})") from None
 
     def _names(self, path: str, token: str) -> list[str]:
         status, answer = self.server.exchange("LIST", f"{cluster.MOUNT}/{path}/", token=token)
@@ -124,8 +132,8 @@ class Opened:
 
 
 def keeps(folder: str) -> Callable[[str], bool]:
-    """Return which records of a snapshot are restored: no tokens, no quotas, and secrets of one folder only."""
-    own = re.compile(rf"logical/[0-9a-f-]+/{re.escape(folder)}/") if folder else None
+    """Return which records of a snapshot are restored: no tokens, no quotas, and one folder or one secret only."""
+    own = re.compile(rf"logical/[0-9a-f-]+/{re.escape(folder)}(/|\Z)") if folder else None
 
     def kept(path: str) -> bool:
         if path.startswith("logical/"):  # secrets, and the cubbyholes of tokens
@@ -133,6 +141,22 @@ def keeps(folder: str) -> Callable[[str], bool]:
         return not path.startswith((*snapshots.TOKENS, _QUOTAS))
 
     return kept
+
+
+def with_whole_subject(folder: str, snapshot: Path) -> str:
+    """Replace a subject that a table has shortened, as in `users/7d21c0aa…/app`, by the one in a snapshot.
+
+    Raises:
+        BackupError: several users begin so.
+    """
+    short = re.fullmatch("users/([0-9a-f]+)…(/.*)?", folder)
+    if not short:
+        return folder
+    pattern = re.compile(f"logical/[0-9a-f-]+/users/({short[1]}[^/]*)/")
+    subjects = sorted({found[1] for found in map(pattern.match, snapshots.paths(snapshot)) if found})
+    if len(subjects) > 1:
+        raise BackupError(f"Several users begin with {short[1]}: {', '.join(subjects)}. Write the whole subject")
+    return f"users/{subjects[0]}{short[2] or ''}" if subjects else folder
 
 
 @contextmanager
@@ -157,10 +181,11 @@ def opened(settings: Settings, state: Path, name: str, folder: str) -> Iterator[
         directory = Path(place)
         package.unpack(settings.storage / name, directory, state / package.HOME)
         snapshot = directory / package.SNAPSHOT
+        whole = with_whole_subject(folder, snapshot)
         with trial_server(settings.binary, snapshot.stat().st_size) as server:
-            threshold, _ = server.restore(snapshot, keeps(folder))
+            threshold, _ = server.restore(snapshot, keeps(whole))
             snapshot.unlink()
-            yield Opened(server, settings, backup, (directory / package.BUNDLE).read_text(), folder, threshold)
+            yield Opened(server, settings, backup, (directory / package.BUNDLE).read_text(), whole, threshold, folder)
 
 
 def serve(copy: Opened, state: Path, path: Path, before: str = "") -> None:
@@ -175,7 +200,7 @@ def serve(copy: Opened, state: Path, path: Path, before: str = "") -> None:
     with socket.socket(socket.AF_UNIX, socket.SOCK_STREAM) as listener:
         listener.bind(str(path))
         listener.listen()
-        path.with_name(_COPY).write_text(json.dumps({"backup": copy.backup.name, "folder": copy.folder, "before": before}))
+        path.with_name(_COPY).write_text(json.dumps({"backup": copy.backup.name, "folder": copy.asked, "before": before}))
         _notify_systemd()
         done = False
         while not done:

@@ -12,15 +12,17 @@ import io
 import json
 import tarfile
 import tempfile
+import zlib
 from collections.abc import Callable, Iterator
 from pathlib import Path
-from typing import IO
+from typing import IO, Any
 
 from .errors import BackupError
 
 _STATE, _META, _SUMS = "state.bin", "meta.json", "SHA256SUMS"
 _SMALL = 1 << 20
 _LARGEST = 64 << 20  # bytes of a record; the servers accept far less
+_DAMAGED = (tarfile.TarError, gzip.BadGzipFile, zlib.error, EOFError, KeyError, ValueError, OverflowError, RecursionError)
 _PATH_FIELD = 0x0A  # field 1, length-delimited
 
 # Records that a restored server must not have: the audit devices of other hosts, which may be impossible to open, and all
@@ -53,8 +55,8 @@ def check(path: Path) -> int:
         expected = dict(line.split(maxsplit=1)[::-1] for line in small[_SUMS].decode().splitlines())
         if _STATE not in expected or any(sums.get(name) != digest for name, digest in expected.items()):
             raise ValueError("wrong checksums")
-        return int(json.loads(small[_META])["Index"])
-    except (tarfile.TarError, gzip.BadGzipFile, OSError, EOFError, KeyError, ValueError) as error:
+        return int(_meta(small[_META])["Index"])
+    except (*_DAMAGED, OSError) as error:
         raise BackupError(f"{path.name} is not a complete snapshot: {error}") from None
 
 
@@ -84,8 +86,8 @@ def copy_filtered(source: Path, target: Path, keep: Callable[[str], bool]) -> No
                     for path, record in _records(content):
                         if keep(path):
                             state.write(record)
-            meta = json.loads(small[_META])
-        except (tarfile.TarError, gzip.BadGzipFile, EOFError, KeyError, ValueError) as error:
+            meta = _meta(small[_META])
+        except _DAMAGED as error:
             raise BackupError(f"{source.name} is not a complete snapshot: {error}") from None
         meta["Size"] = state.tell()
         small[_META] = json.dumps(meta).encode()
@@ -103,11 +105,30 @@ def copy_filtered(source: Path, target: Path, keep: Callable[[str], bool]) -> No
 
 def read_values(path: Path, wanted: Callable[[str], bool]) -> dict[str, bytes]:
     """Return records of a snapshot as they are stored, encrypted, by path."""
-    with tarfile.open(path, "r:gz") as archive:
-        state = archive.extractfile(_STATE)
-        if state is None:
-            raise BackupError(f"{path.name} is not a complete snapshot: it has no {_STATE}")
-        return {name: record for name, record in _records(state) if wanted(name)}
+    return {name: record for name, record in _records_of(path) if wanted(name)}
+
+
+def paths(path: Path) -> Iterator[str]:
+    """Yield the path of each record of a snapshot."""
+    return (name for name, _ in _records_of(path))
+
+
+def _records_of(path: Path) -> Iterator[tuple[str, bytes]]:
+    try:
+        with tarfile.open(path, "r:gz") as archive:
+            state = archive.extractfile(_STATE)
+            if state is None:
+                raise ValueError(f"it has no {_STATE}")
+            yield from _records(state)
+    except _DAMAGED as error:
+        raise BackupError(f"{path.name} is not a complete snapshot: {error}") from None
+
+
+def _meta(content: bytes) -> dict[str, Any]:
+    meta = json.loads(content)
+    if not isinstance(meta, dict) or not isinstance(meta.get("Index"), int):
+        raise ValueError(f"{_META} has no index")
+    return meta
 
 
 def _add(archive: tarfile.TarFile, name: str, content: IO[bytes], size: int) -> None:
@@ -126,7 +147,7 @@ def _records(state: IO[bytes]) -> Iterator[tuple[str, bytes]]:
         if len(message) != size or not message or message[0] != _PATH_FIELD:
             raise ValueError("cut or unknown record")
         fields = io.BytesIO(message[1:])
-        yield fields.read(_value(_varint(fields))).decode(), prefix + message
+        yield fields.read(_value(_varint(fields))).decode(errors="replace"), prefix + message
 
 
 def _varint(stream: IO[bytes]) -> bytes:

@@ -112,9 +112,8 @@ def test_the_newest_backup_before_a_time_is_opened() -> None:
     with pytest.raises(BackupError, match="from before 2026-01-01T00:00"):
         to_open(reports, "", "2026-01-01T00:00")
     with pytest.raises(BackupError, match="is not a time"):
-        to_open(reports, "", "2027-01-14")  # Ansible cuts -e before='2027-01-14 07:00' at the space
-    with pytest.raises(BackupError, match="is not a time"):
-        to_open(reports, "", "2027-01-14T07:00+01:00")
+        to_open(reports, "", "2027-01-14T07.30")
+    assert to_open(reports, "", "2027-01-15T08:00:01+01:00")["name"] == "1 h"
 
 
 def test_a_backup_that_another_operator_opened_is_used() -> None:
@@ -128,11 +127,3 @@ def test_a_backup_that_another_operator_opened_is_used() -> None:
     for folder, before in (("", ""), ("users/ada", "2027-01-15T08:00")):
         with pytest.raises(BackupError, match="the backup 2 h open on ifca, for secrets/users/ada"):
             to_open(reports, folder, before)
-
-
-@pytest.mark.parametrize(
-    "folder", ["users", "users/", "users/../operations", "users/*", 'vos/x"', "operations/lock", "users/+/a"]
-)
-def test_what_is_no_folder_of_one_user_or_vo_is_refused(folder: str) -> None:
-    with pytest.raises(BackupError, match="is not the folder"):
-        to_open({"infn": report(1)}, folder, "")

@@ -1,0 +1,120 @@
+"""Write secrets from a backup to the cluster, with the bytes that were stored. Secrets that exist there are kept."""
+
+from __future__ import annotations
+
+import http.client
+import json
+import re
+import time
+from collections.abc import Callable, Iterable, Mapping
+from dataclasses import dataclass, field
+
+from . import cluster
+from .errors import BackupError
+from .settings import Settings
+
+_ATTEMPTS = 6  # of a request; they outlast a rate limit and an election
+_PART = re.compile(rb'"[^"\\]*(?:\\.[^"\\]*)*":?|[{}]')  # a text in JSON, or a brace outside of one
+_PAUSE = 1.0  # seconds; grows with each attempt
+
+
+@dataclass
+class Outcome:
+    """What became of each secret, by its path below `secrets/`. `not_restored` has the reason."""
+
+    written: list[str] = field(default_factory=list)
+    kept: list[str] = field(default_factory=list)
+    not_restored: dict[str, str] = field(default_factory=dict)
+
+
+def create_missing(
+    settings: Settings, login: Mapping[str, str], paths: Iterable[str], stored: Callable[[str], bytes]
+) -> Outcome:
+    """Write secrets to the cluster. One that fails does not stop the others.
+
+    Args:
+        settings: of this host.
+        login: `role_id` and `secret_id` of an AppRole that may create the secrets, and list their folders.
+        paths: of the secrets, below `secrets/`.
+        stored: returns the JSON of a secret in the backup, or raises BackupError.
+
+    Raises:
+        BackupError: no node is active, or the login was refused. Nothing was written.
+    """
+    writer, outcome = _Writer(settings, login), Outcome()
+    for path in paths:
+        try:
+            if writer.exists(path):
+                outcome.kept.append(path)
+            else:
+                writer.send("PUT", path, stored(path))
+                outcome.written.append(path)
+        except BackupError as error:
+            outcome.not_restored[path] = str(error)
+    return outcome
+
+
+def data_of(answer: bytes) -> bytes:
+    """Return the member `data` of an answer as it stands there. Parsed and written again, 1.10 would become 1.1.
+
+    Raises:
+        ValueError: the answer is no JSON object with that member, as the server writes it.
+    """
+    depth, start = 0, 0
+    for found in _PART.finditer(answer):  # not with a JSON parser, which has a limit for the depth
+        part = found[0]
+        if depth == 1 and part == b'"data":':
+            start = found.end()
+        depth += (part == b"{") - (part == b"}")
+        if start and depth == 1 and part == b"}":
+            return answer[start : found.end()]
+    raise ValueError("no data")
+
+
+class _Writer:
+    """A login at the active node, which follows a change of that node."""
+
+    def __init__(self, settings: Settings, login: Mapping[str, str]) -> None:
+        self._settings = settings
+        self._member, _ = cluster.active(settings)
+        self._token = str(cluster.ask(settings, self._member, "POST", "auth/approle/login", login)["auth"]["client_token"])
+        self._folders: dict[str, set[str]] = {}
+        self._attempts = _ATTEMPTS
+
+    def exists(self, path: str) -> bool:
+        folder, _, name = path.rpartition("/")
+        if folder not in self._folders:
+            self._folders[folder] = set(json.loads(self.send("LIST", f"{folder}/")).get("data", {}).get("keys", []))
+        return name in self._folders[folder]
+
+    def send(self, method: str, path: str, body: bytes | None = None) -> bytes:
+        """Return the answer. After all attempts of one request have failed, others get only one, until one succeeds."""
+        status, answer = self._once(method, path, body)
+        for attempt in range(1, self._attempts):
+            if not _may_pass(status):
+                break
+            time.sleep(attempt * _PAUSE)
+            status, answer = self._once(method, path, body, find_active=True)
+        self._attempts = 1 if _may_pass(status) else _ATTEMPTS
+        if status in (http.client.OK, http.client.NO_CONTENT) or (method, status) == ("LIST", http.client.NOT_FOUND):
+            return answer
+        reason = " ".join(answer.decode(errors="replace").split())[:200]
+        raise BackupError(f"{self._member.name} answered HTTP {status}, {reason}" if status else reason)
+
+    def _once(self, method: str, path: str, body: bytes | None, *, find_active: bool = False) -> tuple[int, bytes]:
+        """Return status and content of an answer; 0 and the reason if there is none."""
+        try:
+            if find_active:
+                self._member, _ = cluster.active(self._settings)
+            place = f"{cluster.MOUNT}/{path}"
+            with cluster.request(
+                self._settings, self._member, method, place, body, token=self._token, accept=range(600)
+            ) as answer:
+                return answer.status, answer.read()
+        except BackupError as error:
+            return 0, str(error).encode()
+
+
+def _may_pass(status: int) -> bool:
+    """Return whether a later attempt may succeed: no answer, a redirect, a rate limit, or an error of the server."""
+    return status in (0, http.client.TEMPORARY_REDIRECT, http.client.TOO_MANY_REQUESTS, *range(500, 600))

@@ -1,0 +1,48 @@
+"""Odd secrets that the server accepts, and their stored bytes."""
+
+from __future__ import annotations
+
+from typing import Any
+
+from hypothesis import Phase, given, settings
+from hypothesis import strategies as st
+
+from tests.integration.configured import Configured
+
+TEXT = st.text(st.characters(codec="utf-8"), max_size=12)
+KEYS = st.sampled_from(["a", "a/b", "a_b", "..", ".", "", "a:b", "č", "x" * 254, "y" * 256, "-", " "]) | TEXT
+VALUES = st.recursive(
+    TEXT | st.none() | st.booleans() | st.integers() | st.floats(allow_nan=False, allow_infinity=False),
+    lambda inner: st.lists(inner, max_size=2) | st.dictionaries(TEXT, inner, max_size=2),
+    max_leaves=4,
+)
+SECRETS = st.dictionaries(KEYS, VALUES, min_size=1, max_size=3)
+
+
+def examples(number: int) -> list[dict[str, Any]]:
+    """Return the same secrets in each run, for a test that is too slow to run once for each."""
+    found = []
+
+    @given(SECRETS)
+    @settings(max_examples=number, phases=[Phase.generate])
+    def collect(secret: dict[str, Any]) -> None:
+        found.append(secret)
+
+    collect()
+    return found
+
+
+def write(service: Configured, path: str, body: bytes) -> bytes:
+    """Store a secret from its JSON, and return what `read` returns."""
+    client = service.client()
+    answer = client._transport.send("PUT", path, client._token, data=body)
+    assert answer.status_code == 204, answer.text
+    return read(service, path)
+
+
+def read(service: Configured, path: str) -> bytes:
+    """Return the server's answer for a secret, without the id of the request."""
+    client = service.client()
+    answer = client._transport.send("GET", path, client._token)
+    assert answer.status_code == 200, answer.text
+    return answer.content.partition(b",")[2]
