@@ -69,7 +69,9 @@ def run(service: Configured, *options: str, **environment: str) -> subprocess.Co
         timeout=20,
     )
     output = done.stdout + done.stderr
-    assert not [secret for secret in (PASSWORD, *login.values()) if secret in output], output
+    assert "Traceback" not in output
+    login = {name: value for name, value in login.items() if name != "VAULT_ADDR"}
+    assert not [secret for secret in (PASSWORD, *map(str.strip, login.values())) if secret in output], output
     return done
 
 
@@ -246,7 +248,8 @@ def test_user_data_of_ones_own_is_included(service: Configured, tmp_path: Path) 
 
     contents = [part.get_payload(decode=True).decode() for part in parts]  # type: ignore[union-attr]
     assert contents[0] == own
-    assert tokens(contents[1])
+    assert [each for each in contents[1:] if "#cloud-config" in each] == [], "cloud-init would merge the two"
+    assert '"token": "' in contents[1]
 
 
 @pytest.fixture(scope="module")
@@ -295,11 +298,13 @@ def test_an_orchestrator_may_do_nothing_else(
     assert answer.status_code == 403, answer.text
 
 
-def start_program(service: Configured, folder: Path, tokens: str, *command: str) -> subprocess.CompletedProcess[str]:
+def start_program(
+    service: Configured, folder: Path, tokens: str, *command: str, options: tuple[str, ...] = ()
+) -> subprocess.CompletedProcess[str]:
     server = service.cluster.servers[0]
     environment = {"VAULT_ADDR": f"https://localhost:{server.port}", "SSL_CERT_FILE": str(server.ca_file)}
     return subprocess.run(
-        [sys.executable, str(REPOSITORY / "files/delivery/run-with-secrets"), str(folder), *command],
+        [sys.executable, str(REPOSITORY / "files/delivery/run-with-secrets"), *options, str(folder), *command],
         input=tokens,
         env={"PATH": os.environ["PATH"], **environment},
         capture_output=True,

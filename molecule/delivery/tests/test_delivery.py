@@ -31,10 +31,10 @@ def as_ada(lab: Lab, command: str, stdin: str = "") -> str:
     return lab.ssh(USER, f"export {variables}; {command}", stdin=stdin)
 
 
-def user_data(lab: Lab, within: str = "1h") -> str:
+def user_data(lab: Lab, within: str = "1h", own: str = "") -> str:
     ca = "/usr/local/share/ca-certificates/secret-management-service*.crt"
     options = f"--within {within} --service app --cloud-config /dev/stdin --ca-file {ca}"
-    return as_ada(lab, f"secrets-for-vm app/db {options}", stdin=APPLICATION)
+    return as_ada(lab, f"secrets-for-vm app/db {options}", stdin=APPLICATION + own)
 
 
 def test_a_secret_that_no_vm_opens_causes_an_alert(lab: Lab, alerts: Alerts) -> None:
@@ -60,6 +60,21 @@ def test_a_thief_is_noticed_and_the_application_does_not_start(lab: Lab, alerts:
     assert lab.api("vault-ifca", "POST", "sys/wrapping/unwrap", token=token).body["data"] == {"password": "correct-horse"}
     assert first_boot(lab, given) != "active"
     assert "SOMEBODY ELSE HAS OPENED THIS SECRET" in lab.ssh(VM, "journalctl --unit egi-secrets --output cat")
+    assert "00-egi-secrets" in lab.ssh(VM, "cloud-init status --long", check=False), "cloud-init reports it too"
     refused = "increase(secrets_tokens_refused_total[10m]) > 0"
     wait_for(lambda: bool(alerts.query(refused)), 60, "the refused token in the metrics")
     assert any(each.startswith("SecretsTokenProblem") for each in alerts.sent())
+
+
+def test_the_secrets_arrive_before_the_users_own_commands_whatever_these_do(lab: Lab) -> None:
+    own = "runcmd:\n  - cp /etc/egi-secrets/db/password /run/own-command-has\n  - exit 3\n"
+
+    assert first_boot(lab, user_data(lab, own=own)) == "active"
+
+    assert lab.ssh(VM, "cat /run/own-command-has /run/app-has") == "correct-horse" * 2
+    assert "runcmd" in lab.ssh(VM, "cloud-init status --long", check=False), "their failure is reported"
+
+
+@pytest.mark.parametrize("own", ["runcmd:\n", "cloud_final_modules: []\n"])
+def test_the_secrets_arrive_without_any_command_of_cloud_init(lab: Lab, own: str) -> None:
+    assert first_boot(lab, user_data(lab, own=own)) == "active"

@@ -1,0 +1,186 @@
+"""Odd keys, values, files and variables on the way to a VM: each arrives whole, or is named."""
+
+from __future__ import annotations
+
+import json
+import os
+import ssl
+import subprocess
+import sys
+from pathlib import Path
+
+import certifi
+import pytest
+
+from tests.integration import secrets
+from tests.integration.configured import Configured
+from tests.integration.plugins import REPOSITORY
+from tests.integration.test_delivery import ADA, PASSWORD, Vm, orchestrator, run, service, start_program, user_data
+
+__all__ = ["orchestrator", "service"]
+SHARED = "secrets/vos/vo.one/im"  # both ada and the orchestrator can pass it on
+
+
+def store(service: Configured, **values: dict) -> list[str]:
+    for name, each in values.items():
+        service.client().write(f"{SHARED}/{name}", each)
+    return [f"{SHARED}/{name}" for name in values]
+
+
+def wrapping_tokens(service: Configured) -> int:
+    client = service.client()
+    accessors = client.names("auth/token/accessors")
+    found = [client.write("auth/token/lookup-accessor", {"accessor": each})["data"] for each in accessors]
+    return sum(each["policies"] == ["response-wrapping"] for each in found)
+
+
+REFUSED = [
+    ({"one": {"tls/key": "first", "tls_key": "second"}}, [], "tls_key"),
+    ({"one": {"..": "x"}}, [], "'..'"),
+    ({"one": {"": "x"}}, [], "''"),
+    ({"one": {"Db:Password": "x"}}, ["--service", "app"], "Db:Password"),
+    ({"one": {"heslo_č": "x"}}, ["--service", "app"], "heslo_"),
+    ({"db": {"admin_password": "x"}, "db_admin": {"password": "y"}}, ["--service", "app"], "'password'"),
+    ({"one": {"a": "x" * 600_000}, "two": {"big": "x" * 600_000}}, ["--service", "app"], "'big'"),
+]
+
+
+@pytest.mark.parametrize("case", REFUSED, ids=[each[2] for each in REFUSED])
+def test_a_key_is_named_before_there_is_a_token_or_else_on_the_vm(service, orchestrator, tmp_path, case):
+    values, options, key = case
+    paths, before = store(service, **values), wrapping_tokens(service)
+
+    done = run(service, *paths, *options)
+    assert (done.returncode, key in done.stderr, wrapping_tokens(service)) == (1, True, before), done.stderr
+
+    vm = Vm(tmp_path, user_data(service, *paths, *options, **orchestrator))  # it cannot look at the keys
+    (code, first), (_, second) = vm.start(), vm.start()
+    assert (code, key in first) == (1, True), first
+    assert "there is no token for it" in second, "not a theft"
+
+
+def test_any_secret_arrives_byte_for_byte_or_a_key_is_named(service, orchestrator, tmp_path):
+    examples = secrets.examples(14)
+    paths = store(service, **{f"s{number}": each for number, each in enumerate(examples)})
+    vm, refused = Vm(tmp_path, user_data(service, *paths, **orchestrator)), ""
+    for _ in examples:  # a start ends at the first secret that is refused
+        code, journal = vm.start()
+        refused += journal
+        if code == 0 or "no token for it" in journal:
+            break
+    on_users_machine = run(service, *paths).stderr
+
+    outcomes = set()
+    for number, secret in enumerate(examples):
+        folder = tmp_path / f"etc/egi-secrets/s{number}"
+        outcomes.add(folder.exists())
+        named = [key for key in secret if f"Error: the key {key!r} of s{number} " in on_users_machine]
+        assert folder.exists() != bool(named)
+        if named:
+            assert any(f"/s{number}: the key {key!a}" in refused for key in named)
+            continue
+        assert len(list(folder.iterdir())) == len(secret)
+        for key, value in secret.items():
+            arrived = (folder / key.replace("/", "_")).read_bytes()
+            assert arrived == value.encode() if isinstance(value, str) else json.loads(arrived) == value
+    assert outcomes == {True, False}
+
+
+def test_numbers_and_line_ends_stay_as_they_are(service, tmp_path):
+    secrets.write(service, f"{SHARED}/raw", rb'{"v": 1.10, "list": [1.10, {"a": "b"}], "tls/key": "a\r\nb", "a:b": ""}')
+    expected = {"v": b"1.10", "list": b'[1.10, {"a": "b"}]', "tls_key": b"a\r\nb", "a:b": b""}
+
+    assert Vm(tmp_path, user_data(service, f"{SHARED}/raw")).start()[0] == 0
+    assert start_program(service, tmp_path / "run", user_data(service, "--tokens", f"{SHARED}/raw"), "true").returncode == 0
+
+    assert {file.name: file.read_bytes() for file in (tmp_path / "etc/egi-secrets/raw").iterdir()} == expected
+    assert {file.name.removeprefix("raw_"): file.read_bytes() for file in (tmp_path / "run").iterdir()} == expected
+
+
+def test_a_program_does_not_start_with_two_values_in_one_file(service, tmp_path):
+    made = run(service, "--tokens", *store(service, db={"admin_password": "x"}, db_admin={"password": "y"}))
+    done = start_program(service, tmp_path, made.stdout, "echo", "started")
+
+    assert "would both be called db_admin_password" in made.stderr
+    assert (done.stdout, "'admin_password' of db" in done.stderr) == ("", True), done.stderr
+
+
+def test_a_wrong_folder_or_command_spends_no_token(service, tmp_path):
+    made = user_data(service, "--tokens", "app/db")
+    (tmp_path / "file").touch()
+
+    failed = [start_program(service, tmp_path / name, made, command) for name, command in (("file", "true"), ("a", "tru"))]
+
+    assert [(done.returncode, done.stderr.count("\n")) for done in failed] == [(1, 1), (1, 1)]
+    assert start_program(service, tmp_path / "a", made, "true").returncode == 0
+
+
+@pytest.mark.skipif(os.geteuid() != 0, reason="needs another user")
+def test_the_user_of_a_container_can_read_its_secrets(service, tmp_path):
+    as_999 = f"cd {tmp_path}/db && exec setpriv --reuid 999 --regid 999 --clear-groups cat db_password"
+    made = user_data(service, "--tokens", "app/db")
+
+    done = start_program(service, tmp_path / "db", made, "sh", "-c", as_999, options=("--owner", "999"))
+
+    assert done.stdout == PASSWORD, done.stderr
+    assert {path.stat().st_mode & 0o077 for path in (tmp_path / "db", tmp_path / "db/db_password")} == {0}
+
+
+@pytest.fixture(scope="module")
+def token(service):
+    return service.log_in("personal", ADA)._token.reveal()
+
+
+def test_a_token_and_an_address_as_people_paste_them(service, token):
+    host = f"localhost:{service.cluster.servers[0].port}"
+    for end, address in (("\r", host), ("\n", f"https://{host}/ui/vault/secrets"), (" ", f" https://{host}/v1/")):
+        assert f'"service": "https://{host}"' in user_data(service, "app/db", VAULT_TOKEN=token + end, VAULT_ADDR=address)
+
+
+@pytest.mark.parametrize(
+    ("options", "environment", "words"),
+    [
+        (["--within", "0"], {}, "not a duration"),
+        (["--within", "1.5"], {}, "not a duration"),
+        (["app/../x"], {}, "NAME=PATH"),
+        (["--ca-file", __file__], {}, "has no certificate"),
+        (["--ca-file", certifi.where()], {}, "only the CA of the service"),
+        ([], {"VAULT_ADDR": "https://localhost:port"}, "VAULT_ADDR is not an address"),
+        ([], {"VAULT_TOKEN": "s.first\nhalf"}, "VAULT_TOKEN has a space, a line break"),
+    ],
+)
+def test_bad_input_is_one_line(service, options, environment, words):
+    done = run(service, "app/db", *options, **environment)
+    assert (done.returncode != 0, done.stdout, words in done.stderr.splitlines()[-1]) == (True, "", True), done.stderr
+    assert "s.first" not in done.stderr
+
+
+def test_files_as_editors_save_them(service, tmp_path):
+    pem = service.cluster.servers[0].ca_file.read_text()
+    own = "#cloud-config\nruncmd: [echo č]\n"
+    forms = [
+        (f"# Certifikačná autorita\n{pem}".encode(), own.encode("utf-8-sig")),
+        (pem.replace("\n", "\r\n").encode("utf-16"), own.replace("\n", "\r\n").encode("utf-16")),
+        (ssl.PEM_cert_to_DER_cert(pem), own.encode()),
+    ]
+    for ca, config in forms:
+        (tmp_path / "ca").write_bytes(ca)
+        (tmp_path / "own").write_bytes(config)
+        done = run(service, "app/db", "--ca-file", str(tmp_path / "ca"), "--cloud-config", str(tmp_path / "own"))
+        assert json.dumps(pem) in done.stdout, done.stderr
+        assert "I2Nsb3VkLWNvbmZpZwpydW5jbWQ6IFtlY2hvIMSNXQo=" in done.stdout  # `own` in base64
+
+
+def test_own_user_data_that_cloud_init_would_drop_is_refused(service, tmp_path):
+    (tmp_path / "own").write_text("# my VM\n#cloud-config\nruncmd: [date]\n")
+    assert "the first line" in run(service, "app/db", "--cloud-config", str(tmp_path / "own")).stderr
+
+
+@pytest.mark.parametrize("tokens", ["s.token", "[]", '{"db": "s.token"}', '{"db": {"token": "s.token\\n", "until": "x"}}'])
+def test_other_input_than_tokens_is_one_line(service, tmp_path: Path, tokens):
+    command = [sys.executable, REPOSITORY / "files/delivery/run-with-secrets", tmp_path, "true"]
+    nowhere = {"VAULT_ADDR": "https://127.0.0.1:9"}
+    done = subprocess.run(command, input=tokens, env=nowhere, capture_output=True, text=True, check=False, timeout=20)
+    on_vm = Vm(tmp_path, user_data(service, "app/db")).start("-", tokens=tokens)
+
+    assert (done.returncode, done.stderr) == on_vm == (1, "Standard input is not the output of `secrets-for-vm --tokens`\n")
