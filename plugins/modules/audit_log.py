@@ -6,6 +6,8 @@
 from __future__ import annotations
 
 import dataclasses
+import sys
+import zlib
 from datetime import UTC, datetime
 from pathlib import Path
 
@@ -87,6 +89,7 @@ ARGUMENTS: dict[str, dict[str, object]] = {
 def main() -> None:
     module = AnsibleModule(argument_spec=ARGUMENTS, supports_check_mode=True)
     options = module.params
+    sys.setrecursionlimit(12_000)  # users' secrets can be nested 10,000 deep
     uses: list[audit_log.TokenUse] = []
     requests: list[audit_log.Request] = []
     damaged: list[str] = []
@@ -100,7 +103,7 @@ def main() -> None:
         else:
             search = audit_log.Search(tuple(options["paths"]), options["person"], options["changes"], options["refused"])
             requests, count = audit_log.requests(log, search, options["limit"])
-    except (OSError, EOFError, ValueError) as error:
+    except (OSError, EOFError, ValueError, zlib.error) as error:
         module.fail_json(msg=f"The audit log could not be read: {error}", unreadable=True)
     module.exit_json(
         changed=False,

@@ -18,6 +18,7 @@ options:
   refused: {description: Only requests that failed., type: bool, default: false}
   since: {description: "Start in UTC. Empty: a day before the end.", type: str, default: ""}
   before: {description: "End in UTC. Empty: now.", type: str, default: ""}
+  page: {description: "Which 200 lines: 1 has the newest.", type: int, default: 1}
   people: {description: C(name) and C(subject) of each operator., type: list, elements: dict, default: []}
 author: EGI Cloud secret management
 """

@@ -37,13 +37,13 @@ def counted(log: Path) -> list[tuple[str, str, float]]:
 def test_events_in_the_audit_log_are_counted(log_dir: Path) -> None:
     found = counted(log_dir / "audit.log")
     counters = {name: value for name, token, value in found if not token}
-    assert counters["secrets_tokens_refused_total"] == 3, "a locker, and a token that was used before or expired"
+    assert counters["secrets_tokens_refused_total"] == 3, "a locker, and a token that was used before or expired; not --wait"
     assert counters["secrets_root_token_requests_total"] > 0
     assert counters["secrets_logins_failed_total"] == 2
     assert counters["secrets_audit_lines_not_understood_total"] == 0
     expires = {token for name, token, _ in found if name == "secrets_wrapped_expires_timestamp_seconds"}
     opened = {token for name, token, _ in found if name == "secrets_wrapped_opened"}
-    assert (len(expires), len(expires - opened)) == (3, 2), "one was never opened, and one too late"
+    assert (len(expires), len(expires - opened)) == (4, 2), "one was never opened, and one too late"
 
 
 def test_lines_in_an_unknown_format_are_counted(tmp_path: Path) -> None:

@@ -10,17 +10,25 @@ from __future__ import annotations
 
 import gzip
 import hashlib
+import heapq
 import json
 import re
-from collections import deque
+from collections import OrderedDict
 from collections.abc import Callable, Iterable, Iterator, Mapping
+from contextlib import contextmanager
 from dataclasses import dataclass
 from datetime import UTC, datetime
+from itertools import islice
 from pathlib import Path
 from typing import Any
 
+from ..values import SHORTENED
+
 Json = Mapping[str, Any]
 
+MOST_TOKEN_USES = 50_000  # of one search. All are kept in memory, and sent to the controller
+_REMEMBERED = 10_000  # refused requests whose response may still follow, and damaged lines
+_OTHER_FORM = (ValueError, KeyError, TypeError, AttributeError, OverflowError, RecursionError)
 _TIME = rb'"time":"(\d{4}-\d\d-\d\dT\d\d:\d\d:\d\d)(?:\.\d+)?Z","type":"re(?:quest|sponse)"'
 _TIME_FIRST, _TIME_LAST = re.compile(b"{" + _TIME), re.compile(_TIME + b"}$")
 _TAIL = 80  # bytes at the end of a line in which `_TIME_LAST` is
@@ -122,7 +130,7 @@ def lines(files: Iterable[Path], since: str, until: str, damaged: list[str] | No
                         good = 0
                         break
                     bad = number
-                    if damaged is not None:
+                    if damaged is not None and len(damaged) < _REMEMBERED:
                         damaged.append(f"line {number} of {path}")
         if bad > 0 and not good:
             raise ValueError(f"line {bad} of {path} is not an audit entry in JSON")
@@ -138,17 +146,28 @@ def _dated(line: bytes) -> tuple[bytes, bytes]:
         time = datetime.fromisoformat(entry["time"])
         if entry["type"] not in ("request", "response") or "operation" not in entry["request"] or not time.tzinfo:
             return b"", b""
-    except (ValueError, KeyError, TypeError):
+        entry["time"] = f"{time.astimezone(UTC):%Y-%m-%dT%H:%M:%S.%f}Z"
+        return entry["time"][:19].encode(), _json(entry).encode(errors="replace")
+    except _OTHER_FORM:
         return b"", b""
-    entry["time"] = f"{time.astimezone(UTC):%Y-%m-%dT%H:%M:%S.%f}Z"
-    return entry["time"][:19].encode(), _json(entry).encode()
 
 
+@contextmanager
+def _known_form() -> Iterator[None]:
+    """Report an entry that is valid JSON, but has other fields or types than the server writes."""
+    try:
+        yield
+    except _OTHER_FORM[1:] as error:
+        raise ValueError(f"a line is not an audit entry of a known form ({type(error).__name__})") from None
+
+
+@_known_form()
 def requests(log: Iterable[bytes], search: Search, limit: int) -> tuple[list[Request], int]:
     """Return the newest `limit` requests that match, oldest first, and how many match."""
-    paths = [f'"path":"{_escaped(path)}'.encode() for path in search.paths]
-    people = [_escaped(search.person).encode()] if search.person else []
-    newest: deque[Request] = deque(maxlen=limit)
+    paths = [f'"path":"{_escaped(path.partition(SHORTENED)[0])}'.encode() for path in search.paths]
+    people = [_escaped(search.person.partition(SHORTENED)[0]).encode()] if search.person else []
+    person, below = _pattern([search.person], ""), _pattern(search.paths, "(/.*)?")
+    newest: list[tuple[str, int, Request]] = []  # a heap: the log is not exactly in the order of time
     count = 0
 
     def may_match(line: bytes) -> bool:
@@ -157,7 +176,7 @@ def requests(log: Iterable[bytes], search: Search, limit: int) -> tuple[list[Req
     for entry in _finished(log, may_match):
         request, entity = _request(entry), _entity(entry)
         if search.person:
-            if search.person not in (request.person, entity) and entity.encode() not in people:
+            if not person.fullmatch(request.person) and entity.encode() not in people:
                 continue
             if entity and entity.encode() not in people:
                 people.append(entity.encode())  # requests with the person's lockers have only this
@@ -165,22 +184,40 @@ def requests(log: Iterable[bytes], search: Search, limit: int) -> tuple[list[Req
             continue
         if search.refused and request.outcome == "ok":
             continue
-        if search.paths and not any(f"{request.path}/".startswith(f"{path}/") for path in search.paths):
+        if search.paths and not below.fullmatch(request.path):
             continue
-        newest.append(request)
+        (heapq.heappush if len(newest) < limit else heapq.heappushpop)(newest, (request.time, count, request))
         count += 1
-    return list(newest), count
+    return [request for _, _, request in sorted(newest)], count
 
 
+def _pattern(texts: Iterable[str], rest: str) -> re.Pattern[str]:
+    """Return the pattern of one of these texts, in which a subject may be shortened, followed by `rest`."""
+    either = "|".join("[^/]*".join(map(re.escape, text.split(SHORTENED))) for text in texts)
+    return re.compile(f"({either}){rest}", re.DOTALL)
+
+
+@_known_form()
 def token_uses(log: Iterable[bytes]) -> list[TokenUse]:
-    """Return how lockers with limited uses and wrapping tokens were created and used."""
+    """Return how lockers with limited uses and wrapping tokens were created and used.
+
+    Raises:
+        ValueError: there are more than `MOST_TOKEN_USES`.
+    """
     entries = _finished(log, lambda line: any(mark in line for mark in _TOKEN_MARKS))
-    return [use for entry in entries for use in (_created(entry), _used(entry)) if use]
+    uses = (use for entry in entries for use in (_created(entry), _used(entry)) if use)
+    found = list(islice(uses, MOST_TOKEN_USES + 1))
+    if len(found) > MOST_TOKEN_USES:
+        raise ValueError(
+            f"the period has more than {MOST_TOKEN_USES:,} uses of tokens. Ask for a shorter one, such as up to "
+            f"-e before={found[-1].time[:19]}"
+        )
+    return found
 
 
 def _finished(log: Iterable[bytes], matches: Callable[[bytes], bool]) -> Iterator[Json]:
     """Yield one entry for each request: the response, or the request itself if it was refused before there was one."""
-    refused = set()
+    refused: OrderedDict[str, None] = OrderedDict()
     for line in log:
         if not matches(line) or not (b'"type":"response"' in line or b'"error":"' in line):
             continue
@@ -194,7 +231,9 @@ def _finished(log: Iterable[bytes], matches: Callable[[bytes], bool]) -> Iterato
         if entry["type"] == "request":
             if not entry.get("error"):
                 continue
-            refused.add(identifier)
+            refused[identifier] = None
+            if len(refused) > _REMEMBERED:
+                refused.popitem(last=False)
         yield entry
 
 
@@ -259,7 +298,9 @@ def _created(entry: Json) -> TokenUse | None:
         hmac, kind, path, ttl = created["client_token"], "locker", "", created.get("token_ttl", 0)
     else:
         return None
-    return TokenUse(request.time, _token(hmac), "created", kind, request.person, request.address, path, int(ttl))
+    return TokenUse(
+        request.time, _token(hmac), "created", kind, request.person, request.address, path, min(max(int(ttl), 0), 1 << 32)
+    )
 
 
 def _used(entry: Json) -> TokenUse | None:
@@ -269,6 +310,8 @@ def _used(entry: Json) -> TokenUse | None:
     hmac = auth.get("client_token") or inner  # they differ with HashiCorp Vault
     if request.path.startswith("sys/wrapping/"):
         hmac = (given.get("data") or {}).get("token") or hmac
+        if request.path == "sys/wrapping/lookup" and "waiting" in (given.get("data") or {}):  # `secrets-for-vm --wait`
+            return None
         if request.outcome == "refused":  # the login has no right to ask, which says nothing about the token
             return None
         what = "refused" if request.outcome == "failed" else "opened" if request.path in _OPENINGS else ""

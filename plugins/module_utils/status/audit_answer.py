@@ -4,13 +4,15 @@ from __future__ import annotations
 
 import re
 from collections import defaultdict
-from collections.abc import Iterable, Iterator, Mapping, Sequence
-from datetime import UTC, datetime, timedelta
-from typing import Any
+from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
+from datetime import datetime, timedelta
+from typing import Any, TypeVar
 
+from .. import values
 from ..node.audit_log import Request, TokenUse
 
 LIMIT = 200  # lines of an answer
+LAST_PAGE = 100
 QUESTIONS = """\
 Ask one of these questions:
   -e path=secrets/vos/<vo>       who used this path, or a path below it; -e changes=true leaves out reads,
@@ -20,6 +22,7 @@ Ask one of these questions:
   -e tokens=true                 lockers and wrapped answers that were opened twice, late or never
 The period is the last 24 hours, or -e since=2026-12-01 -e before=2026-12-02T12:00, in UTC."""
 
+Value = TypeVar("Value")
 _FORMAT = "%Y-%m-%dT%H:%M:%S"
 _SUBJECT = re.compile(r"\b([0-9a-f]{8})[0-9a-f]{56}@[\w.-]*\w")  # at Check-in
 
@@ -28,7 +31,7 @@ def question(options: Mapping[str, Any], operators: Iterable[Mapping[str, str]],
     """Return `search`, the options of the module `audit_log` without `file`, and `problem`, a message or empty.
 
     Args:
-        options: path, person, policy, since and before, texts that may be empty; changes, refused and tokens.
+        options: path, person, policy, since and before, texts that may be empty; changes, refused and tokens; page.
         operators: `name` and `subject` of each, for `person`.
         now: the current time in UTC.
     """
@@ -40,35 +43,35 @@ def question(options: Mapping[str, Any], operators: Iterable[Mapping[str, str]],
     if path and policy:
         return {"problem": "path and policy cannot be combined."}
     try:
-        until = _time(options["before"], "before") or now
-        since = _time(options["since"], "since") or until - timedelta(days=1)
-    except ValueError as error:
+        page = options.get("page", 1)
+        if not 1 <= page <= LAST_PAGE:
+            raise ValueError(f"page is {page}. Write 1 to {LAST_PAGE}, or ask for a shorter period.")
+        path = _read(values.path, "path", path) if path else ""
+        until = _read(values.time, "before", options["before"]) if options["before"] else now
+        since = _read(values.time, "since", options["since"]) if options["since"] else until - timedelta(days=1)
+    except (ValueError, OverflowError) as error:
         return {"problem": str(error)}
     if since >= until:
         return {"problem": f"The period is empty: it begins at {since:{_FORMAT}} and ends at {until:{_FORMAT}} (UTC)."}
+    subjects = {each["name"]: each["subject"] for each in operators}
     search = {
         "paths": [f"sys/policies/acl/{policy}", f"sys/policy/{policy}"] if policy else [path] if path else [],
-        "person": next((each["subject"] for each in operators if each["name"] == person), person),
+        "person": values.subject(subjects.get(person, person.removeprefix("entity "))),
         "changes": bool(options["changes"] or policy),
         "refused": bool(options["refused"]),
         "tokens": bool(options["tokens"]),
         "since": f"{since:{_FORMAT}}",
         "until": f"{until:{_FORMAT}}",
-        "limit": LIMIT,
+        "limit": LIMIT * page,
     }
     return {"problem": "", "search": search}
 
 
-def _time(value: object, name: str) -> datetime | None:
-    text = str(value).strip()
-    if not text:
-        return None
+def _read(reader: Callable[[object], Value], name: str, value: object) -> Value:
     try:
-        time = datetime.fromisoformat(text)
-    except ValueError:
-        msg = f"{name} is '{text}'. Give a time in UTC, such as {name}=2026-12-01 or {name}=2026-12-01T12:00."
-        raise ValueError(msg) from None
-    return time.astimezone(UTC) if time.tzinfo else time.replace(tzinfo=UTC)
+        return reader(value)
+    except ValueError as error:
+        raise ValueError(f"{name} {error}") from None
 
 
 def screen(
@@ -81,13 +84,14 @@ def screen(
         search: as `question` returned it.
         operators: `name` and `subject` of each.
     """
-    names = {each["subject"]: each["name"] for each in operators}
+    names = {each["subject"].strip(): each["name"] for each in operators}
+    page = slice(-search["limit"], LIMIT - search["limit"] or None)  # `limit` reaches to the end of the page
     found = [result for result in results.values() if "count" in result]
     if search["tokens"]:
         uses = [TokenUse(**use) for result in found for use in result["token_uses"]]
         rows = _token_rows(uses, search["until"], names)
         count = len(rows)
-        table = [("CREATED", "OWNER", "TOKEN", "PROBLEM", "OPENED FROM", "REFUSED TO", "PATH"), *rows[-LIMIT:]]
+        table = [("CREATED", "OWNER", "TOKEN", "PROBLEM", "OPENED FROM", "REFUSED TO", "PATH"), *rows[page]]
     else:
         requests = sorted((Request(**each) for result in found for each in result["requests"]), key=lambda one: one.time)
         count = sum(result["count"] for result in found)
@@ -101,7 +105,7 @@ def screen(
                 one.outcome,
                 one.path,
             )
-            for one in requests[-LIMIT:]
+            for one in requests[page]
         ]
     period = f"from {_second(search['since'])} to {_second(search['until'])} UTC"
     damaged = [
@@ -109,11 +113,11 @@ def screen(
         for node, result in results.items()
         for place in result.get("damaged", [])
     ]
-    nothing = f"No readable entry matches {period}." if damaged else f"Nothing was found {period}."
+    nothing = f"{'No readable entry matches' if damaged else 'Nothing was found'} {period}. {_searched(search)}"
     text = list(_aligned(table)) if count else [error(results) or nothing]
-    if count > LIMIT:
-        oldest = table[1][0].replace(" ", "T")
-        text.append(f"{count - LIMIT} older lines are not shown. To see them, add -e before={oldest}")
+    if count > search["limit"]:
+        further = f"-e before={search['until']} -e page={search['limit'] // LIMIT + 1}"
+        text.append(f"{count - search['limit']} older lines are not shown. To see them, add {further}")
     subjects = sorted(
         {match[0] for row in table for cell in row for match in _SUBJECT.finditer(cell)} | _named(table, names)
     )
@@ -122,6 +126,16 @@ def screen(
         f"{node} is missing in this answer: {_reason(result)}." for node, result in results.items() if "count" not in result
     ]
     return "\n".join([*text, *([""] if missing or damaged else []), *missing, *damaged])
+
+
+def _searched(search: Mapping[str, Any]) -> str:
+    """Return what was searched, because a mistake in a path or a subject finds nothing too."""
+    if search["tokens"]:
+        return "Searched: tokens that were opened twice, late or never."
+    what = " ".join(["refused"] * search["refused"] + ["changes" if search["changes"] else "requests"])
+    who = f" of {search['person']!r}" if search["person"] else ""
+    where = f" in {' and '.join(map(repr, search['paths']))} and below" if search["paths"] else ""
+    return f"Searched: {what}{who}{where}."
 
 
 def error(results: Mapping[str, Mapping[str, Any]]) -> str:

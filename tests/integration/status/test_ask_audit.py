@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import json
 import os
+import re
 import shutil
 import subprocess
 import sys
@@ -18,6 +19,8 @@ import pytest
 
 from ansible_collections.egi.secrets.plugins.module_utils.client.transport import Transport
 from ansible_collections.egi.secrets.plugins.module_utils.errors import RefusedError
+from ansible_collections.egi.secrets.plugins.module_utils.node import audit_log
+from tests.integration import test_delivery as delivery
 from tests.integration.configured import Configured
 from tests.integration.plugins import REPOSITORY, run_plugin
 from tests.integration.servers import Authority, Cluster
@@ -38,8 +41,10 @@ def log_dir(request: pytest.FixtureRequest, tmp_path_factory: pytest.TempPathFac
 @cache  # test_monitoring.py reads the same logs
 def logged(product: str, directory: Path) -> Path:
     directory.mkdir()
-    cluster = Cluster(directory, ["one"], Authority(directory))
+    authority = Authority(directory)
+    cluster = Cluster(directory, ["one"], authority)
     server = cluster.servers[0]
+    authority.issue(server.fqdn, "localhost")
     log = f"{server.directory}/audit.log"
     with (server.directory / "server.hcl").open("a") as file:
         device = f'audit "file" "file" {{\n  options {{\n    file_path = "{log}"\n  }}\n}}\n'
@@ -89,6 +94,10 @@ def use(service: Configured) -> None:
     access = {"jwt": service.provider.token(ADA), "role": "personal"}
     token = service.client().write("auth/jwt/login", access)["auth"]["client_token"]
     wrap()  # is never opened
+    awaited = wrap("1h")
+    service.client(awaited).write("sys/wrapping/unwrap", {})
+    (service.cluster.servers[0].directory / "user-data").write_text(json.dumps({"web": {"token": awaited, "until": "9"}}))
+    assert delivery.run(service, "--wait", str(service.cluster.servers[0].directory / "user-data")).stdout == "web: opened\n"
     opener = service.client(wrap("1h"))
     opener.write("sys/wrapping/unwrap", {})
     with pytest.raises(RefusedError):
@@ -181,3 +190,55 @@ def test_a_log_that_is_not_understood_is_an_error(tmp_path: Path, log: str) -> N
 
 def test_a_date_from_a_yaml_file_is_accepted() -> None:
     assert run_plugin("audit_question", path="sys", since=date(2020, 1, 2))["search"]["since"].startswith("2020-01-02")
+
+
+SUBJECT = f"{'7d21c0aa' * 8}@egi.eu"
+
+
+def write_log(folder: Path, paths: list[str], **more: Any) -> None:
+    """Write a log in which SUBJECT reads these paths, all at the same moment."""
+    entry = {"time": "2026-12-01T12:30:00.5Z", "type": "response", "auth": {"display_name": f"jwt-{SUBJECT}"}, **more}
+    entries = [entry | {"request": {"id": path, "operation": "read", "path": path}} for path in paths]
+    (folder / "audit.log").write_text("".join(json.dumps(each, separators=(",", ":")) + "\n" for each in entries))
+
+
+@pytest.mark.parametrize(
+    "question",
+    [
+        {"path": f"users/{SUBJECT}"},
+        {"path": f"/secrets/users/{SUBJECT}/*"},
+        {"path": "secrets/users/7d21c0aa…/my db"},
+        {"path": "users/7d21c0aa.../"},
+        {"person": "7d21c0aa…"},
+        {"person": "ada", "people": [{"name": "ada", "subject": f"{SUBJECT} "}]},
+    ],
+    ids=str,
+)
+def test_paths_and_people_as_they_are_printed(tmp_path: Path, question: dict[str, Any]) -> None:
+    write_log(tmp_path, [f"secrets/users/{SUBJECT}/my db"])
+    lines = search(tmp_path, since="2026-12-01 12:29:00 UTC", before="2026-12-01T13:31+01:00", **question)
+    assert lines[1].endswith("secrets/users/7d21c0aa…/my db"), lines
+
+
+def test_an_empty_answer_says_what_was_searched(tmp_path: Path) -> None:
+    write_log(tmp_path, [f"secrets/users/{SUBJECT}/db"])
+    (line,) = search(tmp_path, path="users/7d21c0ab…", person="ada", since="2026-12-01")
+    assert line.endswith("Searched: requests of 'ada' in 'secrets/users/7d21c0ab…' and below.")
+
+
+def test_the_hint_leads_through_all_matches_of_one_moment(tmp_path: Path) -> None:
+    paths = [f"secrets/vos/x/{number}" for number in range(450)]
+    write_log(tmp_path, paths)
+    seen, more = [], {}
+    for _ in range(3):
+        lines = search(tmp_path, path="vos/x", since="2026-12-01", **more)
+        seen = [line.split()[-1] for line in lines if " read " in line] + seen
+        more = dict(re.findall(r"-e (\w+)=(\S+)", "\n".join(lines)))
+    assert (seen, more) == (paths, {})
+
+
+def test_a_search_for_tokens_has_a_limit(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
+    monkeypatch.setattr(audit_log, "MOST_TOKEN_USES", 5)
+    write_log(tmp_path, list("abcdef"), response={"wrap_info": {"token": "hmac"}})
+    wanted = run_plugin("audit_question", tokens=True, since="2026-12-01")["search"]
+    assert "more than 5 uses of tokens" in run_plugin("audit_log", file=str(tmp_path / "audit.log"), **wanted).refused()

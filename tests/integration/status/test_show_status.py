@@ -28,6 +28,7 @@ def show(directory: Path, *arguments: str) -> subprocess.CompletedProcess[str]:
     )  # fmt: skip
 
 
+@pytest.mark.long
 def test_json_is_written_to_the_given_file(tmp_path: Path) -> None:
     """One node cannot be reached, sudo fails on the second one, and the third one is excluded."""
     refused = {"ansible_connection": "local", "ansible_become_user": "nobody", "ansible_become_exe": "/bin/false"}

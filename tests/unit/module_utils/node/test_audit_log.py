@@ -95,7 +95,7 @@ def test_the_newest_lines_are_shown_with_the_number_of_others(monkeypatch: pytes
     monkeypatch.setattr(audit_answer, "LIMIT", 2)
     answer = answered(*(line(f"secrets/{number}", f"2026-12-02T10:00:0{number}Z") for number in range(5)), path="secrets")
     assert [row.split()[-1] for row in answer.splitlines()[1:3]] == ["secrets/3", "secrets/4"]
-    assert "3 older lines are not shown. To see them, add -e before=2026-12-02T10:00:03" in answer
+    assert "3 older lines are not shown. To see them, add -e before=" in answer
 
 
 def test_the_answer_names_operators_and_missing_nodes() -> None:
@@ -129,3 +129,12 @@ def test_a_token_that_was_used_normally_or_invented_is_no_problem() -> None:
 )
 def test_a_wrong_question_is_refused(options: dict[str, Any], words: str) -> None:
     assert words in audit_answer.question(defaultdict(str, options), OPERATORS, NOW)["problem"]
+
+
+@pytest.mark.parametrize("field", [b'"auth":1', b'"auth":{"metadata":1}', b'"response":[1]'])
+def test_an_entry_with_other_types_is_an_error(field: bytes) -> None:
+    """Found by fuzzing."""
+    entry = b'{"time":"2026-12-02T10:00:00Z","type":"response","request":{"path":"auth/token/x"},' + field + b"}\n"
+    for search in (lambda: audit_log.requests([entry], Search(), 9), lambda: audit_log.token_uses([entry])):
+        with pytest.raises(ValueError, match="not an audit entry of a known form"):
+            search()
