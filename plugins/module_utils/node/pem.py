@@ -86,6 +86,11 @@ def private_key(content: bytes) -> str:
         PemError: it contains no key, several, or one that a server cannot read. The message never quotes the content. It
             continues a sentence that begins with the name of the file.
     """
+    if content.startswith(_DER) and b"-----BEGIN" not in content:
+        raise PemError(
+            "is binary (DER or PKCS #12), not PEM. Convert it with `openssl pkey -inform DER -in FILE`, or a .p12 file "
+            "with `openssl pkcs12 -nocerts -noenc -in FILE`."
+        )
     keys = [(label, body) for label, body in _blocks(content) if label.endswith(_SECRET)]
     if len(keys) > 1:
         raise PemError(f"contains {len(keys)} private keys. Keep only the key of the certificate.")

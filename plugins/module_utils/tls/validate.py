@@ -12,7 +12,7 @@ from cryptography.exceptions import InvalidSignature, UnsupportedAlgorithm
 from cryptography.hazmat.primitives import hashes, serialization
 from cryptography.hazmat.primitives.asymmetric import ec, ed25519, rsa
 from cryptography.hazmat.primitives.asymmetric.types import PrivateKeyTypes
-from cryptography.x509.oid import ExtendedKeyUsageOID
+from cryptography.x509.oid import ExtendedKeyUsageOID, SignatureAlgorithmOID
 
 from ..errors import PemError
 from ..node import certificates
@@ -22,6 +22,7 @@ MAX_CHAIN = 8
 Extension = TypeVar("Extension", bound=x509.ExtensionType)
 _CURVES = (ec.SECP256R1, ec.SECP384R1, ec.SECP521R1)  # supported by Go's crypto/tls
 _RSA_BITS = 2048
+_SHA1 = (SignatureAlgorithmOID.RSA_WITH_SHA1, SignatureAlgorithmOID.ECDSA_WITH_SHA1)
 
 
 @dataclass(frozen=True)
@@ -72,12 +73,13 @@ def check(
     Raises:
         PemError: a file cannot be parsed.
     """
-    chain, roots, private = _certificates(certificate), _certificates(ca), _private_key(key)
+    chain, roots, private = _certificates(certificate), _certificates(ca, whole=not system), _private_key(key)
     leaf = chain[0]
+    _refuse_wrong_order(chain, private, certificate)
     valid_with = [root for root in roots if _leads_to(chain, root, now)]
     problems = (
         *_key_problems(leaf, private, certificate, key),
-        *_chain_problems(leaf, valid_with, certificate, ca),
+        *_chain_problems(chain, valid_with, certificate, ca),
         *(() if system else _ca_problems(roots, ca)),
         *_strict_problems(chain, valid_with, certificate, ca),
         *_name_problems(leaf, names, certificate),
@@ -115,11 +117,14 @@ def _browser_warnings(leaf: x509.Certificate, key: Pem) -> Iterator[str]:
         yield f"{key} has the type {kind}, which Chrome refuses. Use a key with P-256, P-384 or RSA, and a new certificate."
 
 
-def _certificates(pem: Pem) -> list[x509.Certificate]:
+def _certificates(pem: Pem, *, whole: bool = True) -> list[x509.Certificate]:
     try:
-        return x509.load_pem_x509_certificates(pem.text.encode())
-    except ValueError as error:
+        found = x509.load_pem_x509_certificates(pem.text.encode())
+        for one in found if whole else ():  # the library parses these parts only when they are used
+            _ = one.subject, one.issuer, one.extensions, one.public_key(), _identity(one)
+    except Exception as error:  # it has many classes of errors
         raise PemError(f"{pem} contains an invalid certificate: {error}. Have it issued again.") from error
+    return found
 
 
 def _private_key(pem: Pem) -> PrivateKeyTypes:
@@ -133,6 +138,15 @@ def _private_key(pem: Pem) -> PrivateKeyTypes:
 def _public(key: object) -> bytes:
     encoding, form = serialization.Encoding.DER, serialization.PublicFormat.SubjectPublicKeyInfo
     return key.public_bytes(encoding, form)  # type: ignore[attr-defined, no-any-return]
+
+
+def _refuse_wrong_order(chain: Sequence[x509.Certificate], private: PrivateKeyTypes, certificate: Pem) -> None:
+    keys, own = [_public(one.public_key()) for one in chain], _public(private.public_key())
+    if own in keys[1:] and own != keys[0]:
+        raise PemError(
+            f"{certificate} has the wrong order: the server's certificate is number {keys.index(own) + 1} of {len(keys)}. "
+            "Put it first, and the intermediate certificates after it."
+        )
 
 
 def _key_problems(leaf: x509.Certificate, private: PrivateKeyTypes, certificate: Pem, key: Pem) -> Iterator[str]:
@@ -170,9 +184,12 @@ def _leads_to(chain: Sequence[x509.Certificate], root: x509.Certificate, now: dt
 
 
 def _chain_problems(
-    leaf: x509.Certificate, valid_with: Sequence[x509.Certificate], certificate: Pem, ca: Pem
+    chain: Sequence[x509.Certificate], valid_with: Sequence[x509.Certificate], certificate: Pem, ca: Pem
 ) -> Iterator[str]:
-    if not valid_with:
+    leaf, weak = chain[0], [one for one in chain if one.signature_algorithm_oid in _SHA1 and not _is_root(one)]
+    if weak and not valid_with:
+        yield f"{certificate} has a SHA-1 signature in {_subjects(weak)}, which clients refuse. Have it issued again."
+    elif not valid_with:
         yield (
             f"{certificate} does not lead to {ca}: its issuer {leaf.issuer.rfc4514_string()!r} is not in that file, and no "
             "intermediate certificate connects them. Append the intermediate certificates to the certificate file."
@@ -188,7 +205,7 @@ def _ca_problems(roots: Sequence[x509.Certificate], ca: Pem) -> Iterator[str]:
     section 4.2.1.1). Without identifiers it uses the first one, and refuses certificates of the other.
     """
     for place, one in enumerate(roots):
-        if not _issued_by(one, one):
+        if not _is_root(one):
             yield (
                 f"{ca} contains {one.subject.rfc4514_string()!r}, which is not self-signed. Move intermediate certificates "
                 "to the certificate file, after the server's certificate. Keep only root CAs here."
@@ -204,13 +221,13 @@ def _strict_problems(
     chain: Sequence[x509.Certificate], valid_with: Sequence[x509.Certificate], certificate: Pem, ca: Pem
 ) -> Iterator[str]:
     """Refuse what clients with Python 3.13 refuse (VERIFY_X509_STRICT; RFC 5280, section 4.2.1)."""
-    without = [one for one in chain if not _issued_by(one, one) and not _issuers_key_id(one)]
+    without = [one for one in chain if not _is_root(one) and not _issuers_key_id(one)]
     if without:
         yield (
             f"{certificate} has no authority key identifier in {_subjects(without)}. Clients with Python 3.13 refuse it. "
             "Have it issued again with this extension."
         )
-    intermediates = [one for one in chain[1:] if not _issued_by(one, one)]
+    intermediates = [one for one in chain[1:] if not _is_root(one)]
     # One complete CA is enough for clients.
     incomplete = valid_with if all(_missing_extensions(one) for one in valid_with) else ()
     for source, ones in ((certificate, intermediates), (ca, incomplete)):
@@ -257,6 +274,13 @@ def _is_ambiguous(one: x509.Certificate, other: x509.Certificate) -> bool:
 def _key_id(one: x509.Certificate) -> bytes:
     found = _extension(one, x509.SubjectKeyIdentifier)
     return found.value.digest if found else b""
+
+
+def _is_root(one: x509.Certificate) -> bool:
+    """Return whether a certificate is self-signed. Clients do not verify the signature of a root, so it may be SHA-1."""
+    if one.signature_algorithm_oid in _SHA1:
+        return one.subject == one.issuer and _issuers_key_id(one) in (None, _key_id(one))
+    return _issued_by(one, one)
 
 
 def _issued_by(child: x509.Certificate, parent: x509.Certificate) -> bool:

@@ -1,6 +1,8 @@
 from __future__ import annotations
 
 import datetime as dt
+import ssl
+import subprocess
 from collections.abc import Sequence
 from typing import Any
 
@@ -11,6 +13,7 @@ from cryptography.hazmat.primitives.asymmetric import ec, ed448, ed25519, rsa
 from cryptography.x509.oid import ExtendedKeyUsageOID, NameOID
 
 from ansible_collections.egi.secrets.plugins.module_utils.errors import PemError
+from ansible_collections.egi.secrets.plugins.module_utils.node.pem import private_key
 from ansible_collections.egi.secrets.plugins.module_utils.tls import validate
 from tests.integration.servers import SIGNS
 
@@ -258,3 +261,42 @@ def test_warning_about_an_intermediate_certificate_that_expires_first() -> None:
     certificate, key = middle.issue()
     (warning,) = check(certificate + pem(middle.certificate), key).warnings
     assert "the intermediate certificate 'CN=middle', expires in 20 days" in warning
+
+
+def test_a_chain_with_the_root_first_is_refused_for_its_order() -> None:
+    certificate, key = ROOT.issue()
+
+    with pytest.raises(PemError, match="wrong order: the server's certificate is number 2 of 2"):
+        check(pem(ROOT.certificate) + certificate, key)
+
+
+def test_the_signature_of_a_root_may_be_sha_1(tmp_path) -> None:
+    (tmp_path / "key").write_text(key_pem(ROOT.key))
+    (tmp_path / "root").write_text(pem(ROOT.certificate))
+    command = ["openssl", "x509", "-in", tmp_path / "root", "-key", tmp_path / "key", "-sha1", "-preserve_dates"]
+    old_root = subprocess.run(command, capture_output=True, text=True, check=True).stdout
+
+    assert check(*ROOT.issue(), ca=old_root).problems == ()
+
+
+def test_a_key_in_der_is_refused_as_such() -> None:
+    form, lock = serialization.PrivateFormat.PKCS8, serialization.NoEncryption()
+
+    with pytest.raises(PemError, match="is binary"):
+        private_key(ROOT.key.private_bytes(serialization.Encoding.DER, form, lock))
+
+
+@pytest.mark.parametrize(
+    ("part", "damaged"),
+    [
+        (b"\x06\x03\x55\x1d\x23", b"\x06\x03\x55\x1d\x11"),  # an extension twice
+        (b"\x2a\x86\x48\xce\x3d\x03\x01\x07", b"\x2a\x86\x48\xce\x3d\x03\x01\x70"),  # an unknown curve
+        (b"\x0c\x04node", b"\x08\x04node"),  # a name that is no text
+    ],
+)
+def test_damage_that_the_library_finds_late(part: bytes, damaged: bytes) -> None:
+    """Found by fuzzing."""
+    certificate, key = ROOT.issue()
+
+    with pytest.raises(PemError, match="contains an invalid certificate"):
+        check(ssl.DER_cert_to_PEM_cert(ssl.PEM_cert_to_DER_cert(certificate).replace(part, damaged)), key)
