@@ -48,7 +48,8 @@ class ActionModule(Operation):
             with server, _login(server, options) as name:
                 if options["access_only"]:  # the first root token: what it does must be in the audit log
                     audited = audit.enable(server, devices, check_mode=self.check_mode)
-                run = Run(server, declaration, Secret(options["jwt"]), access_only=options["access_only"])
+                limits = {name: options[name] for name in ("access_only", "lock_out_all_vos")}
+                run = Run(server, declaration, Secret(options["jwt"]), **limits)
                 result = run.run(check_mode=self.check_mode)
                 if not options["access_only"]:  # after the policy is written that allows it
                     audited = audit.enable(server, devices, check_mode=self.check_mode)

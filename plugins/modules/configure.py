@@ -39,6 +39,10 @@ options:
     description: Write only the objects with C(access), which operators need to log in. Remove nothing.
     type: bool
     default: false
+  lock_out_all_vos:
+    description: Allow a plan that removes a login of each VO. C(vault_config_lock_out_all_vos) changes the default.
+    type: bool
+    default: false
   declared:
     description: The declared configuration.
     type: dict

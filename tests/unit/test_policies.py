@@ -7,6 +7,8 @@ from pathlib import Path
 
 import pytest
 
+from ansible_collections.egi.secrets.plugins.module_utils.reconcile.policies import read_template
+
 POLICIES = sorted((Path(__file__).resolve().parents[2] / "files/policies").glob("*.hcl"))
 BLOCK = re.compile(r'^path "([^"]+)" {\n  capabilities = \[(.*)\]', re.MULTILINE)
 
@@ -17,3 +19,11 @@ def test_lists_beside_a_plus_are_allowed_with_a_slash_too(policy: Path) -> None:
     listed = [path for path, capabilities in BLOCK.findall(policy.read_text()) if "list" in capabilities and "+" in path]
 
     assert [path for path in listed if not path.endswith(("/", "*")) and f"{path}/" not in listed] == []
+
+
+@pytest.mark.parametrize("encoding", ["utf-8-sig", "utf-16"])
+def test_a_policy_as_windows_saves_it(tmp_path, encoding):
+    clean = 'path "secrets/*" {\n  capabilities = ["read"]\n}\n'
+    (tmp_path / "own.hcl").write_bytes(clean.replace("\n", "\r\n").encode(encoding))
+
+    assert read_template(tmp_path, "own", "own.hcl") == clean

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import json
+import re
 import time
 from collections.abc import Callable, Mapping, Sequence
 from concurrent.futures import ThreadPoolExecutor
@@ -66,6 +67,14 @@ class Server:
         """Return the names below a path (LIST)."""
         answer = self.request("LIST", path, missing_ok=True)
         return [str(name) for name in ((answer or {}).get("data") or {}).get("keys") or []]
+
+    def fields(self, path: str) -> set[str]:
+        """Return the fields that the server reads in a write to a path; none if it does not tell (`bao path-help`)."""
+        try:
+            answer = self._transport.send("GET", path, self._token, params={"help": "1"})
+        except NoAnswerError as error:
+            raise self._unreachable("GET", path, error) from None
+        return set(re.findall(r"^ {4}(\w+) \(.+\)$", str(_object(answer.content).get("help", "")), re.MULTILINE))
 
     def write(self, path: str, body: Mapping[str, Any]) -> dict[str, Any]:
         """Write an object, and return the answer (POST)."""

@@ -12,10 +12,10 @@ from ..client.server import Server
 from ..client.transport import Secret
 from ..errors import DeclarationError, ReconcileError, RefusedError, SecretsError
 from ..programs.backup.cluster import tree
+from . import guards, policies
 from . import ledger as ledgers
 from . import live as lives
 from . import plan as plans
-from . import policies
 from .candidate import DEFAULT, Candidate, copies, login_objects, required_capabilities
 from .declare import Declaration
 from .ledger import Ledger
@@ -50,9 +50,13 @@ class Run:
         declaration: the declared configuration.
         jwt: an operator's access token, to test changes of the operators' login; may be empty.
         access_only: write only what operators need to log in, and remove nothing.
+        lock_out_all_vos: allow a plan that removes a login of each VO.
     """
 
-    def __init__(self, server: Server, declaration: Declaration, jwt: Secret, *, access_only: bool) -> None:
+    def __init__(
+        self, server: Server, declaration: Declaration, jwt: Secret, *, access_only: bool, lock_out_all_vos: bool = False
+    ) -> None:
+        self.lock_out_all_vos = lock_out_all_vos
         self.server = server
         self.declaration = declaration
         self.jwt = jwt
@@ -75,7 +79,12 @@ class Run:
         )
         vos = [] if self.access_only else self.declaration.vos
         plan = plans.make(declared, live, ledger, vos=vos, remove=self.declaration.remove, partial=self.access_only)
+        guards.refuse_unknown_fields(self.server, plan.steps, live.present)
         notes = self._validate(plan, check_mode=check_mode)
+        if not self.lock_out_all_vos and (reason := guards.lockout_of_all_vos(plan, live, stored)):
+            if not check_mode:
+                raise ReconcileError(f"{reason} Nothing was changed.")
+            notes.append(reason)
         plan = self._with_removed_content(plan)
         notes += [f"{ident} existed before it was declared. This project manages it from now on." for ident in plan.adopted]
         notes += self._unknown_removals(live, stored)
@@ -161,6 +170,7 @@ class Run:
         if any(step.ident.kind == "auth" for step in steps):
             live.accessors = lives.read(self.server, [], ()).accessors
             steps = self._with_accessors(steps, live)
+        guards.refuse_unknown_fields(self.server, steps, {step.ident for step in steps if step.action == "create"})
         self._free_aliases(steps, live)
         for kind in ("policy", "config", "role", "group", "quota"):
             self._write_all(steps, [kind], live)

@@ -6,8 +6,8 @@ import re
 from collections.abc import Mapping, Sequence
 from typing import Any
 
-_DURATION = re.compile(r"(\d+(?:\.\d+)?)(ms|s|m|h|d)")
-_UNITS = {"ms": 0.001, "s": 1.0, "m": 60.0, "h": 3600.0, "d": 86400.0}
+from .. import values
+
 _ONE_ADDRESS = re.compile(r"/(32|128)$")
 
 # Default values of the server that are not empty (OpenBao 2.7, Vault 1.14 and 2.0).
@@ -28,12 +28,10 @@ _DEFAULTS = {
 
 def seconds(text: str) -> float | None:
     """Return a duration such as 90s, 1h30m or 2d in seconds, or None for any other text."""
-    if text.isdecimal():
-        return float(text)
-    parts = _DURATION.findall(text)
-    if not parts or "".join(number + unit for number, unit in parts) != text:
+    try:
+        return values.duration(text)
+    except ValueError:
         return None
-    return sum(float(number) * _UNITS[unit] for number, unit in parts)
 
 
 def same(declared: object, live: object) -> bool:
@@ -107,17 +105,21 @@ def _is_list(value: object) -> bool:
 
 def _as_set(value: object) -> set[str]:
     if isinstance(value, str):
-        value = [part.strip() for part in value.split(",")]
+        value = [part.strip() for part in value.split(",")] if "," in value else [value]
     if not isinstance(value, Sequence):
         value = [] if is_empty(value) else [value]
-    return {_ONE_ADDRESS.sub("", str(each).strip()) for each in value if not is_empty(each)}
+    return {_ONE_ADDRESS.sub("", str(each)) for each in value if not is_empty(each)}
 
 
 def _same_scalar(declared: object, live: object) -> bool:
     if isinstance(declared, bool) or isinstance(live, bool):
-        return str(declared).lower() == str(live).lower()
-    if isinstance(declared, str) and isinstance(live, str) and declared.strip() == live.strip():
-        return True
+        try:
+            return values.boolean(declared) == values.boolean(live)
+        except ValueError:
+            return False
+    if isinstance(declared, str) and isinstance(live, str):
+        several_lines = "\n" in declared  # the server drops the last line end of a policy or a certificate
+        return declared.strip() == live.strip() if several_lines else declared == live
     left, right = _number(declared), _number(live)
     return left is not None and left == right
 

@@ -5,10 +5,11 @@ from __future__ import annotations
 import re
 from collections import Counter
 from collections.abc import Iterable, Iterator, Mapping
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 from pathlib import Path
 from typing import Any
 
+from .. import values
 from ..errors import DeclarationError
 from . import policies
 from .candidate import CANDIDATE_AUTH, CANDIDATE_POLICY
@@ -23,6 +24,7 @@ LOWEST_RATE = 5  # requests a second; a login and the first requests after it mu
 REMOVABLE = ("mount", "auth", "vo")
 _NAME = re.compile(r"[a-z0-9][a-z0-9._-]{0,199}")  # the server converts most names to lower case
 _PATH = re.compile(r"[a-z0-9_]+(/[a-z0-9_]+)*")
+_DURATIONS = ("_ttl", "_period")
 _GLOB = re.compile(r"[*+?\s]")
 
 
@@ -129,6 +131,7 @@ def read(declared: Mapping[str, Any], policy_dir: Path, remove: Iterable[str]) -
     texts = [Policy(each["name"], each["file"], each["variables"], each["access"]) for each in declared["policies"]]
     texts += _vo_policies(vos, template)
     objects = [*_listed_objects(declared), *_vo_objects(vos, template)]
+    objects = [replace(each, content=_for_server("", each.content)) for each in objects]
     removals = frozenset(remove)
     found = [
         *_duplicates([each.ident for each in objects] + [Ident("policy", each.name) for each in texts]),
@@ -169,6 +172,17 @@ def _listed_objects(declared: Mapping[str, Any]) -> Iterator[DeclaredObject]:
         yield DeclaredObject(ident, each["settings"], access=each["access"], exact=exact)
     for each in declared["quotas"]:
         yield DeclaredObject(Ident("quota", each["name"]), each["settings"], exact=True)
+
+
+def _for_server(key: str, value: Any) -> Any:  # noqa: ANN401
+    """Return a setting without the spaces around its texts, and with durations in a form that the server reads."""
+    if isinstance(value, Mapping):
+        return {name: _for_server(str(name), each) for name, each in value.items()}
+    if isinstance(value, list):
+        return [_for_server(key, each) for each in value]
+    if not isinstance(value, str):
+        return value
+    return values.duration_text(value) if key.endswith(_DURATIONS) and seconds(value) is not None else value.strip()
 
 
 def _vo_policy(vo: str, may: str) -> str:
@@ -245,7 +259,7 @@ def _quota_problems(name: str, settings: Mapping[str, Any]) -> Iterator[str]:
         yield f"quotas: {name} has no path, so it would also limit operators. Set the path to limit."
     rate = settings.get("rate")
     try:
-        valid = float(str(rate)) >= LOWEST_RATE
+        valid = values.number(rate) >= LOWEST_RATE
     except ValueError:
         valid = False
     if not valid:
@@ -314,15 +328,15 @@ def _unknown_auth(objects: list[DeclaredObject]) -> Iterator[str]:
 def _open_claims(objects: Iterable[DeclaredObject]) -> Iterator[str]:
     for each in objects:
         claims = each.content.get("bound_claims") if each.ident.kind == "role" else None
-        for claim, values in (claims or {}).items():
-            if "*" in ([values] if isinstance(values, str) else values or []):
+        for claim, bound in (claims or {}).items():
+            if "*" in (bound if isinstance(bound, list) else [bound]):
                 yield f"{each.ident} binds {claim} to '*', which every token matches. Write the required value."
 
 
 def _invalid_durations(objects: Iterable[DeclaredObject]) -> Iterator[str]:
     for each in objects:
         for key, value in each.content.items():
-            if key.endswith(("_ttl", "_period")) and isinstance(value, str) and seconds(value) is None:
+            if key.endswith(_DURATIONS) and isinstance(value, str) and seconds(value) is None:
                 yield f"{each.ident}: {key} is {value!r}. Write a duration such as 90s, 1h or 30d."
 
 

@@ -8,6 +8,7 @@ from pathlib import Path
 from string import Template
 from typing import Any
 
+from .. import values
 from ..errors import DeclarationError, install_advice
 
 CAPABILITIES = {"create", "read", "update", "patch", "delete", "list", "scan", "sudo", "deny"}
@@ -61,8 +62,8 @@ def read_template(directory: Path, name: str, file: str) -> str:
     if path.resolve().parent != directory.resolve():
         raise DeclarationError(f"Policy {name} has the file {file!r}. Write the name of a file in {directory}.")
     try:
-        return path.read_text(encoding="utf-8")
-    except (OSError, UnicodeDecodeError) as error:
+        return values.text_file(path.read_bytes())
+    except (OSError, ValueError) as error:
         reason = error.strerror if isinstance(error, OSError) else "not UTF-8"
         raise DeclarationError(f"Policy {name}: {path} cannot be read ({reason}).") from None
 

@@ -72,6 +72,9 @@ def login_problems(
         wild = [value for value in values if "*" in value or not value.strip()]
         if wild:
             found.append(f"{name} contains {wild[0]!r}, which could match everybody. Write the complete value.")
+        for value in (each.strip() for each in values):
+            if " " in value or not value.isprintable():
+                found.append(f"{name} contains {value!a}, with a space or an invisible character. Remove that.")
     if not client_ids:
         found.append(
             "vault_config_client_ids is empty, so any service that receives a user's access token could log in as that "

@@ -164,6 +164,10 @@ argument_specs:
         description: >-
           Objects with users' data or logins to remove for good, as mount:<path>, auth:<path> or vo:<name>. They are never removed
           only because the other lists do not contain them.
+      vault_config_lock_out_all_vos:
+        type: bool
+        default: false
+        description: Allow a plan that removes a login of each VO. For one run, with -e.
       vault_config_login_ttl:
         type: str
         default: 1h

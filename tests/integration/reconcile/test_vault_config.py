@@ -492,3 +492,46 @@ def test_only_operators_can_configure(configured: Configured) -> None:
     assert "was refused" in result.refused()
     assert OPERATOR not in result.message
     assert user not in result.output
+
+
+def with_role(service: Configured, auth: str, **settings: Any) -> dict[str, Any]:
+    declaration = declared(service.provider)
+    declaration["roles"].append({"auth": auth, "name": "job", "settings": settings})
+    return declaration
+
+
+def test_a_field_that_the_server_would_ignore_is_named(service: Configured) -> None:
+    """Before its auth method exists, and afterwards."""
+    wrong = with_role(service, "approle", token_bound_cidr=["192.0.2.1"])
+    wrong["quotas"][0]["settings"]["intervall"] = "2s"
+
+    first = service.run(wrong).refused()
+    assert "intervall, which the server would ignore. Did you mean interval?" in first
+    del wrong["quotas"][0]["settings"]["intervall"]
+    for said in (service.run(wrong).refused(), service.run(wrong, check_mode=True).refused()):
+        assert "role:approle/job has the field token_bound_cidr, which the server would ignore" in said
+        assert "Did you mean token_bound_cidrs?" in said
+    assert service.client().read("auth/approle/role/job") is None
+
+
+def test_spaces_around_a_subject_are_dropped_and_corrected(own: Configured) -> None:
+    role = {"role_type": "jwt", "user_claim": "sub", "token_ttl": "1d 12h"}
+    spaced = with_role(own, "jwt", **role, bound_claims={"sub": ["bob@egi.eu "]})
+    own.run(spaced).succeeded()
+    own.log_in("job", "bob@egi.eu")
+    assert not own.run(spaced)["changed"]
+    own.client().write("auth/jwt/role/job", {"role_type": "jwt", "bound_claims": {"sub": ["bob@egi.eu "]}})
+
+    assert own.run(spaced).succeeded()["changed"]
+    own.log_in("job", "bob@egi.eu")
+    assert own.client().read("auth/jwt/role/job")["token_ttl"] == 36 * 3600
+
+
+def test_a_plan_that_locks_out_all_vos_needs_an_option(own: Configured) -> None:
+    without = declared(own.provider, vos=[])
+
+    assert "-e vault_config_lock_out_all_vos=true" in own.run(without).refused()
+    assert "all VOs at once" in own.run(without, check_mode=True).succeeded()["notes"][0]
+    assert own.client().read("auth/jwt/role/vo.one")
+    own.run(without, lock_out_all_vos=True).succeeded()
+    assert own.client().read("auth/jwt/role/vo.one") is None

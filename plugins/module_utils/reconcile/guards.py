@@ -1,0 +1,63 @@
+"""Finds plans that more likely come from a typing mistake than from a wish."""
+
+from __future__ import annotations
+
+from collections.abc import Collection, Iterable
+
+from .. import spelling
+from ..client.server import Server
+from ..errors import DeclarationError
+from .ledger import VOS, Ledger
+from .live import Live
+from .objects import Ident, api_path
+from .plan import Plan, Step
+
+
+def refuse_unknown_fields(server: Server, steps: Iterable[Step], methods: Collection[Ident]) -> None:
+    """Refuse settings that the server would ignore, such as a misspelt limit of a role.
+
+    Args:
+        server: the API.
+        steps: the planned changes.
+        methods: the auth methods that exist. Only these can tell their fields.
+
+    Raises:
+        DeclarationError: an object has such a field.
+    """
+    fields: dict[tuple[str, str], set[str]] = {}
+    found = []
+    for step in steps:
+        kind, declared, path = step.ident.kind, step.declared, api_path(step.ident)
+        method = step.ident.name.partition("/")[0] if kind in ("role", "config") else ""
+        if not declared or kind in ("policy", "group") or (method and Ident("auth", method) not in methods):
+            continue
+        given = {*declared.content, *declared.secrets}
+        if kind in ("mount", "auth"):
+            given, path = set(declared.content["tune"]), f"{path}/tune"
+        if given and (kind, method) not in fields:
+            fields[kind, method] = server.fields(path)
+        known = fields.get((kind, method))
+        for name in sorted(given - known) if known else ():
+            nearest = spelling.nearest(name, known or ())
+            advice = f"Did you mean {nearest}?" if nearest else "Remove it."
+            found.append(f"{step.ident} has the field {name}, which the server would ignore. {advice}")
+    if found:
+        raise DeclarationError("\n".join([*found, "No role, policy or quota was written."]))
+
+
+def lockout_of_all_vos(plan: Plan, live: Live, ledger: Ledger) -> str:
+    """Return why a plan is refused if it removes a login of each VO; otherwise an empty text.
+
+    VOs that vault_config_remove names do not count.
+    """
+
+    def with_role(idents: Iterable[Ident]) -> set[str]:
+        return {ident.name.partition("/")[2] for ident in idents if ident.kind == "role"} & ledger.managed[VOS]
+
+    vos = with_role(live.present) - set(plan.removed_vos)
+    if not vos or not vos <= with_role(step.ident for step in plan.steps if step.action == "remove"):
+        return ""
+    return (
+        f"This takes a login from all VOs at once ({len(vos)}, such as {min(vos)}). Check vault_config_vos and "
+        "vault_config_web_client_id. If you want that, add -e vault_config_lock_out_all_vos=true."
+    )
