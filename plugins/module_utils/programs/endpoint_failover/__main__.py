@@ -31,7 +31,7 @@ def main(arguments: Sequence[str] | None = None) -> int:
     given = _parser().parse_args(arguments)
     try:
         code: int = given.command(given)
-    except FailoverError as error:
+    except (FailoverError, OSError) as error:
         sys.stderr.write(f"{error}\n")
         return 1
     except KeyboardInterrupt:
@@ -64,7 +64,7 @@ def _parser() -> argparse.ArgumentParser:
     move = commands.add_parser("move", help="move names to a site, after the same checks as for an automatic failover")
     move.add_argument("--to", required=True, metavar="SITE", help="the new site")
     move.add_argument("--name", action="append", metavar="NAME", help="move only this name; can be repeated")
-    move.add_argument("--timeout", type=float, default=45.0, metavar="SECONDS", help="(default: %(default)g)")
+    move.add_argument("--timeout", type=_seconds, default=45.0, metavar="SECONDS", help="(default: %(default)g)")
     move.set_defaults(command=_move)
 
     nudge = commands.add_parser("nudge", help="let the running checker check everything now, holds included")
@@ -85,6 +85,15 @@ def _parser() -> argparse.ArgumentParser:
     simulate.add_argument("--set", action="append", default=[], metavar="RULE=VALUE", help="such as fall=2; can be repeated")
     simulate.set_defaults(command=_simulate)
     return parser
+
+
+def _seconds(text: str) -> float:
+    try:
+        if 0 <= float(text) < float("inf"):
+            return float(text)
+    except ValueError:
+        pass
+    raise argparse.ArgumentTypeError(f"{text!r} is not a number of seconds")
 
 
 def _load_settings(given: argparse.Namespace) -> Settings:
