@@ -86,18 +86,19 @@ lab-down: $(VENV)/ready  ## remove the lab: hosts, network, images, keys
 check: $(CACHE)/packages $(VENV)/ready $(CACHE)/monitoring  ## run linters, type checks and unit tests, in two to three minutes
 	@.ci/check
 
-TEST_NEEDS := $(CACHE)/packages $(VENV)/ready $(CACHE)/monitoring $(CACHE)/browser-packages $(CACHE)/openbao/bao $(CACHE)/seaweedfs $(CACHE)/vault
+HOSTS_NEED := $(VENV)/ready $(CACHE)/packages $(CACHE)/browser-packages
+TEST_NEEDS := $(HOSTS_NEED) $(CACHE)/monitoring $(CACHE)/openbao/bao $(CACHE)/seaweedfs $(CACHE)/vault
 
 .PHONY: test
 test: export VAULT_TEST_BINARY := $(CACHE)/openbao/bao
-test: $(TEST_NEEDS)  ## run what CI runs: check, integration tests with a real server, and the story `short` on hosts
+test:  ## run what CI runs: check, integration tests with a real server, and the story `short` on hosts
 	@$(MAKE) --jobs 2 --keep-going test-on-hosts test-without-hosts
 
 # These two run at the same time, because the story often waits.
 .PHONY: test-on-hosts test-without-hosts
-test-on-hosts:
+test-on-hosts: $(HOSTS_NEED)
 	@MAKEFLAGS= .ci/stories short
-test-without-hosts:
+test-without-hosts: $(TEST_NEEDS)
 	@echo "Checks and integration tests run in the background, and print their output when they end: $(CACHE)/test.log"
 	unset MAKEFLAGS  # some tests run make
 	trap 'cat $(CACHE)/test.log' EXIT
@@ -117,7 +118,7 @@ FULL_PARTS := test integration simulation $(FULL_STORIES) $(addprefix kill-,$(FU
 .PHONY: test-full
 test-full: export VAULT_TEST_BINARY := $(CACHE)/openbao/bao
 test-full: test  ## run test, and the tests that are too long for each commit
-	@pytest --quiet --numprocesses 2 -m long tests/integration
+	@pytest --quiet --numprocesses 2 -m long tests/unit tests/integration
 	@LONG=1 .ci/stories $(FULL_STORIES) -- every-kill
 	@.ci/long-simulation
 
@@ -129,7 +130,7 @@ test-part: $(TEST_NEEDS)  ## run one part of test-full, and fail without microma
 	  { echo "Install micromamba. Without it, the tests with HashiCorp Vault and SeaweedFS are skipped." >&2; exit 1; }
 	case $$PART in
 	  test) $(MAKE) test ;;
-	  integration) pytest --quiet --numprocesses 2 -m long tests/integration ;;
+	  integration) pytest --quiet --numprocesses 2 -m long tests/unit tests/integration ;;
 	  simulation) .ci/long-simulation ;;
 	  kill-*) LONG=1 KILLS=$${PART#kill-} .ci/stories every-kill ;;
 	  *) LONG=1 .ci/stories "$$PART" ;;
@@ -179,11 +180,15 @@ help:  ## print this help
 
 # --- dependencies ------------------------------------------------------------------------------------------------------
 
+# `make test` installs in parallel, and apt does not wait for another apt.
+ONE_APT := exec 9> $(CACHE)/apt.lock; flock 9
+
 $(CACHE)/tool-packages: PACKAGES := $(TOOL_PACKAGES)
 $(CACHE)/packages: PACKAGES := $(DEBIAN_PACKAGES)
 $(CACHE)/browser-packages: PACKAGES := $(BROWSER_PACKAGES)
 $(CACHE)/tool-packages $(CACHE)/packages $(CACHE)/browser-packages: Makefile
 	@mkdir -p $(@D)
+	$(ONE_APT)
 	# dpkg-query fails for unknown packages, which are missing too.
 	missing=$$({ dpkg-query --show --showformat '$${db:Status-Status} $${Package}\n' $(PACKAGES) 2> /dev/null || true; } |
 	  awk '$$1 == "installed" {print $$2}' | sort | comm -13 - <(tr ' ' '\n' <<< "$(PACKAGES)" | sort -u) | xargs)
@@ -204,12 +209,13 @@ $(CACHE)/seaweedfs:
 	@if command -v micromamba > /dev/null; then micromamba create --yes --quiet --prefix $@ --channel conda-forge seaweedfs; fi
 
 # HashiCorp Vault, for the scenario `product` and tests of the audit log, which are skipped where micromamba is not installed.
-$(CACHE)/vault:
+$(CACHE)/vault: | $(CACHE)/seaweedfs
 	@if command -v micromamba > /dev/null; then micromamba create --yes --quiet --prefix $@ --channel conda-forge vault; fi
 
 # Programs for tests of the monitoring. Installed as packages, they would run as services on this machine.
 $(CACHE)/monitoring: | $(CACHE)/packages
-	@$(SUDO) apt-get update --quiet=2
+	@$(ONE_APT)
+	$(SUDO) apt-get update --quiet=2
 	rm -rf $@.new
 	mkdir $@.new
 	cd $@.new

@@ -9,7 +9,7 @@ import pytest
 from shared.lab import Lab
 
 # Stories and files that can follow each other on the same hosts, as in the story `short`.
-ORDER = {"cluster": 1, "test_00_hand_over.py": 2, "upgrade": 3, "access": 4, "failover": 5, "short": 6}
+ORDER = {"cluster": 1, "test_00_hand_over.py": 2, "test_00_deploy.py": 3, "access": 4, "failover": 5, "short": 6}
 
 
 def pytest_collection_modifyitems(items: list[pytest.Item]) -> None:

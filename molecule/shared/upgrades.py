@@ -3,7 +3,6 @@
 from __future__ import annotations
 
 import json
-import os
 import re
 
 from shared.lab import Lab, Run
@@ -11,7 +10,6 @@ from shared.lab import Lab, Run
 OLD, NEW = "2.7.1", "2.7.2"
 PLAYBOOK = "operate/upgrade-cluster.yml"
 CHANGE_OF_CONFIGURATION = "vault_server_log_level=debug"  # needs a restart
-MONITORED = "monitoring" in os.environ.get("LAB_HOSTS", "monitoring")  # the story `short` installs Prometheus last
 
 
 def try_upgrade(lab: Lab, jwt: str, *arguments: str, operators: tuple[str, ...] = ("alice", "bob")) -> Run:

@@ -1,12 +1,11 @@
 ---
-# For `make test`: the life of one service, told by the short tests of four other stories. The cluster is installed with the previous
-# release, configured and upgraded. Then users work with it, sites fail, and the rest of site.yml adds backups and monitoring.
+# For `make test`: the life of one service, told by the short tests of three other stories. The cluster is installed and
+# configured. Then users work with it, sites fail, and the rest of site.yml adds backups and monitoring.
 prerun: false
 ansible:
   env:
     ANSIBLE_CONFIG: ${MOLECULE_PROJECT_DIRECTORY}/ansible.cfg
     LAB_HOSTS: vault,identity_provider,clients,jobs,dns,dyndns,monitor
-    LAB_VERSION: 2.7.1
   executor:
     args:
       ansible_playbook:
@@ -19,7 +18,7 @@ verifier:
   name: testinfra
   directory: ../cluster/tests
   # ../conftest.py has their order.
-  additional_files_or_dirs: [../../access/tests, ../../failover/tests, ../../upgrade/tests, ../../short/tests]
+  additional_files_or_dirs: [../../access/tests, ../../failover/tests, ../../short/tests]
   options:
     v: true
     m: not long

@@ -78,6 +78,7 @@ def test_playbook_continues_without_the_vm(tmp_path: Path) -> None:
     assert "trusted: ?" in play(tmp_path, role("read-trusted-cas"), SHOW, **down)
 
 
+@pytest.mark.long
 @pytest.mark.skipif(os.geteuid() != 0, reason="only root can act as another user")
 def test_environment_that_only_root_can_use_is_not_complete(tmp_path: Path) -> None:
     with tempfile.TemporaryDirectory() as home:  # with the mode 0700

@@ -52,6 +52,7 @@ def secrets_of(lab: Lab) -> list[str]:
     return [*on_hosts, *tokens, *dyndns, *dns]
 
 
+@pytest.mark.long
 def test_without_a_login_the_checkers_without_credentials_are_listed(lab: Lab) -> None:
     if lab.ssh("vault-iisas", "test -e /etc/endpoint-failover/secret-id", check=False) or lab.ssh(
         "vault-iisas", "ls /etc/endpoint-failover/secret-id", check=False

@@ -13,11 +13,7 @@ import yaml
 
 from shared.checkin import Checkin
 from shared.lab import PROJECT, Lab
-from shared.upgrades import (
-    MONITORED,
-    NEW,
-    OLD,
-)
+from shared.upgrades import NEW, OLD
 
 
 @pytest.fixture(scope="module")
@@ -34,8 +30,7 @@ def old_service(lab: Lab) -> None:
     if lab.bundle()["root_token"]["revoked_at"] is None:
         lab.play("deploy/config.yml", jwt=jwt)
     lab.play("deploy/failover.yml", "-e", f"vault_version={OLD}", "-e", json.dumps(names_with_all_candidates()), jwt=jwt)
-    if MONITORED:
-        lab.play("deploy/monitoring.yml")
+    lab.play("deploy/monitoring.yml")
 
 
 def names_with_all_candidates() -> dict[str, Any]:

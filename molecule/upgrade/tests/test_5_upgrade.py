@@ -7,7 +7,6 @@ import re
 import stat
 import time
 from collections import Counter
-from contextlib import nullcontext
 from pathlib import Path
 
 import pytest
@@ -16,7 +15,6 @@ from shared.alerts import Alerts
 from shared.lab import Lab, wait_for
 from shared.load import Load, assert_served
 from shared.upgrades import (
-    MONITORED,
     NEW,
     OLD,
     held_sites,
@@ -50,8 +48,7 @@ def test_an_upgrade_loses_nothing_that_users_wrote(lab: Lab, jwt: str) -> None:
     bundle.unlink()  # as on a controller without the bundle: the nodes' copies are used
     began = time.time()
 
-    watched = Alerts(lab).watched() if MONITORED else nullcontext(set[str]())
-    with Load(lab, rate=RATE, keep="upgrade.json") as load, watched as alerts:
+    with Load(lab, rate=RATE, keep="upgrade.json") as load, Alerts(lab).watched() as alerts:
         run = upgrade(lab, jwt)
 
     # Users have lost no write, and were served all the time.

@@ -94,6 +94,7 @@ def test_the_invariants_hold_in_generated_histories(history: list[Fault], seed: 
     play(history, default_settings(names), seed)
 
 
+@pytest.mark.long
 @pytest.mark.parametrize("mutant", mutants.MUTANTS, ids=lambda mutant: mutant.name)
 def test_each_mutant_breaks_its_invariant(mutant: mutants.Mutant) -> None:
     with mutant():
