@@ -26,7 +26,9 @@ endpoint_secrets: {}
 endpoint_failover_names: "{{ endpoint_names }}"
 endpoint_failover_secrets: "{{ endpoint_secrets }}"
 vault_generic_names: "{{ endpoint_names | map(attribute='name') }}"
-vault_server_extra_ports: "{{ endpoint_names | map(attribute='port', default=vault_api_port) | reject('eq', vault_api_port) | unique }}"
+vault_server_extra_ports: >-
+  {{ endpoint_names | map(attribute='port', default=vault_api_port | egi.secrets.integer) | map('egi.secrets.integer')
+     | reject('eq', vault_api_port | egi.secrets.integer) | unique }}
 
 # Files on the controller. The plugin sets vault_files_dir to the directory above the inventory.
 vault_server_tls_certificate_file: "{{ vault_files_dir }}/tls/{{ inventory_hostname }}.crt"

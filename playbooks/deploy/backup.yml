@@ -8,6 +8,10 @@
   vars:
     vault_cluster_lock_required: false  # it can also run without a login or an active node
   tasks:
+    - name: Check the options and the variables
+      egi.secrets.check_input:
+      run_once: true
+
     - name: Hold the lock while the service is changed
       block:
         - name: Take the lock

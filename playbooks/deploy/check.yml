@@ -22,6 +22,10 @@
   become: true
   max_fail_percentage: 0
   tasks:
+    - name: Check the options and the variables
+      egi.secrets.check_input:
+      run_once: true
+
     - name: Check the nodes, their TLS files and the release
       ansible.builtin.import_role:
         name: vault_server

@@ -5,5 +5,10 @@
   hosts: dns
   gather_facts: false
   become: true
+  pre_tasks:
+    - name: Check the options and the variables
+      egi.secrets.check_input:
+      run_once: true
+
   roles:
     - role: dns_server

@@ -4,5 +4,10 @@
   hosts: dyndns
   gather_facts: false
   become: true
+  pre_tasks:
+    - name: Check the options and the variables
+      egi.secrets.check_input:
+      run_once: true
+
   roles:
     - role: dyndns_server

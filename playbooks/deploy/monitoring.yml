@@ -7,6 +7,10 @@
   gather_facts: false
   become: true
   tasks:
+    - name: Check the options and the variables
+      egi.secrets.check_input:
+      run_once: true
+
     - name: Validate the host and the settings
       ansible.builtin.import_role:
         name: monitoring

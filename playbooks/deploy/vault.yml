@@ -7,6 +7,10 @@
   vars:
     vault_cluster_lock_required: false  # before the first ceremony there is no login
   tasks:
+    - name: Check the options and the variables
+      egi.secrets.check_input:
+      run_once: true
+
     - name: Check the operators and their PGP keys
       ansible.builtin.import_role:
         name: vault_cluster

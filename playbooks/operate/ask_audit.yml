@@ -9,6 +9,7 @@
 #                -e policy=<name>            who changed this policy
 #                -e tokens=true              lockers and wrapped answers that were opened twice, late or never
 #                -e since=2026-12-01 -e before=2026-12-02T12:00, in UTC; otherwise the last 24 hours
+#                -e page=2 shows the 200 lines before the newest 200
 # What it refuses  no question, or an invalid time. A node that cannot be reached is named, and is no error.
 #                A log that cannot be understood is an error
 ---
@@ -17,6 +18,12 @@
   gather_facts: false
   become: true
   tasks:
+    - name: Check the options and the variables
+      egi.secrets.check_input:
+        options:
+          { path: secret, person: str, policy: str, changes: bool, refused: bool, tokens: bool, since: time, before: time, page: int }
+      run_once: true
+
     - name: Check the question
       egi.secrets.audit_question:
         path: "{{ path | default(omit) }}"
@@ -27,6 +34,7 @@
         tokens: "{{ tokens | default(omit) }}"
         since: "{{ since | default(omit) }}"
         before: "{{ before | default(omit) }}"
+        page: "{{ page | default(omit) }}"
         people: "{{ vault_config_operators | default([]) }}"
       run_once: true
       register: question

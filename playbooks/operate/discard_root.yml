@@ -12,6 +12,10 @@
   gather_facts: false
   become: true
   tasks:
+    - name: Check the options and the variables
+      egi.secrets.check_input:
+      run_once: true
+
     - name: Check the nodes, the unseal bundle and the active node
       ansible.builtin.import_role:
         name: vault_cluster

@@ -18,6 +18,11 @@
     endpoint_failover_why: "{{ why | default('maintenance') }}"
     endpoint_failover_by: "{{ by | default(lookup('ansible.builtin.env', 'USER')) }}"
   tasks:
+    - name: Check the options and the variables
+      egi.secrets.check_input:
+        options: { site: str, for: duration, why: str, by: str }
+      run_once: true
+
     - name: Require a DynDNS service
       ansible.builtin.import_role:
         name: endpoint_failover

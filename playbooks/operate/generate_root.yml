@@ -16,6 +16,11 @@
   vars:
     vault_cluster_root_for: "{{ operator | default('') }}"
   tasks:
+    - name: Check the options and the variables
+      egi.secrets.check_input:
+        options: { operator: str }
+      run_once: true
+
     - name: Check the nodes, the unseal bundle and the active node
       ansible.builtin.import_role:
         name: vault_cluster

@@ -16,6 +16,11 @@
     endpoint_failover_only: "{{ [name] if name is defined else [] }}"
     vault_cluster_lock_required: false  # names must also move without a login or an active node
   tasks:
+    - name: Check the options and the variables
+      egi.secrets.check_input:
+        options: { to: str, name: str }
+      run_once: true
+
     - name: Require a DynDNS service
       ansible.builtin.import_role:
         name: endpoint_failover

@@ -33,6 +33,11 @@
     data_dir: "{{ vault_server_data_dir | default(profile.paths.data_dir) }}"
     copy_dir: "{{ data_dir }}-before-recovery"
   tasks:
+    - name: Check the options and the variables
+      egi.secrets.check_input:
+        options: { lost: str }
+      run_once: true
+
     - name: Check that the lost hosts are named
       ansible.builtin.assert:
         that:

@@ -10,6 +10,10 @@
   gather_facts: false
   become: true
   tasks:
+    - name: Check the options and the variables
+      egi.secrets.check_input:
+      run_once: true
+
     - name: Open a backup with the operators' shares
       ansible.builtin.import_role:
         name: backup

@@ -16,6 +16,10 @@
   become: true
   any_errors_fatal: true
   tasks:
+    - name: Check the options and the variables
+      egi.secrets.check_input:
+      run_once: true
+
     - name: Hold the lock while the service is changed
       block:
         - name: Take the lock

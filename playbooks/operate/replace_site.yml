@@ -17,6 +17,11 @@
   gather_facts: false
   become: true
   tasks:
+    - name: Check the options and the variables
+      egi.secrets.check_input:
+        options: { remove: str, wipe: bool }
+      run_once: true
+
     - name: Check that the hosts are supported
       egi.secrets.platform:
       any_errors_fatal: true
@@ -47,7 +52,7 @@
   any_errors_fatal: true
   vars:
     membership_remove: "{{ remove | default('', true) | split(',') | map('trim') | select | list }}"
-    membership_wipe: "{{ wipe | default(false) | bool }}"
+    membership_wipe: "{{ wipe | default(false) | egi.secrets.boolean }}"
     membership_leaving: >-
       {{ groups['all'] | difference(groups['vault']) | map('extract', hostvars) | selectattr('vault_api_address', 'defined')
          | selectattr('vault_node_id', 'in', membership_remove) | map(attribute='inventory_hostname') }}

@@ -23,6 +23,11 @@
     interrupted: "{{ found.results[0].stat.exists }}"
     restored: "{{ interrupted and not found.results[1].stat.exists }}"
   tasks:
+    - name: Check the options and the variables
+      egi.secrets.check_input:
+        options: { backup: str, bundle_id: str }
+      run_once: true
+
     - name: Check that a backup is given
       ansible.builtin.assert:
         that: backup is defined

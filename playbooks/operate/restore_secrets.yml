@@ -2,8 +2,9 @@
 #
 # What it does     restores that folder, and no other secrets, to a temporary server on a node; sends your shares. With enough shares it
 #                  creates the secrets that are missing in the service. Secrets that exist are not changed, and no value is shown
-# What it needs    -e folder=users/<subject> or vos/<name>; your PGP key; an operator's access token in OIDC_ACCESS_TOKEN; a threshold of
-#                  operators within a day. -e before=2026-12-18T12:00 takes the newest backup from before that time, in UTC
+# What it needs    -e folder=users/<subject> or vos/<name>, or a folder or one secret in these; your PGP key; an operator's access token
+#                  in OIDC_ACCESS_TOKEN; a threshold of operators within a day. -e before=2026-12-18T12:00 takes the newest backup from
+#                  before that time, in UTC
 # If interrupted   run it again
 ---
 - name: Restore the secrets of a user or VO
@@ -13,9 +14,14 @@
   vars:
     vault_cluster_lock_required: false  # shares can also be sent without a login
   tasks:
+    - name: Check the options and the variables
+      egi.secrets.check_input:
+        options: { folder: secret, before: time }
+      run_once: true
+
     - name: Check that a folder is given
       ansible.builtin.assert:
-        that: folder is defined
+        that: folder | default('', true) | string | trim | length > 0
         fail_msg: "No folder is given. Add -e folder=users/<subject at Check-in>, or -e folder=vos/<name>. Nothing was changed."
         quiet: true
       run_once: true
@@ -35,8 +41,7 @@
           vars:
             backup_folder: "{{ folder }}"
             backup_before: "{{ before | default('') }}"
-            backup_playbook: >-
-              egi.secrets.operate.restore_secrets -e folder={{ folder }}{{ ' -e before=' ~ before if before is defined }}
+            backup_playbook: egi.secrets.operate.restore_secrets
 
       always:
         - name: Release the lock

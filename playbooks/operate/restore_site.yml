@@ -13,6 +13,11 @@
   vars:
     endpoint_failover_site: "{{ site | default('') }}"
   tasks:
+    - name: Check the options and the variables
+      egi.secrets.check_input:
+        options: { site: str }
+      run_once: true
+
     - name: Hold the lock while the service is changed
       block:
         - name: Take the lock

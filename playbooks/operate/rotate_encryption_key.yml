@@ -10,6 +10,10 @@
   hosts: vault
   gather_facts: false
   tasks:
+    - name: Check the options and the variables
+      egi.secrets.check_input:
+      run_once: true
+
     - name: Hold the lock while the service is changed
       block:
         - name: Take the lock

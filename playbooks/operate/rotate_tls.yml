@@ -26,6 +26,10 @@
   vars:
     vault_cluster_lock_required: false  # without a login, this can still update CA files
   tasks:
+    - name: Check the options and the variables
+      egi.secrets.check_input:
+      run_once: true
+
     - name: Hold the lock while the service is changed
       block:
         - name: Take the lock

@@ -10,6 +10,10 @@
   hosts: vault
   gather_facts: false
   tasks:
+    - name: Check the options and the variables
+      egi.secrets.check_input:
+      run_once: true
+
     - name: Compare the configuration with the inventory
       ansible.builtin.import_role:
         name: vault_config

@@ -35,6 +35,11 @@
   vars:
     output: screen
   tasks:
+    - name: Check the options and the variables
+      egi.secrets.check_input:
+        options: { output: str, output_file: str }
+      run_once: true
+
     - name: Validate the output format
       ansible.builtin.assert:
         that: output in ['screen', 'json']

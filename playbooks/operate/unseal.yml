@@ -11,6 +11,10 @@
   gather_facts: false
   become: true
   tasks:
+    - name: Check the options and the variables
+      egi.secrets.check_input:
+      run_once: true
+
     - name: Read the state of the nodes
       ansible.builtin.import_role:
         name: vault_server

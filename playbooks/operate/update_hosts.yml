@@ -15,6 +15,10 @@
   vars:
     rolling_restart_playbook: egi.secrets.operate.update_hosts  # for messages
   tasks:
+    - name: Check the options and the variables
+      egi.secrets.check_input:
+      run_once: true
+
     - name: Check members, versions and free disk space
       ansible.builtin.import_role:
         name: rolling_restart

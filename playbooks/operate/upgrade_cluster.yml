@@ -18,6 +18,10 @@
   become: true
   any_errors_fatal: true
   tasks:
+    - name: Check the options and the variables
+      egi.secrets.check_input:
+      run_once: true
+
     - name: Check members, versions and free disk space
       ansible.builtin.import_role:
         name: rolling_restart

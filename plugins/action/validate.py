@@ -5,6 +5,7 @@ from __future__ import annotations
 from concurrent.futures import ThreadPoolExecutor
 from typing import Any
 
+from ansible_collections.egi.secrets.plugins.module_utils import values
 from ansible_collections.egi.secrets.plugins.module_utils.cluster import inventory, rolling
 from ansible_collections.egi.secrets.plugins.module_utils.failover import drain
 from ansible_collections.egi.secrets.plugins.module_utils.node import members, ports
@@ -82,7 +83,7 @@ class ActionModule(Operation):
         return rolling.version_problems(product_named(self.variable("vault_product")), nodes)
 
     def _restart(self) -> list[str]:
-        min_free = float(self.variable("rolling_restart_min_free"))  # text if it comes from the command line
+        min_free = values.number(self.variable("rolling_restart_min_free"))
         return self._versions() + rolling.disk_problems(rolling_nodes(self.hosts()), min_free)
 
     def _cluster(self) -> list[str]:

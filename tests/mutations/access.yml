@@ -618,8 +618,8 @@
 - fault: Who used a VO's folder also lists the use of folders whose names begin the same
   promise: docs/runbooks/ask-audit.md, "this path, or a path below it"
   file: plugins/module_utils/node/audit_log.py
-  old: 'f"{request.path}/".startswith(f"{path}/")'
-  new: request.path.startswith(path)
+  old: '"(/.*)?")'
+  new: '".*")'
   test: tests/unit/module_utils/node/test_audit_log.py::test_a_path_includes_what_is_below_it_and_nothing_else
 - fault: What a thief did with somebody's lockers is missing among what this person did
   promise: docs/runbooks/ask-audit.md, "What did this person do?"

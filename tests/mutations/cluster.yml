@@ -84,7 +84,7 @@
 - fault: An intermediate certificate in the CA file is accepted.
   promise: docs/runbooks/rotate-tls.md, what it refuses
   file: plugins/module_utils/tls/validate.py
-  old: "if not _issued_by(one, one):"
+  old: "if not _is_root(one):"
   new: "if not one:"
   test: tests/unit/module_utils/tls/test_validate.py::test_intermediate_certificate_in_the_ca_file_is_refused
 
@@ -392,8 +392,8 @@
 - fault: A client does not find through a standby what it has just written.
   promise: docs/architecture.md, standby reads off
   file: roles/vault_server/templates/server.hcl.j2
-  old: (not vault_server_standby_reads)
-  new: vault_server_standby_reads
+  old: (not vault_server_standby_reads
+  new: (vault_server_standby_reads
   test: tests/unit/test_vault_server_templates.py::test_openbao_has_its_audit_devices_and_restricted_endpoints
 
 - fault: Strangers may begin an attempt at a root token on the active node's port for users.
@@ -1410,17 +1410,31 @@
 
 - fault: Newer secrets are overwritten with those of a backup.
   promise: docs/runbooks/restore-secrets.md, secrets that exist are not changed
-  file: plugins/module_utils/programs/backup/cluster.py
-  old: missing = [path for path in secrets if path not in existing]
-  new: missing = list(secrets)
+  file: plugins/module_utils/programs/backup/write_back.py
+  old: if writer.exists(path)
+  new: if not path
   test: tests/integration/programs/test_backup.py::test_lost_secrets_of_one_folder_are_written_back
 
 - fault: A folder with a wildcard gives the login rights on other users' secrets.
   promise: docs/runbooks/restore-secrets.md, the login is for this folder
-  file: plugins/module_utils/status/backups.py
-  old: "if folder and (not _FOLDER.fullmatch(folder)"
-  new: "if folder and (not folder"
-  test: tests/unit/module_utils/status/test_backups.py::test_what_is_no_folder_of_one_user_or_vo_is_refused
+  file: plugins/module_utils/recovery/lost_secrets.py
+  old: not _PLAIN.fullmatch(parts[1])
+  new: not parts[1]
+  test: tests/unit/module_utils/test_values.py::test_only_the_folder_of_one_user_or_vo_is_restored
+
+- fault: The text "false" turns off the guard against the data of another server.
+  promise: docs/input.md, booleans
+  file: roles/vault_server/tasks/check-host.yml
+  old: vault_server_data_is_ours | egi.secrets.boolean
+  new: vault_server_data_is_ours is truthy
+  test: tests/unit/test_variable_types.py::test_each_boolean_and_number_passes_its_filter
+
+- fault: Of two keys with the same file name, one value is lost on the VM.
+  promise: docs/vm-secrets.md, limits
+  file: files/delivery/secrets-for-vm
+  old: " or file in files:"
+  new: ":"
+  test: tests/integration/test_delivery_input.py::test_a_key_is_named_before_there_is_a_token_or_else_on_the_vm[tls_key]
 
 - fault: Nobody is told that a restore was not rehearsed since a rekey.
   promise: docs/backup.md, show-status asks for a rehearsal after a rekey

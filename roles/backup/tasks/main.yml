@@ -32,13 +32,13 @@
       receiver:
         name: "{{ inventory_hostname }}"
         address: "{{ backup_address }}"
-        port: "{{ backup_ssh_port | int }}"
+        port: "{{ backup_ssh_port | egi.secrets.integer }}"
         pgp_key: "{{ __backup_public_keys.pgp_key }}"
       member: >-
         {{ {'name': vault_node_id, 'url': vault_api_address, 'address': vault_connect_address,
             'peer_address': vault_peer_addresses | first} if __backup_member else {} }}
       source_addresses: "{{ backup_source_addresses }}"
-      audit_days: "{{ vault_server_audit_rotations | default(60) | int }}"  # the default of the role vault_server
+      audit_days: "{{ vault_server_audit_rotations | default(60) | egi.secrets.integer }}"  # the default of the role vault_server
       ssh_key: "{{ __backup_public_keys.ssh_key }}"
       host_key: "{{ __backup_public_keys.host_key }}"
   vars:

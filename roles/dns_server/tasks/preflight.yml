@@ -21,7 +21,7 @@
     quiet: true
   loop: "{{ (dns_server_update_keys | dict2items) + [{'key': 'transfer', 'value': dns_server_transfer_key}] }}"
   loop_control: { label: "{{ item.key }}" }
-  no_log: "{{ hide_secrets and item.value is match('^[A-Za-z0-9+/]{43}=$') }}"
+  no_log: "{{ hide_secrets | egi.secrets.boolean and item.value is match('^[A-Za-z0-9+/]{43}=$') }}"
   run_once: true
 
 - name: Validate the generic names
@@ -49,7 +49,8 @@
 
 - name: Require all DNS servers before zones are created
   ansible.builtin.assert:
-    that: __dns_server_missing_zones | length == 0 or __dns_server_unreachable | length == 0 or dns_server_begin_afresh
+    that: >-
+      __dns_server_missing_zones | length == 0 or __dns_server_unreachable | length == 0 or dns_server_begin_afresh | egi.secrets.boolean
     fail_msg: >-
       {{ inventory_hostname }} does not have the zone {{ __dns_server_missing_zones | join(', ') }}.
       {{ __dns_server_unreachable | join(', ') }} could have it with all its records, but was not reached. Start that host, and run this

@@ -22,7 +22,7 @@ __dyndns_server_declaration:
   update_keys: "{{ dyndns_server_update_keys }}"
   aliases: "{{ __dyndns_server_aliases }}"
   secrets: "{{ dyndns_server_secrets }}"
-  clear_flags: "{{ dyndns_server_clear_flags }}"
+  clear_flags: "{{ dyndns_server_clear_flags | egi.secrets.boolean }}"
 __dyndns_server_manage:
   - runuser
   - -u

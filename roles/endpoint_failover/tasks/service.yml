@@ -12,8 +12,8 @@
 - name: Enable or disable fencing
   ansible.builtin.systemd_service:
     name: endpoint-failover-fence.path
-    enabled: "{{ endpoint_failover_fence }}"
-    state: "{{ 'started' if endpoint_failover_fence | bool else 'stopped' }}"
+    enabled: "{{ endpoint_failover_fence | egi.secrets.boolean }}"
+    state: "{{ 'started' if endpoint_failover_fence | egi.secrets.boolean else 'stopped' }}"
     daemon_reload: true
   when: not ansible_check_mode
 

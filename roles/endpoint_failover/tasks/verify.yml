@@ -9,7 +9,7 @@
   retries: 90
   delay: 1
   when:
-    - endpoint_failover_verify
+    - endpoint_failover_verify | egi.secrets.boolean
     - (__endpoint_failover_stored_accessor.stdout or __endpoint_failover_new_identity) | length > 0  # otherwise it cannot check
     - __endpoint_failover_changed or not ansible_check_mode
 
@@ -35,7 +35,9 @@
     | intersect(ansible_play_hosts | map('extract', hostvars, 'site_name') | map('regex_replace', '^', 'observer ')) | length == 0
   retries: 30
   delay: 2
-  when: endpoint_failover_verify and __endpoint_failover_first_status is not skipped and __endpoint_failover_changed
+  when:
+    - endpoint_failover_verify | egi.secrets.boolean
+    - __endpoint_failover_first_status is not skipped and __endpoint_failover_changed
 
 - name: Check that no generic name is a CNAME
   ansible.builtin.assert:

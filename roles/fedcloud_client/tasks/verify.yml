@@ -24,5 +24,5 @@
     status_code: [200, 429, 472, 473, 501, 503]  # also sealed: this only checks the connection and the certificate
     timeout: 10
   when:
-    - fedcloud_client_verify_service
+    - fedcloud_client_verify_service | egi.secrets.boolean
     - not ansible_check_mode

@@ -29,7 +29,7 @@
         act: "{{ membership_plan.next.name }}"
         hosts: "{{ groups['vault'] | map('extract', hostvars) | egi.secrets.disks_of_members }}"
         remove: "{{ membership_remove }}"
-        wipe: "{{ membership_wipe }}"
+        wipe: "{{ membership_wipe | egi.secrets.boolean }}"
       run_once: true
 
     - name: Stop the removed server if it can be reached

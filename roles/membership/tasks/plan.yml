@@ -5,7 +5,7 @@
     members: "{{ vault_cluster_hosts }}"
     hosts: "{{ groups['vault'] | map('extract', hostvars) | egi.secrets.disks_of_members }}"
     remove: "{{ membership_remove }}"
-    wipe: "{{ membership_wipe }}"
+    wipe: "{{ membership_wipe | egi.secrets.boolean }}"
     patience: "{{ membership_patience }}"
   run_once: true
   register: membership_plan

@@ -23,7 +23,7 @@
     tasks_from: retire
     apply: { delegate_to: "{{ membership_former }}", run_once: true }
   vars:
-    vault_server_wipe: "{{ membership_wipe }}"
+    vault_server_wipe: "{{ membership_wipe | egi.secrets.boolean }}"
     vault_server_data_dir: >-
       {{ hostvars[membership_former].vault_server_data_dir | default((vault_product | egi.secrets.product_profile).paths.data_dir) }}
   when: __membership_ping is not unreachable

@@ -17,7 +17,7 @@
         "monitoring_audit_host is '%s', but must be a host name without a port." % monitoring_audit_host
           if monitoring_audit_host is not match('[A-Za-z0-9._-]*$') else '',
         "monitoring_audit_port is '%s', but must be a port." % monitoring_audit_port
-          if not 0 < monitoring_audit_port | int < 65536 else '',
+          if not 0 < monitoring_audit_port | egi.secrets.integer < 65536 else '',
         "monitoring_audit_ca, monitoring_audit_certificate and monitoring_audit_key must be absolute paths on the node."
           if [monitoring_audit_ca, monitoring_audit_certificate, monitoring_audit_key] | reject('match', '/') | list else '',
       ] | select | list }}

@@ -19,7 +19,8 @@
   loop:
     - dest: /etc/default/prometheus
       arguments: >-
-        --web.listen-address={{ monitoring_server_address }}:9090 --storage.tsdb.retention.time={{ monitoring_server_retention }}
+        --web.listen-address={{ monitoring_server_address }}:9090
+        --storage.tsdb.retention.time={{ monitoring_server_retention | egi.secrets.duration }}
         --web.console.templates=/etc/prometheus/consoles --web.console.libraries=/etc/prometheus/console_libraries
     - dest: /etc/default/prometheus-alertmanager
       arguments: --web.listen-address={{ monitoring_server_address }}:9093 --cluster.listen-address=

@@ -1,19 +1,16 @@
 # Changes nothing, and needs no cluster.
-- name: Validate the settings
+- name: Validate the retention
   ansible.builtin.assert:
-    that: item.value is match(item.pattern)
-    fail_msg: "{{ item.name }} is '{{ item.value }}'. Set it to {{ item.expected }}. Nothing was changed."
+    that: monitoring_server_retention | string is match('.*[a-z]$') and monitoring_server_retention | egi.secrets.duration | length > 0
+    fail_msg: "monitoring_server_retention is '{{ monitoring_server_retention }}'. Set it to a duration, such as 90d. Nothing was changed."
     quiet: true
-  loop:
-    - name: monitoring_server_retention
-      value: "{{ monitoring_server_retention | string }}"
-      pattern: ([0-9]+(y|w|d|h|m|s|ms))+$
-      expected: a duration, such as 90d
-    - name: monitoring_server_smtp
-      value: "{{ monitoring_server_smtp }}"
-      pattern: (.+:[0-9]+)?$
-      expected: a host with its port, such as localhost:25
-  loop_control: { label: "{{ item.name }}" }
+
+- name: Validate the mail server
+  ansible.builtin.assert:
+    that: monitoring_server_smtp is match('(.+:[0-9]+)?$')
+    fail_msg: >-
+      monitoring_server_smtp is '{{ monitoring_server_smtp }}'. Set it to a host with its port, such as localhost:25. Nothing was changed.
+    quiet: true
 
 - name: Validate the URL of the webhook
   ansible.builtin.assert:

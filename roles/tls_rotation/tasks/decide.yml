@@ -41,7 +41,7 @@
 - name: Decide on the next step, and refuse it if clients could not connect afterwards
   egi.secrets.plan_tls_rotation:
     listeners: "{{ tls_rotation_listeners.listeners }}"
-    older: "{{ tls_rotation_older }}"
+    older: "{{ tls_rotation_older | egi.secrets.boolean }}"
   run_once: true
   register: tls_rotation_plan
 

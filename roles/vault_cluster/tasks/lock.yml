@@ -5,7 +5,7 @@
   egi.secrets.run_lock:
     lease: "{{ vault_cluster_lock_lease }}"
     kept: "{{ vault_cluster_lock.version if __vault_cluster_locked else 0 }}"
-    required: "{{ vault_cluster_lock_required }}"
+    required: "{{ vault_cluster_lock_required | egi.secrets.boolean }}"
     take_over: "{{ vault_cluster_lock_take_over }}"
     people: "{{ __vault_cluster_people }}"
   run_once: true

@@ -5,7 +5,7 @@
 
 - name: "Run the rekey step {{ vault_cluster_step }}"
   egi.secrets.rekey:
-    anew: "{{ vault_cluster_rekey_anew }}"
+    anew: "{{ vault_cluster_rekey_anew | egi.secrets.boolean }}"
     step: "{{ vault_cluster_step }}"
   run_once: true
   register: vault_cluster_init  # contains the updated unseal bundle

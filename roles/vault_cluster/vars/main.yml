@@ -30,7 +30,7 @@ __vault_cluster_was_settled: >-
      and ansible_play_hosts | map('extract', hostvars) | map(attribute='vault_cluster_member.settled', default=false) is all }}
 # Do not wait for a member that does not answer.
 __vault_cluster_unreachable: "{{ vault_cluster_preflight.nodes | selectattr('role', 'eq', 'unreachable') }}"
-__vault_cluster_voter_wait: "{{ 0 if __vault_cluster_unreachable | length > 0 else vault_cluster_voter_timeout }}"
+__vault_cluster_voter_wait: "{{ 0 if __vault_cluster_unreachable | length > 0 else vault_cluster_voter_timeout | egi.secrets.integer }}"
 
 # The lock. lock.yml may have been skipped, or may not have run yet.
 __vault_cluster_locked: "{{ vault_cluster_lock.held | default(false) }}"

@@ -25,7 +25,7 @@ vault_server_ui: true  # web UI, on the same ports
 vault_server_leaving_addresses: []  # addresses of members that are being replaced; they can still reach the cluster port
 vault_server_members_changing: false  # a Raft member is being removed, or was just removed
 # Start with an empty disk, because the Raft peer with this name was removed.
-vault_server_allow_empty_disk: "{{ vault_server_afresh | default(false) | bool }}"
+vault_server_allow_empty_disk: "{{ vault_server_afresh | default(false) | egi.secrets.boolean }}"
 
 # Server
 vault_server_data_is_ours: false  # true for one run: the host was reinstalled, and has kept its data disk

@@ -7,7 +7,7 @@
   egi.secrets.other_servers:
     product: "{{ vault_product }}"
     data_dir: "{{ vault_server_data_dir }}"
-    data_is_ours: "{{ vault_server_data_is_ours }}"
+    data_is_ours: "{{ vault_server_data_is_ours | egi.secrets.boolean }}"
   register: __vault_server_others
 
 - name: Refuse a host with another server

@@ -12,7 +12,7 @@
 
 - name: Check that all live members are in the inventory
   ansible.builtin.include_tasks: refuse-unlisted-members.yml
-  when: __vault_server_unlisted_members | length > 0 and not vault_server_members_changing
+  when: __vault_server_unlisted_members | length > 0 and not vault_server_members_changing | egi.secrets.boolean
 
 # A new host starts with vault_version. The others keep their release until egi.secrets.operate.upgrade_cluster restarts them.
 - name: Check that a new host can join with this release

@@ -2,7 +2,7 @@
 # peer must be removed first.
 - name: Wait until autopilot no longer lists removed members
   ansible.builtin.include_tasks: wait-for-members.yml
-  when: __vault_server_empty_members | length > 0 and not vault_server_members_changing
+  when: __vault_server_empty_members | length > 0 and not vault_server_members_changing | egi.secrets.boolean
 
 - name: Refuse to start or unseal a member with an empty disk
   ansible.builtin.assert:
@@ -13,7 +13,7 @@
       egi.secrets.operate.replace_site -e remove={{ vault_node_id }}
     quiet: true
   any_errors_fatal: true  # the next tasks submit shares to all nodes at once
-  when: not vault_server_allow_empty_disk
+  when: not vault_server_allow_empty_disk | egi.secrets.boolean
 
 - name: Refuse an empty disk with --limit
   ansible.builtin.assert:
@@ -23,4 +23,4 @@
       without --limit.
     quiet: true
   any_errors_fatal: true
-  when: not vault_server_allow_empty_disk
+  when: not vault_server_allow_empty_disk | egi.secrets.boolean

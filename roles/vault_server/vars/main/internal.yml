@@ -9,7 +9,8 @@ __vault_server_nftables_drop_in: "{{ __vault_server_unit_dir }}/nftables.service
 __vault_server_firewall_file: "{{ __vault_server_paths.config_dir }}/firewall.nft"
 __vault_server_tls_dir: "{{ __vault_server_paths.tls_dir }}"
 __vault_server_audit_files: "{{ vault_server_audit_devices | map(attribute='options.file_path', default='') | select | list }}"
-__vault_server_privileged: "{{ ([vault_api_port] + vault_server_extra_ports) | min < 1024 }}"
+__vault_server_api_ports: "{{ [vault_api_port | egi.secrets.integer] + vault_server_extra_ports | map('egi.secrets.integer') | list }}"
+__vault_server_privileged: "{{ __vault_server_api_ports | min < 1024 }}"
 
 # Releases are installed side by side. The link `current` selects the one for the next start.
 __vault_server_version_dir: "{{ __vault_server_paths.install_dir }}/{{ vault_version }}"
@@ -125,9 +126,9 @@ __vault_server_state_options:
   started_files: ["{{ __vault_server_config_file }}", "{{ __vault_server_unit_file }}"]
   socket: "{{ __vault_server_paths.socket }}"
   name: "{{ vault_node_fqdn }}"
-  ports: "{{ [vault_api_port] + vault_server_extra_ports }}"
+  ports: "{{ __vault_server_api_ports }}"
   listen_address: "{{ vault_server_listen_address }}"
-  cluster_port: "{{ vault_cluster_port }}"
+  cluster_port: "{{ vault_cluster_port | egi.secrets.integer }}"
   certificate: "{{ __vault_server_tls_dir }}/server.crt"
   ca: "{{ __vault_server_tls_dir }}/ca.crt"
   audit_files: "{{ __vault_server_audit_files }}"

@@ -1,0 +1,84 @@
+"""Check the options and the variables of a run, before anything changes."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator, Mapping
+from contextlib import suppress
+from pathlib import Path
+from typing import Any
+
+from ansible import context
+from ansible.errors import AnsibleError
+from ansible.plugins.action import ActionBase
+from ansible.utils.display import Display
+
+# Ansible imports an action before it forks its workers. Otherwise, each of them would compile our filters again.
+from ansible_collections.egi.secrets.plugins.filter import defaults, files, hosts, names, readable, values  # noqa: F401
+from ansible_collections.egi.secrets.plugins.plugin_utils import known_variables, typed_input
+from ansible_collections.egi.secrets.plugins.plugin_utils.known_variables import OWN, Known
+from ansible_collections.egi.secrets.plugins.plugin_utils.typed_input import Finding
+
+_EVERYWHERE = {"take_over": "str"}  # the option of the lock
+_YAML = ("", ".yml", ".yaml", ".json")
+
+
+class ActionModule(ActionBase):
+    """See plugins/modules/check_input.py."""
+
+    _requires_connection = False
+
+    def run(self, tmp: str | None = None, task_vars: dict[str, Any] | None = None) -> dict[str, Any]:
+        """Run the task."""
+        result: dict[str, Any] = super().run(tmp, task_vars)
+        _, given = self.validate_argument_spec({"options": {"type": "dict", "default": {}}})
+        self.variables = task_vars or {}
+        known = known_variables.load()
+        found = dict.fromkeys([*self._names(given["options"] | _EVERYWHERE, known), *self._repeated_keys(known)])
+        for finding in found:
+            if not finding.stops:
+                Display().warning(finding.sentence)
+        if problems := [finding.sentence for finding in found if finding.stops]:
+            return result | {"failed": True, "msg": "\n".join([*problems, "Nothing was changed."])}
+        return result | {"changed": False}
+
+    def _names(self, options: Mapping[str, str], known: Known) -> Iterator[Finding]:
+        """Find unknown names, and values that cannot be read."""
+        extra, hostvars = self._task.get_variable_manager().extra_vars, self.variables["hostvars"]
+        raw = {}
+        for host in self.variables["groups"]["all"]:
+            with suppress(AnsibleError):  # an encrypted file of a group that this run does not need
+                raw[host] = {name: value for name, value in hostvars.raw_get(host).items() if name != "hostvars"}
+        own = typed_input.used_in_templates(raw)
+        for variables in (extra, *raw.values()):
+            listed = self._templar.template(variables.get(OWN) or [])
+            own |= set(map(str, listed if isinstance(listed, list) else str(listed).split(",")))
+        yield from typed_input.leftover_words(context.CLIARGS.get("extra_vars", ()), options)
+        yield from typed_input.unknown_options(extra, options, known, own)
+
+        specs = {name: spec for name, spec in known.specs.items() if known_variables.is_read(name, spec)}
+        specs |= {name: {"type": kind} for name, kind in options.items() if name in extra}
+        meanings: dict[str, list[str]] = {}
+        for host, variables in raw.items():
+            yield from typed_input.unknown_variables(variables, known, [*own, *extra, *options], meanings)
+            for name in sorted(specs.keys() & variables.keys()):
+                if variables[name] != known.defaults.get(name, ...):
+                    with suppress(AnsibleError):  # the role that needs it says why it cannot be rendered
+                        wrong = known_variables.problems(name, hostvars[host][name], specs[name])
+                        yield from [Finding(sentence, stops=True) for sentence in wrong]
+
+    def _repeated_keys(self, known: Known) -> Iterator[Finding]:
+        """Find keys that stand twice in a file of the inventory, or in an -e."""
+        paths = set()
+        for argument in context.CLIARGS.get("extra_vars", ()):
+            if argument.startswith("@"):
+                paths.add(Path(argument[1:]))
+            elif argument.startswith("{"):
+                yield from typed_input.repeated_keys("an -e", argument, known.specs)
+        for source in map(Path, self.variables.get("ansible_inventory_sources") or ()):
+            folder = source if source.is_dir() else source.parent
+            paths |= {*source.glob("*"), source, *folder.glob("group_vars/**/*"), *folder.glob("host_vars/**/*")}
+        for path in sorted(paths):
+            if path.is_file() and path.suffix in _YAML and not path.name.startswith("."):
+                with suppress(AnsibleError, OSError, UnicodeError):  # encrypted, or no file of Ansible's
+                    text = self._loader.get_text_file_contents(str(path.absolute()))
+                    yield from typed_input.repeated_keys(str(path), text, known.specs)

@@ -1,0 +1,28 @@
+# Copyright: EGI Foundation and contributors
+# SPDX-License-Identifier: Apache-2.0
+"""Documentation of the action in plugins/action."""
+
+from __future__ import annotations
+
+DOCUMENTATION = r"""
+module: check_input
+short_description: Check the options and the variables of a run, before anything changes
+description:
+  - Fails for a misspelt variable or option, a value that Ansible has cut at a space, a key of ours that stands twice, and a
+    boolean, number, duration, time or path that cannot be read. Warns of other unknown names. See C(docs/input.md).
+options:
+  options:
+    description: The playbook's C(-e) options, each with its type - C(str), C(bool), C(int), C(float), C(duration), C(time)
+      or C(secret), the path of a secret.
+    type: dict
+    default: {}
+notes: [Runs on the controller and needs no cluster. It checks the variables of all hosts, so run it once.]
+author: EGI Cloud secret management
+"""
+
+EXAMPLES = r"""
+- name: Check the options and the variables
+  egi.secrets.check_input:
+    options: {site: str, for: duration}
+  run_once: true
+"""

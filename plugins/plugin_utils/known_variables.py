@@ -1,0 +1,100 @@
+"""The variables that the collection knows, and how each is read."""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Callable, Iterator, Mapping
+from dataclasses import dataclass
+from pathlib import Path
+from typing import Any
+
+from ansible.module_utils.common.yaml import yaml_load
+
+from ansible_collections.egi.secrets.plugins.module_utils import values
+from ansible_collections.egi.secrets.plugins.plugin_utils import old_names
+
+ROOT = Path(__file__).resolve().parents[2]
+OWN = "egi_secrets_own_variables"
+READERS: dict[str, Callable[[Any], object]] = {
+    "bool": values.boolean,
+    "int": values.integer,
+    "float": values.number,
+    "duration": values.duration,
+    "time": values.time,
+    "secret": values.path,
+}
+# Argument specs have no type for durations, so the end of the name tells.
+_DURATIONS = ("_ttl", "_retention", "_hold", "_duration")
+# Templates loop over these lists. Of a text, they would take each letter.
+_LOOPED = ("_addresses", "_ports", "_exempt", "_clients", "_ipv4", "_ipv6", "_names")
+# The variables of docs/variables.intro.md that have neither an argument spec nor a default.
+_SHARED: dict[str, dict[str, Any]] = {
+    "service_zone": {},
+    "vault_files_dir": {},
+    "vault_cache_dir": {},
+    "endpoint_names": {"type": "list", "options": {"port": {"type": "int"}}},
+    OWN: {"type": "list"},
+}
+
+
+@dataclass(frozen=True)
+class Known:
+    """What the collection knows.
+
+    Attributes:
+        specs: the argument spec of each documented variable.
+        defaults: what the inventory plugin sets.
+        words: all words in roles and playbooks, such as old names and the names of results.
+        prefixes: the beginnings of our variables.
+    """
+
+    specs: Mapping[str, Mapping[str, Any]]
+    defaults: Mapping[str, Any]
+    words: frozenset[str]
+    prefixes: tuple[str, ...]
+
+
+def load() -> Known:
+    """Read the collection's files."""
+    defaults = yaml_load((ROOT / "files/inventory-defaults.yml").read_text())
+    specs = {name: {"type": "list"} if name.endswith(_LOOPED) else {} for name in defaults} | _SHARED
+    for file in ROOT.glob("roles/*/meta/argument_specs.yml"):
+        for entry_point in yaml_load(file.read_text())["argument_specs"].values():
+            specs |= entry_point.get("options") or {}
+    patterns = ("roles/*/tasks/*.yml", "roles/*/vars/**/*.yml", "playbooks/deploy/*.yml", "playbooks/operate/*.yml")
+    code = "\n".join(file.read_text() for pattern in patterns for file in ROOT.glob(pattern))
+    prefixes = ("vault_", "endpoint_", "egi_secrets_", *(f"{role.name}_" for role in ROOT.glob("roles/*")))
+    words = {word for word in re.findall(r"\w+", code) if word.startswith(prefixes)}
+    return Known(specs, defaults, frozenset({*words, *specs, *old_names.VARIABLES}), prefixes)
+
+
+def kind(name: str, spec: Mapping[str, Any]) -> str:
+    """Return the type of a variable, or `duration`."""
+    declared = str(spec.get("type", "str"))
+    return "duration" if declared == "str" and name.endswith(_DURATIONS) else declared
+
+
+def is_read(name: str, spec: Mapping[str, Any]) -> bool:
+    """Return whether `problems` looks at a variable. The others are not rendered: that could decrypt or resolve them."""
+    fields = (spec.get("options") or {}).items()
+    return kind(name, spec) in READERS or name.endswith(_LOOPED) or any(is_read(*field) for field in fields)
+
+
+def problems(name: str, value: object, spec: Mapping[str, Any]) -> Iterator[str]:
+    """Yield a sentence for each part of a value that its reader refuses. The roles' argument specs check the rest."""
+    wanted = kind(name, spec)
+    if wanted in READERS and not (value == "" and wanted in ("duration", "time", "secret")):  # empty: not given
+        try:
+            READERS[wanted](value)
+        except ValueError as error:
+            yield f"{name} {error}"
+    elif wanted == "list" and isinstance(value, str) and name.endswith(_LOOPED):
+        yield f"""{name} is a text, but must be a list. With -e, write -e '{{"{name}": [...]}}'."""
+    elif wanted == "list" and isinstance(value, list):
+        for each in value:
+            if isinstance(each, Mapping):
+                for field, inner in (spec.get("options") or {}).items():
+                    if is_read(field, inner) and each.get(field) is not None:
+                        yield from problems(f"{name}.{field}", each[field], inner)
+            elif spec.get("elements") in READERS:
+                yield from problems(f"An element of {name}", each, {"type": spec["elements"]})

@@ -1,0 +1,156 @@
+"""Finds mistakes in the command line and the inventory that Ansible lets pass. docs/input.md has the rules."""
+
+from __future__ import annotations
+
+import fnmatch
+import re
+from collections.abc import Collection, Iterable, Iterator, Mapping
+from dataclasses import dataclass
+from typing import Any
+
+import yaml
+from ansible.parsing.splitter import parse_kv
+
+from ansible_collections.egi.secrets.plugins.module_utils import spelling, values
+from ansible_collections.egi.secrets.plugins.plugin_utils.known_variables import OWN, Known
+
+_LOADER = getattr(yaml, "CSafeLoader", yaml.SafeLoader)
+# Other words for the options of the playbooks.
+_SYNONYMS = {
+    "before": ("until", "time", "at"),
+    "by": ("operator", "who"),
+    "folder": ("path", "secret"),
+    "for": ("duration", "until", "time", "ttl"),
+    "path": ("folder", "secret"),
+    "person": ("user", "subject", "who"),
+    "since": ("from", "after"),
+    "site": ("to", "node", "host"),
+    "to": ("site",),
+    "why": ("reason", "comment"),
+    "output": ("format",),
+}
+
+
+@dataclass(frozen=True)
+class Finding:
+    """A sentence for the operator, and whether the run must stop."""
+
+    sentence: str
+    stops: bool
+
+
+def leftover_words(arguments: Iterable[str], options: Collection[str]) -> Iterator[Finding]:
+    """Find `-e name=two words`, of which Ansible keeps the first word, and names that are given twice.
+
+    Args:
+        arguments: each -e of the command line.
+        options: names of the playbook's options. The values of other names may be secret, and are not shown.
+    """
+    seen: set[str] = set()
+    for argument in (each for each in arguments if each and each[0] not in "@{["):
+        parsed = parse_kv(argument)
+        if parsed.pop("_raw_params", None) is not None:
+            name, equals, value = argument.partition("=")
+            if not equals or not name.isidentifier():
+                yield Finding("An -e has words without a name. Write -e name=value.", stops=True)
+            else:
+                form = values.option(name, value if name in options and len(parsed) == 1 else "two words")
+                yield Finding(f"Ansible cuts a value at its first space: see -e {name}=. Write {form}.", stops=True)
+        for name in seen & parsed.keys():
+            yield Finding(f"-e {name}= is given twice. The last one counts.", stops=False)
+        seen |= parsed.keys()
+
+
+def unknown_options(given: Collection[str], options: Collection[str], known: Known, own: Iterable[str]) -> Iterator[Finding]:
+    """Find names in -e that nothing reads.
+
+    Args:
+        given: all names in -e.
+        options: those of the playbook.
+        known: the collection's variables.
+        own: names and patterns of the operator's own variables.
+    """
+    for name in _others(given, {*options, *known.words, "_raw_params"}, own):
+        similar = [*spelling.meant(name, [*options, *known.specs])]
+        similar += [each for each in options if name in _SYNONYMS.get(each, ())]
+        unknown = f"-e {name}= is no option of this playbook, and no variable of its roles."
+        if meant := next((each for each in similar if each not in given), ""):
+            yield Finding(f"{unknown} Did you mean -e {meant}=? {_if_own(name)}", stops=True)
+        else:
+            nearest = spelling.nearest(name, known.specs) if name.startswith(known.prefixes) else ""
+            hint = f"The nearest name is {nearest}." if nearest else f"The options are: {', '.join(options)}."
+            yield Finding(f"{unknown} {hint} {_if_own(name)}", stops=False)
+
+
+def unknown_variables(
+    variables: Mapping[str, Any], known: Known, own: Iterable[str], seen: dict[str, list[str]]
+) -> Iterator[Finding]:
+    """Find variables of a host that look like ours, but that no role knows.
+
+    Args:
+        variables: those of the host, not rendered.
+        known: the collection's variables.
+        own: names and patterns of the operator's own variables.
+        seen: keeps what each name may mean, for the next host.
+    """
+    for name in _others(variables, known.words, own):
+        if name not in seen:
+            seen[name] = spelling.meant(name, known.specs)
+        unset = [each for each in seen[name] if each not in variables or variables[each] == known.defaults.get(each, ...)]
+        if unset:
+            yield Finding(f"No role knows the variable {name}. Did you mean {unset[0]}? {_if_own(name)}", stops=True)
+        elif name.startswith(known.prefixes):
+            nearest = spelling.nearest(name, known.specs)
+            hint = f" The nearest name is {nearest}." if nearest else ""
+            yield Finding(f"No role knows the variable {name}.{hint} {_if_own(name)}", stops=False)
+
+
+def used_in_templates(value: object) -> set[str]:
+    """Return the words in the templates of a value that is not rendered. A variable that another one uses is no mistake."""
+    if isinstance(value, str):
+        return set(re.findall(r"\w+", value)) if "{{" in value or "{%" in value else set()
+    inner = value.values() if isinstance(value, Mapping) else value if isinstance(value, list) else ()
+    return {word for each in inner for word in used_in_templates(each)}
+
+
+def repeated_keys(place: str, text: str, ours: Collection[str]) -> Iterator[Finding]:
+    """Find keys that stand twice in a mapping of a YAML text. Ansible keeps the last one.
+
+    Args:
+        place: name of the file.
+        text: its content. If it is not YAML, nothing is found.
+        ours: our variables. A key of other variables only gives a warning.
+    """
+    try:
+        todo = [(node, False) for node in yaml.compose_all(text.encode(errors="replace"), _LOADER)]
+    except yaml.YAMLError:
+        return
+    visited = set()  # an alias can lead back
+    for node, in_ours in todo:
+        if id(node) in visited:
+            continue
+        visited.add(id(node))
+        if isinstance(node, yaml.SequenceNode):
+            todo += [(each, in_ours) for each in node.value]
+        elif isinstance(node, yaml.MappingNode):
+            lines: dict[str, int] = {}
+            for key, value in node.value:
+                name, line = str(key.value), key.start_mark.line + 1
+                stops = in_ours or name in ours
+                if name in lines and name != "<<":
+                    twice = f"{name} stands twice in {place}, in lines {lines[name]} and {line}"
+                    yield Finding(f"{twice}. Ansible ignores the first one. Keep only one.", stops)
+                lines[name] = line
+                todo.append((value, stops))
+
+
+def _others(names: Iterable[str], known: Collection[str], own: Iterable[str]) -> list[str]:
+    """Return the names that belong neither to us, nor to Ansible, nor to the operator."""
+    listed = set(own)
+    patterns = ["ansible_*", "__*", *(each for each in listed if "*" in each)]
+    unknown = sorted(name for name in map(str, names) if name not in known and name not in listed)
+    return [name for name in unknown if not any(fnmatch.fnmatchcase(name, pattern) for pattern in patterns)]
+
+
+def _if_own(name: str) -> str:
+    return f"If {name} is your own, add it to {OWN}."

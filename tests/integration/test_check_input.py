@@ -1,0 +1,103 @@
+"""The first task of each playbook, with Ansible's default settings. No host is contacted."""
+
+from __future__ import annotations
+
+import os
+import subprocess
+import sys
+from pathlib import Path
+
+import pytest
+
+from tests.integration.plugins import REPOSITORY
+
+HOSTS = "vault: {hosts: {one: {ansible_host: 127.0.0.1, ansible_port: 1}}}\n"
+PLAY = """
+- hosts: all
+  gather_facts: false
+  tasks:
+    - egi.secrets.check_input: {options: {site: str, for: duration, why: str, before: time}}
+      run_once: true
+"""
+
+
+def play(folder: Path, variables: str, *arguments: str, playbook: str = "play.yml") -> tuple[int, str]:
+    (folder / "inventory/group_vars").mkdir(parents=True)
+    (folder / "inventory/hosts.yml").write_text(HOSTS)
+    (folder / "inventory/defaults.yml").write_text("plugin: egi.secrets.defaults\n")
+    (folder / "inventory/group_vars/vault.yml").write_text(variables)
+    (folder / "play.yml").write_text(PLAY)
+    environment = {name: value for name, value in os.environ.items() if not name.startswith("ANSIBLE_")}
+    environment |= {"ANSIBLE_COLLECTIONS_PATH": str(REPOSITORY / "collections"), "HOME": str(folder)}
+    command = [Path(sys.executable).with_name("ansible-playbook"), "-i", "inventory", playbook, *arguments]
+    done = subprocess.run(command, cwd=folder, env=environment, capture_output=True, text=True, check=False)
+    return done.returncode, " ".join((done.stdout + done.stderr).split())
+
+
+def test_mistakes_stop_a_playbook_at_its_first_task(tmp_path):
+    variables = """
+vault_config_voss: []
+vault_api_prot: 443
+vault_config_operators: []
+vault_config_operators: [{name: alice, subject: a, subject: b}]
+vault_server_ui: flase
+endpoint_names: [{name: x, port: "44 3"}]
+"""
+    options = ["duration=2h", "why=disk change", "ansible_password=open sesame", "vault_server_extra_ports=443", "stie=x"]
+    arguments = [word for each in options for word in ("-e", each)]
+
+    code, output = play(tmp_path, variables, *arguments, playbook="egi.secrets.operate.drain_site")
+
+    assert (code, output.count("TASK [")) == (2, 1), output
+    for words in (
+        "vault_config_voss. Did you mean vault_config_vos?",
+        "vault_api_prot. Did you mean vault_api_port?",
+        "vault_config_operators stands twice in",
+        "subject stands twice in",
+        "vault_server_ui is 'flase'. Write true or false.",
+        "endpoint_names.port is '44 3'",
+        "Did you mean -e for=?",
+        "Did you mean -e site=?",
+        """Write -e "why='disk change'".""",
+        "vault_server_extra_ports is a text, but must be a list",
+    ):
+        assert words in output
+    assert "sesame" not in output
+
+
+def test_peoples_own_variables_at_most_give_a_warning(tmp_path):
+    variables = """
+egi_secrets_own_variables: [backup_dailyy, "monitoring_my_*"]
+backup_dailyy: 1
+monitoring_my_host: x
+vault_versions: 2.7.2
+vault_version: "{{ vault_versions }}"
+vault_config_vos: []
+vault_config_vos2: []
+vault_db_password: x
+ntp: {server: a, server: b}
+vault_server_afresh: "no"
+"""
+    options = ["before='2026-12-24 12:30:00 UTC'", "for=2h30m", "vault_server_allow_empty_disk=False", "ticket=7"]
+
+    code, output = play(tmp_path, variables, *(word for each in options for word in ("-e", each)))
+
+    assert code == 0, output
+    assert "vault_config_vos2. The nearest name is vault_config_vos." in output
+    assert ("variable vault_db_password" in output, "-e ticket=" in output, "server stands twice" in output) == (True,) * 3
+    assert [name for name in ("backup_dailyy", "monitoring_my", "vault_versions", "afresh") if name in output] == []
+
+
+@pytest.mark.parametrize(
+    "inventory",
+    [
+        "example/inventory",
+        *(
+            pytest.param(str(each.relative_to(REPOSITORY)), marks=pytest.mark.long)
+            for each in (*REPOSITORY.glob("inventories/*"), *REPOSITORY.glob("tests/unit/interface/inventories/*.yml"))
+        ),
+    ],
+)
+def test_our_inventories_pass(tmp_path, inventory):
+    code, output = play(tmp_path, "{}", "-i", str(REPOSITORY / inventory), "-e", "lab_state_dir=lab")
+    assert (code, "No role knows" in output) == (0, False), output
