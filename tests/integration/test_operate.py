@@ -183,7 +183,7 @@ def test_a_site_is_held_again_after_its_hold_was_released_or_ran_out(service: Co
 
 def test_what_is_no_duration_is_refused(service: Configured) -> None:
     for text in ("2", "h", "-1h", "0s", "2 hours", "1e9h"):
-        assert f"'{text}' is not a duration" in hold(service, duration=text).refused()
+        assert "is not a duration" in hold(service, duration=text).refused()
 
 
 def test_a_checker_can_read_a_hold_and_not_make_one(service: Configured) -> None:

@@ -100,7 +100,7 @@ BAD: list[tuple[dict[str, Any], str]] = [
     ({"vault_config_vos": [{"name": "a", "entitlement": "*"}]}, "can match several"),
     ({"vault_config_vos": [{"name": "../operations", "entitlement": "urn:x"}]}, "is not a valid name of a VO"),
     ({"vault_config_policies": [{"name": "x", "file": "README.md"}]}, "uses ${name}"),
-    ({"vault_config_login_ttl": "an hour"}, "Set it to a duration"),
+    ({"vault_config_login_ttl": "an hour"}, "which is not a duration"),
     ({"vault_config_operators": []}, "vault_config_operators is empty"),
     ({"vault_config_client_ids": []}, "vault_config_client_ids is empty"),
 ]

@@ -67,7 +67,7 @@ def test_impossible_requests_are_refused(stage: Stage, jwt: str) -> None:
     assert "name is 'x.test'" in refused(stage, "move-endpoint", "to=infn", "name=x.test")
     assert "to is ''" in refused(stage, "move-endpoint")
     assert "site is 'mars'" in refused(stage, "drain-site", "site=mars", jwt=jwt)
-    assert "'soon' is not a duration" in refused(stage, "drain-site", "site=ifca", "for=soon", jwt=jwt)
+    assert "'soon', which is not a duration" in refused(stage, "drain-site", "site=ifca", "for=soon", jwt=jwt)
     assert "No login found" in refused(stage, "drain-site", "site=ifca", "for=1h")
     with stage.faults.killed("vault-infn"):
         text = refused(stage, "drain-site", "site=ifca", "for=1h", jwt=jwt)

@@ -16,7 +16,7 @@ from shared.lab import ANSI, NODES, Lab, kill_tree, wait_for
 UPGRADE = "operate/upgrade-cluster.yml"
 OLD = ("-e", "vault_version=2.7.1")  # test_5_upgrade.py changes to the next version
 pytestmark = pytest.mark.long
-DRAIN = ("operate/drain-site.yml", "-e", "site=iisas", "-e", "why=a test")
+DRAIN = ("operate/drain-site.yml", "-e", "site=iisas", "-e", "why='a test'")
 LOCK = "operations/data/lock/run"
 
 

@@ -91,6 +91,6 @@ def test_tokens_are_refused_as_settings(tmp_path: Path) -> None:
 
 
 def test_a_token_loses_the_line_end_of_its_file(command: Path) -> None:
-    _, seen = called(command, VAULT_TOKEN="s.hers\r", OIDC_ACCESS_TOKEN="\ufeffa.b-c\n")
+    _, seen = called(command, VAULT_TOKEN="s.hers\r\n", OIDC_ACCESS_TOKEN="\ufeffa.b-c ")
     assert (seen["VAULT_TOKEN"], seen["FEDCLOUD_OIDC_ACCESS_TOKEN"]) == ("s.hers", "a.b-c")
     assert "FEDCLOUD_LOCKER_TOKEN" not in seen
