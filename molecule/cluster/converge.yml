@@ -1,7 +1,7 @@
 # Prepares a test identity provider and a user's VM. The tests deploy the cluster.
 ---
 - name: Install the test identity provider
-  ansible.builtin.import_playbook: ../../playbooks/lab/checkin.yml
+  ansible.builtin.import_playbook: egi.secrets.lab.checkin
 
 - name: Add the generic name to the hosts file, because this story has no DNS servers
   hosts: localhost
@@ -16,6 +16,6 @@
       changed_when: false
 
 - name: Install the EGI client on a user's VM
-  ansible.builtin.import_playbook: ../../playbooks/deploy/client.yml
+  ansible.builtin.import_playbook: egi.secrets.deploy.client
   vars:
     fedcloud_client_verify_service: false  # there is no service yet

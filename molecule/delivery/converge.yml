@@ -1,11 +1,11 @@
 ---
 - name: Install the test identity provider
-  ansible.builtin.import_playbook: ../../playbooks/lab/checkin.yml
+  ansible.builtin.import_playbook: egi.secrets.lab.checkin
 
 - name: Deploy the nodes and unseal them as two operators
   ansible.builtin.import_playbook: ../shared/converge.yml
 
 - name: Install the EGI client on the user's VM
-  ansible.builtin.import_playbook: ../../playbooks/deploy/client.yml
+  ansible.builtin.import_playbook: egi.secrets.deploy.client
   vars:
     fedcloud_client_verify_service: false  # the service's generic name has no DNS server here

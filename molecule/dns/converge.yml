@@ -1,10 +1,10 @@
 # Prepares the DNS servers, the DynDNS server, and a user's VM with a resolver.
 ---
 - name: Deploy the DNS servers
-  ansible.builtin.import_playbook: ../../playbooks/deploy/dns.yml
+  ansible.builtin.import_playbook: egi.secrets.deploy.dns
 
 - name: Deploy the DynDNS server
-  ansible.builtin.import_playbook: ../../playbooks/deploy/dyndns.yml
+  ansible.builtin.import_playbook: egi.secrets.deploy.dyndns
 
 - name: Set up the resolver of the user's VM
-  ansible.builtin.import_playbook: ../../playbooks/lab/resolver.yml
+  ansible.builtin.import_playbook: egi.secrets.lab.resolver

@@ -1,12 +1,12 @@
 ---
 - name: Install the test identity provider
-  ansible.builtin.import_playbook: ../../playbooks/lab/checkin.yml
+  ansible.builtin.import_playbook: egi.secrets.lab.checkin
 
 - name: Deploy the DNS servers
-  ansible.builtin.import_playbook: ../../playbooks/deploy/dns.yml
+  ansible.builtin.import_playbook: egi.secrets.deploy.dns
 
 - name: Deploy the DynDNS server
-  ansible.builtin.import_playbook: ../../playbooks/deploy/dyndns.yml
+  ansible.builtin.import_playbook: egi.secrets.deploy.dyndns
 
 - name: Deploy the nodes and unseal them as two operators
   ansible.builtin.import_playbook: ../shared/converge.yml

@@ -1,7 +1,7 @@
 # Alice deploys the nodes and submits her share. Bob submits his, and Alice submits hers to the nodes that have joined.
 ---
 - name: Deploy the nodes as alice
-  ansible.builtin.import_playbook: ../../playbooks/deploy/vault.yml
+  ansible.builtin.import_playbook: egi.secrets.deploy.vault
   vars:
     vault_cluster_gnupg_homes: ["{{ lab_state_dir }}/gpg/alice"]
 

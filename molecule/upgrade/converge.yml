@@ -1,13 +1,13 @@
 # Installs three nodes with the old release of OpenBao, and the hosts that users need to reach them.
 ---
 - name: Install the test identity provider
-  ansible.builtin.import_playbook: ../../playbooks/lab/checkin.yml
+  ansible.builtin.import_playbook: egi.secrets.lab.checkin
 
 - name: Deploy the DNS servers
-  ansible.builtin.import_playbook: ../../playbooks/deploy/dns.yml
+  ansible.builtin.import_playbook: egi.secrets.deploy.dns
 
 - name: Deploy the DynDNS server
-  ansible.builtin.import_playbook: ../../playbooks/deploy/dyndns.yml
+  ansible.builtin.import_playbook: egi.secrets.deploy.dyndns
 
 - name: Deploy the nodes and unseal them as two operators
   ansible.builtin.import_playbook: ../shared/converge.yml
@@ -15,4 +15,4 @@
     vault_version: 2.7.1
 
 - name: Set up the resolver of the user's VM
-  ansible.builtin.import_playbook: ../../playbooks/lab/resolver.yml
+  ansible.builtin.import_playbook: egi.secrets.lab.resolver

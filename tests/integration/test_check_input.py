@@ -100,4 +100,5 @@ vault_server_afresh: "no"
 )
 def test_our_inventories_pass(tmp_path, inventory):
     code, output = play(tmp_path, "{}", "-i", str(REPOSITORY / inventory), "-e", "lab_state_dir=lab")
-    assert (code, "No role knows" in output) == (0, False), output
+    assert code == 0, output
+    assert "No role knows" not in output or inventory.startswith("tests/"), "only those of earlier releases may warn"
