@@ -7,7 +7,7 @@ from pathlib import Path
 
 import pytest
 
-from ansible_collections.egi.secrets.plugins.module_utils.reconcile.policies import read_template
+from ansible_collections.egi.secrets.plugins.module_utils.reconcile.policies import problems, read_template
 
 POLICIES = sorted((Path(__file__).resolve().parents[2] / "files/policies").glob("*.hcl"))
 BLOCK = re.compile(r'^path "([^"]+)" {\n  capabilities = \[(.*)\]', re.MULTILINE)
@@ -27,3 +27,7 @@ def test_a_policy_as_windows_saves_it(tmp_path, encoding):
     (tmp_path / "own.hcl").write_bytes(clean.replace("\n", "\r\n").encode(encoding))
 
     assert read_template(tmp_path, "own", "own.hcl") == clean
+
+
+def test_an_empty_policy_is_refused_before_the_server_sees_it():
+    assert problems("own", "\n") == ["Policy own is empty. Write its rules into its file."]

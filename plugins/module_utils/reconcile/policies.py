@@ -75,6 +75,8 @@ def problems(name: str, text: str) -> list[str]:
         name: name of the policy.
         text: its text, with all variables filled in.
     """
+    if not text.strip():
+        return [f"Policy {name} is empty. Write its rules into its file."]
     try:
         import hcl2  # noqa: PLC0415 - slow to load, and not needed to compare
     except ImportError as missing:
