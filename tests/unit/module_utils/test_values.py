@@ -26,7 +26,7 @@ READERS = (values.boolean, values.integer, values.number, values.duration, value
 TIMES = st.datetimes(dt.datetime(1971, 1, 1), dt.datetime(2200, 1, 1), timezones=st.just(dt.UTC))
 
 
-@pytest.mark.parametrize("word", [each for each in BOOLEANS if isinstance(each, str)])
+@pytest.mark.parametrize("word", sorted(each for each in BOOLEANS if isinstance(each, str)))
 def test_a_boolean_is_what_ansibles_modules_make_of_it(word):
     assert {values.boolean(each) for each in (word, word.upper(), f" {word.title()}\n")} == {check_type_bool(word)}
 
