@@ -95,8 +95,14 @@ test:  ## run what CI runs: check, integration tests with a real server, and the
 	@$(MAKE) --jobs 2 --keep-going test-on-hosts test-without-hosts
 
 # These two run at the same time, because the story often waits.
-.PHONY: test-on-hosts test-without-hosts
-test-on-hosts: $(HOSTS_NEED)
+.PHONY: test-on-hosts test-without-hosts test-image
+# The story would build its image too, but here that runs beside the installation of the Python packages.
+test-image: $(CACHE)/packages
+	@build=playbooks/lab/files/build-host-image
+	image=$(CACHE)/lab/bookworm-$$($$build --recipe).tar
+	mkdir -p $(CACHE)/lab
+	[[ -f $$image ]] || $(SUDO) $$build bookworm "$$image"
+test-on-hosts: $(HOSTS_NEED) test-image
 	@MAKEFLAGS= .ci/stories short
 test-without-hosts: $(TEST_NEEDS)
 	@echo "Checks and integration tests run in the background, and print their output when they end: $(CACHE)/test.log"

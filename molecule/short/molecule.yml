@@ -10,6 +10,7 @@ ansible:
     args:
       ansible_playbook:
         - --inventory=${MOLECULE_PROJECT_DIRECTORY}/inventories/lab
+        - --extra-vars=lab_release=bookworm  # a second image takes two minutes. The other stories have Debian 13 too
   playbooks:
     create: ../shared/create.yml
     converge: converge.yml

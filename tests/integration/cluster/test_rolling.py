@@ -132,6 +132,7 @@ def test_a_snapshot_is_restored_and_unsealed_as_a_test(healthy: Ceremony, tmp_pa
     await_(lambda: left_behind(began) == [], "an empty /tmp", 10)
 
 
+@pytest.mark.long
 def test_a_killed_run_leaves_no_server_and_the_next_run_cleans_up(
     healthy: Ceremony, tmp_path: Path, monkeypatch: pytest.MonkeyPatch
 ) -> None:

@@ -121,6 +121,7 @@ def named(name: str, **members: Any) -> ModuleType:
         ("", {"VAULT_TOKEN": "a-token"}, "Give the name of a VO"),
     ],
 )
+@pytest.mark.long
 def test_the_option_for_a_vo_never_uses_another_folder(
     published: Client, vo: str, variables: dict[str, str], words: str
 ) -> None:

@@ -109,6 +109,7 @@ def test_a_wrong_share_does_not_block_a_joining_node(ceremony: Ceremony) -> None
     assert any("n2 contained a share that does not belong to this cluster" in text for text in result["messages"])
 
 
+@pytest.mark.long
 def test_a_blocked_node_is_reported_with_the_remedy(ceremony: Ceremony) -> None:
     ceremony.init().succeeded()
     n1, n2 = ceremony.cluster["n1"], ceremony.cluster["n2"]

@@ -149,6 +149,7 @@ def test_nothing_changes_if_the_keys_match_the_inventory(rekey: Rekey) -> None:
     assert not rekey.step("begin", "alice").succeeded()["changed"]
 
 
+@pytest.mark.long
 def test_operators_in_turn_change_the_threshold(rekey: Rekey) -> None:
     old = rekey.bundle
     foreseen = rekey.step("begin", "alice", threshold=3, check_mode=True).succeeded()

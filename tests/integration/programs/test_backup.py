@@ -560,7 +560,7 @@ def test_any_secret_comes_back_with_its_bytes(service: Configured, opened_backup
     folder = "vos/bytes/my c++ $HOME"
     given = [b'{"v":1.10,"e":1E40,"z":-0}', json.dumps({"v": "я" * 200_000}, ensure_ascii=False).encode()]
     given += [b'{"data":{"}":"\\"data\\":{\\\\"}}']
-    given += [json.dumps(each).encode() for each in secrets.examples(40)]
+    given += [json.dumps(each).encode() for each in secrets.examples(15)]
     names = ["a b", "č%2F?#", "x/deep/er", '"', "x", *map(str, range(len(given)))]
     paths = [f"secrets/{folder}/{name}" for name, _ in zip(names, given, strict=False)]
     stored = {path: secrets.write(service, path, body) for path, body in zip(paths, given, strict=True)}

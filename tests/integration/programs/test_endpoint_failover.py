@@ -460,6 +460,7 @@ def _settled(run: Run) -> bool:
     return len(scores) == len(SITES) and all(each.serving for each in scores.values()) and len(memory.views) == 2
 
 
+@pytest.mark.long
 def test_three_checkers_move_a_name_once_and_only_if_necessary(
     service: Service, zone: tuple[Zone, Callable[[str], Settings]], capsys: pytest.CaptureFixture[str]
 ) -> None:
