@@ -86,7 +86,7 @@ lab-down: $(VENV)/ready  ## remove the lab: hosts, network, images, keys
 check: $(CACHE)/packages $(VENV)/ready $(CACHE)/monitoring  ## run linters, type checks and unit tests, in two to three minutes
 	@.ci/check
 
-HOSTS_NEED := $(VENV)/ready $(CACHE)/packages $(CACHE)/browser-packages
+HOSTS_NEED := $(VENV)/ready $(CACHE)/packages
 TEST_NEEDS := $(HOSTS_NEED) $(CACHE)/monitoring $(CACHE)/openbao/bao $(CACHE)/seaweedfs $(CACHE)/vault
 
 .PHONY: test
@@ -123,14 +123,14 @@ FULL_PARTS := test integration simulation $(FULL_STORIES) $(addprefix kill-,$(FU
 
 .PHONY: test-full
 test-full: export VAULT_TEST_BINARY := $(CACHE)/openbao/bao
-test-full: test  ## run test, and the tests that are too long for each commit
+test-full: test $(CACHE)/browser-packages  ## run test, and the tests that are too long for each commit
 	@pytest --quiet --numprocesses 2 -m long tests/unit tests/integration
 	@LONG=1 .ci/stories $(FULL_STORIES) -- every-kill
 	@.ci/long-simulation
 
 .PHONY: test-part test-parts
 test-part: export VAULT_TEST_BINARY := $(CACHE)/openbao/bao
-test-part: $(TEST_NEEDS)  ## run one part of test-full, and fail without micromamba: make test-part PART=dns
+test-part: $(TEST_NEEDS) $(CACHE)/browser-packages  ## run one part of test-full, and fail without micromamba: make test-part PART=dns
 	@[[ " $(FULL_PARTS) " == *" $${PART:-?} "* ]] || { echo "PART must be one of: $(FULL_PARTS)" >&2; exit 2; }
 	[[ -d $(CACHE)/vault && -d $(CACHE)/seaweedfs ]] ||
 	  { echo "Install micromamba. Without it, the tests with HashiCorp Vault and SeaweedFS are skipped." >&2; exit 1; }

@@ -13,8 +13,3 @@
   ansible.builtin.import_playbook: egi.secrets.lab.resolver
   vars:
     lab_resolver_hosts: clients
-
-- name: Install the EGI client on the user's VM
-  ansible.builtin.import_playbook: egi.secrets.deploy.client
-  vars:
-    fedcloud_client_verify_service: false  # there is no service yet

@@ -5,7 +5,7 @@ prerun: false
 ansible:
   env:
     ANSIBLE_CONFIG: ${MOLECULE_PROJECT_DIRECTORY}/ansible.cfg
-    LAB_HOSTS: vault,identity_provider,clients,jobs,dns,dyndns,monitor
+    LAB_HOSTS: vault,identity_provider,clients,dns,dyndns,monitor
   executor:
     args:
       ansible_playbook:
@@ -23,5 +23,6 @@ verifier:
   options:
     v: true
     m: not long
+    k: not test_client.py and not test_web.py  # they need EGI's client and a browser: see the story `access`
 scenario:
   test_sequence: [create, converge, verify, destroy]

@@ -27,6 +27,8 @@ from tests.integration.plugins import REPOSITORY
 from tests.integration.servers import LOOPBACK, Authority, Cluster, free_ports, server_binary
 from tests.inventories import Inventory
 
+pytestmark = pytest.mark.long
+
 MATRIX = read_matrix(REPOSITORY / "files/access-matrix.yml")
 PEOPLE = {"ada": "ada@egi.eu", "ben": "ben@egi.eu", "dan": "dan@egi.eu"}
 VO = "vo.access.egi.eu"
@@ -187,7 +189,6 @@ def encrypted(directory: Path, secret: str) -> str:
     return f"@{directory}/secret.yml"
 
 
-@pytest.mark.long
 def test_show_drift_compares_an_encrypted_secret_only_with_the_password(service: Service, tmp_path: Path) -> None:
     options = ("egi.secrets.operate.show_drift", "-e", encrypted(tmp_path, "another horse"))
     without = play(service, *options)
@@ -197,7 +198,6 @@ def test_show_drift_compares_an_encrypted_secret_only_with_the_password(service:
     assert ("was not compared" in compared.stdout, "horse" in compared.stdout) == (False, False)
 
 
-@pytest.mark.long
 @pytest.mark.parametrize(
     ("mistake", "words"),
     [

@@ -13,7 +13,7 @@ from shared.rounds import Stage
 
 TTL = 10  # s, the default of dyndns_server_ttl
 
-pytestmark = pytest.mark.long  # in `make test`, the upgrade moves names, and drains and releases each site
+pytestmark = pytest.mark.long
 
 
 @pytest.fixture(scope="module")

@@ -20,6 +20,8 @@ from tests.integration.plugins import REPOSITORY, Result, run_plugin, start_plug
 from tests.integration.servers import Authority, Cluster, Server
 from tests.pgp_homes import PgpHome
 
+pytestmark = pytest.mark.long
+
 
 def states(nodes: list[dict[str, object]]) -> dict[str, tuple[object, object]]:
     return {str(node["name"]): (node["initialized"], node["missing"]) for node in nodes}
@@ -33,7 +35,6 @@ def wait_for_challenge(ceremony: Ceremony, server: Server) -> None:
         time.sleep(0.1)
 
 
-@pytest.mark.long
 def test_operators_unseal_in_turns(ceremony: Ceremony) -> None:
     preflight = ceremony.preflight().succeeded()
     assert preflight["initialized"] is False
@@ -109,7 +110,6 @@ def test_a_wrong_share_does_not_block_a_joining_node(ceremony: Ceremony) -> None
     assert any("n2 contained a share that does not belong to this cluster" in text for text in result["messages"])
 
 
-@pytest.mark.long
 def test_a_blocked_node_is_reported_with_the_remedy(ceremony: Ceremony) -> None:
     ceremony.init().succeeded()
     n1, n2 = ceremony.cluster["n1"], ceremony.cluster["n2"]
@@ -126,7 +126,6 @@ def test_a_blocked_node_is_reported_with_the_remedy(ceremony: Ceremony) -> None:
     assert states(ceremony.unseal("alice", "bob").succeeded()["nodes"])["n2"] == (True, 0)
 
 
-@pytest.mark.long
 def test_unseal_of_a_new_cluster_is_repeated_after_each_interruption(
     tmp_path: Path, authority: Authority, people: dict[str, PgpHome]
 ) -> None:
@@ -145,7 +144,6 @@ def test_unseal_of_a_new_cluster_is_repeated_after_each_interruption(
     assert changes > 5  # two shares for each node, and the join
 
 
-@pytest.mark.long
 def test_unseal_of_a_member_is_repeated_after_each_interruption(ceremony: Ceremony) -> None:
     """The node has a wrong share, so the run also resets its attempt."""
     ceremony.stand_up()
@@ -240,7 +238,6 @@ def test_no_cluster_is_initialised_without_a_safe_place_for_the_bundle(ceremony:
     assert not ceremony.api(ceremony.cluster["n1"]).seal_status().initialized
 
 
-@pytest.mark.long
 def test_another_clusters_bundle_and_two_clusters_are_refused(
     ceremony: Ceremony, tmp_path: Path, authority: Authority, people: dict[str, PgpHome]
 ) -> None:
@@ -294,7 +291,6 @@ def test_check_mode_uses_the_nodes_bundle_if_the_controller_has_none(ceremony: C
     assert "egi.secrets.operate.unseal" in ceremony.unseal(bundle=found).refused()
 
 
-@pytest.mark.long
 def test_first_root_token_is_revoked_once(ceremony: Ceremony) -> None:
     ceremony.stand_up()
     token = ceremony.root_token()

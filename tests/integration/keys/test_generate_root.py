@@ -35,6 +35,8 @@ from tests.integration.plugins import REPOSITORY, Result, run_plugin
 from tests.integration.servers import Authority, Cluster, Server
 from tests.pgp_homes import PgpHome
 
+pytestmark = pytest.mark.long
+
 ATTEMPT, UPDATE = OPENBAO.api["generate_root_attempt"], OPENBAO.api["generate_root_update"]
 
 
@@ -223,7 +225,6 @@ def test_two_operators_in_turn_and_the_recipient_last(turns: Turns) -> None:
     assert turns.token("alice", state="absent").succeeded()["record"] == ""
 
 
-@pytest.mark.long
 def test_the_recipients_share_waits_for_the_others(turns: Turns) -> None:
     first = turns.turn("alice")
     assert "has 0 of 2 shares" in first["missing"]
@@ -234,7 +235,6 @@ def test_the_recipients_share_waits_for_the_others(turns: Turns) -> None:
     turns.token("alice", state="absent").succeeded()
 
 
-@pytest.mark.long
 def test_an_attempt_is_not_completed_without_the_recipient(turns: Turns) -> None:
     """The token is only made on the controller that can decrypt it."""
     turns.turn("bob")
@@ -258,7 +258,6 @@ def test_no_root_token_is_left_over(turns: Turns) -> None:
     assert turns.ceremony.api(turns.active).token_policies(token) is None
 
 
-@pytest.mark.long
 def test_the_token_expires(turns: Turns) -> None:
     turns.turn("alice", "bob")
     turns.token("alice", ttl=2).succeeded()
@@ -270,7 +269,6 @@ def test_the_token_expires(turns: Turns) -> None:
     assert "had already expired" in str(turns.token("alice", state="absent").succeeded()["messages"])
 
 
-@pytest.mark.long
 def test_the_token_is_stored_only_encrypted(turns: Turns) -> None:
     turns.turn("alice", "bob")
     result = turns.token("alice").succeeded()
@@ -291,7 +289,6 @@ def unknown_attempt(turns: Turns) -> str:
     return str(answer["nonce"])
 
 
-@pytest.mark.long
 def test_an_unknown_attempt_is_cancelled_and_reported(turns: Turns) -> None:
     nonce = unknown_attempt(turns)
     told = turns.turn("bob")
@@ -314,7 +311,6 @@ def test_an_unknown_attempt_between_two_runs_gets_no_share(turns: Turns) -> None
     turns.token("alice", state="absent").succeeded()
 
 
-@pytest.mark.long
 def test_an_unknown_attempt_for_the_recipients_key_gets_no_share(turns: Turns) -> None:
     """Anybody can start an attempt with the recipient's public key. So the fingerprint is no proof."""
     turns.network(turns.standby, "DELETE", ATTEMPT)
@@ -324,7 +320,6 @@ def test_an_unknown_attempt_for_the_recipients_key_gets_no_share(turns: Turns) -
     assert any(answer["nonce"] in message for message in told["messages"])
 
 
-@pytest.mark.long
 def test_a_wrong_share_only_restarts_the_attempt(turns: Turns) -> None:
     turns.turn("bob")
     nonce = json.loads(turns.record)["nonce"]
@@ -338,7 +333,6 @@ def test_a_wrong_share_only_restarts_the_attempt(turns: Turns) -> None:
     turns.token("alice", state="absent").succeeded()
 
 
-@pytest.mark.long
 def test_a_wrong_share_before_the_operators_shares(turns: Turns) -> None:
     turns.turn()
     nonce = json.loads(turns.record)["nonce"]
@@ -351,7 +345,6 @@ def test_a_wrong_share_before_the_operators_shares(turns: Turns) -> None:
     turns.token("alice", state="absent").succeeded()
 
 
-@pytest.mark.long
 def test_another_node_becomes_active_between_two_runs(turns: Turns) -> None:
     turns.turn("bob")
     turns.step_down()
@@ -365,7 +358,6 @@ def test_another_node_becomes_active_between_two_runs(turns: Turns) -> None:
     turns.restart_standbys()
 
 
-@pytest.mark.long
 def test_a_node_that_is_active_again_still_has_its_attempt(turns: Turns) -> None:
     """OpenBao keeps an attempt in the memory of a node that steps down. It must not be reported as unknown."""
     turns.turn("bob")
@@ -385,7 +377,6 @@ def test_a_node_that_is_active_again_still_has_its_attempt(turns: Turns) -> None
     turns.restart_standbys()
 
 
-@pytest.mark.long
 def test_shares_of_another_cluster_are_refused(turns: Turns) -> None:
     answer = turns.run_on_node({
         "fingerprint": turns.ceremony.bundle["shares"][0]["fingerprint"],
@@ -411,7 +402,6 @@ def root_accessors(turns: Turns) -> set[str]:
     return {token["accessor"] for token in turns.root_tokens(turns.ceremony.root_token().reveal())}
 
 
-@pytest.mark.long
 def test_generate_root_is_repeated_after_each_interruption(turns: Turns) -> None:
     before = root_accessors(turns)
     for changes in itertools.count(1):
@@ -428,7 +418,6 @@ def test_generate_root_is_repeated_after_each_interruption(turns: Turns) -> None
     assert changes == GENERATE_CHANGES + 1
 
 
-@pytest.mark.long
 @pytest.mark.parametrize("generated", range(1, GENERATE_CHANGES + 2))
 def test_discard_root_is_repeated_after_each_interruption(turns: Turns, generated: int) -> None:
     """Before it, generate-root was interrupted after `generated` changes, or has finished."""
@@ -450,7 +439,6 @@ def test_discard_root_is_repeated_after_each_interruption(turns: Turns, generate
     assert changes > 1 or not has_token
 
 
-@pytest.mark.long
 def test_killed_after_the_server_made_the_token_and_discarded(turns: Turns) -> None:
     """Nobody has that token, and no attempt is in progress. The next run still revokes it."""
     first = turns.ceremony.root_token().reveal()
@@ -466,7 +454,6 @@ def test_killed_after_the_server_made_the_token_and_discarded(turns: Turns) -> N
     assert {token["accessor"] for token in turns.root_tokens(first)} == before
 
 
-@pytest.mark.long
 def test_the_recipient_is_not_available_after_the_last_share(turns: Turns) -> None:
     """Other operators make their own token, and revoke the one that nobody can decrypt."""
     first = turns.ceremony.root_token().reveal()
@@ -480,7 +467,6 @@ def test_the_recipient_is_not_available_after_the_last_share(turns: Turns) -> No
     assert {token["accessor"] for token in turns.root_tokens(first)} == before
 
 
-@pytest.mark.long
 def test_tokens_that_expire_during_the_search_are_no_error(turns: Turns) -> None:
     """On a service in use, some tokens expire after they were listed."""
     first = turns.ceremony.root_token().reveal()
@@ -505,7 +491,6 @@ def test_tokens_that_expire_during_the_search_are_no_error(turns: Turns) -> None
         at_work.join()
 
 
-@pytest.mark.long
 def test_a_file_that_cannot_be_decrypted_is_not_discarded(turns: Turns) -> None:
     """Its token may still be valid, so the file and the record must stay."""
     turns.turn("alice", "bob")
@@ -517,7 +502,6 @@ def test_a_file_that_cannot_be_decrypted_is_not_discarded(turns: Turns) -> None:
     turns.token("alice", "bob", state="absent").succeeded()
 
 
-@pytest.mark.long
 def test_the_file_of_an_earlier_token_does_not_revoke_the_valid_one(turns: Turns) -> None:
     """An operator has two controllers, and one has the file of an old token."""
     turns.turn("alice", "bob")
@@ -534,7 +518,6 @@ def test_the_file_of_an_earlier_token_does_not_revoke_the_valid_one(turns: Turns
     turns.token("alice", state="absent").succeeded()
 
 
-@pytest.mark.long
 def test_killed_while_the_token_was_discarded(turns: Turns) -> None:
     turns.turn("alice", "bob")
     turns.token("alice").succeeded()
@@ -545,7 +528,6 @@ def test_killed_while_the_token_was_discarded(turns: Turns) -> None:
     turns.token("alice", state="absent", record="").succeeded()
 
 
-@pytest.mark.long
 def test_missing_keys_and_files_are_reported(turns: Turns) -> None:
     turns.turn("alice", "bob")
     assert "no keyring has that secret key. Ask alice to run this" in turns.token("bob").refused()
@@ -559,21 +541,18 @@ def test_missing_keys_and_files_are_reported(turns: Turns) -> None:
     turns.token("alice", state="absent").succeeded()
 
 
-@pytest.mark.long
 def test_a_second_attempt_for_another_operator_is_refused(turns: Turns) -> None:
     turns.turn("bob")
     with pytest.raises(CeremonyError, match="An attempt for alice is in progress"):
         turns.turn("carol", operator="bob")
 
 
-@pytest.mark.long
 @pytest.mark.parametrize("operator", ["mallory", ""])
 def test_an_unknown_operator_is_refused(turns: Turns, operator: str) -> None:
     with pytest.raises(CeremonyError, match="alice, bob, carol"):
         turns.turn("bob", operator=operator)
 
 
-@pytest.mark.long
 def test_an_operator_without_a_share_is_refused(turns: Turns, tmp_path: Path) -> None:
     home = PgpHome.create()
     try:
@@ -591,7 +570,6 @@ def test_an_operator_without_a_share_is_refused(turns: Turns, tmp_path: Path) ->
     assert OPERATORS
 
 
-@pytest.mark.long
 def test_ansible_sends_shares_and_shows_none(turns: Turns, tmp_path: Path) -> None:
     """Also at a high verbosity. If Ansible would write a file on the node, no share is sent."""
     task = {
@@ -634,7 +612,6 @@ def test_ansible_sends_shares_and_shows_none(turns: Turns, tmp_path: Path) -> No
     assert [number for number, share in enumerate(shares) if share in output] == []
 
 
-@pytest.mark.long
 def test_check_mode_uses_the_nodes_bundle_if_the_controller_has_none(turns: Turns) -> None:
     given: dict[str, Any] = {
         "operator": "alice",

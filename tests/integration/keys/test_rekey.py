@@ -21,6 +21,8 @@ from tests.integration.plugins import REPOSITORY, Result, run_plugin
 from tests.integration.servers import Authority, Cluster, wait_for
 from tests.pgp_homes import PgpHome
 
+pytestmark = pytest.mark.long
+
 STEPS = ("begin", "give", "verify", "close")
 INIT = "sys/rotate/root/init"
 
@@ -141,7 +143,6 @@ def rekey(running: Rekey) -> Rekey:
     return running
 
 
-@pytest.mark.long
 def test_nothing_changes_if_the_keys_match_the_inventory(rekey: Rekey) -> None:
     before = rekey.ceremony.bundle_file.read_text()
     assert "The keys match the inventory" in rekey.run("alice", "bob")
@@ -149,7 +150,6 @@ def test_nothing_changes_if_the_keys_match_the_inventory(rekey: Rekey) -> None:
     assert not rekey.step("begin", "alice").succeeded()["changed"]
 
 
-@pytest.mark.long
 def test_operators_in_turn_change_the_threshold(rekey: Rekey) -> None:
     old = rekey.bundle
     foreseen = rekey.step("begin", "alice", threshold=3, check_mode=True).succeeded()
@@ -184,7 +184,6 @@ def test_operators_in_turn_change_the_threshold(rekey: Rekey) -> None:
     rekey.run("alice", "bob", "carol")
 
 
-@pytest.mark.long
 def test_an_operator_is_replaced(rekey: Rekey, tmp_path: Path) -> None:
     dora = PgpHome.create()
     try:
@@ -207,7 +206,6 @@ def test_an_operator_is_replaced(rekey: Rekey, tmp_path: Path) -> None:
         dora.destroy()
 
 
-@pytest.mark.long
 def test_a_key_that_cannot_encrypt_is_refused_before_the_rekey(rekey: Rekey, tmp_path: Path) -> None:
     eve = PgpHome.create()
     try:
@@ -223,7 +221,6 @@ def test_a_key_that_cannot_encrypt_is_refused_before_the_rekey(rekey: Rekey, tmp
     assert "OIDC_ACCESS_TOKEN" in rekey.step("begin", "alice", token="").refused()
 
 
-@pytest.mark.long
 @pytest.mark.parametrize("lost", [False, True])
 @pytest.mark.parametrize("after", STEPS)
 def test_the_next_operator_continues_after_an_interrupted_step(rekey: Rekey, after: str, lost: bool) -> None:
@@ -245,7 +242,6 @@ def test_the_next_operator_continues_after_an_interrupted_step(rekey: Rekey, aft
     assert rekey.unseals(next(name for name in rekey.names if name != rekey.leader()), "alice", "carol")
 
 
-@pytest.mark.long
 def test_the_rekey_restarts_when_another_node_becomes_active(rekey: Rekey) -> None:
     old = rekey.bundle["bundle_id"]
     rekey.run("alice", anew=True)
@@ -266,7 +262,6 @@ def test_the_rekey_restarts_when_another_node_becomes_active(rekey: Rekey) -> No
     assert rekey.bundle["pending"] is None
 
 
-@pytest.mark.long
 def test_a_node_that_is_active_again_still_has_its_attempt(rekey: Rekey) -> None:
     """OpenBao keeps an attempt with its shares in the memory of a node that steps down."""
     first = rekey.leader()
@@ -282,7 +277,6 @@ def test_a_node_that_is_active_again_still_has_its_attempt(rekey: Rekey) -> None
     assert rekey.bundle["pending"] is None
 
 
-@pytest.mark.long
 @pytest.mark.parametrize("arrived", [False, True])
 def test_operators_in_turn_find_out_whether_the_last_share_arrived(rekey: Rekey, arrived: bool) -> None:
     """The threshold is the same before and after, so only a complete set of shares shows which ones are valid."""
@@ -310,7 +304,6 @@ def test_operators_in_turn_find_out_whether_the_last_share_arrived(rekey: Rekey,
     assert rekey.unseals(next(name for name in rekey.names if name != rekey.leader()), "alice", "carol")
 
 
-@pytest.mark.long
 def test_a_wrong_share_costs_one_round_and_no_keys(rekey: Rekey) -> None:
     """The new shares are valid, but the set that would show this is refused because of a wrong share."""
     rekey.run("alice", "bob", steps=STEPS[:3], anew=True)
@@ -328,7 +321,6 @@ def test_a_wrong_share_costs_one_round_and_no_keys(rekey: Rekey) -> None:
     assert rekey.bundle["pending"] is None
 
 
-@pytest.mark.long
 def test_an_unknown_attempt_is_cancelled_and_reported(rekey: Rekey) -> None:
     leader = rekey.client(rekey.leader())
     leader.write(INIT, {"secret_shares": 1, "secret_threshold": 1, "require_verification": False})
@@ -349,7 +341,6 @@ def test_an_unknown_attempt_is_cancelled_and_reported(rekey: Rekey) -> None:
     rekey.run("alice", "carol")
 
 
-@pytest.mark.long
 def test_a_wrong_share_is_removed(rekey: Rekey) -> None:
     leader = rekey.client(rekey.leader())
     rekey.run("alice", steps=STEPS[:1], anew=True)
@@ -362,7 +353,6 @@ def test_a_wrong_share_is_removed(rekey: Rekey) -> None:
     assert rekey.bundle["pending"] is None
 
 
-@pytest.mark.long
 def test_a_node_that_was_down_needs_the_old_shares_once(rekey: Rekey) -> None:
     down = next(name for name in rekey.names if name != rekey.leader())
     rekey.cluster[down].kill()
@@ -381,7 +371,6 @@ def test_a_node_that_was_down_needs_the_old_shares_once(rekey: Rekey) -> None:
     assert rekey.unseals(down, "alice", "carol")
 
 
-@pytest.mark.long
 def test_operators_in_turn_unseal_a_node_that_may_need_either_set(rekey: Rekey) -> None:
     """The run was interrupted when the new shares were valid. According to the bundle, the nodes may need either set."""
     rekey.run("alice", "bob", steps=STEPS[:3], anew=True)
@@ -416,7 +405,6 @@ def test_operators_in_turn_unseal_a_node_that_may_need_either_set(rekey: Rekey) 
     assert "The new shares are valid" in told
 
 
-@pytest.mark.long
 def test_older_copies_are_updated_and_those_of_other_clusters_refused(rekey: Rekey) -> None:
     behind = dict(rekey.copies)
     rekey.run("alice", "bob", anew=True)
@@ -432,7 +420,6 @@ def test_older_copies_are_updated_and_those_of_other_clusters_refused(rekey: Rek
     assert "copies of the unseal bundle differ" in rekey.ceremony.init(node_bundles=copies).refused()
 
 
-@pytest.mark.long
 def test_no_secret_is_printed(rekey: Rekey) -> None:
     rekey.run("alice", "bob", anew=True)
     printed = "".join(rekey.ceremony.outputs)

@@ -53,6 +53,8 @@ from tests.unit.module_utils.programs.endpoint_failover import servers
 from tests.unit.module_utils.programs.endpoint_failover.servers import PATIENT, TcpServer, eventually, in_time, saying
 from tests.unit.module_utils.programs.endpoint_failover.sites import SITES
 
+pytestmark = pytest.mark.long
+
 POLICIES = Path(__file__).resolve().parents[3] / "files/policies"
 NAME = "one.bao.test"
 HEARTBEATS = 1000
@@ -360,7 +362,6 @@ def test_reports_of_others_are_read_with_their_versions(service: Service) -> Non
 # --- load
 
 
-@pytest.mark.long
 def test_repeated_writes_leave_no_growing_data(service: Service, capsys: pytest.CaptureFixture[str]) -> None:
     client, checker = service.configured.client(), service.checker()
 
@@ -460,7 +461,6 @@ def _settled(run: Run) -> bool:
     return len(scores) == len(SITES) and all(each.serving for each in scores.values()) and len(memory.views) == 2
 
 
-@pytest.mark.long
 def test_three_checkers_move_a_name_once_and_only_if_necessary(
     service: Service, zone: tuple[Zone, Callable[[str], Settings]], capsys: pytest.CaptureFixture[str]
 ) -> None:

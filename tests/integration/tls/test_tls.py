@@ -24,6 +24,8 @@ from tests.integration.plugins import Result, run_plugin
 from tests.integration.servers import LOOPBACK, Authority, Cluster, Server, free_ports
 from tests.odd_keys import unreadable_key
 
+pytestmark = pytest.mark.long
+
 GENERIC = "vault.bao.test"
 
 
