@@ -97,6 +97,15 @@ def test_numbers_and_line_ends_stay_as_they_are(service, tmp_path):
     assert {file.name.removeprefix("raw_"): file.read_bytes() for file in (tmp_path / "run").iterdir()} == expected
 
 
+def test_a_program_gets_keys_that_are_no_file_names(service, tmp_path):
+    made = run(service, "--tokens", *store(service, dots={".": "one", "..": "two", "": "none"}))
+
+    assert "open-secrets cannot write the key '..' of dots" in made.stderr
+    assert start_program(service, tmp_path / "run", made.stdout, "true").returncode == 0
+    found = {file.name: file.read_text() for file in (tmp_path / "run").iterdir()}
+    assert found == {"dots_.": "one", "dots_..": "two", "dots_": "none"}
+
+
 def test_a_program_does_not_start_with_two_values_in_one_file(service, tmp_path):
     made = run(service, "--tokens", *store(service, db={"admin_password": "x"}, db_admin={"password": "y"}))
     done = start_program(service, tmp_path, made.stdout, "echo", "started")
