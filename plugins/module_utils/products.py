@@ -152,6 +152,16 @@ def product_named(name: str) -> Product:
         raise UnknownProductError(f"vault_product is {name!r}, but must be {known}.") from None
 
 
+def product_of(version: str, *, has_vault_field: bool) -> Product:
+    """Return the product of a server. OpenBao began with version 2.0, which HashiCorp Vault has too.
+
+    Args:
+        version: as the server reports it.
+        has_vault_field: whether it has shown something that only HashiCorp Vault 2 has.
+    """
+    return VAULT if version.startswith("1.") or has_vault_field else OPENBAO
+
+
 def profile(name: str) -> dict[str, object]:
     """Return a product as a dictionary for templates, with its properties."""
     product = product_named(name)

@@ -15,6 +15,7 @@ from dataclasses import dataclass
 from typing import Any, TypeVar
 
 from ..errors import NodeError, RefusedError, SecretsError, TlsError, UnreachableError, install_advice
+from ..products import product_of
 from .transport import HandshakeError, NoAnswerError, Node, Response, Secret, TimedOutError, Transport, original_error
 
 try:
@@ -65,11 +66,13 @@ class Health:
         role: active, standby, sealed or uninitialised.
         second: the server's time in whole seconds since the epoch, rounded down.
         cluster_id: id of the cluster. Empty for a sealed node.
+        product: title of the server's product.
     """
 
     role: str
     second: int
     cluster_id: str
+    product: str = ""
 
 
 @dataclass(frozen=True)
@@ -115,7 +118,8 @@ class Api:
             role = "sealed"
         else:
             role = "standby" if body.get("standby") else "active"
-        return Health(role=role, second=int(body["server_time_utc"]), cluster_id=str(body.get("cluster_id") or ""))
+        product = product_of(str(body.get("version") or ""), has_vault_field="enterprise" in body)
+        return Health(role, int(body["server_time_utc"]), str(body.get("cluster_id") or ""), product.title)
 
     def raft_index(self) -> int:
         """Return the last Raft index that this node has applied to its disk (GET sys/leader), or 0 if it returns none."""

@@ -24,12 +24,14 @@ class NodeState:
         role: active, standby, sealed, uninitialised or unreachable.
         status: its seal status; None if it is unreachable.
         problem: a sentence that says why it is unreachable; otherwise empty.
+        product: title of its product; empty if it is unreachable.
     """
 
     name: str
     role: str
     status: SealStatus | None
     problem: str = ""
+    product: str = ""
 
     @property
     def initialized(self) -> bool:
@@ -69,12 +71,24 @@ def observe_nodes(apis: list[Api]) -> list[NodeState]:
 
 
 def _observe_node(api: Api) -> NodeState:
-    name, role = api.node.name, api.health().role
+    name, health = api.node.name, api.health()
     try:
-        return NodeState(name, role, api.seal_status())
+        return NodeState(name, health.role, api.seal_status(), product=health.product)
     except UnreachableError:
         # It hangs while joining (see unseal.py): only sys/health answers.
         raise UnreachableError(name, wedged_sentence(name)) from None
+
+
+def mixed_products(states: Sequence[NodeState]) -> list[str]:
+    """Return a sentence if the nodes run both products. Such a cluster works until an OpenBao node becomes active."""
+    products = sorted({state.product for state in states} - {""})
+    if len(products) <= 1:
+        return []
+    listed = "; ".join(f"{each} on {', '.join(s.name for s in states if s.product == each)}" for each in products)
+    return [
+        f"The nodes run different products ({listed}). In one Raft cluster, the HashiCorp Vault members would crash. Stop "
+        "the servers that do not belong to the cluster. To change the product, see docs/migration.md."
+    ]
 
 
 def active_node(apis: list[Api], patience: float = RESTART) -> tuple[Api, Health]:

@@ -12,7 +12,7 @@ from collections.abc import Callable
 from dataclasses import dataclass, field
 
 from ..client.api import Api, in_parallel
-from ..client.nodes import NodeState, observe_nodes
+from ..client.nodes import NodeState, mixed_products, observe_nodes
 from ..errors import PgpError, SecretsError
 from .clock import Judgement, Offset, judge, narrow, observe
 from .pgp import PublicKey, load_public_key
@@ -99,7 +99,7 @@ def check_membership(states: list[NodeState]) -> tuple[list[str], list[str]]:
 
     A sealed node does not report its cluster id, so two clusters are found only if nodes of both are unsealed.
     """
-    failures: list[str] = []
+    failures = mixed_products(states)
     warnings: list[str] = []
     down = [state for state in states if state.role == "unreachable"]
     initialised = any(state.initialized for state in states)

@@ -23,7 +23,7 @@ from collections.abc import Callable, Mapping
 from dataclasses import dataclass, field
 
 from ..client.api import Api, SealStatus, in_parallel
-from ..client.nodes import NodeState, observe_nodes, wedged_sentence
+from ..client.nodes import NodeState, mixed_products, observe_nodes, wedged_sentence
 from ..client.transport import Secret
 from ..errors import WRONG_BUNDLE, CeremonyError, NodeError, PgpError, RefusedError, SecretsError, UnreachableError
 from ..waiting import Wait
@@ -321,6 +321,8 @@ def run(
 
 
 def _check_states(states: list[NodeState]) -> None:
+    if mixed := mixed_products(states):
+        raise CeremonyError(f"{mixed[0]} No share was sent.")
     if all(state.role == "unreachable" for state in states):
         raise CeremonyError("No node answers. " + " ".join(state.problem for state in states))
     if not any(state.initialized for state in states):
