@@ -40,7 +40,12 @@ class ActionModule(Operation):
         if options["validate_only"]:
             if problems := declaration.policy_problems():
                 raise DeclarationError("\n".join(problems))
-            return {"changed": False}
+            shown = ("type", "auth", "alias")
+            objects = {
+                str(each.ident): {key: each.content[key] for key in shown if key in each.content}
+                for each in declaration.all_objects({})
+            }
+            return {"changed": False, "objects": objects}
         devices, audited = declared["audit"], audit.AuditChanges()
         leader, _ = active_node(arguments.connection(options))
         server = Server(leader.node, options["ca_file"], options["timeout"], options["concurrency"])

@@ -183,6 +183,10 @@ plan:
   type: list
   elements: dict
   sample: [{action: update, id: "role:jwt/personal"}]
+objects:
+  description: The declared objects by their ids, with the types of mounts and the aliases of groups.
+  returned: with O(validate_only)
+  type: dict
 foreign: {description: Objects that others created., returned: always, type: list, elements: str}
 kept:
   description: Objects with users' data or logins that are no longer declared, with the way to remove them.

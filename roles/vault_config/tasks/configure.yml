@@ -14,9 +14,10 @@
 - name: Create the operators' login with the first root token
   egi.secrets.configure:
     bundle: "{{ __vault_config_bundle_copies | first }}"
-    access_only: true
+    access_only: "{{ not ansible_check_mode }}"  # in check mode the next task cannot log in, so this one shows all changes
     declared: "{{ __vault_config_declared }}"
     policy_dir: "{{ vault_config_policy_dir }}"
+    remove: "{{ vault_config_remove }}"
     concurrency: "{{ vault_config_concurrency }}"
   run_once: true
   when: __vault_config_root_valid
