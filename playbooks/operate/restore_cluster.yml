@@ -2,7 +2,7 @@
 #
 # What it does     decrypts the backup on this controller; says from when the data is; restores it on the first node; installs the
 #                  others; sends your shares of that time. All tokens end, since revoked ones would be valid again
-# What it needs    -e backup=<file on this controller>; your PGP key; new hosts in the group vault
+# What it needs    -e backup=<backup or plain snapshot on this controller>; your PGP key; new hosts in the group vault
 # What it refuses  hosts with Raft data or another server; a backup of a newer version than vault_version
 # If interrupted   run it again with the same backup. If shares are missing, the next operator runs egi.secrets.operate.unseal
 ---

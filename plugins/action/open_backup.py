@@ -9,6 +9,7 @@ from typing import Any
 from ansible_collections.egi.secrets.plugins.module_utils.keys import bundle as bundles
 from ansible_collections.egi.secrets.plugins.module_utils.programs.backup import package, snapshots
 from ansible_collections.egi.secrets.plugins.module_utils.programs.backup.errors import BackupError
+from ansible_collections.egi.secrets.plugins.module_utils.recovery import plain_snapshot
 from ansible_collections.egi.secrets.plugins.plugin_utils.operation import Operation
 
 
@@ -18,11 +19,15 @@ class ActionModule(Operation):
     def operate(self, options: dict[str, Any]) -> dict[str, Any]:
         """Run the operation."""
         directory = Path(options["directory"])
-        current = bundles.read(Path(options["bundle_file"]).expanduser())
+        bundle_file = Path(options["bundle_file"]).expanduser()
+        current = bundles.read(bundle_file)
         try:
             directory.mkdir(mode=0o700, parents=True, exist_ok=True)
-            manifest = _unpack(Path(options["backup"]), directory, options["gnupg_homes"])
-            file = directory / package.BUNDLE
+            backup, file = Path(options["backup"]), directory / package.BUNDLE
+            if plain_snapshot.is_one(backup):
+                manifest = plain_snapshot.unpack(backup, directory, bundle_file, options["bundle_id"])
+            else:
+                manifest = _unpack(backup, directory, options["gnupg_homes"])
             bundle = bundles.restored(
                 bundles.parse(file.read_text(), "in the backup"), current.bundle if current else None, options["bundle_id"]
             )

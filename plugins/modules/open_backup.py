@@ -11,7 +11,10 @@ description:
   - Decrypts a backup with an operator's PGP key, and verifies it. Writes the snapshot without tokens and audit devices,
     since revoked tokens would be valid again, and every unseal bundle of the backup.
 options:
-  backup: {description: The encrypted backup on the controller., type: path, required: true}
+  backup:
+    description: The encrypted backup on the controller, or a plain snapshot, for which O(bundle_file) has the keys.
+    type: path
+    required: true
   directory: {description: Directory for the opened backup. Created with mode 0700., type: path, required: true}
   bundle_file:
     description:

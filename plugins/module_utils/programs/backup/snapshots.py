@@ -10,6 +10,7 @@ import gzip
 import hashlib
 import io
 import json
+import re
 import tarfile
 import tempfile
 import zlib
@@ -111,6 +112,25 @@ def read_values(path: Path, wanted: Callable[[str], bool]) -> dict[str, bytes]:
 def paths(path: Path) -> Iterator[str]:
     """Yield the path of each record of a snapshot."""
     return (name for name, _ in _records_of(path))
+
+
+def version(path: Path) -> str:
+    """Return the version of the newest server that has been active with a snapshot's data; empty if it does not say."""
+    found = (re.fullmatch(r"core/versions/(\d+)\.(\d+)\.(\d+).*", name) for name in paths(path))
+    return ".".join(map(str, max((tuple(map(int, each.groups())) for each in found if each), default=())))
+
+
+def key_numbers(path: Path) -> tuple[int, int]:
+    """Return the threshold and the number of the shares that unseal a snapshot. This record is not encrypted.
+
+    Raises:
+        BackupError: shares do not unseal it.
+    """
+    record = b"".join(read_values(path, lambda name: name == "core/seal-config").values())
+    fields = dict(re.findall(rb'"(type|secret_threshold|secret_shares)":"?(\w*)', record))
+    if fields.get(b"type") not in (b"shamir", b""):
+        raise BackupError(f"{path.name} is not of a server that key shares unseal")
+    return int(fields[b"secret_threshold"]), int(fields[b"secret_shares"])
 
 
 def _records_of(path: Path) -> Iterator[tuple[str, bytes]]:

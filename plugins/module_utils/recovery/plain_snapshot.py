@@ -1,0 +1,62 @@
+"""Makes a plain snapshot look like an unpacked backup. A snapshot has no unseal bundle, so the controller's is used."""
+
+from __future__ import annotations
+
+import shutil
+import tarfile
+from pathlib import Path
+from typing import Any
+
+from ..keys import bundle as bundles
+from ..programs.backup import package, snapshots
+from ..programs.backup.errors import BackupError
+
+_GZIP = b"\x1f\x8b"  # RFC 1952. A backup is an OpenPGP message
+
+
+def is_one(path: Path) -> bool:
+    """Return whether a file is a snapshot, not a backup."""
+    with path.open("rb") as file:
+        return file.read(len(_GZIP)) == _GZIP
+
+
+def unpack(snapshot: Path, directory: Path, bundle_file: Path, bundle_id: str) -> dict[str, Any]:
+    """Write a snapshot and its unseal bundle to a directory, and return what a backup's manifest would say.
+
+    Args:
+        snapshot: its file.
+        directory: an existing directory.
+        bundle_file: the controller's unseal bundle.
+        bundle_id: the keys of the snapshot. Needed if the cluster has had several.
+
+    Raises:
+        BackupError: the snapshot is damaged, or its keys are not known.
+    """
+    snapshots.check(snapshot)
+    keys = _keys(bundle_file, bundle_id)
+    if (numbers := snapshots.key_numbers(snapshot)) != keys.keys.numbers:
+        raise BackupError(
+            f"it needs {numbers[0]} of {numbers[1]} shares, and the keys {keys.bundle_id[:12]} have {keys.threshold} of "
+            f"{len(keys.shares)}. For a snapshot of another service, see docs/migration.md. Nothing was changed."
+        )
+    (directory / package.BUNDLE).write_text(keys.render())
+    shutil.copyfile(snapshot, directory / package.SNAPSHOT)
+    with tarfile.open(snapshot, "r:gz") as archive:
+        taken = next(iter(archive)).mtime or snapshot.stat().st_mtime
+    return {"taken": taken, "sender": "the active node", "version": snapshots.version(snapshot)}
+
+
+def _keys(bundle_file: Path, bundle_id: str) -> bundles.Bundle:
+    """Return the bundle with the snapshot's keys. Without a quorum, nobody can tell them from the snapshot."""
+    current = bundles.read(bundle_file)
+    if current is None:
+        raise BackupError(f"a snapshot has no key shares. Copy the unseal bundle to {bundle_file}. Nothing was changed.")
+    retired = [bundles.read(bundles.retired_file(bundle_file, each.bundle_id)) for each in current.bundle.replaces]
+    known = [*(each.bundle for each in retired if each), current.bundle]
+    chosen = [each for each in known if each.bundle_id.startswith(bundle_id)]
+    if len(chosen) != 1:
+        raise BackupError(
+            "the keys that were valid when it was taken are not known. This controller has these, oldest first: "
+            f"{', '.join(each.bundle_id[:12] for each in known)}. Add -e bundle_id=<id>. Nothing was changed."
+        )
+    return chosen[0]

@@ -1,0 +1,72 @@
+"""restore_cluster with a plain snapshot in place of a backup."""
+
+from __future__ import annotations
+
+from dataclasses import replace
+from pathlib import Path
+
+import pytest
+
+from ansible_collections.egi.secrets.plugins.module_utils.keys import bundle as bundles
+from ansible_collections.egi.secrets.plugins.module_utils.keys.shares import Retired
+from ansible_collections.egi.secrets.plugins.module_utils.programs.backup.trial import trial_server
+from tests.integration.ceremony import Ceremony
+from tests.integration.plugins import run_plugin
+from tests.integration.servers import Cluster, server_binary
+
+pytestmark = pytest.mark.long
+
+
+@pytest.fixture(scope="module")
+def taken(tmp_path_factory, authority, people):
+    directory = tmp_path_factory.mktemp("plain")
+    cluster = Cluster(directory / "servers", ["n1"], authority)
+    cluster.start()
+    try:
+        ceremony = Ceremony(cluster, people, directory / "controller")
+        ceremony.stand_up()
+        with (directory / "before.snap").open("wb") as file:
+            ceremony.client(cluster.servers[0]).download("sys/storage/raft/snapshot", file)
+        return ceremony, directory / "before.snap", ceremony.api(cluster.servers[0]).seal_status()
+    finally:
+        cluster.stop()
+
+
+def opened(snapshot, bundle_file, directory, **arguments):
+    given = {"backup": str(snapshot), "bundle_file": str(bundle_file), "directory": str(directory / "opened")}
+    return run_plugin("open_backup", **given, **arguments)
+
+
+def test_a_snapshot_is_restored_with_the_controllers_keys(taken, tmp_path):
+    ceremony, snapshot, status = taken
+
+    result = opened(snapshot, ceremony.bundle_file, tmp_path).succeeded()
+
+    assert result["version"] == status.version
+    assert bundles.require(result["bundles"]["unseal-bundle.json"]).bundle_id == ceremony.bundle["bundle_id"]
+    with trial_server(server_binary(), 0) as server:
+        server.restore(Path(result["snapshot"]))
+        for number in (1, 3):
+            server.ask("PUT", "sys/unseal", {"key": ceremony.clear_share(number).reveal()})
+        assert server.wait_until_active()["cluster_id"] == status.cluster_id
+
+
+def test_after_a_rekey_the_operator_chooses_the_keys(taken, tmp_path):
+    ceremony, snapshot, _ = taken
+    first, file = bundles.require(str(ceremony.bundle_file)), tmp_path / "unseal-bundle.json"
+    later = replace(first, threshold=3, replaces=(Retired(first.bundle_id, 2, 3),))
+    bundles.write(file, later.render())
+    bundles.archive(file, first)
+
+    assert f"{first.bundle_id[:12]}, {later.bundle_id[:12]}. Add -e bundle_id" in opened(snapshot, file, tmp_path).refused()
+    assert "it needs 2 of 3 shares" in opened(snapshot, file, tmp_path, bundle_id=later.bundle_id[:12]).refused()
+    result = opened(snapshot, file, tmp_path, bundle_id=first.bundle_id[:12]).succeeded()
+    assert bundles.require(result["bundles"]["unseal-bundle.json"]).bundle_id == first.bundle_id
+
+
+def test_a_cut_snapshot_and_a_missing_bundle_are_refused(taken, tmp_path):
+    ceremony, snapshot, _ = taken
+    (tmp_path / "cut.snap").write_bytes(snapshot.read_bytes()[:-200])
+
+    assert "not a complete snapshot" in opened(tmp_path / "cut.snap", ceremony.bundle_file, tmp_path).refused()
+    assert "a snapshot has no key shares" in opened(snapshot, tmp_path / "none.json", tmp_path).refused()
