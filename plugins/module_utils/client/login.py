@@ -14,6 +14,7 @@ from .transport import Secret
 
 OPERATORS_AUTH = "jwt"  # path of the auth method that operators log in at
 _PAUSE = 0.2
+_TEMPORARY = "30m"
 
 
 @dataclass(frozen=True)
@@ -70,6 +71,31 @@ def log_in(server: Server, jwt: Secret, path: str, role: str) -> tuple[Secret, i
     if not auth.get("client_token"):
         raise ReconcileError(f"{server.node.name} returned no token for the login at auth/{path}. Run this again.")
     return Secret(str(auth["client_token"])), int(auth.get("lease_duration") or 0)
+
+
+@contextmanager
+def temporary_approle(server: Server, name: str, policy: str) -> Iterator[dict[str, str]]:
+    """Make a login with rights that no operator has all the time, and remove it afterwards.
+
+    Args:
+        server: the API, with the login of a configurator.
+        name: of the AppRole and its policy.
+        policy: text of the policy.
+
+    Yields:
+        `role_id` and `secret_id`, for one login.
+    """
+    role = f"auth/approle/role/{name}"
+    rights = {"token_policies": [name], "token_no_default_policy": True, "token_ttl": _TEMPORARY}
+    rights |= {"secret_id_num_uses": 1, "secret_id_ttl": _TEMPORARY}
+    server.write(f"sys/policies/acl/{name}", {"policy": policy})
+    try:
+        server.write(role, rights)
+        role_id = (server.read(f"{role}/role-id") or {})["role_id"]
+        yield {"role_id": role_id, "secret_id": server.write(f"{role}/secret-id", {})["data"]["secret_id"]}
+    finally:
+        server.delete(role)
+        server.delete(f"sys/policies/acl/{name}")
 
 
 def _log_out(server: Server, token: Secret) -> None:

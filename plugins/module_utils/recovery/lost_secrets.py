@@ -11,12 +11,12 @@ from itertools import takewhile
 from typing import Any
 
 from .. import values
+from ..client.login import temporary_approle
 from ..client.server import Server
 from ..errors import CeremonyError
 from ..keys.shares import KeySet
 
 NAME = "restore-secrets"  # of the policy and the AppRole, which exist only meanwhile
-_LIFETIME = "30m"
 _PLAIN = re.compile(r"[\w .@:…-]+")  # parts of a path that mean nothing else in a policy
 
 
@@ -59,17 +59,8 @@ def writer(server: Server, folder: str) -> Iterator[dict[str, str]]:
     Yields:
         `role_id` and `secret_id` of an AppRole.
     """
-    role = f"auth/approle/role/{NAME}"
-    rights = {"token_policies": [NAME], "token_no_default_policy": True, "token_ttl": _LIFETIME}
-    rights |= {"secret_id_num_uses": 1, "secret_id_ttl": _LIFETIME}
-    server.write(f"sys/policies/acl/{NAME}", {"policy": _policy(folder)})
-    try:
-        server.write(role, rights)
-        role_id = (server.read(f"{role}/role-id") or {})["role_id"]
-        yield {"role_id": role_id, "secret_id": server.write(f"{role}/secret-id", {})["data"]["secret_id"]}
-    finally:
-        server.delete(role)
-        server.delete(f"sys/policies/acl/{NAME}")
+    with temporary_approle(server, NAME, _policy(folder)) as login:
+        yield login
 
 
 def missing(state: Mapping[str, Any], keys: KeySet, playbook: str) -> str:
