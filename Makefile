@@ -108,7 +108,7 @@ test-without-hosts: $(TEST_NEEDS)
 	@echo "Checks and integration tests run in the background, and print their output when they end: $(CACHE)/test.log"
 	unset MAKEFLAGS  # some tests run make
 	trap 'cat $(CACHE)/test.log' EXIT
-	.ci/check > $(CACHE)/test.log 2>&1
+	nice .ci/check > $(CACHE)/test.log 2>&1  # the story takes longer, so it goes first
 	pytest --quiet -m 'not long' tests/integration >> $(CACHE)/test.log 2>&1
 
 .PHONY: mutations
@@ -117,7 +117,7 @@ mutations: $(VENV)/ready $(CACHE)/openbao/bao  ## insert known faults into the c
 	@python tests/mutations/play.py
 
 # The parts of test-full. The scheduled workflow runs each in a job of its own.
-FULL_STORIES := lab-itself installed dns upgrade+failover keys tls membership recovery takeover monitoring delivery product access cluster
+FULL_STORIES := lab-itself installed dns upgrade+failover keys tls membership recovery takeover migration monitoring delivery product access cluster
 FULL_KILLS := site upgrade-cluster rekey replace-site
 FULL_PARTS := test integration simulation $(FULL_STORIES) $(addprefix kill-,$(FULL_KILLS))
 

@@ -29,6 +29,7 @@ COMMANDS = {
     "secrets-for-vm": "secrets-for-vm",
     "check_secrets": "check_secrets",
 }
+PLAYBOOKS = ("deploy", "operate", "migrate")
 # The first line of a task file that is an entry point under its old name.
 OLD_ENTRY_POINT = "# Old name"
 # Entry points without an argument spec, which would cost a task in each run.
@@ -65,7 +66,7 @@ def _fields(options: Mapping[str, Any] | None, above: str = "") -> Iterator[str]
 
 def playbooks(root: Path, listed: set[str]) -> Iterator[str]:
     """Yield the playbooks, and the options that are documented or listed and that a playbook still reads."""
-    files = [root / "playbooks/site.yml", *root.glob("playbooks/deploy/*.yml"), *root.glob("playbooks/operate/*.yml")]
+    files = [root / "playbooks/site.yml", *(file for folder in PLAYBOOKS for file in root.glob(f"playbooks/{folder}/*.yml"))]
     options = set(re.findall(r"-e (\w+)=", "\n".join(map(_text, [*files, *root.glob("docs/runbooks/*.md")]))))
     options |= {line.split()[-1] for line in listed if line.startswith("option ")}
 
@@ -100,6 +101,8 @@ def plugins(root: Path) -> Iterator[str]:
     for file in root.glob("plugins/modules/*.py"):
         blocks = _strings(file)
         documentation = _yaml(blocks["DOCUMENTATION"])
+        if documentation.get("description", [""])[0].startswith("Internal to "):
+            continue
         options = documentation.get("options") or {}
         for fragment in documentation.get("extends_documentation_fragment", []):
             name, _, part = fragment.removeprefix("egi.secrets.").partition(".")

@@ -12,6 +12,12 @@
       egi.secrets.check_input:
       run_once: true
 
+    - name: Refuse hosts that wait for the data of an old Vault
+      ansible.builtin.include_role:
+        name: migration
+        tasks_from: guard
+      when: groups['old_vault'] | default([]) | length > 0
+
     - name: Hold the lock while the service is changed
       block:
         - name: Take the lock

@@ -11,6 +11,12 @@
       egi.secrets.check_input:
       run_once: true
 
+    - name: Refuse hosts that wait for the data of an old Vault
+      ansible.builtin.include_role:
+        name: migration
+        tasks_from: guard
+      when: groups['old_vault'] | default([]) | length > 0
+
     - name: Check the operators and their PGP keys
       ansible.builtin.import_role:
         name: vault_cluster

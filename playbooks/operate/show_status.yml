@@ -106,6 +106,12 @@
             vault_cluster_compare_error: "{{ ansible_failed_result.msg | default('no reason given') }}"
           when: ansible_failed_result is defined
 
+    - name: Read what is left of an old Vault's logins
+      ansible.builtin.include_role:
+        name: migration
+        tasks_from: read-old-access
+      when: migration_until | default('') | string | length > 0
+
     - name: Read the clocks and the lock, and combine all results
       ansible.builtin.import_role:
         name: vault_cluster

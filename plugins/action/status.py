@@ -8,6 +8,7 @@ from pathlib import Path
 from typing import Any
 
 from ansible_collections.egi.secrets.plugins.module_utils.status.screen import screen
+from ansible_collections.egi.secrets.plugins.module_utils.status.todo import MIGRATION, Todo
 from ansible_collections.egi.secrets.plugins.plugin_utils import old_names
 from ansible_collections.egi.secrets.plugins.plugin_utils.operation import Operation
 from ansible_collections.egi.secrets.plugins.plugin_utils.service_status import service_status
@@ -23,6 +24,9 @@ class ActionModule(Operation):
         answers = [hostvars[host].get("monitoring_server_alerts", {}) for host in groups.get("monitoring", [])]
         alerts = [alert for answer in answers for alert in answer.get("json", [])]
         status = service_status(self.hosts(), options["clocks"], options["lock"], backups, alerts)
+        old_access = self.variables.get("migration_old_access") or {}
+        status.todo.extend(Todo(each, MIGRATION) for each in old_access.get("todo", []))
+        status.notes.extend(old_access.get("notes", []))
         snapshot = None
         if "vault_cluster_snapshot_dir" in self.variables:
             snapshot = old_names.newest_snapshot(Path(self.variable("vault_cluster_snapshot_dir")))

@@ -111,5 +111,9 @@ class LockedError(SecretsError):
     """Another run holds the lock, or the lock cannot be taken."""
 
 
+class MigrationError(SecretsError):
+    """A step of the move from an old Vault is refused, or has failed."""
+
+
 class MembershipError(SecretsError):
     """The members of Raft cannot be changed as requested."""

@@ -149,6 +149,7 @@ class Server:
     cluster_port: int
     ca_file: Path
     process: subprocess.Popen[bytes] | None = field(default=None, repr=False)
+    binary: Path | None = None  # None: that of VAULT_TEST_BINARY
 
     @property
     def fqdn(self) -> str:
@@ -177,7 +178,9 @@ class Server:
     def start(self) -> None:
         with (self.directory / "server.log").open("ab") as log:
             self.process = subprocess.Popen(
-                [server_binary(), "server", f"-config={self.directory / 'server.hcl'}"], stdout=log, stderr=log
+                [self.binary or server_binary(), "server", f"-config={self.directory / 'server.hcl'}"],
+                stdout=log,
+                stderr=log,
             )
 
     def wait_for_port(self, timeout: float = 60.0) -> None:

@@ -17,6 +17,7 @@ PAGES = sorted([*ROOT.glob("*.md"), *ROOT.glob("docs/**/*.md"), *ROOT.glob("exam
 # They read TLS keys or other values that production encrypts.
 ENCRYPTED = re.compile(
     r"site|deploy/(?!client).*|operate/(upgrade_cluster|update_hosts|replace_site|rotate_tls|recover_quorum|restore_cluster)"
+    r"|migrate/(prepare|rehearse|move|roll_back)"
 )
 VARIABLES = "\n".join(file.read_text() for file in ROOT.glob("roles/*/meta/argument_specs.yml"))
 DEFAULTS = "\n".join(file.read_text() for file in ROOT.glob("roles/*/defaults/main.yml"))

@@ -25,7 +25,7 @@ def test_every_runbook_playbook_has_its_page() -> None:
 
 
 def test_every_playbook_that_is_named_by_collection_exists() -> None:
-    pattern = r"egi\.secrets\.((?:operate|deploy)\.[a-z_-]+)"
+    pattern = r"egi\.secrets\.((?:operate|deploy|migrate)\.[a-z_-]+)"
     named = {name for page in PAGES for name in re.findall(pattern, page.read_text())}
 
     assert len(named) > 20
@@ -78,7 +78,11 @@ def test_the_list_of_playbooks_that_take_the_lock_is_complete() -> None:
     listed = {
         name for cell in re.findall(r"^\| (`.*?) \|", section, flags=re.MULTILINE) for name in re.findall(r"`(.+?)`", cell)
     }
-    files = [*ROOT.glob("playbooks/operate/*.yml"), *ROOT.glob("playbooks/deploy/*.yml")]
+    files = [
+        *ROOT.glob("playbooks/operate/*.yml"),
+        *ROOT.glob("playbooks/deploy/*.yml"),
+        *ROOT.glob("playbooks/migrate/*.yml"),
+    ]
     locking = {file.resolve() for file in files if "tasks_from: lock" in file.read_text()}
 
     assert listed == {f"{file.parent.name}.{file.stem}".removeprefix("operate.") for file in locking}

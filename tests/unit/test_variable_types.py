@@ -43,7 +43,7 @@ def unread(node: nodes.Node, above: tuple[nodes.Node, ...] = ()) -> Iterator[str
 
 @functools.cache
 def uses_without_filter() -> list[str]:
-    patterns = ("roles/*/[tvdh]*/**/*.yml", "roles/**/*.j2", "playbooks/[do]*/*.yml", "files/inventory-defaults.yml")
+    patterns = ("roles/*/[tvdh]*/**/*.yml", "roles/**/*.j2", "playbooks/[dom]*/*.yml", "files/inventory-defaults.yml")
     typed = re.compile("|".join(name for name, kind in KINDS.items() if kind in FILTERS))
     found = []
     for file in (file for pattern in patterns for file in ROOT.glob(pattern) if typed.search(file.read_text())):
@@ -83,7 +83,7 @@ def test_each_public_variable_is_known():
 
 def test_each_playbook_checks_its_input_and_knows_its_options():
     public = re.findall(r"^option (\w+) (\w+)", (ROOT / "meta/interface.txt").read_text(), re.MULTILINE)
-    for file in (file for file in ROOT.glob("playbooks/[do]*/*.yml") if not file.is_symlink()):
+    for file in (file for file in ROOT.glob("playbooks/[dom]*/*.yml") if not file.is_symlink()):
         plays = yaml.load(file.read_text(), yaml.CSafeLoader)
         firsts = [(play.get("pre_tasks") or play.get("tasks") or [{}])[0] for play in plays]
         (check,) = (task["egi.secrets.check_input"] or {} for task in firsts if "egi.secrets.check_input" in task)

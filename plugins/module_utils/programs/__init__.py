@@ -1,1 +1,1 @@
-"""Programs that are copied whole to hosts. Each imports only itself."""
+"""Programs that are copied whole to hosts. Each imports only itself, except that `migration` uses `backup`."""

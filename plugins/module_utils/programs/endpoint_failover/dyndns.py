@@ -61,11 +61,16 @@ def update(dyndns: Dyndns, address: str, context: SSLContext, timeout: float) ->
     Returns:
         The answer and its meaning. Whether DNS has changed must be checked there.
     """
-    url = urlsplit(dyndns.url)
     try:
         secret = Path(dyndns.secret_file).read_text(encoding="utf-8").strip()
     except (OSError, UnicodeDecodeError):
         return UpdateReply(UpdateStatus.REFUSED, f"the host secret {dyndns.secret_file} cannot be read")
+    return send(dyndns, secret, address, context, timeout)
+
+
+def send(dyndns: Dyndns, secret: str, address: str, context: SSLContext, timeout: float) -> UpdateReply:
+    """Do the same as `update`, with a host secret that is not in a file."""
+    url = urlsplit(dyndns.url)
     credentials = base64.b64encode(f"{dyndns.host}:{secret}".encode()).decode()
     headers = {"Authorization": f"Basic {credentials}", "User-Agent": "endpoint-failover/1"}
     query = urlencode({"hostname": dyndns.host, "myip": address})

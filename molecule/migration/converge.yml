@@ -1,0 +1,31 @@
+# Prepares what exists before the move. The tests set up the old cluster's keys and content.
+---
+- name: Install the test identity provider
+  ansible.builtin.import_playbook: egi.secrets.lab.checkin
+
+- name: Deploy the DNS servers
+  ansible.builtin.import_playbook: egi.secrets.deploy.dns
+
+- name: Deploy the DynDNS server
+  ansible.builtin.import_playbook: egi.secrets.deploy.dyndns
+
+- name: Install the old Vault with a script
+  hosts: old_vault
+  gather_facts: false
+  become: true
+  tasks:
+    - name: Copy the binary and the TLS files
+      ansible.builtin.copy:
+        src: "{{ item.key }}"
+        dest: /root/{{ item.value }}
+        mode: "0600"
+      loop: "{{ files | dict2items }}"
+      vars:
+        files: >-
+          {{ {vault_cache_dir ~ '/vault/bin/vault': 'vault', vault_server_tls_ca_file: 'ca.crt',
+              vault_server_tls_certificate_file: 'tls.crt', vault_server_tls_key_file: 'tls.key'} }}
+
+    - name: Run the script
+      ansible.builtin.script:
+        cmd: install-old-vault {{ vault_node_fqdn }} {{ groups['old_vault'] | map('extract', hostvars, 'vault_node_fqdn') | join(' ') }}
+        creates: /etc/vault.d/vault.hcl

@@ -1,0 +1,196 @@
+"""docs/migration.md from top to bottom. Each playbook is killed once, and run again."""
+
+from __future__ import annotations
+
+import base64
+import itertools
+import json
+
+from shared.lab import wait_for
+from shared.old_vault import VO
+
+OLD = ("old-iisas", "old-infn", "old-ifca")
+SITE = "site.yml"
+NODES = "deploy/config.yml"
+
+
+def has_data(story):
+    return [bool(story.lab.ssh(node, "ls /var/lib/openbao/vault.db", check=False)) for node in story.lab.nodes]
+
+
+def test_the_survey_describes_the_old_service(story):
+    story.run("migrate/survey.yml", kill_at="Survey the old service")
+    run = story.run("migrate/survey.yml")
+    print(run.output)
+
+    assert f"Mount secrets/: kv version 1, {len(story.secrets)} secrets" in run.text
+    assert "Live tokens: 4, of which 1 lockers and 1 root tokens" in run.text
+    assert f"group:web-members, as group:vo-{VO}" in run.text
+    assert run.recap("changed") == 0
+
+
+def test_site_does_not_start_an_empty_service_under_the_names(story):
+    assert "its service has not moved to these hosts" in story.run(SITE, fails=True).text
+
+
+def test_the_new_hosts_are_prepared_and_the_holders_give_their_keys(story):
+    story.run("migrate/prepare.yml", kill_at="Write configuration, units")
+    assert "ssh -t vault-iisas.lab.test sudo secrets-migration key" in story.run("migrate/prepare.yml").text
+
+    assert story.give_keys(4, 1) == [f"{count} of 3 keys. Next holder, please.\n" for count in (1, 2)]
+    assert "2 of 3 old keys were given" in story.run("migrate/rehearse.yml", fails=True).text
+    assert story.give_keys(2) == ["3 of 3 keys. They open the snapshot.\n"]
+    assert story.lab.ssh(
+        "vault-iisas", "runuser -u debian -- secrets-migration key 2>&1 < /dev/null", check=False
+    ).startswith("Error")
+
+
+def test_the_opened_snapshot_can_be_surveyed(story):
+    run = story.run("migrate/survey.yml", "-e", "from_snapshot=true")
+
+    assert f"Mount secrets/: kv version 1, {len(story.secrets)} secrets" in run.text
+
+
+def test_the_copy_of_a_killed_rehearsal_is_closed(story):
+    story.run("migrate/rehearse.yml", kill_at="Start the other nodes")
+
+    assert story.lab.api("vault-iisas", "GET", "sys/health").status == 200
+    assert not story.reaches("vm-job", "vault-iisas")
+    outside = f"runuser -u openbao -- timeout 5 bash -c '< /dev/tcp/{story.lab.addresses['checkin']}/443' && echo yes"
+    assert story.lab.ssh("vault-iisas", outside, check=False) == ""
+    assert story.lab.ssh("vault-iisas", outside.replace("openbao", "root")) == "yes\n"
+    assert "has not moved" in story.run("deploy/failover.yml", fails=True).text
+
+
+def test_the_rehearsal_proves_the_copy_and_leaves_nothing(story):
+    with story.writer() as written, story.bob_is_present():
+        run = story.run("migrate/rehearse.yml")
+        times = [each["time"] for each in written()]
+
+    assert "Every secret is there" in run.text
+    assert max(b - a for a, b in itertools.pairwise(times)) < 20, "the old service has paused"
+    assert has_data(story) == [False] * 3
+    assert (
+        story.lab.ssh("vault-iisas", "ls /var/lib/secrets-migration; pgrep -f 'programs[.]migration'", check=False)
+        == "state.json\n"
+    )
+    assert not list((story.lab.state / "snapshots").iterdir())
+    assert not (story.lab.state / "unseal-bundle.json").exists()
+    assert story.named_hosts() == ["old-infn"] * 2
+    assert story.lab.api("old-infn", "GET", "auth/token/lookup-self", token=story.tokens["root"]).status == 200
+
+
+def test_an_old_script_with_a_valid_host_secret_stops_the_move(story):
+    name = "vault.services.lab.test"
+    script = "curl -u " + name + ":{} https://dyndns-iisas.lab.test/nic/update\n"
+    story.lab.ssh(
+        "old-ifca",
+        "cat > /usr/local/bin/check-vault",
+        stdin=script.format(story.lab.secret(f"dyndns/{name}.secret").strip()),
+    )
+
+    assert "/usr/local/bin/check-vault on old-ifca has a host secret" in story.run("migrate/move.yml", fails=True).text
+
+    story.lab.ssh("old-ifca", "cat > /usr/local/bin/check-vault", stdin=script.format("replaced"))
+
+
+def test_a_move_that_is_killed_in_the_pause_is_finished_by_the_next_run(story):
+    story.run("migrate/prepare.yml")
+    story.give_keys(0, 1, 2)
+    story.run("migrate/move.yml", kill_at="Restart the server with the restored data")
+    assert not any(story.reaches("vm-job", node) for node in (*OLD, *story.lab.nodes))
+    assert not story.reaches("old-infn", "old-infn"), "the old cron script finds no healthy node"
+
+    with story.bob_is_present():
+        story.run("migrate/move.yml", kill_at="Update the generic names")
+    story.run("migrate/move.yml")
+
+    assert story.named_hosts() == ["vault-infn", "vault-ifca"]
+    assert [story.reaches("vm-job", node) for node in ("old-infn", "vault-infn")] == [False, True]
+    assert "users work there" in story.run("migrate/prepare.yml", fails=True).text
+
+
+def test_the_way_back_is_open_until_a_user_writes(story):
+    assert story.client("vault-infn", story.tokens["ada"]).read(f"secrets/vos/{VO}/shared")
+
+    story.run("migrate/roll_back.yml", kill_at="Update the generic names")
+    story.run("migrate/roll_back.yml")
+
+    assert story.named_hosts() == ["old-infn"] * 2
+    assert story.reaches("vm-job", "old-infn")
+    assert has_data(story) == [False] * 3
+
+
+def test_the_move_loses_no_acknowledged_write(story):
+    story.run("migrate/prepare.yml")
+    story.give_keys(3, 4, 0)
+    new = story.lab.addresses["vault-infn"]
+    with story.writer() as written, story.bob_is_present():
+        run = story.run("migrate/move.yml")
+        wait_for(lambda: written()[-1]["at"] == new, 60, "a write on the new service")
+    writes, ada = written(), story.client(story.lab.active(), story.tokens["ada"])
+
+    assert ada.each(writes, lambda each: (ada.read(each["path"]) or {}).get("n")) == [each["n"] for each in writes]
+    assert "1 old root tokens are revoked" in run.text
+    assert story.lab.api("vault-infn", "GET", "auth/token/lookup-self", token=story.tokens["root"]).status == 403
+    root = story.client(story.lab.active(), story.lab.root_token())
+    sample = list(story.secrets)[::100]
+    assert root.each(sample, lambda path: root.read(path)["value"]) == [story.secrets[path] for path in sample]
+    assert story.lab.api("vault-ifca", "GET", "sys/seal-status").body["t"] == 2
+    pause = max(b["time"] - a["time"] for a, b in itertools.pairwise(writes))
+    figures = {"secrets": len(story.secrets), "pause": round(pause, 1), "found": len(writes)}
+    (story.lab.state / "migration.json").write_text(json.dumps(figures))
+    print(figures)
+
+
+def test_no_old_key_is_left_on_a_disk(story):
+    keys = [*story.keys, *(base64.b64decode(key).hex() for key in story.keys), story.tokens["reader"]]
+
+    assert story.lab.host_keeps("vault-iisas", keys) == ""
+    assert set(story.lab.controller_keeps(keys)) == {str(story.lab.state / "old-vault.json")}  # the holders' memory
+
+
+def test_after_a_write_the_way_back_is_refused(story):
+    assert "Users have written to the new service" in story.run("migrate/roll_back.yml", fails=True).text
+    assert [story.reaches("vm-job", node) for node in ("old-infn", "vault-infn")] == [False, True]
+
+
+def test_check_mode_shows_all_that_the_first_site_changes(story):
+    run = story.run(SITE, "--check", "--diff", jwt=story.checkin.token("alice"))
+
+    for expected in ("policy:default", "sys/capabilities-self", "default_role: anybody", "role:jwt/personal"):
+        assert expected in run.text
+
+
+def test_old_tokens_and_lockers_work_after_site_and_the_status_names_them(story):
+    for playbook in ("deploy/vault.yml", NODES, "deploy/failover.yml"):
+        story.run(playbook, jwt=story.checkin.token("alice"))
+    ada, locker = (story.client("vault-ifca", story.tokens[name]) for name in ("ada", "locker"))
+
+    assert ada.write("auth/token/renew-self", {})["auth"]["lease_duration"] > 0
+    assert locker.read("cubbyhole/db") == {"password": "in the locker"}
+    login = ada.write("auth/jwt/login", {"jwt": story.checkin.token("ada")})["auth"]
+    assert login["token_policies"] == ["default", "personal"]
+    assert story.client("vault-ifca", login["client_token"]).names(f"secrets/users/{story.ada}/")
+    status = story.run(
+        "operate/show_status.yml", "-e", "migration_until=2026-01-01", fails=True, jwt=story.checkin.token("alice")
+    )
+    for expected in (
+        "policy:user, last used",
+        "role:jwt/anybody, not used since",
+        "owners' groups, last used",
+        "group:members, last",
+    ):
+        assert expected in status.text
+    assert "declared until 2026-01-01. Run egi.secrets.migrate.close_old_access" in status.text
+
+
+def test_one_command_closes_the_old_access(story):
+    close, jwt = "migrate/close_old_access.yml", story.checkin.token("alice")
+    story.run(close, kill_at="Revoke the old tokens", jwt=jwt)
+    story.run(close, jwt=jwt)
+
+    for name in ("ada", "locker", "reader"):
+        assert story.lab.api("vault-infn", "GET", "auth/token/lookup-self", token=story.tokens[name]).status == 403
+    logins = {role: {"jwt": story.checkin.token("ada"), "role": role} for role in ("anybody", "personal")}
+    assert [story.lab.api("vault-infn", "POST", "auth/jwt/login", each).status for each in logins.values()] == [400, 200]

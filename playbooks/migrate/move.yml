@@ -1,0 +1,150 @@
+# Moves a running Vault to the new hosts, with its secrets, tokens and lockers. Guide: docs/migration.md
+#
+# What it does     closes the old service to users, restores its last snapshot, replaces its keys, proves that every secret is there, opens
+#                  the new service, and points the generic names at it
+# What it needs    what the rehearsal needs; migration_until; SSH and root on the old hosts; new host secrets for the names
+# What it refuses  an old host that cannot be closed; an old script that has a valid host secret
+# If it fails      before the new service is open, it opens the old one again
+# If interrupted   users may be locked out. Run it again, or run egi.secrets.migrate.roll_back
+---
+- name: Prepare the old hosts
+  hosts: old_vault
+  gather_facts: false
+  become: true
+  any_errors_fatal: true
+  tasks:
+    - name: Require the operators' addresses
+      ansible.builtin.import_role:
+        name: migration
+        tasks_from: require-addresses
+
+    - name: Refuse an old script that could move the names back
+      ansible.builtin.import_role:
+        name: migration
+        tasks_from: check-old-scripts
+
+    - name: Write the firewall, without loading it
+      ansible.builtin.import_role:
+        name: migration
+        tasks_from: install-fence
+
+- name: Move the service
+  hosts: vault
+  gather_facts: false
+  become: true
+  any_errors_fatal: true
+  vars:
+    migration_is_real: true
+  tasks:
+    - name: Check the options and the variables
+      egi.secrets.check_input:
+      run_once: true
+
+    - name: Require the old hosts
+      ansible.builtin.import_role:
+        name: migration
+        tasks_from: require-old-hosts
+
+    - name: Read the state of the move
+      ansible.builtin.import_role:
+        name: migration
+        tasks_from: read-state
+
+    - name: Check the inventory, the old service and the keys
+      ansible.builtin.import_role:
+        name: migration
+        tasks_from: preflight
+      when: migration_record.state != 'serving'
+
+    - name: Read where the generic names point
+      ansible.builtin.import_role:
+        name: migration
+        tasks_from: read-names
+
+    - name: End here in check mode
+      ansible.builtin.meta: end_play
+      when: ansible_check_mode
+
+    - name: Copy the service
+      when: migration_record.state != 'serving'
+      block:
+        - name: Empty the new hosts, and start the first one
+          ansible.builtin.import_role:
+            name: migration
+            tasks_from: reset
+
+        - name: Close the old service. The pause begins
+          ansible.builtin.import_role:
+            name: migration
+            tasks_from: close-old-service
+
+        - name: Take a snapshot of the old service
+          ansible.builtin.import_role:
+            name: migration
+            tasks_from: snapshot
+
+        - name: Restore it on the first node
+          ansible.builtin.import_role:
+            name: migration
+            tasks_from: restore
+
+        - name: Replace the keys, and unseal the other nodes with the new shares
+          ansible.builtin.import_role:
+            name: migration
+            tasks_from: replace-keys
+
+        - name: Prove that every secret is there
+          ansible.builtin.import_role:
+            name: migration
+            tasks_from: prove
+
+      rescue:
+        - name: Open the old service again
+          ansible.builtin.import_role:
+            name: migration
+            tasks_from: fence
+          vars: {migration_side: old, migration_closed: false}
+
+        - name: Delete the copy
+          ansible.builtin.import_role:
+            name: migration
+            tasks_from: wipe
+
+        - name: End the move
+          ansible.builtin.fail:
+            msg: The service has not moved, and the old one is open again. Correct the error above, and run this again.
+          run_once: true
+
+    - name: Record that the new hosts serve. From here on, no playbook deletes their data
+      ansible.builtin.import_role:
+        name: migration
+        tasks_from: write-state
+      vars:
+        migration_next:
+          state: serving
+          names: "{{ migration_record.names | default(migration_names.addresses) }}"
+          moved: "{{ migration_record.moved | default(now().timestamp() | int) }}"
+
+    - name: Open the new service
+      ansible.builtin.import_role:
+        name: migration
+        tasks_from: fence
+      vars: {migration_side: new, migration_closed: false}
+
+    - name: Point the generic names at it. The pause ends
+      ansible.builtin.import_role:
+        name: migration
+        tasks_from: point-names
+      vars: {migration_side: new}
+
+    - name: Keep the unseal bundle, and forget the old keys
+      ansible.builtin.import_role:
+        name: migration
+        tasks_from: finish
+
+    - name: Say what is next
+      egi.secrets.show:
+        msg:
+          - The service has moved. It has no backups and no failover yet.
+          - Next, run egi.secrets.site with --check --diff, and then without. Unset VAULT_TOKEN before.
+      run_once: true

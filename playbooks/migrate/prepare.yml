@@ -1,0 +1,111 @@
+# Prepares new hosts for a rehearsal or the move. Guide: docs/migration.md
+#
+# What it does     installs the servers, closes them to users, and starts the program that takes the old keys. The old service is only read
+# What it needs    migration_operator_addresses; OLD_VAULT_TOKEN, or -e snapshot=<file on this controller>
+# What it refuses  hosts with Raft data that is not a copy; an old service that cannot move
+# If interrupted   run it again. Keys that were given are forgotten
+---
+- name: Prepare the new hosts
+  hosts: vault
+  gather_facts: false
+  become: true
+  any_errors_fatal: true
+  vars:
+    migration_given_snapshot: "{{ snapshot | expanduser | realpath if snapshot is defined else '' }}"
+  tasks:
+    - name: Check the options and the variables
+      egi.secrets.check_input:
+        options: { snapshot: str }
+      run_once: true
+
+    - name: Check that the snapshot exists
+      ansible.builtin.assert:
+        that: not migration_given_snapshot or migration_given_snapshot is file
+        fail_msg: "{{ migration_given_snapshot }} is not a file on this controller. Nothing was changed."
+        quiet: true
+      run_once: true
+
+    - name: Require the operators' addresses
+      ansible.builtin.import_role:
+        name: migration
+        tasks_from: require-addresses
+
+    - name: Read the state of the move
+      ansible.builtin.import_role:
+        name: migration
+        tasks_from: read-state
+
+    - name: Refuse hosts of a service that has users
+      ansible.builtin.import_role:
+        name: migration
+        tasks_from: refuse-data
+
+    - name: Check the old service, and take a snapshot to test the keys with
+      when: not migration_given_snapshot
+      block:
+        - name: Require the old hosts
+          ansible.builtin.import_role:
+            name: migration
+            tasks_from: require-old-hosts
+
+        - name: List what the inventory declares
+          ansible.builtin.import_role:
+            name: vault_config
+            tasks_from: declare-objects
+
+        - name: Check that the old service can move
+          ansible.builtin.import_role:
+            name: migration
+            tasks_from: check-old-service
+
+        - name: Take a snapshot
+          ansible.builtin.import_role:
+            name: migration
+            tasks_from: snapshot
+          when: not ansible_check_mode
+
+    - name: End here in check mode
+      ansible.builtin.meta: end_play
+      when: ansible_check_mode
+
+    - name: Delete the copy of an earlier run
+      ansible.builtin.import_role:
+        name: migration
+        tasks_from: wipe
+
+    - name: Install the servers
+      ansible.builtin.include_role:
+        name: vault_server
+
+    - name: Record that the hosts are for a copy
+      ansible.builtin.import_role:
+        name: migration
+        tasks_from: write-state
+      vars:
+        migration_next: {state: copy}
+
+    - name: Write the firewall
+      ansible.builtin.import_role:
+        name: migration
+        tasks_from: install-fence
+
+    - name: Close the new hosts to users
+      ansible.builtin.import_role:
+        name: migration
+        tasks_from: fence
+      vars: {migration_side: new, migration_closed: true}
+
+    - name: Forget keys that were given before
+      ansible.builtin.import_role:
+        name: migration
+        tasks_from: forget-keys
+
+    - name: Wait for the old keys
+      ansible.builtin.import_role:
+        name: migration
+        tasks_from: wait-for-keys
+
+    - name: Remove the snapshot from this controller
+      ansible.builtin.import_role:
+        name: migration
+        tasks_from: remove-snapshot

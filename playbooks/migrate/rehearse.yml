@@ -1,0 +1,88 @@
+# Rehearses the move on the new hosts, while the old service runs. Guide: docs/migration.md
+#
+# What it does     restores a snapshot, replaces its keys, and proves that every secret is there. Then it deletes the copy, and forgets the
+#                  old keys. The copy is closed to users, and cannot reach other systems. The old service is only read
+# What it needs    egi.secrets.migrate.prepare and the old keys; OLD_VAULT_TOKEN; your PGP key; other operators who run submit_shares
+# What it refuses  hosts that serve users
+# If interrupted   run it again. The copy stays closed until then
+---
+- name: Rehearse the move
+  hosts: vault
+  gather_facts: false
+  become: true
+  any_errors_fatal: true
+  vars:
+    migration_is_real: false
+  tasks:
+    - name: Check the options and the variables
+      egi.secrets.check_input:
+      run_once: true
+
+    - name: Require the old hosts
+      ansible.builtin.import_role:
+        name: migration
+        tasks_from: require-old-hosts
+
+    - name: Read the state of the move
+      ansible.builtin.import_role:
+        name: migration
+        tasks_from: read-state
+
+    - name: Check the inventory, the old service and the keys
+      ansible.builtin.import_role:
+        name: migration
+        tasks_from: preflight
+
+    - name: End here in check mode
+      ansible.builtin.meta: end_play
+      when: ansible_check_mode
+
+    - name: Make a copy, and test it
+      block:
+        - name: Empty the new hosts, and start the first one
+          ansible.builtin.import_role:
+            name: migration
+            tasks_from: reset
+
+        - name: Take a snapshot of the old service
+          ansible.builtin.import_role:
+            name: migration
+            tasks_from: snapshot
+
+        - name: Restore it on the first node
+          ansible.builtin.import_role:
+            name: migration
+            tasks_from: restore
+
+        - name: Replace the keys, and unseal the other nodes with the new shares
+          ansible.builtin.import_role:
+            name: migration
+            tasks_from: replace-keys
+
+        - name: Prove that every secret is there
+          ansible.builtin.import_role:
+            name: migration
+            tasks_from: prove
+
+      always:
+        - name: Delete the copy
+          ansible.builtin.import_role:
+            name: migration
+            tasks_from: wipe
+
+        - name: Remove the snapshot from this controller
+          ansible.builtin.import_role:
+            name: migration
+            tasks_from: remove-snapshot
+
+    - name: Forget the old keys
+      ansible.builtin.import_role:
+        name: migration
+        tasks_from: forget-keys
+
+    - name: Say what is next
+      egi.secrets.show:
+        msg:
+          - The rehearsal has passed. The copy is deleted, and the old keys are forgotten.
+          - For the next rehearsal or the move, run egi.secrets.migrate.prepare again.
+      run_once: true

@@ -1,0 +1,100 @@
+# Gives the users the old service back. Guide: docs/migration.md
+#
+# What it does     closes the new service, opens the old one, points the generic names back, and deletes the copy
+# What it needs    old servers that still run; the controller that ran the move; your PGP key, or an access token after site.yml
+# What it refuses  to lose writes of users, unless you add -e lose_writes=true. Then the new hosts keep their data
+# If interrupted   run it again
+---
+- name: Roll the move back
+  hosts: vault
+  gather_facts: false
+  become: true
+  any_errors_fatal: true
+  vars:
+    migration_lose_writes: "{{ lose_writes | default(false) | egi.secrets.boolean }}"
+  tasks:
+    - name: Check the options and the variables
+      egi.secrets.check_input:
+        options: { lose_writes: bool }
+      run_once: true
+
+    - name: Require the old hosts
+      ansible.builtin.import_role:
+        name: migration
+        tasks_from: require-old-hosts
+
+    - name: Read the state of the move
+      ansible.builtin.import_role:
+        name: migration
+        tasks_from: read-state
+
+    - name: Check that there is a move to roll back
+      ansible.builtin.assert:
+        that: migration_record.state != 'none'
+        fail_msg: No move to these hosts has begun, or it is rolled back already. Nothing was changed.
+        quiet: true
+      run_once: true
+
+    - name: Read where the generic names point
+      ansible.builtin.import_role:
+        name: migration
+        tasks_from: read-names
+      when: migration_record.state != 'copy'
+
+    - name: Check that the old service can serve
+      ansible.builtin.import_role:
+        name: migration
+        tasks_from: check-old-active
+      when: migration_record.state == 'serving'
+
+    - name: End here in check mode
+      ansible.builtin.meta: end_play
+      when: ansible_check_mode
+
+    - name: Close the new service, unless users have written to it
+      ansible.builtin.include_role:
+        name: migration
+        tasks_from: close-new-service
+      when: migration_record.state == 'serving'
+
+    - name: Remove the checkers, which would move the names
+      ansible.builtin.include_role:
+        name: endpoint_failover
+        tasks_from: retire
+
+    - name: Open the old service
+      ansible.builtin.import_role:
+        name: migration
+        tasks_from: fence
+      vars: {migration_side: old, migration_closed: false}
+
+    - name: Point the generic names back
+      ansible.builtin.import_role:
+        name: migration
+        tasks_from: point-names
+      vars: {migration_side: old}
+      when: migration_record.state == 'returning'
+
+    - name: Forget the old keys
+      ansible.builtin.import_role:
+        name: migration
+        tasks_from: forget-keys
+
+    - name: Delete the copy of a move that was interrupted
+      ansible.builtin.import_role:
+        name: migration
+        tasks_from: wipe
+      when: migration_record.state == 'copy'
+
+    - name: Stop the new service
+      ansible.builtin.include_role:
+        name: migration
+        tasks_from: retire-new-service
+      when: migration_record.state == 'returning'
+
+    - name: Say what is next
+      egi.secrets.show:
+        msg:
+          - The old service is open. Give its cron script the new host secrets, so that it can move the names again.
+          - Other operators move their unseal bundle away, if they have one. For the next move, begin with egi.secrets.migrate.prepare.
+      run_once: true

@@ -1,0 +1,1 @@
+"""Takes over an old Vault: docs/migration.md."""

@@ -1,0 +1,97 @@
+"""Reads the old service with a token. Nothing here changes it."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator, Mapping
+from contextlib import contextmanager
+from pathlib import Path
+from typing import Any
+
+from ..client.api import Api, in_parallel
+from ..client.server import FORBIDDEN, Server
+from ..client.transport import Secret
+from ..errors import MigrationError, RefusedError, SecretsError
+from ..programs.backup import snapshots
+from ..programs.migration import facts
+from ..programs.migration.opening import LEFT_OUT
+from ..recovery.snapshot import draft
+
+TOKEN_VARIABLE = "OLD_VAULT_TOKEN"  # noqa: S105 - its name
+_CONCURRENCY = 4  # the service has users
+
+
+def active(apis: list[Api]) -> Api:
+    """Return the active node.
+
+    Raises:
+        MigrationError: none is active.
+    """
+    answers = in_parallel(apis, lambda api: api.health())
+    for api, health in zip(apis, answers, strict=True):
+        if not isinstance(health, SecretsError) and health.role == "active":
+            return api
+    states = " ".join(
+        str(each) if isinstance(each, SecretsError) else f"{api.node.name} is {each.role}."
+        for api, each in zip(apis, answers, strict=True)
+    )
+    raise MigrationError(
+        f"No node of the group old_vault is active. {states} The old CA must be in migration_old_ca_file, and this "
+        "controller's address in migration_operator_addresses."
+    )
+
+
+@contextmanager
+def logged_in(apis: list[Api], token: str) -> Iterator[Server]:
+    """Yield the API of the active node.
+
+    Raises:
+        MigrationError: there is no token or no active node, or the token may not do what is asked.
+    """
+    if not token:
+        raise MigrationError(f"No token of the old service found. Set {TOKEN_VARIABLE}: see docs/migration.md#the-token.")
+    api = active(apis)
+    with Server(api.node, api.ca_file, max(api.timeout, 30.0), _CONCURRENCY) as server:
+        server.act_with(Secret(token))
+        try:
+            yield server
+        except RefusedError as error:
+            if error.status != FORBIDDEN:
+                raise
+            raise MigrationError(
+                f"{error} Set {TOKEN_VARIABLE} to another token: see docs/migration.md#the-token."
+            ) from None
+
+
+def survey(server: Server, *, content: bool) -> dict[str, Any]:
+    """Return the facts for the survey. `content`: also count secrets and tokens, which can take minutes."""
+
+    def look_up(accessor: str) -> Mapping[str, Any]:
+        try:
+            return dict(server.write("auth/token/lookup-accessor", {"accessor": accessor}).get("data") or {})
+        except RefusedError as error:
+            if "permission denied" in " ".join(error.reasons):
+                raise
+            return {}  # it has ended meanwhile
+
+    seal = server.request("GET", "sys/seal-status") or {}
+    found = facts.configuration(server) | {"seal": seal, "version": seal["version"]}
+    found["audit"] = {path.rstrip("/"): each["type"] for path, each in (server.read("sys/audit") or {}).items()}
+    if seal.get("storage_type") == "raft":
+        found["members"] = [
+            each["node_id"] for each in (server.read("sys/storage/raft/configuration") or {})["config"]["servers"]
+        ]
+    return found | (facts.content(server, found, look_up) if content else {})
+
+
+def take_snapshot(server: Server, target: Path) -> None:
+    """Write a snapshot of the active node to a file, without the records that a copy must not have.
+
+    Raises:
+        MigrationError: the snapshot lacks writes that the node had committed.
+    """
+    committed = int((server.request("GET", "sys/leader") or {}).get("raft_applied_index") or 0)
+    with draft(target.parent, "migration") as whole:
+        whole.download(server)
+        if not (server.request("GET", "sys/leader") or {}).get("is_self") or snapshots.check(whole.path) < committed:
+            raise MigrationError(f"{server.node.name} is no longer the active node. Run this again.")
+        snapshots.copy_filtered(whole.path, target, lambda path: not path.startswith(LEFT_OUT))

@@ -1,0 +1,98 @@
+"""Compares the secrets in two snapshots without decrypting one.
+
+A restore copies each record as it is. So a secret whose ciphertext is the same has the same value, and each write, even of
+the same value, gives another ciphertext.
+"""
+
+from __future__ import annotations
+
+import hashlib
+from collections import Counter
+from collections.abc import Mapping
+from dataclasses import dataclass
+from pathlib import Path
+
+from ..client.server import Server
+from ..errors import MigrationError
+from ..programs.backup import snapshots
+from ..programs.migration import facts
+from ..reconcile.ledger import MOUNT
+from ..recovery.snapshot import draft
+
+_SAMPLE = 20  # secrets of each mount that are also read
+
+
+@dataclass(frozen=True)
+class Difference:
+    """Numbers of records, by the path of their mount.
+
+    Attributes:
+        same: those in both snapshots.
+        written: new or changed ones.
+        missing: those that only the earlier snapshot has. Lockers that have ended are not counted.
+    """
+
+    same: Counter[str]
+    written: Counter[str]
+    missing: Counter[str]
+
+    @property
+    def changes(self) -> str:
+        """What differs, as a part of a sentence; empty if nothing does."""
+        kinds = (("written", self.written), ("missing", self.missing))
+        return ", ".join(f"{count} {kind} in {path}/" for kind, counts in kinds for path, count in sorted(counts.items()))
+
+
+def compare(server: Server, snapshot: Path) -> Difference:
+    """Compare a snapshot with what a server has now, in KV mounts and lockers. The token may only need to list mounts."""
+    stores = {
+        mount["uuid"]: path
+        for path, mount in facts.mounts(server).items()
+        if mount["type"] in ("kv", "cubbyhole") and path != MOUNT
+    }
+    with draft(snapshot.parent, "migration") as now:
+        now.download(server)
+        before, after = _digests(snapshot, stores), _digests(now.path, stores)
+    return Difference(
+        same=Counter(mount for (mount, path), digest in after.items() if before.get((mount, path)) == digest),
+        written=Counter(mount for (mount, path), digest in after.items() if before.get((mount, path)) != digest),
+        missing=Counter(mount for mount, _ in before.keys() - after.keys() if mount != "cubbyhole"),
+    )
+
+
+def prove(server: Server, snapshot: Path) -> str:
+    """Prove that a server has every secret of a snapshot, and return a sentence that says so.
+
+    Args:
+        server: the API, with a root token.
+        snapshot: the file that was restored.
+
+    Raises:
+        MigrationError: it has not.
+    """
+    found = compare(server, snapshot)
+    if found.changes:
+        raise MigrationError(f"The new cluster differs from the snapshot: {found.changes}. Users must not use it.")
+    mounts = facts.mounts(server)
+    plain = {each["uuid"]: path for path, each in mounts.items() if (each["type"], each["version"]) == ("kv", "1")}
+    stored = sorted(_digests(snapshot, plain))
+    for mount in plain.values():
+        paths = [f"{mount}/{path}" for each, path in stored if each == mount]
+        sample = paths[:: len(paths) // _SAMPLE + 1]
+        if not all(server.each(sample, lambda path: server.read(path) is not None)):
+            raise MigrationError(f"The new cluster has the records of {mount}/, but does not return them.")
+    counts = [
+        f"{count} {'secrets' if mount in plain.values() else 'records'} in {mount}/"
+        for mount, count in sorted(found.same.items())
+    ]
+    return f"Every secret is there: {', '.join(counts) or 'the old service has none'}."
+
+
+def _digests(snapshot: Path, stores: Mapping[str, str]) -> dict[tuple[str, str], bytes]:
+    """Return (mount, path in it) → digest of the record, for the mounts in `stores`: uuid → path."""
+    found = {}
+    for name, record in snapshots.read_values(snapshot, lambda name: name.startswith("logical/")).items():
+        uuid, _, path = name.removeprefix("logical/").partition("/")
+        if uuid in stores:
+            found[stores[uuid], path] = hashlib.sha256(record).digest()
+    return found

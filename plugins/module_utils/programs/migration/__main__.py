@@ -1,0 +1,59 @@
+"""Helps to take over an old Vault: docs/migration.md."""
+
+from __future__ import annotations
+
+import argparse
+import getpass
+import sys
+from pathlib import Path
+
+from ..backup.errors import BackupError
+from ..backup.opened import ask
+from . import holder, uses
+
+
+def give_key(socket: Path) -> None:
+    """Ask for an old unseal key, and give it to the program that keeps them."""
+    if ask(socket, {"do": "status"}) is None:
+        raise BackupError("This host does not wait for keys. Run egi.secrets.migrate.prepare, which names the host")
+    key = getpass.getpass("Old unseal key (hidden): ") if sys.stdin.isatty() else sys.stdin.readline()
+    state = ask(socket, {"do": "key", "key": key}) or {"problem": "The program that keeps the keys has ended"}
+    if state["problem"]:
+        raise BackupError(state["problem"])
+    complete = state["given"] == state["threshold"]
+    print(
+        f"{state['given']} of {state['threshold']} keys. {'They open the snapshot.' if complete else 'Next holder, please.'}"
+    )
+
+
+def main() -> None:
+    """Run the command."""
+    parser = argparse.ArgumentParser(prog="secrets-migration", description=__doc__)
+    parser.add_argument("--socket", type=Path, default=holder.SOCKET, help=argparse.SUPPRESS)
+    commands = parser.add_subparsers(dest="command", required=True)
+    commands.add_parser("key", help="give one unseal key of the old service; it is asked for")
+    hold = commands.add_parser("hold", help="for the playbooks: keep the keys in memory")
+    hold.add_argument("binary", type=Path)
+    hold.add_argument("snapshot", type=Path)
+    watch = commands.add_parser("watch", help="for the playbooks: note the last uses in the audit log on standard input")
+    watch.add_argument("file", type=Path)
+    watch.add_argument("moved", type=float)
+    options, rest = parser.parse_known_args()
+    if rest:  # argparse would print them, and one may be a key
+        parser.error("Do not write a key on the command line. This command asks for it")
+    try:
+        if options.command == "key":
+            give_key(options.socket)
+        elif options.command == "hold":
+            holder.serve(holder.Holder(options.binary, options.snapshot), options.socket)
+        else:
+            sys.stdin.reconfigure(errors="replace")  # type: ignore[union-attr]
+            uses.follow(sys.stdin, options.file, options.moved)
+    except BackupError as error:
+        sys.exit(f"Error: {error}.")
+    except (KeyboardInterrupt, EOFError):
+        sys.exit(130)
+
+
+if __name__ == "__main__":
+    main()

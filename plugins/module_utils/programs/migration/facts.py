@@ -1,0 +1,129 @@
+"""Reads what a server has, for the survey. Changes nothing, and reads no secret.
+
+It runs on the controller with a token of the old service, or on a new node with a copy. The result is valid in JSON.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Callable, Mapping, Sequence
+from typing import Any, Protocol, TypeVar
+
+BUILT_IN = ("system", "identity", "cubbyhole", "token", "agent_registry")
+_BUILT_IN_POLICIES = ("root", "default-ceiling", "control-group")
+_ROLE_FIELDS = ("bound_claims", "bound_audiences", "user_claim", "groups_claim", "token_policies", "role_type")
+_WITH_ROLES = ("jwt", "oidc", "approle")
+
+Item = TypeVar("Item")
+Result = TypeVar("Result")
+
+
+class Reader(Protocol):
+    """A server's API, with a token."""
+
+    def read(self, path: str) -> dict[str, Any] | None:
+        """Return the `data` of an object, or None."""
+
+    def names(self, path: str) -> list[str]:
+        """Return the names below a path."""
+
+    def request(self, method: str, path: str, body: Mapping[str, Any] | None = None) -> dict[str, Any] | None:
+        """Return the answer to a request."""
+
+    def each(self, items: Sequence[Item], call: Callable[[Item], Result]) -> list[Result]:
+        """Return the results of `call` for all items."""
+
+
+def is_locker(token: Mapping[str, Any]) -> bool:
+    """Return whether a token is a locker: a child token that has only the policy `default`."""
+    return token.get("policies") == ["default"] and str(token.get("path")).startswith("auth/token/create")
+
+
+def mounts(server: Reader) -> dict[str, dict[str, Any]]:
+    """Return path → `type`, `version` and `uuid` of each secrets engine."""
+    return {
+        path.rstrip("/"): {
+            "type": {"generic": "kv"}.get(entry["type"], entry["type"]),
+            "version": str((entry.get("options") or {}).get("version") or 1),
+            "uuid": entry["uuid"],
+        }
+        for path, entry in (server.read("sys/mounts") or {}).items()
+    }
+
+
+def configuration(server: Reader) -> dict[str, Any]:
+    """Return the `mounts`, `auth` methods, `roles`, `token_roles`, `policies`, `groups` and `quotas`."""
+    methods = {path.rstrip("/"): entry for path, entry in (server.read("sys/auth") or {}).items()}
+    paths = {entry["accessor"]: path for path, entry in methods.items()}
+    auth = {path: {"type": entry["type"]} for path, entry in methods.items() if entry["type"] not in BUILT_IN}
+    roles = {}
+    for path, method in auth.items():
+        if method["type"] in ("jwt", "oidc"):
+            settings = server.read(f"auth/{path}/config") or {}
+            method["issuer"] = settings.get("oidc_discovery_url") or settings.get("bound_issuer") or ""
+            method["default_role"] = settings.get("default_role") or ""
+            method["client"] = settings.get("oidc_client_id") or ""
+        for name in server.names(f"auth/{path}/role") if method["type"] in _WITH_ROLES else ():
+            role = server.read(f"auth/{path}/role/{name}") or {}
+            roles[f"{path}/{name}"] = {field: role.get(field) for field in _ROLE_FIELDS}
+    names = [name for name in server.names("sys/policies/acl") if name not in _BUILT_IN_POLICIES]
+    texts = server.each(names, lambda name: (server.read(f"sys/policies/acl/{name}") or {}).get("policy") or "")
+    groups = server.each(server.names("identity/group/id"), lambda each: server.read(f"identity/group/id/{each}") or {})
+    return {
+        "mounts": mounts(server),
+        "auth": auth,
+        "roles": roles,
+        "token_roles": server.names("auth/token/roles"),
+        "policies": dict(zip(names, texts, strict=True)),
+        "groups": {
+            group["name"]: {
+                "id": group["id"],
+                "policies": group.get("policies") or [],
+                "auth": paths.get((group.get("alias") or {}).get("mount_accessor"), ""),
+                "alias": (group.get("alias") or {}).get("name") or "",
+            }
+            for group in groups
+        },
+        "quotas": server.names("sys/quotas/rate-limit"),
+    }
+
+
+def content(server: Reader, found: Mapping[str, Any], look_up: Callable[[str], Mapping[str, Any]]) -> dict[str, Any]:
+    """Return the numbers of `secrets` and `tokens`, the `subjects`, the `vo_folders`, and the mounts with `leases`.
+
+    Args:
+        server: the API.
+        found: result of `configuration`.
+        look_up: returns the token with an accessor; empty if it has ended meanwhile.
+    """
+    stores = {path: mount for path, mount in found["mounts"].items() if mount["type"] == "kv"}
+    tokens = [token for token in server.each(server.names("auth/token/accessors"), look_up) if token]
+    logins = {entry["accessor"] for entry in (server.read("sys/auth") or {}).values() if entry["type"] in ("jwt", "oidc")}
+    aliases: Mapping[str, Any] = {}
+    if server.names("identity/entity-alias/id"):
+        aliases = (server.request("LIST", "identity/entity-alias/id") or {})["data"]["key_info"]
+    folders = {kind: [name.rstrip("/") for name in server.names(f"secrets/{kind}/")] for kind in ("users", "vos")}
+    return {
+        "secrets": {
+            path: _count(server, f"{path}/" if mount["version"] == "1" else f"{path}/metadata/")
+            for path, mount in stores.items()
+        },
+        "tokens": {
+            "all": len(tokens),
+            "root": sum("root" in token["policies"] for token in tokens),
+            "lockers": sum(map(is_locker, tokens)),
+            "only_default": sum(token["policies"] == ["default"] and not is_locker(token) for token in tokens),
+        },
+        "subjects": sorted({*folders["users"], *(a["name"] for a in aliases.values() if a["mount_accessor"] in logins)}),
+        "vo_folders": folders["vos"],
+        "leases": [name for name in server.names("sys/leases/lookup/") if name not in ("auth/", "sys/")],
+    }
+
+
+def _count(server: Reader, root: str) -> int:
+    count, folders = 0, [root]
+    while folders:
+        listed = zip(folders, server.each(folders, server.names), strict=True)
+        paths = [folder + name for folder, names in listed for name in names]
+        folders = [path for path in paths if path.endswith("/")]
+        count += len(paths) - len(folders)
+    return count

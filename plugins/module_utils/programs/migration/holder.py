@@ -1,0 +1,124 @@
+"""Keeps the old service's unseal keys in memory, and uses them for the playbooks. No answer contains a key.
+
+The holders give their keys before the service pauses, and only once: the servers need them four times.
+"""
+
+from __future__ import annotations
+
+import base64
+import binascii
+import json
+import socket
+from collections.abc import Callable, Mapping
+from contextlib import suppress
+from dataclasses import dataclass, field
+from pathlib import Path
+from typing import Any
+
+from ..backup import snapshots
+from ..backup.errors import BackupError, ServerError
+from ..backup.local import LocalServer
+from . import convert, facts, opening
+
+SOCKET = Path("/run/secrets-migration/socket")
+_KEY_BYTES = 32  # a share of several has one more byte
+_PATIENCE = 300.0  # seconds for each step of the node
+
+
+@dataclass
+class Holder:
+    """The keys that were given.
+
+    Attributes:
+        binary: the new nodes' server, for temporary copies.
+        snapshot: of the old service. The keys are tested with it.
+        keys: in hexadecimal.
+    """
+
+    binary: Path
+    snapshot: Path
+    keys: list[str] = field(default_factory=list, repr=False)
+
+    def __post_init__(self) -> None:
+        self.threshold, self.shares = snapshots.key_numbers(self.snapshot)
+
+    def answer(self, request: Mapping[str, Any]) -> dict[str, Any]:
+        """Do what `request["do"]` says: status, key, survey or convert.
+
+        Returns:
+            `threshold`, the number of keys that are `given`, the result, and the `problem` if it failed.
+        """
+        steps: dict[str, Callable[[], dict[str, Any]]] = {
+            "status": dict,
+            "key": lambda: self._add(str(request["key"])),
+            "survey": self._survey,
+            "convert": lambda: self._convert(request),
+        }
+        try:
+            result = steps[request["do"]]()
+        except (BackupError, OSError) as error:
+            result = {"problem": str(error)}
+        return {"problem": "", **result, "threshold": self.threshold, "given": len(self.keys)}
+
+    def _add(self, text: str) -> dict[str, Any]:
+        key = _decoded(text.strip())
+        if len(key) != _KEY_BYTES + (self.shares > 1):
+            raise BackupError("This is not an unseal key. Give it in base64 or hexadecimal, without its label")
+        if len(self.keys) >= self.threshold:
+            return {}
+        if key.hex() in self.keys:
+            raise BackupError("This key was given already")
+        self.keys.append(key.hex())
+        if len(self.keys) == self.threshold:
+            try:
+                with opening.temporary_copy(self.binary, self.snapshot, self.keys, ("core/", "sys/policy/")):
+                    pass
+            except (BackupError, OSError) as error:
+                self.keys.clear()
+                raise BackupError(f"The keys do not open the snapshot. All holders give their keys again. {error}") from None
+        return {}
+
+    def _all_keys(self) -> list[str]:
+        if len(self.keys) < self.threshold:
+            raise BackupError(f"Only {len(self.keys)} of {self.threshold} old keys were given")
+        return self.keys
+
+    def _survey(self) -> dict[str, Any]:
+        with opening.temporary_copy(self.binary, self.snapshot, self._all_keys(), ("",)) as copy:
+            own = (copy.read("auth/token/lookup-self") or {})["accessor"]
+
+            def look_up(accessor: str) -> Mapping[str, Any]:
+                with suppress(ServerError):  # it has ended since the snapshot
+                    if accessor != own:
+                        return dict(copy.request("POST", "auth/token/lookup-accessor", {"accessor": accessor})["data"])
+                return {}
+
+            found = facts.configuration(copy)
+            found |= facts.content(copy, found, look_up)
+        seal = {"type": "shamir", "t": self.threshold, "n": self.shares, "storage_type": "raft"}
+        return {"facts": found | {"seal": seal, "version": snapshots.version(self.snapshot), "audit": None, "quotas": None}}
+
+    def _convert(self, request: Mapping[str, Any]) -> dict[str, Any]:
+        tokens = convert.stored_tokens(self.binary, Path(request["snapshot"]), self._all_keys())
+        node = LocalServer(Path(request["socket"]), Path(), _PATIENCE)
+        return convert.convert(node, self.keys, tokens, request) | {"old_shares": self.shares}
+
+
+def _decoded(text: str) -> bytes:
+    with suppress(ValueError):
+        return bytes.fromhex(text)
+    with suppress(binascii.Error, ValueError):
+        return base64.b64decode(text, validate=True)
+    return b""
+
+
+def serve(holder: Holder, path: Path) -> None:
+    """Answer requests on a Unix socket, each a line of JSON."""
+    with socket.socket(socket.AF_UNIX, socket.SOCK_STREAM) as listener:
+        listener.bind(str(path))
+        listener.listen()
+        while True:
+            connection, _ = listener.accept()
+            # A playbook that is killed must not cost the keys.
+            with suppress(OSError, ValueError), connection, connection.makefile("rw") as stream:
+                stream.write(json.dumps(holder.answer(json.loads(stream.readline()))) + "\n")

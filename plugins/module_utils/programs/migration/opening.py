@@ -1,0 +1,95 @@
+"""Opens a copy of the old service with its plain unseal keys."""
+
+from __future__ import annotations
+
+import base64
+import http.client
+from collections.abc import Callable, Iterator, Mapping, Sequence
+from contextlib import contextmanager
+from pathlib import Path
+from typing import Any, TypeVar
+
+from ..backup import snapshots
+from ..backup.local import LocalServer
+from ..backup.trial import trial_server
+
+# Records that a copy must not have: audit devices that cannot be opened here or have the name of ours, and quotas, which
+# refuse requests through a Unix socket.
+LEFT_OUT = (*snapshots.AUDIT, "sys/quotas")
+_ATTEMPT, _UPDATE = "sys/generate-root/attempt", "sys/generate-root/update"
+
+Item = TypeVar("Item")
+Result = TypeVar("Result")
+
+
+class Session:
+    """A server on this host, with a root token. Its methods are those of the controller's client."""
+
+    def __init__(self, server: LocalServer, token: str) -> None:
+        self.server = server
+        self.token = token
+
+    def request(self, method: str, path: str, body: Mapping[str, Any] | None = None) -> dict[str, Any]:
+        """Return the answer to a request."""
+        return self.server.ask(method, path, body, token=self.token)
+
+    def read(self, path: str) -> dict[str, Any] | None:
+        """Return the `data` of an object, or None if there is none."""
+        status, answer = self.server.exchange("GET", path, token=self.token)
+        if status == http.client.NOT_FOUND:
+            return None
+        return (answer if status == http.client.OK else self.request("GET", path)).get("data") or {}
+
+    def names(self, path: str) -> list[str]:
+        """Return the names below a path."""
+        status, answer = self.server.exchange("LIST", path, token=self.token)
+        if status in (http.client.NOT_FOUND, http.client.METHOD_NOT_ALLOWED):
+            return []
+        return list((answer if status == http.client.OK else self.request("LIST", path))["data"].get("keys") or [])
+
+    def each(self, items: Sequence[Item], call: Callable[[Item], Result]) -> list[Result]:
+        """Return the results of `call` for all items."""
+        return [call(item) for item in items]
+
+
+def unseal(server: LocalServer, keys: Sequence[str]) -> Session:
+    """Unseal a server, and return it with a new root token.
+
+    Raises:
+        ServerError: the keys are wrong, or it does not become active.
+    """
+    server.until(lambda: server.exchange("GET", "sys/seal-status")[0] == http.client.OK, "answer")
+    for key in keys:
+        server.ask("PUT", "sys/unseal", {"key": key})
+    server.wait_until_active()
+    attempt = server.ask("PUT", _ATTEMPT, {})
+    encoded = _encoded_root_token(server, attempt, keys)
+    token = base64.b64decode(encoded + "=" * (-len(encoded) % 4))
+    return Session(server, bytes(one ^ other for one, other in zip(token, attempt["otp"].encode(), strict=True)).decode())
+
+
+def encrypted_root_token(server: LocalServer, keys: Sequence[str], pgp_key: str) -> str:
+    """Return a new root token as a PGP message. The public key and the message are binary, in base64."""
+    return _encoded_root_token(server, server.ask("PUT", _ATTEMPT, {"pgp_key": pgp_key}), keys)
+
+
+def _encoded_root_token(server: LocalServer, attempt: Mapping[str, Any], keys: Sequence[str]) -> str:
+    answers = [server.ask("PUT", _UPDATE, {"nonce": attempt["nonce"], "key": key}) for key in keys]
+    return str(answers[-1]["encoded_token"])
+
+
+@contextmanager
+def temporary_copy(binary: Path, snapshot: Path, keys: Sequence[str], wanted: tuple[str, ...]) -> Iterator[Session]:
+    """Open a snapshot on a temporary server, whose storage can be read at sys/raw.
+
+    Args:
+        binary: `bao` or `vault`.
+        snapshot: its file.
+        keys: a threshold of its unseal keys.
+        wanted: beginnings of the paths of the records that are restored.
+    """
+    with trial_server(binary, snapshot.stat().st_size) as server:
+        with (server.directory / "server.hcl").open("a") as configuration:  # the restore restarts the server
+            configuration.write("raw_storage_endpoint = true\n")
+        server.restore(snapshot, lambda path: path.startswith(wanted) and not path.startswith(LEFT_OUT))
+        yield unseal(server, keys)

@@ -1,0 +1,56 @@
+# Copyright: EGI Foundation and contributors
+# SPDX-License-Identifier: Apache-2.0
+"""Documentation of the operation in plugins/action."""
+
+from __future__ import annotations
+
+DOCUMENTATION = r"""
+module: migration
+short_description: Run one step of the move from an old Vault
+description:
+  - Internal to the role C(migration). Use the playbooks C(egi.secrets.migrate.*), which docs/migration.md describes.
+  - Steps for the old service take its nodes in O(members), and its token from the environment variable C(OLD_VAULT_TOKEN).
+  - Steps that need the old keys, or that update a name, are delegated to the first new node.
+options:
+  step:
+    description: What to do.
+    type: str
+    required: true
+    choices: [survey, check_old, check_old_active, take_snapshot, check_old_unchanged, check_keys, convert, unseal, prove,
+      check_no_writes, read_names, point_names, read_old_access, close_old_access]
+  target:
+    description: "The new service: C(version), C(objects), C(subjects), C(client_ids) and C(issuer)."
+    type: dict
+  from_snapshot: {description: Survey the snapshot that the key holders have opened., type: bool, default: false}
+  snapshot: {description: The old service's snapshot on the controller., type: path}
+  on_node: {description: "Paths on the first node: of the C(snapshot), and of the server's C(socket).", type: dict}
+  operators: {description: The share-holders. Default is C(vault_cluster_operators)., type: list, elements: dict}
+  threshold: {description: Shares needed to unseal. Default is C(vault_cluster_threshold)., type: int, default: 2}
+  cluster_name: {description: Name of the cluster in the unseal bundle., type: str}
+  root_token_operator: {description: The operator who gets the first root token., type: str}
+  gnupg_homes:
+    description: GnuPG homes to decrypt with. C(vault_cluster_gnupg_homes) changes the default.
+    type: list
+    elements: str
+    default: [""]
+  audit: {description: Audit devices to enable through the API., type: list, elements: dict, default: []}
+  bundle: {description: The new unseal bundle., type: str}
+  wait: {description: Seconds to wait for the shares of other operators., type: float, default: 600}
+  names: {description: The checkers' C(settings) and the C(dyndns_ca)., type: dict}
+  host_secrets: {description: The host secret of each generic name., type: dict, default: {}}
+  addresses: {description: The address for each generic name. Default is that of its first candidate., type: dict}
+  uses: {description: The last uses that each node has noted., type: list, elements: dict, default: []}
+  until: {description: When the old logins must be closed., type: str}
+extends_documentation_fragment: [egi.secrets.operation, egi.secrets.operation.login, egi.secrets.operation.product]
+"""
+
+EXAMPLES = r"""
+- name: Close the old logins
+  egi.secrets.migration:
+    step: close_old_access
+  run_once: true
+"""
+
+RETURN = r"""
+message: {description: What was done., returned: for some steps, type: str}
+"""

@@ -1,0 +1,60 @@
+#!/usr/bin/python
+# Copyright: EGI Foundation and contributors
+# SPDX-License-Identifier: Apache-2.0
+"""Send a request to the program that keeps an old Vault's unseal keys."""
+
+from __future__ import annotations
+
+from ansible.module_utils.basic import AnsibleModule
+
+from ansible_collections.egi.secrets.plugins.module_utils.programs.backup.errors import BackupError
+from ansible_collections.egi.secrets.plugins.module_utils.programs.backup.opened import ask
+from ansible_collections.egi.secrets.plugins.module_utils.programs.migration.holder import SOCKET
+
+DOCUMENTATION = r"""
+module: old_keys
+short_description: Send a request to the program that keeps an old Vault's unseal keys
+description:
+  - Internal to M(egi.secrets.migration). Neither the request nor the answer contains a key.
+options:
+  request: {description: What C(secrets-migration hold) should do., type: dict, required: true}
+attributes:
+  check_mode: {support: full}
+  diff_mode: {support: none}
+author: EGI Cloud secret management
+"""
+
+EXAMPLES = r"""
+- name: Count the keys
+  egi.secrets.old_keys:
+    request: {do: status}
+  become: true
+"""
+
+RETURN = r"""
+threshold: {description: Number of keys that open the old service., returned: success, type: int}
+given: {description: Number of keys that were given., returned: success, type: int}
+"""
+
+
+def main() -> None:
+    module = AnsibleModule(argument_spec={"request": {"type": "dict", "required": True}}, supports_check_mode=True)
+    request = module.params["request"]
+    changes = request.get("do") == "convert"
+    if changes and module.check_mode:
+        module.exit_json(changed=True)
+    try:
+        answer = ask(SOCKET, request)
+    except (BackupError, OSError, ValueError):
+        module.fail_json(msg="The program with the old keys has ended. Read `journalctl -u secrets-migration-keys`.")
+    if answer is None:
+        module.fail_json(
+            msg="The first new node has no old keys. Run egi.secrets.migrate.prepare, and let the holders give them."
+        )
+    if answer["problem"]:
+        module.fail_json(msg=f"{answer['problem']}.")
+    module.exit_json(changed=changes, **answer)
+
+
+if __name__ == "__main__":
+    main()

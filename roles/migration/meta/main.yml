@@ -1,0 +1,9 @@
+galaxy_info:
+  author: EGI Cloud secret management
+  description: Takes over a running Vault, with its secrets, tokens and lockers
+  license: Apache-2.0
+  min_ansible_version: "2.19"
+  platforms:
+    - name: Debian
+      versions: [bookworm, trixie]
+dependencies: []

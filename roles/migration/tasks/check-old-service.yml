@@ -1,0 +1,8 @@
+- name: Check that the old service can move
+  egi.secrets.migration:
+    step: check_old
+    members: "{{ __migration_old }}"
+    ca_file: "{{ migration_old_ca_file }}"
+    target: "{{ __migration_target }}"
+    until: "{{ migration_until | string if migration_is_real | default(false) else omit }}"
+  run_once: true

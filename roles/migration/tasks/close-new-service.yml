@@ -1,0 +1,35 @@
+# migration_lose_writes: go on whatever users have written.
+- name: Close the new service, unless users have written to it
+  block:
+    - name: Close the new hosts to users
+      ansible.builtin.import_tasks: fence.yml
+      vars: {migration_side: new, migration_closed: true}
+
+    - name: Compare the secrets and lockers with the last snapshot
+      when: not migration_lose_writes
+      block:
+        - name: Read the unseal bundle
+          ansible.builtin.import_tasks: read-bundle.yml
+
+        - name: Check that no user has written
+          egi.secrets.migration:
+            step: check_no_writes
+            bundle: "{{ migration_bundle.content | b64decode }}"
+            snapshot: "{{ migration_snapshot_file }}"
+          run_once: true
+  rescue:
+    - name: Open the new hosts again
+      ansible.builtin.import_tasks: fence.yml
+      vars: {migration_side: new, migration_closed: false}
+
+    - name: End the rollback
+      ansible.builtin.fail:
+        msg: >-
+          Nothing was rolled back: see the error above. The new service is open. If it cannot be asked, or its writes may be lost, add
+          -e lose_writes=true.
+      run_once: true
+
+- name: Record that the rollback has begun
+  ansible.builtin.import_tasks: write-state.yml
+  vars:
+    migration_next: {state: returning, keep_data: "{{ migration_lose_writes }}"}

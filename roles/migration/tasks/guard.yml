@@ -1,0 +1,13 @@
+# For the playbooks of deploy/. They would start an empty service under the production names, or give checkers to a copy.
+- name: Read the state of the move
+  ansible.builtin.import_tasks: read-state.yml
+
+- name: Check that the service has moved
+  ansible.builtin.assert:
+    that: migration_record.state == 'serving'
+    fail_msg: >-
+      The inventory has the group old_vault, and its service has not moved to these hosts. Follow docs/migration.md. If the old service is
+      gone, remove the group. Nothing was changed.
+    quiet: true
+  run_once: true
+  any_errors_fatal: true

@@ -1,0 +1,47 @@
+# For the rehearsal and the move. Changes nothing.
+- name: Require prepared hosts
+  ansible.builtin.assert:
+    that: migration_record.state == 'copy'
+    fail_msg: "{{ __migration_state_advice[migration_record.state] | default('') }} Nothing was changed."
+    quiet: true
+  run_once: true
+
+- name: Check the operators and their PGP keys
+  ansible.builtin.import_role:
+    name: vault_cluster
+    tasks_from: preflight
+
+- name: Check the logins, policies and VOs
+  ansible.builtin.import_role:
+    name: vault_config
+    tasks_from: preflight
+
+- name: List what the inventory declares
+  ansible.builtin.import_role:
+    name: vault_config
+    tasks_from: declare-objects
+
+- name: Read the declared audit devices
+  ansible.builtin.include_role:
+    name: vault_server
+    tasks_from: declare-audit
+
+- name: Check that this controller has no unseal bundle
+  ansible.builtin.assert:
+    that: vault_cluster_bundle_file | expanduser is not exists
+    fail_msg: >-
+      {{ vault_cluster_bundle_file }} has the keys of another cluster, such as that of an earlier move. Move it away; do not delete it.
+      Nothing was changed.
+    quiet: true
+  run_once: true
+
+- name: Check that the old service can move
+  ansible.builtin.import_tasks: check-old-service.yml
+
+- name: Check that the old keys were given
+  egi.secrets.migration:
+    step: check_keys
+    cluster_name: "{{ vault_cluster_name }}"
+    root_token_operator: "{{ vault_cluster_root_token_operator }}"
+  delegate_to: "{{ __migration_first }}"
+  run_once: true

@@ -1,0 +1,25 @@
+# For show_status, which must not fail.
+- name: Read when the old logins were last used
+  ansible.builtin.slurp:
+    src: /var/lib/secrets-migration-uses/uses.json
+  register: __migration_uses
+  failed_when: false
+  ignore_unreachable: true
+
+- name: Read which old logins are open
+  egi.secrets.migration:
+    step: read_old_access
+    uses: "{{ __migration_all_uses.values() | select | map('b64decode') | map('from_json') | list }}"
+    until: "{{ migration_until | string }}"
+    timeout: 2
+  run_once: true
+  register: __migration_open
+  failed_when: false
+  when: vault_cluster_can_ask
+
+- name: Set the notes and problems for the status
+  ansible.builtin.set_fact:
+    migration_old_access:
+      todo: "{{ __migration_open.todo | default([__migration_open.msg] if 'msg' in __migration_open else []) }}"
+      notes: "{{ __migration_open.notes | default([__migration_not_read]) + __migration_uses_note }}"
+  run_once: true

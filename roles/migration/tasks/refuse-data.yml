@@ -1,0 +1,14 @@
+- name: Look for Raft data
+  ansible.builtin.stat:
+    path: "{{ __migration_data_dir }}/raft/raft.db"
+    get_checksum: false
+  register: __migration_raft
+
+- name: Refuse hosts of a service that has users
+  ansible.builtin.assert:
+    that: migration_record.state == 'copy' or (migration_record.state == 'none' and not __migration_raft.stat.exists)
+    fail_msg: >-
+      {{ __migration_state_advice[migration_record.state] | default('') if migration_record.state != 'none' else
+         inventory_hostname ~ ' has Raft data, which the move would delete. If nobody needs it, stop its server and empty '
+         ~ __migration_data_dir ~ '.' }} Nothing was changed.
+    quiet: true

@@ -1,0 +1,24 @@
+- name: Close the new hosts to users
+  ansible.builtin.import_tasks: fence.yml
+  vars: {migration_side: new, migration_closed: true}
+
+- name: Delete what an earlier run has left
+  ansible.builtin.import_tasks: wipe.yml
+
+# The others must not join before the snapshot is restored.
+- name: Start the first node
+  ansible.builtin.systemd_service:
+    name: "{{ __migration_profile.unit }}"
+    state: started
+    enabled: true
+  when: inventory_hostname == __migration_first
+
+- name: Check that this controller reaches the closed hosts
+  ansible.builtin.wait_for:
+    host: "{{ vault_connect_address or vault_node_fqdn }}"
+    port: "{{ vault_api_port | egi.secrets.integer }}"
+    timeout: 20
+    msg: This controller cannot reach {{ inventory_hostname }}. Add its address to migration_operator_addresses, and run prepare again.
+  delegate_to: localhost
+  become: false
+  when: inventory_hostname == __migration_first

@@ -1,0 +1,61 @@
+# Derived values. Do not set them in the inventory.
+__migration_first: "{{ groups['vault'] | first }}"
+__migration_old: "{{ groups['old_vault'] | default([]) }}"
+__migration_profile: "{{ vault_product | egi.secrets.product_profile }}"
+__migration_data_dir: "{{ vault_server_data_dir | default(__migration_profile.paths.data_dir) }}"
+__migration_bundle: "{{ __migration_profile.paths.config_dir }}/unseal-bundle.json"
+__migration_library: /usr/local/lib/secrets-migration
+__migration_dir: /var/lib/secrets-migration
+__migration_fence: secrets-migration-fence.service
+__migration_from_snapshot: false  # the playbook survey sets it
+__migration_target:
+  version: "{{ vault_version }}"
+  objects: "{{ vault_config_declared.objects }}"
+  subjects: "{{ [vault_config_subjects] | flatten }}"
+  client_ids: "{{ vault_config_client_ids }}"
+  issuer: "{{ vault_config_issuer }}"
+
+# The state of the move is in state.json on each new node. If a run was killed while it wrote them, the first in this list counts.
+#   returning  a rollback has begun      serving  users may have written      copy  the data can be deleted at any time
+__migration_records: >-
+  {{ ansible_play_hosts | map('extract', hostvars) | map(attribute='__migration_state_file.content', default='')
+     | select | map('b64decode') | map('from_json') | list }}
+__migration_record: >-
+  {{ (__migration_records | selectattr('state', 'eq', 'returning') | list
+      + __migration_records | selectattr('state', 'eq', 'serving') | list + __migration_records + [{'state': 'none'}]) | first }}
+__migration_new_record: "{{ migration_record | combine({'format': 1}, migration_next) }}"
+__migration_state_advice:
+  none: The new hosts are not prepared. Run egi.secrets.migrate.prepare.
+  serving: The service has moved to these hosts, and users work there. To go back, run egi.secrets.migrate.roll_back.
+  returning: A rollback was interrupted. Run egi.secrets.migrate.roll_back again.
+
+__migration_program_dirs:
+  - {path: "{{ __migration_library }}", state: directory}
+  - {path: "{{ __migration_library }}/programs", state: directory}
+  - {path: "{{ __migration_library }}/programs/backup", state: directory}
+  - {path: "{{ __migration_library }}/programs/migration", state: directory}
+__migration_program_files: >-
+  {{ 'plugins/module_utils/programs/backup' | egi.secrets.package_files(__migration_library ~ '/programs/backup')
+     + 'plugins/module_utils/programs/migration' | egi.secrets.package_files(__migration_library ~ '/programs/migration') }}
+
+# The firewall that closes a service.
+__migration_is_old: "{{ inventory_hostname in __migration_old }}"
+__migration_peers: "{{ groups['vault'] | map('extract', hostvars, 'vault_peer_addresses') | flatten }}"
+__migration_ports: >-
+  {{ (migration_old_ports if __migration_is_old else __migration_api_ports) | map('egi.secrets.integer') | unique }}
+__migration_api_ports: "{{ [vault_api_port | egi.secrets.integer] + vault_server_extra_ports }}"
+
+# Files on an old host that update a name with a host secret of the inventory.
+__migration_secrets: "{{ endpoint_failover_secrets.values() | select | map('trim') | map('regex_escape') | join('|') }}"
+__migration_old_scripts: >-
+  {{ __migration_scripts.results | map(attribute='content') | map('b64decode') | zip(__migration_scripts.results | map(attribute='item'))
+     | selectattr('0', 'search', __migration_secrets) | map('last') | list if __migration_secrets else [] }}
+
+# For the status.
+__migration_all_uses: >-
+  {{ dict(groups['vault'] | zip(groups['vault'] | map('extract', hostvars) | map(attribute='__migration_uses.content', default=''))) }}
+__migration_without_uses: "{{ __migration_all_uses | dict2items | rejectattr('value') | map(attribute='key') }}"
+__migration_uses_note: >-
+  {{ ['The last uses of old logins on ' ~ __migration_without_uses | join(', ') ~ ' are not known.']
+     if __migration_without_uses and __migration_open.notes | default([]) | length > 1 else [] }}
+__migration_not_read: The old service's logins may still be open. To list them, set OIDC_ACCESS_TOKEN.

@@ -1,0 +1,243 @@
+"""The steps of a move on real servers. The story `migration` has the playbooks and the hosts."""
+
+from __future__ import annotations
+
+import json
+import time
+from types import SimpleNamespace
+
+import pytest
+
+from ansible_collections.egi.secrets.plugins.module_utils import products
+from ansible_collections.egi.secrets.plugins.module_utils.errors import MigrationError, RefusedError
+from ansible_collections.egi.secrets.plugins.module_utils.keys import bundle, root_token
+from ansible_collections.egi.secrets.plugins.module_utils.keys.initialise import Plan
+from ansible_collections.egi.secrets.plugins.module_utils.keys.preflight import Operator
+from ansible_collections.egi.secrets.plugins.module_utils.migration import new_keys, old_access, old_service, records, survey
+from ansible_collections.egi.secrets.plugins.module_utils.migration.target import Target
+from ansible_collections.egi.secrets.plugins.module_utils.programs.backup import snapshots
+from ansible_collections.egi.secrets.plugins.module_utils.programs.backup.local import LocalServer
+from ansible_collections.egi.secrets.plugins.module_utils.programs.migration import uses
+from ansible_collections.egi.secrets.plugins.module_utils.programs.migration.holder import Holder
+from shared.old_vault import ENTITLEMENT, VO
+from tests.integration.ceremony import Ceremony
+from tests.integration.configured import ISSUER, Configured, declared
+from tests.integration.migration.conftest import VAULT, client, running
+from tests.integration.plugins import REPOSITORY, run_plugin
+from tests.integration.servers import server_binary, wait_for
+
+pytestmark = pytest.mark.long
+POLICIES = REPOSITORY / "files/policies"
+
+
+def declaration(old):
+    found = declared(old.provider, vos=[{"name": VO, "entitlement": ENTITLEMENT}])
+    found["auth"].append({"path": "oidc", "type": "oidc"})
+    found["vo_template"]["web_auth"] = "oidc"
+    return found
+
+
+def target_of(old, product=products.OPENBAO):
+    given = {"declared": declaration(old), "policy_dir": str(POLICIES), "ca_file": "none"}
+    objects = run_plugin("configure", validate_only=True, **given)["objects"]
+    return Target(product, "2.7.2", objects, ["*@egi.eu"], ["cli"], ISSUER)
+
+
+def refused(server, method, path, body=None):
+    with pytest.raises(RefusedError) as error:
+        server.request(method, path, body)
+    return error.value.status == 403
+
+
+@pytest.fixture(scope="module")
+def snapshot(old, tmp_path_factory):
+    file = tmp_path_factory.mktemp("snapshot") / "old.snap"
+    with old_service.logged_in(old.apis, old.tokens["reader"]) as server:
+        old_service.take_snapshot(server, file)
+    return file
+
+
+@pytest.fixture(scope="module")
+def holder(old, snapshot):
+    made = Holder(server_binary(), snapshot)
+    assert [made.answer({"do": "key", "key": f"{key}\n"})["given"] for key in old.keys[2:]] == [1, 2, 3]
+    return made
+
+
+@pytest.fixture(scope="module", params=["openbao", "vault"])
+def new(request, *, old, snapshot, holder, people, authority, tmp_path_factory):
+    """The first new node after the move."""
+    product, directory = products.product_named(request.param), tmp_path_factory.mktemp("new")
+    with running(directory, authority, VAULT if product == products.VAULT else server_binary()) as cluster:
+        node, ceremony = cluster.servers[0], Ceremony(cluster, people, directory / "controller")
+        wait_for(node.socket.exists, 20)
+        LocalServer(node.socket, node.directory / "raft", 60).replace_data(snapshot)
+        node.restart()
+        plan = Plan("test", [Operator(each["name"], each["pgp_key_file"], 1) for each in ceremony.operators], 2, "alice")
+        wanted = new_keys.request(plan, product, ceremony.homes("alice"))
+        converted = holder.answer({"do": "convert", "snapshot": str(snapshot), "socket": str(node.socket), **wanted})
+        assert converted["problem"] == ""
+        made = new_keys.bundle_of(plan, converted)
+        bundle.write(ceremony.bundle_file, made.render())
+        token = root_token.decrypt(made, ceremony.homes("alice")).reveal()
+        old_access.adopt(client(cluster, token), target_of(old, product), converted["tokens"])
+        yield SimpleNamespace(
+            cluster=cluster,
+            ceremony=ceremony,
+            converted=converted,
+            root=client(cluster, token),
+            service=Configured(cluster, old.provider, POLICIES, token),
+        )
+
+
+def test_the_survey_changes_nothing_and_needs_no_right_to_read_a_secret(old, snapshot):
+    with old_service.logged_in(old.apis, old.tokens["reader"]) as server:
+        report = " ".join(survey.report(old_service.survey(server, content=True), target_of(old)).split())
+        assert records.compare(server, snapshot).changes == ""
+        assert refused(server, "GET", f"secrets/vos/{VO}/shared")
+
+    for expected in (
+        "Seal: shamir, 3 of 5 keys",
+        "Mount secrets/: kv version 1, 300 secrets",
+        "Mount team/: kv version 2, 1 secrets",
+        "Audit devices: file (file)",
+        "Live tokens: 6, of which 1 lockers and 2 root tokens",
+        f"group:web-members, as group:vo-{VO}",
+        "Cannot work Nothing.",
+        "refuses, of 202: guest@example.org.",
+        "vault_config_client_ids refuses: entitlements-in-token, portal.",
+        "cannot be told: jwt/anybody accept tokens of any client",
+        f"vault_config_vos: - name: {VO} entitlement: {ENTITLEMENT}",
+    ):
+        assert expected in report
+    assert "lose these paths" not in report
+
+
+def test_a_snapshot_gives_the_same_survey(old, holder):
+    with old_service.logged_in(old.apis, old.tokens["reader"]) as server:
+        live = old_service.survey(server, content=True)
+
+    found = json.loads(json.dumps(holder.answer({"do": "survey"})))["facts"]
+
+    differing = {name for name in live if live[name] != found.get(name)}
+    assert differing - {"mounts"} == {"audit", "members", "quotas", "seal"}
+    assert "Audit devices: cannot be told from a snapshot" in survey.report(found, target_of(old))
+
+
+def test_a_token_without_the_rights_is_named(old):
+    with pytest.raises(MigrationError, match="Set OLD_VAULT_TOKEN to another token"):  # noqa: SIM117
+        with old_service.logged_in(old.apis, old.tokens["job"]) as server:
+            old_service.survey(server, content=False)
+
+
+def test_wrong_keys_are_found_before_the_move(old, snapshot):
+    holder = Holder(server_binary(), snapshot)
+
+    answers = [
+        holder.answer({"do": "key", "key": key}) for key in (old.keys[0], old.keys[0], "Unseal Key 2: x", old.keys[1])
+    ]
+    wrong = holder.answer({"do": "key", "key": "5a" * 32 + "00"})
+
+    assert [each["given"] for each in answers] == [1, 1, 1, 2]
+    assert "given already" in answers[1]["problem"]
+    assert "not an unseal key" in answers[2]["problem"]
+    assert (wrong["given"], "do not open the snapshot" in wrong["problem"]) == (0, True)
+    assert "Only 0 of 3" in holder.answer({"do": "survey"})["problem"]
+
+
+def test_openbao_does_not_join_a_cluster_of_vault(old, people, authority, tmp_path):
+    with running(tmp_path / "other", authority, server_binary(), ["n1", "n2"]) as cluster:
+        ceremony = Ceremony(cluster, people, tmp_path / "controller")
+        ceremony.init().succeeded()
+        mixed = [*old.cluster.arguments, cluster.arguments[1]]
+
+        for result in (
+            ceremony.preflight(nodes=mixed),
+            ceremony.init(nodes=mixed),
+            ceremony.unseal("alice", "bob", nodes=mixed),
+        ):
+            assert "different products (HashiCorp Vault on old; OpenBao on n2)" in result.refused()
+        assert ceremony.api(cluster.servers[1]).seal_status().progress == 0
+
+
+def test_every_secret_is_there_and_a_lost_one_would_be_found(old, new, snapshot, tmp_path):
+    assert "300 secrets in secrets/" in records.prove(new.root, snapshot)
+    assert {path: new.root.read(path)["value"] for path in old.secrets} == old.secrets
+    assert new.root.read("team/data/dns")["data"] == {"value": "first"}
+    assert not any(key in json.dumps(new.converted) for key in (*old.keys, *old.tokens.values()))
+
+    fewer = tmp_path / "fewer.snap"
+    snapshots.copy_filtered(snapshot, fewer, lambda path: not path.endswith("/s7"))
+    with pytest.raises(MigrationError, match="1 written in secrets/"):
+        records.prove(new.root, fewer)
+
+
+def test_old_root_tokens_are_revoked_but_not_their_children(old, new):
+    for name in ("root", "second root"):
+        assert refused(client(new.cluster, old.tokens[name]), "GET", "auth/token/lookup-self")
+    assert client(new.cluster, old.tokens["job"]).read("team/data/dns")
+    accessors = new.root.names("auth/token/accessors")
+    policies = [new.root.write("auth/token/lookup-accessor", {"accessor": each})["data"]["policies"] for each in accessors]
+    assert policies.count(["root"]) == 1
+
+
+def test_only_the_new_shares_unseal_and_new_writes_have_a_new_key(old, new):
+    assert new.root.read("sys/key-status")["term"] == 2
+    new.cluster.servers[0].restart()
+    with pytest.raises(RefusedError):
+        for key in old.keys[:3]:
+            new.root.write("sys/unseal", {"key": key})
+
+    assert new.ceremony.unseal("bob", "carol").succeeded()["active"] == "n1"
+
+
+def test_old_access_works_after_the_first_configuration_until_it_is_closed(old, new, snapshot):
+    ada, locker, job = (client(new.cluster, old.tokens[name]) for name in ("ada", "locker", "job"))
+    with pytest.raises(MigrationError, match=r"Run egi\.secrets\.site first"):
+        old_access.close(new.root, old_access.read(new.root))
+    new.service.run(declaration(old)).succeeded()
+
+    assert "renew-self" not in new.root.read("sys/policies/acl/default")["policy"]
+    assert "renew-self" not in new.root.read("sys/policies/acl/vo-members")["policy"]
+    assert ada.write("auth/token/renew-self", {})["auth"]["lease_duration"] > 0
+    assert job.write("auth/token/renew-self", {})["auth"]["lease_duration"] > 0
+    assert job.read("team/data/dns")
+    assert locker.read("cubbyhole/db") == {"password": "in the locker"}
+    assert locker.read(f"secrets/vos/{VO}/shared")
+    assert records.compare(new.root, snapshot).changes == ""
+    operator = new.service.log_in("operator")
+    record = old_access.read(operator)
+    assert set(record.objects) == {
+        *("auth:userpass", "role:jwt/anybody", "role:jwt/member", "token-role:jobs", "group:members"),
+        *("policy:user", "policy:vo-members", "policy:job", "policy:migration"),
+    }
+    assert (record.lockers, record.lockers_end > time.time()) == (1, True)
+    with pytest.raises(RefusedError):
+        old_access.close(operator, record)
+
+    for _ in range(2):  # as after an interruption
+        old_access.close(new.service.log_in("configurator"), record)
+
+    assert all(refused(each, "GET", "auth/token/lookup-self") for each in (ada, locker, job))
+    assert old_access.read(operator) == old_access.Record()
+    assert new.service.run(declaration(old), check_mode=True)["foreign"] == ["mount:team"]
+    assert new.root.names("auth/token/roles") == []
+    assert records.compare(new.root, snapshot).changes == ""
+    new.service.log_in("personal", "ada@egi.eu").write("secrets/users/ada@egi.eu/new", {"a": "b"})
+    assert records.compare(new.root, snapshot).changes == "1 written in secrets/"
+
+
+def test_the_last_uses_are_read_from_a_real_audit_log(old, tmp_path):
+    moved = int(time.time()) + 1
+    wait_for(lambda: time.time() > moved, 5)
+    client(old.cluster, "none").write("auth/jwt/login", {"jwt": old.provider.token("dan@egi.eu")})
+    client(old.cluster, old.tokens["locker"]).read(f"secrets/vos/{VO}/shared")
+    lines = (old.cluster.directory / "audit.log").read_text().splitlines()
+
+    uses.follow(['{"time": "2026', *lines], tmp_path / "uses.json", moved)
+
+    record = old_access.Record(
+        {"role:jwt/anybody": [], "role:jwt/member": [], "group:members": ["vo-members"]}, 1, moved + 99
+    )
+    doors = old_access.doors(record, [{}, json.loads((tmp_path / "uses.json").read_text())], moved)
+    assert ["last used" in door for door in doors] == [True, False, True, True]

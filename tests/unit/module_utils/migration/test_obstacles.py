@@ -1,0 +1,91 @@
+"""What stops a move, and what the survey says of services that the tests with real servers do not have."""
+
+from __future__ import annotations
+
+import pytest
+
+from ansible_collections.egi.secrets.plugins.module_utils.migration import obstacles, survey
+from ansible_collections.egi.secrets.plugins.module_utils.migration.target import Target
+from ansible_collections.egi.secrets.plugins.module_utils.products import OPENBAO, VAULT
+
+OBJECTS = {
+    "mount:secrets": {"type": "kv"},
+    "auth:jwt": {"type": "jwt"},
+    "group:vo-a": {"auth": "oidc", "alias": "urn:a"},
+    **{
+        name: {}
+        for name in ("policy:default", "policy:personal", "policy:operator", "role:approle/backup", "role:jwt/personal")
+    },
+}
+ROLE = {"bound_claims": None, "user_claim": "sub", "role_type": "jwt"}
+
+
+def facts(**changes):
+    found = {
+        "version": "1.19.0",
+        "seal": {"type": "shamir", "storage_type": "raft", "t": 3, "n": 5},
+        "mounts": {"secrets": {"type": "kv", "version": "1"}},
+        "auth": {"jwt": {"type": "jwt"}},
+        "roles": {"jwt/personal": ROLE},
+        "policies": {"default": "", "personal": ""},
+        "groups": {"vo-a": {"auth": "oidc", "alias": "urn:a"}},
+        "secrets": {"secrets": 1},
+        "tokens": {"all": 1, "root": 1, "lockers": 0, "only_default": 0},
+        "audit": {},
+    }
+    return found | {name: [] for name in ("token_roles", "subjects", "vo_folders", "leases")} | changes
+
+
+def test_names_that_give_no_more_rights_do_not_stop_the_move():
+    assert obstacles.blockers(facts(), Target(OPENBAO, "2.7.2", OBJECTS)) == []
+
+
+@pytest.mark.parametrize(
+    ("changes", "why"),
+    [
+        ({"seal": {"type": "awskms", "storage_type": "raft"}}, "The seal is awskms"),
+        ({"seal": {"type": "shamir", "storage_type": "consul"}}, "The storage is consul"),
+        ({"version": "1.12.9"}, "HashiCorp Vault 1.12.9 is too old"),
+        ({"version": "1.19.0+ent"}, "Vault Enterprise"),
+        ({"version": "2.8.0"}, "cannot read the data of 2.8.0"),
+        ({"mounts": {"secrets": {"type": "kv", "version": "2"}}}, "KV version 2"),
+        ({"mounts": {"operations": {"type": "kv", "version": "2"}}}, "operations/ exists"),
+        ({"auth": {"jwt": {"type": "oidc"}}}, "auth:jwt has the type oidc"),
+        ({"policies": {"operator": ""}}, "policy:operator is also declared"),
+        ({"roles": {"approle/backup": ROLE}}, "role:approle/backup is also declared"),
+        ({"groups": {"vo-a": {"auth": "", "alias": ""}}}, "group:vo-a is also declared"),
+    ],
+)
+def test_what_stops_the_move(changes, why):
+    (found,) = obstacles.blockers(facts(**changes), Target(OPENBAO, "2.7.2", OBJECTS))
+
+    assert why in found
+
+
+def test_vault_cannot_follow_openbao_but_can_follow_vault_2():
+    target, registry = Target(VAULT, "2.0.1", OBJECTS), {"agent-registry": {"type": "agent_registry"}}
+
+    assert "cannot read the data of OpenBao" in obstacles.blockers(facts(version="2.0.1"), target)[0]
+    assert obstacles.blockers(facts(version="2.0.1", mounts=registry), target) == []
+
+
+def test_the_survey_names_what_users_lose():
+    found = facts(
+        auth={"jwt": {"type": "jwt", "issuer": "https://old"}, "ldap": {"type": "ldap"}},
+        roles={"jwt/mail": ROLE | {"user_claim": "email"}},
+        policies={"default": 'path "cubbyhole/*" {}\npath "secrets/public/*" {\n}'},
+        vo_folders=["vo.b"],
+        leases=["database/"],
+    )
+
+    report = " ".join(survey.report(found, Target(OPENBAO, "2.7.2", OBJECTS, issuer="https://new")).split())
+
+    for expected in (
+        "auth/ldap/ has the type ldap, which is not built into OpenBao",
+        "lose these paths of the policy default: secrets/public/*.",
+        "Users of https://old at jwt/: they are refused",
+        "the folder of the claim email",
+        "Members of vo.b: close_old_access locks them out",
+        "Users of leases in database/",
+    ):
+        assert expected in report
