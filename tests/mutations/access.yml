@@ -461,7 +461,7 @@
   promise: docs/security.md, Secrets and Ansible
   file: plugins/plugin_utils/operation.py
   old: "        raise KeyboardInterrupt\n"
-  new: "        os._exit(1)\n"
+  new: "        __import__('os')._exit(1)\n"
   test: tests/integration/test_operation.py::test_ctrl_c_lets_it_revoke_its_login
 - fault: A message shows a token that has a line break
   promise: docs/security.md, Secrets and Ansible
