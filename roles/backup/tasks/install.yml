@@ -9,6 +9,10 @@
     name: "{{ __backup_packages }}"
     install_recommends: false
     update_cache: true  # a new host can have recent but empty package lists
+  register: __backup_apt
+  # Check mode does not update the package lists.
+  changed_when: __backup_apt is changed or 'No package matching' in __backup_apt.msg | default('')
+  failed_when: __backup_apt is failed and not (ansible_check_mode and __backup_apt is changed)
   when: ansible_facts.packages | default({}) is not superset(__backup_packages)
 
 - name: Create the user

@@ -8,6 +8,10 @@
     name: [cron, python3-dnspython]
     update_cache: true  # a new host can have recent but empty package lists
     install_recommends: false
+  register: __endpoint_failover_apt
+  # Check mode does not update the package lists.
+  changed_when: __endpoint_failover_apt is changed or 'No package matching' in __endpoint_failover_apt.msg | default('')
+  failed_when: __endpoint_failover_apt is failed and not (ansible_check_mode and __endpoint_failover_apt is changed)
   when: ansible_facts.packages | default({}) is not superset(['cron', 'python3-dnspython'])
 
 - name: Create the checker's user, without a login
@@ -69,3 +73,10 @@
     - { src: fence.service.j2, dest: /etc/systemd/system/endpoint-failover-fence.service }
     - { src: fence.path.j2, dest: /etc/systemd/system/endpoint-failover-fence.path }
   loop_control: { label: "{{ item.dest }}" }
+
+# Before the first configuration, no operator can log in to read the credentials.
+- name: Continue in check mode only if a checker is installed
+  ansible.builtin.meta: end_role
+  when:
+    - ansible_check_mode
+    - ansible_play_hosts | map('extract', hostvars, ['__endpoint_failover_account', 'changed']) is all

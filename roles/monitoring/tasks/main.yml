@@ -3,6 +3,10 @@
     name: [prometheus-node-exporter, mtail, curl]
     install_recommends: false
     update_cache: true  # a new host can have recent but empty package lists
+  register: __monitoring_apt
+  # Check mode does not update the package lists.
+  changed_when: __monitoring_apt is changed or 'No package matching' in __monitoring_apt.msg | default('')
+  failed_when: __monitoring_apt is failed and not (ansible_check_mode and __monitoring_apt is changed)
 
 # Before the exporter has anything to show.
 - name: Let only the monitoring hosts connect to the exporter
@@ -13,6 +17,7 @@
     connection_limit_port: 9100
     connection_limit_exempt: "{{ ['127.0.0.1'] + monitoring_clients }}"
     connection_limit_connections: 0
+  when: not (ansible_check_mode and __monitoring_apt is changed)
 
 - name: Create the directories of the metrics
   ansible.builtin.file:

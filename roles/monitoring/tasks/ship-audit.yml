@@ -4,6 +4,14 @@
     name: [rsyslog, rsyslog-relp]
     install_recommends: false
     update_cache: true  # a new host can have recent but empty package lists
+  register: __monitoring_rsyslog_apt
+  # Check mode does not update the package lists.
+  changed_when: __monitoring_rsyslog_apt is changed or 'No package matching' in __monitoring_rsyslog_apt.msg | default('')
+  failed_when: __monitoring_rsyslog_apt is failed and not (ansible_check_mode and __monitoring_rsyslog_apt is changed)
+
+- name: Continue in check mode only if the packages are installed
+  ansible.builtin.meta: end_role
+  when: ansible_check_mode and __monitoring_rsyslog_apt is changed
 
 - name: Create the directory for drop-ins of the unit
   ansible.builtin.file:

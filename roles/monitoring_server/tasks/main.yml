@@ -7,6 +7,13 @@
     install_recommends: false
     update_cache: true  # a new host can have recent but empty package lists
   register: __monitoring_server_packages
+  # Check mode does not update the package lists.
+  changed_when: __monitoring_server_packages is changed or 'No package matching' in __monitoring_server_packages.msg | default('')
+  failed_when: __monitoring_server_packages is failed and not (ansible_check_mode and __monitoring_server_packages is changed)
+
+- name: Continue in check mode only if the packages are installed
+  ansible.builtin.meta: end_role
+  when: ansible_check_mode and __monitoring_server_packages is changed
 
 - name: Write their command lines
   ansible.builtin.copy:
