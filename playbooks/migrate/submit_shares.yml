@@ -1,8 +1,9 @@
 # Submits your new key shares while another operator runs the rehearsal or the move. Guide: docs/migration.md
 #
-# What it does     waits until the new shares exist, and submits yours to the nodes that join. Start it before the other run
+# What it does     waits until the new shares exist, and submits yours to the nodes that join. Start it before the other run. It ends after
+#                that run has succeeded
 # What it needs    your PGP key; SSH to the first new node; your address in migration_operator_addresses
-# If interrupted   run it again, also when the other run starts again
+# If interrupted   run it again
 ---
 - name: Submit the new shares
   hosts: vault

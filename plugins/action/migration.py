@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import base64
 import os
 import time
 from collections.abc import Iterator
@@ -30,6 +31,7 @@ from ansible_collections.egi.secrets.plugins.module_utils.migration.target impor
 from ansible_collections.egi.secrets.plugins.module_utils.products import product_named
 from ansible_collections.egi.secrets.plugins.module_utils.programs.backup.errors import BackupError
 from ansible_collections.egi.secrets.plugins.module_utils.programs.endpoint_failover.settings import Name, parse
+from ansible_collections.egi.secrets.plugins.module_utils.programs.migration import holder
 from ansible_collections.egi.secrets.plugins.module_utils.reconcile import audit
 from ansible_collections.egi.secrets.plugins.plugin_utils import arguments
 from ansible_collections.egi.secrets.plugins.plugin_utils.operation import Operation
@@ -131,6 +133,27 @@ class ActionModule(Operation):
         new_keys.unseal_all(
             arguments.connection(self.options), self._bundle, self.options["gnupg_homes"], self.options["wait"]
         )
+        return {"changed": True}
+
+    def submit_shares(self) -> Result:
+        """Submit shares for another operator's run, until that has forgotten the old keys."""
+        homes = self.options["gnupg_homes"]
+        new_keys.check_holder(self._plan(), homes)
+        self._ask_holder({"do": "status"})
+
+        def read_bundle() -> bundles.Bundle | None:
+            found = self.run_on_host("ansible.builtin.slurp", {"src": self.options["on_node"]["bundle"]})
+            return (
+                bundles.parse(base64.b64decode(found["content"]).decode(), "on the first node")
+                if "content" in found
+                else None
+            )
+
+        def goes_on() -> bool:
+            found = self.run_on_host("ansible.builtin.stat", {"path": str(holder.SOCKET)})
+            return bool(found.get("stat", {"exists": True})["exists"])
+
+        new_keys.attend(arguments.connection(self.options), homes, read_bundle, goes_on)
         return {"changed": True}
 
     def prove(self) -> Result:

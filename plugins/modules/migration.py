@@ -16,14 +16,14 @@ options:
     description: What to do.
     type: str
     required: true
-    choices: [survey, check_old, check_old_active, take_snapshot, check_old_unchanged, check_keys, convert, unseal, prove,
-      check_no_writes, read_names, point_names, read_old_access, close_old_access]
+    choices: [survey, check_old, check_old_active, take_snapshot, check_old_unchanged, check_keys, convert, unseal,
+      submit_shares, prove, check_no_writes, read_names, point_names, read_old_access, close_old_access]
   target:
     description: "The new service: C(version), C(objects), C(subjects), C(client_ids) and C(issuer)."
     type: dict
   from_snapshot: {description: Survey the snapshot that the key holders have opened., type: bool, default: false}
   snapshot: {description: The old service's snapshot on the controller., type: path}
-  on_node: {description: "Paths on the first node: of the C(snapshot), and of the server's C(socket).", type: dict}
+  on_node: {description: "Paths on the first node: C(snapshot), C(bundle) and C(socket).", type: dict}
   operators: {description: The share-holders. Default is C(vault_cluster_operators)., type: list, elements: dict}
   threshold: {description: Shares needed to unseal. Default is C(vault_cluster_threshold)., type: int, default: 2}
   cluster_name: {description: Name of the cluster in the unseal bundle., type: str}

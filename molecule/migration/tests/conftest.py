@@ -121,6 +121,7 @@ class Story:
         process = self.lab.start("migrate/submit_shares.yml", *INVENTORY, operator="bob", password=False)
         try:
             yield
+            assert process.wait(60) == 0
         finally:
             kill_tree(process.pid)
             print(process.communicate()[0][-2000:])

@@ -11,7 +11,7 @@ from shared.old_vault import VO
 
 OLD = ("old-iisas", "old-infn", "old-ifca")
 SITE = "site.yml"
-NODES = "deploy/config.yml"
+ONLY_NODES = ("--limit", "vault,localhost")  # DNS is deployed, and this lab has no monitoring host
 
 
 def has_data(story):
@@ -52,7 +52,7 @@ def test_the_opened_snapshot_can_be_surveyed(story):
 
 
 def test_the_copy_of_a_killed_rehearsal_is_closed(story):
-    story.run("migrate/rehearse.yml", kill_at="Start the other nodes")
+    story.run("migrate/rehearse.yml", kill_at="Submit your shares")
 
     assert story.lab.api("vault-iisas", "GET", "sys/health").status == 200
     assert not story.reaches("vm-job", "vault-iisas")
@@ -94,16 +94,25 @@ def test_an_old_script_with_a_valid_host_secret_stops_the_move(story):
     story.lab.ssh("old-ifca", "cat > /usr/local/bin/check-vault", stdin=script.format("replaced"))
 
 
-def test_a_move_that_is_killed_in_the_pause_is_finished_by_the_next_run(story):
+def test_a_move_without_the_other_operator_opens_the_old_service_again(story):
     story.run("migrate/prepare.yml")
     story.give_keys(0, 1, 2)
+
+    run = story.run("migrate/move.yml", "-e", "migration_wait=1", fails=True)
+
+    assert "need 2 shares. Other operators run egi.secrets.migrate.submit_shares" in run.text
+    assert story.reaches("vm-job", "old-infn")
+    assert has_data(story) == [False] * 3
+
+
+def test_a_move_that_is_killed_in_the_pause_is_finished_by_the_next_run(story):
     story.run("migrate/move.yml", kill_at="Restart the server with the restored data")
     assert not any(story.reaches("vm-job", node) for node in (*OLD, *story.lab.nodes))
     assert not story.reaches("old-infn", "old-infn"), "the old cron script finds no healthy node"
 
     with story.bob_is_present():
         story.run("migrate/move.yml", kill_at="Update the generic names")
-    story.run("migrate/move.yml")
+        story.run("migrate/move.yml")
 
     assert story.named_hosts() == ["vault-infn", "vault-ifca"]
     assert [story.reaches("vm-job", node) for node in ("old-infn", "vault-infn")] == [False, True]
@@ -156,15 +165,14 @@ def test_after_a_write_the_way_back_is_refused(story):
 
 
 def test_check_mode_shows_all_that_the_first_site_changes(story):
-    run = story.run(SITE, "--check", "--diff", jwt=story.checkin.token("alice"))
+    run = story.run(SITE, *ONLY_NODES, "--check", "--diff", jwt=story.checkin.token("alice"))
 
     for expected in ("policy:default", "sys/capabilities-self", "default_role: anybody", "role:jwt/personal"):
         assert expected in run.text
 
 
 def test_old_tokens_and_lockers_work_after_site_and_the_status_names_them(story):
-    for playbook in ("deploy/vault.yml", NODES, "deploy/failover.yml"):
-        story.run(playbook, jwt=story.checkin.token("alice"))
+    story.run(SITE, *ONLY_NODES, jwt=story.checkin.token("alice"))
     ada, locker = (story.client("vault-ifca", story.tokens[name]) for name in ("ada", "locker"))
 
     assert ada.write("auth/token/renew-self", {})["auth"]["lease_duration"] > 0
@@ -194,3 +202,30 @@ def test_one_command_closes_the_old_access(story):
         assert story.lab.api("vault-infn", "GET", "auth/token/lookup-self", token=story.tokens[name]).status == 403
     logins = {role: {"jwt": story.checkin.token("ada"), "role": role} for role in ("anybody", "personal")}
     assert [story.lab.api("vault-infn", "POST", "auth/jwt/login", each).status for each in logins.values()] == [400, 200]
+
+
+def test_a_plain_snapshot_is_restored_as_the_page_on_downgrades_says(story):
+    lab, active = story.lab, story.lab.active()
+    login = lab.api(active, "POST", "auth/jwt/login", {"jwt": story.checkin.token("alice"), "role": "operator"}).body["auth"]
+    with (lab.state / "before.snap").open("wb") as file:
+        story.client(active, login["client_token"]).download("sys/storage/raft/snapshot", file)
+    for node in lab.nodes:
+        lab.ssh(node, "systemctl stop openbao; mkdir -m 700 /root/newer-data && mv /var/lib/openbao/* /root/newer-data/")
+        lab.ssh(node, "rm /opt/openbao/current")
+
+    story.run("operate/restore_cluster.yml", "-e", f"backup={lab.state / 'before.snap'}")
+    lab.play("operate/unseal.yml", operator="bob")
+
+    active = lab.active()
+    login = lab.api(active, "POST", "auth/jwt/login", {"jwt": story.checkin.token("ada")}).body["auth"]
+    assert story.client(active, login["client_token"]).names(f"secrets/users/{story.ada}/")
+
+
+def test_the_operators_can_accept_to_lose_the_writes(story):
+    story.run("migrate/roll_back.yml", "-e", "lose_writes=true")
+
+    assert story.named_hosts() == ["old-infn"] * 2
+    assert story.reaches("vm-job", "old-infn")
+    assert has_data(story)[0]
+    assert story.lab.ssh("vault-infn", "ls /etc/cron.d/endpoint-failover; pidof bao", check=False) == ""
+    assert "has Raft data, which the move would delete" in story.run("migrate/prepare.yml", fails=True).text

@@ -5,15 +5,16 @@ from __future__ import annotations
 import base64
 import datetime as dt
 import hashlib
+import sys
 import time
-from collections.abc import Mapping
+from collections.abc import Callable, Mapping
 from dataclasses import replace
 from typing import Any
 
 from ..client.api import Api
 from ..client.nodes import observe_nodes
 from ..client.server import Server
-from ..errors import MigrationError
+from ..errors import MigrationError, PgpError, SecretsError
 from ..keys import initialise, unseal
 from ..keys.bundle import Bundle
 from ..keys.initialise import Plan
@@ -25,6 +26,7 @@ from ..waiting import Wait
 SUBMIT = "egi.secrets.migrate.submit_shares"
 _POLL = 0.5
 _AGAIN = 8.0  # seconds after which a sealed node without shares gets them again: another operator's run has reset it
+_ATTENDANCE, _ASK_HOST = 3600.0, 10.0  # seconds that another operator waits in all, and between two logins over SSH
 _TIMEOUTS = unseal.Timeouts(join=300.0, unseal=120.0, leader=120.0)
 
 
@@ -72,7 +74,7 @@ def unseal_all(apis: list[Api], bundle: Bundle, homes: list[str], seconds: float
         if not sealed:
             return
         if len(sealed) == len(states):
-            raise MigrationError(f"No new node is unsealed: the move was stopped. When it runs again, run {SUBMIT} again.")
+            raise MigrationError("No new node is unsealed any more.")
         if time.monotonic() > again and (not again or any(each.status and not each.status.progress for each in sealed)):
             if failures := unseal.run(apis, bundle, homes, timeouts=_TIMEOUTS, check_mode=False).failures:
                 raise MigrationError(" ".join(failures))
@@ -81,6 +83,47 @@ def unseal_all(apis: list[Api], bundle: Bundle, homes: list[str], seconds: float
         if wait.is_over(missing):
             raise MigrationError(f"After {seconds:.0f} s, {missing}")
         time.sleep(_POLL)
+
+
+def check_holder(plan: Plan, homes: list[str]) -> None:
+    """Refuse an operator who will not be able to decrypt a share.
+
+    Raises:
+        MigrationError: no keyring has the secret key of a share-holder.
+    """
+    keyrings = Keyrings.open(homes)
+    if not any(keyrings.holds(key.fingerprint) for key in initialise.load_keys(plan.operators, plan.threshold).values()):
+        raise MigrationError(unseal.MISSING_KEY_HINT)
+
+
+def attend(apis: list[Api], homes: list[str], read_bundle: Callable[[], Bundle | None], goes_on: Callable[[], bool]) -> None:
+    """Submit this operator's shares whenever nodes want to join, also to a run that has begun again.
+
+    Args:
+        apis: the new nodes.
+        homes: GnuPG homes.
+        read_bundle: returns the bundle of the first node, if it has one.
+        goes_on: returns whether the rehearsal or the move has still to end.
+
+    Raises:
+        MigrationError: it has not ended within an hour.
+        PgpError: a share cannot be decrypted.
+    """
+    wait = Wait(_ATTENDANCE)
+    while goes_on():
+        until = time.monotonic() + _ASK_HOST
+        while time.monotonic() < until:
+            roles = {state.role for state in observe_nodes(apis)}
+            if "active" in roles and roles & {"sealed", "uninitialised"} and (bundle := read_bundle()):
+                try:
+                    unseal_all(apis, bundle, homes, _TIMEOUTS.join)
+                except PgpError:
+                    raise
+                except SecretsError as error:  # the other run may be deleting its copy
+                    sys.stderr.write(f"{error}\n")
+            time.sleep(2 * _POLL)
+        if wait.is_over("the other operator's run has not ended."):
+            raise MigrationError(f"The rehearsal or the move has not ended within an hour. Run {SUBMIT} again.")
 
 
 def wait_for_voters(server: Server, members: int) -> None:

@@ -43,7 +43,7 @@ def report(facts: Facts, target: Target) -> str:
         ]
         lines += [heading, *(wrapped or ["  Nothing."]), ""]
     proposed = yaml.safe_dump(proposal(facts, target), sort_keys=False)
-    return "\n".join([*lines, "Proposed for group_vars/vault. Check each line", textwrap.indent(proposed, "  ")])
+    return "\n".join([*lines, "Proposed for the inventory. Check, and add what it lacks", textwrap.indent(proposed, "  ")])
 
 
 def proposal(facts: Facts, target: Target) -> dict[str, object]:
@@ -126,7 +126,7 @@ def _noticed(facts: Facts, target: Target) -> Iterator[str]:
                 f"Users who log in at {path}/ without a role: they get the declared role in place of "
                 f"{method['default_role']}. It opens their own folder; for VOs see docs/client.md."
             )
-        if f"auth:{path}" in target.objects and method.get("issuer", target.issuer) != target.issuer:
+        if f"auth:{path}" in target.objects and target.issuer and method.get("issuer") not in (None, "", target.issuer):
             yield f"Users of {method['issuer']} at {path}/: they are refused, because vault_config_issuer differs."
     for name, role in facts["roles"].items():
         if role["user_claim"] not in (None, "sub"):

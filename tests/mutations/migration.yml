@@ -1,0 +1,36 @@
+# Faults in the move from an old Vault. See play.py.
+- fault: The children of an old root token are revoked with it.
+  promise: docs/migration.md, What it does
+  file: plugins/module_utils/programs/migration/convert.py
+  old: '"auth/token/revoke-orphan"'
+  new: '"auth/token/revoke"'
+  test: tests/integration/migration/test_migration.py::test_old_root_tokens_are_revoked_but_not_their_children[openbao]
+
+- fault: The old keys and an old disk decrypt what is written after the move.
+  promise: docs/migration.md, What it does
+  file: plugins/module_utils/programs/migration/convert.py
+  old: |2
+        session.request("POST", new["api"]["rotate"])
+  new: ""
+  test: tests/integration/migration/test_migration.py::test_only_the_new_shares_unseal_and_new_writes_have_a_new_key[openbao]
+
+- fault: The move goes on although the new cluster differs from the snapshot.
+  promise: docs/migration.md, Rehearse
+  file: plugins/module_utils/migration/records.py
+  old: "    if found.changes:"
+  new: "    if False:"
+  test: tests/integration/migration/test_migration.py::test_every_secret_is_there_and_a_lost_one_would_be_found[openbao]
+
+- fault: Tokens with an old policy called operator become operators.
+  promise: docs/migration.md, Survey
+  file: plugins/module_utils/migration/obstacles.py
+  old: '_HARMLESS = ("policy:default",'
+  new: '_HARMLESS = ("policy:operator", "policy:default",'
+  test: tests/unit/module_utils/migration/test_obstacles.py::test_what_stops_the_move
+
+- fault: OpenBao joins a cluster of HashiCorp Vault.
+  promise: docs/migration.md
+  file: plugins/module_utils/keys/unseal.py
+  old: "    if mixed := mixed_products(states):"
+  new: "    if mixed := []:"
+  test: tests/integration/migration/test_migration.py::test_openbao_does_not_join_a_cluster_of_vault
