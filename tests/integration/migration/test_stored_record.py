@@ -1,0 +1,37 @@
+"""The record of a move that an earlier commit has stored."""
+
+from __future__ import annotations
+
+import json
+
+import pytest
+
+from ansible_collections.egi.secrets.plugins.module_utils.errors import MigrationError
+from ansible_collections.egi.secrets.plugins.module_utils.migration import old_access
+from tests.integration.configured import Configured
+from tests.integration.plugins import REPOSITORY
+from tests.integration.servers import Cluster
+
+
+@pytest.mark.long
+def test_the_record_of_f086cfe_is_read_and_closed_and_a_later_one_refused(tmp_path, authority):
+    stored = json.loads((REPOSITORY / "tests/samples/f086cfe/operations.json").read_text())
+    cluster = Cluster(tmp_path, ["n1"], authority)
+    try:
+        service = Configured.start(cluster, REPOSITORY / "files/policies")
+        service.run().succeeded()
+        root = service.client()
+        root.write("sys/policies/acl/user", {"policy": "# old"})
+        for path, content in stored.items():
+            root.write(f"operations/data/{path}", {"data": content})
+
+        record = old_access.read(root)
+        old_access.close(root, record)
+
+        assert record == old_access.Record({"token-role:jobs": [], "policy:user": []}, 1, 1798319525, 1)
+        assert root.read("sys/policies/acl/user") is None
+        root.write("operations/data/ledger/migration", {"data": {"format": 2}})
+        with pytest.raises(MigrationError, match="Update this collection"):
+            old_access.read(root)
+    finally:
+        cluster.stop()
