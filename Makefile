@@ -108,7 +108,7 @@ test-without-hosts: $(TEST_NEEDS)
 	@echo "Checks and integration tests run in the background, and print their output when they end: $(CACHE)/test.log"
 	unset MAKEFLAGS  # some tests run make
 	trap 'cat $(CACHE)/test.log' EXIT
-	nice .ci/check > $(CACHE)/test.log 2>&1  # the story takes longer, so it goes first
+	.ci/check > $(CACHE)/test.log 2>&1
 	pytest --quiet -m 'not long' tests/integration >> $(CACHE)/test.log 2>&1
 
 .PHONY: mutations
