@@ -66,7 +66,7 @@ def test_after_a_rekey_the_operator_chooses_the_keys(taken, tmp_path):
 
 def test_a_cut_snapshot_and_a_missing_bundle_are_refused(taken, tmp_path):
     ceremony, snapshot, _ = taken
-    (tmp_path / "cut.snap").write_bytes(snapshot.read_bytes()[:-200])
+    (tmp_path / "cut.snap").write_bytes(snapshot.read_bytes()[: snapshot.stat().st_size // 2])
 
     assert "not a complete snapshot" in opened(tmp_path / "cut.snap", ceremony.bundle_file, tmp_path).refused()
     assert "a snapshot has no key shares" in opened(snapshot, tmp_path / "none.json", tmp_path).refused()
