@@ -9,7 +9,7 @@ ansible:
     args:
       ansible_playbook:
         - --inventory=${MOLECULE_PROJECT_DIRECTORY}/inventories/lab
-        - --inventory=${MOLECULE_SCENARIO_DIRECTORY}/old-hosts.yml
+        - --inventory=${MOLECULE_SCENARIO_DIRECTORY}/inventory/old-hosts.yml
   playbooks:
     create: ../shared/create.yml
     converge: converge.yml

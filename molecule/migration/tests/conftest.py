@@ -23,7 +23,7 @@ from shared.lab import PROJECT, kill_tree, leaks, wait_for
 
 OLD = {"old-iisas": 61, "old-infn": 62, "old-ifca": 63}
 NAMES = ("vault.services.lab.test", "secrets.egi.lab.test")
-INVENTORY = ("-i", str(Path(__file__).parents[1] / "old-hosts.yml"))
+INVENTORY = ("-i", str(Path(__file__).parents[1] / "inventory/old-hosts.yml"))
 SECRETS = int(os.environ.get("OLD_SECRETS", "20000"))
 
 
