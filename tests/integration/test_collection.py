@@ -82,7 +82,7 @@ def test_nothing_is_installed_that_a_user_has_no_use_for(installed: Path) -> Non
     folders = {path.name for path in collection.iterdir() if path.is_dir()}
 
     assert folders - {"example"} == {"docs", "files", "meta", "playbooks", "plugins", "roles"}
-    assert {path.name for path in (collection / "playbooks").iterdir()} == {"deploy", "operate", "site.yml"}
+    assert {path.name for path in (collection / "playbooks").iterdir()} == {"deploy", "migrate", "operate", "site.yml"}
     assert not (collection / "requirements.txt").exists(), "ansible-builder would take the developers' packages"
 
 
