@@ -3,7 +3,7 @@
   ansible.builtin.slurp:
     src: /var/lib/secrets-migration-uses/uses.json
   register: __migration_uses
-  failed_when: false
+  failed_when: false  # the status names the nodes without this file
   ignore_unreachable: true
 
 - name: Read which old logins are open
@@ -14,7 +14,7 @@
     timeout: 2
   run_once: true
   register: __migration_open
-  failed_when: false
+  failed_when: false  # the status lists the error as a problem
   when: vault_cluster_can_ask
 
 - name: Set the notes and problems for the status
