@@ -77,6 +77,11 @@ class Run:
         return " ".join(self.output.split())
 
     @property
+    def printed(self) -> list[str]:
+        """The lines of a run within `Lab.brief`, without those of progress, whose number depends on the machine."""
+        return [line for line in self.output.splitlines() if not line.startswith(("... ", "Waiting for "))]
+
+    @property
     def tasks(self) -> int:
         """Number of tasks."""
         return len(re.findall(r"^TASK \[", self.output, re.MULTILINE))
@@ -93,6 +98,7 @@ class Lab:
         self.resource = f"egi-secrets-{self.name}"
         self.state = PROJECT / ".lab" / self.name
         self.inventory = PROJECT / "inventories/lab"
+        self.callback = "ansible.builtin.default"  # it prints each task, which `Run.changes` and `Run.tasks` need
         others = {"ns-iisas": 20, "ns-ifca": 21, "dyndns-iisas": 22, "checkin": 30, "vm": 40, "vm-job": 41, "monitor": 50}
         spare = {"vault-cesnet": 14, "vault-lip": 15}
         hosts = dict(zip(self.nodes, range(11, 14), strict=True)) | spare | others
@@ -113,6 +119,7 @@ class Lab:
         environment = os.environ | {
             "ANSIBLE_VAULT_PASSWORD_FILE": str(VAULT_PASSWORD),
             "ANSIBLE_CONFIG": str(PROJECT / "ansible.cfg"),
+            "ANSIBLE_STDOUT_CALLBACK": self.callback,
             "ANSIBLE_NOCOLOR": "1",
             "ANSIBLE_FORCE_COLOR": "0",
             "PYTHONUNBUFFERED": "1",
@@ -147,6 +154,15 @@ class Lab:
         assert run.returncode == 0, f"{playbook} failed:\n{run.output[-6000:]}"
         return run
 
+    @contextmanager
+    def brief(self) -> Iterator[None]:
+        """Let playbooks print what operators see."""
+        before, self.callback = self.callback, "egi.secrets.brief"
+        try:
+            yield
+        finally:
+            self.callback = before
+
     def kill_at(
         self, playbook: str, wanted: Callable[[str, int], bool], *arguments: str, operator: str = "alice", jwt: str = ""
     ) -> Run:
@@ -163,9 +179,8 @@ class Lab:
             The result. Its return code is negative if it was killed.
         """
         # Without this setting, Ansible prints a task's header only with its first result.
-        process = self.start(
-            playbook, *arguments, operator=operator, jwt=jwt, variables={"ANSIBLE_DISPLAY_SKIPPED_HOSTS": "true"}
-        )
+        headers = {"ANSIBLE_DISPLAY_SKIPPED_HOSTS": "true", "ANSIBLE_STDOUT_CALLBACK": "ansible.builtin.default"}
+        process = self.start(playbook, *arguments, operator=operator, jwt=jwt, variables=headers)
         assert process.stdout
         lines, task = [], 0
         for line in process.stdout:

@@ -5,7 +5,8 @@ from __future__ import annotations
 from typing import Any
 
 from ansible.plugins.action import ActionBase
-from ansible.utils.display import Display
+
+from ansible_collections.egi.secrets.plugins.plugin_utils import terminal
 
 
 class ActionModule(ActionBase):
@@ -20,6 +21,5 @@ class ActionModule(ActionBase):
         message = given["msg"]
         text = "\n".join(map(str, message)) if isinstance(message, list) else str(message)
         if text and not self._task.no_log:
-            # An audit log has text from any client, which must not control the operator's terminal.
-            Display().display("".join(each if each.isprintable() or each == "\n" else ascii(each)[1:-1] for each in text))
+            terminal.say(text)
         return result | {"changed": False, "msg": message}

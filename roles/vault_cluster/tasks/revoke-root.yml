@@ -25,3 +25,8 @@
 
 - name: Write the unseal bundle to each node
   ansible.builtin.import_tasks: write-bundle.yml
+
+- name: Report the result
+  egi.secrets.show:
+    msg: "{{ vault_cluster_init.messages }}"
+  run_once: true

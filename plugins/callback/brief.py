@@ -1,0 +1,215 @@
+"""Short output: what a playbook is doing now, its messages, and its problems."""
+
+from __future__ import annotations
+
+import functools
+import os
+import shutil
+import sys
+import time
+from collections.abc import Callable, Mapping
+from typing import TYPE_CHECKING, Any
+
+from ansible import context
+from ansible.plugins.callback.default import CallbackModule as Default
+from ansible.utils.display import Display
+
+from ansible_collections.egi.secrets.plugins.plugin_utils import terminal
+
+if TYPE_CHECKING:
+    from ansible.executor.stats import AggregateStats
+    from ansible.executor.task_result import CallbackTaskResult
+    from ansible.playbook.play import Play
+    from ansible.playbook.task import Task
+
+DOCUMENTATION = """
+name: brief
+type: stdout
+author: EGI Cloud secret management
+short_description: Show the current task, messages, changes and problems
+description:
+  - A terminal gets one line with the current task. A file or a pipe gets such a line every 20 seconds.
+  - The playbooks in C(operate) and C(migrate) report their own result, so their changes are only listed with C(--check) or
+    C(--diff).
+  - With C(-v), the output is that of Ansible's default callback. The recap and the exit code are always the same.
+extends_documentation_fragment: [default_callback, result_format_callback]
+requirements: ["stdout_callback = egi.secrets.brief in ansible.cfg"]
+"""
+
+_INTERVAL = 20.0  # seconds between two lines of progress without a terminal
+_OWN_RESULT = ("/playbooks/operate/", "/playbooks/migrate/")
+_DEBUG = ("debug", "ansible.builtin.debug", "ansible.legacy.debug")
+_SSH = "ssh: "  # Ansible's advice ends so, and the reason follows
+_ERROR_LINES = 10  # of the output of a command that failed
+
+
+def _unless_verbose(method: Callable[..., None]) -> Callable[..., None]:
+    """With -v, let the default callback handle this event."""
+
+    @functools.wraps(method)
+    def either(self: CallbackModule, *arguments: object, **options: object) -> None:
+        (getattr(Default, method.__name__) if Display().verbosity else method)(self, *arguments, **options)
+
+    return either
+
+
+class CallbackModule(Default):
+    """See DOCUMENTATION."""
+
+    CALLBACK_NAME = "egi.secrets.brief"
+
+    def __init__(self) -> None:
+        super().__init__()
+        self.on_terminal = sys.stdout.isatty() and os.environ.get("TERM") != "dumb" and not Display().verbosity
+        self.lists_changes = True
+        self.progress_at = time.monotonic()
+        self.task_name = ""
+        self.changed: list[str] = []
+        self.failures: dict[str, list[str]] = {}  # message → hosts
+        self.messages: set[str] = set()
+        os.environ[terminal.HAS_PROGRESS] = "1" if self.on_terminal else ""
+
+    @_unless_verbose
+    def v2_playbook_on_play_start(self, play: Play) -> None:
+        """Decide whether the changes of a play are listed."""
+        self.end_task()
+        asked = context.CLIARGS.get("check") or context.CLIARGS.get("diff")
+        self.lists_changes = bool(asked) or not any(folder in play.get_path() for folder in _OWN_RESULT)
+
+    @_unless_verbose
+    def v2_playbook_on_task_start(self, task: Task, is_conditional: bool) -> None:
+        """Show the task that runs now."""
+        self.begin_task(task)
+
+    @_unless_verbose
+    def v2_playbook_on_handler_task_start(self, task: Task) -> None:
+        """Show the handler that runs now."""
+        self.begin_task(task)
+
+    @_unless_verbose
+    def v2_runner_on_ok(self, result: CallbackTaskResult) -> None:
+        """Print warnings and the message of `debug`, and remember a change."""
+        for each in _parts(result.result):
+            self.warn(each)
+            if result.task.action in _DEBUG and not each.get("skipped") and (text := _message(each)) not in self.messages:
+                self.messages.add(text)
+                terminal.say(text)
+        if result.result.get("changed") and self.lists_changes:
+            self.changed.append(result.host.get_name())
+
+    @_unless_verbose
+    def v2_runner_on_failed(self, result: CallbackTaskResult, ignore_errors: bool = False) -> None:
+        """Remember a failure that the playbook does not expect."""
+        failed = [each for each in _parts(result.result) if each.get("failed")] or [result.result]
+        for each in failed:
+            self.warn(each)
+        if not ignore_errors:
+            reasons = dict.fromkeys(map(_reason, failed))
+            self.failures.setdefault("\n".join(reasons), []).append(result.host.get_name())
+
+    @_unless_verbose
+    def v2_runner_on_unreachable(self, result: CallbackTaskResult) -> None:
+        """Name a host that the playbook continues without, or that ends it."""
+        if not result.task.ignore_unreachable:
+            why = " ".join(_reason(result.result).rpartition(_SSH)[2].split())
+            terminal.say(f"UNREACHABLE: {self.host_label(result)}: {why}", "red")
+
+    @_unless_verbose
+    def v2_runner_on_skipped(self, result: CallbackTaskResult) -> None:
+        """Print only warnings."""
+        self.warn(result.result)
+
+    def v2_on_file_diff(self, result: CallbackTaskResult) -> None:
+        """Print the diff as the default callback does."""
+        self.progress("")
+        super().v2_on_file_diff(result)
+
+    def v2_playbook_on_stats(self, stats: AggregateStats) -> None:
+        """Print the recap as the default callback does."""
+        self.end_task()
+        super().v2_playbook_on_stats(stats)
+
+    def begin_task(self, task: Task) -> None:
+        """Report the task before, and show this one."""
+        self.end_task()
+        self.task_name = str(task.name or task.action)
+        certain = not task.when and "validate_argument_spec" not in task.action  # a line stays, also for a skipped task
+        if certain and not self.on_terminal and time.monotonic() - self.progress_at > _INTERVAL:
+            self.progress_at = time.monotonic()
+            terminal.say(f"... {self.task_name}")
+        self.progress(f"... {self.task_name}")
+
+    def end_task(self) -> None:
+        """Print the changes and the failures of the task, once for all hosts with the same result."""
+        self.progress("")
+        if self.changed:
+            terminal.say(f"changed: {self.task_name} [{', '.join(sorted(self.changed))}]", "yellow")
+        for message, hosts in self.failures.items():
+            terminal.say(f"FAILED: {self.task_name} [{', '.join(sorted(hosts))}]\n{message}", "red")
+        self.changed, self.failures, self.messages = [], {}, set()
+
+    def progress(self, text: str) -> None:
+        """Replace the line of progress on a terminal. The cursor stays at its start, so that other text replaces it."""
+        if self.on_terminal:
+            line = text[: shutil.get_terminal_size().columns - 1]
+            Display().display(f"{terminal.ERASE_LINE}{line}\r", newline=False, screen_only=True)
+            sys.stdout.flush()
+
+    def warn(self, result: Mapping[str, Any]) -> None:
+        """Print the warnings of a result."""
+        for warning in result.get("warnings") or ():
+            self.progress("")
+            Display().warning(str(warning))
+
+    # Events that only -v shows. The result of a loop has those of its items.
+    @_unless_verbose
+    def v2_runner_item_on_ok(self, result: CallbackTaskResult) -> None:
+        """Print nothing."""
+
+    @_unless_verbose
+    def v2_runner_item_on_failed(self, result: CallbackTaskResult) -> None:
+        """Print nothing."""
+
+    @_unless_verbose
+    def v2_runner_item_on_skipped(self, result: CallbackTaskResult) -> None:
+        """Print nothing."""
+
+    @_unless_verbose
+    def v2_runner_retry(self, result: CallbackTaskResult) -> None:
+        """Print nothing."""
+
+    @_unless_verbose
+    def v2_playbook_on_include(self, included_file: object) -> None:
+        """Print nothing."""
+
+    @_unless_verbose
+    def v2_playbook_on_no_hosts_matched(self) -> None:
+        """Print nothing."""
+
+    @_unless_verbose
+    def v2_playbook_on_no_hosts_remaining(self) -> None:
+        """Print nothing."""
+
+
+def _parts(result: Mapping[str, Any]) -> list[Mapping[str, Any]]:
+    """Return the results of the items of a loop, or the result itself."""
+    items = result.get("results")
+    return items if isinstance(items, list) and items and all(isinstance(each, Mapping) for each in items) else [result]
+
+
+def _message(result: Mapping[str, Any]) -> str:
+    """Return what `debug` prints: its `msg`, or its variable."""
+    hidden = ("changed", "failed", "item", "ansible_loop_var")
+    shown = [f"{name}: {value}" for name, value in result.items() if name not in hidden and not name.startswith("_")]
+    message = result.get("msg", shown)
+    return "\n".join(map(str, message)) if isinstance(message, list) else str(message)
+
+
+def _reason(result: Mapping[str, Any]) -> str:
+    """Return why a task failed. For a command, that is the end of its output."""
+    if "censored" in result:
+        return "The reason is hidden, because the task has secrets. To see both, add -e hide_secrets=false."
+    output = result.get("stderr") or result.get("module_stderr") or (result.get("stdout") if result.get("rc") else "")
+    message = _message(result) if result.get("msg") else ""
+    lines = [message, *str(output or "").splitlines()[-_ERROR_LINES:]]
+    return "\n".join(filter(None, lines)) or "No reason was given. Add -v to see the whole result."

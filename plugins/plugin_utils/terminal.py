@@ -1,0 +1,17 @@
+"""Prints text beside the line of progress that the callback `brief` keeps at the bottom of a terminal."""
+
+from __future__ import annotations
+
+import os
+
+from ansible.utils.display import Display
+
+ERASE_LINE = "\r\033[K"
+# The callback sets this variable. Tasks run in processes without a terminal, which inherit it.
+HAS_PROGRESS = "EGI_SECRETS_PROGRESS_LINE"
+
+
+def say(text: str, color: str | None = None) -> None:
+    """Print text. It can have parts from any client, such as paths, which must not control the operator's terminal."""
+    printable = "".join(each if each.isprintable() or each == "\n" else ascii(each)[1:-1] for each in text)
+    Display().display((ERASE_LINE if os.environ.get(HAS_PROGRESS) else "") + printable, color=color)
