@@ -28,6 +28,11 @@
         name: endpoint_failover
         tasks_from: require-dyndns
 
+    - name: Find the hosts that can be reached
+      ansible.builtin.import_role:
+        name: endpoint_failover
+        tasks_from: find-hosts
+
     - name: Hold the lock while the service is changed
       block:
         - name: Take the lock

@@ -24,6 +24,7 @@
 
     - name: Check that the hosts are supported
       egi.secrets.platform:
+      register: __membership_platform
       any_errors_fatal: true
 
     - name: Read the state of the hosts
@@ -31,6 +32,7 @@
         name: vault_server
         tasks_from: read-state
         apply: { ignore_unreachable: true }
+      when: __membership_platform is not skipped  # it has not reached the host
 
     - name: Group the hosts that can be reached
       ansible.builtin.group_by:

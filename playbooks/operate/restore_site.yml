@@ -18,6 +18,11 @@
         options: { site: str }
       run_once: true
 
+    - name: Find the hosts that can be reached
+      ansible.builtin.import_role:
+        name: endpoint_failover
+        tasks_from: find-hosts
+
     - name: Hold the lock while the service is changed
       block:
         - name: Take the lock

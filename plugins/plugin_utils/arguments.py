@@ -19,7 +19,7 @@ def connection(params: Mapping[str, Any]) -> list[Api]:
     Raises:
         SecretsError: the data of a node is not valid, or the CA file cannot be read.
     """
-    nodes = [Node(node["name"], node["url"], node["connect_address"]) for node in params["nodes"]]
+    nodes = [Node(node["name"], node["url"], node["connect_address"], node.get("lost", False)) for node in params["nodes"]]
     return connect(nodes, params["ca_file"], params["timeout"])
 
 

@@ -25,7 +25,7 @@ from ansible.plugins.action import ActionBase
 from ansible.utils.display import Display
 
 from ansible_collections.egi.secrets.plugins.module_utils.errors import CeremonyError, SecretsError
-from ansible_collections.egi.secrets.plugins.plugin_utils import old_names, pipelining
+from ansible_collections.egi.secrets.plugins.plugin_utils import old_names, pipelining, terminal
 
 # The inventory variable that an option takes its value from, where the task does not set it.
 VARIABLES = {
@@ -47,6 +47,7 @@ VARIABLES = {
     "dns_servers": "endpoint_failover_dns_servers",
     "checker_settings": "endpoint_failover_check",
 }
+_CONTACTS = ("endpoint_failover_contact", "vault_server_state_result", "vault_server_report")  # results of such tasks
 
 
 class Operation(ActionBase):
@@ -152,9 +153,19 @@ class Operation(ActionBase):
         self.warn(old_names.warning(f"the module {called}", f"egi.secrets.{name}"))
         return old_names.translated(called, _plain(self._task.args))
 
-    def _nodes(self, members: list[str] | None) -> list[dict[str, str]]:
+    def _nodes(self, members: list[str] | None) -> list[dict[str, Any]]:
         variables = {"name": "vault_node_id", "url": "vault_api_address", "connect_address": "vault_connect_address"}
-        return [{field: str(host[variable]) for field, variable in variables.items()} for host in self.hosts(members)]
+        names = members or self.variables["groups"]["vault"]
+        return [
+            {field: str(host[variable]) for field, variable in variables.items()} | {"lost": self._is_lost(name, host)}
+            for name, host in zip(names, self.hosts(names), strict=True)
+        ]
+
+    def _is_lost(self, name: str, host: Mapping[str, Any]) -> bool:
+        """Return whether a host has left the play, or a task that continues without it has not reached it."""
+        left = name in self.variables.get("ansible_play_hosts_all", ()) and name not in self.variables["ansible_play_hosts"]
+        left = left or bool(host.get("__membership_platform", {}).get("skipped"))
+        return left or any(host.get(result, {}).get("unreachable") for result in _CONTACTS)
 
 
 def _documented_options(documentation: str) -> dict[str, Any]:
@@ -188,7 +199,7 @@ class _Progress(io.StringIO):
 
     def write(self, text: str) -> int:
         if text.strip():
-            Display().display(text.rstrip())
+            terminal.say(text.rstrip())
         return len(text)
 
 

@@ -3,7 +3,9 @@
 from __future__ import annotations
 
 import time
-from collections.abc import Sequence
+from collections.abc import Iterator, Sequence
+from concurrent.futures import ThreadPoolExecutor, as_completed
+from contextlib import suppress
 from dataclasses import asdict, dataclass
 
 from ..errors import NoLeaderError, SecretsError, UnreachableError
@@ -106,17 +108,26 @@ def active_node(apis: list[Api], patience: float = RESTART) -> tuple[Api, Health
     wait = Wait(max(ELECTION, patience), stuck_timeout=patience)
     while True:
         standbys = 0
-        for api, health in zip(apis, in_parallel(apis, lambda api: api.health()), strict=True):
-            if not isinstance(health, SecretsError):
-                if health.role == "active":
-                    return api, health
-                standbys += health.role == "standby"
+        for api, health in _health_as_it_arrives(apis):
+            if health.role == "active":
+                return api, health
+            standbys += health.role == "standby"
         if wait.is_over("no node is active. An election is in progress.", possible=2 * standbys > len(apis)):
             break
         time.sleep(_PAUSE)
     raise NoLeaderError(
         "The cluster has no active node. Unseal a majority of its members first: egi.secrets.operate.unseal."
     )
+
+
+def _health_as_it_arrives(apis: list[Api]) -> Iterator[tuple[Api, Health]]:
+    """Yield the health of the nodes that answer, the fastest first. A caller that stops does not wait for a silent node."""
+    pool = ThreadPoolExecutor(max(1, len(apis)))
+    asked = {pool.submit(api.health): api for api in apis}
+    pool.shutdown(wait=False)
+    for answer in as_completed(asked):
+        with suppress(SecretsError):
+            yield asked[answer], answer.result()
 
 
 def applied_indexes(apis: list[Api], states: Sequence[NodeState]) -> dict[str, int]:

@@ -29,6 +29,8 @@ NoAnswerError = requests.RequestException
 HandshakeError = requests.exceptions.SSLError  # a NoAnswerError
 TimedOutError = requests.Timeout  # a NoAnswerError
 
+LOST_TIMEOUT = 1.0  # seconds
+
 
 class Secret:
     """A secret value. Its representation, and so logs and tracebacks, do not show it."""
@@ -54,11 +56,13 @@ class Node:
         name: name of the node.
         url: address of the API, `https://<fqdn>:<port>`. The certificate must contain this name.
         connect_address: IP address to connect to. Empty: the address that the name resolves to.
+        lost: SSH has not reached its host in this run. Its API is still asked, but a connection gets only `LOST_TIMEOUT`.
     """
 
     name: str
     url: str
     connect_address: str = ""
+    lost: bool = False
 
     def __post_init__(self) -> None:
         parts = urlsplit(self.url)
@@ -103,7 +107,8 @@ class Transport(RawAdapter):  # type: ignore[misc]  # hvac has no types
         session = requests.Session()
         session.trust_env = False
         session.mount("https://", _VerifiedHttps(node, self.ca, connections))
-        super().__init__(node.url, timeout=timeout, allow_redirects=False, session=session, ignore_exceptions=True)
+        limits = (min(timeout, LOST_TIMEOUT), timeout) if node.lost else timeout
+        super().__init__(node.url, timeout=limits, allow_redirects=False, session=session, ignore_exceptions=True)
 
     @staticmethod
     def urljoin(address: str, path: str) -> str:

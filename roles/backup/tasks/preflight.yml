@@ -1,8 +1,4 @@
 # Changes nothing. The role vault_cluster checks the operators' PGP keys.
-- name: Check that the host is supported
-  egi.secrets.platform:
-  any_errors_fatal: true
-
 - name: Validate the settings of the backups
   ansible.builtin.assert:
     that: __backup_problems | length == 0
@@ -33,3 +29,12 @@
           if backup_source_addresses is string or not backup_source_addresses else '',
       ] | select | list }}
   any_errors_fatal: true  # the other hosts need the settings of this one
+
+- name: Reach the host, or continue without it
+  ansible.builtin.raw: "true"
+  changed_when: false
+  check_mode: false
+
+- name: Check that the host is supported
+  egi.secrets.platform:
+  any_errors_fatal: true

@@ -2,34 +2,5 @@
 - name: Let the checkers test all sites at once
   ansible.builtin.import_tasks: read-status.yml
 
-# The reasons are in plugins/module_utils/failover/drain.py.
-- name: Refuse the drain if the other sites cannot take over
-  egi.secrets.check_drain:
-    site: "{{ endpoint_failover_site }}"
-    patience: 30  # seconds, enough for the cluster to recover from an election
-  run_once: true
-
-- name: Hold the site
-  egi.secrets.site_hold:
-    site: "{{ endpoint_failover_site }}"
-    duration: "{{ endpoint_failover_duration }}"
-    why: "{{ endpoint_failover_why }}"
-    by: "{{ endpoint_failover_by }}"
-  run_once: true
-  register: endpoint_failover_hold
-
-# Checkers that cannot be reached by SSH read the hold within 30 s.
-- name: Let the checkers read the hold at once
-  ansible.builtin.import_tasks: read-status.yml
-
-- name: Wait until the names have left the site, and their TTL has passed
-  egi.secrets.wait_for_site:
-    site: "{{ endpoint_failover_site }}"
-    state: drained
-  run_once: true
-
-- name: Step down if the site's node is active
-  egi.secrets.step_down:
-    node: "{{ (__endpoint_failover_members | selectattr('site_name', 'eq', endpoint_failover_site) | first).vault_node_id }}"
-  run_once: true
-  register: endpoint_failover_step_down
+- name: Hold the site, and wait until names and leadership have left it
+  ansible.builtin.import_tasks: hold.yml

@@ -52,6 +52,11 @@
           endpoint_failover_*. The checkers were not changed.
       run_once: true
 
+    - name: Reach the host, or continue without it
+      ansible.builtin.raw: "true"
+      changed_when: false
+      check_mode: false
+
     - name: Check that the host is supported
       egi.secrets.platform:
       any_errors_fatal: true

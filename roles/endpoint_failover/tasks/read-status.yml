@@ -7,3 +7,4 @@
   failed_when: false  # it ends with an error if the checker makes no checks
   check_mode: false
   ignore_unreachable: true
+  when: __endpoint_failover_reached

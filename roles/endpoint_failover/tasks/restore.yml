@@ -1,6 +1,6 @@
 # Ends the hold of a site, so that it can get generic names again.
 - name: Let the checkers test the site at once
-  ansible.builtin.import_tasks: read-status.yml
+  ansible.builtin.import_tasks: nudge.yml
 
 - name: Read the holds
   egi.secrets.site_hold:
@@ -23,4 +23,4 @@
   run_once: true
 
 - name: Let the checkers read the holds at once
-  ansible.builtin.import_tasks: read-status.yml
+  ansible.builtin.import_tasks: nudge.yml

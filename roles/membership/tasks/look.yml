@@ -2,6 +2,7 @@
 # The first play of playbooks/operate/replace_site.yml. With any_errors_fatal, an unreachable host would end the play.
 - name: Check that the hosts are supported
   egi.secrets.platform:
+  register: __membership_platform
   any_errors_fatal: true
 
 - name: Read the state of the hosts
@@ -9,6 +10,7 @@
     name: vault_server
     tasks_from: read-state
     apply: { ignore_unreachable: true }
+  when: __membership_platform is not skipped  # it has not reached the host
 
 - name: Group the hosts that can be reached
   ansible.builtin.group_by:

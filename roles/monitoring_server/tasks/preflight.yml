@@ -24,6 +24,11 @@
     quiet: true
   run_once: true
 
+- name: Reach the host, or continue without it
+  ansible.builtin.raw: "true"
+  changed_when: false
+  check_mode: false
+
 - name: Check that the host is supported
   egi.secrets.platform:
   any_errors_fatal: true

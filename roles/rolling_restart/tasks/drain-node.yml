@@ -32,7 +32,7 @@
 - name: Drain the node's site
   ansible.builtin.include_role:
     name: endpoint_failover
-    tasks_from: drain
+    tasks_from: hold
   vars:
     endpoint_failover_site: "{{ hostvars[rolling_restart_node].site_name }}"
     endpoint_failover_duration: "{{ rolling_restart_hold }}"

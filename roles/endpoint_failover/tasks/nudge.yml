@@ -1,0 +1,8 @@
+# Does not wait for the check. A checker that is not reached makes it within 30 s.
+- name: Trigger a check
+  ansible.builtin.raw: /usr/local/bin/endpoint-failover nudge
+  changed_when: false
+  failed_when: false  # a host without a running checker
+  check_mode: false
+  ignore_unreachable: true
+  when: __endpoint_failover_reached
