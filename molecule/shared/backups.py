@@ -9,7 +9,8 @@ from typing import Any
 from shared.lab import Lab, wait_for
 
 SETTINGS = "/etc/secrets-backup/settings.json"
-# Makes it this host's turn in each interval, for one run of the unit.
+REQUEST = "runuser -u secrets-backup -- touch /var/lib/secrets-backup/requested && systemctl start secrets-backup"
+# Also for earlier releases: makes it this host's turn in each interval, for one run of the unit.
 TAKE = f"""
 cp -p {SETTINGS} /run/backup-settings.json
 sed -i -E 's/"turn": [0-9]+/"turn": 0/; s/"turns": [0-9]+/"turns": 1/' {SETTINGS}

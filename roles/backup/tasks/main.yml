@@ -81,3 +81,18 @@
     enabled: true
     state: started
     daemon_reload: true
+
+# After an installation or a restore. If this run is interrupted, the timers take it within five minutes.
+- name: Take the first backup
+  when:
+    - not ansible_check_mode
+    - __backup_hosts | length > 1
+    - hostvars[groups['vault'] | first].__backup_issued.issued | default({}) | length == groups['vault'] | length
+  block:
+    - name: Take a backup now
+      ansible.builtin.include_tasks: take.yml
+
+    - name: Report the first backup
+      ansible.builtin.debug:
+        msg: "{{ 'The first backup is taken and verified.' if backup_taken else 'The first backup has failed. ' ~ backup_problem }}"
+      run_once: true

@@ -12,3 +12,9 @@
     group: root
     mode: "0644"
   when: __backup_state.stat.exists and not ansible_check_mode
+
+- name: Request a backup as soon as the cluster serves
+  ansible.builtin.command:
+    argv: [runuser, -u, "{{ __backup_user }}", --, touch, "{{ __backup_requested }}"]
+  changed_when: true
+  when: __backup_state.stat.exists and inventory_hostname == groups['vault'] | first

@@ -2,6 +2,8 @@
 __backup_user: secrets-backup
 __backup_config_dir: /etc/secrets-backup
 __backup_state_dir: /var/lib/secrets-backup
+__backup_requested: "{{ __backup_state_dir }}/requested"
+__backup_take_new: "{{ backup_take_new | default(true) }}"
 __backup_library: /usr/local/lib/secrets-backup
 __backup_metrics_dir: /var/lib/secrets-metrics/backup
 __backup_profile: "{{ hostvars[groups['vault'] | first].vault_product | egi.secrets.product_profile }}"

@@ -19,6 +19,7 @@ from . import audit, copies, host_keys, metrics, opened, package, receive, recip
 from .errors import BackupError
 
 STATE = Path("/var/lib/secrets-backup")
+REQUESTED = "requested"  # a playbook creates this file in STATE. Then each run takes a backup, until a host has received one
 
 
 def main() -> int:
@@ -72,7 +73,8 @@ def work(known: settings.Settings, state: Path) -> int:
         resource.setrlimit(resource.RLIMIT_FSIZE, (disk.f_bavail * disk.f_frsize // 4,) * 2)
         received = storage.stored(known.storage)
         newest = max((each.received for each in received), default=0)
-        due = send.due(known, send.read_sent(state), newest, time.time())
+        requested = (state / REQUESTED).exists()
+        due = list(known.receivers) if requested else send.due(known, send.read_sent(state), newest, time.time())
         problems = []
         keys = recipients.states(known)
         if due:
@@ -84,6 +86,8 @@ def work(known: settings.Settings, state: Path) -> int:
                 problem = sent[receiver.name].problem
                 print(f"{receiver.name}: {problem or 'backup sent'}", flush=True)
                 problems.append(problem)
+        if requested and not (due and all(problems)):
+            (state / REQUESTED).unlink()
         before = {each.name for each in received if each.verified is not None}
         backups = verify.run(known, state)
         for backup in backups:

@@ -7,6 +7,7 @@ from collections.abc import Iterable, Mapping
 from pathlib import Path
 from typing import Any
 
+from . import audit
 from .recipients import OperatorKey
 from .settings import SSH_KEY, Settings
 from .storage import Stored
@@ -25,12 +26,28 @@ def write(
         rehearsed: the last rehearsal of a restore, as `opened.last_rehearsal` returns it.
         keys: the operators' PGP keys.
     """
+    backups = list(backups)
+    verified = [each for each in backups if each.verified]
+    checked = [each.verified for each in backups if each.verified is not None]
     installed = int((settings.directory / SSH_KEY).stat().st_mtime)
     values = {
         "interval_seconds": settings.interval,
-        "verified_timestamp_seconds": max((each.received for each in backups if each.verified), default=installed),
+        "verified_timestamp_seconds": max((each.received for each in verified), default=installed),
         "rehearsed_timestamp_seconds": rehearsed["time"] if rehearsed else installed,
+        "ever_verified": int(bool(verified)),
+        "ever_rehearsed": int(bool(rehearsed)),
+        "newest_damaged": int(checked[-1:] == [False]),
+        "audit_files_altered": sum(
+            len(files) for each in audit.problems(settings.storage, settings.audit_days).values() for files in each.values()
+        ),
     }
+    if settings.copy_to:
+        values["newest_copied"] = int(not verified or verified[-1].copied_to == settings.copy_to)
+    # After a rekey, the keys of the newest backup are no longer those of the last rehearsal.
+    if verified:
+        values[f'keys_timestamp_seconds{{seal="{verified[-1].seal}"}}'] = verified[-1].received
+    if rehearsed:
+        values[f'rehearsed_keys{{seal="{rehearsed["seal"]}"}}'] = 1
     for key in keys:
         label = f"{{operator={json.dumps(key.operator, ensure_ascii=False)}}}"
         values[f"key_usable{label}"] = int(not key.problem)

@@ -114,6 +114,11 @@ def paths(path: Path) -> Iterator[str]:
     return (name for name, _ in _records_of(path))
 
 
+def sizes(path: Path) -> Iterator[tuple[str, int]]:
+    """Yield the path of each record of a snapshot, and its size in bytes."""
+    return ((name, len(record)) for name, record in _records_of(path))
+
+
 def version(path: Path) -> str:
     """Return the version of the newest server that has been active with a snapshot's data; empty if it does not say."""
     found = (re.fullmatch(r"core/versions/(\d+)\.(\d+)\.(\d+).*", name) for name in paths(path))
