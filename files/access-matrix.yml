@@ -80,17 +80,17 @@ rows:
   - { what: look at another's token, kind: api, path: auth/token/lookup, body: { token: none }, may: {} }
   - { what: end another's token, kind: api, path: auth/token/revoke, body: { token: none }, may: {} }
   - { what: list tokens, kind: api, path: auth/token/accessors/, may: {} }
-  - { what: roles of tokens, kind: api, path: auth/token/roles/matrix, may: {} }
+  - { what: roles of tokens, kind: api, path: auth/token/roles/matrix, may: { operator: rl, configurator: d } }
 
   # --- who people are
-  - { what: which entities there are, kind: api, path: identity/entity/id/, only: l, may: {} }
+  - { what: which entities there are, kind: api, path: identity/entity/id/, only: l, may: { operator: l, configurator: l } }
   - { what: look an entity up, kind: api, path: identity/lookup/entity, body: { name: matrix }, may: { configurator: u } }
   - what: block a person
     kind: api
     path: identity/entity/id/matrix
     body: { disabled: true }
     only: rud
-    may: { configurator: ru }
+    may: { operator: r, configurator: rud }
   - what: make the entity of a person, to block them before their first login
     kind: api
     path: identity/entity-alias
@@ -141,6 +141,7 @@ rows:
   - { what: web login settings, kind: api, path: auth/oidc/config, body: {}, only: ru, untried: u, may: { operator: r, configurator: ru } }
   - { what: roles of VOs, kind: api, path: auth/vo/role/matrix, body: {}, only: rud, may: { operator: r, configurator: rud } }
   - { what: roles of services, kind: api, path: auth/approle/role/matrix, body: {}, only: rud, may: { operator: r, configurator: rud } }
+  - { what: users of other logins, kind: api, path: auth/matrix/users/matrix, body: {}, may: { operator: rl, configurator: d } }
   - what: what services log in with
     kind: api
     path: auth/approle/role/backup/secret-id

@@ -107,12 +107,33 @@ path "identity/entity-alias" {
   }
 }
 
+path "identity/entity/id/" {
+  capabilities = ["list"]
+}
+
 path "identity/entity/id/+" {
-  capabilities = ["read", "update"]
+  capabilities = ["read", "update", "delete"]
 
   allowed_parameters = {
     disabled = []
   }
+}
+
+# Remove rights outside the inventory, as show_drift says.
+path "auth/token/roles/*" {
+  capabilities = ["delete"]
+}
+
+path "auth/+/users/*" {
+  capabilities = ["delete"]
+}
+
+path "auth/+/groups/*" {
+  capabilities = ["delete"]
+}
+
+path "auth/+/certs/*" {
+  capabilities = ["delete"]
 }
 
 # Read the records of this service.

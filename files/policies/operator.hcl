@@ -116,6 +116,27 @@ path "identity/group-alias/*" {
   capabilities = ["read", "list"]
 }
 
+# Find rights outside the inventory. Users of a login have no password in the server's answer.
+path "identity/entity/id/*" {
+  capabilities = ["read", "list"]
+}
+
+path "auth/token/roles/*" {
+  capabilities = ["read", "list"]
+}
+
+path "auth/+/users/*" {
+  capabilities = ["read", "list"]
+}
+
+path "auth/+/groups/*" {
+  capabilities = ["read", "list"]
+}
+
+path "auth/+/certs/*" {
+  capabilities = ["read", "list"]
+}
+
 path "operations/*" {
   capabilities = ["read", "list"]
 }

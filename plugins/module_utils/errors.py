@@ -115,5 +115,13 @@ class MigrationError(SecretsError):
     """A step of the move from an old Vault is refused, or has failed."""
 
 
+class UserError(SecretsError):
+    """A person cannot be blocked, unblocked or removed."""
+
+
+class DnsError(SecretsError):
+    """A generic name cannot be read or moved."""
+
+
 class MembershipError(SecretsError):
     """The members of Raft cannot be changed as requested."""

@@ -24,7 +24,7 @@ from shared.matrix import read_matrix
 from tests.integration.checkin import CLIENT, WITH_ENTITLEMENTS, Checkin, checkin
 from tests.integration.configured import OPERATOR, Configured
 from tests.integration.plugins import REPOSITORY
-from tests.integration.servers import LOOPBACK, Authority, Cluster, free_ports, server_binary
+from tests.integration.servers import LOOPBACK, Authority, Cluster, free_ports
 from tests.inventories import Inventory
 
 pytestmark = pytest.mark.long
@@ -316,20 +316,6 @@ def test_a_member_logs_in_by_command(service: Service) -> None:
 def test_a_refused_login_names_its_cause(service: Service, role: str, entitlements: list[str] | None, words: str) -> None:
     code, token, said = log_in_by_command(service, role, entitlements)
     assert (code, token, words in said) == (1, "", True), said
-
-
-def test_the_runbook_blocks_every_login_also_one_that_was_never_used(service: Service, tmp_path: Path) -> None:
-    subject = "mallory@egi.eu"
-    before = service.server.client(service.login_with(service.checkin.token(subject)))
-    runbook = (REPOSITORY / "docs/runbooks/block-user.md").read_text().split("```\n")[1]
-    _, _, commands = runbook.partition("\n")  # the first line has the address of production
-    functions = f'oidc-token() {{ printf %s "$JWT"; }}; bao() {{ {server_binary()} "$@"; }}\n'
-    variables = {"SUBJECT": subject, "JWT": service.checkin.token(OPERATOR), "HOME": str(tmp_path)}
-    subprocess.run(["bash", "-ec", functions + commands], env=service.environment | variables, check=True)
-    with pytest.raises(RefusedError, match="403"):
-        before.read(f"secrets/users/{subject}/own")
-    with pytest.raises(RefusedError, match="403"):
-        service.device(subject, VO, [MEMBER])
 
 
 HOUR = 3600

@@ -18,10 +18,11 @@ PAGES = [ROOT / name for name in TRACKED if (ROOT / name).is_file()]
 
 
 def test_every_runbook_playbook_has_its_page() -> None:
-    playbooks = {path.stem.replace("_", "-") for path in (ROOT / "playbooks" / "operate").glob("*.yml")}
-    index = (ROOT / "docs" / "runbooks" / "index.md").read_text()
-
-    assert {name for name in playbooks if f"]({name}.md)" not in index} == set()
+    index = (ROOT / "docs/runbooks/index.md").read_text()
+    for playbook in {path.resolve() for path in (ROOT / "playbooks/operate").glob("*.yml")}:
+        (page,) = re.findall(r"Runbook: docs/runbooks/(\S+)", playbook.read_text())
+        assert f"]({page})" in index
+        assert f"operate.{playbook.stem}" in (ROOT / "docs/runbooks" / page).read_text()
 
 
 def test_every_playbook_that_is_named_by_collection_exists() -> None:

@@ -8,12 +8,13 @@ from typing import Any, TypeVar
 
 from ..errors import ReconcileError, RefusedError, SecretsError, UnreachableError
 from .api import Api
-from .login import Credentials, logged_in
+from .login import Credentials, logged_in, temporary_approle
 from .nodes import NodeState
 from .server import Server
 from .transport import Secret
 
 _CONCURRENCY = 4  # parallel requests
+_MANY = 16  # the same, for operations on all tokens or all secrets of a folder
 
 Answer = TypeVar("Answer")
 
@@ -35,6 +36,28 @@ def as_operator(params: Mapping[str, Any], api: Api) -> Iterator[Server]:
     credentials = Credentials(Secret(params["token"]), Secret(params["jwt"]), params["login_role"])
     with Server(api.node, api.ca_file, api.timeout, _CONCURRENCY) as server, logged_in(server, credentials):
         yield server
+
+
+@contextmanager
+def with_rights(params: Mapping[str, Any], api: Api, name: str, policy: str) -> Iterator[Server]:
+    """Log in with rights that no operator has all the time, and remove them afterwards.
+
+    Args:
+        params: the operation's options, with the login of a configurator.
+        api: API of the active node.
+        name: of the temporary AppRole and its policy. The next run removes those that a killed run has left.
+        policy: text of the policy.
+    """
+    rules = f'{policy}\npath "auth/token/revoke-self" {{ capabilities = ["update"] }}\n'
+    with as_operator(params, api) as operator, temporary_approle(operator, name, rules) as login:
+        token = Secret(operator.write("auth/approle/login", login)["auth"]["client_token"])
+        with Server(api.node, api.ca_file, api.timeout, _MANY) as server:
+            server.act_with(token)
+            try:
+                yield server
+            finally:
+                with suppress(SecretsError):  # without its policy, it can do nothing
+                    server.write("auth/token/revoke-self", {})
 
 
 class ActiveNode:

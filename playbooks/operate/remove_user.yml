@@ -1,0 +1,72 @@
+# Removes the folder and the entities of a person who has left, or abuses the service. Runbook: docs/runbooks/remove-user.md
+#
+# What it does     takes a backup, and waits until another host has verified it; ends the person's tokens; deletes their secrets without
+#                  reading one. A person who was blocked stays blocked
+# What it needs    -e person=<whole subject at Check-in>; an operator's access token in OIDC_ACCESS_TOKEN; SSH to the nodes.
+#                  -e new_backup=false accepts the newest verified backup, if there is no space for another
+# What it refuses  to delete without a verified backup; a shortened subject; your own login
+# If interrupted   run it again. Until then, the person may be blocked
+---
+- name: Remove a person
+  hosts: vault:backup
+  gather_facts: false
+  become: true
+  vars:
+    vault_config_person: "{{ person | default('') }}"
+    vault_config_person_state: removed
+  tasks:
+    - name: Check the options and the variables
+      egi.secrets.check_input:
+        options: { person: str, new_backup: bool }
+      run_once: true
+
+    - name: Check the subject and the login
+      ansible.builtin.import_role:
+        name: vault_config
+        tasks_from: change-person
+      check_mode: true
+
+    - name: Hold the lock while the service is changed
+      block:
+        - name: Take the lock
+          ansible.builtin.import_role:
+            name: vault_cluster
+            tasks_from: lock
+
+        - name: Take a backup, and let the other hosts verify it
+          ansible.builtin.import_role:
+            name: backup
+            tasks_from: take
+          vars:
+            backup_take_new: "{{ new_backup | default(true) | egi.secrets.boolean and not ansible_check_mode }}"
+
+        - name: Require a verified backup
+          ansible.builtin.assert:
+            that: backup_taken | length > 0
+            fail_msg: >-
+              There is no {{ 'new ' if new_backup | default(true) | egi.secrets.boolean else '' }}verified backup. {{ backup_problem }}
+              To use the newest one that exists, add -e new_backup=false. Nothing was removed.
+            quiet: true
+          run_once: true
+
+        - name: End the person's tokens, and delete the folder and the entities
+          ansible.builtin.import_role:
+            name: vault_config
+            tasks_from: change-person
+
+        - name: Report the result
+          egi.secrets.show:
+            msg: "{{ vault_config_person_changed.messages + ([undo, space] if vault_config_person_changed is changed else []) }}"
+          vars:
+            undo: >-
+              The backup of {{ '%Y-%m-%d %H:%M:%S' | strftime(backup_taken.taken, utc=true) }} UTC has the secrets of that time. To get them
+              back: egi.secrets.operate.restore_secrets -e folder=users/{{ vault_config_person_changed.subject }}
+              -e before={{ '%Y-%m-%dT%H:%M:%S' | strftime(backup_taken.received + 1, utc=true) }}
+            space: The database uses the free space again, but does not shrink. See docs/runbooks/remove-user.md.
+          run_once: true
+
+      always:
+        - name: Release the lock
+          ansible.builtin.import_role:
+            name: vault_cluster
+            tasks_from: unlock

@@ -1,0 +1,28 @@
+# Shows who stores the most. Runbook: docs/runbooks/remove-user.md
+#
+# What it does     adds up the sizes in a snapshot, and prints the largest folders of users and VOs. Reads no value, and changes nothing
+# What it needs    an operator's access token in OIDC_ACCESS_TOKEN, or a VAULT_TOKEN; space for the snapshot in TMPDIR. No SSH.
+#                  -e lines=50 shows more folders
+---
+- name: Show who stores the most
+  hosts: vault
+  gather_facts: false
+  tasks:
+    - name: Check the options and the variables
+      egi.secrets.check_input:
+        options: { lines: int }
+      run_once: true
+
+    - name: Download a snapshot, and add up its records
+      egi.secrets.usage:
+        shown: "{{ lines | default(10) | egi.secrets.integer }}"
+      run_once: true
+      register: usage
+
+    - name: Print the largest folders
+      egi.secrets.show:
+        msg: "{{ usage.screen + [advice] }}"
+      vars:
+        advice: >-
+          To stop a user, run egi.secrets.operate.block_user -e person=<subject>. To delete their folder, see docs/runbooks/remove-user.md.
+      run_once: true

@@ -1,0 +1,100 @@
+"""Block, unblock or remove a person."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator
+from datetime import UTC, datetime
+from typing import Any
+
+from ansible_collections.egi.secrets.plugins.module_utils.client import session
+from ansible_collections.egi.secrets.plugins.module_utils.client.nodes import active_node
+from ansible_collections.egi.secrets.plugins.module_utils.client.server import Server
+from ansible_collections.egi.secrets.plugins.module_utils.errors import UserError
+from ansible_collections.egi.secrets.plugins.module_utils.users import blocks, folders, tokens
+from ansible_collections.egi.secrets.plugins.plugin_utils import arguments
+from ansible_collections.egi.secrets.plugins.plugin_utils.operation import Operation
+
+Result = dict[str, Any]
+
+_REMOVAL = "the folder is being removed"  # the reason of a block that only lasts until then
+_SHOWN = 10  # wrapped answers
+_LONGEST_REASON = 200
+
+
+class ActionModule(Operation):
+    """See plugins/modules/person.py. Each state is the method with its name."""
+
+    def operate(self, options: dict[str, Any]) -> Result:
+        """Find the person, and run the operation."""
+        state, subjects = options["state"], {each["name"]: each["subject"].strip() for each in options["people"]}
+        person = subjects.get(options["person"].strip(), options["person"].strip())
+        if not person:
+            raise UserError("No person is given. Add -e person=<subject at Check-in>. Nothing was changed.")
+        if len(options["why"].encode()) > _LONGEST_REASON:
+            raise UserError(f"why has more than {_LONGEST_REASON} characters. Write a shorter reason. Nothing was changed.")
+        leader, health = active_node(arguments.connection(options))
+        with session.as_operator(options, leader) as server:
+            self.subject = blocks.subject_of(server, person, options["subjects"])
+            operator = str((server.read("auth/token/lookup-self") or {}).get("display_name")).removeprefix("jwt-")
+        if state == "removed" and self.subject != person:
+            raise UserError(f"A removal needs the whole subject: -e person={self.subject}. Nothing was changed.")
+        if state != "unblocked" and self.subject == operator:
+            raise UserError("This is your own login, which the run needs. Ask another operator. Nothing was changed.")
+        if self.check_mode:
+            return {"changed": True, "subject": self.subject, "messages": [f"{self.subject} would be {state}."]}
+        self.options = options
+        self.reason = {
+            "by": next((name for name, subject in subjects.items() if subject == operator), operator),
+            "since": f"{datetime.fromtimestamp(health.second, UTC):%Y-%m-%d %H:%M} UTC",
+            "why": " ".join(options["why"].split()) or "no reason given",
+        }
+        rights = blocks.RIGHTS + tokens.RIGHTS + (folders.rights(self.subject) if state == "removed" else "")
+        with session.with_rights(options, leader, "change-person", rights) as server:
+            result: Result = getattr(self, state)(server)
+        return result | {"subject": self.subject}
+
+    def blocked(self, server: Server) -> Result:
+        """Block the person."""
+        block = blocks.block(server, self.subject, self.reason, replaces=_REMOVAL)
+        ended = tokens.end(server, self.subject, block.entities, all_wrapped=self.options["all_wrapped"])
+        changed = block.changed or ended.logins + ended.lockers + ended.wrapped > 0
+        return {"changed": changed, "messages": list(self._report(block, ended)), "still_open": ended.still_open}
+
+    def _report(self, block: blocks.Block, ended: tokens.Ended) -> Iterator[str]:
+        yield f"{self.subject} is blocked. Verified: the server has closed the logins {', '.join(block.logins)}."
+        yield f"Ended and verified. Logins: {ended.logins}, lockers: {ended.lockers}, wrapped answers: {ended.wrapped}."
+        if not block.known:
+            yield "WARNING: nobody has ever logged in with this subject. Check that it has no typing error."
+        if not ended.still_open:
+            yield "No wrapped answer is open that can be this person's."
+        else:
+            yield f"Wrapped answers that are still open, and may be this person's: {len(ended.still_open)}. Times are UTC."
+            yield from (f"  {one['created']}, until {one['expires']}: {one['path']}" for one in ended.still_open[:_SHOWN])
+            yield "To revoke all of these, run this again with -e all_wrapped=true."
+        yield f"Next, see which secrets must be changed: egi.secrets.operate.ask_audit -e person={self.subject}"
+
+    def unblocked(self, server: Server) -> Result:
+        """End the block."""
+        changed = blocks.unblock(server, self.subject)
+        done = "can log in again. Tokens and lockers from before the block stay invalid" if changed else "is not blocked"
+        return {"changed": changed, "messages": [f"{self.subject} {done}."]}
+
+    def removed(self, server: Server) -> Result:
+        """Delete the person's folder and entities. A block keeps them from writing meanwhile."""
+        subject, entities = self.subject, blocks.entities_of(server, self.subject)
+        if folders.is_empty(server, subject) and not entities:
+            return {"changed": False, "messages": [f"{subject} has no secret and no login. Nothing was removed."]}
+        by_hand = any(each["disabled"] for each in entities.values())
+        block = blocks.block(server, subject, self.reason | {"why": "blocked earlier" if by_hand else _REMOVAL})
+        ended = tokens.end(server, subject, block.entities, all_wrapped=False)
+        count = folders.remove(server, subject)
+        stays = blocks.record_of(server, subject)["metadata"]["why"] != _REMOVAL
+        if not stays:
+            blocks.unblock(server, subject)
+        messages = [
+            f"{subject} is removed. Deleted secrets: {count}, logins: {ended.logins}, lockers: {ended.lockers}.",
+            "The person stays blocked."
+            if stays
+            else f"The person can log in again. To prevent that, run {blocks.PLAYBOOK}.",
+        ]
+        return {"changed": bool(count) or block.changed or not stays, "messages": messages}

@@ -1,0 +1,39 @@
+"""Find the largest folders of users and VOs."""
+
+from __future__ import annotations
+
+import tempfile
+from dataclasses import asdict
+from pathlib import Path
+from typing import Any
+
+from ansible_collections.egi.secrets.plugins.module_utils.client import session
+from ansible_collections.egi.secrets.plugins.module_utils.client.nodes import active_node
+from ansible_collections.egi.secrets.plugins.module_utils.errors import UserError
+from ansible_collections.egi.secrets.plugins.module_utils.programs.backup import snapshots
+from ansible_collections.egi.secrets.plugins.module_utils.programs.backup.errors import BackupError
+from ansible_collections.egi.secrets.plugins.module_utils.users import folders
+from ansible_collections.egi.secrets.plugins.plugin_utils import arguments
+from ansible_collections.egi.secrets.plugins.plugin_utils.operation import Operation
+
+
+class ActionModule(Operation):
+    """See plugins/modules/usage.py."""
+
+    def operate(self, options: dict[str, Any]) -> dict[str, Any]:
+        """Run the operation."""
+        if options["shown"] < 1:
+            raise UserError(f"The number of folders is {options['shown']}. Write 1 or more.")
+        leader, _ = active_node(arguments.connection(options))
+        try:
+            # The file has no name, so a run that is killed leaves nothing.
+            with tempfile.TemporaryFile() as file:
+                with session.as_operator(options, leader) as server:
+                    server.download("sys/storage/raft/snapshot", file)
+                file.seek(0)
+                found = folders.usage(snapshots.sizes(Path(f"/dev/fd/{file.fileno()}")))
+        except (BackupError, OSError) as error:
+            raise UserError(
+                f"The snapshot could not be read: {error}. If this disk is full, set TMPDIR to another."
+            ) from None
+        return {"changed": False, "folders": list(map(asdict, found)), "screen": folders.table(found, options["shown"])}

@@ -1,0 +1,213 @@
+"""Blocks a person: closes each login, and ends their tokens for good.
+
+A person has an entity for each login method that they have used. The tokens of a disabled entity work again when it is
+enabled, but not after it was deleted. So a block moves the person's alias of every login to one disabled entity, and deletes
+the others. That entity is the only record of the block. Its metadata says who, when and why, and lists the entities to
+delete, so that an interrupted run can be repeated. No login is open at any moment in between.
+
+Source of the API: https://openbao.org/api-docs/secret/identity/
+"""
+
+from __future__ import annotations
+
+import fnmatch
+import re
+from collections.abc import Iterable, Mapping, Sequence
+from dataclasses import dataclass
+from typing import Any
+
+from .. import values
+from ..client.server import Server
+from ..errors import UserError
+
+PLAYBOOK = "egi.secrets.operate.block_user"
+PREFIX = "blocked-"  # of the name of the disabled entity; the subject follows
+RIGHTS = """
+path "sys/auth" { capabilities = ["read"] }
+path "identity/entity" { capabilities = ["update"] }
+path "identity/entity/id/*" { capabilities = ["read", "list", "delete"] }
+path "identity/entity-alias" { capabilities = ["update"] }
+path "identity/entity-alias/id/*" { capabilities = ["update"] }
+path "identity/lookup/entity" { capabilities = ["update"] }
+"""
+_LOGIN_TYPES = ("jwt", "oidc")
+_ENTITY_ID = re.compile("(?:entity )?([0-9a-f]{8}(?:-[0-9a-f]{4}){3}-[0-9a-f]{12})")
+_SUBJECT = re.compile(r"\w[\w.@:=|~-]*")  # no character that has a meaning in a path or a policy
+_REMEMBERED = 12  # ids of entities; a value of metadata can have 512 characters
+
+Entity = Mapping[str, Any]
+
+
+@dataclass(frozen=True)
+class Block:
+    """The result of `block`.
+
+    Attributes:
+        changed: whether a login was open.
+        known: whether the person has ever logged in.
+        logins: paths of the closed login methods.
+        entities: ids of all entities that the person has had.
+    """
+
+    changed: bool
+    known: bool
+    logins: list[str]
+    entities: list[str]
+
+
+def logins(server: Server) -> dict[str, str]:
+    """Return accessor → path of the methods at which people log in."""
+    methods = (server.read("sys/auth") or {}).items()
+    return {
+        each["accessor"]: path.rstrip("/")
+        for path, each in methods
+        if isinstance(each, dict) and each["type"] in _LOGIN_TYPES
+    }
+
+
+def subject_of(server: Server, person: str, patterns: Sequence[str]) -> str:
+    """Return the whole subject of a person.
+
+    Args:
+        server: the API.
+        person: a subject, one that a table has shortened, or the id of an entity.
+        patterns: the subjects that can log in.
+
+    Raises:
+        UserError: it is not one person.
+    """
+    text = values.subject(person)
+    if entity_id := _ENTITY_ID.fullmatch(text):
+        found = _subjects([server.read(f"identity/entity/id/{entity_id[1]}") or {}], logins(server))
+    elif text.endswith(values.SHORTENED):
+        found = {each for each in _subjects(all_entities(server).values(), logins(server)) if each.startswith(text[:-1])}
+    else:
+        found = {text}
+    if len(found) != 1:
+        listed = f"several people: {', '.join(sorted(found))}" if found else "nobody who has logged in"
+        raise UserError(f"person is {text!r}, which is {listed}. Write the whole subject. Nothing was changed.")
+    subject = found.pop()
+    # The server finds an alias in any letter case, but the name of a folder has one.
+    names = _subjects(entities_of(server, subject).values(), logins(server))
+    known = sorted(each for each in names if each.lower() == subject.lower())
+    subject = known[0] if known and subject not in known else subject
+    if not _SUBJECT.fullmatch(subject) or not (known or any(fnmatch.fnmatchcase(subject, each) for each in patterns)):
+        raise UserError(
+            f"person is {subject!r}, which is not a subject like {' or '.join(patterns)}. Copy it from "
+            "egi.secrets.operate.ask_audit or egi.secrets.operate.show_usage. Nothing was changed."
+        )
+    return subject
+
+
+def _subjects(entities: Iterable[Entity], accessors: Mapping[str, str]) -> set[str]:
+    return {
+        alias["name"] for each in entities for alias in each.get("aliases") or () if alias["mount_accessor"] in accessors
+    }
+
+
+def all_entities(server: Server) -> dict[str, Entity]:
+    """Return id → `name` and `aliases` of all entities, with one request."""
+    answer = server.request("LIST", "identity/entity/id", missing_ok=True) or {}
+    return dict((answer.get("data") or {}).get("key_info") or {})
+
+
+def entities_of(server: Server, subject: str) -> dict[str, Entity]:
+    """Return accessor → the person's entity, for each login that has one."""
+    found = {each: _look_up(server, alias_name=subject, alias_mount_accessor=each) for each in logins(server)}
+    return {accessor: entity for accessor, entity in found.items() if entity}
+
+
+def record_of(server: Server, subject: str) -> Entity:
+    """Return the disabled entity of a block; empty if there is none."""
+    return _look_up(server, name=PREFIX + subject)
+
+
+def _look_up(server: Server, **criteria: str) -> Entity:
+    return server.write("identity/lookup/entity", criteria).get("data") or {}
+
+
+def _former(record: Entity) -> list[str]:
+    return str((record.get("metadata") or {}).get("entities", "")).split()
+
+
+def block(server: Server, subject: str, reason: Mapping[str, str], replaces: str = "") -> Block:
+    """Close all logins of a person, delete their entities, and verify both.
+
+    Args:
+        server: the API, with `RIGHTS`.
+        subject: the person.
+        reason: `by`, `since` and `why`. Those of an earlier block stay.
+        replaces: the `why` of an earlier block that does not stay.
+
+    Raises:
+        UserError: the server does not show the block afterwards.
+    """
+    methods, record, before = logins(server), record_of(server, subject), entities_of(server, subject)
+    for accessor in methods.keys() - before.keys():  # from now on, no login of the person creates an entity
+        server.write("identity/entity-alias", {"name": subject, "mount_accessor": accessor})
+    moving = {key: each for key, each in entities_of(server, subject).items() if each["id"] != record.get("id")}
+    former = list(dict.fromkeys([*_former(record), *(each["id"] for each in moving.values())]))
+    metadata = {**reason, "known": "yes" if before else "no", **(record.get("metadata") or {})}
+    if metadata.get("why") == replaces:
+        metadata |= reason
+    changed = bool(moving) or not record.get("disabled") or metadata != record.get("metadata")
+    if changed:
+        metadata["entities"] = " ".join(former[-_REMEMBERED:])
+        server.write("identity/entity", {"name": PREFIX + subject, "disabled": True, "metadata": metadata})
+    disabled = record_of(server, subject)["id"]
+    for accessor, entity in moving.items():
+        alias = next(each for each in entity["aliases"] if each["mount_accessor"] == accessor)
+        body = {"name": alias["name"], "mount_accessor": accessor, "canonical_id": disabled}
+        server.write(f"identity/entity-alias/id/{alias['id']}", body)
+    changed |= _delete(server, former)
+
+    after = entities_of(server, subject)
+    still_open = [path for accessor, path in methods.items() if not after.get(accessor, {}).get("disabled")]
+    if still_open or any(server.read(f"identity/entity/id/{each}") for each in former):
+        raise UserError(f"{subject} is NOT blocked at {', '.join(still_open) or 'all logins'}. Run {PLAYBOOK} again.")
+    return Block(changed, metadata["known"] == "yes", sorted(methods.values()), [*former, disabled])
+
+
+def unblock(server: Server, subject: str) -> bool:
+    """Delete the disabled entities of a person, so that the next login makes new ones. Return whether there were any."""
+    record = record_of(server, subject)
+    disabled = [
+        each["id"] for each in entities_of(server, subject).values() if each["disabled"] and each["id"] != record.get("id")
+    ]
+    return _delete(server, [*_former(record), *disabled, *([record["id"]] if record else [])])
+
+
+def _delete(server: Server, ids: Iterable[str]) -> bool:
+    existing = [path for each in ids if server.read(path := f"identity/entity/id/{each}")]
+    for path in existing:
+        server.delete(path)
+    return bool(existing)
+
+
+def describe(
+    entities: Mapping[str, Entity], existing: Iterable[str], methods: Mapping[str, str]
+) -> tuple[list[dict[str, str]], list[str]]:
+    """Return the blocked people, and a message for each block that is not complete. Pure function.
+
+    Args:
+        entities: id → entity, at least of those whose name has `PREFIX`.
+        existing: ids of all entities.
+        methods: as `logins` returns them.
+    """
+    people: dict[str, list[Entity]] = {}
+    for entity in entities.values():
+        named = {entity["name"].removeprefix(PREFIX)} if entity["name"].startswith(PREFIX) else set()
+        for subject in named or (_subjects([entity], methods) if entity["disabled"] else ()):
+            people.setdefault(subject, []).append(entity)
+    blocked, problems, ids = [], [], set(existing)
+    for subject, those in sorted(people.items()):
+        metadata = {key: value for each in those for key, value in (each.get("metadata") or {}).items()}
+        blocked.append({"subject": subject, **{key: metadata.get(key, "") for key in ("by", "since", "why")}})
+        closed = {alias["mount_accessor"] for each in those if each["disabled"] for alias in each["aliases"] or ()}
+        missing = [f"the login at auth/{path} is open" for accessor, path in methods.items() if accessor not in closed]
+        missing += ["old tokens still work"] if ids.intersection(_former({"metadata": metadata})) else []
+        if missing:
+            problems.append(
+                f"The block of {subject} is not complete: {'; '.join(missing)}. Run {PLAYBOOK} -e person={subject}."
+            )
+    return blocked, problems

@@ -1,0 +1,82 @@
+"""How much each folder stores, and the removal of a person's folder. Neither reads a value."""
+
+from __future__ import annotations
+
+import re
+from collections import Counter
+from collections.abc import Iterable
+from dataclasses import dataclass
+
+from ..client.server import Server
+from ..errors import UserError
+from ..programs.backup.cluster import tree
+from .tokens import USERS
+
+LOCKERS, REST = "lockers and wrapped answers", "the service's own data, and other mounts"
+# Paths in a snapshot. The id of a mount is in clear text, but not its name.
+_FOLDER = re.compile(r"logical/[0-9a-f-]+/((?:users|vos)/[^/]+)/")
+_CUBBYHOLE = re.compile(r"logical/[0-9a-f-]+/[0-9A-Za-z]{24,}/")
+
+
+@dataclass(frozen=True)
+class Usage:
+    """The number of records of a folder, and their size in bytes."""
+
+    folder: str
+    records: int
+    size: int
+
+
+def usage(records: Iterable[tuple[str, int]]) -> list[Usage]:
+    """Return the usage of each folder, the largest first. Pure function.
+
+    Args:
+        records: path and size of each record of a snapshot.
+    """
+    counts: Counter[str] = Counter()
+    sizes: Counter[str] = Counter()
+    for path, size in records:
+        folder = found[1] if (found := _FOLDER.match(path)) else LOCKERS if _CUBBYHOLE.match(path) else REST
+        counts[folder] += 1
+        sizes[folder] += size
+    return [Usage(folder, counts[folder], size) for folder, size in sizes.most_common()]
+
+
+def table(found: list[Usage], shown: int) -> list[str]:
+    """Return the total and the largest folders, as lines."""
+    total = sum(each.size for each in found)
+    users, vos = (sum(each.folder.startswith(kind) for each in found) for kind in ("users/", "vos/"))
+    return [
+        f"Each node stores {size_text(total)}. Folders of users: {users}, of VOs: {vos}. The largest:",
+        f"{'SIZE':>9}  {'SHARE':>5}  {'RECORDS':>8}  FOLDER",
+        *(f"{size_text(one.size):>9}  {one.size / total:>5.0%}  {one.records:>8}  {one.folder}" for one in found[:shown]),
+    ]
+
+
+def size_text(size: int) -> str:
+    """Return a number of bytes with a unit."""
+    unit, name = next((each for each in ((1e9, "GB"), (1e6, "MB")) if size >= each[0]), (1e3, "kB"))
+    return f"{size / unit:.1f} {name}"
+
+
+def rights(subject: str) -> str:
+    """Return the policy for `is_empty` and `remove`. It cannot read."""
+    return f'path "{USERS}{subject}/*" {{ capabilities = ["list", "delete"] }}\n'
+
+
+def is_empty(server: Server, subject: str) -> bool:
+    """Return whether the person has no secret."""
+    return not server.names(f"{USERS}{subject}/")
+
+
+def remove(server: Server, subject: str) -> int:
+    """Delete all secrets of a person, and return their number.
+
+    Raises:
+        UserError: some are left.
+    """
+    paths = list(tree(f"{USERS}{subject}", lambda folder: server.names(f"{folder}/")))
+    server.each(paths, server.delete)
+    if not is_empty(server, subject):
+        raise UserError(f"{USERS}{subject} is not empty yet. The person stays blocked. Run this again.")
+    return len(paths)
