@@ -8,14 +8,15 @@ from typing import Any
 
 from ansible_collections.egi.secrets.plugins.module_utils.client.login import Credentials, logged_in
 from ansible_collections.egi.secrets.plugins.module_utils.client.nodes import active_node
-from ansible_collections.egi.secrets.plugins.module_utils.client.server import Server
+from ansible_collections.egi.secrets.plugins.module_utils.client.server import FORBIDDEN, Server
 from ansible_collections.egi.secrets.plugins.module_utils.client.transport import Secret
-from ansible_collections.egi.secrets.plugins.module_utils.errors import DeclarationError, ReconcileError
+from ansible_collections.egi.secrets.plugins.module_utils.errors import DeclarationError, ReconcileError, RefusedError
 from ansible_collections.egi.secrets.plugins.module_utils.keys import bundle, root_token
-from ansible_collections.egi.secrets.plugins.module_utils.reconcile import audit, declare, settings
+from ansible_collections.egi.secrets.plugins.module_utils.reconcile import audit, declare, grants, settings
 from ansible_collections.egi.secrets.plugins.module_utils.reconcile.apply import Result, Run
 from ansible_collections.egi.secrets.plugins.module_utils.reconcile.plan import NO_CHANGES
 from ansible_collections.egi.secrets.plugins.module_utils.reconcile.report import diff_of, kept_objects, steps_of
+from ansible_collections.egi.secrets.plugins.module_utils.users import blocks
 from ansible_collections.egi.secrets.plugins.plugin_utils import arguments
 from ansible_collections.egi.secrets.plugins.plugin_utils.operation import Operation
 
@@ -46,6 +47,7 @@ class ActionModule(Operation):
                 for each in declaration.all_objects({})
             }
             return {"changed": False, "objects": objects}
+        outside: dict[str, Any] = {"grants": [], "blocked": [], "open_blocks": []}
         devices, audited = declared["audit"], audit.AuditChanges()
         leader, _ = active_node(arguments.connection(options))
         server = Server(leader.node, options["ca_file"], options["timeout"], options["concurrency"])
@@ -58,6 +60,8 @@ class ActionModule(Operation):
                 result = run.run(check_mode=self.check_mode)
                 if not options["access_only"]:  # after the policy is written that allows it
                     audited = audit.enable(server, devices, check_mode=self.check_mode)
+                if options["find_grants"]:
+                    outside = _outside(server, declaration, options, not_compared)
         except root_token.RootTokenRevokedError as error:  # the operators' login exists, and the next step uses it
             result, name = Result(NO_CHANGES, changed=False, notes=[str(error)]), "nobody"
         return {
@@ -69,7 +73,38 @@ class ActionModule(Operation):
             "not_compared": not_compared,
             "acted_as": name,
             "diff": diff_of(result.plan) if self._task.diff else {},
+            **outside,
         }
+
+
+def _outside(
+    server: Server, declaration: declare.Declaration, options: dict[str, Any], left_out: list[str]
+) -> dict[str, Any]:
+    """Return the rights outside the inventory, and the blocked people. Add to `left_out` what could not be read."""
+    try:
+        listed = blocks.all_entities(server)
+        ids, most = list(listed), options["most_entities"]
+        if most and len(ids) > most:
+            # The list has names and aliases, but no policies.
+            ids = [
+                key
+                for key, each in listed.items()
+                if each["name"].startswith(blocks.PREFIX) or (each.get("aliases") or [])[1:]
+            ]
+            left_out.append(
+                f"The policies of {len(listed)} entities were not compared. egi.secrets.operate.show_drift does that."
+            )
+        read = zip(ids, server.each(ids, lambda each: server.read(f"identity/entity/id/{each}")), strict=True)
+        entities = {key: each for key, each in read if each}
+        found = grants.find(server, declaration.all_objects({}), entities)
+    except RefusedError as error:
+        if error.status != FORBIDDEN:
+            raise
+        left_out.append(f"Rights outside the inventory were not searched. {error} egi.secrets.site updates the policy.")
+        return {"grants": [], "blocked": [], "open_blocks": []}
+    blocked, open_blocks = blocks.describe(entities, listed, blocks.logins(server))
+    found = [each for each in found if each.ident not in options["accepted_grants"]]
+    return {"grants": list(map(str, found)), "blocked": blocked, "open_blocks": open_blocks}
 
 
 def _drop_unknown_secrets(methods: list[dict[str, Any]]) -> list[str]:

@@ -43,6 +43,12 @@ options:
     description: Allow a plan that removes a login of each VO. C(vault_config_lock_out_all_vos) changes the default.
     type: bool
     default: false
+  find_grants:
+    description: Also search entities, groups, aliases, token roles and logins for rights that are not declared.
+    type: bool
+    default: false
+  accepted_grants: {description: Ids of such objects that are not reported., type: list, elements: str, default: []}
+  most_entities: {description: "With more entities, their policies are not read. 0: no limit.", type: int, default: 0}
   declared:
     description: The declared configuration.
     type: dict
@@ -194,6 +200,17 @@ kept:
   type: list
   elements: str
 notes: {description: Further messages for the operator., returned: always, type: list, elements: str}
-not_compared: {description: A message for each secret setting that is null., returned: always, type: list, elements: str}
+not_compared:
+  description: A message for each part that was left out, such as a secret setting that is null.
+  returned: always
+  type: list
+  elements: str
+grants: {description: A message for each right that is not declared., returned: always, type: list, elements: str}
+blocked:
+  description: C(subject), C(by), C(since) and C(why) of each blocked person.
+  returned: always
+  type: list
+  elements: dict
+open_blocks: {description: A message for each block that is not complete., returned: always, type: list, elements: str}
 acted_as: {description: The login that was used., returned: always, type: str, sample: role configurator}
 """

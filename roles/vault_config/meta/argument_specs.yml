@@ -157,6 +157,13 @@ argument_specs:
         elements: dict
         default: []
         description: Additional rate limits (name, settings).
+      vault_config_accepted_grants:
+        type: list
+        elements: str
+        default: []
+        description: >-
+          Objects outside the inventory that give rights in this service, and that show_drift and show_status do not report. Write
+          each as the report names it, such as entity:<id> or role:jwt/ci.
       vault_config_remove:
         type: list
         elements: str

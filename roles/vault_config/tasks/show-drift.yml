@@ -17,5 +17,5 @@
 
 - name: Report that nothing differs
   ansible.builtin.debug:
-    msg: The service is as in the inventory{{ '. Its secrets were not compared' if vault_config_outcome.not_compared else '' }}.
+    msg: The service is as in the inventory{{ ', as far as it was compared' if vault_config_outcome.not_compared else '' }}.
   run_once: true

@@ -219,4 +219,6 @@ __vault_config_messages: >-
      + vault_config_outcome.kept + vault_config_outcome.notes + vault_config_outcome.not_compared }}
 __vault_config_drift: >-
   {{ vault_config_outcome.plan | map(attribute='action') | zip(vault_config_outcome.plan | map(attribute='id')) | map('join', ' ') | list
-     + (['update the ledger of managed objects'] if vault_config_outcome.changed and not vault_config_outcome.plan else []) }}
+     + (['update the ledger of managed objects'] if vault_config_outcome.changed and not vault_config_outcome.plan else [])
+     + (['To correct these, run egi.secrets.site.'] if vault_config_outcome.changed else [])
+     + vault_config_outcome.grants + vault_config_outcome.open_blocks }}

@@ -1,0 +1,120 @@
+"""Finds rights in this service that were granted outside the inventory.
+
+A token gets policies from the role that it logged in with, from its entity, and from the entity's groups. Others may keep
+such objects for their own mounts. One counts here only if it gives a policy that opens something of this service.
+"""
+
+from __future__ import annotations
+
+import json
+import re
+from collections.abc import Collection, Iterable, Iterator, Mapping
+from dataclasses import dataclass
+from functools import cache
+from typing import Any
+
+from ..client.server import Server
+from . import ledger
+from .objects import DeclaredObject, Ident
+
+Json = Mapping[str, Any]
+
+_CORE = ("sys", "auth", "identity")
+_HARMLESS = re.compile(r"(auth/token|sys)/\w+-self|sys/(internal/ui|wrapping|tools)/.*|sys/(renew|leases/(renew|lookup))")
+# Where the auth methods that are built into the servers keep their policies.
+_LOGIN_LISTS = ("role", "users", "groups", "certs")
+
+
+@dataclass(frozen=True, order=True)
+class Grant:
+    """A right outside the inventory.
+
+    Attributes:
+        ident: such as `entity:<id>`, for vault_config_accepted_grants.
+        what: the right, as a sentence.
+        path: the object in the API. Deleting it removes the right.
+    """
+
+    ident: str
+    what: str
+    path: str
+
+    def __str__(self) -> str:
+        return f"{self.ident} is not in the inventory, and {self.what}. To remove it: bao delete {self.path}."
+
+
+def find(server: Server, declared: Iterable[DeclaredObject], entities: Mapping[str, Json]) -> list[Grant]:
+    """Return the rights that the inventory does not declare.
+
+    Args:
+        server: the API, with an operator's login.
+        declared: the declared objects.
+        entities: id → entity, of those to look at.
+    """
+    objects = {each.ident: each for each in declared}
+    mounts = {ident.name for ident in objects if ident.kind == "mount"}
+
+    @cache
+    def opens(policy: str) -> bool:
+        if policy == "root" or Ident("policy", policy) in objects:
+            return policy != "default"
+        return opens_service(str((server.read(f"sys/policies/acl/{policy}") or {}).get("policy", "")), mounts)
+
+    # A login at these methods gets the groups of the entity that it names, whatever its role gives.
+    with_groups = {each.content["auth"] for ident, each in objects.items() if ident.kind == "group"}
+    found = []
+    for ident, path, content in _undeclared(server, objects):
+        given = {name for field in ("policies", "token_policies", "allowed_policies") for name in content.get(field) or ()}
+        if policies := sorted(filter(opens, given)):
+            found.append(Grant(ident, f"gives the policy {', '.join(policies)}", path))
+        elif content.get("allowed_policies_glob") or content.get("allowed_entity_aliases"):
+            found.append(Grant(ident, "makes tokens with other policies or entities", path))
+        elif ident.startswith("role:") and ident[5:].rpartition("/")[0] in with_groups:
+            found.append(Grant(ident, "logs people in with the groups of their VOs", path))
+    for entity_id, entity in entities.items():
+        ident, path, aliases = f"entity:{entity_id}", f"identity/entity/id/{entity_id}", entity.get("aliases") or []
+        names = (
+            ", ".join(f"{each['name']} at {each.get('mount_path', 'a removed login')}" for each in aliases) or "nobody yet"
+        )
+        if entity.get("disabled"):
+            continue
+        if policies := sorted(filter(opens, entity.get("policies") or ())):
+            found.append(Grant(ident, f"gives the policy {', '.join(policies)} to {names}", path))
+        elif aliases[1:] and any(Ident("auth", each.get("mount_path", "")[5:-1]) in objects for each in aliases):
+            found.append(Grant(ident, f"gives each of these logins the rights of the others: {names}", path))
+    old = _old_objects(server)
+    old_logins = tuple(f"auth/{each.removeprefix('auth:')}/" for each in old if each.startswith("auth:"))
+    return sorted(each for each in found if each.ident not in old and not each.path.startswith(old_logins))
+
+
+def opens_service(policy: str, mounts: Collection[str]) -> bool:
+    """Return whether a policy has a rule for one of these mounts, or for the server's configuration. Pure function."""
+    # In HCL and in JSON, the path of a rule is a quoted text before a block.
+    for path in re.findall(r'"/?([^"]*)"\s*[:=]?\s*[{\[]', policy):
+        fixed = re.split(r"[*+{]", path)[0]
+        is_pattern = fixed != path
+        for area in (f"{each}/" for each in (*mounts, *_CORE)):
+            if (fixed.startswith(area) or (is_pattern and area.startswith(fixed))) and not _HARMLESS.fullmatch(path):
+                return True
+    return False
+
+
+def _undeclared(server: Server, declared: Collection[Ident]) -> Iterator[tuple[str, str, Json]]:
+    """Yield id, path and content of the groups, token roles, and roles and users of logins that are not declared."""
+    lists = {"identity/group/name": "group:", "auth/token/roles": "token-role:"}
+    for path, method in (server.read("sys/auth") or {}).items():
+        if isinstance(method, dict) and method["type"] != "token":
+            kinds = ("role",) if method["type"] in ("jwt", "oidc", "approle") else _LOGIN_LISTS
+            lists |= {f"auth/{path}{kind}": f"role:{path}" if kind == "role" else f"{kind}:{path}" for kind in kinds}
+    known = set(map(str, declared))
+    listed = zip(lists.items(), server.each(list(lists), server.names), strict=True)
+    found = [(prefix + name, f"{path}/{name}") for (path, prefix), names in listed for name in names]
+    found = [each for each in found if each[0] not in known]
+    for (ident, path), content in zip(found, server.each(found, lambda each: server.read(each[1]) or {}), strict=True):
+        yield ident, path, content
+
+
+def _old_objects(server: Server) -> set[str]:
+    """Return the objects that a move from an old Vault keeps for a time. The status lists those as open doors."""
+    stored = (server.read(f"{ledger.MOUNT}/data/ledger/migration") or {}).get("data") or {}
+    return set(json.loads(stored.get("record") or "{}").get("objects", ()))

@@ -1,0 +1,120 @@
+"""Each way to grant a right outside the inventory is found, and the command in the message removes it."""
+
+from __future__ import annotations
+
+import pytest
+
+from ansible_collections.egi.secrets.plugins.module_utils.errors import RefusedError
+from tests.integration.test_access import VO, Service, play, service
+from tests.integration.users.test_people import compared
+
+__all__ = ["service"]
+pytestmark = pytest.mark.long
+WRITE = f"vo-{VO}-write"
+ROLE = {"role_type": "jwt", "user_claim": "sub", "bound_subject": "x"}
+
+
+def entity_of(service: Service, token: str) -> str:
+    return service.server.client(token).read("auth/token/lookup-self")["entity_id"]
+
+
+def policy_of_an_entity(service, root):
+    token = service.login("dan")
+    root.write(f"identity/entity/id/{entity_of(service, token)}", {"policies": [WRITE]})
+    service.server.client(token).write(f"secrets/vos/{VO}/opened", {"by": "dan"})
+
+
+def merged_entities(service, root):
+    ids = [entity_of(service, token) for token in (service.login("dan"), service.web("ada"))]
+    root.write("identity/entity/merge", {"from_entity_ids": ids[:1], "to_entity_id": ids[1]})
+
+
+def alias_of_a_group(service, root):
+    group = root.write("identity/group/name/extra", {"type": "external", "policies": [WRITE]})["data"]["id"]
+    accessor = root.read("sys/auth")["oidc/"]["accessor"]
+    root.write("identity/group-alias", {"name": "urn:other", "mount_accessor": accessor, "canonical_id": group})
+
+
+def parent_of_a_group(service, root):
+    child = root.read(f"identity/group/name/vo-{VO}")["id"]
+    root.write("identity/group/name/extra", {"policies": ["operator"], "member_group_ids": [child]})
+
+
+def user_of_another_login(service, root):
+    root.write("sys/auth/extra", {"type": "userpass"})
+    root.write("auth/extra/users/eve", {"password": "for this test", "token_policies": [WRITE]})
+
+
+def written(path, body, policy=""):
+    def write(service, root):
+        if policy:
+            root.write("sys/policies/acl/extra", {"policy": policy})
+        root.write(path, body)
+
+    return write
+
+
+GROUP = "identity/group/name/extra", {"policies": ["extra"]}
+WAYS = {
+    "policy of an entity": (policy_of_an_entity, f"gives the policy {WRITE} to dan@egi.eu"),
+    "merged entities": (merged_entities, "each of these logins the rights of the others"),
+    "alias of a group": (alias_of_a_group, "group:extra"),
+    "parent of a group": (parent_of_a_group, "gives the policy operator"),
+    "user of another login": (user_of_another_login, "users:extra/eve"),
+    "token role": (written("auth/token/roles/extra", {"allowed_policies": [WRITE]}), "token-role:extra"),
+    "token role with a pattern": (written("auth/token/roles/extra", {"allowed_policies_glob": ["vo-*"]}), "token-role"),
+    "token role with entities": (written("auth/token/roles/extra", {"allowed_entity_aliases": ["*"]}), "token-role"),
+    "role": (written("auth/jwt/role/extra", ROLE | {"token_policies": [WRITE]}), "role:jwt/extra"),
+    "AppRole": (written("auth/approle/role/extra", {"token_policies": ["configurator"]}), "role:approle/extra"),
+    "role that gets groups": (written("auth/oidc/role/extra", ROLE), "with the groups of their VOs"),
+    "own policy": (written(*GROUP, 'path "secrets/vos/*" { capabilities = ["read"] }'), "the policy extra"),
+    "own policy with a pattern": (written(*GROUP, 'path "+/vos/*" { capabilities = ["read"] }'), "the policy extra"),
+    "own policy for all": (written(*GROUP, 'path "*" { capabilities = ["read"] }'), "the policy extra"),
+    "own policy as JSON": (written(*GROUP, '{"path": {"sec*": {"capabilities": ["read"]}}}'), "the policy extra"),
+}
+
+
+@pytest.fixture
+def root(service):
+    client = service.server.client()
+    yield client
+    for path in ("sys/auth/extra", "sys/policies/acl/extra", GROUP[0], "auth/token/roles/extra"):
+        client.delete(path)
+
+
+@pytest.mark.parametrize("way", WAYS)
+def test_a_right_outside_the_inventory_is_found_and_can_be_removed(service, root, way):
+    grant, words = WAYS[way]
+    grant(service, root)
+    (found,) = compared(service)["grants"]
+    assert words in found
+    assert compared(service, accepted_grants=[found.split()[0]])["grants"] == []
+    service.server.client(service.persona("configurator")).delete(found.rpartition("bao delete ")[2].rstrip("."))
+    assert compared(service)["grants"] == []
+
+
+def test_members_cannot_be_added_to_the_group_of_a_vo(service, root):
+    """So there is nothing to search there."""
+    other = root.write("identity/group/name/extra", {})["data"]["id"]
+    for members in ({"member_entity_ids": [entity_of(service, service.login("dan"))]}, {"member_group_ids": [other]}):
+        with pytest.raises(RefusedError):
+            root.write(f"identity/group/name/vo-{VO}", members)
+
+
+def test_rights_in_the_mounts_of_others_are_no_drift(service, root):
+    theirs = (
+        'path "secrets-of-others/*" { capabilities = ["read"] }\npath "auth/token/renew-self" { capabilities = ["update"] }'
+    )
+    written(*GROUP, theirs)(service, root)
+    found = compared(service)
+    assert (found["grants"], found["foreign"]) == ([], ["group:extra", "policy:extra"])
+
+
+def test_the_playbook_fails_for_a_policy_of_an_entity(service, root):
+    policy_of_an_entity(service, root)
+    try:
+        done = play(service, "egi.secrets.operate.show_drift")
+        assert (done.returncode, WRITE in done.stdout, "as in the inventory" in done.stdout) == (2, True, False)
+        assert "not compared" in compared(service, most_entities=1)["not_compared"][0]
+    finally:
+        root.delete(f"identity/entity/id/{entity_of(service, service.login('dan'))}")

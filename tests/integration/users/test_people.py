@@ -1,0 +1,259 @@
+"""Blocks, removals and usage, on one server with the configuration of the lab."""
+
+from __future__ import annotations
+
+import json
+import secrets
+
+import pytest
+
+from ansible_collections.egi.secrets.plugins.module_utils.client.server import Server
+from ansible_collections.egi.secrets.plugins.module_utils.errors import RefusedError
+from tests.integration import test_access
+from tests.integration.configured import OPERATOR
+from tests.integration.plugins import run_plugin
+from tests.integration.test_access import MEMBER, VO, Service, play, service
+
+__all__ = ["service"]
+SHARED = f"secrets/vos/{VO}/shared"
+pytestmark = pytest.mark.long
+
+
+class Person:
+    """Somebody new, with a secret."""
+
+    def __init__(self, service: Service, monkeypatch: pytest.MonkeyPatch) -> None:
+        self.service, self.subject = service, f"{secrets.token_hex(32)}@egi.eu"
+        self.secret = f"secrets/users/{self.subject}/own"
+        monkeypatch.setitem(test_access.PEOPLE, self.subject, self.subject)
+        monkeypatch.setitem(test_access.ENTITLEMENTS, self.subject, [MEMBER])
+        self.logins = {
+            "jwt": lambda: service.login(self.subject, VO),
+            "oidc": lambda: service.web(self.subject),
+            "vo": lambda: service.device(self.subject, VO, [MEMBER]),
+        }
+
+    def use(self, *methods: str) -> list[str]:
+        """Log in, and write a secret. Return the tokens, and a locker."""
+        tokens = [self.logins[method]() for method in methods]
+        self.service.server.client(tokens[0]).write(self.secret, {"password": "in clear"})
+        return [*tokens, self.service.locker(tokens[0])]
+
+    def works(self, token: str) -> bool:
+        try:
+            return bool(self.service.server.client(token).read("auth/token/lookup-self"))
+        except RefusedError:
+            return False
+
+    def open_logins(self) -> list[str]:
+        found = []
+        for method, log_in in self.logins.items():
+            try:
+                found += [method] * self.works(log_in())
+            except (RefusedError, AssertionError):
+                continue
+        return found
+
+    def wrap(self, token: str, path: str) -> str:
+        client = self.service.server.client(token)._transport
+        answer = client.request("GET", f"/v1/{path}", {"X-Vault-Token": token, "X-Vault-Wrap-TTL": "10m"})
+        return answer.json()["wrap_info"]["token"]
+
+    def change(self, state: str, **options):
+        return run(self.service, "person", **{"person": self.subject, "state": state, "subjects": ["*@egi.eu"], **options})
+
+
+def run(service: Service, name: str, **options):
+    cluster, people = (
+        service.server.cluster,
+        {"people": [{"name": "alice", "subject": OPERATOR}]} if name == "person" else {},
+    )
+    jwt = service.checkin.token(OPERATOR)
+    return run_plugin(name, nodes=cluster.arguments, ca_file=str(cluster.ca_file), jwt=jwt, **people, **options)
+
+
+def compared(service: Service, **options):
+    login = {"jwt": service.checkin.token(OPERATOR), "login_role": "operator"}
+    return service.server.run(service.declared, check_mode=True, find_grants=True, **login, **options).succeeded()
+
+
+def opens(service: Service, wrapping_token: str) -> bool:
+    try:
+        return bool(service.server.client(wrapping_token).write("sys/wrapping/unwrap", {}))
+    except RefusedError:
+        return False
+
+
+@pytest.fixture
+def person(service, monkeypatch):
+    made = Person(service, monkeypatch)
+    yield made
+    made.change("unblocked")
+
+
+def test_a_block_closes_every_login_also_those_that_were_never_used(person):
+    tokens = person.use("jwt")
+    report = person.change("blocked", why="stolen laptop").succeeded()
+    assert (person.open_logins(), list(filter(person.works, tokens))) == ([], [])
+    assert "Logins: 1, lockers: 1" in report["messages"][1]
+    assert not any(token in report.output for token in tokens)
+    assert person.change("blocked")["changed"] is False
+
+
+def test_unblocking_does_not_revive_tokens_and_keeps_the_secrets(person, service):
+    tokens = person.use("jwt", "oidc", "vo")
+    person.change("blocked").succeeded()
+    person.change("unblocked").succeeded()
+    assert list(filter(person.works, tokens)) == []
+    assert person.open_logins() == ["jwt", "oidc", "vo"]
+    assert service.server.client(person.logins["jwt"]()).read(person.secret) == {"password": "in clear"}
+
+
+def test_other_people_are_not_touched(person, service, monkeypatch):
+    other = Person(service, monkeypatch)
+    tokens = other.use("jwt", "oidc")
+    wrapped = other.wrap(tokens[0], other.secret)
+    person.use("jwt")
+    person.change("removed", all_wrapped=True).succeeded()
+    person.change("blocked", all_wrapped=True).succeeded()
+    assert all(map(other.works, tokens))
+    assert opens(service, wrapped)
+
+
+def test_wrapped_answers_are_revoked_or_named(person, service):
+    token = person.use("jwt")[0]
+    service.server.client(token).write(SHARED, {"a": "b"})
+    own, shared = person.wrap(token, person.secret), person.wrap(token, SHARED)
+    report = person.change("blocked").succeeded()
+    assert not opens(service, own)
+    assert [each["path"] for each in report["still_open"]] == [SHARED]
+    assert person.change("blocked", all_wrapped=True)["still_open"] == []
+    assert not opens(service, shared)
+
+
+def test_the_status_lists_a_block_and_finds_no_foreign_right_in_it(person, service):
+    person.use("jwt")
+    person.change("blocked", why="stolen laptop").succeeded()
+    for most in (0, 1):
+        found = compared(service, most_entities=most)
+        assert [(each["subject"], each["by"], each["why"]) for each in found["blocked"]] == [
+            (person.subject, "alice", "stolen laptop")
+        ]
+        assert (found["open_blocks"], found["grants"], found["foreign"]) == ([], [], [])
+
+
+def test_a_block_by_the_commands_of_an_earlier_release_is_completed_or_ended(person, service):
+    tokens, root = person.use("jwt"), service.server.client()
+    entity = service.server.client(tokens[0]).read("auth/token/lookup-self")["entity_id"]
+    root.write(f"identity/entity/id/{entity}", {"disabled": True})
+    assert "the login at auth/oidc is open" in compared(service)["open_blocks"][0]
+    person.change("unblocked").succeeded()
+    assert list(filter(person.works, tokens)) == []
+    assert "jwt" in person.open_logins()
+
+
+def test_a_block_that_is_killed_after_any_write_opens_nothing_and_is_completed(service, monkeypatch):
+    request = Server.request
+    for allowed in range(40):
+        person, written = Person(service, monkeypatch), []
+        tokens = person.use("jwt", "oidc")
+
+        def dying(self, method, path, *arguments, written=written, allowed=allowed, **options):
+            if method != "GET" and path.startswith(("identity/entity", "auth/token/revoke-accessor")):
+                written.append(path)
+            if len(written) > allowed:  # nothing is cleaned up either
+                raise RuntimeError("killed")
+            return request(self, method, path, *arguments, **options)
+
+        with monkeypatch.context() as patched:
+            patched.setattr(Server, "request", dying)
+            killed = person.change("blocked").failed
+        if killed and any(map(person.works, tokens)) and compared(service)["blocked"]:
+            assert compared(service)["open_blocks"], f"after {allowed} writes, the status calls it blocked"
+        person.change("blocked").succeeded()
+        assert (person.open_logins(), list(filter(person.works, tokens))) == ([], []), f"after {allowed} writes"
+        person.change("unblocked").succeeded()
+        assert list(filter(person.works, tokens)) == []
+        if not killed:
+            break
+    assert 6 < allowed < 39
+    assert compared(service)["foreign"] == []
+
+
+def test_a_person_is_found_by_what_ask_audit_prints(person, service):
+    token = person.use("jwt")[0]
+    entity = service.server.client(token).read("auth/token/lookup-self")["entity_id"]
+    for printed in (f"{person.subject[:8]}…", f"entity {entity}", person.subject.upper(), f" {person.subject}\n"):
+        assert person.change("blocked", person=printed, check_mode=True)["subject"] == person.subject
+    assert person.works(token), "check mode"
+
+
+@pytest.mark.parametrize(
+    ("state", "name", "words"),
+    [
+        ("blocked", "", "No person is given"),
+        ("blocked", "alice", "your own login"),
+        ("blocked", "mallory", "not a subject like *@egi.eu"),
+        ("blocked", "deadbeef…", "nobody who has logged in"),
+        ("removed", "*@egi.eu", "not a subject"),
+        ("removed", "+/x@egi.eu", "not a subject"),
+        ("removed", 'a" {} path "secrets/x@egi.eu', "not a subject"),
+    ],
+)
+def test_refusals(service, state, name, words):
+    assert words in run(service, "person", person=name, state=state, subjects=["*@egi.eu"]).refused()
+
+
+def test_a_subject_that_nobody_has_used_is_blocked_with_a_warning(person):
+    assert "nobody has ever logged in" in " ".join(person.change("blocked")["messages"])
+    assert person.open_logins() == []
+
+
+def test_a_removal_deletes_the_folder_and_the_entities_and_reads_nothing(person, service, monkeypatch):
+    tokens, root = person.use("jwt", "oidc"), service.server.client()
+    for name in ("a/b/c", "a", "with space", "ü%2F?#"):
+        root.write(f"secrets/users/{person.subject}/{name}", {"a": "in clear"})
+    assert "needs the whole subject" in person.change("removed", person=f"{person.subject[:8]}…").refused()
+    policies, write = [], Server.write
+    monkeypatch.setattr(
+        Server, "write", lambda self, path, body: policies.append(body.get("policy", "")) or write(self, path, body)
+    )
+
+    report = person.change("removed").succeeded()
+
+    assert "Deleted secrets: 5, logins: 2, lockers: 1" in report["messages"][0]
+    assert [line for text in policies for line in text.splitlines() if "secrets/" in line and "read" in line] == []
+    assert root.names(f"secrets/users/{person.subject}/") == []
+    assert person.subject not in json.dumps(root.request("LIST", "identity/entity/id"))
+    assert list(filter(person.works, tokens)) == []
+    assert person.change("removed")["changed"] is False
+
+
+def test_a_blocked_person_stays_blocked_after_a_removal(person):
+    person.use("jwt")
+    person.change("blocked").succeeded()
+    assert "stays blocked" in person.change("removed")["messages"][1]
+    assert person.open_logins() == []
+
+
+def test_the_largest_folders_are_named(person, service):
+    token, locker = person.use("jwt")
+    for number in range(6):
+        service.server.client(token).write(f"{person.secret}{number}", {"a": "x" * 500_000})
+    service.server.client(locker).write("cubbyhole/large", {"a": "x" * 900_000})
+    report = run(service, "usage").succeeded()
+    first, second = report["folders"][:2]
+    assert (first["folder"], first["records"], round(first["size"], -5)) == (f"users/{person.subject}", 7, 3_000_000)
+    assert (second["folder"], round(second["size"], -5)) == ("lockers and wrapped answers", 900_000)
+    assert "3.0 MB" in report["screen"][2]
+    person.change("removed").succeeded()
+    assert sum(each["size"] for each in run(service, "usage")["folders"]) < 900_000
+
+
+def test_the_playbooks(person, service):
+    tokens = person.use("jwt")
+    for playbook, words in (("block_user", "is blocked"), ("unblock_user", "can log in again")):
+        done = play(service, f"egi.secrets.operate.{playbook}", "-e", f"person={person.subject}")
+        assert (done.returncode, words in done.stdout) == (0, True), done.stdout + done.stderr
+        assert len(done.stdout.splitlines()) < 15
+    assert list(filter(person.works, tokens)) == []

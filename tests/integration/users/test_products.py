@@ -1,0 +1,61 @@
+"""A block, a removal, the usage and the search for rights work with both products."""
+
+from __future__ import annotations
+
+import pytest
+
+from ansible_collections.egi.secrets.plugins.module_utils.errors import RefusedError
+from tests.integration.configured import Configured
+from tests.integration.plugins import REPOSITORY, run_plugin
+from tests.integration.servers import Authority, Cluster
+from tests.integration.status.test_ask_audit import VAULT
+
+ADA = "ada@egi.eu"
+
+
+@pytest.fixture(params=["openbao", pytest.param("vault", marks=pytest.mark.long)])
+def service(request, tmp_path, monkeypatch):
+    cluster = Cluster(tmp_path, ["one"], Authority(tmp_path))
+    if request.param == "vault":
+        if not VAULT.exists():
+            pytest.skip("HashiCorp Vault comes from conda-forge, and micromamba is not installed")
+        monkeypatch.setenv("VAULT_TEST_BINARY", str(VAULT))
+        with (cluster.servers[0].directory / "server.hcl").open("a") as file:
+            file.write("disable_mlock = true\n")
+    try:
+        yield Configured.start(cluster, REPOSITORY / "files/policies")
+    finally:
+        cluster.stop()
+
+
+def test_the_life_of_a_user_who_abuses_the_service(service):
+    def run(name, **options):
+        login = {"nodes": service.cluster.arguments, "ca_file": str(service.cluster.ca_file), "jwt": service.operator_token}
+        return run_plugin(name, **login, **options).succeeded()
+
+    def compared():
+        return service.run(check_mode=True, find_grants=True, login_role="operator", jwt=service.operator_token).succeeded()
+
+    service.run().succeeded()
+    ada, root = service.log_in("personal", ADA), service.client()
+    ada.write(f"secrets/users/{ADA}/large", {"a": "x" * 500_000})
+    locker = ada.write("auth/token/create", {"policies": ["default"], "renewable": False})["auth"]["client_token"]
+    service.client(locker).write("cubbyhole/large", {"a": "x" * 400_000})
+    ada._transport.request(
+        "GET", f"/v1/secrets/users/{ADA}/large", {"X-Vault-Token": ada._token.reveal(), "X-Vault-Wrap-TTL": "1h"}
+    )
+    root.write(f"identity/entity/id/{ada.read('auth/token/lookup-self')['entity_id']}", {"policies": ["operator"]})
+    assert f"gives the policy operator to {ADA}" in compared()["grants"][0]
+    assert [each["folder"] for each in run("usage")["folders"][:2]] == ["lockers and wrapped answers", f"users/{ADA}"]
+
+    assert "Logins: 1, lockers: 1, wrapped answers: 1" in run("person", person=ADA, state="blocked")["messages"][1]
+    with pytest.raises(RefusedError):
+        service.log_in("personal", ADA).read("auth/token/lookup-self")
+    assert [compared()[each] for each in ("grants", "open_blocks", "not_compared")] == [[], [], []]
+    assert compared()["blocked"][0]["subject"] == ADA
+
+    assert "Deleted secrets: 1" in run("person", person=ADA, state="removed")["messages"][0]
+    run("person", person=ADA, state="unblocked")
+    with pytest.raises(RefusedError):
+        ada.read("auth/token/lookup-self")
+    assert service.log_in("personal", ADA).names(f"secrets/users/{ADA}/") == []
