@@ -201,6 +201,20 @@
         group: "{{ profile.user }}"
         mode: "0600"
 
+    # If the lost hosts come back, no playbook starts or unseals them.
+    - name: Set the time of the recovery
+      ansible.builtin.set_fact:
+        recovery: { format: 1, time: "{{ now(utc=true, fmt='%Y-%m-%d %H:%M:%S UTC') }}", lost: "{{ lost_hosts }}" }
+      run_once: true
+
+    - name: Record the recovery
+      ansible.builtin.copy:
+        content: "{{ recovery | to_json }}\n"
+        dest: "{{ profile.paths.config_dir }}/recovery.json"
+        owner: root
+        group: root
+        mode: "0644"
+
     # Also closes the cluster port to the lost hosts: with their old disks, they would outvote this one.
     - name: Configure and start the server
       ansible.builtin.include_role:
@@ -228,3 +242,12 @@
         name: vault_cluster
         tasks_from: unseal
       when: not ansible_check_mode
+
+    - name: Say what is next
+      ansible.builtin.debug:
+        msg: >-
+          {{ 'The checks have passed. Nothing was changed.' if ansible_check_mode else
+             'The members are now: ' ~ groups['vault'] | join(', ') ~ '. When they are unsealed, users are served. Commit the inventory,
+             and keep the lost hosts off. Next, change the candidates and host secrets of the generic names, and run egi.secrets.site:
+             see "Afterwards" in docs/runbooks/recover-quorum.md.' }}
+      run_once: true

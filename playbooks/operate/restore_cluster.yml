@@ -1,7 +1,8 @@
 # Restores the service from a backup to new hosts, after all sites were lost. Runbook: docs/runbooks/restore-cluster.md
 #
-# What it does     decrypts the backup on this controller; says from when the data is; restores it on the first node; installs the
-#                  others; sends your shares of that time. All tokens end, since revoked ones would be valid again
+# What it does     decrypts the backup on this controller; says from when the data is; restores it on one node, and points the
+#                  generic names at that; installs the others; sends your shares of that time. All tokens end, since revoked ones
+#                  would be valid again
 # What it needs    -e backup=<backup or plain snapshot on this controller>; your PGP key; new hosts in the group vault
 # What it refuses  hosts with Raft data or another server; a backup of a newer version than vault_version
 # If interrupted   run it again with the same backup. If shares are missing, the next operator runs egi.secrets.operate.unseal
@@ -12,7 +13,7 @@
   become: true
   any_errors_fatal: true
   vars:
-    first_node: "{{ groups['vault'] | first }}"
+    first_node: &first_node "{{ groups['vault'] | map('extract', hostvars) | egi.secrets.first_candidate }}"
     # A module on the controller would resolve a relative path in the collection's directory.
     bundle_path: "{{ vault_cluster_bundle_file | expanduser | realpath }}"
     opened_directory: "{{ bundle_path | dirname }}/restore"
@@ -61,6 +62,12 @@
           run egi.secrets.operate.recover_quorum. Otherwise stop its server and empty
           {{ vault_server_data_dir | default(profile.paths.data_dir) }}. Nothing was changed.
         quiet: true
+
+    - name: Report the checks
+      ansible.builtin.debug:
+        msg: The hosts are ready for a restore. The backup was not opened, and nothing was changed.
+      run_once: true
+      when: ansible_check_mode
 
     - name: End here in check mode
       ansible.builtin.meta: end_play
@@ -174,6 +181,14 @@
           run_once: true
           become: false
 
+    # It is the first node that the shares unseal.
+    - name: Point the generic names at the first node
+      ansible.builtin.include_role:
+        name: endpoint_failover
+        tasks_from: point-at
+      vars:
+        endpoint_failover_node: "{{ first_node }}"
+
     - name: Unseal the cluster, and let the other nodes join
       ansible.builtin.include_role:
         name: vault_cluster
@@ -192,17 +207,25 @@
   hosts: vault
   gather_facts: false
   become: true
+  vars:
+    first_node: *first_node
   tasks:
     - name: Remove the mark of the restore
       ansible.builtin.file:
         path: "{{ (vault_product | egi.secrets.product_profile).paths.config_dir }}/restore-in-progress"
         state: absent
-      when: inventory_hostname == groups['vault'] | first
+      when: inventory_hostname == first_node
 
     - name: Say what is next
       ansible.builtin.debug:
         msg: >-
-          The data is restored. Next, operators run egi.secrets.operate.unseal until all nodes are unsealed, some of them twice. Then run
-          egi.secrets.site with an access token. Before that, there are no new backups, and the generic names do not move.
+          The data is restored.
+          {{ 'The generic names point at ' ~ first_node ~ ', so users can work as soon as it is unsealed.' if pointed else
+             'The generic names were NOT moved. Users cannot work until they point at ' ~ first_node ~ '. ' ~ why }}
+          Next, operators run egi.secrets.operate.unseal until all nodes are unsealed, some of them twice. Then run egi.secrets.site with
+          an access token. It takes the first backup, and installs the checkers that move the names after a failure.
+      vars:
+        pointed: "{{ endpoint_failover_declared.settings | length > 0 and endpoint_failover_pointed.msg is undefined }}"
+        why: "{{ endpoint_failover_pointed.msg | default(endpoint_failover_pointed.message) }}"
       run_once: true
       when: not ansible_check_mode

@@ -3,7 +3,8 @@
 # What it does   submits the shares that you can decrypt; says how many are missing for each node, and who has them. When all nodes
 #                are unsealed, verifies that every member is a healthy voter
 # What it needs  your PGP key (GNUPGHOME, agent, smart card), SSH to the nodes, HTTPS to their API
-# What it refuses  a cluster that was never initialised; copies of the unseal bundle that differ; a member with an empty disk
+# What it refuses  a cluster that was never initialised; copies of the unseal bundle that differ; a member with an empty disk;
+#                nodes that recover_quorum has declared lost
 # When it stops halfway  run it again. A share does not count twice
 ---
 - name: Unseal the nodes
@@ -19,6 +20,11 @@
       ansible.builtin.import_role:
         name: vault_server
         tasks_from: read-state
+
+    - name: Refuse nodes that a recovery of the quorum has left behind
+      ansible.builtin.import_role:
+        name: vault_server
+        tasks_from: refuse-old-members
 
     - name: Refuse a member with an empty disk
       ansible.builtin.import_role:

@@ -15,11 +15,11 @@ from ansible_collections.egi.secrets.plugins.module_utils.client import session
 from ansible_collections.egi.secrets.plugins.module_utils.client.nodes import active_node
 from ansible_collections.egi.secrets.plugins.module_utils.client.server import Server
 from ansible_collections.egi.secrets.plugins.module_utils.errors import MigrationError
+from ansible_collections.egi.secrets.plugins.module_utils.failover import pointing
 from ansible_collections.egi.secrets.plugins.module_utils.keys import bundle as bundles
 from ansible_collections.egi.secrets.plugins.module_utils.keys import root_token
 from ansible_collections.egi.secrets.plugins.module_utils.keys.initialise import Plan
 from ansible_collections.egi.secrets.plugins.module_utils.migration import (
-    names,
     new_keys,
     obstacles,
     old_access,
@@ -47,8 +47,9 @@ class ActionModule(Operation):
     _requires_connection = True
 
     def secrets(self, options: dict[str, Any]) -> list[str]:
-        """Return the old service's token, and the host secrets."""
-        return [os.environ.get(old_service.TOKEN_VARIABLE, "").strip(), *map(str, options["host_secrets"].values())]
+        """Return the old service's token."""
+        del options
+        return [os.environ.get(old_service.TOKEN_VARIABLE, "").strip()]
 
     def operate(self, options: dict[str, Any]) -> Result:
         """Run the step."""
@@ -184,25 +185,7 @@ class ActionModule(Operation):
 
     def read_names(self) -> Result:
         """Return where the names point."""
-        return {"addresses": names.addresses(self._names)}
-
-    def point_names(self) -> Result:
-        """Point the names at given addresses, or at their candidates."""
-        if not self._names:
-            return {"message": "There is no DynDNS service. Change the addresses of the generic names in DNS now."}
-        sites = self.options["names"]["settings"]["sites"]
-        wanted = {name.name: [sites[site]["address"] for site in name.candidates] for name in self._names}
-        if self.options["addresses"] is not None:
-            wanted = {name: [address] for name, address in self.options["addresses"].items()}
-        moved = names.point(self._names, wanted, self._update)
-        return {"changed": bool(moved), "message": f"Moved: {', '.join(moved) or 'no name'}. Clients follow after the TTL."}
-
-    def _update(self, name: Name, address: str) -> None:
-        given = {"url": name.dyndns.url, "host": name.dyndns.host, "connect_address": name.dyndns.address}
-        given |= {"ca": self.options["names"]["dyndns_ca"], "secret": self.options["host_secrets"][name.name]}
-        done = self.run_on_host("egi.secrets.dyndns_update", given | {"address": address}, secret=True)
-        if done.get("failed") or done.get("unreachable"):
-            raise MigrationError(f"{name.name} was not moved: {done['msg']}. Correct this, and run this again.")
+        return {"addresses": pointing.addresses(self._names)}
 
     # --- afterwards ----------------------------------------------------------------------------------------------------
 

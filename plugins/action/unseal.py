@@ -4,7 +4,11 @@ from __future__ import annotations
 
 from typing import Any
 
+from ansible_collections.egi.secrets.plugins.module_utils.client.api import Api
+from ansible_collections.egi.secrets.plugins.module_utils.client.nodes import observe_nodes
+from ansible_collections.egi.secrets.plugins.module_utils.errors import CeremonyError
 from ansible_collections.egi.secrets.plugins.module_utils.keys import unseal
+from ansible_collections.egi.secrets.plugins.module_utils.node import recoveries
 from ansible_collections.egi.secrets.plugins.plugin_utils import arguments
 from ansible_collections.egi.secrets.plugins.plugin_utils.operation import Operation
 
@@ -14,8 +18,10 @@ class ActionModule(Operation):
 
     def operate(self, options: dict[str, Any]) -> dict[str, Any]:
         """Run the operation."""
+        apis = arguments.connection(options)
+        self._refuse_a_second_cluster(apis, options["members"])
         outcome = unseal.run(
-            arguments.connection(options),
+            apis,
             arguments.bundle(options, check_mode=self.check_mode),
             options["gnupg_homes"],
             timeouts=unseal.Timeouts(options["join_timeout"], options["unseal_timeout"], options["leader_timeout"]),
@@ -34,3 +40,10 @@ class ActionModule(Operation):
             sentences = "\n".join([*outcome.failures, *outcome.messages])
             return {**result, "failed": True, "msg": sentences, "failures": outcome.failures}
         return result
+
+    def _refuse_a_second_cluster(self, apis: list[Api], members: list[str] | None) -> None:
+        states = {host["vault_node_id"]: host.get("vault_server_state") for host in self.hosts(members)}
+        if not any(states.values()):
+            return
+        if problems := recoveries.problems(states, {node.name: node.role for node in observe_nodes(apis)}):
+            raise CeremonyError(" ".join([*problems, "No share was sent."]))

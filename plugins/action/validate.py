@@ -8,7 +8,7 @@ from typing import Any
 from ansible_collections.egi.secrets.plugins.module_utils import values
 from ansible_collections.egi.secrets.plugins.module_utils.cluster import inventory, rolling
 from ansible_collections.egi.secrets.plugins.module_utils.failover import drain
-from ansible_collections.egi.secrets.plugins.module_utils.node import members, ports
+from ansible_collections.egi.secrets.plugins.module_utils.node import members, ports, recoveries
 from ansible_collections.egi.secrets.plugins.module_utils.products import product_named
 from ansible_collections.egi.secrets.plugins.module_utils.programs.endpoint_failover.decide import place_of
 from ansible_collections.egi.secrets.plugins.module_utils.programs.endpoint_failover.dns_lookup import lookup
@@ -35,6 +35,7 @@ class ActionModule(Operation):
             "versions": self._versions,
             "restart": self._restart,
             "cluster": self._cluster,
+            "recovery": self._recovery,
         }[options["what"]]()
         if problems:
             return {"failed": True, "msg": "\n".join([*problems, options["note"]]).strip()}
@@ -85,6 +86,9 @@ class ActionModule(Operation):
     def _restart(self) -> list[str]:
         min_free = values.number(self.variable("rolling_restart_min_free"))
         return self._versions() + rolling.disk_problems(rolling_nodes(self.hosts()), min_free)
+
+    def _recovery(self) -> list[str]:
+        return recoveries.problems({host["vault_node_id"]: host.get("vault_server_state") for host in self.hosts()}, {})
 
     def _cluster(self) -> list[str]:
         reached = self.hosts(self.variable("ansible_play_hosts"))

@@ -2,12 +2,13 @@
 
 from __future__ import annotations
 
+from collections import ChainMap
 from collections.abc import Callable, Iterable, Mapping
-from typing import Any
+from typing import Any, cast
 
 from ansible_collections.egi.secrets.plugins.module_utils import products
 from ansible_collections.egi.secrets.plugins.module_utils.failover import moves
-from ansible_collections.egi.secrets.plugins.module_utils.node import members
+from ansible_collections.egi.secrets.plugins.module_utils.node import members, recoveries
 from ansible_collections.egi.secrets.plugins.module_utils.node.members import Member
 
 HostVars = Mapping[str, Any]
@@ -15,6 +16,13 @@ HostVars = Mapping[str, Any]
 _WEB_CALLBACK = "/ui/vault/auth/oidc/oidc/callback"
 _CLI_CALLBACK = "http://localhost:8250/oidc/callback"  # of `bao login -method=oidc`
 _HTTPS = 443
+_PARTS = {
+    "state": "vault_server_state",
+    "checker": "endpoint_failover_status",
+    "updates": "rolling_restart_updates",
+    "backups": "backup_status",
+    "alerts": "monitoring_server_alerts",
+}
 
 
 def raft_members(hosts: Iterable[HostVars]) -> dict[str, list[str]]:
@@ -46,10 +54,46 @@ def disks_of_members(hosts: Iterable[HostVars]) -> list[dict[str, Any]]:
     return [{"name": node, "has_data": state.get("has_raft_data")} for node, state in states.items()]
 
 
+def newest_recovery(hosts: Iterable[HostVars]) -> str:
+    """Return the newest record of recover_quorum that a host has in vault_server_state; empty if there is none."""
+    return recoveries.newest((host.get("vault_server_state") or {}).get("recovery", "") for host in hosts)
+
+
 def root_records(hosts: Iterable[HostVars]) -> list[str]:
     """Return the hosts' records of generate-root, as read by read-member-state.yml."""
     texts = [str((host.get("vault_cluster_member", {}).get("root") or {}).get("record") or "") for host in hosts]
     return [text for text in texts if text]
+
+
+def first_candidate(hosts: Iterable[HostVars]) -> str:
+    """Return the inventory name of the first node among those that are candidates of the most generic names."""
+
+    def refusing(host: HostVars) -> int:
+        names = host.get("endpoint_failover_names") or ()
+        return sum(host["site_name"] not in each["candidates"] for each in names if each.get("candidates"))
+
+    return str(min(hosts, key=refusing)["inventory_hostname"])
+
+
+def has_active_node(hosts: Iterable[HostVars]) -> bool:
+    """Return whether a node is active, by the results of read-report.yml or of read-member-state.yml."""
+    states = (with_report(host).get("vault_cluster_member") for host in hosts)
+    return any(Member.from_node_state("", state).active for state in states)
+
+
+def with_report(host: HostVars) -> HostVars:
+    """Return the variables of a host, with the parts of read-report.yml under the names that single tasks register."""
+    report = host.get("vault_server_report")
+    if not report:
+        return host
+    parts, found = report.get("parts", {}), {"vault_server_report": report, "vault_server_state_result": report}
+    found |= {name: parts[part] for part, name in _PARTS.items() if part in parts}
+    if "state" in parts:
+        found["vault_cluster_member"] = {**parts["member"], "server": parts["state"]["server"]}
+    found["vault_server_firewall_error"] = report.get("firewall_error")
+    if error := parts.get("member", {}).get("error") if parts else report.get("msg", "no reason given"):
+        found["vault_cluster_read_error"] = error
+    return ChainMap(found, cast("dict[str, Any]", host))
 
 
 def checker_report(result: Mapping[str, Any]) -> dict[str, Any]:
@@ -96,6 +140,9 @@ class FilterModule:
         return {
             "checker_report": checker_report,
             "disks_of_members": disks_of_members,
+            "first_candidate": first_candidate,
+            "has_active_node": has_active_node,
+            "newest_recovery": newest_recovery,
             "product_profile": products.profile,
             "raft_members": raft_members,
             "root_records": root_records,

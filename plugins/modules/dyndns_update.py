@@ -17,7 +17,7 @@ DOCUMENTATION = r"""
 module: dyndns_update
 short_description: Send one update to a DynDNS server
 description:
-  - Internal to M(egi.secrets.migration), which moves the generic names while there are no checkers.
+  - Internal to M(egi.secrets.point_names), which moves the generic names while there are no checkers.
 options:
   url: {description: The server's URL for updates., type: str, required: true}
   connect_address: {description: Its IP address. Empty to resolve the name in the URL., type: str, default: ""}

@@ -10,14 +10,14 @@ short_description: Run one step of the move from an old Vault
 description:
   - Internal to the role C(migration). Use the playbooks C(egi.secrets.migrate.*), which docs/migration.md describes.
   - Steps for the old service take its nodes in O(members), and its token from the environment variable C(OLD_VAULT_TOKEN).
-  - Steps that need the old keys, or that update a name, are delegated to the first new node.
+  - Steps that need the old keys are delegated to the first new node.
 options:
   step:
     description: What to do.
     type: str
     required: true
     choices: [survey, check_old, check_old_active, take_snapshot, check_old_unchanged, check_keys, convert, unseal,
-      submit_shares, prove, check_no_writes, read_names, point_names, read_old_access, close_old_access]
+      submit_shares, prove, check_no_writes, read_names, read_old_access, close_old_access]
   target:
     description: "The new service: C(version), C(objects), C(subjects), C(client_ids) and C(issuer)."
     type: dict
@@ -37,8 +37,6 @@ options:
   bundle: {description: The new unseal bundle., type: str}
   wait: {description: Seconds to wait for the shares of other operators., type: float, default: 600}
   names: {description: The checkers' C(settings) and the C(dyndns_ca)., type: dict}
-  host_secrets: {description: The host secret of each generic name., type: dict, default: {}}
-  addresses: {description: The address for each generic name. Default is that of its first candidate., type: dict}
   uses: {description: The last uses that each node has noted., type: list, elements: dict, default: []}
   until: {description: When the old logins must be closed., type: str}
 extends_documentation_fragment: [egi.secrets.operation, egi.secrets.operation.login, egi.secrets.operation.product]

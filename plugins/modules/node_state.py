@@ -5,8 +5,6 @@
 
 from __future__ import annotations
 
-from pathlib import Path
-
 from ansible.module_utils.basic import AnsibleModule
 
 from ansible_collections.egi.secrets.plugins.module_utils.node import state
@@ -39,6 +37,7 @@ options:
   raft_log: {description: "The Raft log, C(raft/raft.db) in the server's data directory.", type: path, required: true}
   firewall_table: {description: Name of the nftables table for the cluster port., type: str}
   firewall_definition: {description: "Expected definition of that table. Empty: it is not compared.", type: str}
+  recovery_record: {description: Path of the record that recover_quorum writes., type: path}
 attributes:
   check_mode: {support: full}
 author: EGI Cloud secret management
@@ -62,7 +61,7 @@ state:
       served certificate) and listeners, each with port, certificate (sha256, serial, issuer, subject, not_before,
       not_after, days_left), status and errors; C(audit) with modified and open, C(filesystems) with free_percent, both by
       path; C(tls_files) with sha256, owner, group, mode, in the order of the option; C(firewall_correct), whether the
-      table in the kernel has the expected rules.
+      table in the kernel has the expected rules; C(recovery), the text of O(recovery_record).
     - Unknown values are null, such as C(autopilot) on a standby.
   returned: success
   type: dict
@@ -88,6 +87,7 @@ ARGUMENTS: dict[str, dict[str, object]] = {
     "raft_log": {"type": "path", "required": True},
     "firewall_table": {"type": "str"},
     "firewall_definition": {"type": "str"},
+    "recovery_record": {"type": "path"},
 }
 
 
@@ -97,28 +97,7 @@ def main() -> None:
         required_together=[["firewall_table", "firewall_definition"]],
         supports_check_mode=True,
     )
-    options = module.params
-    node = state.Node(
-        unit=options["unit"],
-        install_dir=Path(options["install_dir"]),
-        binary=options["binary"],
-        version=options["version"],
-        started_dir=Path(options["started_dir"]),
-        started_files=tuple(map(Path, options["started_files"])),
-        socket=Path(options["socket"]),
-        name=options["name"],
-        ports=tuple(options["ports"]),
-        listen_address=options["listen_address"],
-        cluster_port=options["cluster_port"],
-        certificate=Path(options["certificate"]),
-        ca=Path(options["ca"]),
-        audit_files=tuple(map(Path, options["audit_files"])),
-        filesystems=tuple(map(Path, options["filesystems"])),
-        tls_files=tuple(map(Path, options["tls_files"])),
-        raft_log=Path(options["raft_log"]),
-        firewall=(options["firewall_table"], options["firewall_definition"]) if options["firewall_definition"] else None,
-    )
-    module.exit_json(changed=False, state=state.read_state(node))
+    module.exit_json(changed=False, state=state.read_state(state.Node.from_options(module.params)))
 
 
 if __name__ == "__main__":

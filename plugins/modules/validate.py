@@ -13,7 +13,7 @@ options:
   what:
     type: str
     required: true
-    choices: [members, logins, checker, records, ports, ca, versions, restart, cluster]
+    choices: [members, logins, checker, records, ports, ca, versions, restart, cluster, recovery]
     description:
       - "V(members): Names, addresses, ports and audit devices of the members in the inventory."
       - "V(logins): Settings and lifetimes of the role C(vault_config)."
@@ -24,6 +24,7 @@ options:
       - "V(versions): The hosts of the play can change to C(vault_version)."
       - "V(restart): The same, and they have the free disk space of C(rolling_restart_min_free)."
       - "V(cluster): The hosts of the play are one cluster, with the members of the inventory as healthy voters."
+      - "V(recovery): No node has data from before the last recovery of the quorum."
   settings: {description: Content of the checker's settings file., type: dict}
   note: {description: Last sentence of the error message., type: str, default: ""}
 author: EGI Cloud secret management

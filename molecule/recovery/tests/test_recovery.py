@@ -8,15 +8,19 @@ from collections.abc import Iterator
 from pathlib import Path
 from secrets import token_hex
 
+import dns.message
+import dns.query
 import pytest
 import yaml
 
+from shared.backups import REQUEST
 from shared.checkin import Checkin
 from shared.dyndns import update
 from shared.lab import NODES, PROJECT, Lab, Run, leaks, wait_for
 from shared.personas import Personas
 
 BACKUP, RESTORE, RECOVER = "deploy/backup.yml", "operate/restore-cluster.yml", "operate/recover-quorum.yml"
+UNSEAL = "operate/unseal.yml"
 SURVIVOR, *LOST = "vault-infn", "vault-iisas", "vault-ifca"
 STORAGE = "vm-job"
 BACKUPS = "/var/backups/secrets"
@@ -70,24 +74,40 @@ def wait_for_names(lab: Lab, node: str, *sites: str) -> None:
     wait_for(there, 180, f"the names to be at {' or '.join(sites)}")
 
 
-def backup_at_the_fourth_site(lab: Lab, after: str = "") -> str:
-    """Take backups until the host that only stores them has a verified one after the one given. Return its name."""
+def backup_at_the_fourth_site(lab: Lab) -> str:
+    """Take backups until the host that only stores them has verified a new one. Return its name."""
     found: list[str] = []
+    began = time.time()
 
     def verified() -> bool:
+        lab.ssh(lab.nodes[0], REQUEST, check=False)
         for host in (*lab.nodes, STORAGE):
             lab.ssh(host, "systemctl start secrets-backup", check=False)
         backups = json.loads(lab.ssh(STORAGE, "secrets-backup status"))["backups"]
-        found[:] = [each["name"] for each in backups if each["verified"] and each["name"] > after]
+        found[:] = [each["name"] for each in backups if each["verified"] and each["taken"] > began]
         return bool(found)
 
     wait_for(verified, 120, "a verified backup")
     return found[-1]
 
 
+def generic_names(lab: Lab) -> dict[str, str]:
+    """Return each generic name with its host secret."""
+    return {file.stem: lab.secret(file).strip() for file in sorted((lab.state / "dyndns").glob("*.secret"))}
+
+
+def nodes_of_the_names(lab: Lab) -> set[str]:
+    """Return the nodes that the DNS servers send users to."""
+    hosts = {address: host for host, address in lab.addresses.items()}
+    queries = [
+        (dns.message.make_query(name, "A"), server) for name in generic_names(lab) for server in ("ns-iisas", "ns-ifca")
+    ]
+    return {hosts[str(dns.query.udp(query, lab.addresses[server], 5).answer[0][0])] for query, server in queries}
+
+
 @pytest.fixture(scope="module")
-def restored(lab: Lab, inventory: Path, keyrings: str, personas: Personas, tmp_path_factory: pytest.TempPathFactory) -> Run:
-    """The service, restored from a backup after its three hosts were lost. The first run was killed halfway."""
+def first_unsealed(lab: Lab, inventory: Path, personas: Personas, tmp_path_factory: pytest.TempPathFactory) -> Run:
+    """Alice has restored a backup on new hosts, and Bob has sent his share. Her first run was killed halfway."""
     jwt = personas.checkin.token("alice")
     lab.play(*NODES, jwt=jwt)
     lab.play(BACKUP, jwt=jwt)
@@ -96,21 +116,43 @@ def restored(lab: Lab, inventory: Path, keyrings: str, personas: Personas, tmp_p
     name = backup_at_the_fourth_site(lab)
     backup = tmp_path_factory.mktemp("backup") / name
     lab.podman("cp", f"{lab.resource}-{STORAGE}:{BACKUPS}/{name}", str(backup))
+    for name, secret in generic_names(lab).items():
+        assert update(lab, lab.addresses["vault-infn"], name=name, user=name, secret=secret).body.startswith("good")
     for node in lab.nodes:
         lab.lose(node)
     lab.install(":".join(lab.nodes))
     bundle_id = lab.bundle()["bundle_id"]
     (lab.state / "unseal-bundle.json").unlink()
-    options = ["-e", keyrings, "-e", f"backup={backup}"]
+    options = ["-e", f"backup={backup}"]
     assert f"run this again with -e bundle_id={bundle_id}" in lab.run(RESTORE, *options).text
     options += ["-e", f"bundle_id={bundle_id}"]
     killed = lab.kill_at(RESTORE, lambda header, _: "Install the other nodes" in header, *options)
     assert killed.returncode < 0, killed.output[-3000:]
-    return lab.play(RESTORE, *options)
+    with lab.brief():
+        run = lab.play(RESTORE, *options)
+    lab.play(UNSEAL, operator="bob")
+    return run
+
+
+def test_users_can_work_as_soon_as_one_node_is_unsealed(lab: Lab, first_unsealed: Run, personas: Personas) -> None:
+    (node,) = nodes_of_the_names(lab)
+    assert f"The generic names point at {node}" in first_unsealed.text
+    assert [each for each in lab.nodes if lab.api(each, "GET", "sys/health").status == 200] == [node]
+    assert node != "vault-infn", "the names were there, and it still needs shares"
+    login = lab.api(node, "POST", "auth/jwt/login", {"jwt": personas.checkin.token("ada")}).body["auth"]["client_token"]
+    assert lab.api(node, "GET", f"{folder(personas)}/vm", token=login).body["data"] == SECRET
+
+
+@pytest.fixture(scope="module")
+def restored(lab: Lab, first_unsealed: Run) -> Run:
+    """All nodes are unsealed."""
+    lab.play(UNSEAL)
+    return first_unsealed
 
 
 def test_users_read_their_secrets_after_the_loss_of_all_sites(lab: Lab, restored: Run, personas: Personas) -> None:
     assert "The backup was taken on" in restored.text
+    assert len(restored.printed) <= 40, restored.output
     found = lab.api(lab.active(), "GET", f"{folder(personas)}/vm", token=personas.fresh("ada"))
     assert found.body["data"] == SECRET
 
@@ -127,10 +169,11 @@ def test_the_names_point_at_the_new_sites(lab: Lab, personas: Personas) -> None:
 
 
 @pytest.mark.usefixtures("restored")
-def test_new_backups_are_accepted_after_the_restore(lab: Lab, personas: Personas) -> None:
-    before = backup_at_the_fourth_site(lab)
-    lab.play(BACKUP, jwt=personas.checkin.token("alice"))
-    assert backup_at_the_fourth_site(lab, after=before) > before
+def test_the_first_backup_follows_at_once(lab: Lab, personas: Personas) -> None:
+    began = time.time()
+    assert "The first backup is taken and verified." in lab.play(BACKUP, jwt=personas.checkin.token("alice")).text
+    backups = json.loads(lab.ssh(STORAGE, "secrets-backup status"))["backups"]
+    assert [each for each in backups if each["verified"] and each["taken"] > began] != []
 
 
 @pytest.mark.usefixtures("restored")
@@ -157,7 +200,7 @@ def recovered(lab: Lab, restored: Run, inventory: Path, keyrings: str) -> Run:
     options = ("-e", keyrings, "-e", f"lost={','.join(LOST)}")
     refused = lab.run(RECOVER, *options).text  # all three work
     assert "so the cluster has a quorum" in refused or "can be reached and has the data of a member" in refused
-    lab.lose(LOST[1])
+    lab.podman("kill", f"{lab.resource}-{LOST[1]}")  # its disk stays
     lab.ssh(LOST[0], "systemctl restart openbao")  # it is sealed now
     wait_for(lambda: lab.api(SURVIVOR, "GET", "sys/health").status != 200, 60, "the loss of the quorum")
     alive = f"{LOST[0]} can be reached and has the data of a member"
@@ -166,14 +209,15 @@ def recovered(lab: Lab, restored: Run, inventory: Path, keyrings: str) -> Run:
     lab.podman("exec", f"{lab.resource}-{LOST[0]}", "sh", "-c", "systemctl stop openbao; systemctl start ssh")
     assert alive in lab.run(RECOVER, *options).text  # its disk has the data
     assert "Then name them: -e lost=" in lab.run(RECOVER, "-e", keyrings).text
-    lab.lose(LOST[0])
+    lab.podman("kill", f"{lab.resource}-{LOST[0]}")
     invalid = lab.run(RECOVER, *options, "-e", json.dumps({"vault_peer_addresses": ["a.name"]}))
     assert "is not an IP address" in invalid.text
     assert invalid.changes == []
     assert lab.play(RECOVER, *options, "--check").recap("changed") == 0
     for task in ("Look for an interrupted recovery", "Write the list of members", "Write the TLS files", "Check the nodes"):
         kill_recovery(lab, task, *options)
-    return lab.play(RECOVER, *options)
+    with lab.brief():
+        return lab.play(RECOVER, *options)
 
 
 def kill_recovery(lab: Lab, task: str, *options: str) -> None:
@@ -181,8 +225,8 @@ def kill_recovery(lab: Lab, task: str, *options: str) -> None:
     assert killed.returncode < 0, killed.output[-3000:]
 
 
-@pytest.mark.usefixtures("recovered")
-def test_the_remaining_site_serves_alone(lab: Lab, personas: Personas) -> None:
+def test_the_remaining_site_serves_alone(lab: Lab, recovered: Run, personas: Personas) -> None:
+    assert len(recovered.printed) <= 40, recovered.output
     path = f"{folder(personas)}/vm"
     wait_for(lambda: lab.api(SURVIVOR, "GET", "sys/health").status == 200, 20, "the active node")
     token = personas.fresh("ada")
@@ -196,15 +240,37 @@ def test_the_lost_hosts_cannot_move_the_names(lab: Lab) -> None:
     given = yaml.safe_load((PROJECT / "inventories/lab/group_vars/all/endpoint.yml").read_text())["endpoint_names"]
     candidates = json.dumps({"endpoint_names": [each | {"candidates": ["infn"]} for each in given]})
     wait_for_names(lab, SURVIVOR, "infn")
-    files = sorted((lab.state / "dyndns").glob("*.secret"))
-    old = {file.stem: lab.secret(file).strip() for file in files}
-    for file in files:
+    old = generic_names(lab)
+    for file in (lab.state / "dyndns").glob("*.secret"):
         file.write_text(token_hex(16))
     lab.play("deploy/dyndns.yml")
     lab.play("deploy/failover.yml", "-e", candidates, jwt=Checkin(lab).token("alice"))
     for name, secret in old.items():
         assert update(lab, lab.addresses[LOST[0]], name=name, user=name, secret=secret).body == "badauth"
     wait_for_names(lab, SURVIVOR, "infn")
+
+
+@pytest.mark.usefixtures("recovered")
+def test_lost_hosts_that_return_are_not_unsealed_with_the_old_inventory(lab: Lab, inventory: Path, keyrings: str) -> None:
+    write_inventory(inventory, *lab.nodes)
+    for node in LOST:
+        lab.podman("start", f"{lab.resource}-{node}")
+    try:
+        wait_for(lambda: all(lab.api(node, "GET", "sys/health").status == 503 for node in LOST), 180, "the sealed servers")
+        runs = [lab.run(playbook, "-e", keyrings) for playbook in (UNSEAL, "deploy/vault.yml", "operate/show_status.yml")]
+        lab.podman(
+            "exec", f"{lab.resource}-{SURVIVOR}", "sh", "-c", "systemctl stop ssh.socket ssh; pkill sshd", check=False
+        )
+        runs.append(lab.run(UNSEAL, "-e", keyrings))  # only its API answers
+        for run in runs:
+            assert (run.returncode != 0, run.changes) == (True, []), run.output[-3000:]
+            assert f"without {', '.join(sorted(LOST))}, according to {SURVIVOR}" in run.text, run.output[-3000:]
+        for node in LOST:
+            status = lab.api(node, "GET", "sys/seal-status").body
+            assert (status["sealed"], status["progress"]) == (True, 0)
+    finally:
+        lab.podman("exec", f"{lab.resource}-{SURVIVOR}", "systemctl", "start", "ssh")
+        lab.lose(LOST[1])
 
 
 @pytest.mark.usefixtures("recovered")
@@ -216,7 +282,12 @@ def test_backups_can_be_deployed_on_a_single_host(lab: Lab, inventory: Path) -> 
 @pytest.mark.usefixtures("recovered")
 def test_new_sites_join_the_remaining_one(lab: Lab, inventory: Path, keyrings: str) -> None:
     write_inventory(inventory, *lab.nodes)
-    lab.install(":".join(LOST))
-    lab.play("operate/replace-site.yml", "-e", keyrings, jwt=Checkin(lab).token("alice"))
+    lab.install(LOST[1])  # the other one has returned with its old data
+    with lab.brief():
+        options = ("-e", keyrings, "-e", f"remove={LOST[0]}", "-e", "wipe=true")
+        replaced = lab.play("operate/replace-site.yml", *options, jwt=Checkin(lab).token("alice"))
+    assert len(replaced.printed) <= 40, replaced.output
     status = lab.run("operate/show-status.yml", jwt=Checkin(lab).token("alice"))
     assert "Autopilot reports 3 members, all healthy" in status.text
+    lab.ssh(LOST[0], "systemctl restart openbao")  # it has the name of a lost host, but new data
+    assert "All nodes are unsealed" in lab.play(UNSEAL, "-e", keyrings).text

@@ -161,7 +161,10 @@ def cluster_problems(
     active = [member for member in members if member.active]
     if len(active) > 1:
         names = ", ".join(member.name for member in active)
-        problems.append(f"Several nodes report that they are active: {names}. Run this again in a few seconds.")
+        problems.append(
+            f"Several nodes report that they are active: {names}. Run this again in a few seconds. "
+            "If it stays, there are two clusters: unseal nothing, and see docs/runbooks/recover-quorum.md#two-clusters."
+        )
     elif active:
         autopilot = active[0].autopilot
         if autopilot is None:

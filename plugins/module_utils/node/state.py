@@ -64,10 +64,42 @@ class Node:
     tls_files: tuple[Path, ...]
     raft_log: Path
     firewall: tuple[str, str] | None = None  # name and expected definition of the nftables table
+    recovery_record: Path | None = None
+
+    @classmethod
+    def from_options(cls, options: Mapping[str, Any]) -> Node:
+        """Return what the options of the module `node_state` describe."""
+        definition, record = options.get("firewall_definition"), options.get("recovery_record")
+        return cls(
+            unit=options["unit"],
+            install_dir=Path(options["install_dir"]),
+            binary=options["binary"],
+            version=str(options["version"]),
+            started_dir=Path(options["started_dir"]),
+            started_files=tuple(map(Path, options["started_files"])),
+            socket=Path(options["socket"]),
+            name=options["name"],
+            ports=tuple(options["ports"]),
+            listen_address=options["listen_address"],
+            cluster_port=options["cluster_port"],
+            certificate=Path(options["certificate"]),
+            ca=Path(options["ca"]),
+            audit_files=tuple(map(Path, options["audit_files"])),
+            filesystems=tuple(map(Path, options["filesystems"])),
+            tls_files=tuple(map(Path, options["tls_files"])),
+            raft_log=Path(options["raft_log"]),
+            firewall=(options["firewall_table"], definition) if definition else None,
+            recovery_record=Path(record) if record else None,
+        )
 
 
-def read_state(node: Node) -> Json:
-    """Return the state of a node, as the module `node_state` documents it. Unknown values are None."""
+def read_state(node: Node, *, with_binary: bool = True) -> Json:
+    """Return the state of a node, as the module `node_state` documents it. Unknown values are None.
+
+    Args:
+        node: what to read.
+        with_binary: compute the checksum of the binary, which takes most of the time.
+    """
     unit = unit_of(node.unit)
     process = process_of(unit["pid"])
     versions = versions_of(node.install_dir, node.binary, process)
@@ -79,7 +111,7 @@ def read_state(node: Node) -> Json:
         "starts_at_boot": unit["enabled"] == "enabled",
         "process": process,
         "versions": versions,
-        "binary": binary_of(node.install_dir / node.version / node.binary),
+        "binary": binary_of(node.install_dir / node.version / node.binary) if with_binary else None,
         "restart_pending": restart_reasons(node, unit, process, versions),
         "started_files_known": started_files_known(node),
         "reload_pending": reload_reasons(node, tls, running=process is not None),
@@ -90,6 +122,7 @@ def read_state(node: Node) -> Json:
         "firewall_correct": firewall_correct(*node.firewall) if node.firewall else None,
         "audit": {str(path): audit_of(path, unit["pid"]) for path in node.audit_files},
         "has_raft_data": has_raft_data(node.raft_log),
+        "recovery": text_of(node.recovery_record) if node.recovery_record else "",
         "filesystems": {str(path): filesystem_of(path) for path in node.filesystems},
     }
 
@@ -194,7 +227,7 @@ def reload_reasons(node: Node, tls: Json, *, running: bool) -> list[str]:
 
 def _fingerprints(certificate: Path) -> list[str]:
     try:
-        return certificates.fingerprints(_text(certificate))
+        return certificates.fingerprints(text_of(certificate))
     except ValueError:
         return []
 
@@ -398,7 +431,7 @@ def tls_of(node: Node) -> Json:
     The expiry of the certificate on disk is the earliest one in its file.
     """
     now = time.time()
-    trust = _text(node.ca)
+    trust = text_of(node.ca)
     address = local_address(node.listen_address)
     found = [listeners.check(Listener(node.name, address, port, (node.name,)), trust) for port in node.ports]
     first = found[0]
@@ -421,7 +454,8 @@ def local_address(listen_address: str) -> str:
         return bare
 
 
-def _text(path: Path) -> str:
+def text_of(path: Path) -> str:
+    """Return the text of a file; empty if it cannot be read."""
     try:
         return path.read_text()
     except (OSError, ValueError):
@@ -430,7 +464,7 @@ def _text(path: Path) -> str:
 
 def _certificate_on_disk(path: Path, now: float) -> Json | None:
     try:
-        return certificates.first(_text(path)).as_dict(now)
+        return certificates.first(text_of(path)).as_dict(now)
     except (ValueError, IndexError):
         return None
 

@@ -1,7 +1,6 @@
 # migration_side: old or new.
 - name: Update the generic names, and wait for the DNS servers
-  egi.secrets.migration:
-    step: point_names
+  egi.secrets.point_names:
     names: "{{ endpoint_failover_declared }}"
     host_secrets: "{{ endpoint_failover_secrets if endpoint_failover_declared.settings else {} }}"
     addresses: "{{ migration_record.names if migration_side == 'old' else omit }}"

@@ -5,6 +5,9 @@
 - name: Read the state of the node
   ansible.builtin.import_tasks: read-state.yml
 
+- name: Check that no node was left behind by a recovery
+  ansible.builtin.import_tasks: refuse-old-members.yml
+
 - name: Check that the server's ports are free
   egi.secrets.validate:
     what: ports
@@ -36,6 +39,17 @@
 
 - name: Check that the disk of a member is not empty
   ansible.builtin.import_tasks: refuse-empty-disk.yml
+
+- name: Give a new node the record of the last recovery
+  ansible.builtin.copy:
+    content: "{{ __vault_server_last_recovery }}"
+    dest: "{{ __vault_server_recovery_record }}"
+    owner: root
+    group: root
+    mode: "0644"
+  vars:
+    __vault_server_last_recovery: "{{ groups['vault'] | map('extract', hostvars) | egi.secrets.newest_recovery }}"
+  when: not vault_server_state.has_raft_data and __vault_server_last_recovery | length > 0
 
 - name: Enable and start the server
   ansible.builtin.systemd_service:

@@ -14,7 +14,7 @@
     state: absent
   when: vault_server_wipe
 
-- name: Remove the TLS files, and the files for a rollback
+- name: Remove the TLS files, the files for a rollback, and the record of a recovery
   ansible.builtin.file:
     path: "{{ item }}"
     state: absent
@@ -22,6 +22,7 @@
     - "{{ __vault_server_tls_dir }}"
     - "{{ __vault_server_previous_tls_dir }}"
     - "{{ __vault_server_previous_dir }}"
+    - "{{ __vault_server_recovery_record }}"
   when: vault_server_wipe
 
 - name: Remove the unseal bundles and the record of root token attempts

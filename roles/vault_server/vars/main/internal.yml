@@ -7,6 +7,7 @@ __vault_server_unit_dir: /etc/systemd/system
 __vault_server_unit_file: "{{ __vault_server_unit_dir }}/{{ __vault_server_profile.unit }}"
 __vault_server_nftables_drop_in: "{{ __vault_server_unit_dir }}/nftables.service.d/{{ vault_product }}.conf"
 __vault_server_firewall_file: "{{ __vault_server_paths.config_dir }}/firewall.nft"
+__vault_server_recovery_record: "{{ __vault_server_paths.config_dir }}/recovery.json"
 __vault_server_tls_dir: "{{ __vault_server_paths.tls_dir }}"
 __vault_server_audit_files: "{{ vault_server_audit_devices | map(attribute='options.file_path', default='') | select | list }}"
 __vault_server_api_ports: "{{ [vault_api_port | egi.secrets.integer] + vault_server_extra_ports | map('egi.secrets.integer') | list }}"
@@ -114,10 +115,9 @@ __vault_server_tls_to_write: >-
   {{ __vault_server_tls_ca if __vault_server_pair_deferred else __vault_server_tls_ca + __vault_server_tls_pair }}
 
 # Options of the module node_state.
-__vault_server_expected_firewall: ""  # only show-status compares the firewall
 __vault_server_state_options:
   firewall_table: "{{ __vault_server_profile.firewall_table }}"
-  firewall_definition: "{{ __vault_server_expected_firewall }}"
+  firewall_definition: ""  # only the status and the node's own check compare the firewall
   unit: "{{ __vault_server_profile.unit }}"
   install_dir: "{{ __vault_server_paths.install_dir }}"
   binary: "{{ __vault_server_profile.binary }}"
@@ -135,3 +135,9 @@ __vault_server_state_options:
   filesystems: ["{{ vault_server_data_dir }}", "{{ vault_server_log_dir }}"]
   tls_files: "{{ ['ca.crt', 'server.crt', 'server.key'] | map('regex_replace', '^', __vault_server_tls_dir ~ '/') | list }}"
   raft_log: "{{ vault_server_data_dir }}/raft/raft.db"
+  recovery_record: "{{ __vault_server_recovery_record }}"
+# Options of the module member_state, for the status and the node's own check.
+__vault_server_member_options:
+  bundle: "{{ __vault_server_paths.config_dir }}/unseal-bundle.json"
+  root_record: "{{ __vault_server_paths.config_dir }}/root-attempt.json"
+  attempt_path: "{{ __vault_server_profile.api.generate_root_attempt }}"

@@ -5,7 +5,7 @@ from __future__ import annotations
 import time
 from collections.abc import Callable, Mapping, Sequence
 
-from ..errors import MigrationError
+from ..errors import DnsError
 from ..programs.endpoint_failover.dns_lookup import lookup
 from ..programs.endpoint_failover.settings import Name
 from ..waiting import Wait
@@ -23,15 +23,13 @@ def addresses(names: Sequence[Name]) -> dict[str, str]:
     """Return name → its address, of the names that have one.
 
     Raises:
-        MigrationError: no DNS server of a name answers.
+        DnsError: no DNS server of a name answers.
     """
     found = {}
     for name in names:
         answers = _answers(name)
         if not answers:
-            raise MigrationError(
-                f"No DNS server of {name.name} answers this controller. Use a network that reaches port 53."
-            )
+            raise DnsError(f"No DNS server of {name.name} answers this controller. Use a network that reaches port 53.")
         if answers[0]:
             found[name.name] = answers[0][0]
     return found
@@ -46,7 +44,7 @@ def point(names: Sequence[Name], wanted: Mapping[str, Sequence[str]], update: Ca
         update: sends an update to the DynDNS server.
 
     Raises:
-        MigrationError: the DNS servers do not follow.
+        DnsError: the DNS servers do not follow.
     """
 
     def is_wrong(name: Name) -> bool:
@@ -59,6 +57,6 @@ def point(names: Sequence[Name], wanted: Mapping[str, Sequence[str]], update: Ca
     wait = Wait(_TRANSFER)
     while behind := [name.name for name in wrong if is_wrong(name)]:
         if wait.is_over(f"not all DNS servers have the new address of {', '.join(behind)}."):
-            raise MigrationError(f"Not all DNS servers have the new address of {', '.join(behind)}. Run this again.")
+            raise DnsError(f"Not all DNS servers have the new address of {', '.join(behind)}. Run this again.")
         time.sleep(0.2)
     return [name.name for name in wrong]

@@ -1,0 +1,41 @@
+"""Point the generic names at addresses, while there are no checkers."""
+
+from __future__ import annotations
+
+from functools import partial
+from typing import Any
+
+from ansible_collections.egi.secrets.plugins.module_utils.errors import DnsError
+from ansible_collections.egi.secrets.plugins.module_utils.failover import pointing
+from ansible_collections.egi.secrets.plugins.module_utils.programs.endpoint_failover.settings import Name, parse
+from ansible_collections.egi.secrets.plugins.plugin_utils.operation import Operation
+
+
+class ActionModule(Operation):
+    """See plugins/modules/point_names.py."""
+
+    _requires_connection = True
+
+    def secrets(self, options: dict[str, Any]) -> list[str]:
+        """Return the host secrets."""
+        return list(map(str, options["host_secrets"].values()))
+
+    def operate(self, options: dict[str, Any]) -> dict[str, Any]:
+        """Run the operation."""
+        settings = options["names"]["settings"]
+        if not settings:
+            message = "There is no DynDNS service. Change the addresses of the generic names in DNS now."
+            return {"changed": False, "message": message}
+        names = parse(settings).names
+        wanted = {name.name: [settings["sites"][site]["address"] for site in name.candidates] for name in names}
+        if options["addresses"] is not None:
+            wanted = {name: [address] for name, address in options["addresses"].items()}
+        moved = pointing.point(names, wanted, partial(self._update, options))
+        return {"changed": bool(moved), "message": f"Moved: {', '.join(moved) or 'no name'}. Clients follow after the TTL."}
+
+    def _update(self, options: dict[str, Any], name: Name, address: str) -> None:
+        given = {"url": name.dyndns.url, "host": name.dyndns.host, "connect_address": name.dyndns.address}
+        given |= {"ca": options["names"]["dyndns_ca"], "secret": options["host_secrets"][name.name]}
+        done = self.run_on_host("egi.secrets.dyndns_update", given | {"address": address}, secret=True)
+        if done.get("failed") or done.get("unreachable"):
+            raise DnsError(f"{name.name} was not moved: {done['msg']}. Correct this, and run this again.")

@@ -1,0 +1,8 @@
+# Hosts that were declared lost can come back with their disks. The reasons are in plugins/module_utils/node/recoveries.py.
+- name: Refuse nodes with data from before a recovery of the quorum
+  egi.secrets.validate:
+    what: recovery
+    note: Nothing was changed.
+  run_once: true
+  any_errors_fatal: true
+  when: not vault_server_members_changing | egi.secrets.boolean
