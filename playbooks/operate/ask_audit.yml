@@ -1,7 +1,7 @@
 # Answers questions from the audit logs of all nodes. Runbook: docs/runbooks/ask-audit.md
 #
-# What it does   searches the audit file and its rotated files on each node, and prints one table in the order of time. It shows no
-#                secrets and changes nothing
+# What it does   searches the audit file and its rotated files on each node, and prints a summary, the period that the files cover, and
+#                the newest lines. It shows no secrets and changes nothing
 # What it needs  SSH to the nodes, and one of these questions:
 #                -e path=<path>              who used this path, or a path below it; -e changes=true leaves out reads,
 #                                            -e refused=true shows only requests that failed
@@ -9,7 +9,7 @@
 #                -e policy=<name>            who changed this policy
 #                -e tokens=true              lockers and wrapped answers that were opened twice, late or never
 #                -e since=2026-12-01 -e before=2026-12-02T12:00, in UTC; otherwise the last 24 hours
-#                -e page=2 shows the 200 lines before the newest 200
+#                -e lines=200 shows more than the newest 15 lines, and -e page=2 those before them
 # What it refuses  no question, or an invalid time. A node that cannot be reached is named, and is no error.
 #                A log that cannot be understood is an error
 ---
@@ -21,7 +21,8 @@
     - name: Check the options and the variables
       egi.secrets.check_input:
         options:
-          { path: secret, person: str, policy: str, changes: bool, refused: bool, tokens: bool, since: time, before: time, page: int }
+          { path: secret, person: str, policy: str, changes: bool, refused: bool, tokens: bool, since: time, before: time, page: int,
+            lines: int }
       run_once: true
 
     - name: Check the question
@@ -35,6 +36,7 @@
         since: "{{ since | default(omit) }}"
         before: "{{ before | default(omit) }}"
         page: "{{ page | default(omit) }}"
+        lines: &lines "{{ lines | default(15) }}"
         people: "{{ vault_config_operators | default([]) }}"
       run_once: true
       register: question
@@ -61,6 +63,7 @@
     - name: Combine the results of all nodes
       egi.secrets.audit_answer:
         search: "{{ question.search }}"
+        lines: *lines
         people: "{{ vault_config_operators | default([]) }}"
       run_once: true
       register: answer

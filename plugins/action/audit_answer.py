@@ -14,5 +14,5 @@ class ActionModule(Operation):
     def operate(self, options: dict[str, Any]) -> dict[str, Any]:
         """Run the operation."""
         results = {host["vault_node_id"]: host.get("audit_log") or {} for host in self.hosts()}
-        screen = audit_answer.screen(results, options["search"], options["people"])
+        screen = audit_answer.screen(results, options["search"], options["people"], options["lines"])
         return {"changed": False, "screen": screen, "error": audit_answer.error(results)}

@@ -11,6 +11,7 @@ description:
   - Reads the result of M(egi.secrets.audit_log), which each node has registered as C(audit_log). Contacts no host.
 options:
   search: {description: From M(egi.secrets.audit_question)., type: dict, required: true}
+  lines: {description: As in the question., type: int, default: 200}
   people: {description: C(name) and C(subject) of each operator., type: list, elements: dict, default: []}
 author: EGI Cloud secret management
 """
@@ -23,5 +24,5 @@ EXAMPLES = r"""
 """
 
 RETURN = r"""
-screen: {description: A table in the order of time. It names nodes that were not searched., returned: always, type: str}
+screen: {description: "A summary, the period that the files cover, and the newest lines.", returned: always, type: str}
 """

@@ -57,6 +57,14 @@ count:
   description: Number of requests that match, also of those beyond O(limit).
   returned: success
   type: int
+totals:
+  description: For C(person), C(operation), C(address), C(outcome) and C(path), pairs of a value and its number of requests.
+  returned: success
+  type: dict
+begins:
+  description: Time in UTC of the oldest entry in the node's files. Empty if they have none.
+  returned: success
+  type: str
 damaged:
   description: The first ten places of single lines that are no entries.
   returned: success
@@ -93,7 +101,7 @@ def main() -> None:
     uses: list[audit_log.TokenUse] = []
     requests: list[audit_log.Request] = []
     damaged: list[str] = []
-    count = 0
+    count, totals = 0, audit_log.Totals()
     try:
         start = datetime.fromisoformat(options["since"]).replace(tzinfo=UTC).timestamp()
         files = audit_log.files_since(Path(options["file"]), start)
@@ -102,12 +110,14 @@ def main() -> None:
             uses = audit_log.token_uses(log)
         else:
             search = audit_log.Search(tuple(options["paths"]), options["person"], options["changes"], options["refused"])
-            requests, count = audit_log.requests(log, search, options["limit"])
+            requests, count = audit_log.requests(log, search, options["limit"], totals)
     except (OSError, EOFError, ValueError, zlib.error) as error:
         module.fail_json(msg=f"The audit log could not be read: {error}", unreadable=True)
     module.exit_json(
         changed=False,
         count=count,
+        totals={name: list(counter.items()) for name, counter in totals.counts.items()},
+        begins=audit_log.first_time(Path(options["file"])),
         damaged=damaged[:10],
         requests=list(map(dataclasses.asdict, requests)),
         token_uses=list(map(dataclasses.asdict, uses)),

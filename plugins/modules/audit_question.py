@@ -18,7 +18,8 @@ options:
   refused: {description: Only requests that failed., type: bool, default: false}
   since: {description: "Start in UTC. Empty: a day before the end.", type: str, default: ""}
   before: {description: "End in UTC. Empty: now.", type: str, default: ""}
-  page: {description: "Which 200 lines: 1 has the newest.", type: int, default: 1}
+  page: {description: "Which page: 1 has the newest lines.", type: int, default: 1}
+  lines: {description: Lines of a page., type: int, default: 200}
   people: {description: C(name) and C(subject) of each operator., type: list, elements: dict, default: []}
 author: EGI Cloud secret management
 """

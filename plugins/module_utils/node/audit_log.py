@@ -13,10 +13,11 @@ import hashlib
 import heapq
 import json
 import re
-from collections import OrderedDict
+import zlib
+from collections import Counter, OrderedDict
 from collections.abc import Callable, Iterable, Iterator, Mapping
-from contextlib import contextmanager
-from dataclasses import dataclass
+from contextlib import contextmanager, suppress
+from dataclasses import dataclass, field
 from datetime import UTC, datetime
 from itertools import islice
 from pathlib import Path
@@ -28,6 +29,9 @@ Json = Mapping[str, Any]
 
 MOST_TOKEN_USES = 50_000  # of one search. All are kept in memory, and sent to the controller
 _REMEMBERED = 10_000  # refused requests whose response may still follow, and damaged lines
+OTHERS = "(others)"
+_COUNTED = ("person", "operation", "address", "outcome", "path")
+_MOST_VALUES = 1000
 _OTHER_FORM = (ValueError, KeyError, TypeError, AttributeError, OverflowError, RecursionError)
 _TIME = rb'"time":"(\d{4}-\d\d-\d\dT\d\d:\d\d:\d\d)(?:\.\d+)?Z","type":"re(?:quest|sponse)"'
 _TIME_FIRST, _TIME_LAST = re.compile(b"{" + _TIME), re.compile(_TIME + b"}$")
@@ -69,6 +73,19 @@ class Request:
 
 
 @dataclass(frozen=True)
+class Totals:
+    """The number of requests for each person, operation, address, outcome and path. Clients choose some of these freely."""
+
+    counts: dict[str, Counter[str]] = field(default_factory=lambda: {name: Counter() for name in _COUNTED})
+
+    def add(self, request: Request) -> None:
+        """Count a request. Values beyond the first `_MOST_VALUES` of a field count as `OTHERS`."""
+        for name, counter in self.counts.items():
+            value = getattr(request, name)
+            counter[value if value in counter or len(counter) < _MOST_VALUES else OTHERS] += 1
+
+
+@dataclass(frozen=True)
 class TokenUse:
     """A request that created or used a locker with limited uses, or a wrapping token.
 
@@ -99,6 +116,16 @@ def files_since(current: Path, since: float) -> list[Path]:
     # A node that was never active has no entries, and perhaps no file.
     dated = [(path.stat().st_mtime, path) for path in (*complete, current) if path.exists()]
     return [path for modified, path in sorted(dated) if modified >= since]
+
+
+def first_time(current: Path) -> str:
+    """Return the second in UTC of the oldest entry in the audit file and its rotated files; empty if there is none."""
+    for path in files_since(current, 0):
+        # A damaged file of another period must not prevent the search.
+        with suppress(OSError, EOFError, ValueError, zlib.error):
+            for entry in lines([path], "", "9"):
+                return _dated(entry)[0].decode()
+    return ""
 
 
 def lines(files: Iterable[Path], since: str, until: str, damaged: list[str] | None = None) -> Iterator[bytes]:
@@ -162,8 +189,8 @@ def _known_form() -> Iterator[None]:
 
 
 @_known_form()
-def requests(log: Iterable[bytes], search: Search, limit: int) -> tuple[list[Request], int]:
-    """Return the newest `limit` requests that match, oldest first, and how many match."""
+def requests(log: Iterable[bytes], search: Search, limit: int, totals: Totals | None = None) -> tuple[list[Request], int]:
+    """Return the newest `limit` requests that match, oldest first, and how many match. `totals` counts all of them."""
     paths = [f'"path":"{_escaped(path.partition(SHORTENED)[0])}'.encode() for path in search.paths]
     people = [_escaped(search.person.partition(SHORTENED)[0]).encode()] if search.person else []
     person, below = _pattern([search.person], ""), _pattern(search.paths, "(/.*)?")
@@ -188,6 +215,8 @@ def requests(log: Iterable[bytes], search: Search, limit: int) -> tuple[list[Req
             continue
         (heapq.heappush if len(newest) < limit else heapq.heappushpop)(newest, (request.time, count, request))
         count += 1
+        if totals:
+            totals.add(request)
     return [request for _, _, request in sorted(newest)], count
 
 

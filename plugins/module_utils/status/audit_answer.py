@@ -3,15 +3,17 @@
 from __future__ import annotations
 
 import re
-from collections import defaultdict
+from collections import Counter, defaultdict
 from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
 from datetime import datetime, timedelta
 from typing import Any, TypeVar
 
 from .. import values
-from ..node.audit_log import Request, TokenUse
+from ..node.audit_log import OTHERS, Request, TokenUse
 
-LIMIT = 200  # lines of an answer
+LIMIT = 200  # lines of a page, unless the question has `lines`
+MOST_LINES = 20_000
+_TOP = 3  # most frequent values in the summary
 LAST_PAGE = 100
 QUESTIONS = """\
 Ask one of these questions:
@@ -31,7 +33,7 @@ def question(options: Mapping[str, Any], operators: Iterable[Mapping[str, str]],
     """Return `search`, the options of the module `audit_log` without `file`, and `problem`, a message or empty.
 
     Args:
-        options: path, person, policy, since and before, texts that may be empty; changes, refused and tokens; page.
+        options: path, person, policy, since and before, texts that may be empty; changes, refused and tokens; page, lines.
         operators: `name` and `subject` of each, for `person`.
         now: the current time in UTC.
     """
@@ -43,7 +45,9 @@ def question(options: Mapping[str, Any], operators: Iterable[Mapping[str, str]],
     if path and policy:
         return {"problem": "path and policy cannot be combined."}
     try:
-        page = options.get("page", 1)
+        page, lines = options.get("page", 1), options.get("lines", LIMIT)
+        if not 1 <= lines <= MOST_LINES // max(page, 1) and page <= LAST_PAGE:
+            raise ValueError(f"lines is {lines}. Write 1 to {MOST_LINES // max(page, 1)}, or ask for a shorter period.")
         if not 1 <= page <= LAST_PAGE:
             raise ValueError(f"page is {page}. Write 1 to {LAST_PAGE}, or ask for a shorter period.")
         path = _read(values.path, "path", path) if path else ""
@@ -62,7 +66,7 @@ def question(options: Mapping[str, Any], operators: Iterable[Mapping[str, str]],
         "tokens": bool(options["tokens"]),
         "since": f"{since:{_FORMAT}}",
         "until": f"{until:{_FORMAT}}",
-        "limit": LIMIT * page,
+        "limit": lines * page,
     }
     return {"problem": "", "search": search}
 
@@ -75,7 +79,10 @@ def _read(reader: Callable[[object], Value], name: str, value: object) -> Value:
 
 
 def screen(
-    results: Mapping[str, Mapping[str, Any]], search: Mapping[str, Any], operators: Iterable[Mapping[str, str]]
+    results: Mapping[str, Mapping[str, Any]],
+    search: Mapping[str, Any],
+    operators: Iterable[Mapping[str, str]],
+    lines: int = LIMIT,
 ) -> str:
     """Return the answer as text.
 
@@ -83,18 +90,20 @@ def screen(
         results: node → result of the module `audit_log`, or of its failure.
         search: as `question` returned it.
         operators: `name` and `subject` of each.
+        lines: of a page, as in the question.
     """
     names = {each["subject"].strip(): each["name"] for each in operators}
-    page = slice(-search["limit"], LIMIT - search["limit"] or None)  # `limit` reaches to the end of the page
+    page = slice(-search["limit"], lines - search["limit"] or None)  # `limit` reaches to the end of the page
     found = [result for result in results.values() if "count" in result]
     if search["tokens"]:
         uses = [TokenUse(**use) for result in found for use in result["token_uses"]]
         rows = _token_rows(uses, search["until"], names)
         count = len(rows)
+        totals = {"problem": Counter(row[3] for row in rows), "owner": Counter(row[1] for row in rows)}
         table = [("CREATED", "OWNER", "TOKEN", "PROBLEM", "OPENED FROM", "REFUSED TO", "PATH"), *rows[page]]
     else:
         requests = sorted((Request(**each) for result in found for each in result["requests"]), key=lambda one: one.time)
-        count = sum(result["count"] for result in found)
+        count, totals = sum(result["count"] for result in found), _totals(found, names)
         table = [("TIME (UTC)", "PERSON", "OPERATION", "ADDRESS", "RESULT", "PATH")]
         table += [
             (
@@ -107,25 +116,67 @@ def screen(
             )
             for one in requests[page]
         ]
-    period = f"from {_second(search['since'])} to {_second(search['until'])} UTC"
+    begins = min(filter(None, (result.get("begins") for result in found)), default="")
+    period = f"from {_second(min(max(search['since'], begins), search['until']))} to {_second(search['until'])} UTC"
     damaged = [
         f"{node}: {place} is damaged, and was not searched."
         for node, result in results.items()
         for place in result.get("damaged", [])
     ]
     nothing = f"{'No readable entry matches' if damaged else 'Nothing was found'} {period}. {_searched(search)}"
-    text = list(_aligned(table)) if count else [error(results) or nothing]
+    if all(result.get("begins") == "" for result in found) or begins > search["until"]:
+        nothing = f"It is not known, because the audit files have nothing from that period. {_searched(search)}"
+    summary = [f"Found {count} {period}. {_searched(search)}", *_summary(totals)] if count else [error(results) or nothing]
+    text = [*summary, *_coverage(results, search["since"]), *(["", *_aligned(table)] if count else [])]
     if count > search["limit"]:
-        further = f"-e before={search['until']} -e page={search['limit'] // LIMIT + 1}"
+        further = f"-e before={search['until']} -e page={search['limit'] // lines + 1}"
+        further += f" -e lines={lines}" if lines != LIMIT else ""
         text.append(f"{count - search['limit']} older lines are not shown. To see them, add {further}")
-    subjects = sorted(
-        {match[0] for row in table for cell in row for match in _SUBJECT.finditer(cell)} | _named(table, names)
-    )
+    cells = [
+        *(cell for row in table for cell in row),
+        *(value for each in totals.values() for value, _ in each.most_common(_TOP)),
+    ]
+    subjects = sorted({match[0] for cell in cells for match in _SUBJECT.finditer(cell)} | _named(table, names))
     text += ["", *(f"{names.get(each, _short(each))} is {each}" for each in subjects)] if subjects else []
     missing = [
         f"{node} is missing in this answer: {_reason(result)}." for node, result in results.items() if "count" not in result
     ]
     return "\n".join([*text, *([""] if missing or damaged else []), *missing, *damaged])
+
+
+def _totals(found: Iterable[Mapping[str, Any]], names: Mapping[str, str]) -> dict[str, Counter[str]]:
+    """Return the totals of all nodes, with the names of operators."""
+    totals: dict[str, Counter[str]] = defaultdict(Counter)
+    for result in found:
+        for field, pairs in result.get("totals", {}).items():
+            for value, count in pairs:
+                empty = "the node" if field == "address" else "nobody"
+                totals["result" if field == "outcome" else field][names.get(value, value) or empty] += count
+    return totals
+
+
+def _summary(totals: Mapping[str, Counter[str]]) -> Iterator[str]:
+    """Yield a line for each field, with its most frequent values."""
+    for field, counter in totals.items():
+        frequent = ", ".join(f"{_short(value)} ({count})" for value, count in counter.most_common(_TOP))
+        more = f", and {len(counter) - _TOP}{' or' if OTHERS in counter else ''} more" if len(counter) > _TOP else ""
+        yield f"  {field + ':':<11}{frequent}{more}"
+
+
+def _coverage(results: Mapping[str, Mapping[str, Any]], since: str) -> list[str]:
+    """Return which period the files cover. Each node only logs while it is active."""
+    begins = {node: result["begins"] for node, result in results.items() if "begins" in result}
+    if not begins:
+        return []
+    listed = ", ".join(f"{node} {_second(time) or 'empty'}" for node, time in begins.items())
+    first = min(filter(None, begins.values()), default="")
+    if first and first <= since:
+        return [f"The audit files begin: {listed}."]
+    unknown = f"Nothing is known before {_second(first)}" if first else "Nothing is known"
+    return [
+        f"{unknown}. The audit files begin: {listed}.",
+        "Earlier entries are not in backups: see docs/audit.md for other copies.",
+    ]
 
 
 def _searched(search: Mapping[str, Any]) -> str:

@@ -109,11 +109,17 @@ def use(service: Configured) -> None:
 
 
 def search(log_dir: Path, **question: Any) -> list[str]:
+    """Return the lines of the answer, without the summary before its table."""
+    lines = answer_to(log_dir, **question)
+    return lines[lines.index("") + 1 :] if lines[0].startswith("Found") else lines[:1]
+
+
+def answer_to(log_dir: Path, **question: Any) -> list[str]:
     """Search the log as the playbook does. Return the lines of the answer."""
     wanted = run_plugin("audit_question", **question)["search"]
     found = run_plugin("audit_log", file=str(log_dir / "audit.log"), **wanted).succeeded()
-    answer: str = run_plugin("audit_answer", nodes=[{"name": "one", "audit_log": found.values}], search=wanted)["screen"]
-    return answer.splitlines()
+    nodes, lines = [{"name": "one", "audit_log": found.values}], question.get("lines", 200)
+    return run_plugin("audit_answer", nodes=nodes, search=wanted, lines=lines)["screen"].splitlines()
 
 
 def test_who_used_a_path(log_dir: Path) -> None:
@@ -150,10 +156,10 @@ def test_tokens_that_may_be_stolen(log_dir: Path) -> None:
         env={**os.environ, "ANSIBLE_CONFIG": str(REPOSITORY / "ansible.cfg"), "ANSIBLE_SSH_RETRIES": "0"},
     )  # fmt: skip
     assert done.returncode == 0, done.stdout + done.stderr
-    answer = done.stdout.partition("TASK [Combine the results of all nodes]")[2].partition("PLAY RECAP")[0]
+    answer = done.stdout.partition("PLAY RECAP")[0]
     assert "vault-ifca is missing in this answer" in answer
     assert "hmac" not in answer
-    rows = [line for line in answer.splitlines() if f" {ADA} " in line]
+    rows = [line for line in answer.splitlines() if f" {ADA} " in line and "owner:" not in line]
     kinds = [(row.split()[3], " ".join(row.split()[4:6]), row.split()[-1]) for row in rows]
     assert sorted(kinds) == [
         ("locker", "opened twice", "cubbyhole/job"),
@@ -235,6 +241,26 @@ def test_the_hint_leads_through_all_matches_of_one_moment(tmp_path: Path) -> Non
         seen = [line.split()[-1] for line in lines if " read " in line] + seen
         more = dict(re.findall(r"-e (\w+)=(\S+)", "\n".join(lines)))
     assert (seen, more) == (paths, {})
+
+
+def test_the_summary_counts_the_lines_that_are_not_shown(tmp_path: Path) -> None:
+    write_log(tmp_path, [f"secrets/vos/x/{number % 50}" for number in range(1200)], error="")
+    lines = answer_to(tmp_path, path="vos/x", since="2026-12-01T12:30", lines=15)
+    assert lines[0].startswith("Found 1200 from 2026-12-01 12:30:00")
+    assert " ".join(lines[1].split()) == "person: 7d21c0aa… (1200)"
+    assert lines[5].endswith("(24), and 47 more")
+    assert len(lines) < 30
+
+
+def test_the_answer_says_that_the_history_is_gone(tmp_path: Path) -> None:
+    """As after a restore."""
+    (tmp_path / "audit.log").touch()
+    assert answer_to(tmp_path, path="secrets")[0].startswith("It is not known")
+    write_log(tmp_path, ["secrets/new"])
+    assert answer_to(tmp_path, path="secrets", since="2026-11-01", before="2026-11-30")[0].startswith("It is not known")
+    found, coverage, _ = answer_to(tmp_path, path="secrets/old", since="2026-11-01")
+    assert found.startswith("Nothing was found from 2026-12-01 12:30:00 to")
+    assert coverage == "Nothing is known before 2026-12-01 12:30:00. The audit files begin: one 2026-12-01 12:30:00."
 
 
 def test_a_search_for_tokens_has_a_limit(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:

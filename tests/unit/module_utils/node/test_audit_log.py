@@ -40,7 +40,7 @@ def answered(*lines: bytes, **options: Any) -> str:
     )
     uses = audit_log.token_uses(lines) if search["tokens"] else []
     result = {"count": count, "requests": map(dataclasses.asdict, found), "token_uses": map(dataclasses.asdict, uses)}
-    return audit_answer.screen({"a": result, "b": {"msg": "timed out"}}, search, OPERATORS)
+    return audit_answer.screen({"a": result, "b": {"msg": "timed out"}}, search, OPERATORS, options.get("lines", 200))
 
 
 def test_rotated_files_of_the_period_are_searched_once_each(tmp_path: Path) -> None:
@@ -91,10 +91,10 @@ def test_a_person_is_found_with_their_lockers() -> None:
     assert [each.path for each in found] == ["secrets/y", "cubbyhole/x"]
 
 
-def test_the_newest_lines_are_shown_with_the_number_of_others(monkeypatch: pytest.MonkeyPatch) -> None:
-    monkeypatch.setattr(audit_answer, "LIMIT", 2)
-    answer = answered(*(line(f"secrets/{number}", f"2026-12-02T10:00:0{number}Z") for number in range(5)), path="secrets")
-    assert [row.split()[-1] for row in answer.splitlines()[1:3]] == ["secrets/3", "secrets/4"]
+def test_the_newest_lines_are_shown_with_the_number_of_others() -> None:
+    log = (line(f"secrets/{number}", f"2026-12-02T10:00:0{number}Z") for number in range(5))
+    answer = answered(*log, path="secrets", lines=2)
+    assert [row.split()[-1] for row in answer.splitlines()[3:5]] == ["secrets/3", "secrets/4"]
     assert "3 older lines are not shown. To see them, add -e before=" in answer
 
 
