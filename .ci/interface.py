@@ -71,7 +71,7 @@ def playbooks(root: Path, listed: set[str]) -> Iterator[str]:
     options |= {line.split()[-1] for line in listed if line.startswith("option ")}
 
     def read_by(code: str) -> set[str]:
-        uses = r"(?<![\w.])(\w+) (?:\| default|is defined|in \[)|builtin\.vars', '(\w+)'"
+        uses = r"(?<![\w.])(\w+) (?:\| default|is defined|in \[|== ')|builtin\.vars', '(\w+)'"
         return options & {variable or quoted for variable, quoted in re.findall(uses, code)}
 
     for file in files:

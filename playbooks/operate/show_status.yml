@@ -8,90 +8,32 @@
 # Exit code      0 if nothing needs doing, otherwise 2
 # For scripts    -e output=json writes the status to a file instead and prints its path: status.json beside the unseal bundle, or
 #                -e output_file=<path>
+#
+# Each task costs time, also one that is skipped. bench/status.py measures it.
 ---
-- name: Read the backups on hosts that only store them
-  hosts: backup:!vault
+- name: Read all hosts at the same time
+  hosts: vault:backup:monitoring
   gather_facts: false
-  become: true
+  become: "{{ 'vault' in group_names or 'backup' in group_names }}"
+  vars: &options
+    output: screen
   tasks:
-    - name: Read the state of the backups
-      ansible.builtin.import_role:
-        name: backup
-        tasks_from: read-status
+    - name: Check the options and the variables
+      egi.secrets.check_input:
+        options: { output: [screen, json], output_file: str }
+      run_once: true
 
-- name: Read the alerts of the monitoring host
-  hosts: monitoring
-  gather_facts: false
-  tasks:
-    - name: Read the alerts
+    - name: Read the servers, checkers, backups, updates, clocks, alerts and the lock
       ansible.builtin.import_role:
-        name: monitoring_server
-        tasks_from: read-alerts
+        name: vault_server
+        tasks_from: read-report
 
 - name: Show the status
   hosts: vault
   gather_facts: false
   become: true
-  vars:
-    output: screen
+  vars: *options
   tasks:
-    - name: Check the options and the variables
-      egi.secrets.check_input:
-        options: { output: str, output_file: str }
-      run_once: true
-
-    - name: Validate the output format
-      ansible.builtin.assert:
-        that: output in ['screen', 'json']
-        fail_msg: "output is '{{ output }}'. Set -e output=screen or -e output=json. Nothing was checked."
-        quiet: true
-      run_once: true
-
-    - name: Read the state of the node
-      block:
-        - name: Read version, server, files and firewall
-          ansible.builtin.import_role:
-            name: vault_server
-            tasks_from: read-state-with-firewall
-          ignore_unreachable: true
-
-        - name: Read its copy of the unseal bundle
-          ansible.builtin.import_role:
-            name: vault_cluster
-            tasks_from: read-member-state
-          ignore_unreachable: true
-      rescue:
-        - name: Keep the error for the status
-          ansible.builtin.set_fact:
-            vault_cluster_read_error: "{{ ansible_failed_result.msg | default('no reason given') }}"
-
-    - name: Read the report of the checker
-      block:
-        - name: Read where the names are, and which sites are held
-          ansible.builtin.import_role:
-            name: endpoint_failover
-            tasks_from: read-status
-          ignore_unreachable: true
-      rescue:
-        - name: Continue, because the status names checkers without a report
-          ansible.builtin.meta: noop
-
-    - name: Read the state of the backups
-      ansible.builtin.import_role:
-        name: backup
-        tasks_from: read-status
-
-    - name: Look for updates of the hosts
-      block:
-        - name: Look for updates of Debian packages
-          ansible.builtin.import_role:
-            name: rolling_restart
-            tasks_from: read-updates
-          ignore_unreachable: true
-      rescue:
-        - name: Continue without them
-          ansible.builtin.meta: noop
-
     - name: Compare the configuration, if there is a login and an active node
       when: vault_cluster_can_ask
       block:
@@ -99,6 +41,9 @@
           ansible.builtin.import_role:
             name: vault_config
             tasks_from: compare
+            rolespec_validate: false
+          vars:
+            __vault_config_most_entities: 500  # each takes a request; show_drift reads all
       rescue:
         # Only the host that ran the failed task has its result.
         - name: Keep the error of the comparison for the status
@@ -112,10 +57,10 @@
         tasks_from: read-old-access
       when: migration_until | default('') | string | length > 0
 
-    - name: Read the clocks and the lock, and combine all results
+    - name: Combine the results of all hosts
       ansible.builtin.import_role:
         name: vault_cluster
-        tasks_from: status
+        tasks_from: combine-reports
 
     - name: Write the status to a file, for scripts
       ansible.builtin.copy:
@@ -140,6 +85,8 @@
 
     - name: Fail if something needs doing
       ansible.builtin.fail:
-        msg: "{{ vault_cluster_status.todo | join('\n') }}"
+        msg: >-
+          {{ vault_cluster_status.todo | join('\n') if output == 'json'
+             else 'Problems: ' ~ vault_cluster_status.todo | length ~ '. See "To do" above.' }}
       run_once: true
       when: vault_cluster_status.todo | length > 0

@@ -41,7 +41,7 @@ class ActionModule(ActionBase):
             return result | {"failed": True, "msg": "\n".join([*problems, "Nothing was changed."])}
         return result | {"changed": False}
 
-    def _names(self, options: Mapping[str, str], known: Known) -> Iterator[Finding]:
+    def _names(self, options: Mapping[str, Any], known: Known) -> Iterator[Finding]:
         """Find unknown names, and values that cannot be read."""
         extra, hostvars = self._task.get_variable_manager().extra_vars, self.variables["hostvars"]
         raw = {}
@@ -56,7 +56,11 @@ class ActionModule(ActionBase):
         yield from typed_input.unknown_options(extra, options, known, own)
 
         specs = {name: spec for name, spec in known.specs.items() if known_variables.is_read(name, spec)}
-        specs |= {name: {"type": kind} for name, kind in options.items() if name in extra}
+        specs |= {name: {"type": kind} for name, kind in options.items() if name in extra and isinstance(kind, str)}
+        for name, choices in options.items():
+            if isinstance(choices, list) and (value := self._templar.template(self.variables[name])) not in choices:
+                listed = " or ".join(f"-e {name}={each}" for each in choices)
+                yield Finding(f"{name} is '{value}'. Set {listed}.", stops=True)
         meanings: dict[str, list[str]] = {}
         for host, variables in raw.items():
             yield from typed_input.unknown_variables(variables, known, [*own, *extra, *options], meanings)

@@ -7,6 +7,7 @@ from dataclasses import asdict
 from pathlib import Path
 from typing import Any
 
+from ansible_collections.egi.secrets.plugins.filter.hosts import with_report
 from ansible_collections.egi.secrets.plugins.module_utils.status.screen import screen
 from ansible_collections.egi.secrets.plugins.module_utils.status.todo import MIGRATION, Todo
 from ansible_collections.egi.secrets.plugins.plugin_utils import old_names
@@ -20,12 +21,14 @@ class ActionModule(Operation):
     def operate(self, options: dict[str, Any]) -> dict[str, Any]:
         """Run the operation."""
         groups, hostvars = self.variables["groups"], self.variables["hostvars"]
-        backups = self.hosts([*groups["vault"], *groups.get("backup", [])])
-        answers = [hostvars[host].get("monitoring_server_alerts", {}) for host in groups.get("monitoring", [])]
-        alerts = [alert for answer in answers for alert in answer.get("json", [])]
-        status = service_status(self.hosts(), options["clocks"], options["lock"], backups, alerts)
+        nodes, backups, monitors = (
+            [with_report(hostvars[host]) for host in groups.get(group, [])] for group in ("vault", "backup", "monitoring")
+        )
         old_access = self.variables.get("migration_old_access") or {}
-        status.todo.extend(Todo(each, MIGRATION) for each in old_access.get("todo", []))
+        more = [Todo(each, MIGRATION, "SecretsOldLoginsOpen") for each in old_access.get("todo", [])]
+        locks = [host.get("vault_server_report", {}).get("api", {}).get("lock") for host in nodes]
+        lock = options["lock"] or next(filter(None, locks), None)
+        status = service_status(nodes, options["clocks"], lock, [*nodes, *backups], monitors=monitors, more=more)
         status.notes.extend(old_access.get("notes", []))
         snapshot = None
         if "vault_cluster_snapshot_dir" in self.variables:

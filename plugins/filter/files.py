@@ -10,17 +10,17 @@ from ansible.parsing.vault import EncryptedString, is_encrypted
 _COLLECTION = Path(__file__).resolve().parents[2]
 
 
-def package_files(package: str, directory: str) -> list[dict[str, str]]:
+def package_files(package: str, directory: str, names: Iterable[str] = ()) -> list[dict[str, str]]:
     """Return the files of a Python package, for the module host_files.
 
     Args:
         package: its directory in this collection, such as "plugins/module_utils/programs/backup".
         directory: its directory on the host.
+        names: only these files, which may be in subdirectories. Default: all files, without subdirectories.
     """
-    return [
-        {"path": f"{directory}/{file.name}", "content": file.read_text(encoding="utf-8")}
-        for file in sorted((_COLLECTION / package).glob("*.py"))
-    ]
+    source = _COLLECTION / package
+    chosen = list(names) or sorted(file.name for file in source.glob("*.py"))
+    return [{"path": f"{directory}/{name}", "content": (source / name).read_text(encoding="utf-8")} for name in chosen]
 
 
 def failover_secret_files(secrets: Mapping[str, str], directory: str) -> list[dict[str, str]]:

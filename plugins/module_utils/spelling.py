@@ -14,9 +14,10 @@ def meant(name: str, known: Collection[str]) -> list[str]:
 
     Only the words that differ count, because many names begin alike: vault_config_foo is not vault_config_vos.
     """
-    found = []
+    found, letters = [], set(name.lower())
     for other in known:
-        if abs(len(name) - len(other)) > _TOO_SHORT:
+        # Each mistake adds one letter at most. This test is much faster than counting them.
+        if abs(len(name) - len(other)) > _TOO_SHORT or len(letters.difference(other)) > _TOO_SHORT:
             continue
         typed, right = name.lower().split("_"), other.split("_")
         for end in (0, -1):

@@ -13,7 +13,7 @@ description:
 options:
   options:
     description: The playbook's C(-e) options, each with its type - C(str), C(bool), C(int), C(float), C(duration), C(time)
-      or C(secret), the path of a secret.
+      or C(secret), the path of a secret. For an option with a default, a list of its choices.
     type: dict
     default: {}
 notes: [Runs on the controller and needs no cluster. It checks the variables of all hosts, so run it once.]

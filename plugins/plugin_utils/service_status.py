@@ -17,12 +17,22 @@ from ansible_collections.egi.secrets.plugins.module_utils.failover.moves import 
 from ansible_collections.egi.secrets.plugins.module_utils.keys import bundle as bundles
 from ansible_collections.egi.secrets.plugins.module_utils.keys import rekey_progress
 from ansible_collections.egi.secrets.plugins.module_utils.status import root_status
+from ansible_collections.egi.secrets.plugins.module_utils.status.alerts import Alert, alerts_todo
 from ansible_collections.egi.secrets.plugins.module_utils.status.report import ServiceFacts, Status, status_of
-from ansible_collections.egi.secrets.plugins.module_utils.status.todo import CEREMONY, GENERATE_ROOT, REKEY, Todo
+from ansible_collections.egi.secrets.plugins.module_utils.status.todo import (
+    BACKUP,
+    CEREMONY,
+    GENERATE_ROOT,
+    MONITORING,
+    NO_ALERT,
+    REKEY,
+    Todo,
+)
 
 HostVars = Mapping[str, Any]
 
-_SSH = "Failed to connect to the host via ssh: "  # Ansible's prefix of the reason
+_SSH = "ssh: "  # Ansible's advice ends so, and the reason follows
+_OPEN = "SecretsCeremonyOpen"
 
 
 def backup_reports(hosts: Iterable[HostVars]) -> dict[str, Any]:
@@ -44,12 +54,41 @@ def _movable_names(host: HostVars) -> list[generic_names.Entry]:
 
 
 def _root_todo(hosts: Iterable[HostVars]) -> list[Todo]:
-
     known = list(hosts)
     attempts = [(host.get("vault_cluster_member", {}).get("root") or {}).get("attempt") for host in known]
     times = [float(host["vault_server_state"]["time"]) for host in known if host.get("vault_server_state")]
     sentences = root_status.todo(root_records(known), [attempt for attempt in attempts if attempt], max(times, default=0.0))
-    return [Todo(sentence, GENERATE_ROOT) for sentence in sentences]
+    return [Todo(each, GENERATE_ROOT, "SecretsRootTokenUsed" if "has a root token" in each else _OPEN) for each in sentences]
+
+
+def _other_hosts_todo(backups: Iterable[HostVars], monitors: Iterable[HostVars]) -> list[Todo]:
+    """Return the hosts beside the nodes that could not be read."""
+    todo = [
+        Todo(f"{host['inventory_hostname']} stores backups, but could not be read: {why}.", BACKUP, "SecretsBackupNotStored")
+        for host in backups
+        if "vault" not in host.get("group_names", ["vault"]) and (why := _read_error(host).get("why"))
+    ]
+    for host in monitors:
+        if why := _read_error(host).get("why") or _sentence(host.get("monitoring_server_alerts", {}).get("msg", "")):
+            what = f"The alerts of {host['inventory_hostname']} could not be read: {why}. Perhaps nobody gets alerts."
+            todo.append(Todo(f"{what} Start the host, and run egi.secrets.deploy.monitoring.", MONITORING, NO_ALERT))
+    return todo
+
+
+def _is_left_out(host: HostVars) -> bool:
+    """Return whether --limit has excluded a host that is no node."""
+    return "vault" not in host.get("group_names", ["vault"]) and "vault_server_report" not in host
+
+
+def _clocks(hosts: Iterable[HostVars], result: Mapping[str, Any]) -> dict[str, Any]:
+    """Return the fields of `ServiceFacts` about clocks, from the hosts' reports or the result of the module clocks."""
+    answers = {host["vault_node_id"]: host.get("vault_server_report", {}).get("api", {}) for host in hosts}
+    found = {name: each["clock"] for name, each in answers.items() if "clock" in each} | dict(result.get("clocks") or {})
+    errors = [answers[host["vault_node_id"]].get("error") for host in hosts if host.get("vault_server_state")]
+    return {
+        "clocks": {name: (float(offset), float(error)) for name, (offset, error) in found.items()},
+        "clocks_error": str(result.get("msg") or next(filter(None, errors), "")),
+    }
 
 
 def _lock_error(result: Mapping[str, Any]) -> str:
@@ -74,7 +113,8 @@ def _configuration(result: Mapping[str, Any]) -> dict[str, Any]:
     if result.get("failed"):
         return {"drift_error": _sentence(str(result.get("msg") or "no reason given"))}
     changes = [f"{step['action']} {step['id']}" for step in result["plan"]]
-    return {"drift": changes, "foreign": result["foreign"], "not_compared": result.get("not_compared", ())}
+    found = {name: result.get(name, ()) for name in ("not_compared", "grants", "blocked", "open_blocks")}
+    return {"drift": changes, "foreign": result["foreign"], **found}
 
 
 def _read_error(host: HostVars) -> dict[str, str]:
@@ -82,7 +122,7 @@ def _read_error(host: HostVars) -> dict[str, str]:
     answers = [host[each] for each in ("vault_server_state_result", "vault_cluster_member") if host.get(each)]
     for answer in answers:
         if answer.get("unreachable"):
-            return {"missing": "unreachable", "why": _sentence(str(answer.get("msg") or "").removeprefix(_SSH))}
+            return {"missing": "unreachable", "why": _sentence(str(answer.get("msg") or "").rpartition(_SSH)[2])}
     if "vault_cluster_read_error" in host:
         return {"missing": "failed", "why": _sentence(str(host["vault_cluster_read_error"]))}
     return {} if answers else {"missing": "not asked"}
@@ -98,19 +138,22 @@ def service_status(
     clocks: Mapping[str, Any] | None = None,
     lock: Mapping[str, Any] | None = None,
     backups: Iterable[HostVars] = (),
-    alerts: Iterable[Mapping[str, Any]] = (),
+    *,
+    monitors: Iterable[HostVars] = (),
+    more: Iterable[Todo] = (),
 ) -> Status:
     """Return the status of the service.
 
     Args:
-        hosts: variables of the hosts, with the results of read-state.yml and read-member-state.yml. Reports of checkers are
-            expected if they have endpoint_failover_names and a DynDNS service.
+        hosts: variables of the hosts, with the parts of read-report.yml. Reports of checkers are expected
+            if they have endpoint_failover_names and a DynDNS service.
         clocks: result of the module clocks.
         lock: result of the module run_lock; None or skipped if there was no login.
-        backups: variables of the hosts that store backups, with the result of read-status.yml of the role backup.
-        alerts: what Alertmanager sends now.
+        backups: variables of the hosts that store backups, with their reports.
+        monitors: variables of the monitoring hosts, with the alerts that they send now.
+        more: further problems.
     """
-    known, copies, problems = list(hosts), {}, []
+    known, backups, monitors, copies, problems = list(hosts), list(backups), list(monitors), {}, []
     for host in known:
         node, content = host["vault_node_id"], host.get("vault_cluster_member", {}).get("bundle", "")
         try:
@@ -123,13 +166,14 @@ def service_status(
     except BundleError as error:
         problems.append(str(error))
         kept = next(iter(copies.values()))
-    todo = [Todo(each, CEREMONY) for each in problems]
-    todo += [Todo(each, REKEY) for each in rekey_progress.todo(kept)] if kept else []
+    todo = [Todo(each, CEREMONY, "SecretsBundlesDiffer") for each in problems]
+    todo += [Todo(each, REKEY, _OPEN) for each in rekey_progress.todo(kept)] if kept else []
     states = [
         {
             "node_id": host["vault_node_id"],
             "site": host["site_name"],
             "state": host.get("vault_server_state"),
+            "api_role": host.get("vault_server_report", {}).get("api", {}).get("role", ""),
             "address_error": _sentence(host.get("vault_server_firewall_error") or ""),
         }
         | _read_error(host)
@@ -137,17 +181,8 @@ def service_status(
     ]
     simulations = {host["vault_node_id"]: host.get("rolling_restart_updates", {}) for host in known}
     facts = ServiceFacts(
-        clocks={
-            name: (float(offset), float(error)) for name, (offset, error) in ((clocks or {}).get("clocks") or {}).items()
-        },
-        clocks_error=str((clocks or {}).get("msg") or ""),
         checkers=checker_reports(known),
         backups=backup_reports(backups),
-        alerts=[
-            f"{each['labels']['alertname']}: {each['annotations']['summary']}"
-            for each in alerts
-            if each["labels"]["severity"] != "none"
-        ],
         lock=next(iter((lock or {}).get("messages") or []), None),
         lock_error=_lock_error(lock or {}),
         names=sorted({each["name"] for host in known for each in _movable_names(host)}),
@@ -158,6 +193,10 @@ def service_status(
             if "rc" in each
         },
         **_configuration(_comparison(known)),
+        **_clocks(known, clocks or {}),
     )
     status = status_of(states, kept.root_token if kept else None, todo, facts)
-    return dataclasses.replace(status, todo=[*status.todo, *_root_todo(known)])
+    found = [*status.todo, *_root_todo(known), *_other_hosts_todo(backups, monitors), *more]
+    sent = [Alert.from_api(each) for host in monitors for each in host.get("monitoring_server_alerts", {}).get("json", [])]
+    left_out = [host["inventory_hostname"] for host in (*backups, *monitors) if _is_left_out(host)]
+    return dataclasses.replace(status, todo=[*found, *alerts_todo(sent, found)], not_checked=status.not_checked + left_out)

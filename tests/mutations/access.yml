@@ -163,10 +163,28 @@
   test: tests/integration/test_access.py::test_device_logins_of_others_are_refused
 - fault: A blocked person can log in for a VO
   promise: docs/runbooks/block-user.md
-  file: docs/runbooks/block-user.md
-  old: jwt oidc vo;
-  new: jwt oidc;
-  test: tests/integration/test_access.py::test_the_runbook_blocks_every_login_also_one_that_was_never_used
+  file: plugins/module_utils/users/blocks.py
+  old: _LOGIN_TYPES = ("jwt", "oidc")
+  new: _LOGIN_TYPES = ("jwt",)
+  test: tests/integration/users/test_people.py::test_a_block_closes_every_login_also_those_that_were_never_used
+- fault: A wrapped answer from the folder of a blocked person still opens
+  promise: docs/runbooks/block-user.md
+  file: plugins/module_utils/users/tokens.py
+  old: for each in (*tokens, *own)]
+  new: for each in tokens]
+  test: tests/integration/users/test_people.py::test_wrapped_answers_are_revoked_or_named
+- fault: The removal of a subject with a wildcard deletes the secrets of others
+  promise: docs/runbooks/remove-user.md
+  file: plugins/module_utils/users/blocks.py
+  old: not _SUBJECT.fullmatch(subject) or
+  new: ""
+  test: tests/integration/users/test_people.py::test_refusals
+- fault: A policy of an entity opens the folder of a VO, and show_drift does not say so
+  promise: docs/runbooks/show-drift.md
+  file: plugins/module_utils/reconcile/grants.py
+  old: entity.get("policies") or ()
+  new: ()
+  test: tests/integration/reconcile/test_grants.py::test_a_right_outside_the_inventory_is_found_and_can_be_removed
 - fault: Whoever guesses access tokens is not slowed down
   promise: docs/variables.md, vault_config_login_rate
   file: roles/vault_config/defaults/main.yml
@@ -374,7 +392,7 @@
 - fault: show-status says that nothing needs doing after somebody changed a policy
   promise: docs/runbooks/show-status.md
   file: plugins/module_utils/status/report.py
-  old: " + _drift_todo(facts.drift)"
+  old: " + _drift_todo(facts)"
   new: ""
   test: tests/unit/module_utils/status/test_report.py
 - fault: Operators are locked out by a mistake in how they log in

@@ -1200,7 +1200,7 @@
 - fault: show-status says that nothing needs doing after somebody has changed a policy.
   promise: docs/runbooks/show-status.md
   file: plugins/module_utils/status/report.py
-  old: _clock_todo(facts.clocks) + _drift_todo(facts.drift)
+  old: _clock_todo(facts.clocks) + _drift_todo(facts)
   new: _clock_todo(facts.clocks)
   test: tests/unit/module_utils/status/test_report.py::test_a_changed_policy_is_a_problem
 
@@ -1234,23 +1234,23 @@
 
 - fault: show-status does not report a cluster port that is open to other hosts.
   promise: docs/runbooks/show-status.md
-  file: plugins/module_utils/status/report.py
+  file: plugins/module_utils/status/node_problems.py
   old: if state["firewall_correct"] is False
   new: if state["firewall_correct"] is ...
   test: tests/unit/module_utils/status/test_report.py::test_a_wrong_firewall_and_a_disabled_unit_are_reported
 
 - fault: show-status does not report another process on the cluster port.
   promise: docs/runbooks/show-status.md
-  file: plugins/module_utils/status/report.py
-  old: + _ports_todo(node, state)
+  file: plugins/module_utils/status/node_problems.py
+  old: + _ports_todo(name, state, unsealed=unsealed)
   new: ""
   test: tests/unit/module_utils/status/test_report.py::test_ports_on_which_the_server_does_not_listen
 
 - fault: show-status does not report an audit file that the active node does not write.
   promise: docs/runbooks/show-status.md
-  file: plugins/module_utils/status/report.py
-  old: return todo + _audit_todo(node, state, has_checkers=has_checkers)
-  new: return todo
+  file: plugins/module_utils/status/node_problems.py
+  old: if unsealed and member.active else
+  new: if False else
   test: tests/unit/module_utils/status/test_report.py::test_an_audit_file_that_the_active_node_does_not_write
 
 - fault: A clock with a large measuring error hides two clocks that certainly differ.
@@ -1505,3 +1505,10 @@
   old: manifest.get("format", 1)
   new: manifest["format"]
   test: tests/integration/test_samples.py::test_a_backup_without_a_format_is_unpacked_whole
+
+- fault: Hosts that were declared lost are unsealed, and become a second cluster.
+  promise: docs/runbooks/recover-quorum.md
+  file: plugins/module_utils/node/recoveries.py
+  old: known[name].get("recovery", "") != last
+  new: "False"
+  test: tests/unit/module_utils/node/test_recoveries.py::test_nodes_that_were_left_behind

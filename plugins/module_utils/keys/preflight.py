@@ -11,7 +11,7 @@ import time
 from collections.abc import Callable
 from dataclasses import dataclass, field
 
-from ..client.api import Api, in_parallel
+from ..client.api import Api, Health, in_parallel
 from ..client.nodes import NodeState, mixed_products, observe_nodes
 from ..errors import PgpError, SecretsError
 from .clock import Judgement, Offset, judge, narrow, observe
@@ -219,6 +219,22 @@ def measure_clocks(
         if judgement.verdict != "undecided":
             break
     return judgement, offsets
+
+
+def measure_clock(api: Api) -> tuple[Health, Offset]:
+    """Ask one node for its time until its second changes. Return its health, and how far it is ahead of the controller.
+
+    Raises:
+        SecretsError: it does not answer.
+    """
+    offset, seconds = None, set()
+    while True:
+        sent, health = time.time(), api.health()
+        offset = narrow(offset, observe(sent, time.time(), health.second))
+        seconds.add(health.second)
+        if len(seconds) > 1:
+            return health, offset
+        time.sleep(_CLOCK_PAUSE)
 
 
 def clock_sentence(judgement: Judgement, limit: float) -> str:

@@ -14,6 +14,7 @@ from .todo import AUDIT, BACKUP, REHEARSE, Todo
 MISSED = 2  # backups in a row that a host may miss
 GRACE = 900.0  # seconds beside that, to send and verify one
 _DEPLOY = "Run egi.secrets.deploy.backup."
+_NOT_STORED = "SecretsBackupNotStored"
 _HOUR = 3600.0
 _DAY = 24 * _HOUR
 _REHEARSE = "egi.secrets.operate.rehearse_restore"
@@ -115,14 +116,18 @@ def backups_todo(reports: Reports, *, has_leader: bool) -> list[Todo]:
         has_leader: without an active node, missing backups are no problem of their own.
     """
     without = [host for host, report in reports.items() if report is None]
-    todo = [Todo(f"{', '.join(without)} cannot take or store backups. {_DEPLOY}", BACKUP)] if without else []
-    problems: dict[str, list[str]] = {}
+    todo = [Todo(f"{', '.join(without)} cannot take or store backups. {_DEPLOY}", BACKUP, _NOT_STORED)] if without else []
+    problems: dict[tuple[str, str], list[str]] = {}
     for host, report in reports.items():
-        for problem in (_problem(host, report, reports, has_leader=has_leader), _copy_problem(report)) if report else ():
-            if problem:
-                problems.setdefault(problem, []).append(host)
+        if report:
+            problems.setdefault((_problem(host, report, reports, has_leader=has_leader), _NOT_STORED), []).append(host)
+            problems.setdefault((_copy_problem(report), "SecretsBackupNotCopied"), []).append(host)
     todo += _key_todo(reports) + _rehearsal_todo(reports) + _audit_todo(reports)
-    return todo + [Todo(problem.replace("{}", ", ".join(hosts), 1), BACKUP) for problem, hosts in problems.items()]
+    return todo + [
+        Todo(problem.replace("{}", ", ".join(hosts), 1), BACKUP, alert)
+        for (problem, alert), hosts in problems.items()
+        if problem
+    ]
 
 
 def _key_todo(reports: Reports) -> list[Todo]:
@@ -137,8 +142,9 @@ def _key_todo(reports: Reports) -> list[Todo]:
                 what = f"expires on {dt.datetime.fromtimestamp(key['expires'], dt.UTC):%Y-%m-%d}"
             else:
                 continue
-            found.append(f"The PGP key of {name} {what}. Put an extended or new key into pgp_key_file. {_DEPLOY}")
-    return [Todo(what, BACKUP) for what in dict.fromkeys(found)]
+            what = f"The PGP key of {name} {what}. Put an extended or new key into pgp_key_file. {_DEPLOY}"
+            found.append(Todo(what, BACKUP, "SecretsOperatorKeyUnusable" if key["problem"] else "SecretsOperatorKeyExpires"))
+    return list(dict.fromkeys(found))
 
 
 def _rehearsal_todo(reports: Reports) -> list[Todo]:
@@ -156,7 +162,11 @@ def _rehearsal_todo(reports: Reports) -> list[Todo]:
         why = f"No restore was rehearsed for {(_now(reports) - since) / _DAY:.0f} days"
     else:
         return []
-    return [Todo(f"{why}. A threshold of operators runs {_REHEARSE}, one after the other.", REHEARSE)]
+    return [
+        Todo(
+            f"{why}. A threshold of operators runs {_REHEARSE}, one after the other.", REHEARSE, "SecretsRestoreNotRehearsed"
+        )
+    ]
 
 
 def _audit_todo(reports: Reports) -> list[Todo]:
@@ -167,7 +177,11 @@ def _audit_todo(reports: Reports) -> list[Todo]:
             for problem, files in problems.items():
                 found.setdefault((sender, problem), set()).update(files)
     return [
-        Todo(f"Rotated audit files of {sender} are {problem}: {len(files)}. The newest is {max(files)}.", AUDIT)
+        Todo(
+            f"Rotated audit files of {sender} are {problem}: {len(files)}. The newest is {max(files)}.",
+            AUDIT,
+            "SecretsAuditFilesAltered",
+        )
         for (sender, problem), files in found.items()
         if files
     ]

@@ -11,8 +11,9 @@ from typing import Any
 
 from ..failover.drain import cname_problem
 from ..failover.moves import FRESH, Report, fresh, freshest
-from .todo import DNS, FAILOVER, Todo
+from .todo import DNS, FAILOVER, NO_ALERT, Todo
 
+_SILENT = "SecretsCheckerSilent"
 _NO_RECORD = "no record"  # NO_RECORD in the checker's model.py
 _REINSTALL = "Check `journalctl -t endpoint-failover` on the {nodes}, and reinstall {them} with egi.secrets.deploy.failover."
 _NAMES = "\0"  # placeholder for the names in a sentence, so that equal sentences can be merged
@@ -57,13 +58,14 @@ def checkers_todo(
     if best is None:
         problem = f"No checker made a check within {FRESH:g} s, so the generic names are not moved. "
         expected = (names or any(reports)) and (sites or not down)  # if no host was reached, that is the reason
-        return [Todo(problem + _REINSTALL.format(nodes="nodes", them="the checkers"), FAILOVER)] if expected else []
+        return [Todo(problem + _REINSTALL.format(nodes="nodes", them="the checkers"), FAILOVER, _SILENT)] if expected else []
     raised = {str(alarm.get("key")) for report in current for alarm in _lasting_alarms(report)}
     # Keys of alarms that are consequences of other problems. Without an active node, no site serves and no checker can read
     # the reports of the others.
     known = {f"observer {site}" for site in ({*sites, *down} if has_leader else best["sites"])}
     probed = [*best["names"], *best.get("aliases", {})]
-    known |= {f"site {site} {name}" for name in probed for site in (down if has_leader else best["sites"])}
+    held = holds(best).keys() - {each["at"] for each in best["names"].values()}  # no user is sent there
+    known |= {f"site {site} {name}" for name in probed for site in ({*down, *held} if has_leader else best["sites"])}
     if not has_leader:
         known |= {"cluster", "login"} | {f"{kind} {name}" for kind in ("nowhere", "stuck") for name in best["names"]}
     misplaced: dict[str, list[str]] = {}
@@ -75,9 +77,14 @@ def checkers_todo(
         if problem := cname_problem(_NAMES, cname) if cname else _location_problem(location, best, name):
             misplaced.setdefault(problem, []).append(name)
             known |= {at, f"dns {name} differ"}
-    todo = [Todo(each.replace(_NAMES, ", ".join(those)), FAILOVER) for each, those in misplaced.items()]
+    todo = [
+        Todo(each.replace(_NAMES, ", ".join(those)), FAILOVER, "SecretsNameNotServed") for each, those in misplaced.items()
+    ]
     if names:
-        todo += [Todo(each, FAILOVER) for each in [*_silent(reports, current, sites), *_unknown_names(current, names)]]
+        todo += [
+            Todo(each, FAILOVER, _SILENT) for each in _silent(reports, current, [each for each in sites if each not in held])
+        ]
+        todo += [Todo(each, FAILOVER, NO_ALERT) for each in _unknown_names(current, names)]
     return todo + _alarms(current, known)
 
 
@@ -150,7 +157,7 @@ def _alarms(current: Sequence[Report], known: Collection[str]) -> list[Todo]:
             observers += [] if report["observer"] in observers else [report["observer"]]
     return [
         Todo(f"{_checkers(observers)} {'report' if observers[1:] else 'reports'}: "
-             f"{text.replace(_NAMES, ', '.join(names))}", runbook)
+             f"{text.replace(_NAMES, ', '.join(names))}", runbook, "SecretsFailoverProblem")
         for (text, runbook), (names, observers) in merged.items()
     ]  # fmt: skip
 

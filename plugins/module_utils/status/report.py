@@ -12,34 +12,36 @@ from typing import TYPE_CHECKING, Any
 
 from ..cluster.rolling import HostUpdates
 from ..failover.moves import freshest
+from ..node import recoveries
 from ..node.members import Member, cluster_problems, members_without_data, removed_members, standby_problems, voter_problems
-from ..node.ports import taken
 from ..raft import BEHIND
 from .backups import NewestBackup, backups_todo, newest_backup
 from .names import checkers_todo, holds, locations
-from .tls import days_left, served_by, soonest, tls_todo, unused_authorities
-from .todo import DRIFT, INDEX, RECOVER, REPLACE, ROTATE, STAND_UP, UNSEAL, Todo
+from .node_problems import node_todo
+from .tls import days_left, served_by, soonest, unused_authorities
+from .todo import BLOCK, DRIFT, INDEX, NO_ALERT, RECOVER, REPLACE, STAND_UP, UNSEAL, Todo
 
 if TYPE_CHECKING:
     from ..keys.bundle import RootToken  # slow to load, and the filters of each task import this file
 
 # Limits: a value beyond one of them is a problem.
-DISK_PERCENT = 10.0  # free space in a filesystem of the server
 CLOCK_SECONDS = 1.0  # certain difference between the clocks of two nodes
 MIN_MEMBERS = 3  # fewer cannot lose one
-AUDIT_SECONDS = 120.0  # age of the active node's last audit entry: checkers write every few seconds
 
 DRIFT_SHOWN = 5  # changes of the configuration that are listed
 
 UNSEALED = ("active", "standby")
-RUNBOOKS = {
-    "unreachable": INDEX,
-    "failed": INDEX,
-    "stopped": INDEX,
-    "no answer": INDEX,
-    "not joined": UNSEAL,
-    "sealed": UNSEAL,
+MEMBERS, BY_HAND = "SecretsMembersWrong", "SecretsChangedByHand"
+# State of a node that does not serve, or is not known to → its runbook and its alert.
+DOWN = {
+    "unreachable": (INDEX, "SecretsHostUnreachable"),
+    "failed": (INDEX, NO_ALERT),
+    "stopped": (INDEX, "SecretsServerStopped"),
+    "no answer": (INDEX, "SecretsServerStopped"),
+    "not joined": (UNSEAL, "SecretsNodeSealed"),
+    "sealed": (UNSEAL, "SecretsNodeSealed"),
 }
+ROLLING_RESTART = "the rolling restart"  # holds sites by this name, and needs an operator if it has stopped
 
 
 @dataclass(frozen=True)
@@ -60,6 +62,7 @@ class NodeStatus:
         disk_free: free space in percent, in the fuller of the filesystems of the data and the audit log.
         audit_age: seconds since the last entry in the audit file.
         restart_pending: reasons for a pending restart.
+        api_role: what its API tells the controller: active, standby, sealed or uninitialised; empty without an answer.
     """
 
     node: str
@@ -75,6 +78,12 @@ class NodeStatus:
     disk_free: float | None = None
     audit_age: float | None = None
     restart_pending: tuple[str, ...] = ()
+    api_role: str = ""
+
+    @property
+    def serves(self) -> bool:
+        """Whether it is known to be unsealed. If SSH fails, only its API tells that."""
+        return self.state in UNSEALED or (self.state in ("unreachable", "failed") and self.api_role in UNSEALED)
 
 
 @dataclass(frozen=True)
@@ -92,10 +101,12 @@ class ServiceFacts:
         aliases: alias → its generic name, by the inventory.
         drift: changes that would make the configuration match the inventory; None if it was not compared.
         drift_error: why it was not compared although there is a login.
-        not_compared: a message for each secret setting that the comparison left out.
+        not_compared: a message for each part that the comparison left out.
         foreign: objects of the configuration that this project did not create.
         updates: host → what Debian wants to update there; None if apt-get fails.
-        alerts: alerts of the monitoring host, each with its name and summary.
+        grants: a message for each right that was given outside the inventory.
+        blocked: `subject`, `by`, `since` and `why` of each blocked person.
+        open_blocks: a message for each block that is not complete.
     """
 
     clocks: Mapping[str, tuple[float, float]] = field(default_factory=dict)
@@ -111,7 +122,9 @@ class ServiceFacts:
     not_compared: Sequence[str] = ()
     foreign: Sequence[str] = ()
     updates: Mapping[str, HostUpdates | None] = field(default_factory=dict)
-    alerts: Sequence[str] = ()
+    grants: Sequence[str] = ()
+    blocked: Sequence[Mapping[str, str]] = ()
+    open_blocks: Sequence[str] = ()
 
 
 @dataclass(frozen=True)
@@ -129,6 +142,8 @@ class Status:
         backup: the newest verified backup; None if there is none.
         todo: problems; empty if there are none.
         notes: facts that are not problems.
+        blocked: `subject`, `by`, `since` and `why` of each blocked person; None if that could not be read.
+        not_checked: parts of the service that may have problems, because they were not checked.
     """
 
     nodes: list[NodeStatus]
@@ -141,6 +156,8 @@ class Status:
     backup: NewestBackup | None = None
     todo: list[Todo] = field(default_factory=list)
     notes: list[str] = field(default_factory=list)
+    blocked: list[dict[str, str]] | None = None
+    not_checked: list[str] = field(default_factory=list)
 
 
 def status_of(
@@ -155,6 +172,7 @@ def status_of(
         hosts: for each host `node_id`, `site` and `state` (result of the module node_state, or None). If `state` is None,
             `missing` says how (unreachable, failed, not asked) and `why` says why. Otherwise `why` is the error of the
             module member_state, and `address_error` says why the members' addresses are not known; both may be missing.
+            So may `api_role`.
         root_token: the first root token; None if no unseal bundle was found.
         bundle_todo: problems with the nodes' copies of the unseal bundle.
         service: what else is known about the service.
@@ -166,11 +184,16 @@ def status_of(
     newest = _active_index(states, members)
     nodes = [_node(host, members, expected, newest, facts.clocks) for host in hosts]
     report = freshest(facts.checkers)
-    not_members = {**_new_hosts_todo(states, members), **_disks_todo(states, list(members.values()))}
-    down = [node for node in nodes if node.state in RUNBOOKS and node.node not in not_members]
-    todo = [*not_members.values(), *_down_todo(down, len(nodes))]
+    not_members = _new_hosts_todo(states, members) | _disks_todo(states, list(members.values())) | _old_todo(states, nodes)
+    down = [node for node in nodes if node.state in DOWN and node.node not in not_members]
+    planned = _in_maintenance(down, holds(report)) if any(member.active for member in members.values()) else []
+    todo = [*dict.fromkeys(not_members.values()), *_down_todo([node for node in down if node not in planned], len(nodes))]
     todo += [
-        Todo(f"The unseal bundle and the root token records of {host['node_id']} could not be read: {host['why']}.", INDEX)
+        Todo(
+            f"The unseal bundle and the root token records of {host['node_id']} could not be read: {host['why']}.",
+            INDEX,
+            "SecretsBundlesDiffer",
+        )
         for host in hosts
         if host["state"] and host.get("why")
     ]
@@ -183,13 +206,15 @@ def status_of(
     problems = cluster_problems(unsealed, expected, all_unsealed=all_unsealed, reported=reported)
     if 2 * len(unsealed) > len(nodes):
         problems += standby_problems(unsealed, all_unsealed=all_unsealed)
-    todo += [Todo(each, INDEX) for each in problems]
+    todo += [Todo(each, INDEX, MEMBERS) for each in problems]
     if all_unsealed and len(expected) < MIN_MEMBERS:
         size = "one member" if len(expected) == 1 else f"{len(expected)} members"
-        todo.append(Todo(f"A cluster with {size} cannot lose any. Add a site.", REPLACE))
+        todo.append(Todo(f"A cluster with {size} cannot lose any. Add a site.", REPLACE, "SecretsNoRedundancy"))
     todo += [
         Todo(
-            f"It is not known how far {node.node} is behind, because its metrics lack the Raft index. Run this again.", INDEX
+            f"It is not known how far {node.node} is behind, because its metrics lack the Raft index. Run this again.",
+            INDEX,
+            NO_ALERT,
         )
         for node in nodes
         if node.state == "standby" and node.behind is None and newest is not None
@@ -197,10 +222,11 @@ def status_of(
     todo += bundle_todo
     for host, node in zip(hosts, nodes, strict=True):
         if host["state"]:
-            todo += _node_todo(node, host["state"], has_checkers=bool(facts.names) or report is not None)
+            todo += node_todo(node.node, host["state"], has_checkers=bool(facts.names) or report is not None)
+            todo += _lag_todo(node)
     has_leader = any(member.active or member.leader for member in unsealed)
     todo += _comparison_todo(facts.drift_error)
-    todo += _clock_todo(facts.clocks) + _drift_todo(facts.drift) + backups_todo(facts.backups, has_leader=has_leader)
+    todo += _clock_todo(facts.clocks) + _drift_todo(facts) + backups_todo(facts.backups, has_leader=has_leader)
     todo += checkers_todo(
         facts.checkers,
         facts.names,
@@ -210,7 +236,7 @@ def status_of(
     )
     return Status(
         nodes=nodes,
-        cluster=_cluster(list(members.values())),
+        cluster=_cluster(list(members.values()), nodes),
         configuration=_configuration(facts, has_leader=any(member.active for member in members.values())),
         names=locations(report),
         aliases=dict(facts.aliases),
@@ -220,12 +246,43 @@ def status_of(
         todo=todo,
         notes=[
             *_limit_note(nodes),
+            *map(_maintenance_note, planned),
             *_clock_note(nodes, facts),
             *_notes(root_token, facts),
             *_updates_note(facts.updates),
             *unused_authorities(hosts),
         ],
+        blocked=None if facts.drift is None else list(map(dict, facts.blocked)),
+        not_checked=_not_checked(nodes, facts),
     )
+
+
+def _not_checked(nodes: Sequence[NodeStatus], facts: ServiceFacts) -> list[str]:
+    found = [node.node for node in nodes if node.state == "not asked"]
+    if facts.drift is None:
+        return [*found, "the configuration"]
+    return [*found, "a part of the configuration"] if facts.not_compared else found
+
+
+def _in_maintenance(down: Sequence[NodeStatus], held: Mapping[str, Mapping[str, Any]]) -> list[NodeStatus]:
+    """Return the nodes that may be down, because an operator has drained their site."""
+    return [
+        node for node in down if node.state != "failed" and node.site in held and held[node.site]["by"] != ROLLING_RESTART
+    ]
+
+
+def _maintenance_note(node: NodeStatus) -> str:
+    return (
+        f"{node.node} is under maintenance ({node.state}). Afterwards, start it and run egi.secrets.operate.unseal, then "
+        f"egi.secrets.operate.restore_site -e site={node.site}."
+    )
+
+
+def _old_todo(states: Mapping[str, Mapping[str, Any]], nodes: Sequence[NodeStatus]) -> dict[str, Todo]:
+    """Return node → problem, where a recovery of the quorum has left it behind."""
+    roles = {node.node: node.api_role or node.state for node in nodes}
+    todo = [Todo(each, RECOVER, MEMBERS) for each in recoveries.problems(states, roles)]
+    return dict.fromkeys(recoveries.left_behind(states, roles), todo[0]) if todo else {}
 
 
 def _disks_todo(states: Mapping[str, Mapping[str, Any]], members: Sequence[Member]) -> dict[str, Todo]:
@@ -245,7 +302,7 @@ def _disks_todo(states: Mapping[str, Mapping[str, Any]], members: Sequence[Membe
         f"{run.format(name)} -e wipe=true, which deletes that data and adds it as a new member."
         for name in removed_members(members, full)
     }
-    return {name: Todo(sentence, REPLACE) for name, sentence in sentences.items()}
+    return {name: Todo(sentence, REPLACE, MEMBERS) for name, sentence in sentences.items()}
 
 
 def _new_hosts_todo(states: Mapping[str, Mapping[str, Any]], members: Mapping[str, Member]) -> dict[str, Todo]:
@@ -259,13 +316,13 @@ def _new_hosts_todo(states: Mapping[str, Mapping[str, Any]], members: Mapping[st
             continue
         if has_leader:
             what = f"{name} has not joined the cluster. Run egi.secrets.operate.replace_site, which adds it."
-            found[name] = Todo(what, REPLACE)
+            found[name] = Todo(what, REPLACE, MEMBERS)
         elif not any(state.get("has_raft_data") for state in states.values()):
             what = f"{name} has no Raft data, and neither has any other node that was reached. Run egi.secrets.site."
-            found[name] = Todo(what, STAND_UP)
+            found[name] = Todo(what, STAND_UP, "SecretsNoActiveNode")
         elif not running:
             what = f"{name} has not joined the cluster. When a node is active, run egi.secrets.operate.replace_site."
-            found[name] = Todo(what, REPLACE)
+            found[name] = Todo(what, REPLACE, MEMBERS)
     return found
 
 
@@ -273,25 +330,40 @@ def _addresses_todo(hosts: Sequence[Mapping[str, Any]]) -> list[Todo]:
     """Return why firewalls could not be compared, once for all hosts with the same reason."""
     reasons = dict.fromkeys(str(host["address_error"]) for host in hosts if host["state"] and host.get("address_error"))
     return [
-        Todo(f"Firewalls could not be compared with the members' addresses, so no playbook changes them: {why}.", STAND_UP)
+        Todo(
+            f"Firewalls could not be compared with the members' addresses, so no playbook changes them: {why}.",
+            STAND_UP,
+            NO_ALERT,
+        )
         for why in reasons
     ]
 
 
-def _cluster(members: Sequence[Member]) -> str:
-    for member in members:
-        if member.active and (autopilot := member.autopilot):
-            health = "all healthy" if autopilot.healthy else "not all healthy"
-            return (
-                f"{member.name} is the active node. Autopilot reports {len(autopilot.nodes)} members, {health}. The cluster "
-                f"survives the loss of {autopilot.failure_tolerance}."
-            )
-    return "No node that was reached is active."
+def _cluster(members: Sequence[Member], nodes: Sequence[NodeStatus]) -> str:
+    """Return the sentence on the cluster. Autopilot notices a lost member late, so the state of the nodes counts too."""
+    active = next((member for member in members if member.active and member.autopilot), None)
+    if active is None or active.autopilot is None:
+        by_api = [node.node for node in nodes if node.serves and "active" in (node.state, node.api_role)]
+        return (
+            f"{by_api[0]} is the active node. Its members are not known."
+            if by_api
+            else "No node that was reached is active."
+        )
+    autopilot, size = active.autopilot, len(active.autopilot.nodes)
+    down = {node.node for node in nodes if node.state in DOWN and not node.serves}
+    working = sum(healthy and name not in down for name, healthy in autopilot.nodes.items())
+    if working == size and autopilot.healthy:
+        health, tolerance = f"Autopilot reports {size} members, all healthy", autopilot.failure_tolerance
+    else:
+        health = f"{working} of {size} members work" if working < size else f"Not all of {size} members are healthy"
+        tolerance = min(autopilot.failure_tolerance, working - size // 2 - 1)
+    survives = f"survives the loss of {tolerance}" if tolerance > 0 else "cannot lose another member"
+    return f"{active.name} is the active node. {health}. The cluster {survives}."
 
 
 def _configuration(facts: ServiceFacts, *, has_leader: bool) -> str:
     if facts.drift is not None:
-        return f"Configuration: {'differs from' if facts.drift else 'as in'} the inventory."
+        return f"Configuration: {'differs from' if facts.drift or facts.grants else 'as in'} the inventory."
     if facts.drift_error:
         return f"Configuration: not compared. {facts.drift_error}."
     if not has_leader:
@@ -300,18 +372,24 @@ def _configuration(facts: ServiceFacts, *, has_leader: bool) -> str:
 
 
 def _comparison_todo(error: str) -> list[Todo]:
-    return [Todo(f"The configuration could not be compared with the inventory: {error}.", DRIFT)] if error else []
+    return [Todo(f"The configuration could not be compared with the inventory: {error}.", DRIFT, NO_ALERT)] if error else []
 
 
-def _drift_todo(drift: Sequence[str] | None) -> list[Todo]:
-    if not drift:
-        return []
-    more = [f"{len(drift) - DRIFT_SHOWN} more"] if drift[DRIFT_SHOWN:] else []
-    what = (
-        f"The configuration differs from the inventory: {'; '.join([*drift[:DRIFT_SHOWN], *more])}. "
-        "egi.secrets.operate.show_drift shows the difference, and egi.secrets.site corrects it."
-    )
-    return [Todo(what, DRIFT)]
+def _drift_todo(facts: ServiceFacts) -> list[Todo]:
+    todo, drift = [Todo(each, BLOCK, NO_ALERT) for each in facts.open_blocks], facts.drift
+    todo += [Todo(each, DRIFT, BY_HAND) for each in facts.grants[:DRIFT_SHOWN]]
+    if more := len(facts.grants[DRIFT_SHOWN:]):
+        todo.append(
+            Todo(f"{more} more rights are not in the inventory. Run egi.secrets.operate.show_drift.", DRIFT, BY_HAND)
+        )
+    if drift:
+        rest = [f"{len(drift) - DRIFT_SHOWN} more"] if drift[DRIFT_SHOWN:] else []
+        what = (
+            f"The configuration differs from the inventory: {'; '.join([*drift[:DRIFT_SHOWN], *rest])}. "
+            "egi.secrets.operate.show_drift shows the difference, and egi.secrets.site corrects it."
+        )
+        todo.append(Todo(what, DRIFT, BY_HAND))
+    return todo
 
 
 def _active_index(states: Mapping[str, Mapping[str, Any]], members: Mapping[str, Member]) -> int | None:
@@ -332,10 +410,10 @@ def _node(
     newest: int | None,
     clocks: Mapping[str, tuple[float, float]],
 ) -> NodeStatus:
-    name, site, state = str(host["node_id"]), str(host["site"]), host["state"]
+    name, site, state, api_role = str(host["node_id"]), str(host["site"]), host["state"], str(host.get("api_role", ""))
     if not state:
         word, why = str(host.get("missing") or "unreachable"), str(host.get("why") or "")
-        return NodeStatus(name, site, word, why, voter=_is_voter(name, members, expected))
+        return NodeStatus(name, site, word, why, voter=_is_voter(name, members, expected), api_role=api_role)
     process = state["process"]
     served = soonest(served_by(state))
     free = [filesystem["free_percent"] for filesystem in state["filesystems"].values() if filesystem]
@@ -355,6 +433,7 @@ def _node(
         disk_free=min(free, default=None),
         audit_age=round(state["time"] - max(written), 1) if written else None,
         restart_pending=tuple(state["restart_pending"]),
+        api_role=api_role,
     )
 
 
@@ -384,22 +463,30 @@ def _state_word(member: Member, *, running: bool) -> str:
 def _down_todo(down: Sequence[NodeStatus], members: int) -> list[Todo]:
     """Return the problems of nodes that do not serve. Sealed nodes are one problem, because one run unseals them all."""
     sealed = [node.node for node in down if node.state == "sealed"]
-    lost = [node.node for node in down if node.state == "unreachable"]
+    lost = [node.node for node in down if node.state == "unreachable" and not node.api_role]
     todo = []
     if 2 * len(lost) > members > len(lost):
         what = f"{', '.join(lost)} cannot be reached, so the cluster may have no quorum. Start one of them, and unseal it."
-        todo.append(Todo(f"{what} If they are lost for good, run egi.secrets.operate.recover_quorum.", RECOVER))
-    todo += [Todo(_down_sentence(node), RUNBOOKS[node.state]) for node in down if node.state != "sealed"]
+        todo.append(
+            Todo(
+                f"{what} If they are lost for good, run egi.secrets.operate.recover_quorum.", RECOVER, "SecretsNoActiveNode"
+            )
+        )
+    todo += [Todo(_down_sentence(node), *DOWN[node.state]) for node in down if node.state != "sealed"]
     if sealed:
         are, them = ("are", "them") if sealed[1:] else ("is", "it")
-        todo.append(Todo(f"{', '.join(sealed)} {are} sealed. Unseal {them} with egi.secrets.operate.unseal.", UNSEAL))
+        todo.append(
+            Todo(f"{', '.join(sealed)} {are} sealed. Unseal {them} with egi.secrets.operate.unseal.", *DOWN["sealed"])
+        )
     return todo
 
 
 def _down_sentence(node: NodeStatus) -> str:
+    advice = "Check that its host is running. Then unseal it with egi.secrets.operate.unseal."
+    if node.api_role:
+        advice = f"Its API answers: it is {node.api_role}. Repair SSH. On a slow line, add -e ansible_ssh_timeout=20."
     return {
-        "unreachable": f"{node.node} cannot be reached by SSH{f' ({node.why})' if node.why else ''}. Check that its host is "
-        "running.",
+        "unreachable": f"{node.node} cannot be reached by SSH{f' ({node.why})' if node.why else ''}. {advice}",
         "failed": f"The state of {node.node} could not be read: {node.why or 'no reason given'}. If this is about sudo, add "
         "--ask-become-pass.",
         "stopped": f"The server on {node.node} is stopped. Start it (systemctl start on that host), then unseal it.",
@@ -408,89 +495,11 @@ def _down_sentence(node: NodeStatus) -> str:
     }[node.state]
 
 
-def _node_todo(node: NodeStatus, state: Mapping[str, Any], *, has_checkers: bool) -> list[Todo]:
-    name, todo = node.node, []
-    if state["restart_pending"]:
-        why = "; ".join(state["restart_pending"])
-        todo.append(Todo(f"Restart pending on {name}: {why}.", "docs/runbooks/restart-pending.md"))
-    if state["reload_pending"]:
-        why = "; ".join(state["reload_pending"])
-        todo.append(Todo(f"Reload pending on {name}: {why}. Run egi.secrets.operate.rotate_tls.", ROTATE))
-    todo += tls_todo(name, state) + _host_todo(name, state) + _ports_todo(node, state)
-    todo += [
-        Todo(
-            f"The filesystem of {path} on {name} cannot be read. Check that {path} exists and that its disk is mounted.",
-            INDEX,
-        )
-        for path, filesystem in state["filesystems"].items()
-        if filesystem is None
-    ]
-    todo += [
-        Todo(
-            f"The filesystem of {path} on {name} has only {filesystem['free_percent']} % free. If the audit log cannot be "
-            "written, the server stops responding.",
-            INDEX,
-        )
-        for path, filesystem in state["filesystems"].items()
-        if filesystem and filesystem["free_percent"] < DISK_PERCENT
-    ]
-    if node.behind is not None and node.behind > BEHIND:
-        todo.append(
-            Todo(
-                f"{name} is {node.behind} Raft entries behind the active node. If it does not catch up in a minute, check "
-                "its journal.",
-                INDEX,
-            )
-        )
-    return todo + _audit_todo(node, state, has_checkers=has_checkers)
-
-
-def _host_todo(name: str, state: Mapping[str, Any]) -> list[Todo]:
-    """Return the problems of a running server with its firewall and its unit."""
-    if not state["running"]:
+def _lag_todo(node: NodeStatus) -> list[Todo]:
+    if node.behind is None or node.behind <= BEHIND:
         return []
-    found = []
-    if state["firewall_correct"] is False:  # None: it could not be compared
-        found.append(
-            f"The firewall of {name} does not admit exactly the members to the cluster port. Run egi.secrets.site. After "
-            "an interrupted egi.secrets.operate.replace_site, run that again instead."
-        )
-    if not state["starts_at_boot"]:
-        found.append(f"The server on {name} will not start at the next boot. Run egi.secrets.site.")
-    return [Todo(each, STAND_UP) for each in found]
-
-
-def _ports_todo(node: NodeStatus, state: Mapping[str, Any]) -> list[Todo]:
-    """Return the ports on which the server does not listen. Without its cluster port it can still be unsealed and active."""
-    missing = {port: f"{process} uses it" for port, process in taken(state["ports"], state["process"]).items()}
-    if node.state in UNSEALED and not state["restart_pending"]:  # the restart may open a new port
-        missing |= {port: "no process does" for port, holder in state["ports"].items() if holder is None}
-    return [
-        Todo(
-            f"The server on {node.node} does not listen on port {port}: {why}. If the port is new in the inventory, run "
-            "egi.secrets.site, then egi.secrets.operate.upgrade_cluster. Otherwise free the port, restart the server "
-            "(systemctl restart on that host) and unseal it.",
-            UNSEAL,
-        )
-        for port, why in missing.items()
-    ]
-
-
-def _audit_todo(node: NodeStatus, state: Mapping[str, Any], *, has_checkers: bool) -> list[Todo]:
-    """Return the problems with the active node's audit files. Standbys forward requests and write little."""
-    if node.state != "active":
-        return []
-    found = []
-    for path, audit in state["audit"].items():
-        if audit is None:
-            found.append(Todo(f"The audit file {path} of the active node {node.node} does not exist.", INDEX))
-        elif audit.get("open") is False:
-            what = f"The audit file {path} on {node.node} was replaced, and the server still writes to the old one."
-            found.append(Todo(f"{what} Reload it (systemctl reload on that host).", INDEX))
-        elif has_checkers and state["time"] - audit["modified"] > AUDIT_SECONDS:
-            age = state["time"] - audit["modified"]
-            found.append(Todo(f"The active node {node.node} has written nothing to {path} for {age:.0f} s.", INDEX))
-    return found
+    what = f"{node.node} is {node.behind} Raft entries behind the active node."
+    return [Todo(f"{what} If it does not catch up in a minute, check its journal.", INDEX, MEMBERS)]
 
 
 def _clock_todo(clocks: Mapping[str, tuple[float, float]]) -> list[Todo]:
@@ -504,7 +513,7 @@ def _clock_todo(clocks: Mapping[str, tuple[float, float]]) -> list[Todo]:
         return []
     difference = clocks[ahead][0] - clocks[behind][0]
     what = f"The clock of {ahead} is {difference:.1f} s ahead of that of {behind}. Start time synchronisation on both."
-    return [Todo(what, INDEX)]
+    return [Todo(what, INDEX, "SecretsClockWrong")]
 
 
 def _limit_note(nodes: Sequence[NodeStatus]) -> list[str]:
@@ -545,7 +554,4 @@ def _notes(root_token: RootToken | None, facts: ServiceFacts) -> list[str]:
     notes += facts.not_compared
     if facts.foreign:
         notes.append(f"The configuration has objects that this project did not create: {', '.join(facts.foreign)}.")
-    notes += [f"Alert {each}" for each in sorted(set(facts.alerts))]
-    if facts.alerts:
-        notes.append("What to do about an alert: docs/monitoring.md#alerts.")
     return notes

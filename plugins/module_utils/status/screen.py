@@ -11,6 +11,7 @@ from .report import NodeStatus, Status
 
 WIDTH = 110
 HEADINGS = ("NODE", "SITE", "STATE", "VERSION", "UP", "VOTER", "LAG", "CLOCK", "TLS", "DISK", "AUDIT", "RESTART")
+_BLOCKED_SHOWN = 3
 _DAY, _HOUR, _MINUTE = 86_400.0, 3_600.0, 60.0
 
 
@@ -20,9 +21,17 @@ def screen(status: Status) -> str:
     widths = [max(len(row[column]) for row in table) for column in range(len(HEADINGS))]
     lines = ["  ".join(cell.ljust(width) for cell, width in zip(row, widths, strict=True)).rstrip() for row in table]
     lines += ["", *_wrapped(status.cluster), *_wrapped(status.configuration), *_facts(status), ""]
-    lines += [line for todo in status.todo for line in _wrapped(f"To do: {todo}")] or ["Nothing needs doing."]
+    lines += [line for todo in status.todo for line in _wrapped(f"To do: {todo}")] or _wrapped(_no_problem(status))
     lines += [line for note in status.notes for line in _wrapped(f"Note: {note}")]
     return "\n".join(lines)
+
+
+def _no_problem(status: Status) -> str:
+    if status.not_checked:
+        return f"No problem was found. Not checked: {', '.join(status.not_checked)}."
+    return (
+        "No problem was found. Release the held sites after their maintenance." if status.holds else "Nothing needs doing."
+    )
 
 
 def _facts(status: Status) -> Iterator[str]:
@@ -35,6 +44,12 @@ def _facts(status: Status) -> Iterator[str]:
         yield from _wrapped(f"{alias} is an alias of {name}.")
     for site, hold in status.holds.items():
         yield from _wrapped(f"{site} is held {_hold(hold)}.")
+    blocked = sorted(status.blocked or (), key=lambda each: each["since"], reverse=True)
+    for each in blocked[:_BLOCKED_SHOWN]:
+        reason = f" since {each['since']} by {each['by']} ({each['why']})" if each["since"] else ""
+        yield from _wrapped(f"Blocked: {each['subject']}{reason}.")
+    if more := len(blocked[_BLOCKED_SHOWN:]):
+        yield f"{more} more people are blocked. -e output=json lists all."
     if status.lock is not None:
         yield from _wrapped(status.lock or "Nobody is changing the service.")
     backup = status.backup
@@ -47,7 +62,7 @@ def _facts(status: Status) -> Iterator[str]:
         yield from _wrapped(
             "No restore was rehearsed yet."
             if backup.rehearsed is None
-            else f"A restore was last rehearsed {duration(backup.rehearsed)} ago."
+            else f"Operators last opened a backup {duration(backup.rehearsed)} ago, in a rehearsal or to restore secrets."
         )
 
 

@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Mapping, Sequence
 from typing import Any
 
-from .todo import INDEX, ROTATE, STAND_UP, Todo
+from .todo import INDEX, NODE_PROBLEM, ROTATE, STAND_UP, Todo
 
 TLS_DAYS = 30  # a certificate that expires sooner is a problem
 CA_DAYS = 120  # more for a CA: a new one takes three runs, with time for users between them
@@ -29,6 +29,7 @@ def tls_todo(name: str, state: Mapping[str, Any]) -> list[Todo]:
                 f"The certificate of {name} expires on {first['not_after']}. Get a new one and run "
                 "egi.secrets.operate.rotate_tls, or egi.secrets.site if it has expired already.",
                 ROTATE,
+                "SecretsCertificateExpires",
             )
         )
     # A CA may expire if the certificate is also valid under another trusted one.
@@ -40,6 +41,7 @@ def tls_todo(name: str, state: Mapping[str, Any]) -> list[Todo]:
                 f"The CA {last['subject']} of the certificate of {name} expires on {last['not_after']}. Change to another "
                 "CA, which takes three runs.",
                 ROTATE,
+                NODE_PROBLEM,
             )
         )
     return todo
@@ -56,10 +58,10 @@ def _listeners_todo(name: str, listeners: Sequence[Mapping[str, Any]]) -> list[T
         where = f"port{'s' if numbers[1:] else ''} {', '.join(numbers)}"
         if answered:
             what = f"Clients do not trust the certificate of {name} on {where}: {why}. Correct it and run egi.secrets.site."
-            todo.append(Todo(what, STAND_UP))
+            todo.append(Todo(what, STAND_UP, NODE_PROBLEM))
         else:
             what = f"The server on {name} is running but does not answer on {where}: {why}. Check its journal."
-            todo.append(Todo(what, INDEX))
+            todo.append(Todo(what, INDEX, NODE_PROBLEM))
     return todo
 
 

@@ -5,6 +5,7 @@
   register: __migration_uses
   failed_when: false  # the status names the nodes without this file
   ignore_unreachable: true
+  when: not vault_server_report.unreachable | default(false)
 
 - name: Read which old logins are open
   egi.secrets.migration:

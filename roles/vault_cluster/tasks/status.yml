@@ -1,5 +1,5 @@
 ---
-# For show-status, which must not fail. It shows what could not be read.
+# For a playbook of your own that has read the nodes with read-state.yml. It does not fail, but shows what could not be read.
 - name: Compare the nodes' clocks with the controller's
   egi.secrets.clocks:
     timeout: 2

@@ -39,7 +39,7 @@ __vault_cluster_people: >-
   {{ vault_config_operators | default([]) | items2dict(key_name='subject', value_name='name') }}
 
 # For show-status.yml. Reading the configuration needs a login and an active node.
-vault_cluster_can_ask: "{{ lookup('egi.secrets.has_login') and __vault_cluster_leader | length > 0 }}"
+vault_cluster_can_ask: "{{ lookup('egi.secrets.has_login') and groups['vault'] | map('extract', hostvars) | egi.secrets.has_active_node }}"
 
 # Messages at the end of each run.
 __vault_cluster_root_valid: "{{ vault_cluster_init.root_token.state | default('') == 'valid' }}"

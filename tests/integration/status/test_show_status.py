@@ -62,6 +62,6 @@ def test_unknown_addresses_do_not_hide_the_rest(tmp_path: Path) -> None:
 
 
 def test_an_unknown_output_is_refused_first(tmp_path: Path) -> None:
-    run = show(tmp_path, "-e", "output=jsno")
+    run = show(tmp_path, "-v", "-e", "output=jsno")
     assert "output is 'jsno'. Set -e output=screen or -e output=json." in run.stdout
-    assert "TASK [vault_server" not in run.stdout, "no node is read"
+    assert "Read the server" not in run.stdout, "no node is read"

@@ -52,18 +52,6 @@ def test_hosts_that_wait_for_updates_or_a_reboot_are_noted() -> None:
     ]
 
 
-def test_alerts_are_noted() -> None:
-    labels = {"alertname": "SecretsLoginsFail", "severity": "warning"}
-    sent = [
-        {"labels": labels, "annotations": {"summary": "About 62 logins failed."}},
-        {"labels": {**labels, "severity": "none"}, "annotations": {"summary": "Not sent."}},
-    ]
-    notes = service_status([], alerts=sent).notes
-    assert "Alert SecretsLoginsFail: About 62 logins failed." in notes
-    assert "What to do about an alert: docs/monitoring.md#alerts." in notes
-    assert not any("Not sent" in note for note in notes)
-
-
 def test_an_intermediate_that_expires_first_counts() -> None:
     file = {**ends(300.0), **{key: ends(3.0)[key] for key in ("not_after", "not_after_seconds")}}
     state = {"running": True, "time": NOW, "tls": {**tls(300.0), "file": file}}
@@ -265,7 +253,7 @@ def problems(status: Status) -> str:
 
 
 def test_a_healthy_service_has_no_problems() -> None:
-    status = beside()
+    status = beside(drift=[])
     assert status.todo == []
     assert status.notes == []
     lines = screen(status).splitlines()
@@ -571,7 +559,7 @@ def test_every_line_fits_the_screen() -> None:
     those = hosts()
     those[1]["state"] = None
     those[0]["state"] |= {"restart_pending": ["a reason that is rather long " * 9]}
-    status = status_of(those, None, [Todo("The unseal bundle on vault-infn is damaged.", CEREMONY)], HEALTHY)
+    status = status_of(those, None, [Todo("The unseal bundle on vault-infn is damaged.", CEREMONY, "")], HEALTHY)
     assert max(map(len, screen(status).splitlines())) <= WIDTH
     assert all(isinstance(todo, Todo) and todo.runbook.startswith("docs/") for todo in status.todo)
 
@@ -589,7 +577,9 @@ def test_a_lost_bundle_is_a_note() -> None:
 
 
 def test_a_damaged_copy_of_the_bundle_is_a_problem() -> None:
-    assert "damaged" in screen(status_of(hosts(), REVOKED, [Todo("The unseal bundle on vault-infn is damaged.", CEREMONY)]))
+    assert "damaged" in screen(
+        status_of(hosts(), REVOKED, [Todo("The unseal bundle on vault-infn is damaged.", CEREMONY, "")])
+    )
 
 
 def test_durations() -> None:

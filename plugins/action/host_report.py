@@ -1,0 +1,66 @@
+"""Read all that the status needs from a host, and meanwhile ask its API from the controller."""
+
+from __future__ import annotations
+
+from concurrent.futures import ThreadPoolExecutor
+from typing import Any
+
+from ansible.errors import AnsibleConnectionFailure, AnsibleError
+from ansible.plugins.action import ActionBase
+
+from ansible_collections.egi.secrets.plugins.module_utils.client import session
+from ansible_collections.egi.secrets.plugins.module_utils.client.api import Api
+from ansible_collections.egi.secrets.plugins.module_utils.client.transport import Node
+from ansible_collections.egi.secrets.plugins.module_utils.cluster import lock
+from ansible_collections.egi.secrets.plugins.module_utils.errors import SecretsError
+from ansible_collections.egi.secrets.plugins.module_utils.keys.preflight import measure_clock
+from ansible_collections.egi.secrets.plugins.plugin_utils import old_names
+
+_TIMEOUT = 2.0  # seconds for the API
+_API = ("vault_node_id", "vault_api_address", "vault_connect_address", "vault_cluster_ca_file")
+
+
+class ActionModule(ActionBase):
+    """See plugins/modules/host_report.py. It takes the module's options from the variables of the role vault_server."""
+
+    def run(self, tmp: str | None = None, task_vars: dict[str, Any] | None = None) -> dict[str, Any]:
+        """Run the task."""
+        result: dict[str, Any] = super().run(tmp, task_vars)
+        self.variables = task_vars or {}
+        options: dict[str, Any] = {"groups": self.variables["group_names"]}
+        asked = None
+        with ThreadPoolExecutor(1) as pool:
+            if "vault" in options["groups"]:
+                login = old_names.login(self.variables, self._templar.template) | {"login_role": "operator"}
+                asked = pool.submit(_ask, login, *(str(self._variable(name)) for name in _API))
+                options["node"] = dict(self._variable("__vault_server_state_options"))
+                options["member"] = self._variable("__vault_server_member_options")
+                try:
+                    options["node"]["firewall_definition"] = self._variable("__vault_server_report_firewall")
+                except AnsibleError as error:  # such as a member whose name does not resolve
+                    result["firewall_error"] = str(error)
+            try:
+                result |= self._execute_module(module_args=options, task_vars=self.variables)
+            except AnsibleConnectionFailure as error:
+                result |= {"unreachable": True, "msg": str(error)}
+        return result | ({"api": asked.result()} if asked else {})
+
+    def _variable(self, name: str) -> Any:  # noqa: ANN401
+        return self._templar.template(self.variables[name])
+
+
+def _ask(login: dict[str, str], name: str, url: str, address: str, ca_file: str) -> dict[str, Any]:
+    """Return the role and the clock of a node. With a login, also the lock, as the module run_lock returns it."""
+    try:
+        api = Api(Node(name, url, address), ca_file, _TIMEOUT)
+        health, offset = measure_clock(api)
+    except SecretsError as error:
+        return {"error": str(error)}
+    found: dict[str, Any] = {"role": health.role, "clock": [round(offset.middle, 3), round(offset.uncertainty, 3)]}
+    if health.role == "active" and (login["token"] or login["jwt"]):
+        try:
+            with session.as_operator(login, api) as server:
+                found["lock"] = {"messages": [lock.describe(lock.read(server), health.second)]}
+        except SecretsError as error:
+            found["lock"] = {"msg": str(error)}
+    return found

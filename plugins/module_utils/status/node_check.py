@@ -1,0 +1,72 @@
+"""Checks a node as the status does, on the node, and prints the result as metrics. The role `monitoring` installs it.
+
+Usage: python3 -m secrets_node.status.node_check SETTINGS
+"""
+
+from __future__ import annotations
+
+import hashlib
+import json
+import sys
+from collections.abc import Iterator, Mapping
+from pathlib import Path
+from typing import Any
+
+from ..node import member_state, state
+from .node_problems import node_todo
+from .todo import NODE_PROBLEM
+
+
+def metrics(settings: Mapping[str, Any]) -> Iterator[str]:
+    """Yield the lines of the metrics.
+
+    Args:
+        settings: `node` (Raft node id), `options` (of the module node_state), `member` (options of the module member_state),
+            and `firewall_file`. The firewall is compared with that file, because the members can change without this role.
+    """
+    firewall = {"firewall_definition": state.text_of(Path(settings["firewall_file"]))}
+    node, member = state.Node.from_options(settings["options"] | firewall), settings["member"]
+    found = state.read_state(node, with_binary=False)
+    found["restart_pending"] = []  # it has an alert of its own, and the version in the settings can be old
+    for todo in dict.fromkeys(node_todo(settings["node"], found, has_checkers=False)):
+        if todo.alert == NODE_PROBLEM:
+            yield _line("secrets_node_problem", 1, what=todo.what, runbook=todo.runbook)
+    bundle = state.text_of(Path(member["bundle"]))
+    yield _line("secrets_unseal_bundle", 1, digest=hashlib.sha256(bundle.encode()).hexdigest()[:12] if bundle else "none")
+    root = member_state.root_attempt(node.socket, member["attempt_path"], member["root_record"])
+    for what, is_open in open_ceremonies(_object(bundle), _object(root["record"]), root["attempt"] or {}).items():
+        yield _line("secrets_ceremony_open", int(is_open), what=what)
+    yield _line("secrets_node_check_timestamp_seconds", round(found["time"]))
+
+
+def open_ceremonies(bundle: Mapping[str, Any], record: Mapping[str, Any], attempt: Mapping[str, Any]) -> dict[str, bool]:
+    """Return whether the operators have left each ceremony unfinished.
+
+    Args:
+        bundle: the node's unseal bundle.
+        record: its record of generate_root.
+        attempt: the server's attempt to make a root token.
+    """
+    being_made = attempt.get("started") or record.get("message") or (record.get("nonce") and not record.get("accessor"))
+    return {
+        "installation": bool(bundle) and not bundle.get("root_token", {}).get("revoked_at"),
+        "rekey": bool(bundle.get("pending") or bundle.get("previous")),
+        "attempt to make a root token": bool(being_made),
+    }
+
+
+def _object(text: str) -> dict[str, Any]:
+    try:
+        content = json.loads(text)
+    except ValueError:
+        return {}
+    return content if isinstance(content, dict) else {}
+
+
+def _line(name: str, value: int, **labels: str) -> str:
+    listed = ",".join(f"{key}={json.dumps(' '.join(text.split()), ensure_ascii=False)}" for key, text in labels.items())
+    return f"{name}{{{listed}}} {value}" if listed else f"{name} {value}"
+
+
+if __name__ == "__main__":
+    print("\n".join(metrics(json.loads(Path(sys.argv[1]).read_text()))))

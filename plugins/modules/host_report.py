@@ -1,0 +1,60 @@
+#!/usr/bin/python
+# Copyright: EGI Foundation and contributors
+# SPDX-License-Identifier: Apache-2.0
+"""Read all that the status needs from a host, on the host."""
+
+from __future__ import annotations
+
+from ansible.module_utils.basic import AnsibleModule
+
+from ansible_collections.egi.secrets.plugins.module_utils.node import report
+
+DOCUMENTATION = r"""
+module: host_report
+short_description: Read all that the status needs from a host
+description:
+  - Internal to the playbook show_status. It is one task, so that a host that is down is waited for only once.
+  - Its action sets the options. Meanwhile it reads the clock of a node, and the lock, through the API.
+options:
+  groups: {description: The host's groups., type: list, elements: str, required: true}
+  node: {description: Options of M(egi.secrets.node_state)., type: dict, default: {}}
+  member: {description: Paths for M(egi.secrets.member_state)., type: dict, default: {}}
+attributes:
+  check_mode: {support: full}
+author: EGI Cloud secret management
+"""
+
+EXAMPLES = r"""
+- name: Read the host
+  egi.secrets.host_report:
+  register: report
+"""
+
+RETURN = r"""
+parts:
+  description: C(state), C(member), C(checker), C(updates), C(backups) and C(alerts), as far as the host has them.
+  returned: success
+  type: dict
+api:
+  description: C(role), C(clock) and C(lock) of a node, or C(error).
+  returned: for a node, also if SSH fails
+  type: dict
+"""
+
+ARGUMENTS: dict[str, dict[str, object]] = {
+    "groups": {"type": "list", "elements": "str", "required": True},
+    "node": {"type": "dict", "default": {}},
+    "member": {"type": "dict", "default": {}},
+}
+
+
+def main() -> None:
+    module = AnsibleModule(argument_spec=ARGUMENTS, supports_check_mode=True)
+    try:
+        module.exit_json(changed=False, parts=report.read(**module.params))
+    except OSError as error:
+        module.fail_json(msg=str(error))
+
+
+if __name__ == "__main__":
+    main()

@@ -1,0 +1,12 @@
+# For show_status, which must not fail: vault_server_report has the error. It also reads hosts of the groups backup and monitoring.
+- name: Read the server, the checker, the backups, the updates and the alerts
+  egi.secrets.host_report:
+  vars:
+    __vault_server_report_firewall: "{{ lookup('ansible.builtin.template', 'peers.nft.j2') }}"
+    # One attempt, on a new connection: one that Ansible has kept would hang for 30 s after the host has died.
+    ansible_ssh_timeout: 3
+    ansible_ssh_retries: 0
+    ansible_control_path: none
+  register: vault_server_report
+  failed_when: false  # the status shows the error
+  ignore_unreachable: true

@@ -1,0 +1,132 @@
+"""The status does not contradict itself or the alerts, and each of its problems has an alert."""
+
+from __future__ import annotations
+
+import copy
+import re
+from dataclasses import replace
+from pathlib import Path
+
+import pytest
+import yaml
+
+from ansible_collections.egi.secrets.plugins.module_utils.status.alerts import Alert, alerts_todo
+from ansible_collections.egi.secrets.plugins.module_utils.status.node_check import open_ceremonies
+from ansible_collections.egi.secrets.plugins.module_utils.status.report import status_of
+from ansible_collections.egi.secrets.plugins.module_utils.status.screen import screen
+from ansible_collections.egi.secrets.plugins.module_utils.status.todo import Todo
+from ansible_collections.egi.secrets.plugins.plugin_utils.service_status import service_status
+from tests.unit.module_utils.status.test_report import HEALTHY, REPORTS, REVOKED, SEALED, STOPPED, beside, hosts
+
+ROOT = Path(__file__).resolve().parents[4]
+RULES = yaml.safe_load((ROOT / "files/alerts/secrets.yml").read_text())["groups"][0]["rules"]
+UNREACHABLE = {"state": None, "missing": "unreachable", "why": "No route to host"}
+
+
+def with_ifca(host=None, state=None, held_by=""):
+    those, reports = hosts(), copy.deepcopy(REPORTS)
+    those[2]["state"] |= state or {}
+    those[2] |= host or {}
+    for report in reports if held_by else ():
+        report["sites"]["ifca"]["hold"] = {"by": held_by, "until": 0, "why": "new disks"}
+    return status_of(those, REVOKED, (), replace(HEALTHY, checkers=reports, drift=[]))
+
+
+@pytest.mark.parametrize("down", [{"host": UNREACHABLE}, {"state": STOPPED}, {"state": {"server": SEALED}}])
+def test_a_node_that_autopilot_has_not_missed_yet_is_not_healthy(down):
+    assert with_ifca(**down).cluster == (
+        "vault-iisas is the active node. 2 of 3 members work. The cluster cannot lose another member."
+    )
+
+
+def test_a_node_without_ssh_is_healthy_if_its_api_says_so():
+    status = with_ifca(UNREACHABLE | {"api_role": "standby"})
+    assert "all healthy" in status.cluster
+    assert "Its API answers: it is standby. Repair SSH." in status.todo[0].what
+
+
+@pytest.mark.parametrize("down", [{"host": UNREACHABLE}, {"state": STOPPED}, {"state": {"server": SEALED}}])
+def test_a_held_site_may_be_down(down):
+    status = with_ifca(**down, held_by="alice")
+    assert status.todo == []
+    assert "vault-ifca is under maintenance" in status.notes[0]
+    assert "cannot lose another member" in status.cluster
+    assert "Nothing needs doing" not in screen(status)
+
+
+def test_a_node_that_a_rolling_restart_has_left_sealed_needs_an_operator():
+    holder = yaml.safe_load((ROOT / "roles/rolling_restart/vars/main.yml").read_text())["__rolling_restart_holder"]
+    assert "vault-ifca is sealed" in with_ifca(state={"server": SEALED}, held_by=holder).todo[0].what
+
+
+@pytest.mark.parametrize(
+    ("facts", "left_out"),
+    [({}, "the configuration"), ({"drift": [], "not_compared": ["A secret."]}, "a part of the configuration")],
+)
+def test_what_was_not_compared_is_not_called_well(facts, left_out):
+    text = screen(beside(**facts))
+    assert f"No problem was found. Not checked: {left_out}." in text
+    assert "Nothing needs doing" not in text
+
+
+def test_a_right_outside_the_inventory_is_a_difference():
+    status = beside(drift=[], grants=["entity:1 is not in the inventory."])
+    assert status.configuration == "Configuration: differs from the inventory."
+    assert [each.what for each in status.todo] == ["entity:1 is not in the inventory."]
+
+
+def test_blocked_people_are_listed_and_are_no_problem():
+    person = {"subject": "m@egi.eu", "by": "alice", "since": "2026-12-01 10:00 UTC", "why": "stolen laptop"}
+    text = screen(beside(drift=[], blocked=[person]))
+    assert "Blocked: m@egi.eu since 2026-12-01 10:00 UTC by alice (stolen laptop)." in text
+    assert "Nothing needs doing." in text
+
+
+def monitor(*names, severity="warning"):
+    sent = [{"labels": {"alertname": name, "severity": severity}, "annotations": {"summary": "Some."}} for name in names]
+    return {"inventory_hostname": "monitor", "monitoring_server_alerts": {"json": sent}}
+
+
+def test_an_alert_is_a_problem():
+    def found(host):
+        return [each.what for each in service_status([], monitors=[host]).todo if "lert" in each.what]
+
+    assert found(monitor("SecretsLoginsFail")) == ["Alert SecretsLoginsFail: Some."]
+    assert found(monitor("SecretsSiteHeld", severity="none")) == []
+    silent = {"inventory_hostname": "monitor", "monitoring_server_alerts": {"msg": "Alertmanager does not answer"}}
+    assert "Perhaps nobody gets alerts" in found(silent)[0]
+
+
+def test_an_alert_about_a_problem_that_is_listed_is_not_repeated():
+    sealed = Alert("SecretsNodeSealed", "vault-ifca is sealed.", "page", "warning")
+    assert alerts_todo([sealed], [Todo("vault-ifca is sealed.", "page", "SecretsNodeSealed")]) == []
+    assert "still fires" in alerts_todo([sealed], [])[0].what
+
+
+def test_each_alert_that_the_status_names_exists():
+    files = [*(ROOT / "plugins/module_utils/status").glob("*.py"), ROOT / "plugins/plugin_utils/service_status.py"]
+    code = "".join(file.read_text() for file in [*files, ROOT / "plugins/action/status.py"])
+    named = set(re.findall(r'"(Secrets[A-Z]\w+)"', code))
+    assert len(named) > 15
+    assert named - {rule["alert"] for rule in RULES} == set()
+
+
+def test_each_alert_is_in_the_documentation():
+    page = (ROOT / "docs/monitoring.md").read_text()
+    assert [rule["alert"] for rule in RULES if rule["labels"]["severity"] != "none" and rule["alert"] not in page] == []
+
+
+@pytest.mark.parametrize(
+    ("bundle", "record", "attempt", "expected"),
+    [
+        ({}, {}, {}, []),
+        ({"root_token": {"revoked_at": None}}, {}, {}, ["installation"]),
+        ({"pending": {"started": "today"}}, {}, {}, ["rekey"]),
+        ({}, {"nonce": "n"}, {}, ["attempt to make a root token"]),
+        ({}, {"nonce": "n", "accessor": "a"}, {}, []),
+        ({}, {}, {"started": True}, ["attempt to make a root token"]),
+    ],
+)
+def test_unfinished_ceremonies_reach_monitoring(bundle, record, attempt, expected):
+    found = open_ceremonies({"root_token": {"revoked_at": "2026-12-01"}} | bundle, record, attempt)
+    assert [name for name, is_open in found.items() if is_open] == expected
