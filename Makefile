@@ -117,7 +117,7 @@ mutations: $(VENV)/ready $(CACHE)/openbao/bao  ## insert known faults into the c
 	@python tests/mutations/play.py
 
 # The parts of test-full. The scheduled workflow runs each in a job of its own.
-FULL_STORIES := lab-itself installed dns upgrade+failover keys tls membership recovery takeover migration monitoring delivery product access cluster
+FULL_STORIES := lab-itself installed dns upgrade+failover keys tls membership recovery takeover migration monitoring+on-call delivery product access cluster
 FULL_KILLS := site upgrade-cluster rekey replace-site
 FULL_PARTS := test integration simulation $(FULL_STORIES) $(addprefix kill-,$(FULL_KILLS))
 
@@ -150,7 +150,8 @@ bench: $(CACHE)/packages $(VENV)/ready $(CACHE)/openbao/bao  ## measure deployme
 	python bench/config.py
 
 .PHONY: bench-lab
-bench-lab: $(VENV)/ready  ## measure failover, upgrades and a restore in a running lab (make lab), in an hour and a half
+bench-lab: $(VENV)/ready  ## measure the status, failover, upgrades and a restore in a running lab (make lab), in an hour and a half
+	python bench/status.py
 	python bench/upgrade.py
 	python bench/failover.py
 	python bench/restore.py

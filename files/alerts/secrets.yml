@@ -1,5 +1,5 @@
 # Alerts for Prometheus. They need the metrics of the role `monitoring`, with the labels `instance` (the node) and `site`, and the job names
-# `secrets` and `secrets-https`: docs/monitoring.md. `runbook` is the page that says what to do.
+# `secrets`, `secrets-https` and `secrets-backup`: docs/monitoring.md. `runbook` is the page that says what to do.
 groups:
   - name: secrets
     rules:
@@ -38,6 +38,40 @@ groups:
         labels: { severity: warning }
         annotations:
           summary: The service stops if one more node fails.
+          runbook: docs/runbooks/show-status.md
+      - alert: SecretsMembersWrong
+        # A standby is compared with an earlier index of the active node, because the nodes are not read at the same moment.
+        expr: >-
+          count(vault_core_active == 1) > 1
+          or count(vault_autopilot_node_healthy == 0 and on (instance) vault_core_active == 1)
+          or count(vault_autopilot_node_healthy and on (instance) vault_core_active == 1) != count(up{job="secrets"})
+          or count(vault_raft_storage_stats_applied_index < scalar(max(vault_raft_storage_stats_applied_index offset 1m)) - 200)
+        for: 5m
+        labels: { severity: warning }
+        annotations:
+          summary: The members of the cluster are not those of the inventory, one is unhealthy or behind, or there are two clusters.
+          runbook: docs/runbooks/show-status.md
+      - alert: SecretsNodeProblem
+        # Firewall, ports, certificates and units, as the status checks them.
+        expr: secrets_node_problem == 1
+        for: 5m
+        labels: { severity: warning }
+        annotations:
+          summary: "{{ $labels.what }}"
+          runbook: "{{ $labels.runbook }}"
+      - alert: SecretsBundlesDiffer
+        expr: count(count by (digest) (secrets_unseal_bundle)) > 1 or count(secrets_unseal_bundle{digest="none"})
+        for: 1h
+        labels: { severity: warning }
+        annotations:
+          summary: The nodes' copies of the unseal bundle differ, or one is missing. Run egi.secrets.operate.unseal, which compares them.
+          runbook: docs/key-ceremony.md
+      - alert: SecretsCeremonyOpen
+        expr: max by (what) (secrets_ceremony_open) == 1
+        for: 1d
+        labels: { severity: warning }
+        annotations:
+          summary: The {{ $labels.what }} has been unfinished for a day.
           runbook: docs/runbooks/show-status.md
       - alert: SecretsRestartPending
         expr: secrets_restart_pending == 1
@@ -87,6 +121,22 @@ groups:
             {{ $labels.mountpoint }} on {{ $labels.instance }} has {{ $value | humanizePercentage }} free. Without space for the audit log,
             the server stops.
           runbook: docs/runbooks/full-disk.md
+      # Users' data is on all nodes. A single node also grows when it joins.
+      - alert: SecretsDataGrows
+        expr: min(secrets_data_bytes - min_over_time(secrets_data_bytes[1h])) > 200e6
+        labels: { severity: warning }
+        annotations:
+          summary: The data has grown by {{ $value | humanize }}B within an hour. To see whose it is, run egi.secrets.operate.show_usage.
+          runbook: docs/runbooks/remove-user.md
+      - alert: SecretsDataLarge
+        expr: max(secrets_data_bytes / (secrets_data_bytes + secrets_data_free_bytes) and secrets_data_bytes > 500e6) > 0.25
+        for: 5m
+        labels: { severity: warning }
+        annotations:
+          summary: >-
+            The data takes {{ $value | humanizePercentage }} of the space that a node has for it. To see whose it is, run
+            egi.secrets.operate.show_usage.
+          runbook: docs/runbooks/remove-user.md
       - alert: SecretsClockWrong
         expr: abs(node_time_seconds - timestamp(node_time_seconds)) > 5
         for: 2m
@@ -104,11 +154,14 @@ groups:
 
       # Audit log
       - alert: SecretsAuditFails
+        # A request that its client cancels counts as a failure too. So failures must last, and be a quarter of all entries.
         # The last part: the active node has requests, but mtail reads nothing. Its counter of lines only exists after the first line.
         # Without failover checkers, a service can have no request for an hour.
         expr: >-
-          increase(vault_audit_log_request_failure[10m]) > 0
-          or increase(vault_audit_log_response_failure[10m]) > 0
+          increase(vault_audit_log_request_failure[1m]) > 0
+            unless increase(vault_audit_log_request_failure[1m]) < increase(vault_audit_log_request_count[1m]) / 4
+          or increase(vault_audit_log_response_failure[1m]) > 0
+            unless increase(vault_audit_log_response_failure[1m]) < increase(vault_audit_log_response_count[1m]) / 4
           or secrets_logins_failed_total and on (instance) vault_core_active == 1
              and on (instance) (increase(vault_audit_log_request_count[2m]) > 0 or endpoint_failover_last_check_timestamp_seconds)
              unless on (instance) rate(mtail_log_lines_total[5m]) > 0
@@ -123,6 +176,23 @@ groups:
         annotations:
           summary: The audit log of {{ $labels.instance }} has lines in an unknown format. Alerts about logins and tokens can be missing.
           runbook: docs/runbooks/ask-audit.md
+      - alert: SecretsAuditNotShipped
+        # Entries wait, rsyslog has given up on the central host, or it does not run.
+        expr: >-
+          min_over_time(secrets_audit_shipping_queued[5m]) > 0
+          or secrets_audit_shipping_failed_total > 0
+          or time() - secrets_audit_shipping_timestamp_seconds > 90
+        for: 5m
+        labels: { severity: warning }
+        annotations:
+          summary: The audit log of {{ $labels.instance }} does not arrive at the central host. See `journalctl -u rsyslog` on the node.
+          runbook: docs/audit.md
+      - alert: SecretsAuditFilesAltered
+        expr: max(secrets_backup_audit_files_altered) > 0
+        labels: { severity: warning }
+        annotations:
+          summary: "{{ $value }} rotated audit files are altered or missing. egi.secrets.operate.show_status names them."
+          runbook: docs/audit.md
       - alert: SecretsLoginsFail
         expr: sum(increase(secrets_logins_failed_total[10m])) > 50
         labels: { severity: warning }
@@ -153,6 +223,12 @@ groups:
         annotations:
           summary: Somebody changed logins, policies or mounts without a playbook.
           runbook: docs/runbooks/show-drift.md
+      - alert: SecretsOldLoginsOpen
+        expr: time() > min(secrets_old_logins_until_timestamp_seconds)
+        labels: { severity: warning }
+        annotations:
+          summary: The logins of the old service are still open. Run egi.secrets.migrate.close_old_access.
+          runbook: docs/migration.md
 
       # Backups
       - alert: SecretsBackupMissing
@@ -162,11 +238,33 @@ groups:
         annotations:
           summary: The newest verified backup is {{ $value | humanizeDuration }} old.
           runbook: docs/backup.md
+      - alert: SecretsBackupNotStored
+        # A member receives no backup in its own turn.
+        expr: >-
+          time() - secrets_backup_verified_timestamp_seconds > 2 * secrets_backup_interval_seconds
+          or secrets_backup_newest_damaged == 1
+          or up{job=~"secrets|secrets-backup"} == 1 unless secrets_backup_interval_seconds
+          or up{job="secrets-backup"} == 0
+        for: 15m
+        labels: { severity: warning }
+        annotations:
+          summary: "{{ $labels.instance }} stores no new backups, or its newest one is damaged. egi.secrets.operate.show_status says why."
+          runbook: docs/backup.md
+      - alert: SecretsBackupNotCopied
+        expr: secrets_backup_newest_copied == 0
+        for: 15m
+        labels: { severity: warning }
+        annotations:
+          summary: The backups of {{ $labels.instance }} are not copied to S3 or SFTP. egi.secrets.operate.show_status says why.
+          runbook: docs/backup.md
       - alert: SecretsRestoreNotRehearsed
-        expr: time() - max(secrets_backup_rehearsed_timestamp_seconds) > 35 * 86400
+        expr: >-
+          time() - max(secrets_backup_rehearsed_timestamp_seconds) > 35 * 86400
+          or count(topk(1, secrets_backup_keys_timestamp_seconds) unless on (seal) secrets_backup_rehearsed_keys)
+             and max(secrets_backup_ever_rehearsed) == 1
         labels: { severity: info }
         annotations:
-          summary: No restore was rehearsed for {{ $value | humanizeDuration }}.
+          summary: No restore was rehearsed for 35 days, or since the key shares were replaced.
           runbook: docs/runbooks/rehearse-restore.md
       - alert: SecretsOperatorKeyExpires
         expr: min by (operator) (secrets_backup_key_expires_timestamp_seconds) - time() < 60 * 86400
@@ -183,11 +281,13 @@ groups:
 
       # Monitoring
       - alert: SecretsMetricsMissing
-        expr: up{job="secrets"} == 1 unless on (instance) secrets_logins_failed_total
+        expr: >-
+          up{job="secrets"} == 1 unless on (instance) secrets_logins_failed_total
+          or time() - secrets_node_check_timestamp_seconds > 300
         for: 5m
         labels: { severity: warning }
         annotations:
-          summary: "{{ $labels.instance }} has no metrics of its audit log. Run egi.secrets.deploy.monitoring."
+          summary: "{{ $labels.instance }} has no metrics of its audit log, or of its own check. Run egi.secrets.deploy.monitoring."
           runbook: docs/monitoring.md
       # Not sent. Alertmanager uses it to suppress the alerts of a site under maintenance.
       # It ends two minutes after the hold, because the metrics of a restarted server can arrive later than the end of its hold.

@@ -1,5 +1,5 @@
-# Prepares DNS, DynDNS, Check-in, a monitoring host with a resolver, and an unsealed cluster. The tests configure the cluster with an
-# operator's login, and deploy the checkers.
+# Prepares DNS, DynDNS, Check-in, a monitoring host with a resolver, and an unsealed cluster. The tests deploy the rest with an
+# operator's login.
 ---
 - name: Install the test identity provider
   ansible.builtin.import_playbook: egi.secrets.lab.checkin
@@ -15,3 +15,5 @@
 
 - name: Set up the resolver of the monitoring host
   ansible.builtin.import_playbook: egi.secrets.lab.resolver
+  vars:
+    lab_resolver_hosts: monitoring

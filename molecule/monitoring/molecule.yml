@@ -4,7 +4,7 @@ prerun: false
 ansible:
   env:
     ANSIBLE_CONFIG: ${MOLECULE_PROJECT_DIRECTORY}/ansible.cfg
-    LAB_HOSTS: vault,identity_provider,clients,dns,dyndns,monitoring
+    LAB_HOSTS: vault,identity_provider,dns,dyndns,monitoring
   executor:
     args:
       ansible_playbook:

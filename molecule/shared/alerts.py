@@ -36,13 +36,12 @@ class Alerts:
         query = f"ALERTS{{alertname='{alert}', alertstate='firing'}}"
         wait_for(lambda: bool(self.query(query)), 600, f"{alert} in Prometheus")
 
-    def expect(self, *alerts: str, within: float = 300) -> None:
-        """Wait until exactly these alerts are sent, and none beside them for 30 s."""
+    def expect(self, *alerts: str, within: float = 300, lasting: float = 30) -> None:
+        """Wait until exactly these alerts are sent, and none beside them for `lasting` seconds."""
         wanted = set(alerts)
         with suppress(AssertionError):  # the assertion below shows the difference
-            wait_for(lambda: wanted <= self.sent(), within, "the alerts")
-            wait_for(lambda: wanted == self.sent(), within, "the end of other alerts")
-        end = time.monotonic() + 30
+            wait_for(lambda: time.sleep(1) or wanted == self.sent(), within, "the alerts, and the end of others")
+        end = time.monotonic() + lasting
         while time.monotonic() < end:
             assert (sent := self.sent()) == wanted, f"Expected the alerts {sorted(wanted)}, but there are {sorted(sent)}."
             time.sleep(2)

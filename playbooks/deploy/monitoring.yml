@@ -1,9 +1,9 @@
-# Publishes each node's metrics for Prometheus, and installs Prometheus on the hosts of the group `monitoring`. Without such hosts, set
+# Publishes the metrics of nodes and backup hosts, and installs Prometheus on the hosts of the group `monitoring`. Without such hosts, set
 # monitoring_clients to the addresses of your own Prometheus: docs/monitoring.md.
 # With monitoring_audit_host, it also sends the audit log to a central host: docs/audit.md.
 ---
 - name: Publish the nodes' metrics
-  hosts: vault
+  hosts: vault:backup
   gather_facts: false
   become: true
   tasks:
@@ -25,13 +25,13 @@
       ansible.builtin.import_role:
         name: monitoring
         tasks_from: ship-audit
-      when: monitoring_audit_host | length > 0
+      when: monitoring_audit_host | length > 0 and 'vault' in group_names
 
     - name: Stop sending the audit log if there is no central host
       ansible.builtin.import_role:
         name: monitoring
         tasks_from: stop-shipping-audit
-      when: monitoring_audit_host | length == 0
+      when: monitoring_audit_host | length == 0 and 'vault' in group_names
 
 - name: Install Prometheus
   hosts: monitoring

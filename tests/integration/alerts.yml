@@ -15,6 +15,8 @@ tests:
       - { series: 'mtail_log_lines_total{instance="b", site="y"}', values: 0x30 }
       - { series: 'secrets_logins_failed_total{instance="a", site="x"}', values: 0+1x30 }
       - { series: 'secrets_logins_failed_total{instance="b", site="y"}', values: 0x30 }
+      - { series: 'secrets_backup_interval_seconds{job="secrets", instance="a", site="x"}', values: 3600x30 }
+      - { series: 'secrets_backup_interval_seconds{job="secrets", instance="b", site="y"}', values: 3600x30 }
     promql_expr_test:
       - { expr: ALERTS, eval_time: 20m, exp_samples: [] }
 
@@ -26,6 +28,7 @@ tests:
       - { series: 'vault_core_unsealed{instance="b", site="y", cluster=""}', values: 0x9 _x30 }
       - { series: 'vault_core_unsealed{instance="b", site="y", cluster="c"}', values: 1x4 0x4 _x30 }
       - { series: 'secrets_logins_failed_total{instance="b", site="y"}', values: 0x20 _x20 }
+      - { series: 'secrets_backup_interval_seconds{job="secrets", instance="b", site="y"}', values: 3600x20 _x20 }
     promql_expr_test:
       - { expr: count by (alertname) (ALERTS), eval_time: 4m, exp_samples: [] }
       - expr: count by (alertname) (ALERTS{alertstate="firing"})
@@ -64,7 +67,7 @@ tests:
       - { series: 'vault_audit_log_request_count{instance="a"}', values: 0+30x10 }
       - { series: 'vault_audit_log_request_count{instance="b"}', values: 0+30x10 }
     promql_expr_test:
-      - expr: count by (alertname, instance) (max_over_time(ALERTS{alertstate="firing"}[10m]))
+      - expr: count by (alertname, instance) (max_over_time(ALERTS{alertstate="firing", alertname="SecretsAuditFails"}[10m]))
         eval_time: 10m
         exp_samples: [{ labels: '{alertname="SecretsAuditFails", instance="b"}', value: 1 }]
 
@@ -141,6 +144,7 @@ tests:
           - { labels: '{alertname="SecretsFailoverProblem", instance="a"}', value: 1 }
           - { labels: '{alertname="SecretsSiteHeld"}', value: 1 }
           - { labels: '{alertname="SecretsBackupMissing"}', value: 1 }
+          - { labels: '{alertname="SecretsBackupNotStored", instance="a"}', value: 1 }
           - { labels: '{alertname="SecretsRestoreNotRehearsed"}', value: 1 }
 
   - name: a generic name that is a CNAME is one alert
@@ -165,3 +169,104 @@ tests:
       - expr: count(ALERTS{alertname="SecretsSiteHeld", alertstate="firing"})
         eval_time: 8m
         exp_samples: []
+
+  - name: a cancelled request is no failure of the audit log (a), nor one each minute (b); a device that cannot write is (c)
+    interval: 15s
+    input_series:
+      - { series: 'vault_core_active{instance="a"}', values: 1x60 }
+      - { series: 'vault_audit_log_response_failure{instance="a"}', values: 0x9 1x50 }
+      - { series: 'vault_audit_log_response_count{instance="a"}', values: 0x9 1x50 }
+      - { series: 'vault_audit_log_response_failure{instance="b"}', values: 0+0.25x60 }
+      - { series: 'vault_audit_log_response_count{instance="b"}', values: 0+15x60 }
+      - { series: 'vault_audit_log_request_failure{instance="c"}', values: 0+15x60 }
+      - { series: 'vault_audit_log_request_count{instance="c"}', values: 0+15x60 }
+    promql_expr_test:
+      - expr: count by (alertname, instance) (max_over_time(ALERTS{alertstate="firing"}[15m]))
+        eval_time: 15m
+        exp_samples: [{ labels: '{alertname="SecretsAuditFails", instance="c"}', value: 1 }]
+
+  - name: single hosts that do not store, copy or ship, while a does
+    interval: 1m
+    input_series:
+      - { series: 'vault_core_active{instance="a"}', values: 1x30 }
+      - { series: 'secrets_backup_interval_seconds{instance="a"}', values: 300x30 }
+      - { series: 'secrets_backup_verified_timestamp_seconds{instance="a"}', values: 0+60x30 }
+      - { series: 'secrets_backup_newest_copied{instance="a"}', values: 1x9 0x5 1x15 }
+      - { series: 'secrets_audit_shipping_queued{instance="a"}', values: 0 3 0 3 0 3 0 3 0 3 0 3 0 3 0 3 0 3 0 3 0 3 0 3 0 3 0 3 0 3 0 }
+      - { series: 'secrets_backup_interval_seconds{instance="refuses"}', values: 300x30 }
+      - { series: 'secrets_backup_verified_timestamp_seconds{instance="refuses"}', values: 0x30 }
+      - { series: 'secrets_backup_newest_damaged{instance="damaged"}', values: 1x30 }
+      - { series: 'up{job="secrets-backup", instance="off"}', values: 0x30 }
+      - { series: 'up{job="secrets-backup", instance="not installed"}', values: 1x30 }
+      - { series: 'secrets_backup_newest_copied{instance="s3"}', values: 0x30 }
+      - { series: 'secrets_audit_shipping_queued{instance="waits"}', values: 5x30 }
+      - { series: 'secrets_audit_shipping_failed_total{instance="discards"}', values: 1x30 }
+      - { series: 'secrets_audit_shipping_timestamp_seconds{instance="stopped"}', values: 0x30 }
+    promql_expr_test:
+      - expr: count by (alertname, instance) (max_over_time(ALERTS{alertstate="firing"}[30m]))
+        eval_time: 30m
+        exp_samples:
+          - { labels: '{alertname="SecretsBackupNotStored", instance="refuses"}', value: 1 }
+          - { labels: '{alertname="SecretsBackupNotStored", instance="damaged"}', value: 1 }
+          - { labels: '{alertname="SecretsBackupNotStored", instance="off"}', value: 1 }
+          - { labels: '{alertname="SecretsBackupNotStored", instance="not installed"}', value: 1 }
+          - { labels: '{alertname="SecretsBackupNotCopied", instance="s3"}', value: 1 }
+          - { labels: '{alertname="SecretsAuditNotShipped", instance="waits"}', value: 1 }
+          - { labels: '{alertname="SecretsAuditNotShipped", instance="discards"}', value: 1 }
+          - { labels: '{alertname="SecretsAuditNotShipped", instance="stopped"}', value: 1 }
+
+  - name: a node that joins grows alone; then a user fills all nodes
+    interval: 1m
+    input_series:
+      - { series: 'vault_core_active{instance="a"}', values: 1x40 }
+      - { series: 'secrets_data_bytes{instance="a"}', values: 6e8x20 6e8+2e7x20 }
+      - { series: 'secrets_data_bytes{instance="b"}', values: 0 6e8x19 6e8+2e7x20 }
+      - { series: 'secrets_data_free_bytes{instance="a"}', values: 2e9x40 }
+    promql_expr_test:
+      - { expr: 'ALERTS', eval_time: 20m, exp_samples: [] }
+      - expr: count by (alertname) (ALERTS{alertstate="firing"})
+        eval_time: 40m
+        exp_samples:
+          - { labels: '{alertname="SecretsDataGrows"}', value: 1 }
+          - { labels: '{alertname="SecretsDataLarge"}', value: 1 }
+
+  - name: a busy standby is not behind; then it is; then there are two clusters
+    interval: 1m
+    input_series:
+      - { series: 'vault_core_active{instance="a"}', values: 1x40 }
+      - { series: 'vault_core_active{instance="b"}', values: 0x29 1x10 }
+      - { series: 'vault_raft_storage_stats_applied_index{instance="a"}', values: 900+3000x40 }
+      - { series: 'vault_raft_storage_stats_applied_index{instance="b"}', values: 0+3000x10 30000x9 63000+3000x19 }
+    promql_expr_test:
+      - { expr: ALERTS, eval_time: 10m, exp_samples: [] }
+      - &members
+        expr: count by (alertname) (ALERTS{alertstate="firing"})
+        eval_time: 19m
+        exp_samples: [{ labels: '{alertname="SecretsMembersWrong"}', value: 1 }]
+      - { expr: ALERTS, eval_time: 28m, exp_samples: [] }
+      - { <<: *members, eval_time: 39m }
+
+  - name: what the nodes find themselves, and a rekey without a rehearsal
+    interval: 1h
+    input_series:
+      - { series: 'vault_core_active{instance="a"}', values: 1x30 }
+      - { series: 'secrets_unseal_bundle{instance="a", digest="1"}', values: 1x30 }
+      - { series: 'secrets_unseal_bundle{instance="b", digest="2"}', values: 1x30 }
+      - { series: 'secrets_ceremony_open{instance="a", what="rekey"}', values: 1x30 }
+      - { series: 'secrets_node_problem{instance="a", what="Wrong.", runbook="page"}', values: 1x30 }
+      - { series: 'secrets_backup_audit_files_altered{instance="a"}', values: 1x30 }
+      - { series: 'secrets_old_logins_until_timestamp_seconds{instance="a"}', values: 0x30 }
+      - { series: 'secrets_backup_ever_rehearsed{instance="a"}', values: 1x30 }
+      - { series: 'secrets_backup_rehearsed_keys{instance="a", seal="old"}', values: 1x30 }
+      - { series: 'secrets_backup_keys_timestamp_seconds{instance="a", seal="old"}', values: 1x30 }
+      - { series: 'secrets_backup_keys_timestamp_seconds{instance="b", seal="new"}', values: 2x30 }
+    promql_expr_test:
+      - expr: count by (alertname) (ALERTS)
+        eval_time: 2h
+        exp_samples:
+          - { labels: '{alertname="SecretsBundlesDiffer"}', value: 1 }
+          - { labels: '{alertname="SecretsCeremonyOpen"}', value: 1 }
+          - { labels: '{alertname="SecretsNodeProblem"}', value: 1 }
+          - { labels: '{alertname="SecretsAuditFilesAltered"}', value: 1 }
+          - { labels: '{alertname="SecretsOldLoginsOpen"}', value: 1 }
+          - { labels: '{alertname="SecretsRestoreNotRehearsed"}', value: 1 }

@@ -1,56 +1,33 @@
-"""Each alert is caused on hosts, comes in time and alone, and ends. Planned work causes none."""
+"""Each alert is caused on hosts, comes alone, and ends. The installation and planned work cause none.
+
+Causes that do not depend on each other come at the same time, to keep the story short.
+"""
 
 from __future__ import annotations
 
 import json
 import socket
-from collections.abc import Callable
+import time
 
 import pytest
 
-from shared.alerts import Alerts
+from shared import backups
 from shared.checkin import Checkin
 from shared.lab import PROJECT, Lab, wait_for
 
 EXPORTER = 9100
 FILL_A_DISK = "mkdir -p /srv/full && mount -t tmpfs -o size=10M none /srv/full && head -c 9700k /dev/zero > /srv/full/file"
-
 AUDIT_LOG = "/var/log/openbao/audit.log"
-RULES = "/etc/prometheus/secrets-alerts.yml"
-MINUTES = {  # in the rules: days → a minute
-    "for: 7d": "for: 1m",
-    "for: 15m": "for: 1m",
-    "3 * max(secrets_backup_interval_seconds)": "60",
-    "35 * 86400": "60",
-}
 OTHER_TIME = "/var/lib/secrets-metrics/server/time.prom"
+EXPORTER_SETTINGS = "/etc/default/prometheus-node-exporter"
 ANOTHER_TIME = f"""
 echo node_time_seconds $(date --date='10 minutes ago' +%s) > {OTHER_TIME}
-sed -i 's/ARGS="/&--no-collector.time /' /etc/default/prometheus-node-exporter
+sed -i 's/ARGS="/&--no-collector.time /' {EXPORTER_SETTINGS}
 systemctl restart prometheus-node-exporter"""
-
-
-@pytest.fixture(scope="module")
-def jwt(lab: Lab) -> Callable[[], str]:
-    """Makes an access token of alice, since one does not last for all tests."""
-    return lambda: Checkin(lab).token("alice")
-
-
-@pytest.fixture(scope="module")
-def alerts(lab: Lab, jwt: Callable[[], str]) -> Alerts:
-    """The monitoring of a healthy service."""
-    for part in ("config", "failover", "backup", "monitoring"):
-        lab.play(f"deploy/{part}.yml", jwt=jwt())
-    assert lab.play("deploy/monitoring.yml").recap("changed") == 0
-    alerts = Alerts(lab)
-    wait_for(lambda: len(alerts.query("secrets_logins_failed_total")) == len(lab.nodes), 120, "metrics of all nodes")
-    return alerts
-
-
-@pytest.fixture
-def quiet(alerts: Alerts) -> Alerts:
-    alerts.expect()
-    return alerts
+OWN_TIME = (
+    f"rm {OTHER_TIME}; sed -i 's/--no-collector.time //' {EXPORTER_SETTINGS}; systemctl restart prometheus-node-exporter"
+)
+SECURITY = "SecretsRootTokenUsed|SecretsChangedByHand|SecretsTokenProblem|SecretsLoginsFail"
 
 
 def standbys(lab: Lab) -> list[str]:
@@ -58,204 +35,194 @@ def standbys(lab: Lab) -> list[str]:
     return [node for node in lab.nodes if node != active]
 
 
-def unseal(lab: Lab) -> None:
-    for operator in ("alice", "bob"):
-        lab.play("operate/unseal.yml", operator=operator)
+def security_alerts(service) -> list[str]:
+    """Return those that have ever fired."""
+    return [
+        each["metric"]["alertname"]
+        for each in service.alerts.query(f"last_over_time(ALERTS{{alertname=~'{SECURITY}'}}[1d])")
+    ]
 
 
-@pytest.mark.usefixtures("alerts")
+def test_the_installation_causes_no_alert(quiet) -> None:
+    assert quiet.alerts.query("secrets_root_token_requests_total > 0"), "it has used the first root token"
+    assert security_alerts(quiet) == []
+
+
+@pytest.mark.usefixtures("service")
 def test_only_the_monitoring_host_can_read_the_metrics(lab: Lab) -> None:
     for node in lab.nodes:
         with pytest.raises(ConnectionRefusedError):
             socket.create_connection((lab.addresses[node], EXPORTER), timeout=5)
 
 
-def test_each_panel_of_the_dashboard_has_data(lab: Lab, alerts: Alerts) -> None:
-    for node in lab.nodes * 2:  # the hosts that receive a backup verify it in their next run
-        lab.ssh(node, "systemctl start secrets-backup", check=False)
-    panels = json.loads((PROJECT / "files/dashboards/grafana.json").read_text())["panels"]
-    expressions = [panel["targets"][0]["expr"] for panel in panels]
-    wait_for(lambda: all(map(alerts.query, expressions)), 300, "data in each panel: rates need the metrics of some minutes")
-
-
-def test_a_server_that_stops_and_is_sealed_then(lab: Lab, quiet: Alerts) -> None:
-    node = standbys(lab)[0]
-    lab.ssh(node, "systemctl stop openbao")
-    quiet.expect(f"SecretsServerStopped {node}")
-    lab.ssh(node, "systemctl start openbao")
-    quiet.expect(f"SecretsNodeSealed {node}")
-    unseal(lab)
-    quiet.expect()
-
-
-def test_no_active_node(lab: Lab, quiet: Alerts) -> None:
-    for node in standbys(lab):
-        lab.ssh(node, "systemctl restart openbao")
-    quiet.expect("SecretsNoActiveNode")
-    unseal(lab)
-    quiet.expect()
-
-
-def test_a_lost_host(lab: Lab, quiet: Alerts) -> None:
-    node = standbys(lab)[0]
-    lab.podman("pause", f"{lab.resource}-{node}")
-    try:
-        quiet.expect(f"SecretsHostUnreachable {node}")
-    finally:
-        lab.podman("unpause", f"{lab.resource}-{node}")
-    quiet.expect()
-
-
-def test_planned_work_causes_no_alert(lab: Lab, quiet: Alerts, jwt: Callable[[], str]) -> None:
-    lab.play("operate/drain-site.yml", "-e", "site=infn", jwt=jwt())
-    lab.ssh("vault-infn", "systemctl stop openbao")
-    for alert in ("SecretsServerStopped", "SecretsNoRedundancy"):
-        quiet.wait_for_firing(alert)
-    assert quiet.sent() == set()
-    with quiet.watched() as alerts:
+def test_planned_work_causes_no_alert(lab: Lab, quiet) -> None:
+    with quiet.alerts.watched() as sent:
+        quiet.play("operate/drain-site.yml", "-e", "site=infn")
+        lab.ssh("vault-infn", "systemctl stop openbao")
+        quiet.play("operate/block_user.yml", "-e", "person=mallory@egi.eu")
+        assert lab.api(lab.active(), "PUT", "sys/policies/acl/refused", {"policy": ""}).status == 403
+        for alert in ("SecretsServerStopped", "SecretsNoRedundancy"):
+            quiet.alerts.wait_for_firing(alert)
+        assert "vault-infn is under maintenance" in quiet.play("operate/show_status.yml").text
         lab.ssh("vault-infn", "systemctl stop secrets-metrics; systemctl start openbao")  # so its metrics come late
-        unseal(lab)
-        lab.play("operate/restore-site.yml", "-e", "site=infn", jwt=jwt())
-        wait_for(lambda: not quiet.query("endpoint_failover_site_held == 1"), 120, "the release in Prometheus")
+        quiet.play("operate/unseal.yml")
+        quiet.play("operate/restore-site.yml", "-e", "site=infn")
         lab.ssh("vault-infn", "systemctl start secrets-metrics")
-        wait_for(lambda: not quiet.query("ALERTS{alertname='SecretsSiteHeld'}"), 300, "the end of the suppression")
-    assert alerts == set()
+        quiet.play("operate/unblock_user.yml", "-e", "person=mallory@egi.eu")
+        wait_for(lambda: time.sleep(1) or not quiet.alerts.query("ALERTS{alertname='SecretsSiteHeld'}"), 300, "its end")
+    assert sent == set()
+    assert security_alerts(quiet) == []
 
 
-def test_the_node_exporter_accepts_all_metrics(lab: Lab, quiet: Alerts) -> None:
-    assert quiet.query("max_over_time(node_textfile_scrape_error[1h]) > 0") == []
+def test_the_metrics_are_complete(lab: Lab, service) -> None:
+    panels = json.loads((PROJECT / "files/dashboards/grafana.json").read_text())["panels"]
+    assert [panel["title"] for panel in panels if not service.alerts.query(panel["targets"][0]["expr"])] == []
+    assert service.alerts.query("max_over_time(node_textfile_scrape_error[1h]) > 0") == []
     assert "error gathering" not in lab.ssh(lab.active(), "journalctl --no-pager --unit prometheus-node-exporter")
-
-
-def test_services_that_stop_beside_the_server(lab: Lab, quiet: Alerts) -> None:
-    """The checker, the metrics, the audit log, a DNS server, and the resolver of those who use the generic names."""
-    active, (checker, metrics) = lab.active(), standbys(lab)
-    names = [each["metric"]["instance"] for each in quiet.query('probe_success{generic_name="yes"}')]
-    assert names
-    lab.ssh(checker, "systemctl stop cron; pkill --uid endpoint-failover")
-    lab.ssh(metrics, "systemctl stop mtail")
-    # The server cannot open its log after a rotation. Its second audit device, the journal, still works.
-    lab.ssh(active, f"mv {AUDIT_LOG} {AUDIT_LOG}.old && mkdir {AUDIT_LOG} && systemctl reload openbao")
-    lab.ssh("monitor", "systemctl stop unbound")
-    quiet.expect(
-        f"SecretsCheckerSilent {checker}",
-        f"SecretsMetricsMissing {metrics}",
-        f"SecretsAuditFails {active}",
-        *(f"SecretsNameNotServed {name}" for name in names),
-        within=900,
+    page = lab.ssh(
+        "monitor",
+        "python3 -c \"import urllib.request as r; print(r.urlopen('http://localhost:9090/consoles/index.html').read())\"",
     )
-    lab.ssh("monitor", "systemctl start unbound")
-    lab.ssh(active, f"rmdir {AUDIT_LOG} && mv {AUDIT_LOG}.old {AUDIT_LOG} && systemctl reload openbao")
-    lab.ssh(active, "systemctl restart mtail")  # as in docs/runbooks/full-disk.md
-    lab.ssh(metrics, "systemctl start mtail")
-    lab.ssh(checker, "systemctl start cron")
-    quiet.expect(within=900)
+    assert "Last rehearsal of a restore: never" in page
 
 
-def test_a_dns_server_that_stops(lab: Lab, quiet: Alerts) -> None:
-    lab.ssh("ns-ifca", "systemctl stop named")
-    quiet.expect(*(f"SecretsFailoverProblem {node}" for node in lab.nodes), within=600)
-    lab.ssh("ns-ifca", "systemctl start named")
-    quiet.expect()
+def test_what_only_the_audit_log_shows_and_what_fills_disks(lab: Lab, quiet, undo) -> None:
+    active, standby = lab.active(), standbys(lab)[0]
+    # Counters alert for a short time only, so this test waits for the alerts one by one.
+    with quiet.alerts.watched() as sent:
+        for host, cause, repair in (
+            (standby, FILL_A_DISK, "umount /srv/full"),
+            ("ns-ifca", "systemctl stop named", "systemctl start named"),
+            *((node, "fallocate -l 250M /var/lib/openbao/grown", "rm /var/lib/openbao/grown") for node in lab.nodes),
+        ):
+            undo.callback(lab.ssh, host, repair)
+            lab.ssh(host, cause)
+        for _ in range(60):
+            lab.api(active, "POST", "auth/approle/login", {"role_id": "unknown", "secret_id": "wrong"})
+            time.sleep(0.05)  # the rate limit
+        login = {"jwt": Checkin(lab).token("alice"), "role": "configurator"}
+        token = lab.api(active, "POST", "auth/jwt/login", login).body["auth"]["client_token"]
+        policy = "sys/policies/acl/made-by-hand"
+        assert lab.api(active, "PUT", policy, {"policy": 'path "x" {}'}, token=token).status in (200, 204)
+        wrapped = lab.api(active, "GET", "auth/token/lookup-self", token=token, wrap="60s").body["wrap_info"]["token"]
+        assert [lab.api(active, "POST", "sys/wrapping/unwrap", token=wrapped).status for _ in range(2)] == [200, 400]
+        lab.api(active, "DELETE", policy, token=token)
+        quiet.play("operate/generate-root.yml", "-e", "operator=alice")
+        quiet.play("operate/discard-root.yml")
+        expected = {
+            "SecretsLoginsFail",
+            "SecretsDataGrows",
+            *(f"{name} {active}" for name in ("SecretsChangedByHand", "SecretsTokenProblem", "SecretsRootTokenUsed")),
+            f"SecretsDiskFull {standby}",
+            *(f"SecretsFailoverProblem {node}" for node in lab.nodes),
+        }
+        status = lab.run("operate/show_status.yml")
+        wait_for(lambda: expected <= sent, 180, f"the alerts {expected - sent}")
+    assert sent == expected
+    assert (status.returncode, "To do: Alert SecretsDiskFull" in status.text) == (2, True), status.output
 
 
-def test_what_takes_days(lab: Lab, quiet: Alerts, jwt: Callable[[], str]) -> None:
-    """With minutes instead of days in the rules. All hosts share one clock: one reports another time."""
-    active, (pending, clock) = lab.active(), standbys(lab)
-    rules = lab.ssh("monitor", f"cat {RULES}")
-    shorter = rules
-    for days, minute in MINUTES.items():
-        assert days in shorter
-        shorter = shorter.replace(days, minute)
-    reload_with = f"cat > {RULES} && systemctl reload prometheus"
-    lab.ssh("monitor", reload_with, stdin=shorter)
-    lab.ssh(pending, "echo '# changed' >> /etc/openbao/openbao.hcl")
-    lab.ssh(clock, ANOTHER_TIME)
-    lab.play("lab/certificates.yml", "-e", f"only={active}", "-e", "lab_certificate_days=20")
-    lab.play("operate/rotate-tls.yml", jwt=jwt())
+def test_what_takes_days_and_what_stops_beside_the_server(lab: Lab, quiet, undo) -> None:
+    """All hosts share one clock, so one reports another time."""
+    active, (one, other) = lab.active(), standbys(lab)
+
+    def certificate(days: int) -> None:
+        lab.play("lab/certificates.yml", "-e", f"only={one}", "-e", f"lab_certificate_days={days}")
+        # With a VM that does not trust the CA yet, the first run would only add the CA there.
+        assert f"{days} days left" in quiet.play("operate/rotate-tls.yml", "--limit", "!clients").text
+
+    def cause(host: str, command: str, repair: str) -> None:
+        undo.callback(lab.ssh, host, repair)
+        lab.ssh(host, command)
+
+    undo.callback(certificate, 365)
+    certificate(20)
+    names = [each["metric"]["instance"] for each in quiet.alerts.query('probe_success{generic_name="yes"}')]
+    assert names
+    cause(one, "systemctl stop cron; pkill --uid endpoint-failover", "systemctl start cron")
+    cause(one, "echo '# changed' >> /etc/openbao/openbao.hcl", "sed -i '$d' /etc/openbao/openbao.hcl")
+    cause(one, "systemctl disable openbao", "systemctl enable openbao")
+    cause(other, "systemctl stop mtail", "systemctl start mtail")
+    cause(other, ANOTHER_TIME, OWN_TIME)
+    cause("monitor", "systemctl stop unbound", "systemctl start unbound")
+
+    # `other` refuses backups, and `one` cannot copy them. Backups from before now count as old.
+    keys, copies, began = "/etc/secrets-backup/.ssh/authorized_keys", "/var/backups/secrets/copies", time.time()
+    cause(other, f"mv {keys} {keys}.off", f"mv {keys}.off {keys}")
+    cause(one, f"mkdir -p {copies}; chmod 0 {copies}", f"chmod 777 {copies}; systemctl start secrets-backup")
+    for sender, receiver in ((one, active), (active, one)):
+        lab.ssh(sender, backups.REQUEST, check=False)
+        lab.ssh(receiver, "systemctl start secrets-backup", check=False)
+    rules = quiet.rules.read_text()
+    undo.callback(quiet.use_rules, rules)
+    quiet.use_rules(
+        rules.replace("2 * secrets_backup_interval_seconds", f"time() - {began:.0f}").replace("35 * 86400", "60")
+    )
+
+    undo.callback(lab.ssh, "monitor", "systemctl start rsyslog")
+    lab.ssh("monitor", "systemctl stop syslog.socket rsyslog")
+    lab.api(active, "GET", "secrets/while-it-is-away")
+    wait_for(lambda: bool(quiet.alerts.query("secrets_audit_shipping_queued > 0")), 60, "the entry in the queue")
+    # The server cannot open its log after a rotation. Its second audit device, the journal, still works.
+    cause(
+        active,
+        f"mv {AUDIT_LOG} {AUDIT_LOG}.old && mkdir {AUDIT_LOG} && systemctl reload openbao",
+        f"rmdir {AUDIT_LOG} && mv {AUDIT_LOG}.old {AUDIT_LOG} && systemctl reload openbao && systemctl restart mtail",
+    )
     quiet.expect(
-        f"SecretsRestartPending {pending}",
-        f"SecretsClockWrong {clock}",
-        f"SecretsCertificateExpires {active}",
-        "SecretsBackupMissing",
+        *(
+            f"Secrets{name} {one}"
+            for name in ("CertificateExpires", "CheckerSilent", "RestartPending", "NodeProblem", "BackupNotCopied")
+        ),
+        *(f"Secrets{name} {other}" for name in ("MetricsMissing", "ClockWrong", "BackupNotStored")),
+        *(f"Secrets{name} {active}" for name in ("AuditFails", "AuditNotShipped")),
+        *(f"SecretsNameNotServed {name}" for name in names),
         "SecretsRestoreNotRehearsed",
     )
-    lab.play("lab/certificates.yml", "-e", f"only={active}")
-    lab.play("operate/rotate-tls.yml", jwt=jwt())
-    lab.ssh(clock, f"rm {OTHER_TIME}")
-    lab.play("deploy/monitoring.yml")
-    lab.ssh(pending, "sed -i '$d' /etc/openbao/openbao.hcl")
-    lab.ssh("monitor", reload_with, stdin=rules)
-    quiet.expect()
 
 
-def test_what_only_the_audit_log_shows_and_a_full_disk(lab: Lab, quiet: Alerts) -> None:
-    """All at once, because an increase of a counter counts for ten minutes."""
-    active, standby = lab.active(), standbys(lab)[0]
-    lab.ssh(standby, FILL_A_DISK)
-    for _ in range(60):
-        lab.api(active, "POST", "auth/approle/login", {"role_id": "unknown", "secret_id": "wrong"})
-    login = {"jwt": Checkin(lab).token("alice"), "role": "configurator"}
-    token = lab.api(active, "POST", "auth/jwt/login", login).body["auth"]["client_token"]
-    policy = "sys/policies/acl/made-by-hand"
-    assert lab.api(active, "PUT", policy, {"policy": 'path "x" {}'}, token=token).status in (200, 204)
-    wrapped = lab.api(active, "GET", "auth/token/lookup-self", token=token, wrap="60s").body["wrap_info"]["token"]
-    assert [lab.api(active, "POST", "sys/wrapping/unwrap", token=wrapped).status for _ in range(2)] == [200, 400]
-    lab.api(active, "DELETE", policy, token=token)
-    homes = json.dumps({"vault_cluster_gnupg_homes": [str(lab.state / "gpg" / name) for name in ("alice", "bob")]})
-    lab.play("operate/generate-root.yml", "-e", "operator=alice", "-e", homes)
-    lab.play("operate/discard-root.yml")
-    quiet.expect(
-        "SecretsLoginsFail",
-        f"SecretsChangedByHand {active}",
-        f"SecretsTokenProblem {active}",
-        f"SecretsRootTokenUsed {active}",
-        f"SecretsDiskFull {standby}",
-    )
-    lab.ssh(standby, "umount /srv/full")
-    quiet.expect(within=900)  # s
+def test_what_was_logged_while_the_central_host_was_away_has_arrived(lab: Lab, quiet) -> None:
+    assert "secrets/while-it-is-away" in lab.ssh("monitor", "cat /var/log/secrets-audit.log")
+    assert quiet.alerts.query("secrets_audit_shipping_queued") != []
 
 
-def test_the_audit_log_arrives_at_a_central_host(lab: Lab, alerts: Alerts) -> None:
-    """With the receiver's settings from the documentation. What is logged while it is away arrives later."""
-    assert alerts
-    page = (PROJECT / "docs/audit.md").read_text().replace("services.fedcloud.eu", "lab.test")
-    settings = page[page.index("global(") :].partition("```")[0]
-    lab.ssh("monitor", "apt-get install -qq --yes --no-install-recommends rsyslog rsyslog-relp > /dev/null")
-    files = {"ca/ca.crt": "ssl/nodes-ca.crt", "tls/monitor.crt": "ssl/logs.crt", "tls/monitor.key": "ssl/logs.key"}
-    for source, target in files.items():
-        lab.ssh("monitor", f"cat > /etc/{target}", stdin=(lab.state / source).read_text())
-    lab.ssh("monitor", "cat > /etc/rsyslog.d/secrets-audit.conf && systemctl restart rsyslog", stdin=settings)
-    lab.play("deploy/monitoring.yml", "-e", "monitoring_audit_host=monitor.lab.test")
-
-    def arrived(path: str) -> bool:
-        return path in lab.ssh("monitor", "cat /var/log/secrets-audit.log", check=False)
-
-    lab.api(lab.active(), "GET", "secrets/while-it-is-there")
-    wait_for(lambda: arrived("secrets/while-it-is-there"), 90, "the entry")
-    lab.ssh("monitor", "systemctl stop syslog.socket rsyslog")
-    lab.api(lab.active(), "GET", "secrets/while-it-is-away")
-    lab.ssh("monitor", "systemctl start rsyslog")
-    wait_for(lambda: arrived("secrets/while-it-is-away"), 180, "the entry from the time without the host")
+def test_servers_that_stop_and_a_lost_host(lab: Lab, service, undo) -> None:
+    one, other = standbys(lab)
+    lab.ssh(one, "systemctl stop openbao")
+    service.expect(f"SecretsServerStopped {one}")
+    lab.ssh(one, "systemctl start openbao")
+    service.expect(f"SecretsNodeSealed {one}")
+    lab.ssh(other, "systemctl restart openbao")
+    service.expect("SecretsNoActiveNode")
+    service.play("operate/unseal.yml")
+    lost = standbys(lab)[0]
+    undo.callback(lab.podman, "unpause", f"{lab.resource}-{lost}")
+    lab.podman("pause", f"{lab.resource}-{lost}")
+    service.expect(f"SecretsHostUnreachable {lost}")
 
 
-@pytest.mark.usefixtures("alerts")
-def test_the_audit_log_is_no_longer_sent_although_the_first_run_was_killed(lab: Lab) -> None:
-    lab.play("deploy/monitoring.yml", "-e", "monitoring_audit_host=monitor.lab.test")
-    before = process_of(lab, "vault-infn", "rsyslog")
-    assert lab.kill_at("deploy/monitoring.yml", lambda header, _: "Restart rsyslog" in header).returncode < 0
-    lab.play("deploy/monitoring.yml")
-    assert process_of(lab, "vault-infn", "rsyslog") != before
-
-
-@pytest.mark.usefixtures("alerts")
-def test_only_a_service_with_changed_files_is_restarted(lab: Lab) -> None:
+def test_only_a_service_with_changed_files_is_restarted(lab: Lab, service) -> None:
     changed = [("vault-infn", "mtail"), ("monitor", "prometheus-alertmanager")]
-    before = {each: process_of(lab, *each) for each in [*changed, ("vault-ifca", "mtail"), ("monitor", "prometheus")]}
-    for host, service in changed:
-        lab.ssh(host, f"touch /etc/default/{service}")  # as after a run that was killed before the restart
-    lab.play("deploy/monitoring.yml")
+    service.play("deploy/monitoring.yml", "--limit", "vault-infn:monitor")  # the tests before have touched files
+    before = {
+        each: process_of(lab, *each) for each in [*changed, ("vault-infn", "secrets-metrics"), ("monitor", "prometheus")]
+    }
+    for host, unit in changed:
+        lab.ssh(host, f"touch /etc/default/{unit}")  # as after a run that was killed before the restart
+    assert service.play("deploy/monitoring.yml", "--limit", "vault-infn:monitor").recap("changed") == len(changed)
     assert [each for each in before if process_of(lab, *each) != before[each]] == changed
+
+
+@pytest.mark.usefixtures("quiet")
+def test_the_audit_log_is_no_longer_sent_although_the_first_run_was_killed(lab: Lab, service) -> None:
+    options = ["--limit", "vault-infn", *service.options(monitoring_audit_host="")]
+    before = process_of(lab, "vault-infn", "rsyslog")
+    assert lab.kill_at("deploy/monitoring.yml", lambda header, _: "Restart rsyslog" in header, *options).returncode < 0
+    lab.play("deploy/monitoring.yml", *options)
+    assert process_of(lab, "vault-infn", "rsyslog") != before
+    wait_for(
+        lambda: not service.alerts.query("secrets_audit_shipping_queued{instance='vault-infn'}"), 60, "its metrics to end"
+    )
 
 
 def process_of(lab: Lab, host: str, service: str) -> str:

@@ -4,7 +4,7 @@ argument_specs:
     short_description: Metrics of a node for Prometheus
     description:
       - Installs the Prometheus node exporter on port 9100. Beside the host's metrics it has those of the server, the failover checker,
-        the backups and the audit log. See docs/monitoring.md.
+        the backups and the audit log. A host that only stores backups gets the exporter alone. See docs/monitoring.md.
     options:
       monitoring_clients:
         type: list
@@ -12,6 +12,10 @@ argument_specs:
         description: >-
           Addresses and networks of hosts with Prometheus. Only they can read the metrics. Default is the hosts of the group C(monitoring).
           If empty, nothing is installed.
+      monitoring_interval:
+        type: int
+        default: 15
+        description: Seconds between two updates of the metrics. The node's own check runs at every fourth. The alerts need 30 or less.
 
   preflight:
     short_description: Validates the host and the settings of the monitoring, and changes nothing

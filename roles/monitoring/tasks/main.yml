@@ -1,6 +1,6 @@
 - name: Install the exporters
   ansible.builtin.apt:
-    name: [prometheus-node-exporter, mtail, curl]
+    name: "{{ ['prometheus-node-exporter'] + (['mtail', 'curl'] if __monitoring_is_node else []) }}"
     install_recommends: false
     update_cache: true  # a new host can have recent but empty package lists
   register: __monitoring_apt
@@ -19,36 +19,17 @@
     connection_limit_connections: 0
   when: not (ansible_check_mode and __monitoring_apt is changed)
 
-- name: Create the directories of the metrics
-  ansible.builtin.file:
-    path: "{{ item }}"
-    state: directory
-    owner: root
-    group: root
-    mode: "0755"
-  loop: [/var/lib/secrets-metrics, /var/lib/secrets-metrics/server]  # one subdirectory for each service that writes metrics
-
-- name: Copy the program that counts entries of the audit log
-  ansible.builtin.copy:
-    src: audit.mtail
-    dest: /etc/mtail/audit.mtail
+- name: Write the settings of the exporter
+  ansible.builtin.template:
+    src: node-exporter.default.j2
+    dest: /etc/default/prometheus-node-exporter
     owner: root
     group: root
     mode: "0644"
 
-- name: Write the settings and the service that reads the server's metrics
-  ansible.builtin.template:
-    src: "{{ item.src }}"
-    dest: "{{ item.dest }}"
-    owner: root
-    group: root
-    mode: "{{ item.mode }}"
-  loop:
-    - { src: node-exporter.default.j2, dest: /etc/default/prometheus-node-exporter, mode: "0644" }
-    - { src: mtail.default.j2, dest: /etc/default/mtail, mode: "0644" }
-    - { src: secrets-metrics.j2, dest: /usr/local/sbin/secrets-metrics, mode: "0755" }
-    - { src: secrets-metrics.service.j2, dest: /etc/systemd/system/secrets-metrics.service, mode: "0644" }
-  loop_control: { label: "{{ item.dest }}" }
+- name: Install the services that read the server, its audit log and the node
+  ansible.builtin.include_tasks: node.yml
+  when: __monitoring_is_node
 
 # A handler would be lost if the run is interrupted after it has written the files.
 - name: Find files that have changed since their service started

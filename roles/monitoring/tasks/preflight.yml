@@ -1,8 +1,4 @@
 # Changes nothing.
-- name: Check that the host is supported
-  egi.secrets.platform:
-  any_errors_fatal: true
-
 - name: Validate the settings of the monitoring
   ansible.builtin.assert:
     that: __monitoring_problems | length == 0
@@ -16,9 +12,20 @@
           if monitoring_clients is string or monitoring_clients | reject('match', __monitoring_address) | list else '',
         "monitoring_audit_host is '%s', but must be a host name without a port." % monitoring_audit_host
           if monitoring_audit_host is not match('[A-Za-z0-9._-]*$') else '',
+        "monitoring_interval is '%s', but must be 1 to 30 seconds." % monitoring_interval
+          if not 0 < monitoring_interval | egi.secrets.integer <= 30 else '',
         "monitoring_audit_port is '%s', but must be a port." % monitoring_audit_port
           if not 0 < monitoring_audit_port | egi.secrets.integer < 65536 else '',
         "monitoring_audit_ca, monitoring_audit_certificate and monitoring_audit_key must be absolute paths on the node."
           if [monitoring_audit_ca, monitoring_audit_certificate, monitoring_audit_key] | reject('match', '/') | list else '',
       ] | select | list }}
+  any_errors_fatal: true
+
+- name: Reach the host, or continue without it
+  ansible.builtin.raw: "true"
+  changed_when: false
+  check_mode: false
+
+- name: Check that the host is supported
+  egi.secrets.platform:
   any_errors_fatal: true

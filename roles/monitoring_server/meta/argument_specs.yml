@@ -34,6 +34,13 @@ argument_specs:
         type: str
         default: 90d
         description: How long Prometheus keeps its data.
+      monitoring_server_interval:
+        type: int
+        default: 15
+        description: Seconds between two readings of the metrics. The alert rules need 30 or less.
+      monitoring_server_rules_file:
+        type: path
+        description: Alert rules on the controller. Default is C(files/alerts/secrets.yml). For other limits, use a copy of that file.
   preflight:
     short_description: Validates the settings, and changes nothing
     options: *options

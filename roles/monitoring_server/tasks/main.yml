@@ -45,15 +45,15 @@
 
 - name: Copy the alert rules and the status page
   ansible.builtin.copy:
-    src: "{{ role_path | dirname | dirname }}/files/{{ item.src }}"
+    src: "{{ item.src }}"
     dest: "{{ item.dest }}"
     owner: root
     group: root
     mode: "0644"
     validate: "{{ item.validate | default(omit) }}"
   loop:
-    - { src: alerts/secrets.yml, dest: /etc/prometheus/secrets-alerts.yml, validate: promtool check rules %s }
-    - { src: dashboards/status.html, dest: /etc/prometheus/consoles/index.html }
+    - { src: "{{ monitoring_server_rules_file }}", dest: /etc/prometheus/secrets-alerts.yml, validate: promtool check rules %s }
+    - { src: "{{ role_path | dirname | dirname }}/files/dashboards/status.html", dest: /etc/prometheus/consoles/index.html }
   loop_control: { label: "{{ item.dest }}" }
 
 - name: Write the configuration of Prometheus and the blackbox exporter

@@ -1,0 +1,101 @@
+"""A new service whose alerts take seconds instead of minutes."""
+
+from __future__ import annotations
+
+import json
+import re
+from collections.abc import Iterator
+from contextlib import ExitStack
+from dataclasses import dataclass
+from pathlib import Path
+
+import pytest
+
+from shared.alerts import Alerts
+from shared.checkin import Checkin
+from shared.lab import PROJECT, Lab, Run, wait_for
+
+COPIES = "/var/backups/secrets/copies"
+# These follow from other alerts, which must fire first to suppress them.
+CONSEQUENCES = ("SecretsNoRedundancy", "SecretsFailoverProblem", "SecretsMembersWrong", "SecretsNameNotServed")
+TIMES = {"[10m]": "[45s]", "[1h]": "[45s]", "[5m]": "[20s]", "[2m]": "[20s]", "[1m]": "[12s]", "> 90": "> 30"}
+TIMES |= {"site_held[20s]": "site_held[75s]"}  # checkers read each other's reports every 30 s
+
+
+def shortened(rules: str) -> str:
+    """Return the alert rules with short times."""
+    for minutes, seconds in TIMES.items():
+        assert minutes in rules
+        rules = rules.replace(minutes, seconds)
+    parts = re.split("(?=- alert: )", rules)
+    return "".join(
+        re.sub(r"for: \d+[mhd]", f"for: {30 if any(map(each.__contains__, CONSEQUENCES)) else 15}s", each) for each in parts
+    )
+
+
+@dataclass
+class Service:
+    """The service, with the options of all its playbooks."""
+
+    lab: Lab
+    alerts: Alerts
+    rules: Path
+
+    def options(self, **more: object) -> list[str]:
+        given = {
+            "monitoring_interval": 3,
+            "monitoring_server_interval": 3,
+            "monitoring_server_rules_file": str(self.rules),
+            "monitoring_audit_host": "monitor.lab.test",
+            "backup_copy_to": f"disk:{COPIES}",
+            "backup_rclone_config": "[disk]\ntype = local\n",
+            "vault_cluster_gnupg_homes": [str(self.lab.state / "gpg" / name) for name in ("alice", "bob")],
+        }
+        return ["-e", json.dumps(given | more)]
+
+    def play(self, playbook: str, *arguments: str, **more: object) -> Run:
+        return self.lab.play(playbook, *arguments, *self.options(**more), jwt=Checkin(self.lab).token("alice"))
+
+    def expect(self, *alerts: str) -> None:
+        self.alerts.expect(*alerts, within=240, lasting=6)
+
+    def use_rules(self, text: str) -> None:
+        self.lab.ssh("monitor", "cat > /etc/prometheus/secrets-alerts.yml && systemctl reload prometheus", stdin=text)
+
+
+def receive_audit_logs(lab: Lab) -> None:
+    """Make the monitoring host the central host, with the settings from the documentation."""
+    page = (PROJECT / "docs/audit.md").read_text().replace("services.fedcloud.eu", "lab.test")
+    lab.ssh("monitor", "apt-get update -qq && apt-get install -qq --yes --no-install-recommends rsyslog rsyslog-relp")
+    files = {"ca/ca.crt": "ssl/nodes-ca.crt", "tls/monitor.crt": "ssl/logs.crt", "tls/monitor.key": "ssl/logs.key"}
+    for source, target in files.items():
+        lab.ssh("monitor", f"cat > /etc/{target}", stdin=(lab.state / source).read_text())
+    settings = page[page.index("global(") :].partition("```")[0]
+    lab.ssh("monitor", "cat > /etc/rsyslog.d/secrets-audit.conf && systemctl restart rsyslog", stdin=settings)
+
+
+@pytest.fixture(scope="session")
+def service(lab: Lab, tmp_path_factory: pytest.TempPathFactory) -> Service:
+    """As with site.yml and several operators, monitoring runs before the first root token is used."""
+    made = Service(lab, Alerts(lab), tmp_path_factory.mktemp("rules") / "secrets.yml")
+    made.rules.write_text(shortened((PROJECT / "files/alerts/secrets.yml").read_text()))
+    receive_audit_logs(lab)
+    made.play("deploy/monitoring.yml")
+    wait_for(lambda: len(made.alerts.query("secrets_logins_failed_total")) == len(lab.nodes), 120, "metrics of all nodes")
+    for part in ("config", "backup", "failover"):
+        made.play(f"deploy/{part}.yml")
+    return made
+
+
+@pytest.fixture
+def quiet(service: Service) -> Service:
+    """The service without an alert. So each test also shows that the alerts of the one before have ended."""
+    service.expect()
+    return service
+
+
+@pytest.fixture
+def undo() -> Iterator[ExitStack]:
+    """Repairs what a test has broken, also if it fails."""
+    with ExitStack() as stack:
+        yield stack
