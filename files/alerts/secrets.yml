@@ -208,8 +208,8 @@ groups:
         labels: { severity: warning }
         annotations:
           summary: >-
-            A locker or a wrapped secret, such as that of a VM, was opened twice, too late or never. It may be stolen. To see whose it is,
-            run egi.secrets.operate.ask_audit -e tokens=true.
+            A locker or a wrapped secret, such as that of a VM, was opened twice, too late, never, or after a block. It may be stolen.
+            To see whose it is, run egi.secrets.operate.ask_audit -e tokens=true.
           runbook: docs/runbooks/ask-audit.md
       - alert: SecretsRootTokenUsed
         expr: increase(secrets_root_token_requests_total[10m]) > 0

@@ -17,6 +17,7 @@ from ansible_collections.egi.secrets.plugins.plugin_utils.operation import Opera
 Result = dict[str, Any]
 
 _REMOVAL = "the folder is being removed"  # the reason of a block that only lasts until then
+_UNBLOCK = "egi.secrets.operate.unblock_user"
 _SHOWN = 10  # wrapped answers
 _LONGEST_REASON = 200
 
@@ -71,7 +72,8 @@ class ActionModule(Operation):
             yield f"Wrapped answers that are still open, and may be this person's: {len(ended.still_open)}. Times are UTC."
             yield from (f"  {one['created']}, until {one['expires']}: {one['path']}" for one in ended.still_open[:_SHOWN])
             yield "To revoke all of these, run this again with -e all_wrapped=true."
-        yield f"Next, see which secrets must be changed: egi.secrets.operate.ask_audit -e person={self.subject}"
+        yield f"After a theft, see what was read: egi.secrets.operate.ask_audit -e path=secrets -e person={self.subject}"
+        yield f"To delete the person's secrets, run egi.secrets.operate.remove_user. To end the block, run {_UNBLOCK}."
 
     def unblocked(self, server: Server) -> Result:
         """End the block."""
@@ -93,7 +95,7 @@ class ActionModule(Operation):
             blocks.unblock(server, subject)
         messages = [
             f"{subject} is removed. Deleted secrets: {count}, logins: {ended.logins}, lockers: {ended.lockers}.",
-            "The person stays blocked."
+            f"The person stays blocked, until you run {_UNBLOCK}."
             if stays
             else f"The person can log in again. To prevent that, run {blocks.PLAYBOOK}.",
         ]

@@ -105,7 +105,8 @@ class CallbackModule(Default):
             self.warn(each)
         if not ignore_errors:
             reasons = dict.fromkeys(map(_reason, failed))
-            self.failures.setdefault("\n".join(reasons), []).append(result.host.get_name())
+            hosts = self.failures.setdefault("\n".join(reasons), [])
+            hosts += [] if result.task.run_once and not result.task.delegate_to else [self.host_label(result)]
 
     @_unless_verbose
     def v2_runner_on_unreachable(self, result: CallbackTaskResult) -> None:
@@ -145,7 +146,8 @@ class CallbackModule(Default):
         if self.changed:
             terminal.say(f"changed: {self.task_name} [{', '.join(sorted(self.changed))}]", "yellow")
         for message, hosts in self.failures.items():
-            terminal.say(f"FAILED: {self.task_name} [{', '.join(sorted(hosts))}]\n{message}", "red")
+            where = f" [{', '.join(sorted(hosts))}]" if hosts else ""  # a task that runs once is about no single host
+            terminal.say(f"FAILED: {self.task_name}{where}\n{message}", "red")
         self.changed, self.failures, self.messages = [], {}, set()
 
     def progress(self, text: str) -> None:

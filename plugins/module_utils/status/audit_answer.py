@@ -13,7 +13,7 @@ from ..node.audit_log import OTHERS, Request, TokenUse
 
 LIMIT = 200  # lines of a page, unless the question has `lines`
 MOST_LINES = 20_000
-_TOP = 3  # most frequent values in the summary
+_TOP = 3  # most frequent values in the summary, unless a page has more than `LIMIT` lines
 LAST_PAGE = 100
 QUESTIONS = """\
 Ask one of these questions:
@@ -93,6 +93,7 @@ def screen(
         lines: of a page, as in the question.
     """
     names = {each["subject"].strip(): each["name"] for each in operators}
+    top = lines if lines > LIMIT else _TOP
     page = slice(-search["limit"], lines - search["limit"] or None)  # `limit` reaches to the end of the page
     found = [result for result in results.values() if "count" in result]
     if search["tokens"]:
@@ -126,7 +127,9 @@ def screen(
     nothing = f"{'No readable entry matches' if damaged else 'Nothing was found'} {period}. {_searched(search)}"
     if all(result.get("begins") == "" for result in found) or begins > search["until"]:
         nothing = f"It is not known, because the audit files have nothing from that period. {_searched(search)}"
-    summary = [f"Found {count} {period}. {_searched(search)}", *_summary(totals)] if count else [error(results) or nothing]
+    summary = (
+        [f"Found {count} {period}. {_searched(search)}", *_summary(totals, top)] if count else [error(results) or nothing]
+    )
     text = [*summary, *_coverage(results, search["since"]), *(["", *_aligned(table)] if count else [])]
     if count > search["limit"]:
         further = f"-e before={search['until']} -e page={search['limit'] // lines + 1}"
@@ -134,7 +137,7 @@ def screen(
         text.append(f"{count - search['limit']} older lines are not shown. To see them, add {further}")
     cells = [
         *(cell for row in table for cell in row),
-        *(value for each in totals.values() for value, _ in each.most_common(_TOP)),
+        *(value for each in totals.values() for value, _ in each.most_common(top)),
     ]
     subjects = sorted({match[0] for cell in cells for match in _SUBJECT.finditer(cell)} | _named(table, names))
     text += ["", *(f"{names.get(each, _short(each))} is {each}" for each in subjects)] if subjects else []
@@ -150,17 +153,17 @@ def _totals(found: Iterable[Mapping[str, Any]], names: Mapping[str, str]) -> dic
     for result in found:
         for field, pairs in result.get("totals", {}).items():
             for value, count in pairs:
-                empty = "the node" if field == "address" else "nobody"
+                empty = "the node" if field == "address" else "-"
                 totals["result" if field == "outcome" else field][names.get(value, value) or empty] += count
     return totals
 
 
-def _summary(totals: Mapping[str, Counter[str]]) -> Iterator[str]:
+def _summary(totals: Mapping[str, Counter[str]], top: int) -> Iterator[str]:
     """Yield a line for each field, with its most frequent values."""
     for field, counter in totals.items():
-        frequent = ", ".join(f"{_short(value)} ({count})" for value, count in counter.most_common(_TOP))
-        more = f", and {len(counter) - _TOP}{' or' if OTHERS in counter else ''} more" if len(counter) > _TOP else ""
-        yield f"  {field + ':':<11}{frequent}{more}"
+        frequent = [f"{_short(value)} ({count})" for value, count in counter.most_common(top)]
+        frequent += [f"and {len(counter) - top}{' or' if OTHERS in counter else ''} more"] if len(counter) > top else []
+        yield f"  {field + ':':<11}" + (", " if top == _TOP else "\n" + " " * 13).join(frequent)
 
 
 def _coverage(results: Mapping[str, Mapping[str, Any]], since: str) -> list[str]:

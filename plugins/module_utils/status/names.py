@@ -10,7 +10,7 @@ from collections.abc import Collection, Iterator, Mapping, Sequence
 from typing import Any
 
 from ..failover.drain import cname_problem
-from ..failover.moves import FRESH, Report, fresh, freshest
+from ..failover.moves import FRESH, Report, fresh, freshest, serves
 from .todo import DNS, FAILOVER, NO_ALERT, Todo
 
 _SILENT = "SecretsCheckerSilent"
@@ -29,6 +29,14 @@ def locations(report: Report | None) -> dict[str, dict[str, str]]:
         name: {server: answer["error"] or answer["at"] or _NO_RECORD for server, answer in each["servers"].items()}
         for name, each in report["names"].items()
     }
+
+
+def served(report: Report | None, down: Collection[str]) -> bool | None:
+    """Return whether each name is at a site that serves it, and that is not among these; None without a report."""
+    if report is None:
+        return None
+    places = {name: each["at"] for name, each in report["names"].items()}
+    return all(at in report["sites"] and at not in down and serves(report, at, name) for name, at in places.items())
 
 
 def holds(report: Report | None) -> dict[str, dict[str, Any]]:

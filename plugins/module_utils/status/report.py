@@ -16,7 +16,7 @@ from ..node import recoveries
 from ..node.members import Member, cluster_problems, members_without_data, removed_members, standby_problems, voter_problems
 from ..raft import BEHIND
 from .backups import NewestBackup, backups_todo, newest_backup
-from .names import checkers_todo, holds, locations
+from .names import checkers_todo, holds, locations, served
 from .node_problems import node_todo
 from .tls import days_left, served_by, soonest, unused_authorities
 from .todo import BLOCK, DRIFT, INDEX, NO_ALERT, RECOVER, REPLACE, STAND_UP, UNSEAL, Todo
@@ -144,6 +144,7 @@ class Status:
         notes: facts that are not problems.
         blocked: `subject`, `by`, `since` and `why` of each blocked person; None if that could not be read.
         not_checked: parts of the service that may have problems, because they were not checked.
+        served: whether each generic name is at a site that serves it; None if no checker reports.
     """
 
     nodes: list[NodeStatus]
@@ -158,6 +159,7 @@ class Status:
     notes: list[str] = field(default_factory=list)
     blocked: list[dict[str, str]] | None = None
     not_checked: list[str] = field(default_factory=list)
+    served: bool | None = None
 
 
 def status_of(
@@ -239,6 +241,7 @@ def status_of(
         cluster=_cluster(list(members.values()), nodes),
         configuration=_configuration(facts, has_leader=any(member.active for member in members.values())),
         names=locations(report),
+        served=served(report, [node.site for node in down if not node.serves]),
         aliases=dict(facts.aliases),
         holds=holds(report),
         lock=facts.lock,

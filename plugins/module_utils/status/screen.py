@@ -35,6 +35,8 @@ def _no_problem(status: Status) -> str:
 
 
 def _facts(status: Status) -> Iterator[str]:
+    if status.served is not None:
+        yield "Users are served." if status.served else "A generic name is NOT served, or that is not known yet."
     for name, servers in status.names.items():
         locations = set(servers.values())
         where = f"at {locations.pop()}" if len(locations) == 1 else "at different places"

@@ -15,7 +15,7 @@
     msg: >-
       {{ vault_cluster_snapshot.path }}: {{ vault_cluster_snapshot.size }} bytes, up to Raft entry {{ vault_cluster_snapshot.index }}.
       It was restored to a temporary server {{ 'and unsealed there' if vault_cluster_snapshot.opened
-      else 'but not unsealed, because ' ~ vault_cluster_snapshot.missing ~ ' more shares are needed for that' }}
+      else 'but not unsealed, which is normal: that needs the shares of more operators' }}
       ({{ vault_cluster_snapshot.seconds }} s).
   run_once: true
   when: not ansible_check_mode

@@ -250,6 +250,7 @@ def test_the_summary_counts_the_lines_that_are_not_shown(tmp_path: Path) -> None
     assert " ".join(lines[1].split()) == "person: 7d21c0aa… (1200)"
     assert lines[5].endswith("(24), and 47 more")
     assert len(lines) < 30
+    assert sum(line.endswith(" (24)") for line in answer_to(tmp_path, path="vos/x", since="2026-12-01", lines=1000)) == 50
 
 
 def test_the_answer_says_that_the_history_is_gone(tmp_path: Path) -> None:

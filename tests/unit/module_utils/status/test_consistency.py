@@ -39,6 +39,13 @@ def test_a_node_that_autopilot_has_not_missed_yet_is_not_healthy(down):
     )
 
 
+def test_users_are_served_unless_a_name_is_at_a_node_that_is_down():
+    assert "Users are served." in screen(with_ifca(UNREACHABLE))
+    those = hosts()
+    those[1] |= UNREACHABLE  # its checkers have not noticed yet
+    assert status_of(those, REVOKED, (), HEALTHY).served is False
+
+
 def test_a_node_without_ssh_is_healthy_if_its_api_says_so():
     status = with_ifca(UNREACHABLE | {"api_role": "standby"})
     assert "all healthy" in status.cluster
