@@ -59,8 +59,9 @@
             msg: "{{ vault_config_person_changed.messages + ([undo, space] if vault_config_person_changed is changed else []) }}"
           vars:
             undo: >-
-              The backup of {{ '%Y-%m-%d %H:%M:%S' | strftime(backup_taken.taken, utc=true) }} UTC has the secrets of that time. Later ones
-              are lost. To get those of the backup back: egi.secrets.operate.restore_secrets -e folder=users/{{ vault_config_person_changed.subject }}
+              The backup of {{ '%Y-%m-%d %H:%M:%S' | strftime(backup_taken.taken, utc=true) }} UTC has the secrets of that time.
+              Later ones are lost. To get those of the backup back:
+              egi.secrets.operate.restore_secrets -e folder=users/{{ vault_config_person_changed.subject }}
               -e before={{ '%Y-%m-%dT%H:%M:%S' | strftime(backup_taken.received + 1, utc=true) }}
             space: The database uses the free space again, but does not shrink. See docs/runbooks/remove-user.md.
           run_once: true
