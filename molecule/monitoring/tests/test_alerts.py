@@ -46,6 +46,7 @@ def security_alerts(service) -> list[str]:
 def test_the_installation_causes_no_alert(quiet) -> None:
     assert quiet.alerts.query("secrets_root_token_requests_total > 0"), "it has used the first root token"
     assert security_alerts(quiet) == []
+    assert quiet.alerts.query("min_over_time(secrets_backup_newest_copied[1h]) == 0") == []
 
 
 @pytest.mark.usefixtures("service")

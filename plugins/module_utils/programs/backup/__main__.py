@@ -97,7 +97,7 @@ def work(known: settings.Settings, state: Path) -> int:
         for backup in copies.run(known, backups):
             print(f"{backup.name}: {backup.problem or f'copied to {known.copy_to}'}", flush=True)
             problems.append(backup.problem)
-        metrics.write(known, backups, opened.last_rehearsal(state), keys)
+        metrics.write(known, storage.stored(known.storage), opened.last_rehearsal(state), keys)  # with the new copies
     return 1 if any(problems) else 0
 
 
