@@ -110,7 +110,7 @@
     - name: Look for an answer of the lost servers
       ansible.builtin.uri: &health
         url: "https://{{ '[' ~ address ~ ']' if ':' in address else address }}:{{ vault_api_port }}/v1/sys/seal-status"
-        validate_certs: false  # any answer counts
+        validate_certs: false  # any answer counts, also one with a bad certificate. No token or share is sent
         timeout: 10
       vars: &address
         address: "{{ hostvars[item].vault_connect_address or hostvars[item].vault_node_fqdn }}"
