@@ -202,6 +202,7 @@ def test_servers_that_stop_and_a_lost_host(lab: Lab, service, undo) -> None:
     service.expect(f"SecretsHostUnreachable {lost}")
 
 
+@pytest.mark.long
 def test_only_a_service_with_changed_files_is_restarted(lab: Lab, service) -> None:
     changed = [("vault-infn", "mtail"), ("monitor", "prometheus-alertmanager")]
     service.play("deploy/monitoring.yml", "--limit", "vault-infn:monitor")  # the tests before have touched files
@@ -214,6 +215,7 @@ def test_only_a_service_with_changed_files_is_restarted(lab: Lab, service) -> No
     assert [each for each in before if process_of(lab, *each) != before[each]] == changed
 
 
+@pytest.mark.long
 @pytest.mark.usefixtures("quiet")
 def test_the_audit_log_is_no_longer_sent_although_the_first_run_was_killed(lab: Lab, service) -> None:
     options = ["--limit", "vault-infn", *service.options(monitoring_audit_host="")]
