@@ -82,8 +82,10 @@ def _checker() -> Json:
     with suppress(OSError):
         # The checker's user could make its lock a link to that of another program.
         if holder and Path(f"/proc/{holder.pid}").stat().st_uid == _CHECKER_STATE.stat().st_uid:
+            asked = time.time()
             holder.signal(signal.SIGUSR1)
-            time.sleep(_CHECK)
+            while time.time() < asked + _CHECK and (_CHECKER_STATE / "memory.json").stat().st_mtime < asked:
+                time.sleep(0.02)
     return _run(_CHECKER)
 
 
