@@ -25,14 +25,18 @@ argument_specs:
         type: list
         elements: dict
         required: true
-        description: Zones of the generic names.
+        description: Zones of the generic names, and of users.
         options:
           name: {type: str, required: true, description: The zone.}
           names:
             type: list
             elements: str
-            required: true
+            default: []
             description: Names whose A records the DynDNS server can change. Aliases are left out.
+          for_users:
+            type: bool
+            default: false
+            description: The zone is for the role user_dns. Its key can transfer it, and change undeclared A, AAAA and TXT records.
           records:
             type: list
             elements: dict

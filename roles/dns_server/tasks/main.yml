@@ -30,7 +30,7 @@
   vars:
     connection_limit_service: dns
     connection_limit_port: 53
-    connection_limit_exempt: "{{ dns_server_rate_limit_exempt + __dns_server_hosts | map(attribute='dns_server_address') | list }}"
+    connection_limit_exempt: "{{ __dns_server_exempt }}"
 
 - name: Update the NS records, the aliases and the declared records on the primary
   egi.secrets.pipelined:

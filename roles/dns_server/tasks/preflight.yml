@@ -29,8 +29,24 @@
     that: item.1.endswith('.' ~ item.0.name)
     fail_msg: "{{ item.1 }} is not in the zone {{ item.0.name }}. Correct dns_server_zones. Nothing was changed."
     quiet: true
-  loop: "{{ dns_server_zones | subelements('names') }}"
+  loop: "{{ dns_server_zones | subelements('names', skip_missing=true) }}"
   loop_control: { label: "{{ item.1 }}" }
+  run_once: true
+
+- name: Keep the zones of users apart from the generic names
+  ansible.builtin.assert:
+    that:
+      - item.names | default([]) | length == 0
+      - endpoint_names | default([]) | selectattr('name', 'search', ('.' ~ item.name) | regex_escape ~ '$') | length == 0
+      - __dns_server_secrets | select('eq', dns_server_update_keys[item.name]) | length == 1
+    fail_msg: >-
+      {{ item.name }} has for_users. So it must contain no generic name, and its update key must differ from all other keys. Correct
+      dns_server_zones or dns_server_update_keys. Nothing was changed.
+    quiet: true
+  vars:
+    __dns_server_secrets: "{{ dns_server_update_keys.values() | list + [dns_server_transfer_key] }}"
+  loop: "{{ __dns_server_user_zones }}"
+  loop_control: { label: "{{ item.name }}" }
   run_once: true
 
 - name: Reach the host, or continue without it

@@ -4,6 +4,10 @@ __dns_server_primary: "{{ __dns_server_hosts | selectattr('dns_server_kind', 'eq
 __dns_server_secondaries: "{{ __dns_server_hosts | selectattr('dns_server_kind', 'eq', 'secondary') }}"
 __dns_server_is_primary: "{{ dns_server_kind == 'primary' }}"
 __dns_server_zone_names: "{{ dns_server_zones | map(attribute='name') }}"
+__dns_server_user_zones: >-
+  {{ dns_server_zones | selectattr('for_users', 'defined') | selectattr('for_users', 'truthy', convert_bool=true) }}
+# A secondary asks for the serial after each change. If the primary drops that query, the change arrives 5 s later.
+__dns_server_exempt: "{{ dns_server_rate_limit_exempt + __dns_server_hosts | map(attribute='dns_server_address') | list }}"
 
 __dns_server_packages: [bind9, bind9-dnsutils, python3-dnspython]
 __dns_server_installed: "{{ __dns_server_packages is subset(ansible_facts.packages | default({})) }}"  # before this run
