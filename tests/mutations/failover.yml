@@ -686,7 +686,7 @@
   playbook: egi.secrets.deploy.dyndns
 - fault: Whoever guesses host secrets may try as often as they like.
   promise: docs/dns.md, Limits
-  file: roles/dyndns_server/templates/nginx.conf.j2
+  file: roles/dyndns_server/vars/main.yml
   old: limit_req zone=updates burst=50 nodelay;
   new: ''
   test: molecule/dns/tests/test_dns.py::test_rate_limit_of_updates
@@ -715,8 +715,8 @@
 - fault: Anybody may transfer the zones.
   promise: docs/dns.md, Keys
   file: roles/dns_server/templates/named.conf.j2
-  old: "max-journal-size 10m;\n  allow-transfer { key \"transfer\"; };"
-  new: "max-journal-size 10m;\n  allow-transfer { any; };"
+  old: "max-journal-size 10m;\n  allow-transfer { key \"transfer\";"
+  new: "max-journal-size 10m;\n  allow-transfer { any;"
   test: molecule/dns/tests/test_dns.py::test_zone_transfers_need_the_key
   playbook: egi.secrets.deploy.dns
 - fault: The DNS servers resolve any name for anybody.
@@ -729,8 +729,8 @@
 - fault: The DNS servers leave questions of the checkers unanswered when there are many.
   promise: docs/dns.md, Your own servers
   file: roles/dns_server/templates/named.conf.j2
-  old: '{% if dns_server_rate_limit_exempt %}'
-  new: '{% if false %}'
+  old: 'exempt-clients {'
+  new: '// {'
   test: molecule/dns/tests/test_dns.py::test_rate_limit_of_equal_answers
   playbook: egi.secrets.deploy.dns
 - fault: A primary that is rebuilt begins with empty zones.

@@ -4,6 +4,9 @@
 - name: Install the packages and the program
   ansible.builtin.import_tasks: install.yml
 
+- name: Write the units, the certificate and the configuration of nginx
+  ansible.builtin.import_tasks: prepare.yml
+
 - name: Write the configuration
   ansible.builtin.import_tasks: configure.yml
 

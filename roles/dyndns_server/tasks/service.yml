@@ -26,7 +26,7 @@
   changed_when: __dyndns_server_tls is changed or __dyndns_server_nginx is changed
   when: not ansible_check_mode
 
-- name: Start the daily dump of the database
+- name: Start the timer that dumps the database
   ansible.builtin.systemd_service:
     name: dyndns-dump.timer
     enabled: true

@@ -10,6 +10,18 @@ __dyndns_server_service_files:
   dyndns.service: [/etc/systemd/system/dyndns.service, /usr/local/lib/dyndns/*.py, "{{ __dyndns_server_current }}"]
   nginx.service: [/etc/systemd/system/nginx.service.d/dyndns.conf]
 
+# For nginx. The role user_dns sets these, and some of the above, for its instance.
+__dyndns_server_rate: 1  # requests a second from one address
+__dyndns_server_locations: |
+  location = /nic/update {
+    limit_req zone=updates burst=50 nodelay;  # after the failure of a site, many names move at once
+    include /etc/nginx/proxy_params;
+    proxy_pass http://unix:/run/dyndns/gunicorn.sock;
+  }
+  location / {
+    return 404;
+  }
+
 __dyndns_server_aliases: "{{ endpoint_names | default([]) | egi.secrets.aliases | list }}"  # never updated, so they need no secret
 __dyndns_server_domains_without_key: >-
   {{ dyndns_server_domains | map(attribute='name')
