@@ -22,5 +22,8 @@
 - name: Deploy the failover checkers
   ansible.builtin.import_playbook: deploy/failover.yml
 
+- name: Deploy the Dynamic DNS for users
+  ansible.builtin.import_playbook: deploy/user_dns.yml
+
 - name: Deploy the monitoring
   ansible.builtin.import_playbook: deploy/monitoring.yml

@@ -1,5 +1,5 @@
 # Alerts for Prometheus. They need the metrics of the role `monitoring`, with the labels `instance` (the node) and `site`, and the job names
-# `secrets`, `secrets-https` and `secrets-backup`: docs/monitoring.md. `runbook` is the page that says what to do.
+# `secrets`, `secrets-https`, `secrets-backup` and `secrets-user-dns`: docs/monitoring.md. `runbook` is the page that says what to do.
 groups:
   - name: secrets
     rules:
@@ -278,6 +278,22 @@ groups:
         annotations:
           summary: The PGP key of {{ $labels.operator }} has expired or is revoked. This operator cannot decrypt new backups.
           runbook: docs/backup.md
+
+      # Dynamic DNS for users
+      - alert: SecretsUserDnsProblem
+        expr: secrets_user_dns_problem == 1
+        for: 5m
+        labels: { severity: warning }
+        annotations:
+          summary: "Dynamic DNS for users: {{ $labels.what }}"
+          runbook: docs/runbooks/user-dns.md
+      - alert: SecretsUserDnsSilent
+        expr: up{job="secrets-user-dns"} unless on (instance) time() - secrets_user_dns_check_timestamp_seconds < 300
+        for: 2m
+        labels: { severity: warning }
+        annotations:
+          summary: "{{ $labels.instance }}, the host of the Dynamic DNS for users, is down or has no new metrics."
+          runbook: docs/runbooks/user-dns.md
 
       # Monitoring
       - alert: SecretsMetricsMissing

@@ -90,6 +90,17 @@
         name: dyndns_server
         tasks_from: preflight
 
+- name: Check the Dynamic DNS for users
+  hosts: user_dns
+  gather_facts: false
+  become: true
+  max_fail_percentage: 0
+  tasks:
+    - name: Check the host and its settings
+      ansible.builtin.import_role:
+        name: user_dns
+        tasks_from: preflight
+
 - name: Check the monitoring host
   hosts: monitoring
   gather_facts: false

@@ -3,7 +3,7 @@
 # With monitoring_audit_host, it also sends the audit log to a central host: docs/audit.md.
 ---
 - name: Publish the nodes' metrics
-  hosts: vault:backup
+  hosts: vault:backup:user_dns
   gather_facts: false
   become: true
   tasks:

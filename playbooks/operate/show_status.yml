@@ -12,9 +12,9 @@
 # Each task costs time, also one that is skipped. bench/status.py measures it.
 ---
 - name: Read all hosts at the same time
-  hosts: vault:backup:monitoring
+  hosts: vault:backup:monitoring:user_dns
   gather_facts: false
-  become: "{{ 'vault' in group_names or 'backup' in group_names }}"
+  become: "{{ group_names | intersect(['vault', 'backup', 'user_dns']) | length > 0 }}"
   vars: &options
     output: screen
   tasks:

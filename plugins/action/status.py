@@ -21,14 +21,17 @@ class ActionModule(Operation):
     def operate(self, options: dict[str, Any]) -> dict[str, Any]:
         """Run the operation."""
         groups, hostvars = self.variables["groups"], self.variables["hostvars"]
-        nodes, backups, monitors = (
-            [with_report(hostvars[host]) for host in groups.get(group, [])] for group in ("vault", "backup", "monitoring")
+        nodes, backups, monitors, user_dns = (
+            [with_report(hostvars[host]) for host in groups.get(group, [])]
+            for group in ("vault", "backup", "monitoring", "user_dns")
         )
         old_access = self.variables.get("migration_old_access") or {}
         more = [Todo(each, MIGRATION, "SecretsOldLoginsOpen") for each in old_access.get("todo", [])]
         locks = [host.get("vault_server_report", {}).get("api", {}).get("lock") for host in nodes]
         lock = options["lock"] or next(filter(None, locks), None)
-        status = service_status(nodes, options["clocks"], lock, [*nodes, *backups], monitors=monitors, more=more)
+        status = service_status(
+            nodes, options["clocks"], lock, [*nodes, *backups], monitors=monitors, user_dns=user_dns, more=more
+        )
         status.notes.extend(old_access.get("notes", []))
         snapshot = None
         if "vault_cluster_snapshot_dir" in self.variables:

@@ -32,7 +32,7 @@ EXAMPLES = r"""
 
 RETURN = r"""
 parts:
-  description: C(state), C(member), C(checker), C(updates), C(backups) and C(alerts), as far as the host has them.
+  description: C(state), C(member), C(checker), C(updates), C(backups), C(alerts) and C(user_dns), if the host has them.
   returned: success
   type: dict
 api:

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import dataclasses
 import json
-from collections.abc import Iterable, Mapping
+from collections.abc import Iterable, Mapping, Sequence
 from typing import Any
 
 from ansible.errors import AnsibleError
@@ -26,6 +26,7 @@ from ansible_collections.egi.secrets.plugins.module_utils.status.todo import (
     MONITORING,
     NO_ALERT,
     REKEY,
+    USER_DNS,
     Todo,
 )
 
@@ -73,6 +74,22 @@ def _other_hosts_todo(backups: Iterable[HostVars], monitors: Iterable[HostVars])
             what = f"The alerts of {host['inventory_hostname']} could not be read: {why}. Perhaps nobody gets alerts."
             todo.append(Todo(f"{what} Start the host, and run egi.secrets.deploy.monitoring.", MONITORING, NO_ALERT))
     return todo
+
+
+def _user_dns(hosts: Iterable[HostVars]) -> tuple[list[Todo], list[str]]:
+    """Return the problems of the Dynamic DNS for users, and a note on its size."""
+    todo, notes = [], []
+    for host in hosts:
+        printed = host.get("vault_server_report", {}).get("parts", {}).get("user_dns", {}).get("stdout")
+        if printed:
+            found = json.loads(printed)
+            todo += [Todo(f"Dynamic DNS for users: {each}", USER_DNS, "SecretsUserDnsProblem") for each in found["problems"]]
+            notes += [] if found["hosts"] is None else [f"Hosts in the Dynamic DNS for users: {found['hosts']}."]
+        elif not _is_left_out(host):
+            why = _read_error(host).get("why") or "it is not installed. Run egi.secrets.deploy.user_dns"
+            what = f"The Dynamic DNS for users on {host['inventory_hostname']} could not be read: {why}."
+            todo.append(Todo(what, USER_DNS, "SecretsUserDnsSilent"))
+    return todo, notes
 
 
 def _is_left_out(host: HostVars) -> bool:
@@ -140,6 +157,7 @@ def service_status(
     backups: Iterable[HostVars] = (),
     *,
     monitors: Iterable[HostVars] = (),
+    user_dns: Sequence[HostVars] = (),
     more: Iterable[Todo] = (),
 ) -> Status:
     """Return the status of the service.
@@ -151,6 +169,7 @@ def service_status(
         lock: result of the module run_lock; None or skipped if there was no login.
         backups: variables of the hosts that store backups, with their reports.
         monitors: variables of the monitoring hosts, with the alerts that they send now.
+        user_dns: variables of the hosts of that group, with their reports.
         more: further problems.
     """
     known, backups, monitors, copies, problems = list(hosts), list(backups), list(monitors), {}, []
@@ -196,7 +215,9 @@ def service_status(
         **_clocks(known, clocks or {}),
     )
     status = status_of(states, kept.root_token if kept else None, todo, facts)
-    found = [*status.todo, *_root_todo(known), *_other_hosts_todo(backups, monitors), *more]
+    user_dns_todo, notes = _user_dns(user_dns)
+    status.notes.extend(notes)
+    found = [*status.todo, *_root_todo(known), *_other_hosts_todo(backups, monitors), *user_dns_todo, *more]
     sent = [Alert.from_api(each) for host in monitors for each in host.get("monitoring_server_alerts", {}).get("json", [])]
-    left_out = [host["inventory_hostname"] for host in (*backups, *monitors) if _is_left_out(host)]
+    left_out = [host["inventory_hostname"] for host in (*backups, *monitors, *user_dns) if _is_left_out(host)]
     return dataclasses.replace(status, todo=[*found, *alerts_todo(sent, found)], not_checked=status.not_checked + left_out)

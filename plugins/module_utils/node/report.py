@@ -25,6 +25,7 @@ _CHECKER = "/usr/local/bin/endpoint-failover status --json"
 _CHECKER_STATE = Path("/var/lib/endpoint-failover")
 _CHECK = 0.7  # s, enough for a check of sites that answer
 _BACKUPS = "/usr/local/bin/secrets-backup status"
+_USER_DNS = "/usr/local/sbin/user-dns-status"
 _ALERTMANAGER = Path("/etc/default/prometheus-alertmanager")
 _ALERTS = "/api/v2/alerts?active=true&inhibited=false&silenced=false"
 # As read-updates.yml of the role rolling_restart. apt takes a second, so its answer is kept until the packages change.
@@ -45,7 +46,7 @@ def read(groups: Collection[str], node: Mapping[str, Any], member: Mapping[str, 
     """Return the parts of a host's report, as the module `host_report` documents them.
 
     Args:
-        groups: of the host: vault, backup or monitoring.
+        groups: of the host: vault, backup, monitoring or user_dns.
         node: options of the module node_state, for a host of the group vault.
         member: `bundle`, `root_record` and `attempt_path` of the module member_state, for such a host.
 
@@ -62,6 +63,8 @@ def read(groups: Collection[str], node: Mapping[str, Any], member: Mapping[str, 
         parts["backups"] = partial(_run, _BACKUPS)
     if "monitoring" in groups:
         parts["alerts"] = _alerts
+    if "user_dns" in groups:
+        parts["user_dns"] = partial(_run, _USER_DNS)
     with ThreadPoolExecutor(max(1, len(parts))) as pool:
         running = {name: pool.submit(part) for name, part in parts.items()}
     return {name: part.result() for name, part in running.items()}

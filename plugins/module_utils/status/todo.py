@@ -22,6 +22,7 @@ REPLACE = "docs/runbooks/replace-site.md"
 ROTATE = "docs/runbooks/rotate-tls.md"
 STAND_UP = "docs/runbooks/stand-up.md"
 UNSEAL = "docs/runbooks/unseal.md"
+USER_DNS = "docs/runbooks/user-dns.md"
 
 NODE_PROBLEM = "SecretsNodeProblem"  # node_check.py gives monitoring the sentence itself
 NO_ALERT = ""  # only a controller can see it: it is about SSH, sudo, the operator's login, or the inventory

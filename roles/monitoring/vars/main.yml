@@ -1,5 +1,5 @@
 # Derived from the inventory. Do not set these variables.
-__monitoring_is_node: "{{ 'vault' in group_names }}"  # the other hosts only store backups
+__monitoring_is_node: "{{ 'vault' in group_names }}"  # the other hosts only need the exporter
 __monitoring_profile: >-
   {{ (vault_product if __monitoring_is_node else hostvars[groups['vault'] | first].vault_product) | egi.secrets.product_profile }}
 __monitoring_log_dir: "{{ vault_server_log_dir | default(__monitoring_profile.paths.log_dir) }}"

@@ -1,4 +1,4 @@
-# For show_status, which must not fail: vault_server_report has the error. It also reads hosts of the groups backup and monitoring.
+# For show_status, which must not fail: vault_server_report has the error. It also reads the groups backup, monitoring and user_dns.
 - name: Read the server, the checker, the backups, the updates and the alerts
   egi.secrets.host_report:
   vars:

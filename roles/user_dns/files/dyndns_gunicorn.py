@@ -1,0 +1,11 @@
+"""Configuration of gunicorn. Its threads mostly wait: for the secondaries, for Check-in, or for the CA."""
+
+bind = "unix:/run/dyndns/gunicorn.sock"
+workers = 2
+threads = 16
+timeout = 30
+worker_tmp_dir = "/run/dyndns"
+control_socket_disable = True  # its default path is in the home directory, and this user has none
+accesslog = errorlog = "-"
+# Without the query, which can have the code of a sign-in.
+access_log_format = '%({x-real-ip}i)s "%(m)s %(U)s" %(s)s %(M)sms "%(a)s"'

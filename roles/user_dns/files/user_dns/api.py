@@ -1,0 +1,138 @@
+"""The JSON routes of EGI's Dynamic DNS below /nic/. They take only access tokens: with cookies, a link could call them."""
+
+from __future__ import annotations
+
+from collections.abc import Callable
+from functools import wraps
+from typing import Any
+
+from django.http import HttpRequest, HttpResponse, JsonResponse
+from django.views.decorators.http import require_GET
+
+from . import hosts, logins, rules
+from .config import Zone, config
+from .errors import RefusedError
+from .logins import Person
+from .middleware import View
+from .models import Entry
+
+Json = dict[str, Any]
+
+_HOST_FIELDS = ("available", "client_faults", "server_faults", "abuse", "tls_update_ipv4", "tls_update_ipv6")
+
+
+def _route(answer: Callable[[HttpRequest, Person], Json]) -> View:
+    @wraps(answer)
+    def view(request: HttpRequest) -> HttpResponse:
+        try:
+            return JsonResponse({"status": "ok", **answer(request, logins.by_token(request))})
+        except RefusedError as error:
+            said = {"status": "error", "message": error.code or str(error), "detail": str(error)}
+            return JsonResponse(said, status=error.status)
+
+    limited: View = require_GET(view)
+    return limited
+
+
+@_route
+def domains(_: HttpRequest, person: Person) -> Json:
+    """List the domains in which the person may register names. Those of VOs are `private`."""
+    usable = [each for each in config().zones.values() if each.is_open_to(person.entitlements)]
+    return {
+        "private": [_domain(each) for each in usable if each.entitlements],
+        "public": [_domain(each) for each in usable if not each.entitlements],
+    }
+
+
+@_route
+def own_hosts(request: HttpRequest, person: Person) -> Json:
+    """List the person's hosts."""
+    found = hosts.entries().filter(host__created_by=person.user)
+    if (domain := request.GET.get("domain")) is not None:
+        if rules.canonical(domain) not in config().zones:
+            raise RefusedError(f"Unknown domain: {domain}")
+        found = found.filter(host__domain__name=rules.canonical(domain))
+    return {"hosts": [_host(each) for each in found]}
+
+
+@_route
+def register(request: HttpRequest, person: Person) -> Json:
+    """Register a name."""
+    name, domain = _name(request)
+    wildcard = request.GET.get("wildcard", "").lower()
+    if wildcard not in ("true", "1", "yes", "false", "0", "no", ""):
+        raise RefusedError("wildcard must be true or false.")
+    entry, secret = hosts.register(
+        person,
+        name,
+        domain,
+        address=request.GET.get("ip") or request.META["REMOTE_ADDR"],
+        wildcard=wildcard in ("true", "1", "yes"),
+        comment=request.GET.get("comment", ""),
+    )
+    update = f"{config().url}/nic/update"
+    more = {
+        "update_secret": secret,
+        "IPv4_update_url_basic_auth": update.replace("//", f"//{entry.fqdn}:{secret}@"),
+        "IPv4_update_url_bearer_auth": f"{update}?hostname={entry.fqdn}&myip=${{myip}}",
+    }
+    return {"message": "Host registered.", "host": _host(entry) | more}
+
+
+@_route
+def unregister(request: HttpRequest, person: Person) -> Json:
+    """Delete a host."""
+    fqdn = ".".join(_name(request))
+    anothers = RefusedError("This host belongs to another user.", 401, "badauth")
+    with hosts.owned(fqdn, person, anothers if hosts.find(fqdn) else None) as entry:
+        hosts.delete(entry)
+    return {"message": "Host unregistered.", "host": _short_host(entry)}
+
+
+@_route
+def generate_secret(request: HttpRequest, person: Person) -> Json:
+    """Replace the secret of a host."""
+    with hosts.owned(".".join(_name(request)), person, RefusedError("Host does not exist")) as entry:
+        return {"secret": hosts.new_secret(entry)}
+
+
+def _name(request: HttpRequest) -> tuple[str, str]:
+    if "fqdn" in request.GET:
+        name, _, domain = request.GET["fqdn"].partition(".")
+        return name, domain
+    if "name" not in request.GET or "domain" not in request.GET:
+        raise RefusedError("Missing parameter: fqdn or name, domain")
+    return request.GET["name"], request.GET["domain"]
+
+
+def _domain(zone: Zone) -> Json:
+    return {
+        "name": zone.name,
+        "public": not zone.entitlements,
+        "available": True,
+        "comment": zone.comment,
+        "owner": "inventory",
+    }
+
+
+def _short_host(entry: Entry) -> Json:
+    host = entry.host
+    return {
+        "fqdn": entry.fqdn,
+        "name": host.name,
+        "domain": host.domain.name,
+        "wildcard": entry.wildcard,
+        "comment": host.comment,
+    }
+
+
+def _host(entry: Entry) -> Json:
+    times = {name: getattr(entry.host, name) for name in ("last_update_ipv4", "last_update_ipv6")}
+    return {
+        **_short_host(entry),
+        **{name: getattr(entry.host, name) for name in _HOST_FIELDS},
+        **{name: time and time.isoformat() for name, time in times.items()},
+        "abuse_blocked": entry.blocked,
+        "ipv4": entry.ipv4 or None,
+        "ipv6": entry.ipv6 or None,
+    }

@@ -1,0 +1,66 @@
+"""Orders a certificate by ACME (RFC 8555) with DNS-01, with the account of this service."""
+
+from __future__ import annotations
+
+import datetime
+from collections.abc import Callable
+from pathlib import Path
+
+import josepy
+import requests
+from acme import challenges, client, errors, messages
+
+from .config import config
+from .errors import RefusedError
+
+_KEY = Path("/etc/dyndns/acme-account.key")
+_PATIENCE = datetime.timedelta(seconds=50)  # the Infrastructure Manager waits for 60 s
+
+
+def issue(request: bytes, present: Callable[[str], None]) -> str:
+    """Return the chain of a new certificate.
+
+    Args:
+        request: the CSR as PEM.
+        present: publishes a TXT value.
+    """
+    deadline = datetime.datetime.now() + _PATIENCE  # the library compares it with the local time
+    try:
+        authority = _log_in()
+        order = authority.new_order(request)
+        pending = [
+            offer
+            for each in order.authorizations
+            for offer in each.body.challenges
+            if each.body.status == messages.STATUS_PENDING and isinstance(offer.chall, challenges.DNS01)
+        ]
+        for offer in pending:
+            present(offer.validation(authority.net.key))
+        for offer in pending:
+            authority.answer_challenge(offer, offer.response(authority.net.key))
+        return str(authority.poll_and_finalize(order, deadline).fullchain_pem)
+    except messages.Error as error:
+        status = {"badCSR": 400, "rateLimited": 429}.get(error.code or "", 502)
+        raise RefusedError(f"The CA refuses: {error.detail or error}", status) from None
+    except (errors.Error, requests.RequestException, ValueError) as error:
+        raise RefusedError(f"The CA has not issued the certificate: {str(error) or type(error).__name__}", 502) from None
+
+
+def _log_in() -> client.ClientV2:
+    """Find the account of the key, or create it."""
+    key = josepy.JWKRSA.load(_KEY.read_bytes())
+    network = client.ClientNetwork(key, user_agent="egi-secrets", timeout=10)
+    directory = client.ClientV2.get_directory(config().acme_directory, network)
+    authority, binding = client.ClientV2(directory, network), None
+    if config().acme_eab_kid:
+        binding = messages.ExternalAccountBinding.from_data(
+            key.public_key(), config().acme_eab_kid, config().acme_eab_key, directory
+        )
+    account = messages.NewRegistration.from_data(
+        email=config().acme_email or None, terms_of_service_agreed=True, external_account_binding=binding
+    )
+    try:
+        authority.new_account(account)
+    except errors.ConflictError as known:
+        network.account = messages.RegistrationResource(uri=known.location, body=messages.Registration())
+    return authority

@@ -1,0 +1,66 @@
+"""The settings from the inventory. meta/argument_specs.yml of the role describes them."""
+
+from __future__ import annotations
+
+import json
+from collections.abc import Collection
+from dataclasses import dataclass, field
+from functools import cache
+from pathlib import Path
+
+FILE = Path("/etc/dyndns/settings.json")
+STATE = Path("/var/lib/dyndns")  # its files have no content: their time says when something last happened
+
+
+@dataclass(frozen=True)
+class Zone:
+    """A domain in which users register names. `key` is the secret of the TSIG key with its name."""
+
+    name: str
+    primary: str
+    secondaries: list[str]
+    key: str = field(repr=False)
+    entitlements: list[str] = field(default_factory=list)
+    comment: str = ""
+    expire_days: int = 0
+
+    def is_open_to(self, entitlements: Collection[str]) -> bool:
+        """Return whether a person with these entitlements may register names."""
+        return not self.entitlements or any(each in entitlements for each in self.entitlements)
+
+
+@dataclass(frozen=True, repr=False)  # it has secrets
+class Config:
+    """The variables `user_dns_*`."""
+
+    name: str
+    url: str
+    zones: dict[str, Zone]
+    ttl: int
+    issuer: str
+    claim: str
+    client_ids: list[str]
+    audiences: list[str]
+    web_client_id: str
+    web_client_secret: str
+    hosts_per_user: int
+    reserved_names: list[str]
+    blocked_hosts: list[str]
+    blocked_users: list[str]
+    acme_directory: str
+    acme_email: str
+    acme_eab_kid: str
+    acme_eab_key: str
+    certificates_per_week: int
+
+
+@cache
+def config() -> Config:
+    """Read the settings."""
+    given = json.loads(FILE.read_text(encoding="utf-8"))
+    keys, domains = given.pop("update_keys"), given.pop("domains")
+    zones = {
+        each["name"]: Zone(**each | {"expire_days": int(each.get("expire_days", 0))}, key=keys[each["name"]])
+        for each in domains
+    }
+    return Config(zones=zones, **given)

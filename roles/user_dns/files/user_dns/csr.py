@@ -1,0 +1,40 @@
+"""Checks a user's certificate request."""
+
+from __future__ import annotations
+
+from cryptography import x509
+from cryptography.exceptions import UnsupportedAlgorithm
+from cryptography.hazmat.primitives.serialization import Encoding
+
+from .errors import RefusedError
+
+_UNREADABLE = (
+    ValueError,
+    UnsupportedAlgorithm,
+    x509.InvalidVersion,
+    x509.DuplicateExtension,
+    x509.UnsupportedGeneralNameType,
+)
+
+
+def checked(pem: bytes, fqdn: str) -> bytes:
+    """Return the request as PEM, if it names only the host and its wildcard.
+
+    The CA remembers which names this service has proven. So this check alone keeps a user from the names of others.
+    """
+    try:
+        request = x509.load_pem_x509_csr(pem)
+        signed = request.is_signature_valid
+        names: list[object] = [each.value for each in request.subject.get_attributes_for_oid(x509.NameOID.COMMON_NAME)]
+        for extension in request.extensions:
+            if isinstance(extension.value, x509.SubjectAlternativeName):
+                names += [each.value if isinstance(each, x509.DNSName) else each for each in extension.value]
+    except _UNREADABLE:
+        raise RefusedError("This is not a certificate request in PEM format.") from None
+    if not signed:
+        raise RefusedError("The signature of the certificate request is not valid.")
+    if not names or not all(
+        isinstance(each, str) and each.isascii() and each.lower() in (fqdn, f"*.{fqdn}") for each in names
+    ):
+        raise RefusedError(f"The certificate request must name {fqdn}, *.{fqdn} or both, and nothing else.")
+    return request.public_bytes(Encoding.PEM)

@@ -1,0 +1,40 @@
+"""/present and /cleanup: ACME clients set the TXT record of DNS-01 with a host's secret, as lego's `httpreq` does."""
+
+from __future__ import annotations
+
+import json
+
+from django.http import HttpRequest, HttpResponse, JsonResponse
+from django.views.decorators.csrf import csrf_exempt
+from django.views.decorators.http import require_POST
+from nsupdate.api import views
+
+from . import hosts, rules, zone
+from .errors import RefusedError
+
+
+@csrf_exempt
+@require_POST
+def change(request: HttpRequest, *, present: bool) -> HttpResponse:
+    """Add or remove one value."""
+    name, secret = views.basic_authenticate(request.headers.get("Authorization", "")) or ("", "")
+    try:
+        with hosts.with_secret(name, secret) as entry:
+            fqdn, value = _read(request)
+            if rules.canonical(fqdn) != f"{zone.CHALLENGE}.{entry.fqdn}":
+                raise RefusedError(f"This secret is only for {zone.CHALLENGE}.{entry.fqdn}.", 403)
+            hosts.set_challenge(entry, value, present=present)
+    except RefusedError as error:
+        if error.code == "badauth":
+            return views.basic_challenge("authenticate to update DNS", "badauth")
+        # acme.sh takes an answer that contains the value for a success, so errors must not repeat it.
+        return JsonResponse({"detail": str(error)}, status=error.status)
+    return JsonResponse({"fqdn": fqdn, "value": value})
+
+
+def _read(request: HttpRequest) -> tuple[str, str]:
+    try:
+        body = json.loads(request.body)
+        return str(body["fqdn"]), str(body["value"])
+    except (ValueError, LookupError, TypeError, RecursionError):
+        raise RefusedError('Send JSON: {"fqdn": "_acme-challenge.<host>.", "value": "…"}.') from None

@@ -1,0 +1,197 @@
+"""What can be done with a host. Each change holds the lock of its row, and is saved only if the primary accepts it."""
+
+from __future__ import annotations
+
+import logging
+import re
+import time
+from collections.abc import Callable, Iterator
+from contextlib import AbstractContextManager, contextmanager, suppress
+
+from django.contrib.auth.hashers import check_password
+from django.contrib.auth.models import User
+from django.db import transaction
+from django.db.models import QuerySet
+from django.utils import timezone
+from nsupdate.main.models import Domain, Host, make_random_password
+
+from . import rules, turns, zone
+from .config import Zone, config
+from .errors import DnsError, RefusedError
+from .logins import Person
+from .models import Entry
+
+log = logging.getLogger(__name__)
+
+_MOST_REQUESTS = 8  # of one user in one process, which has 16 threads
+_MOST_CHALLENGES = 10
+_CHALLENGE_VALUE = re.compile(r"[A-Za-z0-9_-]{43}")  # RFC 8555, section 8.4
+
+
+def entries() -> QuerySet[Entry]:
+    """Return the hosts in the declared domains."""
+    declared = Entry.objects.filter(host__domain__name__in=list(config().zones))
+    return declared.select_related("host__domain", "host__created_by").order_by("host__domain__name", "host__name")
+
+
+def find(fqdn: str) -> Entry | None:
+    """Return a host, whoever owns it."""
+    name, _, domain = rules.canonical(fqdn).partition(".")
+    if not rules.LABEL.fullmatch(name) or domain not in config().zones:
+        return None
+    found: Entry | None = entries().filter(host__name=name, host__domain__name=domain).first()
+    return found
+
+
+@contextmanager
+def locked(fqdn: str) -> Iterator[Entry | None]:
+    """Yield a host in a transaction. nsupdate.info saves whole rows, so without the lock it could undo a new secret."""
+    name, _, domain = rules.canonical(fqdn).partition(".")
+    with transaction.atomic():
+        rows = Host.objects.select_for_update(of=["self"]).filter(name=name, domain__name=domain)
+        # A second query, which sees what the last holder of the lock has saved.
+        yield find(fqdn) if rules.LABEL.fullmatch(name) and domain in config().zones and rows.first() else None
+
+
+def owned(fqdn: str, person: Person, missing: RefusedError | None = None) -> AbstractContextManager[Entry]:
+    """Lock a person's host for a change. Another's host is refused like a missing one."""
+    refusal = missing or RefusedError("You have no host with this name.", 404, "nohost")
+    return _opened(fqdn, lambda entry: entry.host.created_by_id == person.user.pk, refusal)
+
+
+def with_secret(fqdn: str, secret: str) -> AbstractContextManager[Entry]:
+    """Lock a host for a change, if the secret is right."""
+
+    def is_right(entry: Entry) -> bool:
+        refuse_blocked(entry)  # a blocked host has no secret
+        return bool(check_password(secret, entry.host.update_secret))
+
+    return _opened(fqdn, is_right, RefusedError("The host's name or its secret is wrong.", 401, "badauth"))
+
+
+@contextmanager
+def _opened(fqdn: str, may: Callable[[Entry], bool], refusal: RefusedError) -> Iterator[Entry]:
+    """Check the right first, so that strangers never hold the lock, or take the owner's turns."""
+    seen = find(fqdn)
+    if seen is None or not may(seen):
+        raise refusal
+    with turns.at_most(_MOST_REQUESTS, seen.host.created_by_id), locked(fqdn) as entry:
+        if entry is None or entry.pk != seen.pk or (entry.host.update_secret != seen.host.update_secret and not may(entry)):
+            raise refusal
+        refuse_blocked(entry)
+        yield entry
+
+
+def refuse_blocked(entry: Entry) -> None:
+    """Refuse a host that operators have blocked."""
+    if entry.blocked:
+        raise RefusedError(f"The operators have blocked {entry.fqdn}.", 403, "abuse")
+
+
+def register(person: Person, name: str, domain: str, *, address: str, wildcard: bool, comment: str) -> tuple[Entry, str]:
+    """Register a name, and return the host and its secret. `address` may be empty."""
+    place = config().zones.get(rules.canonical(domain))
+    if place is None or not place.is_open_to(person.entitlements):
+        raise RefusedError(f"The domain {domain} does not exist, or is only for the members of a VO.", code="nxdomain")
+    rules.check_name(name, place.name, config().reserved_names)
+    rules.check_comment(comment)
+    address = address and rules.address(address)
+    with turns.at_most(_MOST_REQUESTS, person.user.pk):
+        in_dns = zone.is_in_use(place, name)
+    # The row is saved first. Otherwise a crash could leave a record without an owner, and nobody could register its name.
+    with transaction.atomic():
+        User.objects.select_for_update(no_key=True).get(pk=person.user.pk)  # for the number of their hosts
+        row = locked_domain(place)
+        _check_free(person, name, place, in_dns=in_dns)
+        host = Host.objects.create(name=name, domain=row, comment=comment, created_by=person.user)
+        entry = Entry.objects.create(host=host, shape=rules.shape(name), wildcard=wildcard)
+        secret = new_secret(entry)
+    log.info("%s is registered by %s", entry.fqdn, person.user.username)
+    if address:
+        try:
+            with owned(entry.fqdn, person) as entry:
+                set_addresses(entry, **{rules.family(address): address})
+                entry.host.poke(rules.family(address), True)
+        except RefusedError as error:
+            text = f"{error} {name}.{place.name} is registered without an address. Set it, and create a new secret."
+            raise RefusedError(text, error.status, error.code) from None
+    return entry, secret
+
+
+def locked_domain(place: Zone) -> Domain:
+    """Return the row of a domain. Nobody else registers a name there until the transaction ends."""
+    owner, _ = User.objects.get_or_create(username="inventory", defaults={"is_active": False})
+    Domain.objects.get_or_create(name=place.name, defaults={"nameserver_ip": place.primary, "created_by": owner})
+    return Domain.objects.select_for_update(no_key=True).get(name=place.name)
+
+
+def _check_free(person: Person, name: str, place: Zone, *, in_dns: bool) -> None:
+    fqdn, most = f"{name}.{place.name}", config().hosts_per_user
+    known = find(fqdn)
+    if known and known.host.created_by_id == person.user.pk:
+        raise RefusedError(f"{fqdn} is already yours.", code="formerr")
+    if in_dns or known or fqdn in config().blocked_hosts:
+        raise RefusedError(f"{fqdn} is taken. Choose another name.", code="formerr")
+    alike = entries().filter(shape=rules.shape(name), host__domain__name=place.name)
+    if alike.exclude(host__created_by=person.user).exists():
+        raise RefusedError(f"{fqdn} looks like the name of another user's host. Choose another name.", code="formerr")
+    if entries().filter(host__created_by=person.user).count() >= most:
+        raise RefusedError(f"You have {most} hosts, which is the limit. Delete one first.", code="formerr")
+
+
+def new_secret(entry: Entry) -> str:
+    """Replace the secret of a host, and return it. Only its hash is stored."""
+    return str(entry.host.generate_secret(make_random_password(32)))
+
+
+def set_addresses(entry: Entry, **addresses: str) -> None:
+    """Set `ipv4`, `ipv6` or both. An empty one is removed."""
+    for family, address in addresses.items():
+        setattr(entry, family, address)
+    entry.used = timezone.now()
+    publish(entry)
+    log.info("%s has the addresses: %s", entry.fqdn, " ".join(filter(None, (entry.ipv4, entry.ipv6))) or "none")
+
+
+def set_challenge(entry: Entry, value: str, *, present: bool) -> None:
+    """Add or remove one TXT value of DNS-01. If there are too many, the oldest goes."""
+    if not _CHALLENGE_VALUE.fullmatch(value):
+        raise RefusedError("value must be that of a DNS-01 challenge: 43 characters of base64url.")
+    others = sorted((added, each) for each, added in entry.challenges.items() if each != value)
+    kept = [*others, (time.time(), value)] if present else others
+    entry.challenges = {each: added for added, each in kept[-_MOST_CHALLENGES:]}
+    publish(entry)
+
+
+def delete(entry: Entry) -> None:
+    """Delete a host with its records and its certificate."""
+    zone.replace(entry.zone, entry.host.name, [])
+    transaction.on_commit(lambda: _check_secondaries(entry))
+    log.info("%s of %s is deleted", entry.fqdn, entry.host.created_by.username)
+    Host.objects.filter(pk=entry.pk).delete()
+
+
+def records(entry: Entry) -> set[zone.Record]:
+    """Return the records that DNS must have for a host."""
+    label, ttl = entry.host.name, config().ttl
+    names = (label, f"*.{label}") if entry.wildcard else (label,)
+    found = {
+        (name, kind, value, ttl) for name in names for kind, value in (("A", entry.ipv4), ("AAAA", entry.ipv6)) if value
+    }
+    return found | {(f"{zone.CHALLENGE}.{label}", "TXT", value, ttl) for value in entry.challenges}
+
+
+def publish(entry: Entry) -> None:
+    """Write the records of a locked host to DNS, and save it."""
+    zone.replace(entry.zone, entry.host.name, records(entry))
+    entry.save()
+    transaction.on_commit(lambda: _check_secondaries(entry))
+
+
+def _check_secondaries(entry: Entry) -> None:
+    """Wait for the secondaries. One that is behind is no error for the user: it gets the change when it is back."""
+    behind = entry.zone.secondaries
+    with suppress(DnsError):  # the primary has accepted the change
+        behind = zone.behind(entry.zone)
+    if behind:
+        log.warning("The change of %s has not arrived at %s", entry.fqdn, ", ".join(behind))

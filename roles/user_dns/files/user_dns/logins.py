@@ -1,0 +1,118 @@
+"""Who asks: a person with an access token of Check-in, or with a session of the web page."""
+
+from __future__ import annotations
+
+import time
+from collections.abc import Mapping
+from dataclasses import dataclass
+from functools import cache
+from typing import Any
+
+import jwt
+import requests
+from django.conf import settings
+from django.contrib import auth, messages
+from django.contrib.auth.models import User
+from django.http import HttpRequest, HttpResponse
+from django.shortcuts import redirect
+from social_core.strategy import BaseStrategy
+
+from .config import config
+from .errors import RefusedError
+
+_TIMEOUT = 3  # s for Check-in
+_LONGEST_SUBJECT = 150  # Django's limit for a user name
+
+
+@dataclass(frozen=True)
+class Person:
+    """A user, whose name is their subject at Check-in, with their entitlements from its userinfo endpoint."""
+
+    user: User
+    entitlements: list[str]
+
+
+def by_token(request: HttpRequest) -> Person:
+    """Return the person of a request's access token."""
+    scheme, _, token = request.headers.get("Authorization", "").partition(" ")
+    if scheme.lower() != "bearer":
+        raise _bad_login("Send an access token of Check-in: Authorization: Bearer <token>.")
+    # Check-in verifies the signature below. These checks also keep tokens of other issuers from being sent there.
+    try:
+        claims = jwt.decode(token.strip(), options={"verify_signature": False})
+    except jwt.PyJWTError:
+        raise _bad_login("This is not an access token of Check-in.") from None
+    if claims.get("iss") != config().issuer or not isinstance(claims.get("exp"), int) or claims["exp"] < time.time():
+        raise _bad_login(f"The access token has expired, or is not from {config().issuer}.")
+    audiences = _texts(claims.get("aud"))
+    if claims.get("azp") not in config().client_ids or (audiences and not set(audiences) & set(config().audiences)):
+        raise _bad_login("The access token was issued for another service.")
+    info = _userinfo(token.strip())
+    if info.get("sub") != claims.get("sub"):
+        raise _bad_login("Check-in does not accept the access token. It needs the scope openid.")
+    return _person(info)
+
+
+def by_session(request: HttpRequest) -> Person | None:
+    """Return the person who is signed in on the web page."""
+    if not request.user.is_authenticated or request.user.username in config().blocked_users:
+        return None
+    if request.session.get("signed_in", 0) < time.time() - settings.SESSION_COOKIE_AGE:  # each change renews the cookie
+        auth.logout(request)
+        return None
+    return Person(request.user, request.session.get("entitlements", []))
+
+
+def signed_in(strategy: BaseStrategy, response: Mapping[str, Any], **_: object) -> dict[str, User] | HttpResponse:
+    """Find or create the user of a sign-in. This is a step of SOCIAL_AUTH_PIPELINE."""
+    try:
+        person = _person(response)
+    except RefusedError as error:
+        messages.error(strategy.request, str(error))
+        return redirect("/")
+    strategy.session_set("entitlements", person.entitlements)
+    strategy.session_set("signed_in", time.time())
+    return {"user": person.user}
+
+
+def discover() -> str:
+    """Return the URL of Check-in's userinfo endpoint.
+
+    Raises:
+        requests.RequestException: Check-in does not answer as it should.
+    """
+    answer = requests.get(f"{config().issuer}/.well-known/openid-configuration", timeout=_TIMEOUT)
+    answer.raise_for_status()
+    return str(answer.json()["userinfo_endpoint"])
+
+
+_userinfo_url = cache(discover)
+
+
+def _userinfo(token: str) -> Mapping[str, Any]:
+    try:
+        answer = requests.get(_userinfo_url(), headers={"Authorization": f"Bearer {token}"}, timeout=_TIMEOUT)
+        if answer.status_code in (requests.codes.bad_request, requests.codes.unauthorized, requests.codes.forbidden):
+            return {"sub": False}
+        answer.raise_for_status()
+        return dict(answer.json())
+    except requests.RequestException:
+        raise RefusedError("Check-in does not answer. Try again later.", 503, "911") from None
+
+
+def _person(info: Mapping[str, Any]) -> Person:
+    subject = info.get("sub")
+    if not isinstance(subject, str) or not 0 < len(subject) <= _LONGEST_SUBJECT or subject == "inventory":
+        raise _bad_login("Check-in gives no usable subject for you.")
+    if subject in config().blocked_users:
+        raise RefusedError("The operators have blocked your account.", 403, "abuse")
+    return Person(User.objects.get_or_create(username=subject)[0], _texts(info.get(config().claim)))
+
+
+def _texts(claim: object) -> list[str]:
+    """Return a claim that is a text or a list of texts."""
+    return [str(each) for each in claim] if isinstance(claim, list) else [str(claim)] if claim else []
+
+
+def _bad_login(text: str) -> RefusedError:
+    return RefusedError(text, 401, "badauth")

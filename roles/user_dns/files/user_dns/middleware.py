@@ -1,0 +1,26 @@
+"""What holds for all requests."""
+
+from __future__ import annotations
+
+from collections.abc import Callable
+
+from django.http import HttpRequest, HttpResponse, HttpResponseBadRequest
+
+View = Callable[..., HttpResponse]
+
+
+def from_nginx(view: View) -> View:
+    """Take the client's address from nginx, refuse NUL bytes, and forbid scripts and caches."""
+
+    def middleware(request: HttpRequest) -> HttpResponse:
+        request.META["REMOTE_ADDR"] = request.headers["X-Real-IP"]
+        request.encoding = "utf-8"  # not the one that the client names
+        # PostgreSQL refuses them in texts.
+        if "%00" in request.META.get("QUERY_STRING", "") or "\0" in request.path:
+            return HttpResponseBadRequest("NUL byte", content_type="text/plain")
+        response = view(request)
+        response.headers["Content-Security-Policy"] = "default-src 'none'; style-src 'self'; base-uri 'none'"
+        response.headers["Cache-Control"] = "no-store"  # also GET requests change hosts, and return secrets
+        return response
+
+    return middleware

@@ -1,0 +1,1 @@
+"""Versions of the tables. Never change one that was released: add the next."""

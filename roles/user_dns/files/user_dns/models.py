@@ -1,0 +1,44 @@
+"""What nsupdate.info does not store. It keeps addresses only in DNS, so it could not rebuild a zone."""
+
+from __future__ import annotations
+
+from django.conf import settings
+from django.db import models
+from django.utils import timezone
+
+from .config import Zone, config
+
+
+class Entry(models.Model):
+    """The records and the certificate of a host of nsupdate.info."""
+
+    host = models.OneToOneField("main.Host", primary_key=True, on_delete=models.CASCADE)
+    shape = models.CharField(max_length=63, db_index=True)  # rules.shape of the name
+    wildcard = models.BooleanField(default=False)
+    ipv4 = models.CharField(max_length=15, default="")
+    ipv6 = models.CharField(max_length=45, default="")
+    challenges = models.JSONField(default=dict)  # TXT value → seconds since the epoch
+    certificate = models.TextField(default="")
+    used = models.DateTimeField(default=timezone.now)  # last update, also one without a change
+
+    @property
+    def fqdn(self) -> str:
+        """The name with its domain."""
+        return str(self.host)
+
+    @property
+    def zone(self) -> Zone:
+        """The settings of its domain."""
+        return config().zones[self.host.domain.name]
+
+    @property
+    def blocked(self) -> bool:
+        """Whether the inventory blocks the host or its owner."""
+        return self.fqdn in config().blocked_hosts or self.host.created_by.username in config().blocked_users
+
+
+class Order(models.Model):
+    """A certificate that a user has ordered. It counts for their limit, also after the host is deleted."""
+
+    user = models.ForeignKey(settings.AUTH_USER_MODEL, on_delete=models.CASCADE)
+    created = models.DateTimeField(default=timezone.now)

@@ -1,0 +1,162 @@
+"""The web page. It has no scripts: each change is a form."""
+
+from __future__ import annotations
+
+import datetime
+import hashlib
+from collections.abc import Callable
+from functools import wraps
+
+from django.contrib import auth, messages
+from django.http import HttpRequest, HttpResponse
+from django.shortcuts import redirect, render
+from django.views.decorators.http import require_http_methods, require_POST
+
+from . import hosts, logins, rules
+from .config import config
+from .errors import RefusedError
+from .logins import Person
+from .middleware import View
+from .models import Entry
+
+_get_or_post = require_http_methods(["GET", "POST"])
+
+
+def _for_owner(page: Callable[[HttpRequest, Entry], HttpResponse]) -> View:
+    """Call a page with the locked host of the person who is signed in."""
+
+    @wraps(page)
+    def view(request: HttpRequest, fqdn: str) -> HttpResponse:
+        if (person := logins.by_session(request)) is None:
+            return redirect("/")
+        try:
+            with hosts.owned(fqdn, person) as entry:
+                return page(request, entry)
+        except RefusedError as error:
+            return _error(request, str(error), error.status)
+
+    return view
+
+
+@_get_or_post
+def home(request: HttpRequest) -> HttpResponse:
+    """Show the person's hosts, and register a name."""
+    if (person := logins.by_session(request)) is None:
+        return render(request, "user_dns/sign_in.html", status=403 if request.method == "POST" else 200)
+    if request.method == "GET":
+        return _list(request, person)
+    form = request.POST
+    try:
+        entry, secret = hosts.register(
+            person,
+            form.get("name", "").strip(),
+            form.get("domain", ""),
+            address=form.get("address", "").strip(),
+            wildcard="wildcard" in form,
+            comment=form.get("comment", ""),
+        )
+    except RefusedError as error:
+        return _list(request, person, error)
+    messages.success(request, f"{entry.fqdn} is registered.")
+    return _host(request, entry, secret=secret)
+
+
+@_get_or_post
+@_for_owner
+def host(request: HttpRequest, entry: Entry) -> HttpResponse:
+    """Show a host, and change its addresses, its wildcard and its comment."""
+    if request.method == "GET":
+        return _host(request, entry)
+    try:
+        # Only what the user has edited: the VM may have set an address since the page was opened.
+        typed = {family: request.POST.get(family, "").strip() for family in ("ipv4", "ipv6")}
+        addresses = {key: _address(text, key) for key, text in typed.items() if text != request.POST.get(f"old_{key}", "")}
+        rules.check_comment(request.POST.get("comment", ""))
+        entry.wildcard = "wildcard" in request.POST
+        hosts.set_addresses(entry, **addresses)
+    except RefusedError as error:
+        return _host(request, entry, error=error)
+    entry.host.comment = request.POST.get("comment", "")
+    entry.host.save()
+    messages.success(request, "The changes are saved.")
+    return redirect("host", entry.fqdn)
+
+
+@require_POST
+@_for_owner
+def secret(request: HttpRequest, entry: Entry) -> HttpResponse:
+    """Replace the secret of a host, and show it once."""
+    if request.POST.get("old") != _fingerprint(entry):  # the browser has sent the form again
+        messages.error(request, "The secret was already replaced, and stays valid. It cannot be shown again.")
+        return redirect("host", entry.fqdn)
+    messages.success(request, "The host has a new secret. The old one no longer works.")
+    return _host(request, entry, secret=hosts.new_secret(entry))
+
+
+@_get_or_post
+@_for_owner
+def delete(request: HttpRequest, entry: Entry) -> HttpResponse:
+    """Ask, and delete a host."""
+    if request.method == "GET":
+        return render(request, "user_dns/delete.html", {"entry": entry})
+    hosts.delete(entry)
+    messages.success(request, f"{entry.fqdn} is deleted.")
+    return redirect("/")
+
+
+@require_POST
+def sign_out(request: HttpRequest) -> HttpResponse:
+    """End the session."""
+    auth.logout(request)
+    return redirect("/")
+
+
+def old_form(request: HttpRequest, reason: str = "") -> HttpResponse:
+    """Answer a form without a valid CSRF token."""
+    return _error(request, "The form is too old, or comes from another site. Open the page again.", 403)
+
+
+def not_found(request: HttpRequest, exception: Exception) -> HttpResponse:
+    """Answer a path that is no route."""
+    return _error(request, "This page does not exist.", 404)
+
+
+def _fingerprint(entry: Entry) -> str:
+    return hashlib.sha256(entry.host.update_secret.encode()).hexdigest()
+
+
+def _address(text: str, family: str) -> str:
+    if text and rules.family(rules.address(text)) != family:
+        raise RefusedError(f"{text} is not an {family.replace('ip', 'IP')} address.")
+    return text and rules.address(text)
+
+
+def _list(request: HttpRequest, person: Person, error: RefusedError | None = None) -> HttpResponse:
+    shown = {
+        "entries": hosts.entries().filter(host__created_by=person.user),
+        "zones": [each for each in config().zones.values() if each.is_open_to(person.entitlements)],
+        "most": config().hosts_per_user,
+        "form": request.POST,
+        "error": error,
+    }
+    return render(request, "user_dns/home.html", shown, status=error.status if error else 200)
+
+
+def _host(request: HttpRequest, entry: Entry, *, secret: str = "", error: RefusedError | None = None) -> HttpResponse:
+    stored = {"ipv4": entry.ipv4, "ipv6": entry.ipv6, "wildcard": entry.wildcard, "comment": entry.host.comment}
+    stored |= {"old_ipv4": entry.ipv4, "old_ipv6": entry.ipv6}
+    shown = {
+        "entry": entry,
+        "secret": secret,
+        "fingerprint": _fingerprint(entry),
+        "url": config().url,
+        "server": config().url.removeprefix("https://"),
+        "expires": entry.zone.expire_days and entry.used + datetime.timedelta(days=entry.zone.expire_days),
+        "form": request.POST if error else stored,
+        "error": error,
+    }
+    return render(request, "user_dns/host.html", shown, status=error.status if error else 200)
+
+
+def _error(request: HttpRequest, text: str, status: int) -> HttpResponse:
+    return render(request, "user_dns/base.html", {"error": text}, status=status)

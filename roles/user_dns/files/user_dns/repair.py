@@ -1,0 +1,147 @@
+"""Applies blocks and expiry to the database, and makes the zones equal to it. This also rebuilds an empty zone."""
+
+from __future__ import annotations
+
+import datetime
+import time
+from collections.abc import Iterator
+from dataclasses import dataclass, field
+
+from django.contrib.auth.hashers import is_password_usable, make_password
+from django.contrib.auth.models import User
+from django.core.management import call_command
+from django.db import transaction
+from django.db.models import Q
+from django.utils import timezone
+
+from . import hosts, rules, zone
+from .config import STATE, Zone, config
+from .errors import DnsError
+from .models import Entry
+
+RESTORED = STATE / "restored"  # the database is older than the zones
+_CHALLENGE_SECONDS = 3600
+
+
+@dataclass
+class Report:
+    """Sentences about what was changed, what an operator should know, and what failed."""
+
+    changed: list[str] = field(default_factory=list)
+    notes: list[str] = field(default_factory=list)
+    errors: list[str] = field(default_factory=list)
+
+
+def repair(*, remove_unknown: bool = False) -> Report:
+    """Repair all zones. One that fails does not stop the others."""
+    report, restored = Report(), RESTORED.exists()
+    if restored:
+        Entry.objects.update(used=timezone.now())  # the dump does not know the last updates
+    report.changed += _block()
+    report.notes += _unused_settings()
+    _forget_challenges()
+    call_command("clearsessions")
+    for place in config().zones.values():
+        try:
+            report.changed += _expire(place)
+            _repair_zone(place, report, restored=restored, remove_unknown=remove_unknown)
+        except DnsError as error:
+            report.errors.append(str(error))
+    if not report.errors:
+        if restored:
+            RESTORED.unlink()
+        (STATE / "repaired").touch()
+    return report
+
+
+def _block() -> Iterator[str]:
+    """End secrets, addresses and sessions for good: those of a thief must not come back with the end of the block."""
+    for user in User.objects.filter(username__in=config().blocked_users):
+        user.set_unusable_password()  # a new random one, which ends the sessions
+        user.save()
+    labels = [each.partition(".")[0] for each in config().blocked_hosts]
+    named = Q(host__name__in=labels) | Q(host__created_by__username__in=config().blocked_users)
+    for each in hosts.entries().filter(named):
+        with hosts.locked(each.fqdn) as entry:
+            if entry is None or not entry.blocked:
+                continue
+            if not hosts.records(entry) and not is_password_usable(entry.host.update_secret):
+                continue
+            had = " ".join(filter(None, (entry.ipv4, entry.ipv6))) or "none"
+            entry.ipv4, entry.ipv6, entry.challenges, entry.host.update_secret = "", "", {}, make_password(None)
+            entry.host.save()
+            entry.save()
+        yield f"{each.fqdn} is blocked. Its secret has ended, and its addresses ({had}) are removed."
+
+
+def _unused_settings() -> Iterator[str]:
+    for name in config().blocked_hosts:
+        if not hosts.find(name):
+            yield f"The blocked host {name} is not registered. Nobody can register it."
+    for subject in config().blocked_users:
+        if not User.objects.filter(username=subject).exists():
+            yield f"The blocked user {subject} has never logged in here."
+    others = Entry.objects.exclude(host__domain__name__in=list(config().zones))
+    for domain in others.values_list("host__domain__name", flat=True).distinct():
+        yield f"{domain} is not in user_dns_domains. Its hosts and records are kept, but users cannot see or change them."
+
+
+def _forget_challenges() -> None:
+    oldest = time.time() - _CHALLENGE_SECONDS
+    for each in hosts.entries().exclude(challenges={}):
+        with hosts.locked(each.fqdn) as entry:
+            if entry is not None:
+                entry.challenges = {value: added for value, added in entry.challenges.items() if added > oldest}
+                entry.save()
+
+
+def _expire(place: Zone) -> Iterator[str]:
+    if not place.expire_days:
+        return
+    oldest = timezone.now() - datetime.timedelta(days=place.expire_days)
+    for each in hosts.entries().filter(host__domain__name=place.name, used__lt=oldest):
+        with hosts.locked(each.fqdn) as entry:
+            if entry is None or entry.used >= oldest or entry.blocked:
+                continue
+            hosts.delete(entry)
+        yield f"{each.fqdn} had no update for {place.expire_days} days, and is deleted."
+
+
+def _repair_zone(place: Zone, report: Report, *, restored: bool, remove_unknown: bool) -> None:
+    in_dns = zone.transfer(place)
+    for each in hosts.entries().filter(host__domain__name=place.name).defer("certificate"):
+        found = in_dns.pop(each.host.name, set())
+        if found == hosts.records(each):
+            continue
+        with hosts.locked(each.fqdn) as entry:  # read again: its owner may have changed it meanwhile
+            if entry is None or found == hosts.records(entry):
+                continue
+            if restored and found and not entry.blocked:
+                _take_addresses(entry)
+                report.changed.append(f"{entry.fqdn} keeps its newer addresses from DNS. Its owner is that of the dump.")
+            else:
+                report.changed.append(f"The records of {entry.fqdn} are written again.")
+            zone.replace(place, entry.host.name, hosts.records(entry))
+    reserved = {*rules.RESERVED, *config().reserved_names}
+    unknown = sorted(label for label in in_dns if label not in reserved)
+    blocked = [label for label in unknown if f"{label}.{place.name}" in config().blocked_hosts]
+    for label in unknown if remove_unknown else blocked:
+        with transaction.atomic():
+            hosts.locked_domain(place)
+            if not hosts.find(f"{label}.{place.name}"):
+                zone.replace(place, label, [])
+                report.changed.append(f"The records of {label}.{place.name} are removed.")
+    if not remove_unknown and (kept := [label for label in unknown if label not in blocked]):
+        report.notes.append(
+            f"{place.name} has {len(kept)} names without an owner: {', '.join(kept[:10])}. Nobody can register them. "
+            "If the database is complete, run `user-dns repair --remove-unknown`."
+        )
+
+
+def _take_addresses(entry: Entry) -> None:
+    """Take what the owner has set after the dump. Their clients would not send it again."""
+    label = entry.host.name
+    entry.ipv4, entry.ipv6 = (zone.lookup(entry.zone, label, kind) for kind in ("A", "AAAA"))
+    if entry.ipv4 or entry.ipv6:
+        entry.wildcard = bool(zone.lookup(entry.zone, f"*.{label}", "A" if entry.ipv4 else "AAAA"))
+    entry.save()

@@ -1,0 +1,71 @@
+"""What users may type: names, addresses and comments. docs/user-dns.md states these rules."""
+
+from __future__ import annotations
+
+import ipaddress
+import re
+import unicodedata
+from collections.abc import Iterable
+
+from .errors import RefusedError
+
+# Browsers, mail programs and CAs give these names a meaning, or people take them for the domain's owner.
+RESERVED = (
+    *("www", "mail", "smtp", "imap", "mx", "ns", "ns1", "ns2", "dns", "localhost", "wpad", "isatap"),
+    *("autoconfig", "autodiscover", "mta-sts", "openpgpkey", "admin", "root", "hostmaster", "postmaster", "abuse"),
+    *("security", "support", "login", "aai", "checkin", "egi", "nsupdate", "vault", "secrets"),
+)
+LABEL = re.compile(r"[a-z0-9]([a-z0-9-]{0,61}[a-z0-9])?")
+_LONGEST_NAME = 253 - len("_acme-challenge.")
+_LONGEST_COMMENT = 255
+_ALIKE = (("-", ""), ("rn", "m"), ("vv", "w"), ("0", "o"), ("1", "l"), ("i", "l"))
+
+
+def canonical(fqdn: str) -> str:
+    """Return a name as it is stored. DNS ignores the case of ASCII letters, and a final dot."""
+    return (fqdn.lower() if fqdn.isascii() else fqdn).removesuffix(".")
+
+
+def shape(name: str) -> str:
+    """Return a text that is the same for names that look alike."""
+    for letters, alike in _ALIKE:
+        name = name.replace(letters, alike)
+    return name
+
+
+def check_name(name: str, domain: str, reserved: Iterable[str]) -> None:
+    """Refuse the first label of a name that nobody may register."""
+    if not LABEL.fullmatch(name):
+        if name.isascii() and LABEL.fullmatch(name.lower()):
+            raise RefusedError(f"Names are in lower case. Write {name.lower()}.", code="formerr")
+        raise RefusedError("A name has 1 to 63 of the characters a-z, 0-9 and -, and no - at its ends.", code="formerr")
+    if len(f"{name}.{domain}") > _LONGEST_NAME:
+        raise RefusedError(f"With its domain, a name has at most {_LONGEST_NAME} characters.", code="formerr")
+    if name[2:4] == "--":
+        raise RefusedError("A name cannot have -- in places 3 and 4, as those in other alphabets do.", code="formerr")
+    for each in (*RESERVED, *reserved):
+        if shape(each) == shape(name):
+            what = "is reserved" if each == name else f"looks like the reserved name {each}"
+            raise RefusedError(f"The name {name} {what}. Choose another one.", code="formerr")
+
+
+def address(text: str) -> str:
+    """Return an IP address as it is stored."""
+    try:
+        parsed = ipaddress.ip_address(text.strip())
+    except ValueError:
+        parsed = None
+    if parsed is None or "%" in text:
+        raise RefusedError(f"Invalid IP address: {text}")
+    return str(getattr(parsed, "ipv4_mapped", None) or parsed)
+
+
+def family(checked: str) -> str:
+    """Return ipv4 or ipv6 for the result of `address`."""
+    return "ipv6" if ":" in checked else "ipv4"
+
+
+def check_comment(comment: str) -> None:
+    """Refuse a comment that cannot be stored or shown as it is."""
+    if len(comment) > _LONGEST_COMMENT or any(unicodedata.category(each) in ("Cc", "Cs") for each in comment):
+        raise RefusedError(f"A comment is one line of at most {_LONGEST_COMMENT} characters.", code="formerr")

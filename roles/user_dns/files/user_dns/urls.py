@@ -1,0 +1,38 @@
+"""All routes. None of nsupdate.info's own pages is among them. Each needs a row in molecule/user-dns/tests/routes.yml."""
+
+from __future__ import annotations
+
+from django.urls import include, path
+from django.views.decorators.http import require_GET
+from django.views.generic import TemplateView
+from nsupdate.api.views import myip_view
+from social_django import views as social
+
+from . import api, certificates, dns01, dyndns2, health, pages
+
+_sign_in = [
+    path("login/<str:backend>/", social.auth, name="begin"),
+    path("complete/<str:backend>/", social.complete, name="complete"),
+]
+urlpatterns = [
+    path("", pages.home),
+    path("style.css", TemplateView.as_view(template_name="user_dns/style.css", content_type="text/css")),
+    path("", include((_sign_in, "social"))),
+    path("logout", pages.sign_out),
+    path("hosts/<str:fqdn>", pages.host, name="host"),
+    path("hosts/<str:fqdn>/secret", pages.secret),
+    path("hosts/<str:fqdn>/delete", pages.delete),
+    path("myip", require_GET(myip_view)),
+    path("nic/update", dyndns2.change, {"action": "update"}),
+    path("nic/delete", dyndns2.change, {"action": "delete"}),
+    path("nic/domains", api.domains),
+    path("nic/hosts", api.own_hosts),
+    path("nic/register", api.register),
+    path("nic/unregister", api.unregister),
+    path("nic/generate_secret", api.generate_secret),
+    path("api/hosts/<str:fqdn>/certificate", certificates.certificate),
+    path("present", dns01.change, {"present": True}),
+    path("cleanup", dns01.change, {"present": False}),
+    path("status", health.status),
+]
+handler404 = pages.not_found

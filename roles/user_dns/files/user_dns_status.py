@@ -1,0 +1,62 @@
+"""Prints the problems of the Dynamic DNS for users, as JSON or as metrics. Exit code: 0, or 2 if there are problems."""
+
+from __future__ import annotations
+
+import argparse
+import http.client
+import json
+import ssl
+import subprocess
+import sys
+import time
+from contextlib import closing
+from pathlib import Path
+from typing import Any
+from urllib.parse import urlsplit
+
+SETTINGS = Path("/etc/dyndns/settings.json")
+CERTIFICATE = "/etc/dyndns/server.crt"
+DAYS = 14
+
+
+def read() -> dict[str, Any]:
+    """Ask the service through nginx, as users do."""
+    url = urlsplit(json.loads(SETTINGS.read_text(encoding="utf-8"))["url"])
+    # This asks the host itself, which may not have the CA of its own certificate.
+    context = ssl.SSLContext(ssl.PROTOCOL_TLS_CLIENT)
+    context.check_hostname, context.verify_mode = False, ssl.CERT_NONE
+    try:
+        with closing(http.client.HTTPSConnection("127.0.0.1", url.port, timeout=6, context=context)) as connection:
+            connection.request("GET", "/status")
+            found: dict[str, Any] = json.load(connection.getresponse())
+    except (OSError, ValueError, http.client.HTTPException):
+        found = {"hosts": None, "problems": ["The service does not answer. Read `journalctl -u dyndns -u nginx`."]}
+    expiry = ["openssl", "x509", "-noout", "-in", CERTIFICATE, "-checkend", str(DAYS * 86400)]
+    if subprocess.run(expiry, capture_output=True, check=False).returncode:
+        found["problems"].append(f"The certificate of {url.hostname} expires within {DAYS} days. Deploy a new one.")
+    return found
+
+
+def metrics(found: dict[str, Any]) -> str:
+    """Return the result in the text format of Prometheus."""
+    lines = [f"secrets_user_dns_check_timestamp_seconds {time.time():.0f}"]
+    lines += [] if found["hosts"] is None else [f"secrets_user_dns_hosts {found['hosts']}"]
+    lines += [f"secrets_user_dns_problem{{what={json.dumps(each, ensure_ascii=False)}}} 1" for each in found["problems"]]
+    return "\n".join([*lines, ""])
+
+
+def main() -> int:
+    """Print the result, or write the metrics."""
+    parser = argparse.ArgumentParser(prog="user-dns-status", description=__doc__)
+    parser.add_argument("--metrics", type=Path, metavar="FILE", help="write them to this file, and end with 0")
+    file, found = parser.parse_args().metrics, read()
+    if file:
+        file.with_suffix(".part").write_text(metrics(found), encoding="utf-8")
+        file.with_suffix(".part").replace(file)
+        return 0
+    print(json.dumps(found, indent=1))
+    return 2 if found["problems"] else 0
+
+
+if __name__ == "__main__":
+    sys.exit(main())

@@ -1,0 +1,65 @@
+- name: Install rclone
+  ansible.builtin.apt:
+    name: [rclone, ca-certificates, openssl]
+    update_cache: true
+    install_recommends: false
+  when: "['rclone', 'ca-certificates', 'openssl'] is not subset(ansible_facts.packages | default({}))"
+
+- name: Write the app, its commands and its settings
+  egi.secrets.host_files:
+    files: "{{ __user_dns_directories + __user_dns_app + __user_dns_commands + __user_dns_configuration }}"
+  vars:
+    __user_dns_tree: "{{ query('community.general.filetree', __user_dns_files) | rejectattr('path', 'search', '__pycache__') }}"
+    __user_dns_directories:
+      - { path: /usr/local/lib/dyndns/user_dns, state: directory }
+      - { path: /usr/local/lib/dyndns/user_dns/migrations, state: directory }
+      - { path: /usr/local/lib/dyndns/user_dns/templates, state: directory }
+      - { path: /usr/local/lib/dyndns/user_dns/templates/user_dns, state: directory }
+      - { path: /var/lib/dyndns, state: directory, owner: dyndns }
+      - { path: /var/lib/secrets-metrics, state: directory }
+      - { path: /var/lib/secrets-metrics/user-dns, state: directory, owner: dyndns }
+    __user_dns_app: >-
+      {{ 'roles/user_dns/files' | egi.secrets.package_files('/usr/local/lib/dyndns',
+           __user_dns_tree | selectattr('state', 'eq', 'file') | map(attribute='path') | select('search', '[.](py|html|css)$') | sort) }}
+    __user_dns_commands:
+      - { path: /usr/local/sbin/user-dns, content: "{{ lookup('ansible.builtin.file', 'user-dns', rstrip=false) }}", mode: "0755" }
+      - path: /usr/local/sbin/user-dns-restore
+        content: "{{ lookup('ansible.builtin.file', 'user-dns-restore', rstrip=false) }}"
+        mode: "0755"
+      - { path: /usr/local/sbin/user-dns-dump, content: "{{ lookup('ansible.builtin.template', 'user-dns-dump.j2') }}", mode: "0755" }
+      - path: /usr/local/sbin/user-dns-status
+        content: |
+          #!/bin/sh
+          exec /opt/dyndns/current/bin/python -I /usr/local/lib/dyndns/user_dns_status.py "$@"
+        mode: "0755"
+    __user_dns_configuration:
+      - { path: /etc/dyndns/settings.json, secret_content: "{{ __user_dns_settings | to_nice_json }}", group: dyndns, mode: "0640" }
+      - { path: /etc/dyndns/rclone.conf, secret_content: "{{ user_dns_rclone_config }}", group: dyndns, mode: "0640" }
+      - >-
+        {{ {'path': __user_dns_trusted, 'content': lookup('egi.secrets.pem', user_dns_ca_file, variable='user_dns_ca_file')}
+           if user_dns_ca_file else {'path': __user_dns_trusted, 'state': 'absent'} }}
+  when: not (ansible_check_mode and python_environment_check is changed)
+
+# In each run, because an interrupted one can have written the file only.
+- name: Update the host's list of CAs
+  ansible.builtin.command: update-ca-certificates
+  changed_when: false  # the task before shows the change
+
+- name: Write the units of the jobs
+  ansible.builtin.template:
+    src: "job.{{ item.1 }}.j2"
+    dest: "/etc/systemd/system/{{ item.0 }}.{{ item.1 }}"
+    owner: root
+    group: root
+    mode: "0644"
+  loop: "{{ __user_dns_jobs | product(['service', 'timer']) }}"
+  loop_control: { label: "{{ item | join('.') }}" }
+
+- name: Create the key of the ACME account
+  ansible.builtin.command:
+    argv:
+      - sh
+      - -c
+      - umask 077 && openssl genrsa -out "$0.part" 3072 && chgrp dyndns "$0.part" && chmod 640 "$0.part" && mv "$0.part" "$0"
+      - /etc/dyndns/acme-account.key
+    creates: /etc/dyndns/acme-account.key

@@ -1,0 +1,72 @@
+- name: Validate the settings
+  ansible.builtin.import_tasks: preflight.yml
+
+- name: Install nsupdate.info as the role dyndns_server does, with the app for users
+  vars:
+    dyndns_server_name: "{{ user_dns_name }}"
+    dyndns_server_port: "{{ user_dns_port }}"
+    dyndns_server_certificate_file: "{{ user_dns_certificate_file }}"
+    dyndns_server_key_file: "{{ user_dns_key_file }}"
+    dyndns_server_rate_limit_exempt: "{{ user_dns_rate_limit_exempt }}"
+    dyndns_server_cache_dir: "{{ user_dns_cache_dir }}"
+    __dyndns_server_requirements: "{{ __user_dns_files }}/requirements.txt"
+    __dyndns_server_rate: 10
+    __dyndns_server_locations: "{{ __user_dns_locations }}"
+    __dyndns_server_service_files:
+      dyndns.service: [/etc/systemd/system/dyndns.service, /usr/local/lib/dyndns, /etc/dyndns/settings.json, /opt/dyndns/current]
+      nginx.service: [/etc/systemd/system/nginx.service.d/dyndns.conf]
+  block:
+    - name: Install PostgreSQL, nginx and the program
+      ansible.builtin.import_role:
+        name: dyndns_server
+        tasks_from: install
+
+    - name: Write the units, the certificate and the configuration of nginx
+      ansible.builtin.import_role:
+        name: dyndns_server
+        tasks_from: prepare
+
+    - name: Write the app, its settings and its jobs
+      ansible.builtin.import_tasks: configure.yml
+
+    - name: Create the database
+      ansible.builtin.import_role:
+        name: dyndns_server
+        tasks_from: database
+
+    - name: Start the services
+      ansible.builtin.import_role:
+        name: dyndns_server
+        tasks_from: service
+
+    - name: Verify the answer and the certificate
+      ansible.builtin.import_role:
+        name: dyndns_server
+        tasks_from: verify
+
+- name: Limit connections for each client address
+  ansible.builtin.include_role:
+    name: connection_limit
+  vars:
+    connection_limit_service: dyndns
+    connection_limit_port: "{{ user_dns_port }}"
+    connection_limit_exempt: "{{ user_dns_rate_limit_exempt }}"
+
+- name: Start the timers
+  ansible.builtin.systemd_service:
+    name: "{{ item }}.timer"
+    enabled: true
+    state: started
+  loop: [user-dns-repair, user-dns-status]
+  when: not ansible_check_mode
+
+- name: Apply the blocks, and write missing records to DNS
+  ansible.builtin.import_tasks: repair.yml
+
+# In each run, so that a wrong user_dns_copy_to shows at once.
+- name: Copy a dump off the host  # noqa: command-instead-of-module - the module does not show why a unit has failed
+  ansible.builtin.shell: |
+    systemctl start dyndns-dump.service || { journalctl --no-pager --output=cat --unit=dyndns-dump.service --lines=6 >&2; exit 1; }
+    systemctl start user-dns-status.service
+  changed_when: false  # the service stays as it is
+  when: not ansible_check_mode
