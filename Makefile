@@ -48,7 +48,7 @@ lab: $(CACHE)/packages $(VENV)/ready  ## create the lab with three sites, and pr
 	# Each run gets a new access token, because on a slow machine one token would expire.
 	as() { OIDC_ACCESS_TOKEN=$$(playbooks/lab/files/lab-token $$1); export OIDC_ACCESS_TOKEN; GNUPGHOME=$(LAB)/gpg/$$1 play "$${@:2}"; }
 	play playbooks/lab/create.yml
-	play playbooks/lab/checkin.yml
+	play playbooks/lab/checkin.yml playbooks/lab/outside.yml
 	printf '\n\n--- alice deploys the service, and submits her key share'
 	as alice egi.secrets.site
 	printf '\n\n--- bob submits his share: the first node is unsealed, and the others join it'
@@ -68,7 +68,7 @@ lab: $(CACHE)/packages $(VENV)/ready  ## create the lab with three sites, and pr
 
 .PHONY: lab-shell
 lab-shell:  ## open a shell on a host of the lab: make lab-shell HOST=vault-infn
-	@[[ -n "$${HOST:-}" ]] || { echo "HOST is not set. Run: make lab-shell HOST=vault-iisas|vault-infn|vault-ifca|vault-cesnet|vault-lip|ns-iisas|ns-ifca|dyndns-iisas|monitor|checkin|vm|vm-job" >&2; exit 2; }
+	@[[ -n "$${HOST:-}" ]] || { echo "HOST is not set. Run: make lab-shell HOST=vault-iisas|vault-infn|vault-ifca|vault-cesnet|vault-lip|ns-iisas|ns-ifca|dyndns-iisas|names-iisas|monitor|checkin|vm|vm-job" >&2; exit 2; }
 	address=$$(ansible-inventory --host "$$HOST" | $(PYTHON) -c 'import json, sys; print(json.load(sys.stdin)["lab_address"])')
 	exec ssh -i $(LAB)/ssh/id_ed25519 -o UserKnownHostsFile=$(LAB)/ssh/known_hosts -o StrictHostKeyChecking=yes root@$(LAB_SUBNET).$$address
 
@@ -117,7 +117,7 @@ mutations: $(VENV)/ready $(CACHE)/openbao/bao  ## insert known faults into the c
 	@python tests/mutations/play.py
 
 # The parts of test-full. The scheduled workflow runs each in a job of its own.
-FULL_STORIES := lab-itself installed dns upgrade+failover keys tls membership recovery takeover migration monitoring+on-call delivery product access cluster
+FULL_STORIES := lab-itself installed dns user-dns upgrade+failover keys tls membership recovery takeover migration monitoring+on-call delivery product access cluster
 FULL_KILLS := site upgrade-cluster rekey replace-site
 FULL_PARTS := test integration simulation $(FULL_STORIES) $(addprefix kill-,$(FULL_KILLS))
 
@@ -154,6 +154,7 @@ bench-lab: $(VENV)/ready  ## measure the status, failover, upgrades and a restor
 	python bench/status.py
 	python bench/upgrade.py
 	python bench/failover.py
+	python bench/user_dns.py
 	python bench/restore.py
 
 ##@ Upkeep
@@ -161,7 +162,7 @@ bench-lab: $(VENV)/ready  ## measure the status, failover, upgrades and a restor
 requirements: $(VENV)/ready  ## update the pinned versions and hashes of all requirements.in
 	pin="uv pip compile --quiet --upgrade --python-version 3.11 --generate-hashes --no-header"
 	$$pin --universal --no-build --output-file requirements.txt requirements.in  # the controller: any Python from 3.11 on
-	for role in dyndns_server fedcloud_client; do  # hosts: Linux
+	for role in dyndns_server user_dns fedcloud_client; do  # hosts: Linux
 	  (cd roles/$$role/files && $$pin --python-platform linux --output-file requirements.txt requirements.in)
 	done
 

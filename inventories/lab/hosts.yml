@@ -3,6 +3,8 @@
 all:
   children:
     lab:
+      hosts:
+        names-iisas:  # Dynamic DNS for users; optional.yml puts it into its group
       children:
         # Members of this group are the members of the Raft cluster.
         vault:

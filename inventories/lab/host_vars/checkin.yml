@@ -37,6 +37,13 @@ checkin_clients:
     token_endpoint_auth_method: none
     grant_types: *command_line_grants
     redirect_uris: *command_line_redirects
+checkin_user_dns_client:
+  client_id: user-dns
+  application_type: web
+  token_endpoint_auth_method: client_secret_basic
+  client_secret: "{{ lab_user_web_secret | hash('sha256') }}"
+  grant_types: [authorization_code]
+  redirect_uris: ["https://{{ lab_user_hosts | first }}.{{ lab_zone }}/complete/egi-checkin/"]
 
 checkin_build_runtime: "{{ ansible_config_file | dirname }}/playbooks/lab/files/checkin/build-runtime"
 checkin_runtime_recipe: "{{ lookup('ansible.builtin.pipe', checkin_build_runtime ~ ' --recipe') }}"

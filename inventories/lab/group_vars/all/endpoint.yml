@@ -20,5 +20,6 @@ lab_transfer_key: "{{ ['transfer'] | egi.secrets.secrets_of(lab_state_dir ~ '/dn
 lab_host_secret_files: >-
   {{ lab_moved_names | map(attribute='name') | map('regex_replace', '^(.*)$', lab_state_dir ~ '/dyndns/\1.secret') }}
 lab_dns_key_files: >-
-  {{ (endpoint_zones | map('regex_replace', '^', 'update-') | list + ['transfer'])
+  {{ (endpoint_zones | map('regex_replace', '^', 'update-') | list + ['transfer']
+      + lab_user_secret_names | map('regex_replace', '^', 'users-') | list)
      | map('regex_replace', '^(.*)$', lab_state_dir ~ '/dns/\1.key') }}

@@ -1,0 +1,2 @@
+lab_address: 23
+lab_release: bookworm

@@ -1,0 +1,58 @@
+# Installs what the Dynamic DNS for users needs from others, beside the lab's Check-in: pebble as a CA with ACME, and a WebDAV server
+# for the dumps. Both use the host's certificate from checkin.yml.
+---
+- name: Install a CA and a store for dumps
+  hosts: "{{ 'checkin' if groups['user_dns'] | length > 0 else 'all:!all' }}"
+  become: true
+  gather_facts: false
+  vars:
+    lab_pebble:
+      listenAddress: 0.0.0.0:14000
+      managementListenAddress: 0.0.0.0:15000  # /roots/0 is its root certificate, which is new after each start
+      certificate: /etc/checkin/tls/server.crt
+      privateKey: /etc/checkin/tls/server.key
+      httpPort: 80
+      tlsPort: 443
+      externalAccountMACKeys: { user-dns: "{{ lab_user_acme_key }}" }
+    lab_unit: |
+      [Service]
+      User=checkin
+      StateDirectory=outside
+      EnvironmentFile=/etc/checkin/outside.env
+      ExecStart=%s
+      Restart=on-failure
+      [Install]
+      WantedBy=multi-user.target
+  tasks:
+    - name: Install pebble and rclone
+      ansible.builtin.apt:
+        name: [pebble, rclone]
+        update_cache: true
+        install_recommends: false
+
+    - name: Write their settings and units
+      egi.secrets.host_files:
+        files:
+          - { path: /etc/checkin/pebble.json, secret_content: "{{ {'pebble': lab_pebble} | to_json }}", group: checkin, mode: "0640" }
+          - path: /etc/checkin/outside.env
+            secret_content: |
+              PEBBLE_VA_NOSLEEP=1
+              PEBBLE_WFE_NONCEREJECT=0
+              RCLONE_USER=dumps
+              RCLONE_PASS={{ lab_user_dumps_password }}
+            mode: "0600"
+          - path: /etc/systemd/system/lab-ca.service
+            content: "{{ lab_unit % ('pebble -config /etc/checkin/pebble.json -dnsserver %s:53' % hostvars['ns-ifca'].ansible_host) }}"
+          - path: /etc/systemd/system/lab-store.service
+            content: >-
+              {{ lab_unit % ('rclone serve webdav /var/lib/outside --addr :8443 --dir-cache-time 1s --cert %s --key %s'
+                             % (lab_pebble.certificate, lab_pebble.privateKey)) }}
+      register: lab_outside_written
+
+    - name: Start them
+      ansible.builtin.systemd_service:
+        name: "{{ item }}"
+        enabled: true
+        state: "{{ 'restarted' if lab_outside_written is changed else 'started' }}"
+        daemon_reload: true
+      loop: [lab-ca.service, lab-store.service]
