@@ -270,3 +270,17 @@ tests:
           - { labels: '{alertname="SecretsAuditFilesAltered"}', value: 1 }
           - { labels: '{alertname="SecretsOldLoginsOpen"}', value: 1 }
           - { labels: '{alertname="SecretsRestoreNotRehearsed"}', value: 1 }
+
+  - name: the Dynamic DNS for users has a problem; then its check stops; then its host
+    interval: 1m
+    input_series:
+      - { series: 'vault_core_active{instance="a"}', values: 1x50 }
+      - { series: 'up{job="secrets-user-dns", instance="n"}', values: 1x39 0x10 }
+      - { series: 'secrets_user_dns_check_timestamp_seconds{instance="n"}', values: 0+60x20 1200x18 stale }
+      - { series: 'secrets_user_dns_problem{instance="n", what="Wrong."}', values: _x10 1x7 stale }
+    promql_expr_test:
+      - { expr: ALERTS, eval_time: 9m, exp_samples: [] }
+      - { <<: *members, eval_time: 16m, exp_samples: [{ labels: '{alertname="SecretsUserDnsProblem"}', value: 1 }] }
+      - { expr: ALERTS, eval_time: 23m, exp_samples: [] }
+      - { <<: *members, eval_time: 30m, exp_samples: [{ labels: '{alertname="SecretsUserDnsSilent"}', value: 1 }] }
+      - { <<: *members, eval_time: 49m, exp_samples: [{ labels: '{alertname="SecretsUserDnsSilent"}', value: 1 }] }

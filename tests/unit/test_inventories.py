@@ -18,7 +18,13 @@ ROOT = Path(__file__).resolve().parents[2]
 INVENTORIES = ("lab", "production")
 ROLES = sorted(path.parents[1].name for path in (ROOT / "roles").glob("*/meta/argument_specs.yml"))
 # Whom a role is for, where that is not the members. A role without hosts is one that other roles include.
-GROUPS = {"connection_limit": "none", "dns_server": "dns", "dyndns_server": "dyndns", "python_environment": "none"}
+GROUPS = {
+    "user_dns": "user_dns",
+    "connection_limit": "none",
+    "dns_server": "dns",
+    "dyndns_server": "dyndns",
+    "python_environment": "none",
+}
 
 
 @functools.cache

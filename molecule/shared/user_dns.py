@@ -1,0 +1,106 @@
+"""Users of the lab's Dynamic DNS, and what its DNS servers answer."""
+
+from __future__ import annotations
+
+from dataclasses import dataclass
+from functools import cached_property
+from typing import Any
+
+import dns.message
+import dns.query
+import requests
+
+from shared.checkin import Checkin
+from shared.lab import Lab
+from shared.sign_in import Form, session
+
+HOST = "names-iisas"
+URL = f"https://{HOST}.lab.test"
+DOMAIN = "vm.lab.test"
+SERVERS = ("ns-iisas", "ns-ifca")
+
+
+def connect(lab: Lab) -> requests.Session:
+    """Return a session without a login."""
+    return session(lab.addresses[HOST], lab.state / "ca/ca.crt")
+
+
+def values(lab: Lab, name: str, kind: str = "A", servers: tuple[str, ...] = SERVERS) -> set[str]:
+    """Return the values of a record. All servers must have the same at once."""
+    question = dns.message.make_query(name, kind)
+    answers = [dns.query.tcp(question, lab.addresses[each], timeout=5).answer for each in servers]
+    found = [{str(value).strip('"') for record in each for value in record} for each in answers]
+    assert all(each == found[0] for each in found), f"{name}: {dict(zip(servers, found, strict=True))}"
+    return found[0]
+
+
+def django(lab: Lab, code: str) -> str:
+    """Run Python in the service's environment, and return what it prints."""
+    settings = "PYTHONPATH=/usr/local/lib/dyndns DJANGO_SETTINGS_MODULE=dyndns_settings"
+    command = f"cd / && runuser -u dyndns -- env {settings} /opt/dyndns/current/bin/python -"
+    return lab.ssh(HOST, command, stdin=f"import django\ndjango.setup()\n{code}")
+
+
+def sql(lab: Lab, statement: str) -> str:
+    """Run a statement in the service's database."""
+    command = "cd / && runuser -u dyndns -- psql --quiet --tuples-only --no-align --set ON_ERROR_STOP=1 dyndns"
+    return lab.ssh(HOST, command, stdin=statement).strip()
+
+
+@dataclass(frozen=True)
+class Host:
+    """A registered name, as its VM uses it."""
+
+    lab: Lab
+    fqdn: str
+    secret: str
+
+    def update(self, myip: str, **more: str) -> str:
+        """Send a DynDNS2 update, and return the answer."""
+        return connect(self.lab).get(f"{URL}/nic/update", params={"myip": myip, **more}, auth=(self.fqdn, self.secret)).text
+
+    def challenge(self, action: str, value: object, name: str = "") -> requests.Response:
+        """Call /present or /cleanup."""
+        body = {"fqdn": name or f"_acme-challenge.{self.fqdn}.", "value": value}
+        return connect(self.lab).post(f"{URL}/{action}", json=body, auth=(self.fqdn, self.secret))
+
+
+class User:
+    """A person of the lab's Check-in."""
+
+    def __init__(self, lab: Lab, name: str) -> None:
+        self.lab, self.name, self.checkin = lab, name, Checkin(lab)
+        self.subject = self.checkin.people[name]
+
+    @cached_property
+    def token(self) -> str:
+        """An access token of a declared client."""
+        return self.checkin.token(self.name)
+
+    def ask(self, path: str, method: str = "GET", **more: Any) -> requests.Response:
+        """Send a request with the access token."""
+        return connect(self.lab).request(method, URL + path, headers={"Authorization": f"Bearer {self.token}"}, **more)
+
+    def nic(self, route: str, **parameters: str) -> requests.Response:
+        """Call a route below /nic/."""
+        return self.ask(f"/nic/{route}", params=parameters)
+
+    def register(self, name: str, domain: str = DOMAIN, **more: str) -> Host:
+        """Register a name, which must succeed."""
+        answer = self.nic("register", name=name, domain=domain, **more)
+        assert answer.status_code == 200, answer.text
+        return Host(self.lab, answer.json()["host"]["fqdn"], answer.json()["host"]["update_secret"])
+
+    def hosts(self) -> dict[str, dict[str, Any]]:
+        """Return the person's hosts by their full names."""
+        return {each["fqdn"]: each for each in self.nic("hosts").json()["hosts"]}
+
+    def signed_in(self) -> requests.Session:
+        """Sign in on the web page. The session sends its CSRF token with each request."""
+        web = connect(self.lab)
+        web.headers["Origin"] = URL
+        form = Form(web.get(URL).text)
+        begun = web.post(URL + form.action, data=form.fields, allow_redirects=False)
+        web.get(self.checkin.authorize(begun.headers["Location"], self.name), allow_redirects=False)
+        web.headers["X-CSRFToken"] = web.cookies["__Host-csrf"]
+        return web

@@ -1,0 +1,280 @@
+"""What users do, with their own programs. The commands are those of the web page and of docs/user-dns.md."""
+
+from __future__ import annotations
+
+import html
+import re
+import subprocess
+import sys
+from functools import partial
+from pathlib import Path
+
+import pytest
+import yaml
+from selenium.webdriver import ActionChains, Chrome, Keys
+
+from shared import web
+from shared.csr import names_in, request_for
+from shared.lab import PROJECT, Lab
+from shared.sign_in import Form
+from shared.user_dns import DOMAIN, HOST, URL, Host, User, connect, values
+
+CA = "https://checkin.lab.test:14000/dir"
+WIDTH = "return document.documentElement.scrollWidth"
+MARKUP = '<b>web</b> & "mail" {{ 1 }} Košice'
+
+
+def on_the_page(user: User, name: str) -> dict[str, str]:
+    """Register a name on the web page, and return the blocks that it then shows."""
+    page = user.signed_in().post(URL, data={"name": name, "domain": DOMAIN}).text
+    return {key: html.unescape(text) for key, text in re.findall(r'<pre id="(.+?)".*?>(.*?)</pre>', page, re.DOTALL)}
+
+
+def in_the_docs(beginning: str, host: Host) -> str:
+    """Return a block of the users' page, pointed at the lab."""
+    blocks = re.findall(r"```\w*\n(.*?)```", (PROJECT / "docs/user-dns.md").read_text(), re.DOTALL)
+    (block,) = (each for each in blocks if each.startswith(beginning))
+    for theirs, ours in (
+        ("names.example.org", f"{HOST}.lab.test"),
+        ("web.vm.example.net", host.fqdn),
+        ("SECRET", host.secret),
+    ):
+        block = block.replace(theirs, ours)
+    return block
+
+
+def press_keys(driver: Chrome, *keys: str) -> None:
+    ActionChains(driver).send_keys(*keys).perform()
+
+
+def tab_to(driver: Chrome, words: str) -> None:
+    """Press Tab until the focus is on the element with this text or name."""
+    for _ in range(30):
+        press_keys(driver, Keys.TAB)
+        if words in (driver.switch_to.active_element.text, driver.switch_to.active_element.get_attribute("name")):
+            return
+    raise AssertionError(f"Tab does not reach {words}")
+
+
+def test_from_the_sign_in_to_a_name_with_a_keyboard_on_a_phone(lab: Lab, eve: User, tmp_path: Path) -> None:
+    """Eve has never used the service. After Check-in's page, no key but Tab, Space and Enter moves her."""
+    fqdn = f"shop.{DOMAIN}"
+    with web.chromium(lab, URL, tmp_path) as browser:
+        driver = browser.driver
+        press, reach = partial(press_keys, driver), partial(tab_to, driver)
+        phone = {"width": 360, "height": 740, "deviceScaleFactor": 1, "mobile": True}
+        driver.execute_cdp_cmd("Emulation.setDeviceMetricsOverride", phone)
+        browser.open("/")
+        reach("Sign in with EGI Check-in")
+        press(Keys.ENTER)
+        browser.type("input[name=username]", "eve")
+        browser.type("input[name=password]", eve.checkin.password("eve"))
+        browser.click("button[type=submit], input[type=submit]")
+        browser.wait_for_text("You have no hosts yet")
+        assert "access.lab.test" not in browser.text()
+        reach("name")
+        press("shop", Keys.TAB, Keys.TAB, "192.0.2.10", Keys.TAB, MARKUP, Keys.TAB, Keys.SPACE, Keys.ENTER)
+        first = browser.wait_for("#secret").text
+        assert values(lab, fqdn) == values(lab, f"any.{fqdn}") == {"192.0.2.10"}
+        assert driver.execute_script(WIDTH) <= 360
+
+        reach("ipv6")
+        press("2001:DB8:0::10", Keys.ENTER)
+        browser.wait_for_text("The changes are saved")
+        assert values(lab, fqdn, "AAAA") == {"2001:db8::10"}
+        assert first not in driver.page_source
+
+        reach("Create a new secret")
+        press(Keys.ENTER)
+        second = browser.wait_for("#secret").text
+        assert [Host(lab, fqdn, each).update("192.0.2.11") for each in (first, second)] == ["badauth", "good 192.0.2.11"]
+
+        browser.open("/")
+        assert MARKUP in browser.text()
+        assert driver.execute_script(WIDTH) <= 360
+        driver.execute_cdp_cmd("Emulation.setDeviceMetricsOverride", phone | {"width": 900, "height": 1090, "mobile": False})
+        browser.open(f"/hosts/{fqdn}")
+        browser.type("#comment", "our web shop")
+        browser.picture("user-dns")  # for docs/img
+
+        reach("Delete this host")
+        press(Keys.ENTER)
+        browser.wait_for_text("anybody can then register it")
+        reach("Delete")
+        press(Keys.ENTER)
+        browser.wait_for_text("is deleted")
+        assert values(lab, fqdn) == values(lab, f"any.{fqdn}", "AAAA") == set()
+        reach("Sign out")
+        press(Keys.ENTER)
+        browser.wait_for_text("A name for your VM")
+
+
+@pytest.mark.parametrize("vm", ["vm", "vm-job"], ids=["Debian 12", "Debian 13"])
+def test_ddclient(lab: Lab, ada: User, vm: str) -> None:
+    settings = on_the_page(ada, "by-ddclient")["ddclient"]
+    lab.ssh(vm, "cat > /etc/ddclient.conf && ddclient -daemon=0 -cache $(mktemp)", stdin=settings + "\n")
+    assert values(lab, f"by-ddclient.{DOMAIN}") == {lab.addresses[vm]}
+
+
+def test_curl_and_the_command_for_cloud_init(lab: Lab, ada: User) -> None:
+    shown = on_the_page(ada, "by-curl")
+    assert lab.ssh("vm", shown["curl"]) == f"good {lab.addresses['vm']}"
+    (command,) = yaml.safe_load(shown["cloud-init"])["runcmd"]
+    lab.ssh("vm-job", command)
+    assert values(lab, f"by-curl.{DOMAIN}") == {lab.addresses["vm-job"]}
+
+
+def test_an_old_page_undoes_nothing(lab: Lab, ada: User) -> None:
+    fqdn, page = f"old-page.{DOMAIN}", ada.signed_in()
+    on_the_page(ada, "old-page")
+    fields = Form(page.get(f"{URL}/hosts/{fqdn}").text).fields
+    first, again = (page.post(f"{URL}/hosts/{fqdn}/secret", data=fields).text for _ in range(2))
+    assert "already replaced" in again
+    host = Host(lab, fqdn, re.findall(r'id="secret".*?>(\w+)', first)[0])
+    assert host.update("192.0.2.7") == "good 192.0.2.7"
+    assert "are saved" in page.post(f"{URL}/hosts/{fqdn}", data=fields | {"wildcard": "on"}).text
+    assert values(lab, f"any.{fqdn}") == {"192.0.2.7"}
+
+
+def test_inadyn(lab: Lab, ada: User) -> None:
+    host = ada.register("by-inadyn", ip="192.0.2.1")
+    command = "cat > /etc/inadyn.conf && inadyn --once --force --foreground --cache-dir $(mktemp -d)"
+    lab.ssh("vm", command, stdin=in_the_docs("custom", host))
+    assert values(lab, host.fqdn) == {lab.addresses["vm"]}
+
+
+def test_dyndns2_as_routers_speak_it(lab: Lab, ada: User) -> None:
+    host = ada.register("router", ip="192.0.2.1")
+    assert host.update("192.0.2.1") == "nochg 192.0.2.1"
+    # nsupdate.info alone would say `nochg` to the last one, and keep the address before it.
+    assert [host.update(f"192.0.2.{each}") for each in (2, 3, 2)] == [f"good 192.0.2.{each}" for each in (2, 3, 2)]
+    assert host.update("192.0.2.4,2001:db8::4") == "good 192.0.2.4,2001:db8::4"
+    assert host.update("192.0.2.5", myipv6="2001:db8::5/64", system="dyndns", wildcard="NOCHG").startswith("good")
+    assert (
+        Host(lab, host.fqdn.upper() + ".", host.secret).update("192.0.2.6", hostname=host.fqdn.title()) == "good 192.0.2.6"
+    )
+    assert [host.update(each) for each in ("192.0.2.256", "<ipaddr>", "192.0.2.7,192.0.2.8", "fe80::1%eth0")] == [
+        "dnserr"
+    ] * 4
+    odd = {"Content-Type": "text/plain; charset=utf-7"}  # in it, +AAA- is a NUL byte
+    assert (
+        connect(lab).get(f"{URL}/nic/update?hostname=%2BAAA-.a", auth=(host.fqdn, host.secret), headers=odd).text == "nohost"
+    )
+    assert Host(lab, "router", host.secret).update("192.0.2.9") == "notfqdn"
+    assert (values(lab, host.fqdn), values(lab, host.fqdn, "AAAA")) == ({"192.0.2.6"}, {"2001:db8::5"})
+    assert values(lab, f"no-wildcard.{host.fqdn}") == set()
+    assert connect(lab).get(f"{URL}/nic/delete?myip=::", auth=(host.fqdn, host.secret)).text == "deleted AAAA"
+    assert (values(lab, host.fqdn), values(lab, host.fqdn, "AAAA")) == ({"192.0.2.6"}, set())
+
+
+def test_the_api_of_egi(lab: Lab, ada: User) -> None:
+    fqdn, caller = "api.access.lab.test", f"{lab.subnet}.1"
+    domains = ada.nic("domains").json()
+    assert [[each["name"] for each in domains[kind]] for kind in ("private", "public")] == [
+        ["access.lab.test"],
+        [DOMAIN, "demo.lab.test"],
+    ]
+    assert set(domains["public"][0]) == {"name", "public", "available", "comment", "owner"}
+
+    made = ada.nic("register", fqdn=fqdn, wildcard="yes", comment=MARKUP).json()["host"]
+    assert values(lab, f"a.b.{fqdn}") == {caller}
+    assert made["IPv4_update_url_basic_auth"] == f"https://{fqdn}:{made['update_secret']}@{HOST}.lab.test/nic/update"
+    listed = ada.hosts()[fqdn]
+    assert set(made) - set(listed) == {"update_secret", "IPv4_update_url_basic_auth", "IPv4_update_url_bearer_auth"}
+    assert listed.pop("last_update_ipv4") == made["last_update_ipv4"] is not None
+    assert listed == {
+        **{"fqdn": fqdn, "name": "api", "domain": "access.lab.test", "wildcard": True, "comment": MARKUP, "available": True},
+        **{"client_faults": 0, "server_faults": 0, "abuse": False, "abuse_blocked": False, "ipv4": caller, "ipv6": None},
+        **{"tls_update_ipv4": True, "tls_update_ipv6": False, "last_update_ipv6": None},
+    }
+    assert ada.nic("hosts", domain=DOMAIN).json() == {"status": "ok", "hosts": []}
+
+    assert ada.nic("update", hostname=fqdn, myip="192.0.2.1").text == "good 192.0.2.1"
+    secret = ada.nic("generate_secret", name="api", domain="access.lab.test").json()["secret"]
+    assert [Host(lab, fqdn, each).update("192.0.2.2") for each in (made["update_secret"], secret)] == [
+        "badauth",
+        "good 192.0.2.2",
+    ]
+    assert ada.nic("delete", hostname=fqdn, myip="192.0.2.9").text == "deleted A"
+    assert (values(lab, fqdn), ada.hosts()[fqdn]["ipv4"]) == (set(), None)
+
+    refused = [
+        ada.nic("update", hostname=fqdn, myip="none"),
+        ada.nic("update", hostname="api"),
+        ada.nic("update"),
+        ada.nic("hosts", domain="example.org"),
+        ada.nic("register", name="api"),
+        ada.nic("register", fqdn=f"other.{DOMAIN}", ip="none"),
+        ada.nic("register", fqdn=f"other.{DOMAIN}", wildcard="on"),
+        ada.nic("register", fqdn=f"other.{DOMAIN}", comment="a\0b"),
+        ada.nic("unregister", fqdn=f"other.{DOMAIN}"),
+        ada.nic("generate_secret", fqdn=f"other.{DOMAIN}"),
+    ]
+    assert [each.status_code for each in refused] == [400, 400, 404, 400, 400, 400, 400, 400, 404, 400]
+    assert set(ada.nic("unregister", fqdn=fqdn).json()["host"]) == {"fqdn", "name", "domain", "wildcard", "comment"}
+    assert ada.hosts() == {}
+
+
+def test_the_route_for_certificates(lab: Lab, ada: User) -> None:
+    fqdn = ada.register("tls").fqdn
+    route = f"/api/hosts/{fqdn}/certificate"
+    assert ada.ask(route).status_code == 404
+    both = ada.ask(route, "POST", json={"csr": request_for(fqdn, fqdn, f"*.{fqdn}")})
+    assert both.status_code == 200, both.text
+    assert names_in(both.text) == {fqdn, f"*.{fqdn}"}
+    uploaded = ada.ask(route, "POST", files={"file": request_for(fqdn, fqdn)})
+    assert names_in(uploaded.text) == {fqdn}
+    assert ada.ask(route).text == uploaded.text
+    assert values(lab, f"_acme-challenge.{fqdn}", "TXT") == set()
+    for body in ({"csr": "none"}, {"csr": request_for(fqdn, f"www.{fqdn}")}, [], {}):
+        answer = ada.ask(route, "POST", json=body)
+        assert (answer.status_code, list(answer.json())) == (400, ["detail"])
+
+
+@pytest.mark.parametrize(
+    ("vm", "program", "options", "file"),
+    [
+        ("vm", "lego", f"--server {CA} --accept-tos", ".lego/certificates/{}.crt"),
+        (
+            "vm",
+            "certbot",
+            f"--server {CA} --agree-tos -n --register-unsafely-without-email",
+            "/etc/letsencrypt/live/{}/cert.pem",
+        ),
+        ("vm-job", "acme.sh", f"--server {CA} --dnssleep 1", ".acme.sh/{0}_ecc/{0}.cer"),
+    ],
+    ids=["lego", "certbot", "acme.sh"],
+)
+def test_acme_clients_get_a_name_and_its_wildcard(
+    lab: Lab, ada: User, *, vm: str, program: str, options: str, file: str
+) -> None:
+    host = ada.register(f"by-{program.replace('.', '-')}")
+    script, count = re.subn(rf"(?m)^{program} ", f"{program} {options} ", in_the_docs(f"# {program}", host))
+    assert count == 1, "without these options, it would ask a public CA"
+    lab.ssh(vm, "rm -rf .lego .acme.sh /etc/letsencrypt/{accounts,live,archive,renewal}; bash -e", stdin=script)
+    assert names_in(lab.ssh(vm, f"cat {file.format(host.fqdn)}")) == {host.fqdn, f"*.{host.fqdn}"}
+    assert values(lab, f"_acme-challenge.{host.fqdn}", "TXT") == set()
+
+
+@pytest.mark.long
+def test_the_infrastructure_manager(lab: Lab, ada: User, tmp_path: Path) -> None:
+    uv, python = Path(sys.executable).with_name("uv"), tmp_path / "bin/python"
+    subprocess.run([uv, "venv", "--quiet", "--python", sys.executable, tmp_path], check=True)
+    subprocess.run([uv, "pip", "install", "--quiet", "--python", python, "IM==2.0.0"], check=True)
+    fqdn = f"by-im.{DOMAIN}"
+
+    def call(method: str, address: str) -> str:
+        command = [python, Path(__file__).parents[1] / "call_im.py", URL, lab.addresses[HOST], method, fqdn, address]
+        environment = {"REQUESTS_CA_BUNDLE": str(lab.state / "ca/ca.crt")}
+        done = subprocess.run(
+            command, input=ada.token, env=environment, cwd=tmp_path, capture_output=True, text=True, check=False
+        )
+        assert done.returncode in (0, 3), done.stderr
+        return done.stdout if done.returncode == 0 else "refused"
+
+    assert call("add_dns_entry", "192.0.2.20") != "refused"
+    assert values(lab, f"app.{fqdn}") == {"192.0.2.20"}
+    assert call("add_dns_entry", "no address") == "refused"
+    assert names_in(call("create_tls_certificate", "192.0.2.20")) == {fqdn, f"*.{fqdn}"}
+    assert call("del_dns_entry", "192.0.2.20") != "refused"
+    assert (ada.hosts(), values(lab, fqdn)) == ({}, set())

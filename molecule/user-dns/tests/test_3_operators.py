@@ -1,0 +1,241 @@
+"""What operators do: deploy, watch, block, rebuild a zone, and restore a lost host."""
+
+from __future__ import annotations
+
+import base64
+import json
+import re
+import time
+from pathlib import Path
+
+import pytest
+
+from shared.alerts import Alerts
+from shared.csr import request_for
+from shared.lab import PROJECT, Lab, leaks, wait_for
+from shared.user_dns import DOMAIN, HOST, SERVERS, URL, Host, User, django, sql, values
+
+DEPLOY, RESTORE = "deploy/user_dns.yml", "operate/restore_user_dns.yml"
+
+
+def problems(lab: Lab) -> list[str]:
+    return list(json.loads(lab.ssh(HOST, "user-dns-status", check=False))["problems"])
+
+
+def test_a_second_run_changes_nothing_and_no_secret_is_printed_or_dumped(lab: Lab, ada: User) -> None:
+    host, page = ada.register("quiet"), ada.signed_in()
+    assert host.update("192.0.2.1").startswith("good")
+    settings = json.loads(lab.ssh(HOST, "cat /etc/dyndns/settings.json"))
+    secrets = [*settings["update_keys"].values(), settings["web_client_secret"], settings["acme_eab_key"]]
+    secrets += [
+        lab.ssh(HOST, "tail -n 1 /etc/dyndns/rclone.conf").split()[-1],
+        host.secret,
+        ada.token,
+        page.cookies["__Host-session"],
+    ]
+    run = lab.play(DEPLOY, "-vvv", "--diff")
+    assert run.changes == []
+    dump = lab.ssh(HOST, "pg_restore --file=- $(ls /var/backups/dyndns/*.dump | tail -n 1)")
+    assert "quiet" in dump
+    assert leaks(run.output + dump + lab.ssh(HOST, "journalctl --no-pager"), secrets) == []
+    assert problems(lab) == []
+    django(lab, "django.core.management.call_command('makemigrations', 'user_dns', check=True)")
+
+
+def test_mistakes_in_the_inventory_change_nothing(lab: Lab) -> None:
+    servers = {"primary": lab.addresses["ns-iisas"], "secondaries": [lab.addresses["ns-ifca"]]}
+    wrong = {
+        "user_dns_domains": [
+            {"name": "services.lab.test", **servers},
+            {"name": DOMAIN, "entitlements": [], **servers},
+            {"name": f"inner.{DOMAIN}", **servers, "primary": "ns-iisas.lab.test"},
+        ],
+        "user_dns_blocked_hosts": ["web"],
+        "user_dns_copy_to": "/tmp",
+    }
+    run = lab.run(DEPLOY, "-e", json.dumps(wrong))
+    assert (run.returncode, run.recap("changed")) == (2, 0)
+    for said in (
+        "contains vault.services",
+        "contains another one",
+        "needs a key",
+        "needs an IP",
+        "at least one. Leave",
+        "full name",
+        "<remote>",
+    ):
+        assert said in run.text
+
+
+def test_a_failure_of_dns_locks_nothing_and_shows_in_the_status_and_the_alerts(
+    lab: Lab, ada: User, undo, tmp_path: Path
+) -> None:
+    rules = tmp_path / "rules.yml"
+    rules.write_text(re.sub(r"for: \d+m", "for: 5s", (PROJECT / "files/alerts/secrets.yml").read_text()))
+    options = {"monitoring_server_rules_file": str(rules), "monitoring_server_interval": 3}
+    lab.play("deploy/monitoring.yml", "--limit", f"{HOST}:monitor", "-e", json.dumps(options))
+    host, alerts = ada.register("steady", ip="192.0.2.1"), Alerts(lab)
+
+    def await_alerts(*names: str) -> None:
+        wanted = {f"SecretsUserDns{each} {HOST}" for each in names}
+        wait_for(lambda: time.sleep(1) or {each for each in alerts.sent() if "UserDns" in each} == wanted, 120, f"{wanted}")
+
+    undo.callback(lab.ssh, "ns-iisas", "systemctl start named")
+    lab.ssh("ns-iisas", "systemctl stop named")
+    assert host.update("192.0.2.2") == "dnserr"
+    refused = [
+        ada.nic("update", hostname=host.fqdn),
+        ada.nic("register", fqdn=f"new.{DOMAIN}"),
+        ada.nic("unregister", fqdn=host.fqdn),
+    ]
+    assert [each.status_code for each in refused] == [502] * 3
+    assert {name: each["ipv4"] for name, each in ada.hosts().items()} == {host.fqdn: "192.0.2.1"}
+    lab.ssh(HOST, "systemctl start user-dns-status")
+    assert f"Dynamic DNS for users: The primary DNS server of {DOMAIN} fails" in lab.run("operate/show_status.yml").text
+    await_alerts("Problem")
+    lab.ssh("ns-iisas", "systemctl start named")
+    wait_for(lambda: host.update("192.0.2.2") == "good 192.0.2.2", 10, "an update, long before nsupdate.info's 120 s")
+
+    undo.callback(lab.ssh, "ns-ifca", "systemctl start named")
+    lab.ssh("ns-ifca", "systemctl stop named")
+    assert host.update("192.0.2.3") == "good 192.0.2.3"
+    assert f"The change of {host.fqdn} has not arrived" in lab.ssh(HOST, "journalctl --no-pager --unit dyndns")
+    assert all("The secondary" in each for each in problems(lab) or [""])
+    lab.ssh("ns-ifca", "systemctl start named")
+    wait_for(lambda: not problems(lab), 60, "the secondary")
+
+    undo.callback(lab.ssh, HOST, "systemctl start prometheus-node-exporter")
+    lab.ssh(HOST, "systemctl stop prometheus-node-exporter")
+    await_alerts("Silent")
+    lab.ssh(HOST, "systemctl start prometheus-node-exporter user-dns-status")
+    await_alerts()
+
+
+def test_other_failures_show_in_the_status(lab: Lab, ada: User, undo) -> None:
+    host = ada.register("alone")
+    undo.callback(lab.ssh, HOST, "systemctl start dyndns-dump")
+    undo.callback(lab.ssh, "checkin", "systemctl start checkin lab-store lab-ca; sleep 1")
+    lab.ssh("checkin", "systemctl stop lab-ca")
+    order = ada.ask(f"/api/hosts/{host.fqdn}/certificate", "POST", json={"csr": request_for(host.fqdn, host.fqdn)})
+    assert order.status_code == 502
+    lab.ssh("checkin", "systemctl stop checkin lab-store")
+    lab.ssh(HOST, "touch --date '4 hours ago' /var/lib/dyndns/copied; ! systemctl start dyndns-dump")
+    assert (ada.nic("hosts").status_code, host.update("192.0.2.1")) == (503, "good 192.0.2.1")
+    assert [each.split()[0] for each in problems(lab)] == ["Check-in", "No"]
+    undo.callback(lab.ssh, HOST, "systemctl start dyndns")
+    lab.ssh(HOST, "systemctl stop dyndns")
+    assert "does not answer" in problems(lab)[0]
+
+
+def test_a_block_ends_records_secrets_and_sessions_for_good(lab: Lab, ada: User, ben: User) -> None:
+    bad, good, bens = ada.register("bad", wildcard="1"), ada.register("good"), ben.register("bens")
+    page = ben.signed_in()
+    assert f"The hosts of {ben.subject}" in lab.ssh(HOST, f"user-dns show {bens.fqdn}")
+    run = lab.play(
+        DEPLOY, "-e", json.dumps({"user_dns_blocked_hosts": [bad.fqdn.upper()], "user_dns_blocked_users": [ben.subject]})
+    )
+    assert f"{bad.fqdn} is blocked" in run.text
+    wait_for(lambda: not values(lab, bens.fqdn, servers=SERVERS[1:]), 5, "the secondary")
+    assert values(lab, bad.fqdn) == values(lab, f"x.{bad.fqdn}") == values(lab, bens.fqdn) == set()
+    assert [each.update("192.0.2.1") for each in (bad, bens, good)] == ["abuse", "abuse", "good 192.0.2.1"]
+    refused = [ben.nic("hosts"), bad.challenge("present", "v" * 43), ada.ask(f"/api/hosts/{bad.fqdn}/certificate")]
+    refused += [ada.nic(each, fqdn=bad.fqdn, hostname=bad.fqdn) for each in ("unregister", "generate_secret", "update")]
+    assert [each.status_code for each in refused] == [403] * 6
+    assert "blocked your account" in ben.signed_in().get(URL).text
+
+    lab.play(DEPLOY)
+    assert [each.update("192.0.2.1") for each in (bad, bens)] == ["badauth", "badauth"]
+    assert "Sign in with" in page.get(URL).text
+    assert (
+        Host(lab, bens.fqdn, ben.nic("generate_secret", fqdn=bens.fqdn).json()["secret"])
+        .update("192.0.2.1")
+        .startswith("good")
+    )
+
+
+def test_names_expire_only_where_the_domain_says_so(lab: Lab, ada: User) -> None:
+    kept, used, unused = ada.register("kept"), ada.register("used", "demo.lab.test"), ada.register("unused", "demo.lab.test")
+    assert kept.challenge("present", "v" * 43).ok
+    sql(lab, "UPDATE user_dns_entry SET used = now() - interval '31 days'")
+    sql(lab, "UPDATE user_dns_entry SET challenges = jsonb_build_object(repeat('v', 43), 0) WHERE challenges != '{}'")
+    assert used.update(f"{lab.subnet}.1").startswith("nochg")
+    lab.ssh(HOST, "systemctl start user-dns-repair")
+    assert set(ada.hosts()) == {kept.fqdn, used.fqdn}
+    assert values(lab, unused.fqdn) == values(lab, f"_acme-challenge.{kept.fqdn}", "TXT") == set()
+
+
+def test_a_change_that_dns_has_and_the_database_has_not_is_undone(lab: Lab, ada: User, undo) -> None:
+    """So it is when the disk is full, or the service is killed between the two."""
+    host = ada.register("halfway", ip="192.0.2.1")
+    undo.callback(sql, lab, "ALTER TABLE user_dns_entry DROP CONSTRAINT refuses")
+    sql(lab, "ALTER TABLE user_dns_entry ADD CONSTRAINT refuses CHECK (ipv4 != '192.0.2.2')")
+    assert not host.update("192.0.2.2").startswith("good")
+    lab.ssh(HOST, "user-dns repair")
+    assert values(lab, host.fqdn, servers=SERVERS[:1]) == {ada.hosts()[host.fqdn]["ipv4"]} == {"192.0.2.1"}
+
+
+def test_lost_zones_are_rebuilt_from_the_database(lab: Lab, ada: User) -> None:
+    host = ada.register("again", ip="2001:db8::1", wildcard="1")
+    for server in SERVERS:
+        lab.ssh(server, f"systemctl stop named; rm -f /var/lib/bind/{DOMAIN}.* /var/cache/bind/{DOMAIN}.*")
+    lab.play("deploy/dns.yml")
+    assert host.fqdn in lab.ssh(HOST, "user-dns repair; journalctl --no-pager --since -5min --unit user-dns-repair")
+    wait_for(lambda: not problems(lab), 30, "the secondary")
+    assert values(lab, host.fqdn, "AAAA") == values(lab, f"x.{host.fqdn}", "AAAA") == {"2001:db8::1"}
+
+
+@pytest.fixture
+def damaged(lab: Lab, tmp_path: Path) -> Path:
+    """A dump without its end, on the controller."""
+    text = lab.ssh(HOST, "f=$(ls /var/backups/dyndns/*.dump | tail -n 1); head -c -300 $f | base64")
+    (tmp_path / "damaged.dump").write_bytes(base64.b64decode(text))
+    return tmp_path / "damaged.dump"
+
+
+def test_a_damaged_or_missing_dump_changes_nothing(lab: Lab, ada: User, damaged: Path) -> None:
+    host = ada.register("safe")
+    for dump, said in ((damaged, "is not a complete dump"), ("other.dump", "was not found")):
+        run = lab.run(RESTORE, "-e", f"dump={dump}")
+        assert run.returncode == 2
+        assert said in run.text
+    assert host.update("192.0.2.1") == "good 192.0.2.1"
+
+
+def test_the_host_is_lost_and_restored(lab: Lab, ada: User, ben: User) -> None:
+    still, moved = ada.register("still", ip="192.0.2.1", comment="Košice"), ada.register("moved", ip="192.0.2.2")
+    route = f"/api/hosts/{still.fqdn}/certificate"
+    certificate = ada.ask(route, "POST", json={"csr": request_for(still.fqdn, still.fqdn)}).text
+    lab.ssh(HOST, "systemctl start dyndns-dump; systemctl stop dyndns-dump.timer")
+    assert moved.update("192.0.2.3").startswith("good")
+    late = ada.register("late", ip="192.0.2.4")
+
+    lab.lose(HOST)
+    assert values(lab, still.fqdn) == {"192.0.2.1"}
+    assert f"The Dynamic DNS for users on {HOST} could not be read" in lab.run("operate/show_status.yml").text
+    lab.install(HOST)
+    assert "3 names without an owner" in lab.play(DEPLOY).text
+    assert "is taken" in ben.nic("register", fqdn=still.fqdn).text, "although the database is empty"
+    dump = re.findall(r"\d+T\d+Z-2-hosts\.dump", lab.run(RESTORE).text)[-1]
+    assert "1 names without an owner: late" in lab.play(RESTORE, "-e", f"dump={dump}").text
+
+    assert {name: (each["ipv4"], each["comment"]) for name, each in ada.hosts().items()} == {
+        still.fqdn: ("192.0.2.1", "Košice"),
+        moved.fqdn: ("192.0.2.3", ""),
+    }
+    assert (values(lab, moved.fqdn), values(lab, late.fqdn)) == ({"192.0.2.3"}, {"192.0.2.4"})
+    assert (still.update("192.0.2.5"), ada.ask(route).text) == ("good 192.0.2.5", certificate)
+    assert still.fqdn in ada.signed_in().get(URL).text
+    lab.ssh(HOST, "user-dns repair --remove-unknown")
+    ada.register("late")
+    assert problems(lab) == []
+
+
+def test_the_dump_of_the_first_release_opens(lab: Lab, eve: User) -> None:
+    sample = PROJECT / "tests/samples/user-dns"
+    known = json.loads((sample / "host.json").read_text())
+    fqdn = known["host"]["fqdn"]
+    lab.play(RESTORE, "-e", f"dump={sample / '20261226T171500Z-1-hosts.dump'}")
+    assert known["host"].items() <= eve.hosts()[fqdn].items()
+    assert eve.ask(f"/api/hosts/{fqdn}/certificate").text == known["certificate"]
+    assert Host(lab, fqdn, known["secret"]).update("192.0.2.2") == "good 192.0.2.2"
+    assert values(lab, f"any.{fqdn}", "AAAA") == {known["host"]["ipv6"]}

@@ -1,0 +1,101 @@
+"""The parts of the Dynamic DNS for users that need no Django. The story `user-dns` tests the others."""
+
+from __future__ import annotations
+
+import base64
+import ipaddress
+
+import pytest
+from cryptography import x509
+from cryptography.hazmat.primitives.serialization import Encoding
+
+from roles.user_dns.files.user_dns import csr, rules
+from roles.user_dns.files.user_dns.errors import RefusedError
+from shared.csr import request_for
+
+HOST = "web.vm.example.net"
+
+
+@pytest.mark.parametrize("name", ["a", "7", "web-1", "a--b", "x" * 63, "mail2", "www-test"])
+def test_names_that_can_be_registered(name):
+    assert rules.check_name(name, "vm.example.net", ["portal"]) is None
+
+
+@pytest.mark.parametrize(
+    ("name", "said"),
+    [
+        *[
+            (each, "1 to 63")
+            for each in ("", "-a", "a-", "a.b", "a_b", "*", "x" * 64, "web\n", " web", "w\u0435b", "\u212a")
+        ],
+        ("Web", "Write web."),
+        ("xn--wb-mlc", "other alphabets"),
+        ("wpad", "is reserved"),
+        ("portal", "is reserved"),
+        *[(each, "looks like the reserved") for each in ("1ogin", "log-in", "rnail", "vvww", "p0rtal", "eg1")],
+    ],
+)
+def test_names_that_are_refused(name, said):
+    with pytest.raises(RefusedError, match=said):
+        rules.check_name(name, "vm.example.net", ["portal"])
+
+
+def test_a_name_leaves_room_for_its_challenge():
+    with pytest.raises(RefusedError, match="at most 237"):
+        rules.check_name("x" * 60, ".".join(["d" * 59] * 3), [])
+
+
+def test_only_the_case_of_ascii_letters_is_ignored():
+    assert rules.canonical("Web.VM.example.net.") == HOST
+    assert rules.canonical("\u212aey.example.net") != "key.example.net"  # the Kelvin sign
+
+
+@pytest.mark.parametrize(
+    ("typed", "stored"), [(" 192.0.2.1", "192.0.2.1"), ("2001:DB8:0::1", "2001:db8::1"), ("::ffff:192.0.2.1", "192.0.2.1")]
+)
+def test_an_address_has_one_spelling(typed, stored):
+    assert rules.address(typed) == stored
+
+
+@pytest.mark.parametrize(
+    "typed", ["", "192.0.2", "192.0.2.010", "3221225985", "fe80::1%eth0", "example.net", "192.0.2.1/24"]
+)
+def test_addresses_that_are_refused(typed):
+    with pytest.raises(RefusedError, match="Invalid IP address"):
+        rules.address(typed)
+
+
+@pytest.mark.parametrize("comment", ["a\0b", "two\nlines", "\x1b[2J", "x" * 256, "\ud800"])
+def test_comments_that_are_refused(comment):
+    with pytest.raises(RefusedError, match="one line"):
+        rules.check_comment(comment)
+
+
+@pytest.mark.parametrize("names", [(HOST,), ("", HOST.upper()), (HOST, HOST, f"*.{HOST}"), (f"*.{HOST}",)])
+def test_a_request_for_the_host_and_its_wildcard(names):
+    request = request_for(*names).encode()
+    assert csr.checked(request + request_for("other.example.net").encode(), HOST) == request
+
+
+@pytest.mark.parametrize(
+    "names",
+    [
+        ("",),
+        ("other.vm.example.net", HOST),
+        (HOST, HOST, "other.vm.example.net"),
+        (HOST, "*.vm.example.net"),
+        (HOST, f"www.{HOST}"),
+        (HOST, x509.IPAddress(ipaddress.ip_address("192.0.2.1"))),
+        (HOST, x509.UniformResourceIdentifier(HOST)),
+    ],
+)
+def test_a_request_with_other_names_is_refused(names):
+    with pytest.raises(RefusedError, match="nothing else"):
+        csr.checked(request_for(*names).encode(), HOST)
+
+
+def test_a_request_that_was_changed_is_refused():
+    der = x509.load_pem_x509_csr(request_for(HOST.replace("web", "own")).encode()).public_bytes(Encoding.DER)
+    body = base64.encodebytes(der.replace(b"own.", b"web."))
+    with pytest.raises(RefusedError, match="signature"):
+        csr.checked(b"-----BEGIN CERTIFICATE REQUEST-----\n" + body + b"-----END CERTIFICATE REQUEST-----\n", HOST)
