@@ -7,6 +7,10 @@ started by cron each minute) gets the same kinds of failures. The times of the f
 for the simple design also over the minute. Then measures planned moves. Prints medians, worst cases and ratios, and writes
 bench/results/failover.json and docs/img/failover-*.svg.
 
+With --clients, it also measures the clients that try the nodes (bench/node_clients.py). Only that, in about ten minutes:
+
+    bench/failover.py --clients --ttl 60 --rounds 5 --plain 0 --moves 0
+
 The sites have delay and loss between them, unless --no-delay is given. The results contain the measured round trips.
 """
 
@@ -18,11 +22,12 @@ import os
 import statistics
 import time
 from collections.abc import Callable, Iterator, Mapping, Sequence
-from contextlib import AbstractContextManager, contextmanager
+from contextlib import AbstractContextManager, contextmanager, nullcontext
 from dataclasses import asdict, dataclass, field
 from functools import partial
 from pathlib import Path
 
+from bench.node_clients import NodeClients, Served
 from bench.plot import strips
 from shared.faults import Faults
 from shared.lab import Lab, wait_for
@@ -53,6 +58,8 @@ class Figures:
     checkers: list[Round] = field(default_factory=list)
     plain: list[Round] = field(default_factory=list)
     moves: list[Move] = field(default_factory=list)
+    clients: list[dict[str, Served]] = field(default_factory=list)  # for each of `checkers`
+    clients_idle: dict[str, Served] = field(default_factory=dict)
     load_average: list[float] = field(default_factory=list)
     ttl: int = 0
     round_trips_ms: dict[str, float] = field(default_factory=dict)
@@ -87,22 +94,43 @@ def _coprime(one: int, other: int) -> bool:
     return one == 1
 
 
-def measure_checkers(stage: Stage, count: int, users: int) -> list[Round]:
+def measure_checkers(stage: Stage, count: int, users: int, clients: NodeClients | None = None) -> list[Round]:
     """Measure the checkers. In every second failure, the site also has the active node.
 
     Args:
         stage: the lab.
         count: number of failures.
         users: number of failures, from the first on, that last until the user is served again.
+        clients: are measured in the same failures.
     """
     print(f"\nthe checkers\n{HEADER}", flush=True)
     for number in range(count):
         kind = list(KINDS)[number % len(KINDS)]
+        fault = KINDS[kind](stage.faults)
+        if clients:
+            clients.prepare()
+            fault = partial(clients.during, fault)
         if number % 2:
             stage.make_site_of_the_name_active()
         ttl = spread(number, users, stage.ttl) if number < users else None
-        stage.strike(kind, KINDS[kind](stage.faults), within=120, wait_for_user=number < users, ttl=ttl)
+        stage.strike(kind, fault, within=120, wait_for_user=number < users, ttl=ttl)
     return stage.rounds
+
+
+@contextmanager
+def with_ttl(lab: Lab, ttl: int | None) -> Iterator[None]:
+    """Give the generic names a TTL in s, and afterwards the one that they had. None: no change."""
+    stage = Stage(lab)
+    before = stage.ttl
+    if ttl in (None, before):
+        yield
+        return
+    try:
+        lab.play("deploy/dyndns.yml", "-e", json.dumps({"dyndns_server_ttl": ttl}))
+        wait_for(lambda: stage.ttl == ttl, 30, f"a TTL of {ttl} s")
+        yield
+    finally:
+        lab.play("deploy/dyndns.yml", "-e", json.dumps({"dyndns_server_ttl": before}))
 
 
 def measure_moves(stage: Stage, count: int) -> list[Move]:
@@ -212,12 +240,25 @@ def report(figures: Figures) -> None:
         if all(series.values()):
             ratios = [f(series["simple design"]) / f(series["checkers"]) for f in (statistics.median, max)]
             print(f"{title:42} simple / checkers: median {ratios[0]:.1f}, worst {ratios[1]:.1f}")
+    report_clients(figures)
     sent, needed = sum(one.updates for one in figures.checkers), sum(len(one.needed) for one in figures.checkers)
     print(f"updates sent / needed: {sent} / {needed}")
     if figures.moves:
         failed, all_of_them = sum(each.failed for each in figures.moves), sum(each.operations for each in figures.moves)
         print(f"{len(figures.moves)} planned moves: {failed} of {all_of_them} operations failed")
     print(f"load average at the end of each part: {', '.join(f'{load:.1f}' for load in figures.load_average)}")
+
+
+def report_clients(figures: Figures) -> None:
+    """Print the times of the clients that try the nodes. (b) is the client that only follows DNS, in the same failures."""
+    for client, idle in figures.clients_idle.items():
+        results = [one[client] for one in figures.clients]
+        if values := [one.after for one in results]:
+            print(
+                f"{'(c) served again, TTL ' + str(figures.ttl) + ' s':41} {client:14} "
+                f"median {statistics.median(values):6.1f} s   worst {max(values):6.1f} s   ({len(values)} failures; "
+                f"{sum(one.failed for one in results)} runs failed; {idle.after:.1f} s without a failure)"
+            )
 
 
 def draw(figures: Figures) -> None:
@@ -243,15 +284,21 @@ def main() -> None:
     parser.add_argument("--plain", type=int, default=12, help="failures with the simple design (default: %(default)s)")
     parser.add_argument("--moves", type=int, default=4, help="planned moves (default: %(default)s)")
     parser.add_argument("--no-delay", action="store_true", help="without delay and loss between the sites")
+    parser.add_argument("--clients", action="store_true", help="also fedcloud, secrets-for-vm and the unit on the VM")
+    parser.add_argument("--ttl", type=int, help="of the generic names during the run, in s (default: that of the lab)")
     given = parser.parse_args()
     lab = Lab()
-    with lab.delayed(not given.no_delay) as round_trips:
+    with with_ttl(lab, given.ttl), lab.delayed(not given.no_delay) as round_trips:
         print(f"round trips in ms: {round_trips}", flush=True)
         stage = Stage(lab)
         figures = Figures(ttl=stage.ttl, round_trips_ms=round_trips)
         with stage.watched():
             stage.ready()
-            figures.checkers = measure_checkers(stage, given.rounds, min(given.users, given.rounds))
+            clients = NodeClients(lab) if given.clients else None
+            with clients.installed() if clients else nullcontext():
+                figures.checkers = measure_checkers(stage, given.rounds, min(given.users, given.rounds), clients)
+            if clients:
+                figures.clients, figures.clients_idle = clients.rounds, clients.idle
             figures.load_average.append(os.getloadavg()[0])
             figures.moves = measure_moves(stage, given.moves)
         figures.load_average.append(os.getloadavg()[0])

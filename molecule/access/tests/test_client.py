@@ -12,6 +12,7 @@ import pytest
 import yaml
 
 from shared.checkin import ISSUER, WITH_ENTITLEMENTS, Checkin
+from shared.faults import Faults
 from shared.lab import Lab, wait_for
 from shared.personas import Personas
 from shared.sign_in import SCOPES
@@ -120,6 +121,19 @@ def test_put_get_list_delete(ada: Account, signed_in: dict[str, str]) -> None:
     ada.run("fedcloud secret delete app/db", signed_in)
     assert ada.run("fedcloud secret list app", signed_in).split() == ["other"]
     assert ada.try_run("fedcloud secret get app/db", signed_in).code == 1
+
+
+@pytest.mark.long
+def test_the_client_is_served_while_the_generic_name_is_at_a_server_that_hangs(
+    lab: Lab, ada: Account, signed_in: dict[str, str]
+) -> None:
+    """The name is in the hosts file, so it cannot move."""
+    address = lab.ssh("vm", "getent ahostsv4 vault.services.lab.test").split()[0]
+    (node,) = (each for each in lab.nodes if lab.addresses[each] == address)
+    script = "fedcloud secret put by-node k=v; fedcloud secret get by-node k; fedcloud secret delete by-node"
+
+    with Faults(lab).hung(node):
+        assert ada.run(script, signed_in) == "v"
 
 
 @pytest.mark.long

@@ -9,6 +9,7 @@ import pytest
 from shared.alerts import Alerts
 from shared.checkin import Checkin
 from shared.cloud_init import APPLICATION, VM, first_boot, install
+from shared.faults import Faults
 from shared.lab import Lab, wait_for
 
 USER = "vm"
@@ -78,3 +79,17 @@ def test_the_secrets_arrive_before_the_users_own_commands_whatever_these_do(lab:
 @pytest.mark.parametrize("own", ["runcmd:\n", "cloud_final_modules: []\n"])
 def test_the_secrets_arrive_without_any_command_of_cloud_init(lab: Lab, own: str) -> None:
     assert first_boot(lab, user_data(lab, own=own)) == "active"
+
+
+def test_a_vm_gets_its_secret_without_the_generic_name_while_a_node_hangs(lab: Lab) -> None:
+    """The command has the role's settings. No DNS server has the generic name in this story."""
+    ca = "/usr/local/share/ca-certificates/secret-management-service*.crt"
+    command = f"secrets-for-vm app/db --service app --cloud-config /dev/stdin --ca-file {ca}"
+    login = f". /etc/profile.d/fedcloudclient.sh; export OIDC_ACCESS_TOKEN={Checkin(lab).token('ada')}"
+
+    with Faults(lab).hung(lab.active()):
+        given = lab.ssh(USER, f"{login}; {command}", stdin=APPLICATION)
+        assert '"service": "https://vault.services.lab.test:8200"' in given
+        assert first_boot(lab, given) == "active"
+
+    assert lab.ssh(VM, "cat /run/app-has") == "correct-horse"

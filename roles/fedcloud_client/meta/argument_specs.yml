@@ -11,6 +11,12 @@ argument_specs:
         type: str
         default: https://vault.services.fedcloud.eu:8200
         description: Address of the service as https://name:port, without a path or a slash at the end.
+      fedcloud_client_nodes:
+        type: list
+        elements: str
+        description: >-
+          Addresses of the nodes as https://name:port, which the clients try when the endpoint does not serve. Their certificates must
+          have the endpoint's name. By default the hosts of the group C(vault), if the endpoint is a generic name. Empty turns it off.
       fedcloud_client_ca_file:
         type: str
         default: ""

@@ -13,7 +13,8 @@
     owner: root
     group: root
     mode: "0644"
-  loop: [fedcloudclient_mend/__init__.py, fedcloudclient_mend/__main__.py, fedcloudclient_mend.pth]
+  # nodes.py is first, because __init__.py imports it.
+  loop: [fedcloudclient_mend/nodes.py, fedcloudclient_mend/__init__.py, fedcloudclient_mend/__main__.py, fedcloudclient_mend.pth]
 
 - name: Select the installed version of the client
   ansible.builtin.file:

@@ -10,6 +10,14 @@
       `fedcloud config show`, but not {{ __fedcloud_client_secret_settings | join(', ') }}, because every user of the VM can read them.
     quiet: true
 
+- name: Validate the addresses of the nodes
+  ansible.builtin.assert:
+    that:
+      - fedcloud_client_nodes is not string
+      - fedcloud_client_nodes | reject('match', '^https://[A-Za-z0-9.-]+(:[0-9]{1,5})?$') | length == 0
+    fail_msg: fedcloud_client_nodes is {{ fedcloud_client_nodes }}. It must be a list of https://name:port, without a path or a slash.
+    quiet: true
+
 - name: Validate the CA file
   ansible.builtin.assert:
     that: not fedcloud_client_ca_file or __fedcloud_client_authorities | length > 0

@@ -19,7 +19,10 @@ __fedcloud_client_ca_dir: /usr/local/share/ca-certificates
 __fedcloud_client_ca_store: /etc/ssl/certs
 __fedcloud_client_ca_prefix: secret-management-service
 __fedcloud_client_profile: /etc/profile.d/fedcloudclient.sh
+# With the endpoint in front, so that the nodes do not apply to another address that a user sets.
+__fedcloud_client_nodes: "{{ fedcloud_client_endpoint ~ '=' ~ fedcloud_client_nodes | join(',') if fedcloud_client_nodes else '' }}"
 __fedcloud_client_variables: >-
-  {{ {'FEDCLOUD_VAULT_ENDPOINT': fedcloud_client_endpoint, 'VAULT_ADDR': fedcloud_client_endpoint}
+  {{ {'FEDCLOUD_VAULT_ENDPOINT': fedcloud_client_endpoint, 'VAULT_ADDR': fedcloud_client_endpoint,
+      'EGI_SECRETS_NODES': __fedcloud_client_nodes}
      | combine(dict(fedcloud_client_settings | map('regex_replace', '^', 'FEDCLOUD_') | map('upper')
                     | zip(fedcloud_client_settings.values() | map('string')))) }}

@@ -32,6 +32,7 @@ def command(tmp_path: Path) -> Path:
         **DataLoader().load_from_file(str(ROLE / "vars/main.yml"), trusted_as_template=True),
         "ansible_managed": "Ansible",
         "fedcloud_client_endpoint": ENDPOINT,
+        "fedcloud_client_nodes": ["https://one.test:8200", "https://two.test:8200"],
         "fedcloud_client_settings": {"log_level": "WARNING"},
         "fedcloud_client_install_dir": str(tmp_path),
         "__fedcloud_client_profile": str(tmp_path / "profile.sh"),
@@ -57,12 +58,14 @@ def test_only_the_token_must_be_set(command: Path) -> None:
     assert int(mask, 8) == 0o077, "only the user can read the output files"
     assert seen["FEDCLOUD_OIDC_ACCESS_TOKEN"] == "hers"
     assert seen["FEDCLOUD_VAULT_ENDPOINT"] == seen["VAULT_ADDR"] == ENDPOINT
+    assert seen["EGI_SECRETS_NODES"] == f"{ENDPOINT}=https://one.test:8200,https://two.test:8200"
     assert seen["REQUESTS_CA_BUNDLE"] == "/etc/ssl/certs/ca-certificates.crt"
 
 
 def test_settings_of_the_user_have_priority(command: Path) -> None:
     own = {
         "FEDCLOUD_VAULT_ENDPOINT": "https://other.test",
+        "EGI_SECRETS_NODES": "",
         "FEDCLOUD_LOG_LEVEL": "DEBUG",
         "FEDCLOUD_OIDC_ACCESS_TOKEN": "",
         "REQUESTS_CA_BUNDLE": "/own.crt",
@@ -72,9 +75,10 @@ def test_settings_of_the_user_have_priority(command: Path) -> None:
 
 
 def test_tokens_are_refused_as_settings(tmp_path: Path) -> None:
-    """Each host has another token among its settings."""
+    """Each host has another token among its settings, or a node without TLS."""
     settings = ("vault_token", "locker_token", "oidc_access_token", "mytoken")
     hosts = {name: {"fedcloud_client_settings": {name: "s.secret"}, "ansible_connection": "local"} for name in settings}
+    hosts["plain"] = {"fedcloud_client_nodes": ["http://one.test:8200"], "ansible_connection": "local"}
     role = {"name": "fedcloud_client", "tasks_from": "preflight", "rolespec_validate": False}
     task = {"name": "Validate the settings", "ansible.builtin.import_role": role}
     (tmp_path / "play.json").write_text(json.dumps([{"hosts": "all", "gather_facts": False, "tasks": [task]}]))
@@ -88,6 +92,7 @@ def test_tokens_are_refused_as_settings(tmp_path: Path) -> None:
     text = " ".join(run.stdout.split())
     assert [name for name in settings if f"fedcloud_client_settings has {name}. Use names" not in text] == [], run.stdout
     assert "s.secret" not in run.stdout
+    assert "It must be a list of https://name:port" in text
 
 
 def test_a_token_loses_the_line_end_of_its_file(command: Path) -> None:

@@ -180,11 +180,25 @@ def add_vo_option(secret: ModuleType) -> None:
             found.callback = with_vo(found.callback)
 
 
+def add_nodes(vault_auth: ModuleType) -> None:
+    """Try the nodes of the service when its name does not serve.
+
+    The release has one address, so after a failover it fails until the old DNS record has expired.
+
+    Args:
+        vault_auth: the module fedcloudclient.vault_auth.
+    """
+    from . import nodes  # noqa: PLC0415 - it imports requests, which is slow
+
+    nodes.use(str(vault_auth.CONF["vault_endpoint"]), sys.modules["fedcloudclient.exception"].ServiceError)
+
+
 FIXES: Mapping[str, Sequence[Callable[[ModuleType], None]]] = {
     "fedcloudclient.exception": (fix_tracebacks,),
     "fedcloudclient.auth": (fix_user_id, fix_saved_settings),
     "fedcloudclient.secret": (add_vo_option,),
     "fedcloudclient.secret_helper": (fix_encryption, fix_binary_files),
+    "fedcloudclient.vault_auth": (add_nodes,),
 }
 
 

@@ -1,0 +1,274 @@
+"""`secrets-for-vm`, the program on the VM and `fedcloud` when the generic name does not serve. Three real servers.
+
+The generic name is localhost. Nodes are given as 127.0.0.1, which no certificate has.
+"""
+
+from __future__ import annotations
+
+import json
+import signal
+import subprocess
+import sys
+from collections.abc import Iterator
+from contextlib import ExitStack, suppress
+from dataclasses import dataclass
+from pathlib import Path
+
+import pytest
+
+from ansible_collections.egi.secrets.plugins.module_utils.client.server import Server as Client
+from ansible_collections.egi.secrets.plugins.module_utils.client.transport import Secret
+from ansible_collections.egi.secrets.plugins.module_utils.errors import RefusedError
+from tests.integration import broken_network as network
+from tests.integration.configured import Configured
+from tests.integration.fedcloud_client.test_mend import COMMAND, FILES, PREFIX, environment
+from tests.integration.plugins import REPOSITORY
+from tests.integration.servers import LOOPBACK, Authority, Cluster, free_ports, wait_for
+from tests.integration.test_delivery import ADA, PASSWORD, Vm, user_data
+
+__all__ = ["environment"]
+pytestmark = pytest.mark.long
+CLIENTS = ("secrets-for-vm", "vm", "fedcloud")
+NAMES = ("localhost", "hangs.test", "unknown.test")
+PING = "/v1/sys/step-down"
+
+
+@pytest.fixture(scope="module")
+def service(tmp_path_factory: pytest.TempPathFactory, authority: Authority) -> Iterator[Configured]:
+    """Three nodes. The first is active."""
+    cluster = Cluster(tmp_path_factory.mktemp("nodes"), ["one", "two", "three"], authority, patience=2)
+    for server in cluster.servers:
+        authority.issue(server.fqdn, *NAMES)
+    try:
+        made = Configured.start(cluster, REPOSITORY / "files/policies")
+        made.run().succeeded()
+        root = made.client()
+        root.write(f"secrets/users/{ADA}/app/db", {"password": PASSWORD})
+
+        def all_vote() -> bool:
+            for server in cluster.servers[1:]:
+                with suppress(RefusedError):  # it has not reached the first node yet
+                    client = Client(server.node, str(cluster.ca_file), 20.0, 1)
+                    client.act_with(Secret("none"))
+                    client.write("sys/unseal", {"key": made.share})
+            members = (root.read("sys/storage/raft/configuration") or {})["config"]["servers"]
+            return sum(each["voter"] for each in members) == 3
+
+        wait_for(all_vote, 120, cluster.journals)
+        yield made
+    finally:
+        cluster.stop()
+
+
+@dataclass
+class User:
+    """Runs the clients. They cannot resolve names outside this machine."""
+
+    service: Configured
+    packages: Path
+    home: Path
+
+    @property
+    def ports(self) -> list[int]:
+        return [server.port for server in self.service.cluster.servers]
+
+    def command(self, client: str, address: str, nodes: str, *arguments: str) -> list[str]:
+        if client == "fedcloud":
+            return [sys.executable, "-c", PREFIX + COMMAND, "secret", *(arguments or ("get", "app/db", "password"))]
+        if client == "secrets-for-vm":
+            return [sys.executable, str(REPOSITORY / "files/delivery/secrets-for-vm"), *(arguments or ("app/db",))]
+        vm, file = Vm(self.home, user_data(self.service, "app/db")), self.home / "etc/egi-secrets.json"
+        file.write_text(json.dumps(json.loads(file.read_text()) | {"service": address, "nodes": nodes.split(",")}))
+        return vm.command
+
+    def start(self, command: list[str], address: str, nodes: str, **variables: str) -> subprocess.Popen[str]:
+        (self.home / "sitecustomize.py").write_text(network.RESOLVER)
+        ca, token = str(self.service.cluster.ca_file), self.service.provider.token(ADA)
+        given = {
+            "HOME": str(self.home),
+            "PYTHONPATH": f"{self.home}:{self.packages}:{FILES}",
+            "PYTHONPYCACHEPREFIX": f"{self.packages}/__pycache__",
+            "EGI_SECRETS_NODES": f"{address}={nodes}",
+            "FEDCLOUD_OIDC_AGENT_ACCOUNT": "",
+            **dict.fromkeys(("VAULT_ADDR", "FEDCLOUD_VAULT_ENDPOINT"), address),
+            **dict.fromkeys(("SSL_CERT_FILE", "REQUESTS_CA_BUNDLE"), ca),
+            **dict.fromkeys(("OIDC_ACCESS_TOKEN", "FEDCLOUD_OIDC_ACCESS_TOKEN"), token),
+        }
+        return subprocess.Popen(command, env=given | variables, stdout=subprocess.PIPE, stderr=subprocess.STDOUT, text=True)
+
+    def run(self, client: str, address: str, nodes: str, *arguments: str, **variables: str) -> tuple[int, str]:
+        return ended(self.start(self.command(client, address, nodes, *arguments), address, nodes, **variables))
+
+    def was_served(self, client: str, code: int, output: str) -> bool:
+        if client == "vm":
+            return code == 0 and (self.home / "etc/egi-secrets/db/password").read_text() == PASSWORD
+        return code == 0 and (output == PASSWORD if client == "fedcloud" else "can be opened once" in output)
+
+
+def ended(process: subprocess.Popen[str]) -> tuple[int, str]:
+    try:
+        output = process.communicate(timeout=90)[0]
+    finally:
+        process.kill()
+    assert "Traceback" not in output, output
+    return process.returncode, output
+
+
+def name(port: int, host: str = "localhost") -> str:
+    return f"https://{host}:{port}"
+
+
+def nodes_at(*ports: int, host: str = LOOPBACK) -> str:
+    return ",".join(name(port, host) for port in ports)
+
+
+@pytest.fixture
+def user(service: Configured, environment: Path, tmp_path: Path) -> User:
+    return User(service, environment, tmp_path)
+
+
+@pytest.fixture
+def relay(service: Configured, authority: Authority) -> Iterator[network.Relay]:
+    with network.relay(service.cluster.servers[0], authority) as made:
+        yield made
+
+
+@pytest.fixture(scope="module")
+def broken(service: Configured, authority: Authority, tmp_path_factory: pytest.TempPathFactory) -> Iterator[dict[str, str]]:
+    """Addresses that do not serve. A server that is not initialised answers as a sealed one."""
+    others = Cluster(tmp_path_factory.mktemp("others"), ["sealed", "frozen"], authority)
+    for server in others.servers:
+        authority.issue(server.fqdn, *NAMES)
+    sealed, frozen = others.servers
+    with ExitStack() as stack:
+        stack.callback(others.stop)
+        others.start()
+        assert frozen.process
+        frozen.process.send_signal(signal.SIGSTOP)
+        foreign = stack.enter_context(network.relay(service.cluster.servers[0], authority, "other.test"))
+        yield {
+            "refused": name(free_ports(1)[0]),
+            "silent": name(stack.enter_context(network.silent())),
+            "sealed": name(sealed.port),
+            "frozen": name(frozen.port),
+            "certificate": name(foreign.server_port),
+            "no name": name(8200, "unknown.test"),
+            "resolver hangs": name(8200, "hangs.test"),
+        }
+    assert foreign.seen == []
+
+
+@pytest.mark.parametrize("client", CLIENTS)
+@pytest.mark.parametrize("fault", ["refused", "silent", "sealed", "frozen", "certificate", "no name", "resolver hangs"])
+def test_a_standby_serves_when_the_name_and_another_node_do_not(user, broken, client, fault):
+    done = user.run(client, broken[fault], f"{broken['frozen']},{nodes_at(user.ports[1])}")
+    assert user.was_served(client, *done), done
+
+
+@pytest.mark.parametrize("client", CLIENTS)
+def test_nodes_are_reached_through_a_proxy(user, client):
+    with network.proxy() as port:
+        nodes = nodes_at(user.ports[1], host="node.test")
+        done = user.run(client, name(free_ports(1)[0], "unknown.test"), nodes, https_proxy=f"http://{LOOPBACK}:{port}")
+    assert user.was_served(client, *done), done
+
+
+def test_user_data_has_the_nodes(user, broken, tmp_path):
+    code, output = user.run("secrets-for-vm", broken["refused"], nodes_at(*user.ports))
+    vm = Vm(tmp_path, output[output.index("#cloud-config") :])
+
+    done = ended(user.start(vm.command, "", ""))
+
+    assert (code, user.was_served("vm", *done)) == (0, True), done
+
+
+@pytest.mark.parametrize("client", CLIENTS)
+def test_a_node_with_a_certificate_for_its_own_name_only_gets_no_request(user, relay, client):
+    """Such as a host that has taken the name of a former node."""
+    address, nodes = name(8200, "unknown.test"), name(relay.server_port)
+    with user.start(user.command(client, address, nodes), address, nodes) as process:
+        assert process.stdout
+        said = next((line for line in process.stdout if "unknown.test" in line), "")
+        process.kill()  # a VM would try for ever
+    assert ("certificate is not valid for 'unknown.test'" in said, relay.seen) == (True, []), said
+
+
+@pytest.mark.parametrize("client", ["secrets-for-vm", "fedcloud"])
+def test_nodes_of_another_address_are_not_tried(user, relay, broken, client):
+    theirs = f"{name(8200)}={nodes_at(relay.server_port)}"
+    code, output = user.run(client, broken["refused"], "", EGI_SECRETS_NODES=theirs)
+    assert (code, "refused" in output, relay.seen) == (1, True, []), output
+
+
+@pytest.mark.parametrize("client", ["secrets-for-vm", "fedcloud"])
+@pytest.mark.parametrize("nodes", ["http://localhost:{}", "https://localhost:{}/v1"])
+def test_bad_nodes_are_refused_before_any_request(user, relay, client, nodes):
+    code, output = user.run(client, name(relay.server_port), nodes.format(relay.server_port))
+    assert (code, "EGI_SECRETS_NODES is not valid" in output, relay.seen) == (1, True, []), output
+
+
+@pytest.mark.parametrize("client", ["secrets-for-vm", "fedcloud"])
+def test_the_error_names_each_address_if_none_serves(user, broken, client):
+    code, output = user.run(client, broken["refused"], broken["sealed"])
+    assert code == 1
+    assert [each for each in ("no node serves", broken["refused"], broken["sealed"], "503") if each not in output] == []
+
+
+@pytest.mark.parametrize("fault", ["lost", "redirect"])
+@pytest.mark.parametrize(
+    "command", ["secrets-for-vm job", "fedcloud get job", "fedcloud put job k=v"], ids=["wrap", "get", "put"]
+)
+def test_a_locker_is_used_once_if_the_answer_is_lost(user, relay, command, fault):
+    root = user.service.client()
+    made = root.write("auth/token/create", {"policies": ["default"], "num_uses": 5})["auth"]
+    user.service.client(made["client_token"]).write("cubbyhole/job", {"password": PASSWORD})
+    relay.spoiled, relay.fault = "cubbyhole", fault
+    client, *arguments = command.split()
+    both = name(relay.server_port), nodes_at(relay.server_port)
+
+    code, output = user.run(client, *both, *arguments, FEDCLOUD_LOCKER_TOKEN=made["client_token"])
+
+    left = root.write("auth/token/lookup-accessor", {"accessor": made["accessor"]})["data"]["num_uses"]
+    assert (code, left, made["client_token"] in output) == (1, 3, False), output
+    assert "was not sent again" in output
+
+
+@pytest.mark.parametrize("fault", ["lost", "redirect"])
+def test_a_write_is_sent_once_and_is_no_success_without_its_answer(user, relay, fault):
+    relay.spoiled, relay.fault = "/written", fault
+    code, output = user.run("fedcloud", name(relay.server_port), nodes_at(relay.server_port), "put", "written", "k=v")
+    assert (code, "was not sent again" in output, sum("/written" in path for path in relay.seen)) == (1, True, 1), output
+
+
+def test_fedcloud_writes_through_a_node(user, broken):
+    assert user.run("fedcloud", broken["refused"], nodes_at(user.ports[2]), "put", "by-node", "k=v") == (0, "")
+    assert user.service.client().read(f"secrets/users/{ADA}/by-node") == {"k": "v"}
+
+
+@pytest.mark.parametrize("fault", ["lost", "redirect"])
+def test_a_vm_does_not_send_a_token_again_that_it_has_used_up(user, relay, fault):
+    relay.spoiled, relay.fault = "unwrap", fault
+    code, journal = user.run("vm", name(relay.server_port), nodes_at(relay.server_port))
+    assert (code, "the answer was lost" in journal, sum("unwrap" in path for path in relay.seen)) == (1, True, 1), journal
+
+
+def test_a_vm_gets_its_secret_if_the_token_is_still_unused(user, relay):
+    relay.spoiled, relay.fault = "unwrap", "unsent"
+    done = user.run("vm", name(relay.server_port), nodes_at(relay.server_port))
+    assert user.was_served("vm", *done), done
+    assert [path.rpartition("/")[2] for path in relay.seen if path != PING][-3:] == ["unwrap", "lookup", "unwrap"]
+
+
+def test_clients_wait_for_the_election_when_the_active_node_hangs(user):
+    """The name is at a standby, which passes health checks meanwhile."""
+    both = name(user.ports[1]), nodes_at(*user.ports)
+    commands = {client: user.command(client, *both) for client in CLIENTS}
+    active = user.service.cluster.servers[0].process
+    assert user.service.is_active(user.service.client())
+    active.send_signal(signal.SIGSTOP)
+    try:
+        started = {client: user.start(command, *both) for client, command in commands.items()}
+        done = {client: ended(process) for client, process in started.items()}
+    finally:
+        active.send_signal(signal.SIGCONT)
+    assert [client for client in CLIENTS if not user.was_served(client, *done[client])] == [], done
