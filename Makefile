@@ -117,7 +117,7 @@ mutations: $(VENV)/ready $(CACHE)/openbao/bao  ## insert known faults into the c
 	@python tests/mutations/play.py
 
 # The parts of test-full. The scheduled workflow runs each in a job of its own.
-FULL_STORIES := lab-itself installed dns user-dns upgrade+failover keys tls membership recovery takeover migration monitoring+on-call delivery teams product access cluster
+FULL_STORIES := lab-itself installed dns user-dns upgrade+failover keys tls acme membership recovery takeover migration monitoring+on-call delivery teams product access cluster
 FULL_KILLS := site upgrade-cluster rekey replace-site
 FULL_PARTS := test integration simulation $(FULL_STORIES) $(addprefix kill-,$(FULL_KILLS))
 

@@ -31,6 +31,7 @@ vault_server_extra_ports: >-
      | reject('eq', vault_api_port | egi.secrets.integer) | unique }}
 
 # Files on the controller. The plugin sets vault_files_dir to the directory above the inventory.
+vault_server_tls_source: files
 vault_server_tls_certificate_file: "{{ vault_files_dir }}/tls/{{ inventory_hostname }}.crt"
 vault_server_tls_key_file: "{{ vault_files_dir }}/tls/{{ inventory_hostname }}.key"
 vault_server_tls_ca_file: "{{ vault_files_dir }}/tls/ca.crt"

@@ -146,11 +146,23 @@ groups:
           runbook: docs/runbooks/show-status.md
       - alert: SecretsCertificateExpires
         # Not for generic names: they have the certificate of the node that they point at.
-        expr: min by (instance) (probe_ssl_earliest_cert_expiry{job="secrets-https", generic_name!="yes"}) - time() < 21 * 86400
+        # Only in the last quarter of the lifetime, because renewals are due at a third. A node's check can be silent for a while.
+        expr: >-
+          min by (instance) (probe_ssl_earliest_cert_expiry{job="secrets-https", generic_name!="yes"}) - time() < 21 * 86400
+          unless on (instance) min by (instance) (probe_ssl_earliest_cert_expiry{job="secrets-https"}) - time()
+            >= min by (instance) (last_over_time(secrets_certificate_lifetime_seconds[1d])) / 4
         labels: { severity: warning }
         annotations:
           summary: The certificate of {{ $labels.instance }} expires in {{ $value | humanizeDuration }}.
           runbook: docs/runbooks/rotate-tls.md
+      - alert: SecretsCertificateNotRenewed
+        # The node tries each hour, and a CA is often down for a short time.
+        expr: secrets_certificate_renewal_failed == 1
+        for: 6h
+        labels: { severity: warning }
+        annotations:
+          summary: "{{ $labels.instance }} cannot renew its certificate. egi.secrets.operate.show_status has the reason."
+          runbook: docs/acme.md
 
       # Audit log
       - alert: SecretsAuditFails

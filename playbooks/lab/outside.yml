@@ -1,8 +1,8 @@
 # Installs what the Dynamic DNS for users needs from others, beside the lab's Check-in: pebble as a CA with ACME, and a WebDAV server
-# for the dumps. Both use the host's certificate from checkin.yml.
+# for the dumps. Both use the host's certificate from checkin.yml. The story `acme` uses the CA too, with settings of its own.
 ---
 - name: Install a CA and a store for dumps
-  hosts: "{{ 'checkin' if groups['user_dns'] | length > 0 else 'all:!all' }}"
+  hosts: "{{ lab_outside_hosts | default('checkin' if groups['user_dns'] | length > 0 else 'all:!all') }}"
   become: true
   gather_facts: false
   vars:
@@ -33,7 +33,10 @@
     - name: Write their settings and units
       egi.secrets.host_files:
         files:
-          - { path: /etc/checkin/pebble.json, secret_content: "{{ {'pebble': lab_pebble} | to_json }}", group: checkin, mode: "0640" }
+          - path: /etc/checkin/pebble.json
+            secret_content: "{{ {'pebble': lab_pebble | combine(lab_pebble_settings | default({}))} | to_json }}"
+            group: checkin
+            mode: "0640"
           - path: /etc/checkin/outside.env
             secret_content: |
               PEBBLE_VA_NOSLEEP=1
@@ -42,7 +45,9 @@
               RCLONE_PASS={{ lab_user_dumps_password }}
             mode: "0600"
           - path: /etc/systemd/system/lab-ca.service
-            content: "{{ lab_unit % ('pebble -config /etc/checkin/pebble.json -dnsserver %s:53' % hostvars['ns-ifca'].ansible_host) }}"
+            content: >-
+              {{ lab_unit % ('pebble -config /etc/checkin/pebble.json '
+                             ~ lab_pebble_options | default('-dnsserver %s:53' % hostvars['ns-ifca'].ansible_host)) }}
           - path: /etc/systemd/system/lab-store.service
             content: >-
               {{ lab_unit % ('rclone serve webdav /var/lib/outside --addr :8443 --dir-cache-time 1s --cert %s --key %s'

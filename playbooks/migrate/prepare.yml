@@ -25,6 +25,14 @@
         quiet: true
       run_once: true
 
+    - name: Refuse certificates by ACME
+      ansible.builtin.assert:
+        that: vault_server_tls_source | default('files') != 'acme'
+        fail_msg: >-
+          vault_server_tls_source is acme, but the generic names point at the old service, so the CA cannot validate them here. Move with
+          certificates in files, and change to ACME afterwards (docs/acme.md). Nothing was changed.
+        quiet: true
+
     - name: Require the operators' addresses
       ansible.builtin.import_role:
         name: migration

@@ -122,6 +122,8 @@
         - name: Install the first node
           ansible.builtin.include_role:
             name: vault_server
+          vars:
+            node_certificate_take_names: true  # with ACME, the CA must find the generic names here
           when: inventory_hostname == first_node
 
         - name: Restore the snapshot on the first node

@@ -16,6 +16,7 @@ class ActionModule(Operation):
         nodes = self.hosts()
         vms = [self.variables["hostvars"][name] for name in self.variables["groups"].get("clients", [])]
         new = {node["inventory_hostname"]: node["vault_server_tls_checked"]["certificate"] for node in nodes}
+        new = {name: certificate for name, certificate in new.items() if certificate}  # the others renew their own
         external = []
         for service in tls_rotation.external_services(self._services()):
             result = self.run_on_host("egi.secrets.tls_listeners", {"listeners": [service["listener"]], "ca": service["ca"]})

@@ -26,6 +26,9 @@ class ActionModule(Operation):
         of_certificate, of_key, of_ca = options["variables"]
         name, file, ca_file = self.variable("inventory_hostname"), options["certificate_file"], options["ca_file"] or SYSTEM
         try:
+            if not file:
+                problems = validate.ca_problems(validate.Pem(of_ca, ca_file, pem.certificates_in(ca_file, of_ca)))
+                return {"changed": False, "problems": [f"{name}: {sentence}" for sentence in problems], "certificate": None}
             result = validate.check(
                 certificate=validate.Pem(of_certificate, file, pem.certificates_in(file, of_certificate)),
                 key=validate.Pem(of_key, options["key_file"], options["key"]),

@@ -71,6 +71,8 @@ class ActionModule(Operation):
 
     def _ca(self) -> list[str]:
         (host,) = self.hosts([self.variable("inventory_hostname")])
+        if host["vault_server_tls_checked"]["certificate"] is None:
+            return tls_rotation.own_pair_problems(host)
         if not tls_rotation.skips_steps(host, host["vault_server_tls_checked"]["certificate"]):
             return []
         return [

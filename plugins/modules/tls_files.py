@@ -11,7 +11,10 @@ description:
   - Returns a sentence for each problem. It does not fail for them, because a task with a private key has C(no_log), which
     would hide the reason.
 options:
-  certificate_file: {description: "PEM file, with the server's own certificate first.", type: str, required: true}
+  certificate_file:
+    description: PEM file, with the server's own certificate first. If it is empty, only the CA file is checked.
+    type: str
+    required: true
   ca_file: {description: "PEM file with the clients' CAs. Empty for the system's CAs.", type: str, required: true}
   key_file: {description: File of the key for messages., type: str, required: true}
   names: {description: DNS names that the certificate must have., type: list, elements: str, required: true}

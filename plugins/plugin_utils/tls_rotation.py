@@ -119,14 +119,37 @@ def skips_steps(host: HostVars, new: Mapping[str, Any]) -> bool:
         new: the inventory's certificate, from the operation tls_files.
     """
     tls = host["vault_server_state"]["tls"]
-    if not tls["served"] or tls["served"]["days_left"] < 0:
-        return False
-    issuers = [each for each in tls["trust"] if each["sha256"] in tls["authorities"]]
-    if issuers and all(each["days_left"] < 0 for each in issuers):
+    if not _is_in_use(tls):
         return False
     trusts, declared = (frozenset(each["sha256"] for each in source["trust"]) for source in (tls, new))
     node = rotation.Client(host["inventory_hostname"], "vault_server_tls_ca_file", trusts, declared)
     return rotation.skips_steps(node, frozenset(tls["authorities"]), frozenset(new["authorities"]))
+
+
+def own_pair_problems(host: HostVars) -> list[str]:
+    """Refuse to change the CAs of a running node that renews its own certificate, except to remove an unused one.
+
+    It installs a certificate as soon as it trusts its CA, which only rotate_tls gives to all clients at the same time.
+
+    Args:
+        host: variables of the node, with vault_server_state.
+    """
+    tls, cas = host["vault_server_state"]["tls"], _Authorities()
+    declared, trusts = cas.in_file("vault_server_tls_ca_file", host["vault_server_tls_ca_file"]), cas.in_result(tls["trust"])
+    if not _is_in_use(tls) or not tls["authorities"] or (declared <= trusts and declared.intersection(tls["authorities"])):
+        return []
+    return [
+        f"vault_server_tls_ca_file has other CAs than {host['inventory_hostname']}, which renews its own certificate. Put "
+        "the old and the new CA into that file, and run egi.secrets.operate.rotate_tls first (docs/acme.md)."
+    ]
+
+
+def _is_in_use(tls: Mapping[str, Any]) -> bool:
+    """Return whether a node serves a certificate, and neither that nor its CA has expired."""
+    issuers = [each for each in tls["trust"] if each["sha256"] in tls["authorities"]]
+    if not tls["served"] or tls["served"]["days_left"] < 0:
+        return False
+    return not issuers or any(each["days_left"] >= 0 for each in issuers)
 
 
 def silent_problems(listeners: Iterable[Mapping[str, Any]]) -> list[str]:
@@ -153,7 +176,9 @@ def older_problems(hosts: Iterable[HostVars], new: Mapping[str, Any]) -> list[st
     problems = []
     for host in hosts:
         name = host["inventory_hostname"]
-        served, declared = host["vault_server_state"]["tls"]["served"], new[name]
+        served, declared = host["vault_server_state"]["tls"]["served"], new.get(name)
+        if not declared or (host["vault_server_state"]["tls"].get("renewal") or {}).get("source", "files") != "files":
+            continue  # the node renews its own certificate, or has done that until now
         if not served or served["days_left"] < 0 or served["sha256"] == declared["sha256"]:
             continue
         if declared["not_before_seconds"] < served["not_before_seconds"]:

@@ -12,6 +12,7 @@ import ssl
 from collections.abc import Iterator
 from dataclasses import dataclass, replace
 
+WARNING_SHARE = 1 / 4  # of its lifetime; a certificate with more left causes no warning. Renewals are due at a third
 _PEM = re.compile(r"-----BEGIN CERTIFICATE-----.+?-----END CERTIFICATE-----", re.DOTALL)
 _VERSION, _UTC_TIME, _BMP_STRING = 0xA0, 0x17, 0x1E  # DER tags (X.690): [0] EXPLICIT, UTCTime, BMPString
 _LONG_FORM = 0x80
@@ -37,6 +38,7 @@ class Certificate:
         subject: distinguished name of the subject.
         not_before: start of its validity, timezone-aware.
         not_after: end of its validity, timezone-aware.
+        lifetime: seconds for which it was issued, even if an intermediate certificate ends its validity earlier.
     """
 
     sha256: str
@@ -45,6 +47,7 @@ class Certificate:
     subject: str
     not_before: dt.datetime
     not_after: dt.datetime
+    lifetime: float
 
     def days_left(self, now: float) -> float:
         """Return the days until it expires; negative if it has expired.
@@ -69,6 +72,7 @@ class Certificate:
             "not_before_seconds": self.not_before.timestamp(),
             "not_after": self.not_after.isoformat(),
             "not_after_seconds": self.not_after.timestamp(),
+            "lifetime_seconds": self.lifetime,
             "days_left": self.days_left(now),
         }
 
@@ -110,6 +114,7 @@ def read(der: bytes) -> Certificate:
         subject=_name(subject),
         not_before=not_before,
         not_after=not_after,
+        lifetime=(not_after - not_before).total_seconds(),
     )
 
 

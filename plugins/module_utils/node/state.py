@@ -27,7 +27,7 @@ from pathlib import Path
 from typing import Any
 
 from ..errors import PemError
-from . import certificates, listeners, nft, pem
+from . import certificates, listeners, nft, pem, renewal_record
 from . import ports as tcp_ports
 from .listeners import Listener
 
@@ -442,6 +442,7 @@ def tls_of(node: Node) -> Json:
         "listeners": [each.as_dict() for each in found],
         "authorities": list(first.authorities),
         "trust": _trust(trust, now),
+        "renewal": renewal_record.read(node.certificate.parent),
     }
 
 

@@ -14,6 +14,7 @@ from typing import Any
 
 from ..node import member_state, state
 from .node_problems import node_todo
+from .tls import renewal_problem, renews, served_by, soonest
 from .todo import NODE_PROBLEM
 
 
@@ -31,6 +32,10 @@ def metrics(settings: Mapping[str, Any]) -> Iterator[str]:
     for todo in dict.fromkeys(node_todo(settings["node"], found, has_checkers=False)):
         if todo.alert == NODE_PROBLEM:
             yield _line("secrets_node_problem", 1, what=todo.what, runbook=todo.runbook)
+    if certificate := soonest(served_by(found)) or found["tls"]["file"]:
+        yield _line("secrets_certificate_lifetime_seconds", round(certificate["lifetime_seconds"]))
+    if renews(found):
+        yield _line("secrets_certificate_renewal_failed", int(bool(renewal_problem(found))))
     bundle = state.text_of(Path(member["bundle"]))
     yield _line("secrets_unseal_bundle", 1, digest=hashlib.sha256(bundle.encode()).hexdigest()[:12] if bundle else "none")
     root = member_state.root_attempt(node.socket, member["attempt_path"], member["root_record"])

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from dataclasses import dataclass
 
+ACME = "docs/acme.md"
 AUDIT = "docs/audit.md"
 BACKUP = "docs/backup.md"
 BLOCK = "docs/runbooks/block-user.md"

@@ -214,7 +214,7 @@ def _description(
             f"Step 3 of 3, drop: {_and(client.name for client in clients if client.removed)} will no longer trust "
             f"{_ca_names(names, dropped)}, which no listener needs.{later}"
         )
-    return f"Every node serves the inventory's certificate, and all clients trust the inventory's CAs.{later}"
+    return f"No node needs a certificate from the inventory, and all clients trust the inventory's CAs.{later}"
 
 
 def _next(

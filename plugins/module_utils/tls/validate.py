@@ -67,7 +67,7 @@ def check(
         ca: the CAs that clients trust.
         names: DNS names that the certificate must have.
         now: current time, timezone-aware.
-        warn_days: days before the expiry from which on there is a warning.
+        warn_days: days before the expiry from which on there is a warning, but at most a quarter of the lifetime.
         system: `ca` is the CA store of the operating system, whose certificates are not validated.
 
     Raises:
@@ -95,6 +95,15 @@ def check(
     )
 
 
+def ca_problems(ca: Pem) -> list[str]:
+    """Validate only the CA file, for a server whose certificate is not in the inventory.
+
+    Raises:
+        PemError: it cannot be parsed.
+    """
+    return list(_ca_problems(_certificates(ca), ca))
+
+
 def _identity(one: x509.Certificate) -> Certificate:
     return certificates.read(one.public_bytes(serialization.Encoding.DER))
 
@@ -103,7 +112,8 @@ def _expiry_warnings(chain: Sequence[x509.Certificate], now: dt.datetime, warn_d
     """Warn about the certificate in the file that expires first, because clients verify the whole chain."""
     first = min(chain, key=lambda each: each.not_valid_after_utc)
     left = first.not_valid_after_utc - now
-    if dt.timedelta(0) <= left < dt.timedelta(days=warn_days):
+    lifetime = chain[0].not_valid_after_utc - chain[0].not_valid_before_utc
+    if dt.timedelta(0) <= left < min(dt.timedelta(days=warn_days), lifetime * certificates.WARNING_SHARE):
         which = "" if first == chain[0] else f", the intermediate certificate {first.subject.rfc4514_string()!r},"
         yield f"{certificate}{which} expires in {left.days} days, on {first.not_valid_after_utc:%Y-%m-%d}. Renew it."
 

@@ -28,6 +28,15 @@
       {{ hostvars[membership_former].vault_server_data_dir | default((vault_product | egi.secrets.product_profile).paths.data_dir) }}
   when: __membership_ping is not unreachable
 
+- name: Stop the renewal of its certificate
+  ansible.builtin.include_role:
+    name: node_certificate
+    tasks_from: retire
+    apply: { delegate_to: "{{ membership_former }}", run_once: true }
+  vars:
+    node_certificate_wipe: "{{ membership_wipe | egi.secrets.boolean and membership_former not in groups['vault'] }}"
+  when: __membership_ping is not unreachable
+
 - name: Stop its backups
   ansible.builtin.include_role:
     name: backup

@@ -15,6 +15,7 @@ __monitoring_check_files:
   - node/nft.py
   - node/pem.py
   - node/ports.py
+  - node/renewal_record.py
   - node/state.py
   - status/node_check.py
   - status/node_problems.py

@@ -55,6 +55,13 @@ argument_specs:
           Directory of the verified releases on the controller. C(vault_cache_dir) moves all caches of the collection; by default they
           are in ~/.cache/egi-secrets.
 
+      vault_server_tls_source:
+        type: str
+        choices: [files, acme, node]
+        default: files
+        description: >-
+          Where the node gets its certificate: from files in the inventory, by ACME, or from a client of the site on the node. See
+          docs/acme.md.
       vault_server_tls_certificate_file:
         type: path
         required: true
@@ -69,7 +76,10 @@ argument_specs:
         choices: [tls12, tls13]
         default: tls12
         description: Oldest TLS version that the server accepts.
-      vault_server_tls_warn_days: {type: int, default: 30, description: Warn when a certificate expires within these days.}
+      vault_server_tls_warn_days:
+        type: int
+        default: 30
+        description: Warn when a certificate expires within these days, and is in the last quarter of its lifetime.
 
       vault_server_listen_address: {type: str, default: "[::]", description: Address that the listeners bind to.}
       vault_server_extra_ports:

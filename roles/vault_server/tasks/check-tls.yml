@@ -6,13 +6,13 @@
 # The next task has no_log, which would hide why a key cannot be read.
 - name: Read the private key
   ansible.builtin.assert:
-    that: __vault_server_key | length > 0
+    that: __vault_server_owns_pair or __vault_server_key | length > 0
     quiet: true
   any_errors_fatal: true
 
 - name: Check the TLS files
   egi.secrets.tls_files:
-    certificate_file: "{{ vault_server_tls_certificate_file }}"
+    certificate_file: "{{ '' if __vault_server_owns_pair else vault_server_tls_certificate_file }}"
     key_file: "{{ vault_server_tls_key_file }}"
     ca_file: "{{ vault_server_tls_ca_file }}"
     names: "{{ [vault_node_fqdn] + vault_generic_names }}"

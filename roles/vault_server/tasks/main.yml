@@ -40,6 +40,14 @@
 - name: Check that the disk of a member is not empty
   ansible.builtin.import_tasks: refuse-empty-disk.yml
 
+# A node that goes back to files keeps its timer until egi.secrets.operate.rotate_tls installs them.
+- name: Let the node renew its own certificate, or end that
+  ansible.builtin.include_role:
+    name: node_certificate
+  when:
+    - __vault_server_some_own_pairs or vault_server_state.tls.renewal is not none
+    - not (__vault_server_timer_installed and __vault_server_pair_deferred)
+
 - name: Give a new node the record of the last recovery
   ansible.builtin.copy:
     content: "{{ __vault_server_last_recovery }}"

@@ -9,6 +9,12 @@
 - name: Check the host
   ansible.builtin.import_tasks: check-host.yml
 
+- name: Check how the nodes renew their certificates
+  ansible.builtin.include_role:
+    name: node_certificate
+    tasks_from: preflight
+  when: __vault_server_some_own_pairs
+
 - name: Download and verify the release
   ansible.builtin.import_tasks: download-release.yml
 

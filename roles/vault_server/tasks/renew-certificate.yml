@@ -1,5 +1,15 @@
 # Installs the certificate of the inventory and reloads the server. If a listener does not serve it, the old one is restored.
 # Needs the results of preflight.yml.
+- name: End the node's own renewal
+  when: vault_server_state.tls.renewal is not none
+  block:
+    - name: Remove its timer
+      ansible.builtin.include_role:
+        name: node_certificate
+
+    - name: Read which certificate the timer has left
+      ansible.builtin.include_tasks: read-state.yml
+
 - name: Back up the certificate and key in use
   egi.secrets.tls_rollback:
     state: saved

@@ -82,19 +82,30 @@ __vault_server_runs_binary: "{{ __vault_server_process.exe == __vault_server_bin
 # In check mode, a new host has no unit that could be started.
 __vault_server_unit_missing: "{{ ansible_check_mode and vault_server_state.unit.load == 'not-found' }}"
 
+# With another source than `files`, the role node_certificate installs certificate and key, and the inventory has only the CAs.
+__vault_server_owns_pair: "{{ vault_server_tls_source in ['acme', 'node'] }}"
+__vault_server_some_own_pairs: >-
+  {{ __vault_server_owns_pair
+     or groups['vault'] | map('extract', hostvars) | map(attribute='vault_server_tls_source', default='files') | unique != ['files'] }}
+__vault_server_timer_installed: "{{ (vault_server_state.tls.renewal or {}).source | default('files') != 'files' }}"
+
 # TLS files: contents from the inventory, and owner and mode on the node.
 __vault_server_ca: "{{ lookup('egi.secrets.pem', vault_server_tls_ca_file, variable='vault_server_tls_ca_file') }}"
 __vault_server_certificate: >-
   {{ lookup('egi.secrets.pem', vault_server_tls_certificate_file, variable='vault_server_tls_certificate_file') }}
-__vault_server_key: "{{ lookup('egi.secrets.pem', vault_server_tls_key_file, variable='vault_server_tls_key_file', key=true) }}"
+__vault_server_key: >-
+  {{ '' if __vault_server_owns_pair
+     else lookup('egi.secrets.pem', vault_server_tls_key_file, variable='vault_server_tls_key_file', key=true) }}
 __vault_server_expected_tls_files:
   - {sha256: "{{ __vault_server_ca | hash('sha256') }}", owner: root, group: root, mode: "0644"}
   - {sha256: "{{ __vault_server_certificate | hash('sha256') }}", owner: root, group: root, mode: "0644"}
   - {sha256: "{{ __vault_server_key | hash('sha256') }}", owner: root, group: "{{ __vault_server_user }}", mode: "0640"}
-__vault_server_tls_installed: "{{ vault_server_state.tls_files == __vault_server_expected_tls_files }}"
+__vault_server_tls_installed: "{{ not __vault_server_owns_pair and vault_server_state.tls_files == __vault_server_expected_tls_files }}"
 # For rotate-tls.yml: whether the node needs the certificate of the inventory, or must reload it.
 vault_server_certificate_pending: >-
-  {{ vault_server_state.tls_files[1:] != __vault_server_expected_tls_files[1:] or vault_server_state.reload_pending | length > 0 }}
+  {{ not __vault_server_owns_pair
+     and (vault_server_state.tls_files[1:] != __vault_server_expected_tls_files[1:] or vault_server_state.reload_pending | length > 0
+          or __vault_server_timer_installed) }}
 __vault_server_tls_dirs:
   - {path: "{{ __vault_server_paths.config_dir }}", state: directory}
   - {path: "{{ __vault_server_tls_dir }}", state: directory}
@@ -109,10 +120,11 @@ __vault_server_tls_pair:
 # Whether rotate-tls.yml has to install the new certificate, one node at a time: the node serves another one that clients accept, or its
 # server runs but did not answer.
 __vault_server_pair_deferred: >-
-  {{ (not vault_server_state.tls.error and vault_server_state.tls.served.sha256 != vault_server_tls_checked.certificate.sha256)
+  {{ false if __vault_server_owns_pair else
+     (not vault_server_state.tls.error and vault_server_state.tls.served.sha256 != vault_server_tls_checked.certificate.sha256)
      if vault_server_state.tls.served else vault_server_state.running }}
 __vault_server_tls_to_write: >-
-  {{ __vault_server_tls_ca if __vault_server_pair_deferred else __vault_server_tls_ca + __vault_server_tls_pair }}
+  {{ __vault_server_tls_ca if __vault_server_owns_pair or __vault_server_pair_deferred else __vault_server_tls_ca + __vault_server_tls_pair }}
 
 # Options of the module node_state.
 __vault_server_state_options:

@@ -59,7 +59,8 @@ def test_an_intermediate_that_expires_first_counts() -> None:
 
 
 def ends(days: float) -> dict[str, Any]:
-    return {"sha256": f"ends-{days}", "not_after": f"in {days} days", "not_after_seconds": NOW + days * 86_400}
+    times = {"not_after": f"in {days} days", "not_after_seconds": NOW + days * 86_400, "lifetime_seconds": 365 * 86_400}
+    return {"sha256": f"ends-{days}", **times}
 
 
 def server(

@@ -1,0 +1,35 @@
+"""Whether a node renews its own certificate, and how its last run ended. Both files are in the TLS directory."""
+
+from __future__ import annotations
+
+import json
+import time
+from contextlib import suppress
+from pathlib import Path
+from typing import Any
+
+SETTINGS = "renewal.json"  # the role node_certificate writes it first, and removes it last
+RESULT = "renewal-result.json"
+
+
+def write(directory: Path, error: str) -> None:
+    """Record the end of a run. `error` is empty after a success."""
+    new = directory / f".{RESULT}.new"
+    new.write_text(json.dumps({"time": time.time(), "error": error}))
+    new.replace(directory / RESULT)
+
+
+def read(directory: Path) -> dict[str, Any] | None:
+    """Return `source`, `interval` (s), and `time` and `error` of the last run; None if the role is not installed.
+
+    Before the first run, `time` is that of the installation.
+    """
+    try:
+        settings = json.loads((directory / SETTINGS).read_text())
+        found = {"source": settings["source"], "interval": settings["interval"]}
+        found |= {"time": (directory / SETTINGS).stat().st_mtime, "error": ""}
+    except (OSError, ValueError, KeyError):
+        return None
+    with suppress(OSError, ValueError):
+        found |= json.loads((directory / RESULT).read_text())
+    return found

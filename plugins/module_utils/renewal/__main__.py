@@ -1,0 +1,100 @@
+"""The command line of `secrets-certificate`."""
+
+from __future__ import annotations
+
+import argparse
+import fcntl
+import os
+import shutil
+import sys
+from collections.abc import Iterator
+from contextlib import contextmanager
+from pathlib import Path
+
+from ..node import renewal_record
+from ..node.host_files import HostFileError
+from . import check, install, order
+from .settings import RenewalError, Settings, read
+
+FAILED = 1  # the node still has a pair that its peers accept
+NO_PAIR = 3
+
+
+def arguments() -> argparse.Namespace:
+    """Read the command line."""
+    parser = argparse.ArgumentParser(prog="secrets-certificate", description="The certificate of this node: docs/acme.md.")
+    parser.add_argument("--settings", type=Path, required=True, help=argparse.SUPPRESS)
+    commands = parser.add_subparsers(dest="command", required=True)
+    renew = commands.add_parser("renew", help="order a certificate if that is due, and install a new one, as the timer does")
+    renew.add_argument("--now", action="store_true", help="order a new key and certificate also if that is not due")
+    commands.add_parser("account", help="print the URL of this node's ACME account, for CAA records")
+    return parser.parse_args()
+
+
+@contextmanager
+def work_directory(settings: Settings) -> Iterator[Path]:
+    """Wait until no other run is active, and yield an empty directory."""
+    work = settings.state / "work"
+    with (settings.state / "lock").open("w") as lock:
+        fcntl.flock(lock, fcntl.LOCK_EX)
+        shutil.rmtree(work, ignore_errors=True)  # there is one only after a killed run
+        work.mkdir()
+        try:
+            yield work
+        finally:
+            shutil.rmtree(work)
+
+
+def renew(settings: Settings, work: Path, *, now: bool) -> list[str]:
+    """Order and install, and return the errors. After a failed order, the last ordered pair is still installed."""
+    errors, source = [], settings.own
+    if settings.source == "acme":
+        source = order.ordered(settings)
+        try:
+            if now:
+                order.forget(settings)
+            order.order_if_due(settings, work)
+        except (RenewalError, OSError) as error:
+            errors.append(str(error))
+    if not errors or source.sha256:
+        try:
+            install.install_if_new(settings, source, work)
+        except (RenewalError, HostFileError, OSError) as error:
+            errors.append(str(error))
+    return errors
+
+
+def run(given: argparse.Namespace) -> int:
+    """Run a command, and return its exit status."""
+    settings = read(given.settings)
+    if given.command == "account":
+        if not (url := order.account(settings)):
+            raise RenewalError("This node has no ACME account. Its first order creates one.")
+        print(url)
+        return 0
+    if settings.source == "files":
+        raise RenewalError("The certificate of this node is in the inventory. Run egi.secrets.operate.rotate_tls.")
+    if given.now and settings.source != "acme":
+        raise RenewalError("--now orders a certificate, but this node gets it from the site's own client. Use that client.")
+    with work_directory(settings) as work:
+        error = " ".join(renew(settings, work, now=given.now))
+        renewal_record.write(settings.installed.directory, error)
+    if not error:
+        return 0
+    url = order.account(settings)
+    print(f"Error: {error}{f' The ACME account of this node is {url}' if url else ''}", file=sys.stderr)
+    return NO_PAIR if check.problem(settings.installed, settings.names[:1], settings.ca_files[:1]) else FAILED
+
+
+def main() -> int:
+    """Run the command line."""
+    os.umask(0o077)
+    try:
+        return run(arguments())
+    except (RenewalError, OSError) as error:
+        print(f"Error: {error}", file=sys.stderr)
+        return FAILED
+
+
+if __name__ == "__main__":
+    sys.exit(main())

@@ -1,0 +1,50 @@
+"""Checks a pair before the server gets it, by TLS handshakes in memory: the same check as a client makes."""
+
+from __future__ import annotations
+
+import ssl
+from collections.abc import Sequence
+from contextlib import suppress
+from pathlib import Path
+
+from ..node.tls_rollback import Pair
+
+_FLIGHTS = 4  # a handshake has at most two from each side
+
+
+def problem(pair: Pair, names: Sequence[str], ca_files: Sequence[Path]) -> str:
+    """Return why clients would refuse a pair, or an empty text.
+
+    Args:
+        pair: the certificate with its intermediate certificates, and its key.
+        names: DNS names that clients use.
+        ca_files: the CAs of each kind of client.
+    """
+    server = ssl.SSLContext(ssl.PROTOCOL_TLS_SERVER)
+    try:
+        server.load_cert_chain(pair.certificate, pair.key, password="")
+    except OSError as error:
+        return f"the key is not that of the certificate, or is too weak ({error.strerror})"
+    for ca_file in ca_files:
+        client = ssl.SSLContext(ssl.PROTOCOL_TLS_CLIENT)
+        client.verify_flags |= ssl.VERIFY_X509_STRICT  # the default of Python 3.13
+        client.hostname_checks_common_name = False  # as in Go
+        try:
+            client.load_verify_locations(ca_file)
+            for name in names:
+                _handshake(server, client, name)
+        except OSError as error:
+            why = str(getattr(error, "verify_message", None) or error.strerror).rstrip(".")
+            return f"clients that trust {ca_file} would refuse it: {why}"
+    return ""
+
+
+def _handshake(server: ssl.SSLContext, client: ssl.SSLContext, name: str) -> None:
+    to_server, to_client = ssl.MemoryBIO(), ssl.MemoryBIO()
+    asking = client.wrap_bio(to_client, to_server, server_hostname=name)
+    answering = server.wrap_bio(to_server, to_client, server_side=True)
+    for _ in range(_FLIGHTS):
+        for side in (asking, answering):
+            with suppress(ssl.SSLWantReadError):
+                side.do_handshake()
+    asking.do_handshake()  # raises if it is not complete

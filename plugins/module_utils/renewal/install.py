@@ -1,0 +1,118 @@
+"""Installs a pair, reloads the server, and checks what it serves. If that fails, the old pair is restored."""
+
+from __future__ import annotations
+
+import grp
+import os
+import pwd
+import shutil
+import subprocess
+import time
+from collections.abc import Sequence
+from pathlib import Path
+
+from ..errors import PemError
+from ..node import certificates, host_files, listeners, pem, tls_rollback
+from ..node.host_files import FILE, Entry
+from ..node.state import local_address, text_of
+from ..node.tls_rollback import Pair
+from . import check
+from .settings import RenewalError, Settings
+
+PATIENCE = 10.0  # s until the listeners must serve a reloaded certificate
+
+
+def install_if_new(settings: Settings, source: Pair, work: Path) -> None:
+    """Make the server use a pair. This also completes a run that was killed.
+
+    Args:
+        settings: of the node.
+        source: the pair that was ordered, or that of the site's own client.
+        work: a directory of root.
+
+    Raises:
+        RenewalError: the pair was refused, or the server did not load it.
+    """
+    new = _checked_copy(settings, source, work)
+    text = new.certificate.read_text()
+    wanted, (owner, group) = tuple(certificates.fingerprints(text)), _this_user()
+    disk = settings.installed
+    files = [  # the certificate first: see tls_rollback.py
+        Entry(str(disk.certificate), FILE, text.encode(), owner=owner, group=group, mode=0o644),
+        Entry(str(disk.key), FILE, new.key.read_bytes(), secret=True, owner=owner, group=settings.key_group, mode=0o640),
+    ]
+    served = _served(settings)  # empty if the server is stopped, which reads the files when it starts
+    must_reload = bool(served - {wanted})
+    if must_reload:
+        _write(tls_rollback.save(disk, settings.backup, min(served)[0], owner=owner, group=group))
+    written = _write(files)
+    if must_reload and (why := _reload(settings, wanted)):
+        raise RenewalError(f"The server did not load {source.certificate}: {why}. {_roll_back(settings)}")
+    shutil.rmtree(settings.backup.directory, ignore_errors=True)  # there is none without a reload
+    if written or must_reload:
+        found = certificates.first(text)
+        print(f"Installed the certificate {found.serial} of {found.issuer}, valid until {found.not_after:%F %R} UTC.")
+
+
+def _checked_copy(settings: Settings, source: Pair, work: Path) -> Pair:
+    """Copy the pair first, so that the installed files are the checked ones even if their owner changes them now."""
+    copy = tls_rollback.pair(settings.installed.certificate, work)
+    for original, target, read in (
+        (source.certificate, copy.certificate, pem.certificates),
+        (source.key, copy.key, pem.private_key),
+    ):
+        try:
+            target.write_text(read(original.read_bytes()))
+        except OSError as error:
+            raise RenewalError(f"{original} cannot be read ({error.strerror}). Nothing was installed.") from None
+        except PemError as error:
+            raise RenewalError(f"{original} {error} Nothing was installed.") from None
+    peers, *others = settings.ca_files
+    if why := check.problem(copy, settings.names, [peers, *filter(Path.exists, others)]):
+        issuer = certificates.first(copy.certificate.read_text()).issuer
+        raise RenewalError(f"The certificate {source.certificate} of {issuer} is not usable: {why}. Nothing was installed.")
+    return copy
+
+
+def _served(settings: Settings) -> set[tuple[str, ...]]:
+    """Return the chains of the listeners that answer. A port can be closed until a pending restart."""
+    address, name = local_address(settings.listen_address), settings.names[0]
+    found = (listeners.check(listeners.Listener(name, address, port, (name,)), "") for port in settings.ports)
+    return {each.chain for each in found if each.chain}
+
+
+def _reload(settings: Settings, wanted: tuple[str, ...]) -> str:
+    """Return why the listeners do not serve a chain after a reload, or an empty text."""
+    done = subprocess.run(settings.reload, capture_output=True, text=True, check=False)
+    if done.returncode:
+        return f"`{' '.join(settings.reload)}` failed ({' '.join(done.stderr.split())})"
+    # A server that cannot read the new files only logs an error, and keeps its old certificate.
+    deadline = time.monotonic() + PATIENCE
+    while _served(settings) != {wanted}:
+        if time.monotonic() > deadline:
+            return f"its listeners do not serve it {PATIENCE:.0f} s after the reload; its journal has the reason"
+        time.sleep(0.2)
+    return ""
+
+
+def _roll_back(settings: Settings) -> str:
+    """Restore the old pair, and return a sentence about the result."""
+    disk, (owner, group) = settings.installed, _this_user()
+    try:
+        _write(tls_rollback.restore(disk, settings.backup, owner=owner, group=group, key_group=settings.key_group))
+    except tls_rollback.NoBackupError:
+        return "There is no copy of the old pair, so the server may not start again."
+    shutil.rmtree(settings.backup.directory)
+    why = _reload(settings, tuple(certificates.fingerprints(text_of(disk.certificate))))
+    return f"The old pair is on the disk again, but {why}." if why else "The old pair was restored."
+
+
+def _write(entries: Sequence[Entry]) -> bool:
+    """Return whether a file has changed."""
+    changes = host_files.plan(entries)
+    host_files.apply(changes)
+    return bool(changes)
+
+
+def _this_user() -> tuple[str, str]:
+    return pwd.getpwuid(os.geteuid()).pw_name, grp.getgrgid(os.getegid()).gr_name

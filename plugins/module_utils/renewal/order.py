@@ -1,0 +1,136 @@
+"""Orders a certificate by ACME with certbot, which gets only the request and not the key.
+
+The ordered pair is kept. Otherwise each run would order a refused pair again, and reach the limits of the CA.
+"""
+
+from __future__ import annotations
+
+import hashlib
+import json
+import os
+import re
+import shutil
+import subprocess
+import time
+from collections.abc import Sequence
+from contextlib import suppress
+from pathlib import Path
+from urllib.parse import urlsplit
+
+from ..node import certificates, tls_rollback
+from ..node.state import text_of
+from ..node.tls_rollback import Pair
+from .settings import RenewalError, Settings
+
+SHARE_LEFT = (
+    1 / 3
+)  # of the lifetime, at which a new certificate is ordered. Warnings begin later: certificates.WARNING_SHARE
+UNUSED_SECONDS = 2 * 86_400  # until a refused pair is ordered again. Let's Encrypt issues five a week for the same names
+_TIMEOUT = 300.0  # s for a command
+
+
+def ordered(settings: Settings) -> Pair:
+    """Return the paths of the last ordered pair. They change with the CA and with the names."""
+    wanted = hashlib.sha256(json.dumps([settings.acme.directory, sorted(settings.names)]).encode()).hexdigest()[:16]
+    return tls_rollback.pair(settings.installed.certificate, settings.state / "ordered" / wanted)
+
+
+def is_due(pair: Pair, installed: Pair, now: float) -> bool:
+    """Return whether a new pair must be ordered.
+
+    Args:
+        pair: the last ordered pair, which may be missing.
+        installed: the pair that the server reads.
+        now: seconds since the epoch.
+    """
+    if pair.sha256 is None:
+        return True
+    if pair.sha256 != installed.sha256 and now - pair.certificate.stat().st_mtime > UNUSED_SECONDS:
+        return True
+    found = certificates.first(pair.certificate.read_text())
+    begin, end = found.not_before.timestamp(), found.not_after.timestamp()
+    return end - now < (end - begin) * SHARE_LEFT
+
+
+def forget(settings: Settings) -> None:
+    """Remove the ordered pair, so that each run orders until it has a new one."""
+    with suppress(FileNotFoundError):
+        shutil.rmtree(settings.state / "ordered")
+
+
+def order_if_due(settings: Settings, work: Path) -> None:
+    """Make a new key and order its certificate, if that is due. The first order also creates the account.
+
+    Args:
+        settings: of the node.
+        work: an empty directory of root, in the filesystem of the state.
+
+    Raises:
+        RenewalError: there is no new pair.
+    """
+    pair = ordered(settings)
+    if not is_due(pair, settings.installed, time.time()):
+        return
+    new, request = tls_rollback.pair(pair.certificate, work / "new"), work / "request.pem"
+    new.directory.mkdir()
+    names = ",".join(f"DNS:{name}" for name in settings.names)
+    key = ["-newkey", "ec", "-pkeyopt", "ec_paramgen_curve:P-256", "-noenc", "-keyout", str(new.key)]
+    made = _run(["openssl", "req", "-new", *key, "-subj", "/", "-addext", f"subjectAltName={names}", "-out", str(request)])
+    if made.returncode:
+        raise RenewalError(f"openssl made no certificate request: {' '.join(made.stdout.split())}")
+    done = _run(_certbot(settings, request, new.certificate, work), REQUESTS_CA_BUNDLE=settings.acme.ca_file)
+    if done.returncode:
+        why = reason(done.stdout, text_of(work / "letsencrypt.log"))
+        raise RenewalError(f"{settings.acme.directory} issued no certificate: {why}")
+    forget(settings)
+    pair.directory.parent.mkdir()
+    new.directory.rename(pair.directory)
+    print(f"Ordered a certificate for {', '.join(settings.names)}.")
+
+
+def account(settings: Settings) -> str:
+    """Return the URL of the node's account at the CA, for CAA records; empty if it has none."""
+    url = urlsplit(settings.acme.directory)
+    for file in Path(settings.state, "certbot/accounts", url.netloc + url.path).glob("*/regr.json"):
+        with suppress(ValueError, KeyError):
+            return str(json.loads(text_of(file))["uri"])
+    return ""
+
+
+def reason(output: str, log: str) -> str:
+    """Return why certbot failed, in one line."""
+    # certbot 2.1 with Python 3.11 prints an AttributeError in place of the CA's answer.
+    found = re.findall(r"^ *Detail: (.+)", output, re.MULTILINE) or re.findall(r"messages\.Error: (.+)", log)[-1:]
+    general = re.compile(r"Saving debug log|Ask for help|Requesting a certificate|Account registered|An unexpected error")
+    lines = found or [line for line in output.splitlines() if not general.match(line)]
+    return " ".join("; ".join(dict.fromkeys(filter(None, lines))).split())[:1000].rstrip(".") + "."
+
+
+def _certbot(settings: Settings, request: Path, chain: Path, work: Path) -> list[str]:
+    """Return the command. Its directories are our own, so a certbot of the site and its timer are not affected."""
+    acme = settings.acme
+    return [
+        *("certbot", "certonly", "--non-interactive", "--agree-tos", "--no-eff-email", "--server", acme.directory),
+        *(("--email", acme.email) if acme.email else ("--register-unsafely-without-email",)),
+        *(("--config", acme.binding_file) if acme.binding_file else ()),  # the process list shows arguments
+        *("--config-dir", str(settings.state / "certbot"), "--work-dir", str(work / "certbot"), "--logs-dir", str(work)),
+        *("--webroot", "--webroot-path", acme.webroot, "--csr", str(request), "--fullchain-path", str(chain)),
+        *("--cert-path", str(work / "leaf.pem"), "--chain-path", str(work / "issuers.pem")),
+    ]
+
+
+def _run(command: Sequence[str], **variables: str) -> subprocess.CompletedProcess[str]:
+    environment = os.environ | {name: value for name, value in variables.items() if value}
+    try:
+        return subprocess.run(
+            command,
+            stdin=subprocess.DEVNULL,
+            stdout=subprocess.PIPE,
+            stderr=subprocess.STDOUT,
+            text=True,
+            env=environment,
+            timeout=_TIMEOUT,
+            check=False,
+        )
+    except subprocess.TimeoutExpired:
+        raise RenewalError(f"{command[0]} did not end within {_TIMEOUT:.0f} s.") from None

@@ -1,0 +1,34 @@
+# A new cluster must not take the names from a service that runs, such as the one that it will replace.
+- name: Check that no host answers at the generic names
+  ansible.builtin.wait_for:
+    host: "{{ item.name }}"
+    port: "{{ item.port | default(vault_api_port) | egi.secrets.integer }}"
+    state: stopped
+    connect_timeout: 3
+    timeout: 1
+  loop: "{{ endpoint_failover_names | default([]) }}"
+  loop_control: { label: "{{ item.name }}" }
+  run_once: true
+  register: __node_certificate_names
+  failed_when: false  # the result decides on the next tasks
+  when: not node_certificate_take_names | egi.secrets.boolean
+
+- name: Set the names at which a host answers
+  ansible.builtin.set_fact:
+    __node_certificate_names_in_use: "{{ __node_certificate_names.results | selectattr('msg', 'defined') | map(attribute='item.name') }}"
+
+- name: Report names that stay where they are
+  ansible.builtin.debug:
+    msg: >-
+      A host answers at {{ __node_certificate_names_in_use | join(' and ') }}, so no generic name was moved. If it is not a member, the CA
+      cannot validate the name. To take the names from that host, add -e node_certificate_take_names=true.
+  run_once: true
+  when: __node_certificate_names_in_use | length > 0
+
+- name: Point the generic names at the first node
+  ansible.builtin.include_role:
+    name: endpoint_failover
+    tasks_from: point-at
+  vars:
+    endpoint_failover_node: "{{ ansible_play_hosts | map('extract', hostvars) | egi.secrets.first_candidate }}"
+  when: __node_certificate_names_in_use | length == 0

@@ -1,0 +1,52 @@
+# Changes nothing.
+- name: Validate the settings of the renewal
+  ansible.builtin.assert:
+    that: __node_certificate_problems | length == 0
+    fail_msg: "{{ inventory_hostname }}: {{ __node_certificate_problems }} See docs/acme.md. Nothing was changed."
+    quiet: true
+  vars:
+    __node_certificate_problems: "{{ lookup('ansible.builtin.template', 'problems.j2') | default('', true) | split | join(' ') }}"
+  any_errors_fatal: true
+
+- name: Check that port 80 is free
+  when: __node_certificate_answers
+  block:
+    - name: Find what listens on port 80
+      ansible.builtin.command:
+        argv: [ss, --no-header, --listening, --tcp, --numeric, --processes, --cgroup, "sport = :80"]
+      register: __node_certificate_port
+      changed_when: false
+      check_mode: false
+
+    - name: Refuse another web server
+      ansible.builtin.assert:
+        that: __node_certificate_port.stdout_lines | reject('search', 'secrets-certificate-http') | length == 0
+        fail_msg: >-
+          Another process on {{ inventory_hostname }} uses port 80, which HTTP-01 needs:
+          {{ __node_certificate_port.stdout | regex_findall('[(]"([^"]+)"') | unique | join(', ') }}. Stop it. If the CA needs no
+          challenge, set node_certificate_http to false. Nothing was changed.
+        quiet: true
+      any_errors_fatal: true
+
+# A client that uses our web server can make its files only after the first run.
+- name: Check the files of the site's own client
+  when: vault_server_tls_source == 'node' and not __node_certificate_answers
+  block:
+    - name: Look for the certificate and the key
+      ansible.builtin.stat:
+        path: "{{ item }}"
+        follow: true
+        get_checksum: false
+      loop: ["{{ node_certificate_file }}", "{{ node_certificate_key_file }}"]
+      register: __node_certificate_own
+
+    - name: Refuse missing files
+      ansible.builtin.assert:
+        that: __node_certificate_missing | length == 0
+        fail_msg: >-
+          {{ inventory_hostname }} does not have {{ __node_certificate_missing | join(' and ') }}. Run the site's client there, or correct
+          node_certificate_file and node_certificate_key_file. Nothing was changed.
+        quiet: true
+      vars:
+        __node_certificate_missing: "{{ __node_certificate_own.results | rejectattr('stat.exists') | map(attribute='item') }}"
+      any_errors_fatal: true

@@ -1,0 +1,66 @@
+# The timer may start the program at any time, so its files change together.
+- name: Write the program and its units
+  egi.secrets.host_files:
+    files: >-
+      {{ __node_certificate_files
+         + 'plugins/module_utils' | egi.secrets.package_files(__node_certificate_package, __node_certificate_program_files) }}
+  vars:
+    __node_certificate_package: "{{ __node_certificate_library }}/secrets_node"
+    __node_certificate_files:
+      - { path: "{{ __node_certificate_state_dir }}", state: directory, mode: "0700" }
+      - { path: "{{ __node_certificate_webroot }}", state: directory }
+      - { path: "{{ __node_certificate_library }}", state: directory }
+      - { path: "{{ __node_certificate_package }}", state: directory }
+      - { path: "{{ __node_certificate_package }}/node", state: directory }
+      - { path: "{{ __node_certificate_package }}/renewal", state: directory }
+      - path: /usr/local/sbin/secrets-certificate
+        content: "{{ lookup('ansible.builtin.template', 'secrets-certificate.j2') }}"
+        mode: "0755"
+      - path: /etc/systemd/system/secrets-certificate.service
+        content: "{{ lookup('ansible.builtin.template', 'secrets-certificate.service.j2') }}"
+      - path: /etc/systemd/system/secrets-certificate.timer
+        content: "{{ lookup('ansible.builtin.template', 'secrets-certificate.timer.j2') }}"
+
+- name: Get a certificate
+  when: not ansible_check_mode
+  block:
+    # Checkers move names only to nodes that have a certificate. So a cluster without data must do it once itself.
+    - name: Point the generic names at a new cluster
+      ansible.builtin.include_tasks: point-names.yml
+      when:
+        - __node_certificate_orders and __node_certificate_answers
+        - vault_server_state.tls.file is none
+        - true not in groups['vault'] | map('extract', hostvars) | map(attribute='vault_server_state.has_raft_data', default=false)
+
+    # The CA may have an old address of a name for a minute. Let's Encrypt allows five failed attempts in an hour.
+    - name: Order and install a certificate, if that is due
+      ansible.builtin.command: /usr/local/sbin/secrets-certificate renew
+      register: __node_certificate_run
+      changed_when: __node_certificate_run.stdout is search('^(Ordered|Installed) ', multiline=true)
+      failed_when: false  # the next tasks fail, or only warn if the node has a certificate
+      until: __node_certificate_run.rc != 3 or not __node_certificate_orders or __node_certificate_run.attempts | default(0) == 3
+      retries: 2
+      delay: 40
+
+    - name: Fail if the node has no usable certificate
+      ansible.builtin.assert:
+        that: __node_certificate_run.rc == 0 or __node_certificate_run.rc == 1 and vault_server_state.tls.file is not none
+        fail_msg: >-
+          {{ inventory_hostname }} has no usable certificate. {{ __node_certificate_run.stderr | default('') }}
+          {{ endpoint_failover_pointed.msg | default('') }} See docs/acme.md, and run this playbook again.
+        quiet: true
+
+    # The service must be repairable while the CA is down.
+    - name: Report a failed renewal
+      ansible.builtin.debug:
+        msg: >-
+          {{ inventory_hostname }} keeps its old certificate, and its timer tries again. {{ __node_certificate_run.stderr }}
+          See docs/acme.md.
+      when: __node_certificate_run.rc != 0
+
+    - name: Start the timer
+      ansible.builtin.systemd_service:
+        name: secrets-certificate.timer
+        enabled: true
+        state: started
+        daemon_reload: true
