@@ -123,14 +123,14 @@ FULL_PARTS := test integration simulation $(FULL_STORIES) $(addprefix kill-,$(FU
 
 .PHONY: test-full
 test-full: export VAULT_TEST_BINARY := $(CACHE)/openbao/bao
-test-full: test $(CACHE)/browser-packages  ## run test, and the tests that are too long for each commit
+test-full: test $(CACHE)/acme $(CACHE)/browser-packages  ## run test, and the tests that are too long for each commit
 	@pytest --quiet --numprocesses 2 -m long tests/unit tests/integration
 	@LONG=1 .ci/stories $(FULL_STORIES) -- every-kill
 	@.ci/long-simulation
 
 .PHONY: test-part test-parts
 test-part: export VAULT_TEST_BINARY := $(CACHE)/openbao/bao
-test-part: $(TEST_NEEDS) $(CACHE)/browser-packages  ## run one part of test-full, and fail without micromamba: make test-part PART=dns
+test-part: $(TEST_NEEDS) $(CACHE)/acme $(CACHE)/browser-packages  ## run one part of test-full, and fail without micromamba: make test-part PART=dns
 	@[[ " $(FULL_PARTS) " == *" $${PART:-?} "* ]] || { echo "PART must be one of: $(FULL_PARTS)" >&2; exit 2; }
 	[[ -d $(CACHE)/vault && -d $(CACHE)/seaweedfs ]] ||
 	  { echo "Install micromamba. Without it, the tests with HashiCorp Vault and SeaweedFS are skipped." >&2; exit 1; }
@@ -228,6 +228,17 @@ $(CACHE)/monitoring: | $(CACHE)/packages
 	mkdir $@.new
 	cd $@.new
 	apt-get download --quiet=2 --option APT::Sandbox::User=root prometheus mtail
+	for package in *.deb; do dpkg-deb --extract "$$package" .; done
+	mv $@.new $@
+
+# The same for tests of ACME, with the packages that they need and this machine does not have.
+$(CACHE)/acme: | $(CACHE)/monitoring
+	@$(ONE_APT)
+	rm -rf $@.new
+	mkdir $@.new
+	cd $@.new
+	apt-get install --simulate --reinstall --no-install-recommends certbot nginx pebble | awk '$$1 == "Inst" {print $$2}' |
+	  xargs apt-get download --quiet=2 --option APT::Sandbox::User=root
 	for package in *.deb; do dpkg-deb --extract "$$package" .; done
 	mv $@.new $@
 

@@ -147,6 +147,33 @@ tests:
           - { labels: '{alertname="SecretsBackupNotStored", instance="a"}', value: 1 }
           - { labels: '{alertname="SecretsRestoreNotRehearsed"}', value: 1 }
 
+  - name: a certificate causes an alert only in the last quarter of its lifetime, and in its last 21 days
+    interval: 1m
+    input_series:
+      - { series: 'probe_ssl_earliest_cert_expiry{job="secrets-https", instance="15 of 45"}', values: 1296000x30 }
+      - { series: 'probe_ssl_earliest_cert_expiry{job="secrets-https", instance="11 of 45"}', values: 950400x30 }
+      - { series: 'probe_ssl_earliest_cert_expiry{job="secrets-https", instance="20 of 365"}', values: 1728000x30 }
+      - { series: 'probe_ssl_earliest_cert_expiry{job="secrets-https", instance="22 of 365"}', values: 1900800x30 }
+      - { series: 'secrets_certificate_lifetime_seconds{job="secrets", instance="15 of 45"}', values: 3888000x5 stale }
+      - { series: 'secrets_certificate_lifetime_seconds{job="secrets", instance="11 of 45"}', values: 3888000x30 }
+      - { series: 'secrets_certificate_lifetime_seconds{job="secrets", instance="20 of 365"}', values: 31536000x30 }
+      - { series: 'secrets_certificate_lifetime_seconds{job="secrets", instance="22 of 365"}', values: 31536000x30 }
+    promql_expr_test:
+      - expr: count by (instance) (ALERTS{alertname="SecretsCertificateExpires", alertstate="firing"})
+        eval_time: 20m
+        exp_samples: [{ labels: '{instance="11 of 45"}', value: 1 }, { labels: '{instance="20 of 365"}', value: 1 }]
+
+  - name: a renewal that fails for six hours is an alert, a shorter failure is none
+    interval: 5m
+    input_series:
+      - { series: 'secrets_certificate_renewal_failed{instance="a"}', values: 1x75 }
+      - { series: 'secrets_certificate_renewal_failed{instance="b"}', values: 1x60 0x15 }
+    promql_expr_test:
+      - { expr: 'ALERTS{alertname="SecretsCertificateNotRenewed", alertstate="firing"}', eval_time: 5h, exp_samples: [] }
+      - expr: count by (instance) (ALERTS{alertname="SecretsCertificateNotRenewed", alertstate="firing"})
+        eval_time: 6h5m
+        exp_samples: [{ labels: '{instance="a"}', value: 1 }]
+
   - name: a generic name that is a CNAME is one alert
     interval: 15s
     input_series:

@@ -48,10 +48,10 @@ def credentials(service: Configured, tmp_path: Path) -> list[str]:
     return [f"--role-id-file={tmp_path}/role-id", f"--secret-id-file={tmp_path}/secret-id"]
 
 
-def probe(server: Server, *options: str) -> tuple[int, str]:
+def probe(server: Server, *options: str, limits: tuple[str, ...] = ("-C", "0")) -> tuple[int, str]:
     """Run the plugin. Return its exit code and output. The test certificates are valid for one day."""
     command = [sys.executable, str(REPOSITORY / "files/probes/check_secrets"), "-H", server.fqdn, "-p", str(server.port)]
-    given = ["--address", LOOPBACK, "--ca-file", str(server.ca_file), "-C", "0", *options]
+    given = ["--address", LOOPBACK, "--ca-file", str(server.ca_file), *limits, *options]
     done = subprocess.run([*command, *given], capture_output=True, text=True, check=False, timeout=20)
     assert done.stderr == ""
     return done.returncode, done.stdout
@@ -94,6 +94,11 @@ def test_a_refused_login(server: Server, credentials: list[str], tmp_path: Path)
 def test_a_certificate_that_expires_soon(server: Server) -> None:
     assert probe(server, "-C", "14")[0] == WARNING
     assert probe(server, "-C", "14,3")[0] == CRITICAL
+
+
+def test_the_default_limits_are_a_share_of_the_lifetime(server: Server) -> None:
+    """The certificate has a third of its three days left."""
+    assert probe(server, limits=())[0] == OK
 
 
 def test_a_certificate_of_another_authority(server: Server, tmp_path: Path) -> None:

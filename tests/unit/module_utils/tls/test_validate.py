@@ -154,6 +154,11 @@ def test_expired_certificate_is_refused_and_warned_about_before() -> None:
     assert (soon.problems, len(soon.warnings)) == ((), 1)
 
 
+def test_no_warning_before_the_last_quarter_of_the_lifetime() -> None:
+    certificate, key = ROOT.issue(days=-55)  # for 45 days
+    assert [len(check(certificate, key, now=NOW - dt.timedelta(days=55 + left)).warnings) for left in (14, 11)] == [0, 1]
+
+
 def test_certificate_that_is_not_valid_yet_is_refused() -> None:
     problems = check(*ROOT.issue(), now=NOW - dt.timedelta(days=200)).problems
 

@@ -1,0 +1,247 @@
+"""Nodes on Debian 12 and 13 get their certificates by ACME, renew them under load, and change to other sources and back."""
+
+from __future__ import annotations
+
+import http.client
+import json
+import ssl
+from collections.abc import Iterator, Sequence
+from concurrent.futures import ThreadPoolExecutor
+from contextlib import closing, contextmanager
+from pathlib import Path
+from secrets import token_urlsafe
+
+import pytest
+from cryptography import x509
+
+from shared import backups
+from shared.checkin import Checkin
+from shared.faults import Faults
+from shared.lab import Lab, Run, leaks, wait_for
+from shared.load import Load, assert_served
+from shared.watch import Checkers, ask
+
+ACME = ("-i", str(Path(__file__).parents[1] / "inventory/acme.yml"))
+NAMES = ("vault.services.lab.test", "secrets.egi.lab.test")
+PORTS = (8200, 443)
+LIFETIME = 300  # s, as in prepare.yml
+CHALLENGES = "/.well-known/acme-challenge"
+WEBROOT = "/var/lib/secrets-certificate-http"
+DEPLOY, ROTATE, STATUS = "deploy/vault.yml", "operate/rotate_tls.yml", "operate/show_status.yml"
+
+
+def play(lab: Lab, playbook: str, *arguments: str) -> Run:
+    return lab.play(playbook, *ACME, *arguments, jwt=Checkin(lab).token("alice"))
+
+
+def keyrings(lab: Lab) -> tuple[str, str]:
+    return "-e", json.dumps({"vault_cluster_gnupg_homes": [str(lab.state / "gpg" / name) for name in ("alice", "bob")]})
+
+
+def served(lab: Lab, node: str, port: int = PORTS[0]) -> x509.Certificate:
+    return x509.load_pem_x509_certificate(ssl.get_server_certificate((lab.addresses[node], port), timeout=10).encode())
+
+
+def serials(lab: Lab, nodes: Sequence[str] = Lab.nodes) -> set[int]:
+    return {served(lab, node, port).serial_number for node in nodes for port in PORTS}
+
+
+def by_acme(lab: Lab) -> list[str]:
+    """Return the nodes that serve a certificate of the story's CA."""
+    return [node for node in lab.nodes if "Pebble" in served(lab, node).issuer.rfc4514_string()]
+
+
+def processes(lab: Lab) -> list[str]:
+    return [lab.ssh(node, "systemctl show --property MainPID --value openbao") for node in lab.nodes]
+
+
+def last_error(lab: Lab, node: str) -> str:
+    return str(json.loads(lab.ssh(node, "cat /etc/openbao/tls/renewal-result.json"))["error"])
+
+
+def renew_now(lab: Lab, nodes: Sequence[str]) -> None:
+    """Let nodes order at the same time, and check that each serves a new certificate."""
+    before = serials(lab, nodes)
+    with ThreadPoolExecutor() as pool:
+        list(pool.map(lambda node: lab.ssh(node, "secrets-certificate renew --now"), nodes))
+    assert serials(lab, nodes).isdisjoint(before)
+
+
+def node_of(lab: Lab, name: str) -> str:
+    address = ask(lab.addresses["ns-iisas"], name, 5)
+    return next(node for node in lab.nodes if lab.addresses[node] == address)
+
+
+def fetch(lab: Lab, node: str, name: str, path: str, method: str = "GET") -> tuple[int, str]:
+    with closing(http.client.HTTPConnection(lab.addresses[node], 80, timeout=10)) as connection:
+        connection.request(method, path, headers={"Host": name})
+        answer = connection.getresponse()
+        return answer.status, answer.read().decode()
+
+
+@contextmanager
+def ca_down(lab: Lab) -> Iterator[None]:
+    """The CA refuses connections. It is not stopped, because it would start with a new root."""
+    rules = "table inet ca { chain input { type filter hook input priority 0; tcp dport 14000 reject with tcp reset; }; }"
+    lab.ssh("checkin", "nft --file -", stdin=rules + "\n")
+    try:
+        yield
+    finally:
+        lab.ssh("checkin", "nft delete table inet ca")
+
+
+@pytest.fixture(scope="module", autouse=True)
+def service(lab: Lab) -> None:
+    """The configured service with its checkers."""
+    play(lab, "deploy/config.yml")
+    play(lab, "deploy/failover.yml")
+    wait_for(Checkers(lab).calm, 120, "checkers without problems")
+
+
+def test_each_node_has_its_own_certificate_with_all_names(lab: Lab) -> None:
+    assert by_acme(lab) == list(lab.nodes)
+    for node in lab.nodes:
+        names = served(lab, node).extensions.get_extension_for_class(x509.SubjectAlternativeName).value
+        assert set(names.get_values_for_type(x509.DNSName)) == {f"{node}.lab.test", *NAMES}
+    assert len({lab.ssh(node, "secrets-certificate account") for node in lab.nodes}) == len(lab.nodes)
+
+
+def test_a_second_run_changes_nothing_and_shows_no_secret(lab: Lab) -> None:
+    run = play(lab, DEPLOY, "-vv", "--diff")
+    assert [each for each in run.changes if "if that is due" not in each] == []  # it can be, with this lifetime
+    node = "vault-infn"
+    binding = lab.ssh(node, "sed -n 's/^eab-hmac-key = //p' /etc/secrets-certificate/binding.ini").strip()
+    key = lab.ssh(node, "sed -n 3p /etc/openbao/tls/server.key").strip()
+    assert leaks(run.output, [binding, key]) == []
+    assert lab.controller_keeps([key]) == []
+    assert lab.host_keeps(node, [binding]).split() == ["/etc/secrets-certificate/binding.ini"]
+    assert lab.ssh(node, "find /etc/secrets-certificate/binding.ini /var/lib/secrets-certificate -prune -perm /077") == ""
+
+
+def test_port_80_gives_only_challenges_and_asks_others_only_for_generic_names(lab: Lab) -> None:
+    token = f"{CHALLENGES}/{token_urlsafe(32)}"
+    lab.ssh("vault-iisas", f"echo proof > {WEBROOT}{token} && chmod 644 {WEBROOT}{token}")
+    for node in ("vault-infn", "vault-ifca"):
+        assert fetch(lab, node, NAMES[0], token) == (200, "proof\n")
+        assert fetch(lab, node, f"{node}.lab.test", token)[0] == 404
+        assert fetch(lab, node, NAMES[0], token, "PUT")[0] == 403
+        assert [fetch(lab, node, NAMES[0], path)[0] for path in ("/", "/v1/sys/health", f"{CHALLENGES}/")] == [404] * 3
+        assert "root" not in lab.ssh(node, "ps -o user= -C nginx").split()
+
+
+def test_timers_renew_after_the_ca_was_down_and_no_request_fails(lab: Lab) -> None:
+    running = processes(lab)
+    with Load(lab, rate=2, timeout=10, keep="acme-renewals.json") as load:
+        renew_now(lab, lab.nodes)
+        old = serials(lab)
+        with ca_down(lab):
+            wait_for(lambda: all(last_error(lab, node) for node in lab.nodes), LIFETIME, "the timers to fail")
+            assert "issued no certificate" in last_error(lab, "vault-ifca")
+            assert serials(lab) == old
+        wait_for(lambda: serials(lab).isdisjoint(old), LIFETIME / 3, "the timers to renew")
+        renew_now(lab, lab.nodes)
+    seen = load.assert_sound()
+    assert seen.errors == {}, seen
+    assert processes(lab) == running
+
+
+def test_nodes_renew_during_a_failover(lab: Lab) -> None:
+    """The server under the name hangs, so the name moves while the others order."""
+    failing = node_of(lab, NAMES[0])
+    others = [node for node in lab.nodes if node != failing]
+    renew_now(lab, [failing])  # so that its certificate outlasts the test
+    with Load(lab, rate=2, nodes=others, keep="acme-failover.json") as load, Faults(lab).hung(failing):
+        renew_now(lab, others)
+        wait_for(lambda: node_of(lab, NAMES[0]) != failing, 60, "the name to move")
+    load.assert_sound()
+
+
+def test_nodes_renew_while_a_site_is_cut_off(lab: Lab) -> None:
+    """Requests to the first member that a node asks time out."""
+    lost = "vault-iisas"  # no name points at it
+    renew_now(lab, [lost])
+    with Faults(lab).cut_from_sites(lost):
+        renew_now(lab, ["vault-infn", "vault-ifca"])
+
+
+def test_the_status_shows_a_failed_renewal_and_a_deployment_continues(lab: Lab) -> None:
+    node = "vault-iisas"
+    renew_now(lab, lab.nodes)
+    with ca_down(lab):
+        lab.ssh(node, "! secrets-certificate renew --now")
+        deployed = play(lab, DEPLOY)
+        status = lab.run(STATUS, *ACME)
+    assert f"{node} keeps its old certificate, and its timer tries again" in deployed.text
+    assert f"{node} cannot renew its certificate. https://checkin.lab.test:14000/dir issued no certificate" in status.text
+    wait_for(lambda: not last_error(lab, node), 60, "the timer to try again")
+
+
+def test_rsyslog_is_restarted_once_for_a_new_certificate(lab: Lab) -> None:
+    node, started = "vault-infn", "systemctl show --property MainPID --value rsyslog"
+    play(lab, "deploy/monitoring.yml", "--limit", node, "-e", "monitoring_audit_host=checkin.lab.test")
+    before = lab.ssh(node, started)
+    lab.ssh(node, "rm -r /var/lib/secrets-certificate/ordered")  # the timer's unit must be able to restart it
+    wait_for(lambda: lab.ssh(node, started) not in (before, "0\n"), 60, "a restart of rsyslog")
+    after = lab.ssh(node, started)
+    lab.ssh(node, "systemctl start secrets-certificate")
+    assert lab.ssh(node, started) == after
+    lab.ssh(node, "systemctl disable --now rsyslog")
+
+
+def test_the_cluster_changes_to_files_and_back_without_a_restart(lab: Lab, tmp_path: Path) -> None:
+    """On the way back, one site has a client of its own."""
+    running, own, jwt = processes(lab), "vault-iisas", Checkin(lab).token("alice")
+    mixed = {
+        "vault_server_tls_source": "node",
+        "node_certificate_file": "/root/own.crt",
+        "node_certificate_key_file": "/root/own.key",
+    }
+    (tmp_path / "own.yml").write_text(json.dumps({"vault": {"hosts": {own: mixed}}}))
+    with Load(lab, rate=1, timeout=10, keep="acme-sources.json") as load:
+        lab.play(ROTATE, jwt=jwt)  # the lab's own inventory has files
+        assert by_acme(lab) == []
+        for node in lab.nodes:
+            left = "ls -d /etc/systemd/system/secrets-certificate* /etc/secrets-certificate /etc/openbao/tls/renewal*"
+            assert lab.ssh(node, f"{left}; ss -Hlt 'sport = :80'") == ""
+
+        lab.play("lab/certificates.yml", "-e", f"only={own}")
+        for kind in ("crt", "key"):
+            lab.ssh(own, f"umask 077; cat > /root/own.{kind}", stdin=lab.secret(f"tls/{own}.{kind}"))
+        play(lab, DEPLOY, "-i", str(tmp_path / "own.yml"))
+        assert by_acme(lab) == ["vault-infn", "vault-ifca"]
+        assert served(lab, own) == x509.load_pem_x509_certificate(lab.secret(f"tls/{own}.crt").encode())
+    seen = load.assert_sound()
+    assert seen.errors == {}, seen
+    assert_served(seen, together=10, name=10)
+    assert processes(lab) == running
+
+
+@pytest.mark.long
+def test_rotate_tls_leaves_the_certificates_to_the_nodes(lab: Lab) -> None:
+    run = play(lab, ROTATE)
+    assert "No node needs a certificate from the inventory" in run.text
+    assert run.changes == []
+
+
+@pytest.mark.long
+def test_a_replaced_site_gets_a_certificate(lab: Lab) -> None:
+    node = "vault-iisas"
+    lab.lose(node)
+    lab.install(node)
+    play(lab, "operate/replace_site.yml", *keyrings(lab), "-e", f"remove={node}")
+    assert lab.api(node, "GET", "sys/health").status == 429
+    assert by_acme(lab) == list(lab.nodes)
+
+
+@pytest.mark.long
+def test_a_restore_on_new_hosts_gets_certificates(lab: Lab, tmp_path: Path) -> None:
+    play(lab, "deploy/backup.yml")
+    backups.take(lab, "vault-infn")
+    backup = max(backups.verified(lab), key=lambda each: each["taken"])
+    lab.podman("cp", f"{lab.resource}-{backup['host']}:/var/backups/secrets/{backup['name']}", str(tmp_path / "backup"))
+    for node in lab.nodes:
+        lab.lose(node)
+    lab.install(":".join(lab.nodes))
+    play(lab, "operate/restore_cluster.yml", *keyrings(lab), "-e", f"backup={tmp_path / 'backup'}")
+    assert by_acme(lab) == list(lab.nodes)
+    assert sorted(lab.api(node, "GET", "sys/health").status for node in lab.nodes) == [200, 429, 429]

@@ -1,0 +1,179 @@
+"""A CA with ACME (pebble), and nodes with a real server, certbot, and nginx with the role's configuration. All on loopback."""
+
+from __future__ import annotations
+
+import grp
+import json
+import os
+import socket
+import ssl
+import subprocess
+import sys
+import urllib.request
+from collections.abc import Iterator, Mapping, Sequence
+from contextlib import ExitStack, contextmanager
+from pathlib import Path
+from secrets import token_urlsafe
+from typing import Any
+
+from ansible.template import trust_as_template
+
+from ansible_collections.egi.secrets.plugins.filter.files import package_files
+from ansible_collections.egi.secrets.plugins.module_utils.node import certificates, listeners, renewal_record
+from tests.integration.plugins import REPOSITORY
+from tests.integration.servers import LOOPBACK, Authority, Server, free_ports, wait_for
+from tests.integration.tls.test_tls import GENERIC, Node
+from tests.inventories import Inventory
+
+PACKAGES = REPOSITORY / ".cache/acme"
+ROLE = REPOSITORY / "roles/node_certificate"
+
+
+@contextmanager
+def running(command: Sequence[str | Path], log: Path, address: tuple[str, int], **variables: str) -> Iterator[None]:
+    """Run a program, and wait until it listens."""
+    assert PACKAGES.is_dir(), f"Run: make {PACKAGES}"
+
+    def listens() -> bool:
+        with socket.socket() as probe:
+            return probe.connect_ex(address) == 0
+
+    with log.open("ab") as out, subprocess.Popen(command, stdout=out, stderr=out, env=os.environ | variables) as process:
+        try:
+            wait_for(listens, 60, log.read_text)
+            yield
+        finally:
+            process.terminate()
+
+
+class Pebble:
+    """The CA, which requires an external account binding, and its DNS server."""
+
+    def __init__(self, directory: Path, authority: Authority, stack: ExitStack) -> None:
+        self.log, self.binding, self.authority = directory / "pebble.log", token_urlsafe(32), authority
+        port, management, dns, self._dns_api, self.http_port = free_ports(5)
+        self.url = f"https://localhost:{port}/dir"
+        program = PACKAGES / "usr/bin/pebble-challtestsrv"
+        options = subprocess.run([program, "-help"], capture_output=True, text=True, check=False).stderr
+        unused = [f"-{name}=" for name in ("http01", "https01", "tlsalpn01", "doh", "defaultIPv6") if f"-{name} " in options]
+        command = [program, f"-dns01={LOOPBACK}:{dns}", f"-management={LOOPBACK}:{self._dns_api}", *unused]
+        stack.enter_context(running(command, directory / "dns.log", (LOOPBACK, self._dns_api)))
+        certificate, key = authority.issue("localhost")
+        settings = {
+            "listenAddress": f"{LOOPBACK}:{port}",
+            "managementListenAddress": f"{LOOPBACK}:{management}",
+            "certificate": str(certificate),
+            "privateKey": str(key),
+            "httpPort": self.http_port,
+            "certificateValidityPeriod": 45 * 86_400,
+            "externalAccountBindingRequired": True,
+            "externalAccountMACKeys": {"nodes": self.binding},
+        }
+        (directory / "pebble.json").write_text(json.dumps({"pebble": settings}))
+        command = [PACKAGES / "usr/bin/pebble", f"-config={directory}/pebble.json", f"-dnsserver={LOOPBACK}:{dns}"]
+        variables = {"PEBBLE_VA_NOSLEEP": "1", "PEBBLE_WFE_NONCEREJECT": "0", "PEBBLE_AUTHZREUSE": "0"}
+        stack.enter_context(running(command, self.log, (LOOPBACK, management), **variables))
+        self.root = self._request(f"https://localhost:{management}/roots/0")
+
+    def point(self, name: str, address: str) -> None:
+        self._request(f"http://{LOOPBACK}:{self._dns_api}/clear-a", {"host": name})
+        self._request(f"http://{LOOPBACK}:{self._dns_api}/add-a", {"host": name, "addresses": [address]})
+
+    @property
+    def issued(self) -> int:
+        return self.log.read_text().count("Issued certificate serial")
+
+    def _request(self, url: str, body: object = None) -> str:
+        https = urllib.request.HTTPSHandler(context=ssl.create_default_context(cafile=self.authority.ca_file))
+        opener = urllib.request.build_opener(urllib.request.ProxyHandler({}), https)
+        with opener.open(url, json.dumps(body).encode() if body else None, timeout=30) as answer:
+            return str(answer.read().decode())
+
+
+def rendered(text: str, variables: Mapping[str, Any]) -> Any:
+    """Render a template with the role's variables."""
+    templar = Inventory("lab").templar("vault-infn", ROLE.name)
+    templar.available_variables = {**templar.available_variables, **variables}
+    return templar.template(trust_as_template(text), escape_backslashes=False)
+
+
+class Site(Node):
+    """A node with the files that the role installs. Its server begins with a certificate of `authority`."""
+
+    def __init__(self, server: Server, authority: Authority, ca: Pebble, address: str) -> None:
+        super().__init__(server, authority)
+        self.ca, self.address, self.home = ca, address, server.directory
+        for name in ("state", "http", "bin"):
+            (self.home / name).mkdir()
+        self.trust = self.home / "ca.crt"
+        self.trust.write_text(authority.ca_file.read_text() + ca.root)
+        self.checker_trust, self.binding = self.home / "checker-ca.crt", self.home / "binding.ini"
+        self.binding.write_text(f"eab-kid = nodes\neab-hmac-key = {ca.binding}\n")
+        self.variables = {
+            "ansible_managed": "",
+            "vault_node_fqdn": server.fqdn,
+            "vault_generic_names": [GENERIC],
+            "vault_api_port": server.port,
+            "vault_server_extra_ports": [self.extra],
+            "vault_server_listen_address": LOOPBACK,
+            "vault_server_tls_source": "acme",
+            "node_certificate_acme_directory": ca.url,
+            "__node_certificate_tls_dir": str(self.home),
+            "__node_certificate_state_dir": str(self.home / "state"),
+            "__node_certificate_webroot": str(self.home / "http"),
+            "__node_certificate_http_dir": str(self.home),
+            "__node_certificate_http_port": ca.http_port,
+        }
+        self.settings, files = rendered(
+            "{{ [__node_certificate_settings, __node_certificate_program_files] }}", self.variables
+        )
+        self.settings["acme"] |= {"ca_file": str(authority.ca_file), "binding_file": str(self.binding)}
+        self.settings |= {"backup": str(self.home / "backup"), "key_group": grp.getgrgid(os.getegid()).gr_name}
+        self.settings["ca_files"][1] = str(self.checker_trust)
+        for file in package_files("plugins/module_utils", f"{self.home}/library/secrets_node", files):
+            Path(file["path"]).parent.mkdir(parents=True, exist_ok=True)
+            Path(file["path"]).write_text(file["content"])
+        certbot = f'PYTHONPATH={PACKAGES}/usr/lib/python3/dist-packages exec {PACKAGES}/usr/bin/certbot "$@"'
+        (self.home / "bin/certbot").write_text(f"#!/bin/sh\n{certbot}\n")
+        (self.home / "bin/certbot").chmod(0o755)
+        ca.point(server.fqdn, address)
+
+    @contextmanager
+    def answering(self, peers: Sequence[str] = ()) -> Iterator[None]:
+        """Answer challenges, and ask the members at these addresses."""
+        variables = self.variables | {"vault_server_listen_address": self.address, "__node_certificate_peers": list(peers)}
+        (self.home / "nginx.conf").write_text(rendered((ROLE / "templates/nginx.conf.j2").read_text(), variables))
+        alone = ("-g", "daemon off; master_process off;")  # workers of root could not read the test's directory
+        command = [PACKAGES / "usr/sbin/nginx", "-e", "stderr", "-c", self.home / "nginx.conf", *alone]
+        with running(command, self.home / "nginx.log", (self.address, self.ca.http_port)):
+            yield
+
+    def run(self, *arguments: str, **settings: object) -> subprocess.CompletedProcess[str]:
+        """Run secrets-certificate, with other settings if they are given."""
+        assert self.server.process
+        file, reload = self.home / renewal_record.SETTINGS, ["sh", "-c", f"kill -HUP {self.server.process.pid}"]
+        file.write_text(json.dumps(self.settings | {"reload": reload} | settings))
+        return subprocess.run(
+            [sys.executable, "-S", "-P", "-m", "secrets_node.renewal", "--settings", file, *arguments],
+            env={"PYTHONPATH": f"{self.home}/library", "PATH": f"{self.home}/bin:/usr/bin:/bin"},
+            capture_output=True,
+            text=True,
+            check=False,
+        )
+
+    def renew(self, *arguments: str, **settings: object) -> str:
+        """Run a renewal that must succeed, and return its output."""
+        done = self.run("renew", *arguments, **settings)
+        assert done.returncode == 0, done.stderr
+        return done.stdout
+
+    def served(self) -> certificates.Certificate:
+        """Return the certificate of all listeners, which clients must accept for all names."""
+        found = [listeners.check(listeners.Listener(**each), self.trust.read_text()) for each in self.arguments]
+        assert [each.errors for each in found] == [{}, {}]
+        (certificate,) = {each.certificate for each in found}
+        assert certificate
+        return certificate
+
+    def disk(self) -> tuple[bytes, bytes]:
+        return self.certificate.read_bytes(), self.key.read_bytes()

@@ -1,0 +1,229 @@
+"""`secrets-certificate` with a real CA and real servers."""
+
+from __future__ import annotations
+
+import http.client
+import socket
+from collections.abc import Callable, Iterator
+from concurrent.futures import ThreadPoolExecutor
+from contextlib import ExitStack, closing
+from pathlib import Path
+from secrets import token_urlsafe
+from typing import Any
+
+import pytest
+
+from ansible_collections.egi.secrets.plugins.module_utils.node import certificates, renewal_record
+from tests.integration.renewal.sites import GENERIC, Pebble, Site
+from tests.integration.servers import LOOPBACK, Authority, Cluster, free_ports
+from tests.odd_keys import unreadable_key
+
+pytestmark = pytest.mark.long
+Sites = Callable[[int], list[Site]]
+CHALLENGES = ".well-known/acme-challenge"
+
+
+@pytest.fixture(scope="module")
+def ca(tmp_path_factory: pytest.TempPathFactory, authority: Authority) -> Iterator[Pebble]:
+    with ExitStack() as stack:
+        yield Pebble(tmp_path_factory.mktemp("pebble"), authority, stack)
+
+
+@pytest.fixture
+def sites(tmp_path: Path, authority: Authority, ca: Pebble) -> Iterator[Sites]:
+    """Starts nodes that ask each other. The generic name points at the first."""
+
+    def start(count: int) -> list[Site]:
+        cluster = Cluster(tmp_path, [f"n{number}" for number in range(count)], authority)
+        made = [Site(server, authority, ca, f"127.0.0.{11 + at}") for at, server in enumerate(cluster.servers)]
+        stack.callback(cluster.stop)
+        cluster.start()
+        for site in made:
+            stack.enter_context(site.answering([other.address for other in made if other is not site]))
+        ca.point(GENERIC, made[0].address)
+        return made
+
+    with ExitStack() as stack:
+        yield start
+
+
+@pytest.fixture
+def site(sites: Sites) -> Site:
+    return sites(1)[0]
+
+
+def own(pair: tuple[Path, Path]) -> dict[str, Any]:
+    """Return the settings for files of a site's own client."""
+    return {"source": "node", "own_certificate": str(pair[0]), "own_key": str(pair[1])}
+
+
+def last_error(site: Site) -> str:
+    return str((renewal_record.read(site.home) or {})["error"])
+
+
+def fetch(site: Site, name: str, path: str, method: str = "GET") -> tuple[int, str]:
+    with closing(http.client.HTTPConnection(site.address, site.ca.http_port, timeout=10)) as connection:
+        connection.request(method, path, headers={"Host": name})
+        answer = connection.getresponse()
+        return answer.status, answer.read().decode()
+
+
+def challenge(site: Site) -> str:
+    path = f"/{CHALLENGES}/{token_urlsafe(32)}"
+    (site.home / "http" / CHALLENGES).mkdir(parents=True, exist_ok=True)
+    Path(f"{site.home}/http{path}").write_text("proof")
+    return path
+
+
+def test_three_nodes_order_the_generic_name_at_the_same_time(sites: Sites) -> None:
+    three = sites(3)
+    with ThreadPoolExecutor() as pool:
+        list(pool.map(Site.renew, three))
+    assert ["Pebble" in site.served().issuer for site in three] == [True] * 3
+    assert len({site.key.read_text() for site in three}) == 3
+    assert len({site.run("account").stdout for site in three}) == 3
+
+
+def test_a_healthy_certificate_stays_until_now_orders_a_new_key(site: Site, ca: Pebble) -> None:
+    site.renew()
+    first, account, issued = site.disk(), site.run("account").stdout, ca.issued
+    assert (site.renew(), site.disk(), ca.issued) == ("", first, issued)
+
+    site.renew("--now")
+    assert site.key.read_bytes() != first[1]
+    assert site.served().sha256 == site.sha256
+    assert account.startswith("https://localhost:")
+    assert site.run("account").stdout == account
+
+
+def test_the_key_and_the_binding_are_only_in_their_files(site: Site, ca: Pebble) -> None:
+    output = site.renew()
+
+    def files_with(secret: str) -> set[str]:
+        assert secret not in output
+        return {file.name for file in site.home.rglob("*") if file.is_file() and secret.encode() in file.read_bytes()}
+
+    assert files_with(site.key.read_text().splitlines()[2]) == {"server.key"}
+    assert files_with(ca.binding) == {"binding.ini"}
+    assert sorted(file.stat().st_mode & 0o777 for file in site.home.rglob("server.key")) == [0o600, 0o640]
+
+
+def test_a_wrong_binding_is_refused_with_the_answer_of_the_ca(site: Site) -> None:
+    before = site.disk()
+    site.binding.write_text(f"eab-kid = nodes\neab-hmac-key = {token_urlsafe(32)}\n")
+    done = site.run("renew")
+    assert (done.returncode, site.disk()) == (1, before)
+    assert "external account binding" in done.stderr
+
+
+def test_a_ca_with_an_unknown_tls_certificate_gets_no_order(site: Site, ca: Pebble, tmp_path: Path) -> None:
+    issued = ca.issued
+    done = site.run("renew", acme=site.settings["acme"] | {"ca_file": str(Authority(tmp_path, "other").ca_file)})
+    assert "certificate verify failed" in done.stderr
+    assert ca.issued == issued
+
+
+def test_the_old_pair_stays_while_the_ca_is_down_and_the_next_run_renews(site: Site) -> None:
+    before = site.disk()
+    done = site.run("renew", acme=site.settings["acme"] | {"directory": f"https://{LOOPBACK}:{free_ports(1)[0]}/dir"})
+    assert (done.returncode, site.disk()) == (1, before)
+    assert "Connection refused" in last_error(site)
+
+    site.renew()
+    assert "Pebble" in site.served().issuer
+    assert last_error(site) == ""
+
+
+def test_a_name_that_points_elsewhere_is_named_and_a_node_without_a_pair_says_so(site: Site, ca: Pebble) -> None:
+    ca.point(GENERIC, "127.0.0.99")
+    site.certificate.unlink()
+    done = site.run("renew")
+    assert done.returncode == 3
+    assert GENERIC in done.stderr
+    assert "The ACME account of this node is https://" in done.stderr
+
+
+def test_a_pair_that_the_checker_would_refuse_waits_and_is_ordered_only_once(site: Site, ca: Pebble) -> None:
+    before, issued = site.disk(), ca.issued
+    site.checker_trust.write_text(ca.authority.ca_file.read_text())
+    for _ in range(2):
+        assert f"clients that trust {site.checker_trust} would refuse it" in site.run("renew").stderr
+    assert site.disk() == before
+
+    site.checker_trust.write_text(site.trust.read_text())
+    site.renew()
+    assert "Pebble" in site.served().issuer
+    assert ca.issued == issued + 1
+
+
+def test_the_pair_of_the_sites_own_client_is_installed(site: Site, authority: Authority) -> None:
+    pair = authority.issue(site.server.fqdn, GENERIC)
+    assert "Installed the certificate" in site.renew(**own(pair))
+    assert site.served().sha256 == certificates.fingerprints(pair[0].read_text())[0]
+    assert site.renew(**own(pair)) == ""
+    assert "Use that client" in site.run("renew", "--now", **own(pair)).stderr
+
+
+def test_unusable_pairs_never_reach_the_server(site: Site, authority: Authority, tmp_path: Path) -> None:
+    before, names = site.disk(), (site.server.fqdn, GENERIC)
+    (tmp_path / "text").write_text("no certificate")
+    pairs: dict[str, Callable[[], tuple[Path, Path]]] = {
+        f"not valid for '{GENERIC}'": lambda: authority.issue(names[0]),
+        "has expired": lambda: authority.issue(*names, ended=True),
+        "Missing Authority Key Identifier": lambda: authority.issue(*names, strict=False),
+        "unable to get local issuer": lambda: Authority(tmp_path, "other").issue(*names),
+        "the key is not that of the certificate": lambda: (authority.issue(*names)[0], authority.issue("other.test")[1]),
+        "contains no certificate": lambda: (tmp_path / "text", site.key),
+        "cannot be read (No such file": lambda: (authority.issue(*names)[0], tmp_path / "missing"),
+    }
+    for says, pair in pairs.items():
+        done = site.run("renew", **own(pair()))
+        assert (done.returncode, says in done.stderr, site.disk()) == (1, True, before), done.stderr
+
+
+def test_a_pair_that_the_server_does_not_load_is_rolled_back(site: Site, authority: Authority) -> None:
+    before = site.disk()
+    done = site.run("renew", **own(authority.issue(site.server.fqdn, GENERIC, key=unreadable_key())))
+    assert "The old pair was restored" in done.stderr
+    assert (done.returncode, site.disk()) == (1, before)
+    assert site.served().sha256 == site.sha256
+
+
+@pytest.mark.parametrize("loads", [True, False])
+def test_a_run_that_was_killed_before_the_reload_is_completed(site: Site, authority: Authority, loads: bool) -> None:
+    before = site.sha256
+    pair = own(authority.issue(site.server.fqdn, GENERIC, key=None if loads else unreadable_key()))
+    assert site.run("renew", **pair, reload=["sh", "-c", "kill -KILL $PPID"]).returncode < 0
+    assert site.served().sha256 == before != site.sha256
+
+    site.run("renew", **pair)
+    assert site.served().sha256 == site.sha256
+    assert (site.sha256 != before) is loads
+    assert not (site.home / "backup").exists()
+
+
+def test_a_stopped_server_starts_with_the_new_pair(site: Site) -> None:
+    site.server.kill()
+    site.renew(reload=["false"])
+    site.server.restart()
+    assert "Pebble" in site.served().issuer
+
+
+def test_other_members_are_asked_only_for_challenges_of_generic_names(sites: Sites) -> None:
+    first, second = sites(2)
+    path = challenge(second)
+    (second.home / "http/other").write_text("other")
+    Path(f"{second.home}/http{path}-link").symlink_to(second.key)
+    assert fetch(first, GENERIC, path) == (200, "proof")
+    assert fetch(first, first.server.fqdn, path)[0] == 404
+    assert fetch(first, GENERIC, f"{path}-unknown")[0] == 404  # and the two do not ask each other for ever
+    assert fetch(first, GENERIC, path, "PUT")[0] == 403
+    for other in ("/other", f"{path}-link", f"/{CHALLENGES}/", f"/{CHALLENGES}/../../../server.key"):
+        assert {fetch(each, GENERIC, other)[0] for each in (first, second)} <= {400, 403, 404}, other
+
+
+def test_members_that_are_down_or_hang_do_not_hide_a_challenge(sites: Sites, ca: Pebble) -> None:
+    first, second = sites(2)
+    first.address, down, hanging = "127.0.0.20", "127.0.0.21", "127.0.0.22"
+    with socket.create_server((hanging, ca.http_port)), first.answering([down, hanging, second.address]):
+        assert fetch(first, GENERIC, challenge(second)) == (200, "proof")

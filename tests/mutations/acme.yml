@@ -1,0 +1,31 @@
+# Nodes that renew their own certificates.
+- fault: A certificate without the generic names is installed
+  promise: docs/acme.md, "What a run does"
+  file: plugins/module_utils/renewal/check.py
+  old: "for name in names:"
+  new: "for name in names[:1]:"
+  test: tests/integration/renewal/test_renewal.py::test_unusable_pairs_never_reach_the_server
+- fault: A certificate is installed although the checker does not trust its CA
+  promise: docs/acme.md, "What a run does"
+  file: plugins/module_utils/renewal/install.py
+  old: "[peers, *filter(Path.exists, others)]"
+  new: "[peers]"
+  test: tests/integration/renewal/test_renewal.py::test_a_pair_that_the_checker_would_refuse_waits_and_is_ordered_only_once
+- fault: A pair that the server cannot read stays on the disk, and the server does not start again
+  promise: docs/acme.md, "A failure keeps the old pair"
+  file: plugins/module_utils/renewal/install.py
+  old: "while _served(settings) != {wanted}:"
+  new: "while not _served(settings):"
+  test: tests/integration/renewal/test_renewal.py::test_a_pair_that_the_server_does_not_load_is_rolled_back
+- fault: A member can get a certificate for the own name of another member
+  promise: docs/acme.md, "only for the generic names"
+  file: roles/node_certificate/templates/nginx.conf.j2
+  old: "server_name {{ vault_generic_names | join(' ') }};"
+  new: "server_name {{ vault_generic_names | join(' ') }} {{ vault_node_fqdn }};"
+  test: tests/integration/renewal/test_renewal.py::test_other_members_are_asked_only_for_challenges_of_generic_names
+- fault: A timer that does not run causes no problem
+  promise: docs/acme.md, "If a renewal fails"
+  file: plugins/module_utils/status/tls.py
+  old: '> 2 * renewal["interval"] + _LONGEST_RUN'
+  new: "< 0"
+  test: tests/unit/module_utils/status/test_renewal.py::test_a_renewal_that_fails_or_does_not_run

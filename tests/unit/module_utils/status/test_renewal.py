@@ -1,0 +1,52 @@
+"""Warnings about certificates are a share of their lifetime, and a renewal that does not work is a problem."""
+
+from __future__ import annotations
+
+import json
+from pathlib import Path
+from typing import Any
+
+import pytest
+
+from ansible_collections.egi.secrets.plugins.module_utils.node import renewal_record
+from ansible_collections.egi.secrets.plugins.module_utils.status.tls import tls_todo
+from ansible_collections.egi.secrets.plugins.module_utils.status.todo import Todo
+
+DAY, HOUR = 86_400, 3600
+
+
+def problems(left: float = 30, lifetime: float = 45, renewal: dict[str, Any] | None = None, now: float = 0) -> list[Todo]:
+    file = {"sha256": "a", "not_after": "then", "not_after_seconds": now + left * DAY, "lifetime_seconds": lifetime * DAY}
+    tls = {"file": file, "listeners": [], "trust": [], "authorities": [], "renewal": renewal}
+    return tls_todo("n1", {"running": False, "time": now, "tls": tls})
+
+
+@pytest.mark.parametrize(
+    ("left", "lifetime", "warns"),
+    [(14, 45, False), (11, 45, True), (2, 6, False), (1, 6, True), (31, 365, False), (29, 365, True)],
+)
+def test_the_warning_begins_in_the_last_quarter_and_the_last_30_days(left: int, lifetime: int, warns: bool) -> None:
+    assert [each.alert for each in problems(left, lifetime)] == ["SecretsCertificateExpires"] * warns
+
+
+@pytest.mark.parametrize(
+    ("source", "error", "hours_later", "says"),
+    [
+        ("acme", "", 2, ""),
+        ("acme", "The CA is down.", 0, "n1 cannot renew its certificate. The CA is down."),
+        ("node", "", 3, "No run has ended for 3.0 h"),
+        ("acme", None, 3, "No run has ended for 3.0 h"),
+        ("files", None, 3, ""),  # it only answers challenges of the others
+    ],
+)
+def test_a_renewal_that_fails_or_does_not_run(
+    tmp_path: Path, source: str, error: str | None, hours_later: int, says: str
+) -> None:
+    (tmp_path / renewal_record.SETTINGS).write_text(json.dumps({"source": source, "interval": HOUR}))
+    if error is not None:
+        renewal_record.write(tmp_path, error)
+    renewal = renewal_record.read(tmp_path)
+    assert renewal
+
+    found = problems(renewal=renewal, now=renewal["time"] + hours_later * HOUR)
+    assert [(each.alert, says in each.what) for each in found] == [("SecretsCertificateNotRenewed", True)] * bool(says)

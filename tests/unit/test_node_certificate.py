@@ -1,0 +1,72 @@
+"""What changes for the inventory and for rotate_tls when a node renews its own certificate."""
+
+from __future__ import annotations
+
+from pathlib import Path
+from typing import Any
+
+import pytest
+from ansible.template import trust_as_template
+
+from ansible_collections.egi.secrets.plugins.plugin_utils import tls_rotation
+from tests.integration.servers import Authority
+from tests.inventories import ROOT, Inventory
+from tests.unit.test_role_variables import value
+from tests.unit.test_tls_rotation import host, new, old, seen
+
+__all__ = ["new", "old"]
+ACME = {"vault_server_tls_source": "acme", "node_certificate_acme_directory": "https://ca.test/directory"}
+OWN = {"vault_server_tls_source": "node", "node_certificate_file": "/a/crt", "node_certificate_key_file": "/a/key"}
+
+
+@pytest.mark.parametrize(
+    ("variables", "says"),
+    [
+        (ACME, ""),
+        (OWN, ""),
+        (ACME | {"node_certificate_acme_eab_kid": "kid-1", "node_certificate_acme_eab_key": "a-b_c="}, ""),
+        ({"vault_server_tls_source": "acme"}, "must be the https:// URL"),  # no CA is the default
+        (ACME | {"node_certificate_acme_directory": "http://ca.test/directory"}, "must be the https:// URL"),
+        (ACME | {"node_certificate_acme_email": "operators"}, "must be one mail address"),
+        (ACME | {"node_certificate_acme_eab_kid": "kid-1"}, "Set both"),
+        (ACME | {"node_certificate_acme_eab_kid": "kid-1", "node_certificate_acme_eab_key": "a\nserver=b"}, "base64url"),
+        (ACME | {"node_certificate_interval": "0"}, "must be 10 to 86400"),
+        ({"vault_server_tls_source": "node"}, "must be absolute paths"),
+        (OWN | {"node_certificate_key_file": "/etc/openbao/tls/server.key"}, "must not be in /etc/openbao/tls"),
+    ],
+)
+def test_mistakes_in_the_inventory(variables: dict[str, str], says: str) -> None:
+    template = trust_as_template((ROOT / "roles/node_certificate/templates/problems.j2").read_text())
+    templar = Inventory("lab", **variables).templar("vault-infn", "node_certificate")
+    found = (templar.template(template, escape_backslashes=False) or "").strip()
+    assert says in found if says else found == ""
+
+
+def test_the_inventory_needs_no_certificate_and_no_key() -> None:
+    state = {"running": True, "tls": {"served": {"sha256": "own"}, "error": None}}
+    facts: dict[str, Any] = ACME | {"vault_server_state": state, "vault_server_tls_key_file": "/missing"}
+    assert [value("vault_server", name, **facts) for name in ("key", "pair_deferred", "tls_installed")] == ["", False, False]
+
+
+def test_only_rotate_tls_gives_such_a_node_a_new_ca(old: Authority, new: Authority, tmp_path: Path) -> None:
+    both = tmp_path / "both.crt"
+    both.write_text(old.ca_file.read_text() + new.ca_file.read_text())
+    assert tls_rotation.own_pair_problems(host("n1", old.ca_file, old)) == []
+    for declared in (both, new.ca_file):
+        (problem,) = tls_rotation.own_pair_problems(host("n1", declared, old))
+        assert "run egi.secrets.operate.rotate_tls first" in problem
+
+
+def test_rotate_tls_refuses_to_drop_the_ca_of_such_a_node(old: Authority, new: Authority) -> None:
+    plan = tls_rotation.next_step([host("n1", new.ca_file, old)], seen("n1", by=old), {}, [], [], older=False)
+    assert "n1:8200 and n1:443 still need" in " ".join(plan["problems"])
+
+
+def test_files_may_be_older_than_the_certificate_that_the_node_has_renewed(old: Authority) -> None:
+    node = host("n1", old.ca_file, old)
+    tls = node["vault_server_state"]["tls"]
+    tls["served"] |= {"serial": "2", "not_before": "today", "not_before_seconds": 2}
+    files = {"n1": {"sha256": "file", "serial": "1", "not_before": "yesterday", "not_before_seconds": 1}}
+    assert tls_rotation.older_problems([node], files) != []
+    tls["renewal"] = {"source": "acme"}
+    assert tls_rotation.older_problems([node], files) == []
