@@ -1,4 +1,4 @@
-"""A CA with ACME (pebble), and nodes with a real server, certbot, and nginx with the role's configuration. All on loopback."""
+"""A CA with ACME (pebble), and nodes with a real server, certbot, and the role's nginx. All on loopback."""
 
 from __future__ import annotations
 
