@@ -30,6 +30,7 @@ COMMANDS = {
     "check_secrets": "check_secrets",
     "team-secrets": "team-secrets",
     "team-host": "teams/__main__.py",
+    "secrets-certificate": "renewal/__main__.py",
 }
 PLAYBOOKS = ("deploy", "operate", "migrate")
 # The first line of a task file that is an entry point under its old name.

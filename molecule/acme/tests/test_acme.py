@@ -188,6 +188,16 @@ def test_rsyslog_is_restarted_once_for_a_new_certificate(lab: Lab) -> None:
     lab.ssh(node, "systemctl disable --now rsyslog")
 
 
+def test_rotate_tls_gives_the_ca_to_the_vm_and_leaves_the_certificates(lab: Lab) -> None:
+    """The next test needs that, because each run takes one step."""
+    run = play(lab, ROTATE)
+    assert [each for each in run.changes if not each.endswith(": vm")] == []
+    assert "Pebble" in lab.ssh(
+        "vm", "for file in /usr/local/share/ca-certificates/*; do openssl x509 -noout -subject -in $file; done"
+    )
+    assert by_acme(lab) == list(lab.nodes)
+
+
 def test_the_cluster_changes_to_files_and_back_without_a_restart(lab: Lab, tmp_path: Path) -> None:
     """On the way back, one site has a client of its own."""
     running, own, jwt = processes(lab), "vault-iisas", Checkin(lab).token("alice")
@@ -214,13 +224,6 @@ def test_the_cluster_changes_to_files_and_back_without_a_restart(lab: Lab, tmp_p
     assert seen.errors == {}, seen
     assert_served(seen, together=10, name=10)
     assert processes(lab) == running
-
-
-@pytest.mark.long
-def test_rotate_tls_leaves_the_certificates_to_the_nodes(lab: Lab) -> None:
-    run = play(lab, ROTATE)
-    assert "No node needs a certificate from the inventory" in run.text
-    assert run.changes == []
 
 
 @pytest.mark.long
