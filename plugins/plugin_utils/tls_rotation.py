@@ -146,9 +146,9 @@ def own_pair_problems(host: HostVars) -> list[str]:
 
 def _is_in_use(tls: Mapping[str, Any]) -> bool:
     """Return whether a node serves a certificate, and neither that nor its CA has expired."""
-    issuers = [each for each in tls["trust"] if each["sha256"] in tls["authorities"]]
     if not tls["served"] or tls["served"]["days_left"] < 0:
         return False
+    issuers = [each for each in tls["trust"] if each["sha256"] in tls["authorities"]]
     return not issuers or any(each["days_left"] >= 0 for each in issuers)
 
 

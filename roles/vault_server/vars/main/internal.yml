@@ -124,7 +124,7 @@ __vault_server_pair_deferred: >-
      (not vault_server_state.tls.error and vault_server_state.tls.served.sha256 != vault_server_tls_checked.certificate.sha256)
      if vault_server_state.tls.served else vault_server_state.running }}
 __vault_server_tls_to_write: >-
-  {{ __vault_server_tls_ca if __vault_server_owns_pair or __vault_server_pair_deferred else __vault_server_tls_ca + __vault_server_tls_pair }}
+  {{ __vault_server_tls_ca + ([] if __vault_server_owns_pair or __vault_server_pair_deferred else __vault_server_tls_pair) }}
 
 # Options of the module node_state.
 __vault_server_state_options:
