@@ -184,8 +184,8 @@
 - fault: Where a CA has ended and its certificates have not, site.yml refuses to bring new ones.
   promise: docs/runbooks/rotate-tls.md, when it stops halfway
   file: plugins/plugin_utils/tls_rotation.py
-  old: if issuers and all(
-  new: if not issuers and all(
+  old: return not issuers or any(
+  new: return bool(issuers) or any(
   test: tests/unit/test_tls_rotation.py::test_certificate_of_an_expired_ca_can_be_replaced_in_one_step
 
 - fault: A new certificate is blamed for a listener that did not answer before.

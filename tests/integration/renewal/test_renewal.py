@@ -14,6 +14,7 @@ from typing import Any
 import pytest
 
 from ansible_collections.egi.secrets.plugins.module_utils.node import certificates, renewal_record
+from ansible_collections.egi.secrets.plugins.module_utils.status import node_check
 from tests.integration.renewal.sites import GENERIC, Pebble, Site
 from tests.integration.servers import LOOPBACK, Authority, Cluster, free_ports
 from tests.odd_keys import unreadable_key
@@ -132,6 +133,25 @@ def test_the_old_pair_stays_while_the_ca_is_down_and_the_next_run_renews(site: S
     site.renew()
     assert "Pebble" in site.served().issuer
     assert last_error(site) == ""
+
+
+def test_the_nodes_check_gives_the_lifetime_and_a_failure_to_the_alerts(site: Site) -> None:
+    missing = str(site.home / "missing")
+    paths = ("unit", "install_dir", "binary", "version", "started_dir", "socket", "raft_log", "bundle", "root_record")
+    options: dict[str, Any] = dict.fromkeys((*paths, "attempt_path"), missing)
+    options |= dict.fromkeys(("started_files", "audit_files", "filesystems", "tls_files"), ())
+    options |= {key: site.settings[key] for key in ("ports", "listen_address", "certificate")}
+    options |= {"name": site.server.fqdn, "ca": site.trust, "cluster_port": site.server.cluster_port}
+
+    def metrics() -> dict[str, str]:
+        lines = node_check.metrics({"node": "n0", "options": options, "member": options, "firewall_file": missing})
+        return {name: value for name, _, value in (line.rpartition(" ") for line in lines)}
+
+    site.renew()
+    assert int(metrics()["secrets_certificate_lifetime_seconds"]) == pytest.approx(45 * 86_400, abs=1)
+    assert metrics()["secrets_certificate_renewal_failed"] == "0"
+    site.run("renew", **own((site.home / "missing", site.key)))
+    assert metrics()["secrets_certificate_renewal_failed"] == "1"
 
 
 def test_a_name_that_points_elsewhere_is_named_and_a_node_without_a_pair_says_so(site: Site, ca: Pebble) -> None:
