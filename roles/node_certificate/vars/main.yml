@@ -32,7 +32,7 @@ __node_certificate_settings:
   own_key: "{{ node_certificate_key_file }}"
   ca_files: ["{{ __node_certificate_tls_dir }}/ca.crt", /etc/endpoint-failover/ca.crt]
   listen_address: "{{ vault_server_listen_address }}"
-  ports: "{{ ([vault_api_port] + vault_server_extra_ports) | map('egi.secrets.integer') }}"
+  ports: "{{ [vault_api_port | egi.secrets.integer] + vault_server_extra_ports | map('egi.secrets.integer') | list }}"
   reload: [systemctl, reload, "{{ __node_certificate_profile.unit }}"]
   state: "{{ __node_certificate_state_dir }}"
   acme:
