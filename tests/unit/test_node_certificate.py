@@ -42,6 +42,13 @@ def test_mistakes_in_the_inventory(variables: dict[str, str], says: str) -> None
     assert says in found if says else found == ""
 
 
+@pytest.mark.parametrize(("variables", "asked"), [({}, 2), ({"node_certificate_http": "no"}, 0)])
+def test_only_members_that_answer_challenges_are_asked(variables: dict[str, str], asked: int) -> None:
+    addresses = ACME | variables | {"endpoint_address": "192.0.2.1"}
+    templar = Inventory("lab", **addresses).templar("vault-infn", "node_certificate")
+    assert templar.template(trust_as_template("{{ __node_certificate_peers }}")) == ["192.0.2.1"] * asked
+
+
 def test_the_inventory_needs_no_certificate_and_no_key() -> None:
     state = {"running": True, "tls": {"served": {"sha256": "own"}, "error": None}}
     facts: dict[str, Any] = ACME | {"vault_server_state": state, "vault_server_tls_key_file": "/missing"}

@@ -23,6 +23,7 @@ Extension = TypeVar("Extension", bound=x509.ExtensionType)
 _CURVES = (ec.SECP256R1, ec.SECP384R1, ec.SECP521R1)  # supported by Go's crypto/tls
 _RSA_BITS = 2048
 _SHA1 = (SignatureAlgorithmOID.RSA_WITH_SHA1, SignatureAlgorithmOID.ECDSA_WITH_SHA1)
+_USUAL_WARN_DAYS = 30
 
 
 @dataclass(frozen=True)
@@ -67,7 +68,7 @@ def check(
         ca: the CAs that clients trust.
         names: DNS names that the certificate must have.
         now: current time, timezone-aware.
-        warn_days: days before the expiry from which on there is a warning, but at most a quarter of the lifetime.
+        warn_days: days before the expiry from which on there is a warning, as in `vault_server_tls_warn_days`.
         system: `ca` is the CA store of the operating system, whose certificates are not validated.
 
     Raises:
@@ -113,7 +114,10 @@ def _expiry_warnings(chain: Sequence[x509.Certificate], now: dt.datetime, warn_d
     first = min(chain, key=lambda each: each.not_valid_after_utc)
     left = first.not_valid_after_utc - now
     lifetime = chain[0].not_valid_after_utc - chain[0].not_valid_before_utc
-    if dt.timedelta(0) <= left < min(dt.timedelta(days=warn_days), lifetime * certificates.WARNING_SHARE):
+    limit = dt.timedelta(days=warn_days)
+    if warn_days <= _USUAL_WARN_DAYS:  # who asks for an earlier warning gets it
+        limit = min(limit, lifetime * certificates.WARNING_SHARE)
+    if dt.timedelta(0) <= left < limit:
         which = "" if first == chain[0] else f", the intermediate certificate {first.subject.rfc4514_string()!r},"
         yield f"{certificate}{which} expires in {left.days} days, on {first.not_valid_after_utc:%Y-%m-%d}. Renew it."
 

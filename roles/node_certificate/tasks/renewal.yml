@@ -28,8 +28,8 @@
     - name: Point the generic names at a new cluster
       ansible.builtin.include_tasks: point-names.yml
       when:
-        - __node_certificate_orders and __node_certificate_answers
-        - vault_server_state.tls.file is none
+        - __node_certificate_answers
+        - vault_server_state.tls.file is none or node_certificate_take_names | egi.secrets.boolean
         - true not in groups['vault'] | map('extract', hostvars) | map(attribute='vault_server_state.has_raft_data', default=false)
 
     # The CA may have an old address of a name for a minute. Let's Encrypt allows five failed attempts in an hour.

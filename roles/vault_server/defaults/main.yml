@@ -14,7 +14,7 @@ vault_server_cache_dir: >-
 # with ansible-vault.
 vault_server_tls_source: files  # files (in the inventory), acme, or node (a client of the site): docs/acme.md
 vault_server_tls_min_version: tls12  # tls12 or tls13
-vault_server_tls_warn_days: 30  # warn when a certificate expires within these days, and in the last quarter of its lifetime
+vault_server_tls_warn_days: 30  # warn when a certificate expires within these days; up to 30: only in the last quarter of its lifetime
 
 # Listeners
 vault_server_listen_address: "[::]"  # all addresses, also IPv4; 0.0.0.0 if the kernel has no IPv6

@@ -79,7 +79,7 @@ argument_specs:
       vault_server_tls_warn_days:
         type: int
         default: 30
-        description: Warn when a certificate expires within these days, and is in the last quarter of its lifetime.
+        description: Warn when a certificate expires within these days. With 30 or fewer, only in the last quarter of its lifetime.
 
       vault_server_listen_address: {type: str, default: "[::]", description: Address that the listeners bind to.}
       vault_server_extra_ports:

@@ -86,7 +86,7 @@ ROOT = Issuer("root")
 
 
 def check(
-    certificate: str, key: str, ca: str | None = None, now: dt.datetime = NOW, *, system: bool = False
+    certificate: str, key: str, ca: str | None = None, now: dt.datetime = NOW, *, system: bool = False, warn_days: int = 30
 ) -> validate.CheckResult:
     return validate.check(
         certificate=validate.Pem("certificate_variable", "/a.crt", certificate),
@@ -94,7 +94,7 @@ def check(
         ca=validate.Pem("ca_variable", "/ca.crt", ca or pem(ROOT.certificate)),
         names=NAMES,
         now=now,
-        warn_days=30,
+        warn_days=warn_days,
         system=system,
     )
 
@@ -157,6 +157,10 @@ def test_expired_certificate_is_refused_and_warned_about_before() -> None:
 def test_no_warning_before_the_last_quarter_of_the_lifetime() -> None:
     certificate, key = ROOT.issue(days=-55)  # for 45 days
     assert [len(check(certificate, key, now=NOW - dt.timedelta(days=55 + left)).warnings) for left in (14, 11)] == [0, 1]
+
+
+def test_an_earlier_warning_is_given_as_the_inventory_says() -> None:
+    assert len(check(*ROOT.issue(), now=NOW + dt.timedelta(days=40), warn_days=60).warnings) == 1
 
 
 def test_certificate_that_is_not_valid_yet_is_refused() -> None:
