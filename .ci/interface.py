@@ -25,6 +25,7 @@ HEADER = """\
 # Command → the file with its argparse parser, wherever that is below plugins/, roles/ or files/.
 COMMANDS = {
     "endpoint-failover": "endpoint_failover/__main__.py",
+    "auto-unseal": "auto_unseal/__main__.py",
     "secrets-backup": "backup/__main__.py",
     "secrets-for-vm": "secrets-for-vm",
     "check_secrets": "check_secrets",

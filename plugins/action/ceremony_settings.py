@@ -7,7 +7,7 @@ from pathlib import Path
 from typing import Any
 
 from ansible_collections.egi.secrets.plugins.module_utils.client.nodes import observe_nodes
-from ansible_collections.egi.secrets.plugins.module_utils.keys import bundle, preflight
+from ansible_collections.egi.secrets.plugins.module_utils.keys import bundle, node_holders, preflight
 from ansible_collections.egi.secrets.plugins.module_utils.node import pem
 from ansible_collections.egi.secrets.plugins.plugin_utils import arguments
 from ansible_collections.egi.secrets.plugins.plugin_utils.operation import Operation
@@ -33,6 +33,8 @@ class ActionModule(Operation):
 
         operators = arguments.operators(options)
         failures = preflight.check_shares(operators, options["threshold"])
+        if options["auto_unseal"]:
+            failures += node_holders.check(options["threshold"], risk_accepted=options["risk_accepted"])
         _, only_if_new, wrong = preflight.check_keys(operators, options["key_min_days"], datetime.datetime.now(datetime.UTC))
         failures += wrong
         if options["root_token_operator"] not in [operator.name for operator in operators]:

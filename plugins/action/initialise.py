@@ -5,7 +5,7 @@ from __future__ import annotations
 from typing import Any
 
 from ansible_collections.egi.secrets.plugins.module_utils.errors import BundleNotWrittenError
-from ansible_collections.egi.secrets.plugins.module_utils.keys import initialise, root_token
+from ansible_collections.egi.secrets.plugins.module_utils.keys import initialise, node_holders, root_token
 from ansible_collections.egi.secrets.plugins.plugin_utils import arguments
 from ansible_collections.egi.secrets.plugins.plugin_utils.operation import Operation
 
@@ -15,8 +15,13 @@ class ActionModule(Operation):
 
     def operate(self, options: dict[str, Any]) -> dict[str, Any]:
         """Run the operation."""
+        members = [str(host["vault_node_id"]) for host in self.hosts()] if options["auto_unseal"] else []
         plan = initialise.Plan(
-            options["cluster_name"], arguments.operators(options), options["threshold"], options["root_token_operator"]
+            options["cluster_name"],
+            arguments.operators(options),
+            options["threshold"],
+            options["root_token_operator"],
+            node_holders.declared(members),
         )
         try:
             outcome = initialise.run(

@@ -9,6 +9,7 @@ from pathlib import Path
 from typing import Any
 
 from ansible_collections.egi.secrets.plugins.filter.hosts import with_report
+from ansible_collections.egi.secrets.plugins.module_utils.status.auto_unseal import auto_unseal_todo
 from ansible_collections.egi.secrets.plugins.module_utils.status.screen import screen
 from ansible_collections.egi.secrets.plugins.module_utils.status.teams import teams_todo
 from ansible_collections.egi.secrets.plugins.module_utils.status.todo import MIGRATION, Todo
@@ -30,6 +31,7 @@ class ActionModule(Operation):
         old_access = self.variables.get("migration_old_access") or {}
         more = [Todo(each, MIGRATION, "SecretsOldLoginsOpen") for each in old_access.get("todo", [])]
         more += teams_todo(nodes, self.variables.get("team_secrets_compared") or {}, time.time())
+        more += auto_unseal_todo(nodes, time.time())
         locks = [host.get("vault_server_report", {}).get("api", {}).get("lock") for host in nodes]
         lock = options["lock"] or next(filter(None, locks), None)
         status = service_status(

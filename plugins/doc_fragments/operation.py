@@ -80,6 +80,18 @@ options:
     required: true
 """
 
+    NODES = r"""
+options:
+  auto_unseal:
+    description: Whether the nodes hold shares too, and unseal themselves. C(auto_unseal_enabled) changes the default.
+    type: bool
+    default: false
+  risk_accepted:
+    description: Whether a node may hold a threshold of shares. C(auto_unseal_risk_accepted) changes the default.
+    type: bool
+    default: false
+"""
+
     PRODUCT = r"""
 options:
   product:

@@ -18,7 +18,7 @@ options:
     description: Days that an operator's key must stay valid. C(vault_cluster_key_min_days) changes the default.
     type: float
     default: 90.0
-extends_documentation_fragment: [egi.secrets.operation, egi.secrets.operation.operators]
+extends_documentation_fragment: [egi.secrets.operation, egi.secrets.operation.operators, egi.secrets.operation.nodes]
 """
 
 EXAMPLES = r"""

@@ -18,7 +18,11 @@ options:
   cluster_name: {description: Name of the cluster in the bundle., type: str, required: true}
   root_token_operator: {description: The operator whom the first root token is encrypted to., type: str, required: true}
   node_bundles: {description: Text of each node's copy of the bundle. Empty where it has none., type: dict, default: {}}
-extends_documentation_fragment: [egi.secrets.operation, egi.secrets.operation.keys, egi.secrets.operation.operators]
+extends_documentation_fragment:
+  - egi.secrets.operation
+  - egi.secrets.operation.keys
+  - egi.secrets.operation.operators
+  - egi.secrets.operation.nodes
 """
 
 EXAMPLES = r"""

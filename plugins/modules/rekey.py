@@ -13,6 +13,7 @@ description:
   - Submits the shares that the keyrings can decrypt, and only to a rekey that this operation started. Any other is cancelled
     and reported. Too few shares is no failure. RV(messages) says how many are missing, and whose.
   - Keep the returned bundle on every node after each step. A step that is not the next one does nothing.
+  - With O(auto_unseal), each node gets a threshold of shares, for the key that the role C(auto_unseal) has read from it.
 options:
   step:
     description:
@@ -30,6 +31,7 @@ extends_documentation_fragment:
   - egi.secrets.operation
   - egi.secrets.operation.keys
   - egi.secrets.operation.operators
+  - egi.secrets.operation.nodes
   - egi.secrets.operation.login
   - egi.secrets.operation.product
 """

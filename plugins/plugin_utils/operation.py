@@ -35,6 +35,8 @@ VARIABLES = {
     "product": "vault_product",
     "operators": "vault_cluster_operators",
     "threshold": "vault_cluster_threshold",
+    "auto_unseal": "auto_unseal_enabled",
+    "risk_accepted": "auto_unseal_risk_accepted",
     "key_min_days": "vault_cluster_key_min_days",
     "max_clock_offset": "vault_cluster_max_clock_offset",
     "bundle_file": "vault_cluster_bundle_file",

@@ -19,7 +19,7 @@ from ..client.api import Api
 from ..client.nodes import NodeState, observe_nodes
 from ..errors import BundleError, BundleNotWrittenError, CeremonyError, NodeError, RefusedError, UnreachableError
 from . import bundle as bundles
-from . import rekey_progress
+from . import node_holders, rekey_progress
 from .bundle import Bundle, RootToken
 from .pgp import PublicKey
 from .preflight import Operator, check_membership, check_shares, load_key
@@ -37,12 +37,14 @@ class Plan:
         operators: the share-holders, in the order of their shares.
         threshold: number of shares that unseal a node.
         root_token_operator: the operator whose key encrypts the first root token.
+        nodes: the nodes that hold shares too. Only a rekey gives them any.
     """
 
     cluster_name: str
     operators: list[Operator]
     threshold: int
     root_token_operator: str
+    nodes: tuple[str, ...] = ()
 
 
 @dataclass
@@ -141,7 +143,7 @@ def compare_with_inventory(kept: Bundle, plan: Plan) -> list[str]:
     if kept.pending is not None:
         return rekey_progress.todo(kept)
     if (present, kept.threshold) == (declared, plan.threshold):
-        return []
+        return node_holders.differences(kept.keys, plan.nodes)
     return [
         f"The inventory declares {plan.threshold} of {_shares_text(declared)}, but the cluster has {kept.threshold} of "
         f"{_shares_text(present)}. Run egi.secrets.operate.rekey, or correct vault_cluster_operators and "

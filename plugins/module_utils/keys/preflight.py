@@ -16,6 +16,7 @@ from ..client.nodes import NodeState, mixed_products, observe_nodes
 from ..errors import PgpError, SecretsError
 from .clock import Judgement, Offset, judge, narrow, observe
 from .pgp import PublicKey, load_public_key
+from .shares import NODE_PREFIX
 
 # Seconds between two requests for the time, and their number. The precision of the result is about one pause.
 _CLOCK_PAUSE = 0.11
@@ -71,6 +72,12 @@ def check_shares(operators: list[Operator], threshold: int) -> list[str]:
         f"vault_cluster_operators: {operator.name} has {operator.shares} shares. Each operator needs at least 1."
         for operator in operators
         if operator.shares < 1
+    ]
+    failures += [
+        f"vault_cluster_operators names {name}, but only the names of nodes begin with `{NODE_PREFIX}`. To give shares to "
+        "the nodes, see docs/auto-unseal.md."
+        for name in names
+        if name.startswith(NODE_PREFIX)
     ]
     total = sum(max(operator.shares, 0) for operator in operators)
     if threshold > total:

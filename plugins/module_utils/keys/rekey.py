@@ -24,7 +24,7 @@ from ..client.nodes import active_node
 from ..errors import WRONG_BUNDLE, BundleError, CeremonyError
 from ..products import AUDIT_LOG, Product
 from . import bundle as bundles
-from . import initialise, rekey_progress
+from . import initialise, node_holders, rekey_progress
 from .bundle import Bundle
 from .pgp import PublicKey
 from .preflight import Operator, check_keys
@@ -50,6 +50,7 @@ class Request:
         bundle_file: path of the controller's unseal bundle.
         gnupg_homes: GnuPG homes to search for secret keys.
         anew: make new shares even if the present ones match the inventory.
+        nodes: the nodes that hold shares too, as `node_holders.load` returns them.
     """
 
     operators: list[Operator]
@@ -58,6 +59,7 @@ class Request:
     bundle_file: str
     gnupg_homes: list[str]
     anew: bool
+    nodes: Mapping[str, PublicKey] = field(default_factory=dict)
 
 
 @dataclass
@@ -90,7 +92,8 @@ def run(
     """
     path = Path(request.bundle_file).expanduser()
     bundle = bundles.require(request.bundle_file)
-    keys = initialise.load_keys(request.operators, request.threshold)
+    keys = initialise.load_keys(request.operators, request.threshold) | dict(request.nodes)
+    node_holders.refuse_shared_keys(keys)
     declared = _declared_keys(request, keys)
     leader, _ = active_node(apis)
     with session.as_operator(params, leader) as server:
@@ -113,7 +116,8 @@ def run(
 
 
 def _declared_keys(request: Request, keys: Mapping[str, PublicKey]) -> DeclaredKeys:
-    holders = tuple(Holder(name, keys[name].fingerprint) for name in initialise.holders(request.operators))
+    names = [*initialise.holders(request.operators), *(name for name in request.nodes for _ in range(request.threshold))]
+    holders = tuple(Holder(name, keys[name].fingerprint) for name in names)
     return DeclaredKeys(request.threshold, holders, request.anew)
 
 
@@ -420,6 +424,7 @@ class _Run:
         self.result.messages.append(
             f"The new shares are valid: {new.threshold} of {len(new.shares)} unseal the cluster from now on."
         )
+        self.result.messages += node_holders.after_rekey(old.keys, new)
         checked, messages, warnings = rekey_progress.check(self.bundle, self.apis)
         self.result.messages += [*messages, *warnings]
         if checked != self.bundle:

@@ -198,7 +198,7 @@ def updated_record(record: Record, answer: Mapping[str, Any]) -> Record:
 def missing_message(bundle: Bundle, record: Record) -> str:
     """Return how many shares are missing, and who must run the playbook next."""
     missing = bundle.threshold - len(record.given)
-    left = [share for share in bundle.shares if share.index not in record.given]
+    left = [share for share in bundle.shares if share.index not in record.given and not share.of_node]
     others = list(dict.fromkeys(share.operator for share in left if share.fingerprint != record.fingerprint))
     own = sum(share.fingerprint == record.fingerprint for share in left)
     progress = f"The attempt for {record.operator} has {len(record.given)} of {bundle.threshold} shares"

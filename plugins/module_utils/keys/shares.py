@@ -16,6 +16,9 @@ from collections.abc import Mapping, Sequence
 from dataclasses import asdict, dataclass
 from typing import Any
 
+# With auto-unseal, nodes hold shares too. The field `operator` has this prefix then, and the Raft node id.
+NODE_PREFIX = "node:"
+
 _SHARE_FIELDS = {"index", "operator", "fingerprint", "message"}
 _HOLDER_FIELDS = {"operator", "fingerprint"}
 _ATTEMPT_FIELDS = {"nonce", "threshold", "holders"}
@@ -37,6 +40,11 @@ class Share:
     def ciphertext(self) -> bytes:
         """The binary OpenPGP message."""
         return base64.b64decode(self.message)
+
+    @property
+    def of_node(self) -> bool:
+        """Whether a node holds it. A node uses its shares only to unseal itself, so no operator can ask for them."""
+        return self.operator.startswith(NODE_PREFIX)
 
 
 @dataclass(frozen=True)
@@ -61,8 +69,13 @@ class KeySet:
 
     @property
     def operators(self) -> list[str]:
-        """The share-holders in order, without duplicates."""
-        return list(dict.fromkeys(share.operator for share in self.shares))
+        """The people who hold shares, in order and without duplicates."""
+        return list(dict.fromkeys(share.operator for share in self.shares if not share.of_node))
+
+    @property
+    def nodes(self) -> list[str]:
+        """The Raft node ids of the nodes that hold shares, in order and without duplicates."""
+        return list(dict.fromkeys(share.operator.removeprefix(NODE_PREFIX) for share in self.shares if share.of_node))
 
     @property
     def holders(self) -> tuple[Holder, ...]:

@@ -85,7 +85,7 @@ def missing(state: Mapping[str, Any], keys: KeySet, playbook: str) -> str:
         playbook: what they run.
     """
     number = state["threshold"] - len(state["given"])
-    others = list(dict.fromkeys(share.operator for share in keys.shares if share.index not in state["given"]))
+    others = KeySet(keys.threshold, tuple(share for share in keys.shares if share.index not in state["given"])).operators
     return (
         f"The backup {state['backup']} needs {number} more share{'' if number == 1 else 's'} of {state['threshold']}: "
         f"{' or '.join(others)} can supply {'it' if number == 1 else 'them'} by running {playbook} within a day."

@@ -1,0 +1,155 @@
+"""The command `auto-unseal`. The role auto_unseal writes its settings."""
+
+from __future__ import annotations
+
+import argparse
+import json
+import logging
+import sys
+import threading
+import time
+from pathlib import Path
+
+from . import files, hold, node_key, peers, report, server, shares, tang, watch
+from .errors import UnsealError
+from .gate import Gate
+from .settings import Settings
+
+log = logging.getLogger(__name__)
+
+_WAIT = 120.0  # seconds
+
+
+def arguments() -> argparse.Namespace:
+    """Read the command line."""
+    parser = argparse.ArgumentParser(prog="auto-unseal", description="Unseals this node: docs/auto-unseal.md.")
+    parser.add_argument("--settings", type=Path, required=True, help="the file with the settings")
+    commands = parser.add_subparsers(dest="command", required=True)
+    commands.add_parser("status", help="say what would keep this node sealed after a restart")
+    held = commands.add_parser("hold", help="stay sealed after the next start, until operators unseal the server")
+    held.add_argument("--fenced", action="store_true", help="for the unit that stops the server at its checker's request")
+    commands.add_parser("release", help="end a hold while the server is unsealed")
+    commands.add_parser("test", help="open the key, and decrypt the node's shares without sending them")
+    commands.add_parser("watch", help="for its unit: unseal the server after each start")
+    commands.add_parser("serve", help="for its unit: answer the other members with tang")
+    commands.add_parser("wait", help="for playbooks: wait until the server is unsealed, if the node can do that")
+    commands.add_parser("advertise", help="for playbooks: keep keys of tang for exactly the members; print the public ones")
+    commands.add_parser("bind", help="for playbooks: encrypt the node's key with the public keys on standard input")
+    revoke = commands.add_parser("revoke", help="for playbooks: delete the keys that open a node's key, or that it has")
+    revoke.add_argument("node", help="its Raft node id")
+    return parser.parse_args()
+
+
+def run_watch(file: Path) -> None:
+    """Watch the server. Reports have their own thread, so that a silent member cannot hide that somebody sealed it."""
+    watching = watch.Watch()
+    Settings.load(file).runtime.mkdir(mode=0o700, exist_ok=True)
+
+    def write_reports() -> None:
+        while True:
+            try:
+                report.write(Settings.load(file), watching.obstacle)
+            except (UnsealError, OSError) as error:
+                log.error("No report was written: %s", error)
+            time.sleep(report.INTERVAL)
+
+    watching.step(Settings.load(file))
+    threading.Thread(target=write_reports, daemon=True).start()
+    while True:
+        time.sleep(watch.INTERVAL)
+        watching.step(Settings.load(file))
+
+
+def own_shares(settings: Settings) -> tuple[node_key.NodeKey, list[str]] | None:
+    """Return the node's key and its encrypted shares; None if it holds none."""
+    key = node_key.read(node_key.file(settings))
+    sets = shares.own(files.read_json(settings.bundle), key.fingerprint) if key else []
+    return (key, sets[0]) if key and sets else None
+
+
+def wait(settings: Settings) -> str:
+    """Wait for the watch. A server that stays sealed is no error: the operators' shares follow."""
+    deadline = time.monotonic() + _WAIT
+    while (seen := server.look(settings.socket)) is None or seen.sealed:
+        if hold.reason(settings.state) or not own_shares(settings) or time.monotonic() > deadline:
+            return f"{settings.node} did not unseal itself. `journalctl -u auto-unseal` there says why."
+        time.sleep(watch.INTERVAL)
+    return ""
+
+
+def test(settings: Settings) -> str:
+    """Do all that follows a start, except sending the shares."""
+    if not (found := own_shares(settings)):
+        raise UnsealError(f"{settings.node} holds no shares. Run egi.secrets.operate.rekey.")
+    key, messages = found
+    with node_key.opened(settings, key, peers.survey(settings, key.key_ids).helpers) as home:
+        for message in messages:
+            node_key.decrypt(home, message)
+    return f"{settings.node} can decrypt its {len(messages)} shares."
+
+
+def release(settings: Settings) -> None:
+    """End a hold. For a sealed node, only a threshold of operators can do that."""
+    seen = server.look(settings.socket)
+    if seen is None or seen.sealed:
+        raise UnsealError("The server is sealed or stopped. The hold ends when operators unseal it.")
+    hold.lift(settings.state)
+
+
+def revoke(settings: Settings, node: str) -> list[str]:
+    """Delete all keys on this host that a copy of a node's disk could use, or has. Return what was changed."""
+    if node != settings.node:
+        return tang.revoke(settings, node)
+    changes = ["deleted its own key"] if node_key.file(settings).exists() else []
+    node_key.file(settings).unlink(missing_ok=True)
+    return changes + [change for member in settings.peers for change in tang.revoke(settings, member)]
+
+
+def for_playbook(given: argparse.Namespace, settings: Settings) -> dict[str, object]:
+    """Run a command whose result a task reads."""
+    if given.command == "advertise":
+        changes = tang.follow_members(settings)
+        return {"changes": changes, "members": {member: tang.advertisement(settings, member) for member in settings.peers}}
+    if given.command == "revoke":
+        return {"changes": revoke(settings, given.node)}
+    offered = {member: each[settings.node] for member, each in json.load(sys.stdin).items() if settings.node in each}
+    changes = node_key.bind(settings, offered)
+    key = node_key.read(node_key.file(settings))
+    return {"changes": changes, "public_key": key.public_key if key else ""}
+
+
+def run(given: argparse.Namespace) -> int:
+    """Run a command, and return its exit status."""
+    settings = Settings.load(given.settings)
+    match given.command:
+        case "watch":
+            run_watch(given.settings)
+        case "serve":
+            Gate(given.settings).serve_forever()
+        case "status":
+            found = report.problems(settings)
+            print("\n".join(found) or f"{settings.node} unseals itself after a restart.")
+            return 1 if found else 0
+        case "hold":
+            hold.place(settings.state, "fenced" if given.fenced else "operator")
+        case "release":
+            release(settings)
+        case "test" | "wait":
+            print({"test": test, "wait": wait}[given.command](settings))
+        case _:
+            print(json.dumps(for_playbook(given, settings)))
+    return 0
+
+
+def main() -> int:
+    """Run the program. Its units send standard error to the journal."""
+    logging.basicConfig(format="%(message)s")
+    try:
+        return run(arguments())
+    except (UnsealError, OSError) as error:
+        print(error, file=sys.stderr)
+        return 2
+
+
+if __name__ == "__main__":
+    sys.exit(main())

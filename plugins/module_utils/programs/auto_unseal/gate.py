@@ -1,0 +1,112 @@
+"""The port of tang. tang has no login, so only the addresses of members reach it, each with its own keys.
+
+    GET /member      the time of the last recovery of the quorum, and the ids of the caller's keys
+    POST /rec/<id>   tang's part of opening the caller's key. Neither side can learn the key from it
+
+All other addresses get 403 before a byte of their request is read. That tells a former member to stay sealed; a firewall
+would look like a host that is down.
+"""
+
+from __future__ import annotations
+
+import json
+import logging
+import os
+import re
+import socket
+import socketserver
+import time
+from contextlib import suppress
+from http import HTTPStatus
+from http.server import BaseHTTPRequestHandler
+from pathlib import Path
+from typing import Any
+
+from . import hold, tang
+from .errors import UnsealError
+from .settings import Settings
+
+log = logging.getLogger(__name__)
+
+_REFUSAL = b"HTTP/1.0 403 Forbidden\r\nContent-Length: 0\r\n\r\n"
+_LONGEST = 2048  # bytes; a request has one public key of 250
+_QUIET = 10.0  # seconds between two lines about refusals, so that strangers cannot push releases out of the journal
+
+
+class Gate(socketserver.ThreadingTCPServer):
+    """Listens for tang. Reads the settings for each connection, so a change of the members applies at once."""
+
+    allow_reuse_address = True
+    daemon_threads = True
+    request_queue_size = 128
+
+    def __init__(self, file: Path) -> None:
+        self.file, self._logged = file, -_QUIET
+        settings = Settings.load(file)
+        self.address_family = socket.AF_INET6 if ":" in settings.address else socket.AF_INET
+        super().__init__((settings.address, settings.port), _Handler)
+
+    def server_bind(self) -> None:
+        """Listen on IPv4 too, as the server does on [::]."""
+        if self.address_family == socket.AF_INET6:
+            self.socket.setsockopt(socket.IPPROTO_IPV6, socket.IPV6_V6ONLY, 0)
+        super().server_bind()
+
+    def server_activate(self) -> None:
+        """Listen, and tell systemd: sd_notify(3)."""
+        super().server_activate()
+        if path := os.environ.get("NOTIFY_SOCKET"):
+            with socket.socket(socket.AF_UNIX, socket.SOCK_DGRAM) as systemd:
+                systemd.sendto(b"READY=1", re.sub("^@", "\0", path))
+
+    def verify_request(self, request: Any, client_address: Any) -> bool:  # noqa: ANN401
+        """Refuse all but members."""
+        if Settings.load(self.file).member_at(client_address[0]):
+            return True
+        with suppress(OSError):
+            request.send(_REFUSAL, socket.MSG_DONTWAIT)
+        if time.monotonic() - self._logged >= _QUIET:
+            self._logged = time.monotonic()
+            log.warning("Refused %s, which is not a member.", client_address[0].removeprefix("::ffff:"))
+        return False
+
+
+class _Handler(BaseHTTPRequestHandler):
+    server: Gate
+    timeout = 10
+
+    def do_GET(self) -> None:
+        self._answer(*self._handle())
+
+    do_POST = do_GET  # noqa: N815 - the name that http.server calls
+
+    def _handle(self) -> tuple[int, bytes]:
+        settings, address = Settings.load(self.server.file), self.client_address[0]
+        member, length = settings.member_at(address), self.headers.get("Content-Length", "0")
+        if not member or not length.isdecimal() or int(length) > _LONGEST:
+            return HTTPStatus.BAD_REQUEST, b""
+        body = self.rfile.read(int(length))
+        if hold.reason(settings.state) == hold.EXCLUDED:  # the caller may have been left behind too, and not know it
+            return HTTPStatus.SERVICE_UNAVAILABLE, b""
+        if (self.command, self.path) == ("GET", "/member"):
+            answer = {"recovered": settings.recovered(), "ids": tang.key_ids(settings, member)}
+            return HTTPStatus.OK, json.dumps(answer).encode()
+        if self.command != "POST" or not re.fullmatch(r"/rec/[\w-]{1,64}", self.path, re.ASCII):
+            return HTTPStatus.NOT_FOUND, b""
+        try:
+            status, content = tang.ask(settings, member, "POST", self.path, body)
+        except UnsealError as error:
+            log.error("%s", error)
+            return HTTPStatus.INTERNAL_SERVER_ERROR, b""
+        what = "Released the key" if status == HTTPStatus.OK else f"Did not release (HTTP {status}) the key"
+        log.warning("%s of %s to %s.", what, member, address.removeprefix("::ffff:"))
+        return status, content
+
+    def _answer(self, status: int, content: bytes) -> None:
+        self.send_response(status)
+        self.send_header("Content-Length", str(len(content)))
+        self.end_headers()
+        self.wfile.write(content)
+
+    def log_message(self, *_: object) -> None:
+        """Members ask every few seconds. Only releases are logged."""

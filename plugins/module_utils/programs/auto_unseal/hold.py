@@ -1,0 +1,47 @@
+"""Whether this node may unseal itself, also after a reboot.
+
+The state is the name of one empty file: `allowed`, or `hold.<reason>`. A hold renames it, which also works on a full disk.
+That is when a checker stops its server. Without the file, the server was not seen unsealed yet.
+"""
+
+from __future__ import annotations
+
+from pathlib import Path
+
+from .files import sync
+
+NEW = "new"
+EXCLUDED = "excluded"
+REASONS = {
+    NEW: "it was not unsealed since auto-unseal was installed",
+    "sealed": "somebody sealed it",
+    "fenced": "its checker stopped the server",
+    "operator": "somebody ran `auto-unseal hold`",
+    EXCLUDED: "another member said that it is no member any more",
+}
+_ALLOWED = "allowed"
+
+
+def reason(state: Path) -> str:
+    """Return why the node must not unseal itself, as a key of REASONS; empty if it may."""
+    held = [name for name in REASONS if (state / f"hold.{name}").exists()]
+    return held[-1] if held else "" if (state / _ALLOWED).exists() else NEW
+
+
+def place(state: Path, why: str) -> None:
+    """Keep the node sealed from now on. An earlier hold keeps its reason."""
+    if reason(state) not in ("", NEW):
+        return
+    try:
+        (state / _ALLOWED).rename(state / f"hold.{why}")
+    except FileNotFoundError:
+        (state / f"hold.{why}").touch()
+    sync(state)
+
+
+def lift(state: Path) -> None:
+    """Allow the node to unseal itself."""
+    (state / _ALLOWED).touch()
+    for name in REASONS:
+        (state / f"hold.{name}").unlink(missing_ok=True)
+    sync(state)

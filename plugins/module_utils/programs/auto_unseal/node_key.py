@@ -1,0 +1,183 @@
+"""The node's PGP key. On the disk, its secret part is encrypted by clevis, once for the tang of each other member.
+
+`clevis encrypt sss` with a threshold of 1 would do the same. Separate copies can be added and removed while a member is
+down, and only one tang is asked at a time.
+"""
+
+from __future__ import annotations
+
+import base64
+import fcntl
+import json
+import logging
+import shutil
+from collections.abc import Iterable, Iterator, Mapping
+from contextlib import contextmanager
+from dataclasses import asdict, dataclass, replace
+from pathlib import Path
+from typing import Any
+
+from . import commands, files
+from .errors import UnsealError
+from .settings import Settings
+
+log = logging.getLogger(__name__)
+
+FORMAT = 1
+_URL = "http://tang"  # clevis stores it. curl gets the present address of the member instead
+_CURL_SECONDS = 10  # clevis has no time limit
+
+
+@dataclass(frozen=True)
+class NodeKey:
+    """The content of key.json: fingerprint, armoured public key, and member → secret key as a JWE for its tang."""
+
+    fingerprint: str
+    public_key: str
+    copies: Mapping[str, str]
+
+    @property
+    def key_ids(self) -> dict[str, str]:
+        """Member → id of the key of its tang, from the header of the JWE (RFC 7516)."""
+        headers = {member: jwe.partition(".")[0] + "==" for member, jwe in self.copies.items()}
+        return {member: json.loads(base64.urlsafe_b64decode(header))["kid"] for member, header in headers.items()}
+
+
+def file(settings: Settings) -> Path:
+    """Return the file with the node's key."""
+    return settings.state / "key.json"
+
+
+def read(path: Path) -> NodeKey | None:
+    """Return the node's key; None if it has none.
+
+    Raises:
+        UnsealError: a later release has written it.
+    """
+    content = files.read_json(path)
+    if content and content.get("format") != FORMAT:
+        raise UnsealError(f"{path} has the format {content.get('format')}. Use the release that wrote it.")
+    return NodeKey(content["fingerprint"], content["public_key"], content["copies"]) if content else None
+
+
+def bind(settings: Settings, advertisements: Mapping[str, Mapping[str, Any]]) -> list[str]:
+    """Encrypt the key for each member that lacks a copy. Create a new key if no copy can be opened any more.
+
+    Args:
+        settings: of this node.
+        advertisements: member → result of `tang.advertisement`. A member that is down is missing, and keeps its copy.
+
+    Returns:
+        What was changed.
+
+    Raises:
+        UnsealError: a tang does not open its copy. Nothing was changed.
+    """
+    with _workplace(settings) as work:
+        old = read(file(settings))
+        kept = {
+            member: old.copies[member]
+            for member, key_id in (old.key_ids.items() if old else ())
+            if old and member in settings.peers and (member not in advertisements or key_id in advertisements[member]["ids"])
+        }
+        missing = [member for member in settings.peers if member in advertisements and member not in kept]
+        changes = [f"removed the copy for {member}" for member in (old.copies if old else ()) if member not in kept]
+        if not missing and not kept:
+            file(settings).unlink(missing_ok=True)
+            return changes
+        if old and kept:
+            key = replace(old, copies=kept)
+            secret = _open(settings, key, kept, work) if missing else b""
+        else:
+            key, secret = _create(settings.node, work)
+            changes.append(f"created the key {key.fingerprint}")
+        for member in missing:
+            pin = json.dumps({"url": _URL, "adv": advertisements[member]["adv"]})
+            jwe = commands.run("clevis", "encrypt", "tang", pin, stdin=secret, variables={"TMPDIR": str(work)})
+            key = replace(key, copies={**key.copies, member: jwe.decode().strip()})
+            _open(settings, key, [member], work)
+            changes.append(f"encrypted the key for {member}")
+        if changes:
+            files.write(file(settings), json.dumps({"format": FORMAT, **asdict(key)}, indent=1) + "\n")
+        return changes
+
+
+@contextmanager
+def opened(settings: Settings, key: NodeKey, helpers: Iterable[str]) -> Iterator[Path]:
+    """Yield a GnuPG home in memory that has the secret key.
+
+    Raises:
+        UnsealError: none of these members has opened it.
+    """
+    with _workplace(settings) as work:
+        _gpg(work, "--import", stdin=_open(settings, key, helpers, work))
+        yield work
+
+
+def decrypt(home: Path, message: str) -> str:
+    """Return a share in clear, from its PGP message in base64.
+
+    Raises:
+        UnsealError: gpg failed.
+    """
+    return _gpg(home, "--decrypt", stdin=base64.b64decode(message)).decode().strip()
+
+
+def _open(settings: Settings, key: NodeKey, helpers: Iterable[str], work: Path) -> bytes:
+    problems = []
+    for member in helpers:
+        address = settings.peers[member][0]
+        target = f"[{address}]:{settings.port}" if ":" in address else f"{address}:{settings.port}"
+        source = f'interface = "{settings.source}"\n' if settings.source else ""
+        (work / ".curlrc").write_text(f'connect-to = "::{target}"\nmax-time = {_CURL_SECONDS}\n{source}')
+        variables = {"CURL_HOME": str(work), "TMPDIR": str(work)}
+        try:
+            secret = commands.run("clevis", "decrypt", stdin=key.copies[member].encode(), variables=variables)
+        except UnsealError as error:
+            problems.append(f"The tang of {member} at {target} did not open the key of {settings.node}: {error}")
+        else:
+            log.warning("Opened the key %s with the help of %s.", key.fingerprint, member)
+            return secret
+    advice = f"Check that the sites' firewalls allow port {settings.port}, and read `journalctl -u auto-unseal-tang` there."
+    raise UnsealError(" ".join([*problems, advice]))
+
+
+def _create(node: str, work: Path) -> tuple[NodeKey, bytes]:
+    """Return a new key, and its secret part. It never expires: nobody would be there to extend it."""
+    unprotected = ("--pinentry-mode", "loopback", "--passphrase", "")
+    _gpg(work, *unprotected, "--quick-generate-key", f"auto-unseal of {node}", "ed25519", "cert", "never")
+    listing = _gpg(work, "--list-keys", "--with-colons").decode().splitlines()
+    fingerprint = next(line.split(":")[9] for line in listing if line.startswith("fpr:"))
+    _gpg(work, *unprotected, "--quick-add-key", fingerprint, "cv25519", "encr", "never")
+    public = _gpg(work, "--armor", "--export").decode()
+    return NodeKey(fingerprint, public, {}), _gpg(work, *unprotected, "--export-secret-keys")
+
+
+def _gpg(home: Path, *arguments: str, stdin: bytes = b"") -> bytes:
+    return commands.run("gpg", "--batch", "--no-tty", "--quiet", "--homedir", str(home), *arguments, stdin=stdin)
+
+
+@contextmanager
+def _workplace(settings: Settings) -> Iterator[Path]:
+    """Yield an empty directory in memory, for one process at a time."""
+    settings.runtime.mkdir(mode=0o700, exist_ok=True)
+    work = settings.runtime / "work"
+    with (settings.runtime / "lock").open("w") as lock:
+        fcntl.flock(lock, fcntl.LOCK_EX)
+        _remove(work)  # of a process that was killed
+        work.mkdir(mode=0o700)
+        try:
+            yield work
+        finally:
+            _remove(work)
+
+
+def _remove(work: Path) -> None:
+    if work.exists():
+        try:
+            commands.run("gpgconf", "--homedir", str(work), "--kill", "gpg-agent")
+        finally:
+            for secret in work.glob("private-keys-v1.d/*"):
+                secret.unlink()
+            # The agent removes its sockets at the same time.
+            shutil.rmtree(work, ignore_errors=True)

@@ -1,0 +1,65 @@
+"""Finds what would keep this node sealed after a restart, and writes it for the status and for the alerts."""
+
+from __future__ import annotations
+
+import json
+import time
+
+from . import files, hold, node_key, peers, shares
+from .errors import UnsealError
+from .settings import Settings
+
+INTERVAL = 10.0  # seconds between two reports
+_HOUR = 3600
+
+
+def count_unseal(settings: Settings, now: float) -> None:
+    """Record that the node has unsealed itself. A counter in memory would miss a host that reboots again and again."""
+    files.write(settings.state / "unseals.json", json.dumps({"times": [*_recent(settings, now), now]}))
+
+
+def _recent(settings: Settings, now: float) -> list[float]:
+    return [each for each in files.read_json(settings.state / "unseals.json").get("times", []) if abs(now - each) < _HOUR]
+
+
+def problems(settings: Settings) -> list[str]:
+    """Return sentences for the operator. Releases no key."""
+    node, found = settings.node, []
+    if why := hold.reason(settings.state):
+        advice = "Unseal it only if it is a member" if why == hold.EXCLUDED else "Unseal it"
+        found.append(
+            f"{node} does not unseal itself, because {hold.REASONS[why]}. {advice}. If it is unsealed, run "
+            "`auto-unseal release` there."
+        )
+    if not settings.peers:
+        return [*found, f"{node} does not unseal itself, because it is the only member. Add sites, then rekey."]
+    try:
+        key = node_key.read(node_key.file(settings))
+    except UnsealError as error:
+        return [*found, str(error)]
+    if not key or not shares.own(files.read_json(settings.bundle), key.fingerprint):
+        return [*found, f"{node} does not unseal itself, because it holds no shares. Run egi.secrets.operate.rekey."]
+    survey = peers.survey(settings, key.key_ids)
+    found += [f"{node} may be no member any more: {each}" for each in survey.objections]
+    found += [f"The tang of {each} cannot open the key of {node}. Run egi.secrets.site." for each in survey.without_key]
+    return found + [f"The tang of {each} does not answer {node} on port {settings.port}." for each in survey.silent]
+
+
+def write(settings: Settings, obstacle: str) -> None:
+    """Write the report and the metrics.
+
+    Args:
+        settings: of this node.
+        obstacle: why the server is still sealed; empty if it is not.
+    """
+    found, now = problems(settings), time.time()
+    if obstacle and not hold.reason(settings.state):
+        found.insert(0, f"{settings.node} stays sealed. {obstacle}")
+    unseals = len(_recent(settings, now))
+    files.write(settings.runtime / "report.json", json.dumps({"time": now, "problems": found, "unseals": unseals}))
+    lines = [
+        *(f"secrets_auto_unseal_problem{{what={json.dumps(each, ensure_ascii=False)}}} 1" for each in found),
+        f"secrets_auto_unseal_last_hour {unseals}",
+        f"secrets_auto_unseal_timestamp_seconds {now:.0f}",
+    ]
+    files.write(settings.metrics, "\n".join(lines) + "\n", 0o644)

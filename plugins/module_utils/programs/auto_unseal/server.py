@@ -1,0 +1,77 @@
+"""The server on this host, by its Unix socket."""
+
+from __future__ import annotations
+
+import http.client
+import json
+import mmap
+import socket
+import struct
+from collections.abc import Mapping, Sequence
+from dataclasses import dataclass
+from http import HTTPStatus
+from pathlib import Path
+from typing import Any
+
+from .errors import UnsealError
+
+_SECONDS = 60.0  # the last share takes long on a host that is busy with its boot
+_CREDENTIALS = struct.Struct("3i")  # pid, uid, gid: unix(7)
+
+
+@dataclass(frozen=True)
+class Seen:
+    """The server's process id, whether it is sealed, and the threshold and the number of shares that it reports."""
+
+    pid: int
+    sealed: bool
+    numbers: tuple[int, int]
+
+
+def look(path: Path) -> Seen | None:
+    """Return the state of the server; None if it does not answer."""
+    try:
+        pid, status, answer = _ask(path, "GET", "sys/seal-status")
+    except UnsealError:
+        return None
+    return Seen(pid, answer["sealed"], (answer["t"], answer["n"])) if status == HTTPStatus.OK else None
+
+
+def unseal(path: Path, shares: Sequence[str]) -> bool:
+    """Start a new attempt, and send shares. Return whether they have unsealed the server.
+
+    Raises:
+        UnsealError: it does not answer.
+    """
+    _ask(path, "PUT", "sys/unseal", {"reset": True})
+    for share in shares:
+        _, _, answer = _ask(path, "PUT", "sys/unseal", {"key": share})
+        if answer.get("sealed") is False:
+            return True
+    return False
+
+
+def has_raft_data(log: Path) -> bool:
+    """Return whether the server was ever a member of a cluster, as node/state.py does."""
+    try:
+        with log.open("rb") as handle, mmap.mmap(handle.fileno(), 0, access=mmap.ACCESS_READ) as content:
+            return content.find(b"CurrentTerm") >= 0
+    except (FileNotFoundError, ValueError):  # missing or empty
+        return False
+
+
+def _ask(path: Path, method: str, endpoint: str, body: Mapping[str, Any] | None = None) -> tuple[int, int, dict[str, Any]]:
+    """Return the id of the process that has answered, its status, and its answer."""
+    connection = http.client.HTTPConnection("localhost")
+    try:
+        connection.sock = socket.socket(socket.AF_UNIX)
+        connection.sock.settimeout(_SECONDS)
+        connection.sock.connect(str(path))
+        pid = _CREDENTIALS.unpack(connection.sock.getsockopt(socket.SOL_SOCKET, socket.SO_PEERCRED, _CREDENTIALS.size))[0]
+        connection.request(method, f"/v1/{endpoint}", json.dumps(body) if body else None)
+        answer = connection.getresponse()
+        return pid, answer.status, json.loads(answer.read())
+    except (OSError, http.client.HTTPException, ValueError) as error:
+        raise UnsealError(f"The server did not answer {endpoint} ({type(error).__name__}).") from None
+    finally:
+        connection.close()

@@ -1,0 +1,74 @@
+"""The settings, which the role auto_unseal writes."""
+
+from __future__ import annotations
+
+import ipaddress
+import json
+from collections.abc import Mapping
+from dataclasses import dataclass
+from pathlib import Path
+
+from .errors import UnsealError
+from .files import read_json
+
+
+@dataclass(frozen=True)
+class Settings:
+    """The settings of one node.
+
+    Attributes:
+        node: its Raft node id.
+        peers: Raft node id of each other member → its addresses. Requests go to the first one.
+        address: tang listens there. Unless it stands for all addresses, requests to other members are sent from it.
+        port: of tang, on all members.
+        patience: seconds to wait for members that do not answer, after one that can help has answered.
+        state: directory with the node's key, the keys of its tang, and its hold.
+        runtime: directory in memory.
+        metrics: file for the node exporter.
+        socket: the server's Unix socket.
+        bundle: the node's unseal bundle.
+        raft_log: the server's Raft log.
+        recovery: the record of the last recovery of the quorum.
+        rollback: exists while an upgrade can still return to the previous release.
+    """
+
+    node: str
+    peers: Mapping[str, list[str]]
+    address: str
+    port: int
+    patience: float
+    state: Path
+    runtime: Path
+    metrics: Path
+    socket: Path
+    bundle: Path
+    raft_log: Path
+    recovery: Path
+    rollback: Path
+
+    @classmethod
+    def load(cls, file: Path) -> Settings:
+        """Read the settings.
+
+        Raises:
+            UnsealError: the file is missing or damaged.
+        """
+        try:
+            given = json.loads(file.read_text(encoding="utf-8"))
+            return cls(**{name: Path(path) for name, path in given.pop("paths").items()} | given)
+        except (OSError, ValueError, KeyError, TypeError, AttributeError) as error:
+            raise UnsealError(f"{file} cannot be read ({error}). Run egi.secrets.site.") from None
+
+    @property
+    def source(self) -> str:
+        """The address from which requests are sent. Empty: the kernel chooses it."""
+        return "" if ipaddress.ip_address(self.address).is_unspecified else self.address
+
+    def member_at(self, address: str) -> str:
+        """Return the other member that has this address; empty if there is none."""
+        found = ipaddress.ip_address(address.removeprefix("::ffff:") if "." in address else address)
+        return next((name for name, each in self.peers.items() if found in map(ipaddress.ip_address, each)), "")
+
+    def recovered(self) -> str:
+        """Return the time of the last recovery of the quorum that this node knows; empty: none. Later times sort later."""
+        return str(read_json(self.recovery).get("time", ""))

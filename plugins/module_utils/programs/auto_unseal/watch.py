@@ -1,0 +1,113 @@
+"""Watches the server, and unseals it after a start.
+
+A process that was unsealed and is sealed again was sealed by somebody. That places a hold, which ends when operators unseal
+the server. A server that stops closes its socket before it seals itself, so a restart places none.
+"""
+
+from __future__ import annotations
+
+import logging
+import time
+from contextlib import suppress
+
+from . import files, hold, node_key, peers, report, server, shares
+from .errors import UnsealError
+from .server import Seen
+from .settings import Settings
+
+log = logging.getLogger(__name__)
+
+INTERVAL = 0.25  # seconds between two looks at the server
+_AFTER_ERROR = 10.0  # seconds
+# Anybody can spoil an attempt with a wrong share. After so many, the attempts are left to the operators.
+_ATTEMPTS = 5
+
+
+class Watch:
+    """What the watch remembers between two looks. `obstacle` says why a sealed server is not unsealed."""
+
+    def __init__(self) -> None:
+        self.obstacle = ""
+        self._held_and_sealed = False
+        self._given_up: int | None = None  # process id
+        self._helper_since: tuple[int, float] | None = None  # process id, and when a member first could help it
+        self._next_try = 0.0
+
+    def step(self, settings: Settings) -> None:
+        """Look at the server once, and unseal it if that is allowed."""
+        try:
+            seen = server.look(settings.socket)
+            if seen and seen.sealed:
+                self._sealed(settings, seen)
+            elif seen:
+                self._unsealed(settings, seen.pid)
+        except (UnsealError, OSError) as error:
+            self._next_try = time.monotonic() + _AFTER_ERROR
+            self._note(str(error))
+
+    def _unsealed(self, settings: Settings, pid: int) -> None:
+        if _unsealed_pid(settings) != pid:
+            files.write(settings.runtime / "unsealed.json", f'{{"pid": {pid}}}')
+        if self._held_and_sealed or hold.reason(settings.state) == hold.NEW:
+            hold.lift(settings.state)
+            log.warning("Operators have unsealed the server. It is unsealed automatically after its next start.")
+        self.obstacle, self._held_and_sealed, self._next_try = "", False, 0.0
+
+    def _sealed(self, settings: Settings, seen: Seen) -> None:
+        if _unsealed_pid(settings) == seen.pid:
+            hold.place(settings.state, "sealed")
+        if why := hold.reason(settings.state):
+            self._held_and_sealed = True
+            self._note(f"It waits for the operators, because {hold.REASONS[why]}.")
+        elif self._given_up != seen.pid and time.monotonic() >= self._next_try:
+            self._note(self._try(settings, seen))
+
+    def _try(self, settings: Settings, seen: Seen) -> str:  # noqa: PLR0911 - one for each reason
+        """Unseal the server, or return why not."""
+        self._next_try = time.monotonic() + 1
+        if settings.rollback.exists():  # an older release must not open data that a newer one has opened
+            return "An upgrade can still roll it back. Run that playbook again."
+        if not server.has_raft_data(settings.raft_log):  # it would vote as the old member, with an empty log
+            return "It has no Raft data. Only operators unseal a node that joins."
+        key = node_key.read(node_key.file(settings))
+        sets = shares.own(files.read_json(settings.bundle), key.fingerprint, seen.numbers) if key else []
+        if not key or not sets:
+            return "It holds no shares that unseal it."
+        found = peers.survey(settings, key.key_ids)
+        if found.objections:
+            hold.place(settings.state, hold.EXCLUDED)
+            return " ".join(found.objections)
+        if not found.helpers:
+            self._helper_since = None
+            return "No other member can open its key."
+        if found.silent and not self._has_waited(seen.pid, settings.patience):
+            return f"It waits for {', '.join(found.silent)}, which may know of a recovery of the quorum."
+        with node_key.opened(settings, key, found.helpers) as home:
+            self._given_up = seen.pid  # one release for each start
+            clear = [[node_key.decrypt(home, message) for message in messages] for messages in sets]
+        for each in clear * _ATTEMPTS:
+            if hold.reason(settings.state):
+                return ""
+            if server.unseal(settings.socket, each):
+                log.warning("Unsealed the server.")
+                self._unsealed(settings, seen.pid)
+                with suppress(OSError):  # a full disk has its own alert
+                    report.count_unseal(settings, time.time())
+                return ""
+        return "The server does not accept its shares."
+
+    def _has_waited(self, pid: int, patience: float) -> bool:
+        """Count from the first answer: until then, this node's own network may be down."""
+        if self._helper_since is None or self._helper_since[0] != pid:
+            self._helper_since = (pid, time.monotonic())
+        return time.monotonic() - self._helper_since[1] >= patience
+
+    def _note(self, obstacle: str) -> None:
+        if obstacle and obstacle != self.obstacle:
+            log.warning("The server stays sealed. %s", obstacle)
+        self.obstacle = obstacle
+
+
+def _unsealed_pid(settings: Settings) -> object:
+    """Return the last process that was seen unsealed. The file outlasts a restart of the watch, but not a reboot."""
+    return files.read_json(settings.runtime / "unsealed.json").get("pid")

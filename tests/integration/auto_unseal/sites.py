@@ -1,0 +1,122 @@
+"""Three sites on 127.0.0.x, each with the processes of auto-unseal, and with Debian's tang, clevis and gpg."""
+
+from __future__ import annotations
+
+import http.client
+import json
+import shutil
+import socket
+import subprocess
+import sys
+import tempfile
+from collections.abc import Iterator
+from contextlib import contextmanager
+from pathlib import Path
+from typing import Any
+
+from tests.integration.plugins import REPOSITORY
+from tests.integration.servers import free_ports, wait_for
+
+ADDRESSES = {"n1": "127.0.0.11", "n2": "127.0.0.12", "n3": "127.0.0.13"}
+STRANGER = "127.0.0.66"
+
+
+class Site:
+    """The files and processes of one host. `server`: directory of its server, as in servers.py."""
+
+    def __init__(self, name: str, directory: Path, port: int, server: Path) -> None:
+        self.name, self.directory, self.state = name, directory, directory / "state"
+        self.processes: dict[str, subprocess.Popen[bytes]] = {}
+        (self.state / "tang").mkdir(parents=True)
+        paths = {each: directory / each for each in ("state", "runtime", "metrics", "bundle", "recovery", "rollback")}
+        paths |= {"socket": server / "bao.sock", "raft_log": server / "raft/raft/raft.db"}
+        self.settings: dict[str, Any] = {"paths": {key: str(path) for key, path in paths.items()}}
+        peers = {other: [address] for other, address in ADDRESSES.items() if other != name}
+        self.configure(node=name, peers=peers, address=ADDRESSES[name], port=port, patience=2)
+
+    def configure(self, **changes: Any) -> None:
+        self.settings |= changes
+        (self.directory / "new").write_text(json.dumps(self.settings))
+        (self.directory / "new").replace(self.directory / "settings.json")
+
+    def _command(self, *arguments: str) -> dict[str, Any]:
+        program = [sys.executable, "-m", "auto_unseal", "--settings", str(self.directory / "settings.json"), *arguments]
+        # The proxy must be ignored.
+        variables = {"PYTHONPATH": str(REPOSITORY / "plugins/module_utils/programs"), "http_proxy": "http://127.0.0.1:9"}
+        return {"args": program, "env": variables}
+
+    def run(self, *arguments: str, stdin: str = "") -> subprocess.CompletedProcess[str]:
+        return subprocess.run(**self._command(*arguments), input=stdin, capture_output=True, text=True, check=False)
+
+    def must(self, *arguments: str, stdin: str = "") -> str:
+        done = self.run(*arguments, stdin=stdin)
+        assert done.returncode == 0, done.stdout + done.stderr
+        return done.stdout
+
+    def start(self, command: str) -> None:
+        with (self.directory / f"{command}.log").open("ab") as log:
+            self.processes[command] = subprocess.Popen(**self._command(command), stdout=log, stderr=log)
+        if command == "serve":
+            wait_for(self._listens, 30, lambda: self.log("serve"))
+
+    def _listens(self) -> bool:
+        with socket.socket() as probe:
+            return probe.connect_ex((self.settings["address"], self.settings["port"])) == 0
+
+    def stop(self, *commands: str) -> None:
+        for command in commands or list(self.processes):
+            process = self.processes.pop(command)
+            process.kill()
+            process.wait()
+
+    def log(self, command: str) -> str:
+        file = self.directory / f"{command}.log"
+        return file.read_text() if file.exists() else ""
+
+    def ask(self, source: str, method: str, path: str, body: str | None = None) -> int:
+        """Return the status of a request to its tang from an address."""
+        connection = http.client.HTTPConnection(self.settings["address"], self.settings["port"], 30, (source, 0))
+        try:
+            connection.request(method, path, body.encode() if body else None)
+            return connection.getresponse().status
+        finally:
+            connection.close()
+
+    @property
+    def key(self) -> dict[str, Any]:
+        content: dict[str, Any] = json.loads((self.state / "key.json").read_text())
+        return content
+
+
+class Sites(dict[str, Site]):
+    """The sites by name."""
+
+    def advertise(self, *names: str) -> str:
+        return json.dumps({name: json.loads(self[name].must("advertise"))["members"] for name in names or self})
+
+    def bind(self, *names: str) -> dict[str, list[str]]:
+        """Do what the role does on the hosts that it reaches. Return the changes."""
+        offered = self.advertise(*names)
+        return {name: json.loads(self[name].must("bind", stdin=offered))["changes"] for name in names or self}
+
+    def releases(self, name: str) -> int:
+        return sum(site.log("serve").count(f"Released the key of {name} ") for site in self.values())
+
+    def logs(self) -> str:
+        return "\n".join(f"{name}:\n{site.log('watch')}{site.log('serve')}" for name, site in self.items())
+
+
+@contextmanager
+def sites_with_keys(servers: Path) -> Iterator[Sites]:
+    assert shutil.which("clevis"), "Run `apt-get install --no-install-recommends clevis tang-common`. They start no service."
+    (port,) = free_ports(1)
+    with tempfile.TemporaryDirectory(prefix="au-", dir="/tmp") as directory:  # short, for the socket of gpg-agent
+        sites = Sites({name: Site(name, Path(directory, name), port, servers / name) for name in ADDRESSES})
+        try:
+            for site in sites.values():
+                site.start("serve")
+            sites.bind()
+            yield sites
+        finally:
+            for site in sites.values():
+                site.stop()

@@ -1,0 +1,125 @@
+"""The nodes' keys and their tangs, without a server."""
+
+from __future__ import annotations
+
+import base64
+import json
+import shutil
+import signal
+import subprocess
+from collections.abc import Iterator
+
+import pytest
+
+from ansible_collections.egi.secrets.plugins.module_utils.programs.auto_unseal import node_key
+from ansible_collections.egi.secrets.plugins.module_utils.programs.auto_unseal.errors import UnsealError
+from ansible_collections.egi.secrets.plugins.module_utils.programs.auto_unseal.settings import Settings
+from tests.integration.auto_unseal.sites import ADDRESSES, STRANGER, Site, Sites, sites_with_keys
+from tests.integration.plugins import REPOSITORY
+
+pytestmark = pytest.mark.long
+
+
+@pytest.fixture
+def sites(tmp_path) -> Iterator[Sites]:
+    with sites_with_keys(tmp_path) as made:
+        yield made
+
+
+def opens(site: Site, *helpers: str, key: node_key.NodeKey | None = None) -> bool:
+    """Return whether the key, by default that on the site's disk, opens at the site's address."""
+    settings = Settings.load(site.directory / "settings.json")
+    key = key or node_key.read(node_key.file(settings))
+    assert key
+    try:
+        with node_key.opened(settings, key, helpers) as home:
+            return bool(list(home.glob("private-keys-v1.d/*.key")))
+    except UnsealError:
+        return False
+
+
+def test_each_other_site_opens_the_key_and_logs_it_and_nothing_is_left(sites):
+    before = sites.releases("n1")
+
+    assert (opens(sites["n1"], "n2"), opens(sites["n1"], "n3")) == (True, True)
+    assert sites.releases("n1") == before + 2
+    assert f"Released the key of n1 to {ADDRESSES['n1']}." in sites["n3"].log("serve")
+    assert [each.name for each in (sites["n1"].directory / "runtime").iterdir()] == ["lock"]
+    processes = subprocess.run(["ps", "-eo", "args"], capture_output=True, text=True, check=True).stdout
+    assert f"{sites['n1'].directory}/runtime" not in processes
+    assert sites.bind() == {"n1": [], "n2": [], "n3": []}
+
+
+def test_tang_answers_members_only_and_each_only_for_its_own_key(sites):
+    one, two = sites["n1"], sites["n2"]
+    key = node_key.read(one.state / "key.json")
+    path, before = f"/rec/{key.key_ids['n2']}", sites.releases("n1")
+
+    assert [two.ask(STRANGER, *each) for each in (("GET", "/member"), ("GET", "/adv"), ("POST", path, "{}"))] == [403] * 3
+    assert not opens(sites["n3"], "n2", key=key), "another member has a copy of the disk"
+    one.configure(address=STRANGER)
+    assert not opens(one, "n2", "n3"), "the disk is at another address"
+    assert sites.releases("n1") == before
+    assert "which is not a member" in two.log("serve")
+
+
+def test_bad_requests_of_a_member_release_nothing(sites):
+    path, before = f"/rec/{node_key.read(sites['n1'].state / 'key.json').key_ids['n2']}", sites.releases("n1")
+    requests = [("POST", path, "no key"), ("POST", path, "x" * 3000), ("GET", path), ("POST", "/rec/../n3"), ("GET", "/adv")]
+
+    assert [sites["n2"].ask(ADDRESSES["n1"], *each) for each in requests] == [400, 400, 404, 404, 404]
+    assert sites.releases("n1") == before
+
+
+def test_a_revoked_key_never_opens_again_and_the_others_keep_theirs(sites):
+    stolen, other = node_key.read(sites["n1"].state / "key.json"), sites["n2"].key["fingerprint"]
+    stolen_tang = {file.name for file in sites["n1"].state.glob("tang/*/*")}
+    for site in sites.values():
+        site.must("revoke", "n1")
+    assert not opens(sites["n1"], "n2", "n3", key=stolen)
+
+    sites.bind()
+
+    assert not opens(sites["n1"], "n2", "n3", key=stolen)
+    assert sites["n1"].key["fingerprint"] != stolen.fingerprint
+    assert stolen_tang.isdisjoint(file.name for file in sites["n1"].state.glob("tang/*/*"))
+    assert (sites["n2"].key["fingerprint"], opens(sites["n2"], "n1")) == (other, True)
+
+
+def test_a_former_member_loses_its_keys_at_tang(sites):
+    sites["n2"].configure(peers={"n3": [ADDRESSES["n3"]]})
+    sites.advertise("n2")
+    sites["n2"].configure(peers={name: [ADDRESSES[name]] for name in ("n1", "n3")})  # a new host gets the address
+
+    assert not opens(sites["n1"], "n2")
+
+
+def test_a_site_that_is_down_keeps_its_copy_and_one_that_hangs_is_passed_over(sites):
+    before = sites["n1"].key
+    sites["n2"].processes["serve"].send_signal(signal.SIGSTOP)
+
+    assert sites.bind("n1", "n3") == {"n1": [], "n3": []}
+    assert sites["n1"].key == before
+    assert opens(sites["n1"], "n2", "n3")
+
+
+def test_a_key_is_not_stored_if_a_tang_cannot_be_reached(sites):
+    (sites["n1"].state / "key.json").unlink()
+    sites["n3"].stop()
+
+    done = sites["n1"].run("bind", stdin=sites.advertise())
+
+    assert done.returncode == 2
+    assert "The tang of n3 at 127.0.0.13" in done.stderr
+    assert "firewalls allow port" in done.stderr
+    assert not (sites["n1"].state / "key.json").exists()
+
+
+def test_the_stored_key_of_format_1_opens(sites):
+    sample = REPOSITORY / "tests/samples/auto-unseal"
+    shutil.copy(sample / "key.json", sites["n1"].state)
+    shutil.copytree(sample / "tang", sites["n2"].state / "tang/n1", dirs_exist_ok=True)
+    share = {"fingerprint": sites["n1"].key["fingerprint"], "message": base64.b64encode((sample / "share.gpg").read_bytes())}
+    (sites["n1"].directory / "bundle").write_text(json.dumps({"threshold": 1, "shares": [share]}, default=bytes.decode))
+
+    assert "n1 can decrypt" in sites["n1"].must("test")

@@ -1,0 +1,282 @@
+"""Real servers whose nodes hold shares: which of them unseal themselves, and which stay sealed."""
+
+from __future__ import annotations
+
+import json
+import shutil
+import signal
+import time
+from collections.abc import Iterator
+from typing import Any
+
+import pytest
+
+from ansible_collections.egi.secrets.plugins.module_utils.client.transport import Secret
+from tests.integration.auto_unseal.sites import ADDRESSES, STRANGER, Sites, sites_with_keys
+from tests.integration.ceremony import Ceremony
+from tests.integration.keys.test_rekey import Rekey
+from tests.integration.servers import wait_for
+
+pytestmark = pytest.mark.long
+
+RECOVERY = json.dumps({"format": 1, "time": "2026-12-18 09:30:12 UTC", "lost": ["n2", "n3"]})
+
+
+class Service:
+    """A cluster, and auto-unseal beside each server."""
+
+    def __init__(self, ceremony: Ceremony, sites: Sites) -> None:
+        self.ceremony, self.sites, self.cluster = ceremony, sites, ceremony.cluster
+        ceremony.stand_up()
+        ceremony.await_voters()
+        self.rekey = Rekey(ceremony)
+        for site in sites.values():
+            site.start("watch")
+        wait_for(lambda: all((site.state / "allowed").exists() for site in sites.values()), 60, sites.logs)
+
+    def options(self) -> dict[str, Any]:
+        keys = {name: site.key["public_key"] for name, site in self.sites.items()}
+        nodes = [each | {"auto_unseal_public_key": keys[each["name"]]} for each in self.cluster.arguments]
+        return {"nodes": nodes, "auto_unseal": True, "risk_accepted": True}
+
+    def replace_shares(self, *operators: str, **options: Any) -> str:
+        told = self.rekey.run(*operators or ("alice", "bob"), **options)
+        for site in self.sites.values():
+            (site.directory / "bundle").write_text(self.ceremony.bundle_file.read_text())
+        return told
+
+    def power_off(self, *names: str) -> None:
+        for name in names:
+            self.sites[name].stop()
+            self.cluster[name].kill()
+            shutil.rmtree(self.sites[name].directory / "runtime")
+            (self.sites[name].directory / "watch.log").unlink()
+
+    def boot(self, *names: str) -> None:
+        for name in names:
+            self.cluster[name].start()
+            self.sites[name].start("serve")
+        for name in names:
+            self.sites[name].start("watch")
+            self.cluster[name].wait_for_port()
+
+    def reboot(self, *names: str) -> None:
+        self.power_off(*names)
+        self.boot(*names)
+
+    def sealed(self, name: str) -> bool:
+        return self.ceremony.api(self.cluster[name]).seal_status().sealed
+
+    def await_unsealed(self, *names: str) -> None:
+        wait_for(lambda: not any(map(self.sealed, names)), 90, self.sites.logs)
+
+    def stays_sealed(self, name: str, why: str) -> None:
+        """Check that the node has given this reason, and is still sealed after its patience."""
+        before = self.sites.releases(name)
+        wait_for(lambda: why in self.sites[name].log("watch") or not self.sealed(name), 60, self.sites.logs)
+        time.sleep(self.sites[name].settings["patience"] + 3)
+        assert (self.sealed(name), self.sites.releases(name)) == (True, before), self.sites.logs()
+
+    def unseal_as_operators(self, name: str) -> None:
+        self.ceremony.unseal("alice", "bob").succeeded()
+        wait_for((self.sites[name].state / "allowed").exists, 30, self.sites.logs)
+
+
+@pytest.fixture
+def before_rekey(ceremony: Ceremony) -> Iterator[Service]:
+    with sites_with_keys(ceremony.cluster.directory) as sites:
+        yield Service(ceremony, sites)
+
+
+@pytest.fixture
+def service(before_rekey: Service) -> Service:
+    before_rekey.replace_shares(**before_rekey.options())
+    return before_rekey
+
+
+def test_one_rekey_turns_it_on_and_one_turns_it_off(before_rekey):
+    service, options = before_rekey, before_rekey.options()
+    refused = service.rekey.step("begin", "alice", **options | {"risk_accepted": False}).refused()
+    assert "auto_unseal_risk_accepted" in refused
+    assert "The key of n1 was not read" in service.rekey.step("begin", auto_unseal=True, risk_accepted=True).refused()
+    assert "shares for no node. Run egi.secrets.operate.rekey" in service.rekey.compare(auto_unseal=True).warnings
+    assert service.ceremony.bundle["format"] == 1
+
+    assert "bob or carol can supply it" in service.replace_shares("alice", **options)
+    service.replace_shares("bob", **options)
+    assert "n1, n2, n3 hold 2 shares each" in service.replace_shares("carol", **options)
+    assert service.rekey.compare(auto_unseal=True).warnings == "[]"
+    assert "The keys match the inventory" in service.replace_shares(**options)
+    assert service.sites["n1"].must("status") == "n1 unseals itself after a restart.\n"
+    service.reboot("n3")
+    service.await_unsealed("n3")
+
+    assert "The nodes hold no shares any more" in service.replace_shares()
+    assert [share["operator"] for share in service.ceremony.bundle["shares"]] == ["alice", "bob", "carol"]
+    service.reboot("n3")
+    service.stays_sealed("n3", "It holds no shares")
+
+
+def test_all_sites_reboot_and_then_one_while_another_is_dead(service):
+    client = service.ceremony.client(service.cluster["n1"])
+    client.write("sys/policies/acl/kept", {"policy": "# written before"})
+
+    service.reboot("n1", "n2", "n3")
+    service.await_unsealed("n1", "n2", "n3")
+    service.power_off("n3")
+    service.reboot("n2")
+    service.await_unsealed("n2")
+
+    wait_for(lambda: "active" in [service.ceremony.api(service.cluster[each]).health().role for each in ("n1", "n2")], 60)
+    active = next(each for each in service.cluster.servers if service.ceremony.api(each).health().role == "active")
+    assert service.ceremony.client(active).read("sys/policies/acl/kept")["policy"] == "# written before"
+    metrics = service.sites["n2"].directory / "metrics"
+    wait_for(lambda: "secrets_auto_unseal_last_hour 2" in metrics.read_text(), 30, metrics.read_text)
+    assert "The tang of n3 does not answer n2" in metrics.read_text()
+    shares = [service.ceremony.clear_share(number).reveal() for number in (1, 2, 3)]
+    assert not any(share in service.sites.logs() for share in shares)
+
+
+def test_a_crash_a_normal_stop_and_a_wrong_share_do_not_keep_a_node_sealed(service):
+    service.cluster["n2"].restart()
+    service.await_unsealed("n2")
+
+    service.cluster["n1"].process.send_signal(signal.SIGINT)  # as its unit does
+    service.cluster["n1"].process.wait(90)
+    rollback = service.sites["n1"].directory / "rollback"
+    rollback.mkdir()
+    service.cluster["n1"].restart()
+    service.stays_sealed("n1", "An upgrade can still roll it back")
+    service.ceremony.api(service.cluster["n1"]).submit_share(Secret("5a" * 33), 5)
+    rollback.rmdir()
+
+    assert service.sites["n1"].must("wait").strip() == ""
+    assert not service.sealed("n1")
+
+
+def test_a_node_that_somebody_sealed_stays_sealed_until_operators_unseal_it(service):
+    name = service.rekey.leader()
+    service.ceremony.client(service.cluster[name]).write("sys/seal", {})
+    service.stays_sealed(name, "somebody sealed it")
+    service.reboot(name)
+    service.stays_sealed(name, "somebody sealed it")
+    assert "The hold ends when operators unseal it" in service.sites[name].run("release").stderr
+    assert "did not unseal itself" in service.sites[name].must("wait")
+    assert "1 more share of 2: bob or carol can" in " ".join(service.ceremony.unseal("alice")["messages"])
+
+    service.unseal_as_operators(name)
+
+    service.reboot(name)
+    service.await_unsealed(name)
+
+
+def test_a_node_that_its_checker_stopped_stays_sealed(service):
+    site = service.sites["n2"]
+    site.must("hold")
+    assert "somebody ran `auto-unseal hold`" in site.run("status").stdout
+    site.must("release")
+    site.must("hold", "--fenced")
+    time.sleep(1)  # the server is still unsealed, and the watch sees that
+
+    service.reboot("n2")
+
+    service.stays_sealed("n2", "its checker stopped the server")
+
+
+def test_operators_unseal_while_no_tang_answers(service):
+    for name in ("n1", "n2"):
+        service.sites[name].stop("serve")
+    service.reboot("n3")
+    service.stays_sealed("n3", "No other member can open its key")
+
+    service.unseal_as_operators("n3")
+
+    assert not service.sealed("n3")
+
+
+def test_a_member_with_an_empty_disk_stays_sealed(service):
+    service.power_off("n3")
+    shutil.rmtree(service.cluster["n3"].directory / "raft")
+    (service.cluster["n3"].directory / "raft").mkdir()
+
+    service.boot("n3")
+
+    service.stays_sealed("n3", "It has no Raft data")
+
+
+def test_a_disk_at_another_address_stays_sealed(service):
+    service.power_off("n3")
+    service.sites["n3"].configure(address=STRANGER)
+
+    service.boot("n3")
+
+    service.stays_sealed("n3", "knows no member at this node's address")
+
+
+def test_a_removed_member_stays_sealed_although_one_site_does_not_know_it(service):
+    service.power_off("n3")
+    service.sites["n1"].configure(peers={"n2": [ADDRESSES["n2"]]})
+
+    service.boot("n3")
+
+    service.stays_sealed("n3", "n1 knows no member")
+
+
+def test_two_lost_sites_stay_sealed_when_the_site_that_is_left_knows_of_the_recovery(service):
+    service.power_off("n2", "n3")
+    (service.sites["n1"].directory / "recovery").write_text(RECOVERY)
+    service.sites["n1"].stop("serve")  # it answers later than the other lost site
+    for name in ("n2", "n3"):
+        service.sites[name].configure(patience=60)
+
+    service.boot("n2", "n3")
+    wait_for(lambda: "It waits for n1" in service.sites["n2"].log("watch") or not service.sealed("n2"), 60)
+    service.sites["n1"].start("serve")
+
+    for name in ("n2", "n3"):
+        wait_for((service.sites[name].state / "hold.excluded").exists, 30, service.sites.logs)
+        service.sites[name].configure(patience=2)
+    assert "the quorum was recovered on 2026-12-18" in service.sites["n2"].log("watch")
+    # Also later without that site, and also the one that has never reached it.
+    service.sites["n1"].stop("serve")
+    service.power_off("n2", "n3")
+    (service.sites["n3"].state / "hold.excluded").rename(service.sites["n3"].state / "allowed")
+    service.boot("n2", "n3")
+    service.stays_sealed("n2", "it is no member any more")
+    service.stays_sealed("n3", "No other member can open its key")
+
+
+def test_two_lost_sites_that_reach_only_each_other_unseal_themselves(service):
+    """They cannot tell this from the loss of one site. So recover_quorum requires that they are wiped or fenced."""
+    service.power_off("n1", "n2", "n3")
+    (service.sites["n1"].directory / "recovery").write_text(RECOVERY)
+
+    service.boot("n2", "n3")
+
+    service.await_unsealed("n2", "n3")
+    service.sites["n1"].start("serve")
+    assert "n2 may be no member any more: n1 says that the quorum was recovered" in service.sites["n2"].run("status").stdout
+
+
+def test_a_node_that_was_down_during_a_rekey_uses_its_old_shares(service):
+    down = next(name for name in ADDRESSES if name != service.rekey.leader())
+    service.power_off(down)
+    assert f"{down} may still need the keys" in service.replace_shares(anew=True, **service.options())
+
+    service.boot(down)
+
+    service.await_unsealed(down)
+
+
+def test_shares_that_the_server_refuses_cost_one_release_and_leave_the_operators_alone(service):
+    old = (service.sites["n3"].directory / "bundle").read_text()
+    service.replace_shares(anew=True, **service.options())
+    (service.sites["n3"].directory / "bundle").write_text(old)
+
+    service.reboot("n3")
+
+    wait_for(lambda: "does not accept its shares" in service.sites["n3"].log("watch"), 60, service.sites.logs)
+    service.ceremony.unseal("alice").succeeded()
+    service.stays_sealed("n3", "does not accept its shares")
+    service.ceremony.unseal("bob").succeeded()
+    assert not service.sealed("n3")

@@ -1,0 +1,37 @@
+# Auto-unseal: who gets a key from tang, and which nodes stay sealed.
+- fault: Nodes get a threshold of shares although nobody has accepted the risk
+  promise: docs/security.md, "auto_unseal_risk_accepted"
+  file: plugins/module_utils/keys/node_holders.py
+  old: "if not risk_accepted:"
+  new: "if False:"
+  test: tests/unit/module_utils/keys/test_node_holders.py::test_a_node_holds_a_threshold_only_if_the_risk_is_accepted
+- fault: tang opens a stolen disk at any address
+  promise: docs/auto-unseal.md, "tang answers only members"
+  file: plugins/module_utils/programs/auto_unseal/settings.py
+  old: if found in map(ipaddress.ip_address, each)), "")
+  new: if found in map(ipaddress.ip_address, each)), min(self.peers))
+  test: tests/integration/auto_unseal/test_keys.py::test_tang_answers_members_only_and_each_only_for_its_own_key
+- fault: A revoked key still opens, because tang only hides its own
+  promise: docs/runbooks/stolen-disk.md
+  file: plugins/module_utils/programs/auto_unseal/tang.py
+  old: shutil.rmtree(each)
+  new: "[key.rename(key.with_name(f'.{key.name}')) for key in list(each.iterdir())]"
+  test: tests/integration/auto_unseal/test_keys.py::test_a_revoked_key_never_opens_again_and_the_others_keep_theirs
+- fault: A node that somebody sealed unseals itself
+  promise: docs/auto-unseal.md, "When a node stays sealed"
+  file: plugins/module_utils/programs/auto_unseal/watch.py
+  old: hold.place(settings.state, "sealed")
+  new: pass
+  test: tests/integration/auto_unseal/test_watch.py::test_a_node_that_somebody_sealed_stays_sealed_until_operators_unseal_it
+- fault: Two lost sites unseal each other before the site that is left has answered
+  promise: docs/auto-unseal.md, "Two lost sites"
+  file: plugins/module_utils/programs/auto_unseal/watch.py
+  old: if found.silent and not
+  new: if False and not
+  test: tests/integration/auto_unseal/test_watch.py::test_two_lost_sites_stay_sealed_when_the_site_that_is_left_knows_of_the_recovery
+- fault: A member with an empty disk unseals itself, and votes without its data
+  promise: docs/architecture.md, "A host with an empty disk joins as a new member"
+  file: plugins/module_utils/programs/auto_unseal/watch.py
+  old: "if not server.has_raft_data(settings.raft_log):"
+  new: "if False:"
+  test: tests/integration/auto_unseal/test_watch.py::test_a_member_with_an_empty_disk_stays_sealed
