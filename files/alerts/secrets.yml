@@ -295,6 +295,28 @@ groups:
           summary: "{{ $labels.instance }}, the host of the Dynamic DNS for users, is down or has no new metrics."
           runbook: docs/runbooks/user-dns.md
 
+      # Auto-unseal. These metrics exist only if it is installed.
+      - alert: SecretsRepeatedRestarts
+        expr: max_over_time(secrets_auto_unseal_last_hour[10m]) >= 4  # a host that reboots has gaps
+        labels: { severity: warning }
+        annotations:
+          summary: "{{ $labels.instance }} has unsealed itself {{ $value }} times in the last hour. Find out why it restarts."
+          runbook: docs/auto-unseal.md
+      - alert: SecretsAutoUnsealProblem
+        expr: secrets_auto_unseal_problem == 1
+        for: 30m
+        labels: { severity: warning }
+        annotations:
+          summary: "{{ $labels.what }}"
+          runbook: docs/auto-unseal.md
+      - alert: SecretsAutoUnsealStopped
+        expr: time() - secrets_auto_unseal_timestamp_seconds > 300
+        for: 5m
+        labels: { severity: warning }
+        annotations:
+          summary: auto-unseal does not run on {{ $labels.instance }}. See `journalctl -u auto-unseal` there.
+          runbook: docs/auto-unseal.md
+
       # Teams. These metrics exist only if the inventory declares one.
       - alert: SecretsTeamSecretDue
         expr: max by (what) (secrets_team_problem{alert="SecretsTeamSecretDue"}) == 1

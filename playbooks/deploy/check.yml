@@ -47,6 +47,12 @@
         name: vault_cluster
         tasks_from: preflight
 
+    - name: Check the settings of auto-unseal
+      ansible.builtin.include_role:
+        name: auto_unseal
+        tasks_from: preflight
+      when: auto_unseal_enabled | default(false) | egi.secrets.boolean
+
     - name: Check the generic names and their failover
       ansible.builtin.import_role:
         name: endpoint_failover

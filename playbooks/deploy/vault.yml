@@ -37,6 +37,11 @@
           ansible.builtin.import_role:
             name: vault_cluster
 
+        - name: Install auto-unseal
+          ansible.builtin.include_role:
+            name: auto_unseal
+          when: auto_unseal_enabled | default(false) | egi.secrets.boolean
+
       always:
         - name: Release the lock
           ansible.builtin.import_role:

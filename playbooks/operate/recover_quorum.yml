@@ -2,7 +2,8 @@
 #
 # What it does     stops the server of each member that is left; copies its data; makes these members the whole Raft cluster; closes
 #                  their cluster port to the lost hosts; sends your shares
-# What it needs    the lost hosts in the group spare, and named in -e lost=<host>[,<host>]; your PGP key
+# What it needs    the lost hosts in the group spare, and named in -e lost=<host>[,<host>]; your PGP key. If the nodes unseal
+#                  themselves: lost hosts that are wiped or fenced, and named in -e fenced=<host>[,<host>]
 # What it refuses  lost hosts that still have their data, or whose server answers; a cluster with an active node
 # If interrupted   run it again. If shares are missing, the next operator runs egi.secrets.operate.unseal
 ---
@@ -35,7 +36,7 @@
   tasks:
     - name: Check the options and the variables
       egi.secrets.check_input:
-        options: { lost: str }
+        options: { lost: str, fenced: str }
       run_once: true
 
     - name: Check that the lost hosts are named
@@ -146,6 +147,16 @@
              | map(attribute='item') }}
         alive: "{{ (with_data + answering) | unique }}"
 
+    - name: Require wiped or fenced hosts, if the nodes unseal themselves
+      ansible.builtin.include_role:
+        name: auto_unseal
+        tasks_from: require-fenced
+      vars:
+        auto_unseal_lost: "{{ lost_hosts }}"
+        auto_unseal_unfenced: >-
+          {{ lost_hosts | map('extract', hostvars) | selectattr('raft_log.unreachable', 'defined') | map(attribute='inventory_hostname')
+             | reject('in', fenced | default('', true) | split(',') | map('trim') | list) }}
+
     - name: End here in check mode
       ansible.builtin.meta: end_play
       when: ansible_check_mode
@@ -214,6 +225,11 @@
         owner: root
         group: root
         mode: "0644"
+
+    - name: Revoke the keys of the lost hosts, if the nodes unseal themselves
+      ansible.builtin.include_role:
+        name: auto_unseal
+        tasks_from: follow-members
 
     # Also closes the cluster port to the lost hosts: with their old disks, they would outvote this one.
     - name: Configure and start the server

@@ -3,6 +3,7 @@
 # What it does   if share-holders, PGP keys or the threshold differ from the unseal bundle: the server makes new shares, each
 #                encrypted to its operator. Submits the shares that you can decrypt, first old ones, then new ones to verify them;
 #                says how many are missing, and who has them. Writes the unseal bundle to every node after each step
+#                With auto_unseal_enabled, the nodes get shares too. This turns auto-unseal on or off: docs/auto-unseal.md
 # What it needs  your PGP key (GNUPGHOME, agent, smart card); an operator's access token in OIDC_ACCESS_TOKEN, or a VAULT_TOKEN;
 #                SSH to every node; as many operators as the threshold, first with old shares, then with new ones. To make new shares
 #                for the same operators, add -e vault_cluster_rekey_anew=true
@@ -41,6 +42,12 @@
             name: vault_cluster
             tasks_from: compare-bundles
 
+        - name: Install auto-unseal, and read the keys of the nodes
+          ansible.builtin.include_role:
+            name: auto_unseal
+            tasks_from: before-rekey
+          when: auto_unseal_enabled | default(false) | egi.secrets.boolean
+
         - name: Start the rekey
           ansible.builtin.import_role:
             name: vault_cluster
@@ -64,6 +71,11 @@
             name: vault_cluster
             tasks_from: rekey-step
           vars: { vault_cluster_step: close }
+
+        - name: Test the nodes' shares, or remove auto-unseal if it was turned off
+          ansible.builtin.include_role:
+            name: auto_unseal
+            tasks_from: after-rekey
 
       always:
         - name: Release the lock

@@ -118,6 +118,12 @@
             vault_server_wipe: "{{ interrupted }}"
           when: not restored
 
+        - name: Remove the keys for auto-unseal, so that only operators unseal the restored data
+          ansible.builtin.include_role:
+            name: auto_unseal
+            tasks_from: remove
+          when: not restored
+
         # The others must not join before the snapshot is restored.
         - name: Install the first node
           ansible.builtin.include_role:

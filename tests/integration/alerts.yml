@@ -285,6 +285,26 @@ tests:
       - { <<: *members, eval_time: 30m, exp_samples: [{ labels: '{alertname="SecretsUserDnsSilent"}', value: 1 }] }
       - { <<: *members, eval_time: 49m, exp_samples: [{ labels: '{alertname="SecretsUserDnsSilent"}', value: 1 }] }
 
+  - name: a node restarts again and again, one cannot unseal itself, and one has no watch; an update of a host causes nothing
+    interval: 1m
+    input_series:
+      - { series: 'secrets_auto_unseal_last_hour{instance="a"}', values: 0 1 2 3x10 4x20 _x5 }
+      - { series: 'secrets_auto_unseal_last_hour{instance="b"}', values: 0 1 2x40 }
+      - { series: 'secrets_auto_unseal_problem{instance="a", what="No shares."}', values: 1x40 }
+      - { series: 'secrets_auto_unseal_problem{instance="b", what="Rebooting."}', values: 1x15 stale }
+      - { series: 'secrets_auto_unseal_timestamp_seconds{instance="a"}', values: 0+60x40 }
+      - { series: 'secrets_auto_unseal_timestamp_seconds{instance="b"}', values: 0+60x15 900x25 }
+    promql_expr_test:
+      - expr: &auto_unseal count by (alertname, instance) (ALERTS{alertname=~"Secrets(AutoUnseal|Repeated).*", alertstate="firing"})
+        eval_time: 12m
+        exp_samples: []
+      - expr: *auto_unseal
+        eval_time: 40m
+        exp_samples:
+          - { labels: '{alertname="SecretsRepeatedRestarts", instance="a"}', value: 1 }
+          - { labels: '{alertname="SecretsAutoUnsealProblem", instance="a"}', value: 1 }
+          - { labels: '{alertname="SecretsAutoUnsealStopped", instance="b"}', value: 1 }
+
   - name: a problem of a team is sent once for all nodes, and a watch that stops is noticed
     interval: 1m
     input_series:

@@ -24,6 +24,14 @@
 - name: Remove a member
   when: membership_plan.next.kind in ['step down', 'remove']
   block:
+    # First, so that an interrupted run cannot leave a removed member that unseals itself.
+    - name: Revoke the member's key, if the nodes unseal themselves
+      ansible.builtin.include_role:
+        name: auto_unseal
+        tasks_from: revoke
+      vars:
+        auto_unseal_node: "{{ membership_plan.next.name }}"
+
     - name: Remove the member from Raft
       egi.secrets.membership:
         act: "{{ membership_plan.next.name }}"

@@ -28,6 +28,13 @@
       {{ hostvars[membership_former].vault_server_data_dir | default((vault_product | egi.secrets.product_profile).paths.data_dir) }}
   when: __membership_ping is not unreachable
 
+- name: Remove its keys for auto-unseal
+  ansible.builtin.include_role:
+    name: auto_unseal
+    tasks_from: remove
+    apply: { delegate_to: "{{ membership_former }}", run_once: true }
+  when: __membership_ping is not unreachable
+
 - name: Stop its backups
   ansible.builtin.include_role:
     name: backup

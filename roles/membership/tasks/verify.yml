@@ -20,3 +20,9 @@
   vars:
     vault_server_members_changing: true  # a removed member stays in the metrics of the active node for another minute
   when: inventory_hostname in __membership_participants
+
+- name: Close tang to all other hosts, if the nodes unseal themselves
+  ansible.builtin.include_role:
+    name: auto_unseal
+    tasks_from: follow-members
+  when: inventory_hostname in __membership_participants

@@ -1,4 +1,10 @@
 ---
+- name: Wait for nodes that unseal themselves
+  ansible.builtin.include_role:
+    name: auto_unseal
+    tasks_from: wait
+  when: auto_unseal_enabled | default(false) | egi.secrets.boolean
+
 - name: Submit shares to sealed nodes
   egi.secrets.unseal:
     bundle: "{{ vault_cluster_init.bundle }}"

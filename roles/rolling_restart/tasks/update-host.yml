@@ -41,7 +41,7 @@
     tasks_from: restart
   when: inventory_hostname == rolling_restart_node
 
-# The server is still sealed, and starts again with the host.
+# The server is still sealed, unless it unseals itself. It starts again with the host.
 - name: Reboot the host, unless its server was rolled back
   when: inventory_hostname == rolling_restart_node and vault_server_rolled_back is not defined
   block:

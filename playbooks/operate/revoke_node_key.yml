@@ -1,0 +1,63 @@
+# Makes the key on a stolen disk useless, if the nodes unseal themselves. Runbook: docs/runbooks/stolen-disk.md
+#
+# What it does     on each other member, deletes the keys of tang that open the node's key. On the node itself, if it is a member and
+#                  can be reached, deletes its key and the keys of its tang. No server is sealed or restarted
+# What it needs    -e node=<host>; SSH to the other members. No login, no PGP key and no lock
+# What it refuses  a host that is not in the group vault or spare; nodes without auto-unseal
+# If interrupted   run it again. It fails until it has reached every other member
+---
+- name: Revoke the key of a node
+  hosts: vault
+  gather_facts: false
+  become: true
+  vars:
+    nodes: "{{ groups['vault'] + groups['spare'] | default([]) }}"
+    reached: >-
+      {{ groups['vault'] | map('extract', hostvars) | selectattr('auto_unseal_revoked.rc', 'defined')
+         | selectattr('auto_unseal_revoked.rc', 'eq', 0) }}
+    missed: "{{ groups['vault'] | difference(reached | map(attribute='inventory_hostname')) | reject('eq', node) | sort }}"
+  tasks:
+    - name: Check the options and the variables
+      egi.secrets.check_input:
+        options: { node: str }
+      run_once: true
+
+    - name: Check that a node is named
+      ansible.builtin.assert:
+        that: node | default('') in nodes
+        fail_msg: "Name the host whose disk was stolen: -e node=<host>. Hosts: {{ nodes | join(', ') }}. Nothing was changed."
+        quiet: true
+      run_once: true
+
+    - name: Delete the keys on each member
+      ansible.builtin.include_role:
+        name: auto_unseal
+        tasks_from: revoke
+        apply: { ignore_unreachable: true }  # the next task names such a host
+      vars:
+        auto_unseal_node: "{{ hostvars[node].vault_node_id }}"
+
+    - name: Check that every other member was reached
+      ansible.builtin.assert:
+        that: missed | length == 0
+        fail_msg: >-
+          The key of {{ node }} is NOT revoked at {{ missed | join(', ') }}, which can still open it. Run this again, without --limit, as
+          soon as SSH works there. Until then, have that site block port {{ auto_unseal_port | default(8210) }}.
+        quiet: true
+      run_once: true
+
+    - name: Check that the nodes have auto-unseal
+      ansible.builtin.assert:
+        that: reached | selectattr('auto_unseal_revoked.stdout', 'search', 'changes') | length > 0
+        fail_msg: No member has auto-unseal, so no disk has a key. Nothing was changed.
+        quiet: true
+      run_once: true
+      when: not ansible_check_mode
+
+    - name: Say what is next
+      ansible.builtin.debug:
+        msg: >-
+          No member can open the key of {{ node }} any more. If the host is lost, run egi.secrets.operate.replace_site first. Then run
+          egi.secrets.operate.rekey, which gives {{ node }} a new key, and replaces all shares.
+      run_once: true
+      when: not ansible_check_mode

@@ -1,0 +1,7 @@
+# After the members have changed. It needs no other host, and no Debian mirror.
+- name: Find out whether auto-unseal is installed
+  ansible.builtin.import_tasks: look.yml
+
+- name: Tell tang who the members are
+  ansible.builtin.include_tasks: write-members.yml
+  when: auto_unseal_installed.stat.exists

@@ -1,0 +1,75 @@
+# Gives the node a key, and sets auto_unseal_public_key. The node unseals itself once a rekey has given shares to that key.
+- name: Check the settings
+  ansible.builtin.import_tasks: preflight.yml
+
+- name: Check that the host is supported
+  egi.secrets.platform:
+
+# A host that has its packages can be repaired while no Debian mirror can be reached.
+- name: List the installed packages
+  ansible.builtin.package_facts:
+  failed_when: false  # it needs python3-apt, which the next task installs too
+
+- name: Install clevis, tang and gpg
+  ansible.builtin.apt:
+    name: "{{ __auto_unseal_packages }}"
+    update_cache: true  # a new host can have recent but empty package lists
+    install_recommends: false
+  register: __auto_unseal_apt
+  # Check mode does not update the package lists.
+  changed_when: __auto_unseal_apt is changed or 'No package matching' in __auto_unseal_apt.msg | default('')
+  failed_when: __auto_unseal_apt is failed and not (ansible_check_mode and __auto_unseal_apt is changed)
+  when: ansible_facts.packages | default({}) is not superset(__auto_unseal_packages)
+
+- name: Write the program, its directories and its units
+  egi.secrets.host_files:
+    files: "{{ __auto_unseal_directories + __auto_unseal_program + __auto_unseal_files }}"
+  vars:
+    __auto_unseal_directories:
+      - { path: "{{ __auto_unseal_config_dir }}", state: directory }
+      - { path: "{{ __auto_unseal_library }}", state: directory }
+      - { path: "{{ __auto_unseal_library }}/auto_unseal", state: directory }
+      - { path: "{{ __auto_unseal_state_dir }}", state: directory, group: _tang, mode: "0750" }
+      - { path: "{{ __auto_unseal_state_dir }}/tang", state: directory, group: _tang, mode: "0750" }
+      - { path: "{{ __auto_unseal_metrics_dir | dirname }}", state: directory }
+      - { path: "{{ __auto_unseal_metrics_dir }}", state: directory }
+      - { path: "{{ __auto_unseal_fence_dir }}", state: directory }
+    __auto_unseal_program: >-
+      {{ 'plugins/module_utils/programs/auto_unseal' | egi.secrets.package_files(__auto_unseal_library ~ '/auto_unseal') }}
+    __auto_unseal_files:
+      - { path: "{{ __auto_unseal_command }}", content: "{{ lookup('ansible.builtin.template', 'auto-unseal.j2') }}", mode: "0755" }
+      - { path: /etc/systemd/system/auto-unseal.service, content: "{{ lookup('ansible.builtin.template', 'auto-unseal.service.j2') }}" }
+      - path: /etc/systemd/system/auto-unseal-tang.service
+        content: "{{ lookup('ansible.builtin.template', 'auto-unseal-tang.service.j2') }}"
+      - { path: "{{ __auto_unseal_fence_dir }}/auto-unseal.conf", content: "{{ lookup('ansible.builtin.template', 'fence.conf.j2') }}" }
+  register: __auto_unseal_written
+  when: not (ansible_check_mode and __auto_unseal_apt is changed)  # the group would not exist
+
+- name: Tell tang who the members are
+  ansible.builtin.import_tasks: write-members.yml
+  when: not (ansible_check_mode and (__auto_unseal_apt is changed or __auto_unseal_written is changed))  # no directory yet
+
+- name: Start the services, and give the node its key
+  when: not ansible_check_mode
+  block:
+    # In each run, because an interrupted one may have written the files only. The server does not notice it.
+    - name: Enable and restart tang and the watch
+      ansible.builtin.systemd_service:
+        name: "{{ item }}"
+        enabled: true
+        state: restarted
+        daemon_reload: true
+      loop: "{{ __auto_unseal_units }}"
+      changed_when: __auto_unseal_written is changed
+
+    # The public keys of tang come by SSH: its own protocol has no TLS.
+    - name: Encrypt the node's key for the tang of each other member
+      ansible.builtin.command:
+        argv: ["{{ __auto_unseal_command }}", bind]
+        stdin: "{{ __auto_unseal_advertisements | to_json }}"
+      register: __auto_unseal_bound
+      changed_when: __auto_unseal_bound.rc == 0 and (__auto_unseal_bound.stdout | from_json).changes | length > 0
+
+    - name: Set the node's public key
+      ansible.builtin.set_fact:
+        auto_unseal_public_key: "{{ (__auto_unseal_bound.stdout | from_json).public_key }}"

@@ -1,0 +1,42 @@
+# Derived from the inventory. Do not set these variables.
+__auto_unseal_profile: "{{ vault_product | egi.secrets.product_profile }}"
+__auto_unseal_packages: [clevis, gpg, gpg-agent, tang-common]  # the package tang would answer everybody on port 80
+__auto_unseal_command: /usr/local/sbin/auto-unseal
+__auto_unseal_library: /usr/local/lib/auto-unseal
+__auto_unseal_config_dir: /etc/auto-unseal
+__auto_unseal_state_dir: /var/lib/auto-unseal
+__auto_unseal_runtime_dir: /run/auto-unseal
+__auto_unseal_metrics_dir: /var/lib/secrets-metrics/auto-unseal
+__auto_unseal_units: [auto-unseal-tang.service, auto-unseal.service]
+__auto_unseal_fence_dir: /etc/systemd/system/endpoint-failover-fence.service.d
+
+__auto_unseal_others: "{{ groups['vault'] | reject('eq', inventory_hostname) | sort }}"
+__auto_unseal_address: "{{ vault_server_listen_address | default('[::]') | trim('[]') }}"
+__auto_unseal_settings:
+  node: "{{ vault_node_id }}"
+  peers: >-
+    {{ dict(__auto_unseal_others | map('extract', hostvars, 'vault_node_id')
+            | zip(__auto_unseal_others | map('extract', hostvars, 'vault_peer_addresses'))) }}
+  address: "{{ __auto_unseal_address }}"
+  port: "{{ auto_unseal_port | egi.secrets.integer }}"
+  patience: "{{ auto_unseal_patience | egi.secrets.integer }}"
+  paths:
+    state: "{{ __auto_unseal_state_dir }}"
+    runtime: "{{ __auto_unseal_runtime_dir }}"
+    metrics: "{{ __auto_unseal_metrics_dir }}/auto-unseal.prom"
+    socket: "{{ __auto_unseal_profile.paths.socket }}"
+    bundle: "{{ __auto_unseal_profile.paths.config_dir }}/unseal-bundle.json"
+    raft_log: "{{ vault_server_data_dir | default(__auto_unseal_profile.paths.data_dir) }}/raft/raft.db"
+    recovery: "{{ __auto_unseal_profile.paths.config_dir }}/recovery.json"
+    rollback: "{{ __auto_unseal_profile.paths.previous_dir }}"
+
+# The public keys of the tangs that this run has reached: Raft node id → member → keys.
+__auto_unseal_advertisements: >-
+  {{ dict(ansible_play_hosts | map('extract', hostvars, 'vault_node_id')
+          | zip(ansible_play_hosts | map('extract', hostvars, ['__auto_unseal_advertised', 'stdout'])
+                | map('from_json') | map(attribute='members'))) }}
+
+# After the steps of a rekey.
+__auto_unseal_bundle: "{{ vault_cluster_init.bundle | from_json }}"
+__auto_unseal_rekey_done: "{{ __auto_unseal_bundle.pending | default(none) is none }}"
+__auto_unseal_nodes_hold_shares: "{{ __auto_unseal_bundle.shares | selectattr('operator', 'match', 'node:') | length > 0 }}"
