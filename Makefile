@@ -35,6 +35,7 @@ PLAY := ansible-playbook
 TOOL_PACKAGES := gnupg openssh-client python3-venv scdaemon
 DEBIAN_PACKAGES := iptables mmdebstrap netavark aardvark-dns nftables podman runc shellcheck iproute2 debian-archive-keyring rclone vde-switch vde-wirefilter
 BROWSER_PACKAGES := chromium chromium-driver libnss3-tools
+TANG_PACKAGES := clevis tang-common
 
 ##@ The controller, from which operators run playbooks
 .PHONY: tools
@@ -117,20 +118,20 @@ mutations: $(VENV)/ready $(CACHE)/openbao/bao  ## insert known faults into the c
 	@python tests/mutations/play.py
 
 # The parts of test-full. The scheduled workflow runs each in a job of its own.
-FULL_STORIES := lab-itself installed dns user-dns upgrade+failover keys tls membership recovery takeover migration monitoring+on-call delivery teams product access cluster
+FULL_STORIES := lab-itself installed dns user-dns upgrade+failover keys tls membership recovery auto-unseal takeover migration monitoring+on-call delivery teams product access cluster
 FULL_KILLS := site upgrade-cluster rekey replace-site
 FULL_PARTS := test integration simulation $(FULL_STORIES) $(addprefix kill-,$(FULL_KILLS))
 
 .PHONY: test-full
 test-full: export VAULT_TEST_BINARY := $(CACHE)/openbao/bao
-test-full: test $(CACHE)/browser-packages  ## run test, and the tests that are too long for each commit
+test-full: test $(CACHE)/browser-packages $(CACHE)/tang-packages  ## run test, and the tests that are too long for each commit
 	@pytest --quiet --numprocesses 2 -m long tests/unit tests/integration
 	@LONG=1 .ci/stories $(FULL_STORIES) -- every-kill
 	@.ci/long-simulation
 
 .PHONY: test-part test-parts
 test-part: export VAULT_TEST_BINARY := $(CACHE)/openbao/bao
-test-part: $(TEST_NEEDS) $(CACHE)/browser-packages  ## run one part of test-full, and fail without micromamba: make test-part PART=dns
+test-part: $(TEST_NEEDS) $(CACHE)/browser-packages $(CACHE)/tang-packages  ## run one part of test-full, and fail without micromamba: make test-part PART=dns
 	@[[ " $(FULL_PARTS) " == *" $${PART:-?} "* ]] || { echo "PART must be one of: $(FULL_PARTS)" >&2; exit 2; }
 	[[ -d $(CACHE)/vault && -d $(CACHE)/seaweedfs ]] ||
 	  { echo "Install micromamba. Without it, the tests with HashiCorp Vault and SeaweedFS are skipped." >&2; exit 1; }
@@ -194,7 +195,8 @@ ONE_APT := exec 9> $(CACHE)/apt.lock; flock 9
 $(CACHE)/tool-packages: PACKAGES := $(TOOL_PACKAGES)
 $(CACHE)/packages: PACKAGES := $(DEBIAN_PACKAGES)
 $(CACHE)/browser-packages: PACKAGES := $(BROWSER_PACKAGES)
-$(CACHE)/tool-packages $(CACHE)/packages $(CACHE)/browser-packages: Makefile
+$(CACHE)/tang-packages: PACKAGES := $(TANG_PACKAGES)
+$(CACHE)/tool-packages $(CACHE)/packages $(CACHE)/browser-packages $(CACHE)/tang-packages: Makefile
 	@mkdir -p $(@D)
 	$(ONE_APT)
 	# dpkg-query fails for unknown packages, which are missing too.

@@ -1,0 +1,18 @@
+---
+- name: Install the test identity provider
+  ansible.builtin.import_playbook: egi.secrets.lab.checkin
+
+- name: Deploy the nodes and unseal them as two operators
+  ansible.builtin.import_playbook: ../shared/converge.yml
+
+# The checkers themselves would need three more hosts, for DNS.
+- name: Install the unit with which a checker stops its server
+  hosts: vault
+  gather_facts: false
+  become: true
+  tasks:
+    - name: Write the unit
+      ansible.builtin.template:
+        src: "{{ ansible_config_file | dirname }}/roles/endpoint_failover/templates/fence.service.j2"
+        dest: /etc/systemd/system/endpoint-failover-fence.service
+        mode: "0644"

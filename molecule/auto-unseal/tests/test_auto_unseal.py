@@ -1,0 +1,272 @@
+"""Auto-unseal is turned on, hosts reboot, disks are stolen, two sites are lost and return, and it is turned off.
+
+The tests follow each other on the same hosts.
+"""
+
+from __future__ import annotations
+
+import json
+import time
+from collections.abc import Iterator
+from pathlib import Path
+
+import pytest
+import yaml
+
+from shared.checkin import Checkin
+from shared.faults import Faults
+from shared.lab import NODES, PROJECT, Lab, Run, wait_for
+
+REKEY, RECOVER, STATUS = "operate/rekey.yml", "operate/recover_quorum.yml", "operate/show_status.yml"
+ON = {"auto_unseal_enabled": True, "auto_unseal_risk_accepted": True, "endpoint_failover_dyndns_url": ""}
+SURVIVOR, *LOST = "vault-infn", "vault-iisas", "vault-ifca"
+SECRET = {"password": "written before the reboots"}
+KEY = "/var/lib/auto-unseal/key.json"
+CLEAR_SHARES = """
+from pathlib import Path
+from auto_unseal import __main__, node_key, settings
+found = settings.Settings.load(Path("/etc/auto-unseal/settings.json"))
+key, messages = __main__.own_shares(found)
+with node_key.opened(found, key, found.peers) as home:
+    print(*(node_key.decrypt(home, each) for each in messages))
+"""
+
+
+class Story:
+    """The lab with an inventory that the tests change."""
+
+    def __init__(self, lab: Lab, inventory: Path) -> None:
+        self.lab, self.faults, self.checkin = lab, Faults(lab), Checkin(lab)
+        self.path = f"secrets/users/{self.checkin.people['ada']}/vm"
+        lab.inventory = inventory
+        for name in ("group_vars", "host_vars", "defaults.yml"):
+            (inventory / name).symlink_to(PROJECT / "inventories/lab" / name)
+        self.members(*lab.nodes)
+
+    def members(self, *names: str) -> None:
+        text = yaml.safe_load((PROJECT / "inventories/lab/hosts.yml").read_text())
+        groups = text["all"]["children"]["lab"]["children"]
+        groups["vault"]["hosts"] = dict.fromkeys(names)
+        groups["spare"]["hosts"] = {name: None for name in self.lab.nodes if name not in names}
+        (self.lab.inventory / "hosts.yml").write_text(yaml.safe_dump(text))
+
+    def run(self, playbook: str, *options: str, operators: int = 2, **variables: object) -> Run:
+        homes = [str(self.lab.state / "gpg" / name) for name in ("alice", "bob")[:operators]]
+        given = json.dumps(ON | {"vault_cluster_gnupg_homes": homes} | variables)
+        return self.lab.run(playbook, "-e", given, *options, jwt=self.checkin.token("alice"))
+
+    def play(self, playbook: str, *options: str, operators: int = 2, **variables: object) -> Run:
+        run = self.run(playbook, *options, operators=operators, **variables)
+        assert run.returncode == 0, run.output[-6000:]
+        return run
+
+    def power(self, command: str, *nodes: str) -> float:
+        """Kill or start hosts at once. Return the time before that."""
+        began = time.monotonic()
+        self.lab.podman(command, *map(self.faults.container, nodes))
+        for node in nodes if command == "start" else ():
+            self.faults.announce(node)
+        return began
+
+    def reboot(self, *nodes: str) -> float:
+        self.power("kill", *nodes)
+        return self.power("start", *nodes)
+
+    def serves(self, node: str, token: str) -> bool:
+        """Return whether a user can read the old secret and write a new one."""
+        read = self.lab.api(node, "GET", self.path, token=token).body.get("data")
+        return read == SECRET and self.lab.api(node, "PUT", f"{self.path}-new", SECRET, token=token).status == 204
+
+    def login(self) -> str:
+        answer = self.lab.api(self.lab.active(), "POST", "auth/jwt/login", {"jwt": self.checkin.token("ada")})
+        return str(answer.body["auth"]["client_token"])
+
+    def journal(self, host: str, unit: str = "auto-unseal") -> str:
+        """Return what a unit has logged since its last start."""
+        start = f"_SYSTEMD_INVOCATION_ID=$(systemctl show --value -p InvocationID {unit})"
+        return self.faults.inside(host, f"journalctl --no-pager --output=cat {start}", check=False)
+
+    def stays_sealed(self, node: str, why: str) -> None:
+        wait_for(lambda: why in self.journal(node), 120, f"{node} to log '{why}'")
+        time.sleep(15)  # longer than auto_unseal_patience
+        assert self.faults.inside(node, "curl -s --unix-socket /run/openbao/openbao.sock http://x/v1/sys/seal-status").count(
+            '"sealed":true'
+        )
+
+    def opens(self, node: str, key: str) -> bool:
+        """Return whether a key file opens at the address of a node."""
+        with_key = f"cp {KEY} /run/own.json && cat > {KEY} && auto-unseal test; mv /run/own.json {KEY}"
+        return "can decrypt" in self.lab.ssh(node, with_key, stdin=key)
+
+
+@pytest.fixture(scope="module")
+def story(lab: Lab, tmp_path_factory: pytest.TempPathFactory) -> Iterator[Story]:
+    before = lab.inventory
+    yield Story(lab, tmp_path_factory.mktemp("inventory"))
+    lab.inventory = before
+
+
+def test_it_is_refused_until_the_risk_is_accepted(story: Story, lab: Lab) -> None:
+    lab.play(*NODES, jwt=story.checkin.token("alice"))
+    assert lab.api(lab.active(), "PUT", story.path, SECRET, token=story.login()).status == 204
+
+    run = story.run(REKEY, auto_unseal_risk_accepted=False)
+
+    assert (run.returncode != 0, run.changes) == (True, [])
+    assert "one operator alone, can make a root token and open backups" in run.text
+
+
+def test_one_rekey_turns_it_on_without_a_restart(story: Story, lab: Lab) -> None:
+    servers = [story.faults.server_pid(node) for node in lab.nodes]
+    assert "The nodes would get keys" in story.play(REKEY, "--check").text
+
+    assert "hold 2 shares each, and unseal themselves" in story.play(REKEY).text
+
+    assert [story.faults.server_pid(node) for node in lab.nodes] == servers
+    assert story.play(NODES[0]).changes == []
+    assert [lab.ssh(node, "auto-unseal status; ss -Hltn sport = :80") for node in lab.nodes] == [
+        f"{node} unseals itself after a restart.\n" for node in lab.nodes
+    ]
+
+
+def test_users_are_served_after_all_hosts_reboot_at_once(story: Story, lab: Lab, capsys: pytest.CaptureFixture[str]) -> None:
+    token = story.login()
+
+    booted = story.reboot(*lab.nodes)
+
+    wait_for(lambda: any(story.serves(node, token) for node in lab.nodes), 300, "a node that serves")
+    with capsys.disabled():
+        print(f"\nAll three hosts rebooted: users were served {time.monotonic() - booted:.1f} s after the boot.")
+    story.faults.await_whole(120)
+    released = "".join(story.journal(node, "auto-unseal-tang") for node in lab.nodes)
+    assert [released.count(f"Released the key of {node} to {lab.addresses[node]}") for node in lab.nodes] == [1, 1, 1]
+
+
+def test_no_share_of_a_node_is_left_on_a_host(story: Story, lab: Lab) -> None:
+    program = "PYTHONPATH=/usr/local/lib/auto-unseal python3 -B -"
+    shares = [share for node in lab.nodes for share in lab.ssh(node, program, stdin=CLEAR_SHARES).split()]
+
+    assert len(set(shares)) == 6
+    assert [lab.host_keeps(node, shares) + lab.ssh(node, "find /run/auto-unseal -name '*.key'") for node in lab.nodes] == [
+        ""
+    ] * 3
+
+
+def test_one_site_is_dead_and_a_second_reboots(story: Story, lab: Lab, capsys: pytest.CaptureFixture[str]) -> None:
+    token = story.login()
+    story.power("kill", "vault-iisas")
+
+    booted = story.reboot("vault-ifca")
+
+    wait_for(lambda: story.serves("vault-ifca", token), 300, "the second site to serve")
+    with capsys.disabled():
+        print(f"\nOne site dead, a second rebooted: users were served {time.monotonic() - booted:.1f} s after the boot.")
+    story.power("start", "vault-iisas")
+    story.faults.await_whole(120)
+
+
+def test_a_copy_of_a_disk_at_another_address_stays_sealed(story: Story, lab: Lab) -> None:
+    copy, image = "vault-lip", f"localhost/{lab.resource}-stolen"
+    lab.podman("commit", "--quiet", story.faults.container("vault-ifca"), image)
+    try:
+        lab.podman(
+            *("run", "--detach", "--systemd=always", "--privileged", f"--name={story.faults.container(copy)}"),
+            *(f"--label=egi-secrets.lab={lab.resource}", f"--network={lab.resource}", f"--ip={lab.addresses[copy]}", image),
+        )
+        story.stays_sealed(copy, "knows no member at this node's address")
+        assert "did not open the key" in story.faults.inside(
+            copy, "PYTHONPATH=/usr/local/lib/auto-unseal python3 -B - 2>&1", stdin=CLEAR_SHARES, check=False
+        )
+        assert f"Refused {lab.addresses[copy]}, which is not a member" in story.journal(SURVIVOR, "auto-unseal-tang")
+    finally:
+        lab.lose(copy)
+        lab.podman("rmi", image)
+
+
+def test_a_server_that_its_checker_stopped_stays_sealed_after_a_reboot(story: Story, lab: Lab) -> None:
+    lab.ssh("vault-ifca", "mkdir -p /run/endpoint-failover && systemctl start endpoint-failover-fence")
+
+    story.reboot("vault-ifca")
+
+    story.stays_sealed("vault-ifca", "its checker stopped the server")
+    assert "vault-ifca does not unseal itself, because its checker stopped" in story.run(STATUS).text
+    story.play("operate/unseal.yml")
+    assert "unseals itself after a restart" in lab.ssh("vault-ifca", "auto-unseal status")
+
+
+def test_one_operator_updates_and_reboots_all_hosts(story: Story, lab: Lab) -> None:
+    run = story.play("operate/update_hosts.yml", operators=1, vault_server_max_request_size=2_000_000)
+
+    assert "3 of 3 nodes were restarted" in run.text
+    assert "NOT FINISHED" not in run.text
+
+
+def test_one_operator_upgrades_the_cluster(story: Story) -> None:
+    assert "3 of 3 nodes were restarted" in story.play("operate/upgrade_cluster.yml", operators=1).text
+    assert "times in the last hour. Find out why it restarts" in story.run(STATUS).text
+
+
+def test_the_key_on_a_stolen_disk_is_revoked(story: Story, lab: Lab) -> None:
+    revoke, stolen = "operate/revoke_node_key.yml", lab.ssh("vault-ifca", f"cat {KEY}")
+    assert story.opens("vault-ifca", stolen)
+    assert "Name the host whose disk was stolen" in story.run(revoke, "-e", "node=vault-none").text
+    assert "NOT revoked at vault-infn" in story.run(revoke, "-e", "node=vault-ifca", "--limit", "vault-iisas").text
+
+    story.play(revoke, "-e", "node=vault-ifca")
+
+    assert "can decrypt" not in lab.ssh("vault-ifca", f"cat > {KEY}; auto-unseal test", stdin=stolen, check=False)
+    story.play(REKEY)
+    assert json.loads(stolen)["fingerprint"] not in {share["fingerprint"] for share in lab.bundle()["shares"]}
+    story.reboot("vault-ifca")
+    story.faults.await_whole(120)
+
+
+def test_the_key_of_a_replaced_host_does_not_open_at_its_address(story: Story, lab: Lab) -> None:
+    listing = "ls /var/lib/auto-unseal/tang/vault-iisas"
+    old = {name for node in (SURVIVOR, "vault-ifca") for name in lab.ssh(node, listing).split()}
+    lab.lose("vault-iisas")
+    lab.install("vault-iisas")
+
+    story.play("operate/replace_site.yml", "-e", "remove=vault-iisas")
+
+    assert len(old) == 4
+    assert old.isdisjoint(name for node in (SURVIVOR, "vault-ifca") for name in lab.ssh(node, listing).split())
+    story.play(REKEY)
+    assert "unseals itself after a restart" in lab.ssh("vault-iisas", "auto-unseal status")
+
+
+def test_a_recovery_requires_that_the_lost_sites_are_fenced(story: Story, lab: Lab) -> None:
+    story.power("kill", *LOST)
+    story.members(SURVIVOR)
+    wait_for(lambda: story.faults.health(SURVIVOR) != 200, 60, "the loss of the quorum")
+    lost = ("-e", f"lost={','.join(LOST)}")
+
+    refused = story.run(RECOVER, *lost, "-e", f"fenced={LOST[0]}")
+
+    assert (refused.returncode != 0, refused.changes) == (True, [])
+    assert f"Then add -e fenced={','.join(LOST)}" in refused.text
+    story.play(RECOVER, *lost, "-e", f"fenced={','.join(LOST)}")
+    assert lab.ssh(SURVIVOR, "ls /var/lib/auto-unseal/tang") == ""
+
+
+def test_both_lost_sites_return_and_stay_sealed(story: Story, lab: Lab) -> None:
+    story.power("start", *LOST)
+
+    for node in LOST:
+        story.stays_sealed(node, f"{SURVIVOR} knows no member")
+    story.power("kill", SURVIVOR)
+    story.reboot(*LOST)
+    for node in LOST:
+        story.stays_sealed(node, "it is no member any more")
+    story.power("kill", *LOST)
+    story.power("start", SURVIVOR)
+    story.stays_sealed(SURVIVOR, "No other member can open its key")
+    story.play("operate/unseal.yml")
+    assert story.serves(SURVIVOR, story.login())
+
+
+def test_one_rekey_turns_it_off(story: Story, lab: Lab) -> None:
+    assert "The nodes hold no shares any more" in story.play(REKEY, auto_unseal_enabled=False).text
+
+    assert [share["operator"] for share in lab.bundle()["shares"]] == ["alice", "bob", "carol"]
+    assert lab.ssh(SURVIVOR, "find /etc /run /usr/local /var/lib -name '*auto-unseal*'; ss -Hltn sport = :8210") == ""
