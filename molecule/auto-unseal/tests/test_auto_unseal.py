@@ -124,6 +124,7 @@ def test_one_rekey_turns_it_on_without_a_restart(story: Story, lab: Lab) -> None
 
     assert [story.faults.server_pid(node) for node in lab.nodes] == servers
     assert story.play(NODES[0]).changes == []
+    assert story.play(REKEY, "--check").changes == []
     assert [lab.ssh(node, "auto-unseal status; ss -Hltn sport = :80") for node in lab.nodes] == [
         f"{node} unseals itself after a restart.\n" for node in lab.nodes
     ]

@@ -70,6 +70,14 @@
       register: __auto_unseal_bound
       changed_when: __auto_unseal_bound.rc == 0 and (__auto_unseal_bound.stdout | from_json).changes | length > 0
 
-    - name: Set the node's public key
-      ansible.builtin.set_fact:
-        auto_unseal_public_key: "{{ (__auto_unseal_bound.stdout | from_json).public_key }}"
+- name: Read the node's public key
+  ansible.builtin.command:
+    argv: ["{{ __auto_unseal_command }}", public-key]
+  register: __auto_unseal_key
+  changed_when: false
+  check_mode: false
+  when: not (ansible_check_mode and (__auto_unseal_apt is changed or __auto_unseal_written is changed))  # no program yet
+
+- name: Set the node's public key
+  ansible.builtin.set_fact:
+    auto_unseal_public_key: "{{ __auto_unseal_key.stdout | default('') }}"

@@ -35,6 +35,7 @@ def arguments() -> argparse.Namespace:
     commands.add_parser("wait", help="for playbooks: wait until the server is unsealed, if the node can do that")
     commands.add_parser("advertise", help="for playbooks: keep keys of tang for exactly the members; print the public ones")
     commands.add_parser("bind", help="for playbooks: encrypt the node's key with the public keys on standard input")
+    commands.add_parser("public-key", help="for playbooks: print the node's public key, if it has one")
     revoke = commands.add_parser("revoke", help="for playbooks: delete the keys that open a node's key, or that it has")
     revoke.add_argument("node", help="its Raft node id")
     return parser.parse_args()
@@ -113,9 +114,7 @@ def for_playbook(given: argparse.Namespace, settings: Settings) -> dict[str, obj
     if given.command == "revoke":
         return {"changes": revoke(settings, given.node)}
     offered = {member: each[settings.node] for member, each in json.load(sys.stdin).items() if settings.node in each}
-    changes = node_key.bind(settings, offered)
-    key = node_key.read(node_key.file(settings))
-    return {"changes": changes, "public_key": key.public_key if key else ""}
+    return {"changes": node_key.bind(settings, offered)}
 
 
 def run(given: argparse.Namespace) -> int:
@@ -134,6 +133,9 @@ def run(given: argparse.Namespace) -> int:
             hold.place(settings.state, "fenced" if given.fenced else "operator")
         case "release":
             release(settings)
+        case "public-key":
+            key = node_key.read(node_key.file(settings))
+            print(key.public_key if key else "")
         case "test" | "wait":
             print({"test": test, "wait": wait}[given.command](settings))
         case _:

@@ -55,6 +55,8 @@ class Watch:
 
     def _sealed(self, settings: Settings, seen: Seen) -> None:
         if _unsealed_pid(settings) == seen.pid:
+            if server.look(settings.socket) != seen:  # it stops, and had accepted the first connection just before
+                return
             hold.place(settings.state, "sealed")
         if why := hold.reason(settings.state):
             self._held_and_sealed = True
