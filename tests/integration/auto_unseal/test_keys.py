@@ -55,7 +55,7 @@ def test_tang_answers_members_only_and_each_only_for_its_own_key(sites):
     key = node_key.read(one.state / "key.json")
     path, before = f"/rec/{key.key_ids['n2']}", sites.releases("n1")
 
-    assert [two.ask(STRANGER, *each) for each in (("GET", "/member"), ("GET", "/adv"), ("POST", path, "{}"))] == [403] * 3
+    assert [two.ask(STRANGER, *each) for each in (("GET", "/member"), ("GET", "/adv"), ("POST", path))] == [403] * 3
     assert not opens(sites["n3"], "n2", key=key), "another member has a copy of the disk"
     one.configure(address=STRANGER)
     assert not opens(one, "n2", "n3"), "the disk is at another address"
