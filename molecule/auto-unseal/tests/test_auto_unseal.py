@@ -15,7 +15,7 @@ import yaml
 
 from shared.checkin import Checkin
 from shared.faults import Faults
-from shared.lab import NODES, PROJECT, Lab, Run, wait_for
+from shared.lab import PROJECT, Lab, Run, wait_for
 
 REKEY, RECOVER, STATUS = "operate/rekey.yml", "operate/recover_quorum.yml", "operate/show_status.yml"
 ON = {"auto_unseal_enabled": True, "auto_unseal_risk_accepted": True, "endpoint_failover_dyndns_url": ""}
@@ -107,7 +107,7 @@ def story(lab: Lab, tmp_path_factory: pytest.TempPathFactory) -> Iterator[Story]
 
 
 def test_it_is_refused_until_the_risk_is_accepted(story: Story, lab: Lab) -> None:
-    lab.play(*NODES, jwt=story.checkin.token("alice"))
+    lab.play("deploy/config.yml", jwt=story.checkin.token("alice"))
     assert lab.api(lab.active(), "PUT", story.path, SECRET, token=story.login()).status == 204
 
     run = story.run(REKEY, auto_unseal_risk_accepted=False)
@@ -123,7 +123,7 @@ def test_one_rekey_turns_it_on_without_a_restart(story: Story, lab: Lab) -> None
     assert "hold 2 shares each, and unseal themselves" in story.play(REKEY).text
 
     assert [story.faults.server_pid(node) for node in lab.nodes] == servers
-    assert story.play(NODES[0]).changes == []
+    assert story.play("deploy/vault.yml").changes == []
     assert story.play(REKEY, "--check").changes == []
     assert [lab.ssh(node, "auto-unseal status; ss -Hltn sport = :80") for node in lab.nodes] == [
         f"{node} unseals itself after a restart.\n" for node in lab.nodes
