@@ -266,4 +266,7 @@
              'The members are now: ' ~ groups['vault'] | join(', ') ~ '. When they are unsealed, users are served. Commit the inventory,
              and keep the lost hosts off. Next, change the candidates and host secrets of the generic names, and run egi.secrets.site:
              see "Afterwards" in docs/runbooks/recover-quorum.md.' }}
+          {{ 'Together, the disks of the lost hosts have a threshold of valid shares. Unless they are wiped, run egi.secrets.operate.rekey
+             and egi.secrets.operate.rotate_encryption_key at once.' if auto_unseal_installed.stat.exists and not ansible_check_mode
+             else '' }}
       run_once: true

@@ -57,7 +57,10 @@
     - name: Say what is next
       ansible.builtin.debug:
         msg: >-
-          No member can open the key of {{ node }} any more. If the host is lost, run egi.secrets.operate.replace_site first. Then run
-          egi.secrets.operate.rekey, which gives {{ node }} a new key, and replaces all shares.
+          No member can open the key of {{ node }} any more.
+          {{ 'NOT FINISHED: ' ~ node ~ ' was not reached, so its tang still has the stolen keys. When it is back, run this again before the
+          rekey. If it is lost, run egi.secrets.operate.replace_site instead.'
+          if node in groups['vault'] and node not in reached | map(attribute='inventory_hostname') else '' }}
+          Then run egi.secrets.operate.rekey, which gives {{ node }} a new key, and replaces all shares.
       run_once: true
       when: not ansible_check_mode

@@ -185,7 +185,12 @@ def test_a_copy_of_a_disk_at_another_address_stays_sealed(story: Story, lab: Lab
 
 
 def test_a_server_that_its_checker_stopped_stays_sealed_after_a_reboot(story: Story, lab: Lab) -> None:
-    lab.ssh("vault-ifca", "mkdir -p /run/endpoint-failover && systemctl start endpoint-failover-fence")
+    slow_disk = "sed -i '2i while [ -e /dev/shm/slow ]; do sleep 1; done' /usr/local/sbin/auto-unseal"
+    fence = "mkdir -p /run/endpoint-failover && systemctl start --no-block endpoint-failover-fence"
+    lab.ssh("vault-ifca", f"touch /dev/shm/slow && {slow_disk} && {fence}")
+    wait_for(lambda: story.faults.health("vault-ifca") == 0, 60, "the stop of the server, although the hold hangs")
+    held = "rm -f /dev/shm/slow; ls /var/lib/auto-unseal"
+    wait_for(lambda: "hold.fenced" in lab.ssh("vault-ifca", held), 60, "the hold")
 
     story.reboot("vault-ifca")
 
@@ -212,6 +217,7 @@ def test_the_key_on_a_stolen_disk_is_revoked(story: Story, lab: Lab) -> None:
     assert story.opens("vault-ifca", stolen)
     assert "Name the host whose disk was stolen" in story.run(revoke, "-e", "node=vault-none").text
     assert "NOT revoked at vault-infn" in story.run(revoke, "-e", "node=vault-ifca", "--limit", "vault-iisas").text
+    assert "its tang still has the stolen keys" in story.play(revoke, "-e", "node=vault-ifca", "--limit", "!vault-ifca").text
 
     story.play(revoke, "-e", "node=vault-ifca")
 
@@ -228,8 +234,9 @@ def test_the_key_of_a_replaced_host_does_not_open_at_its_address(story: Story, l
     lab.lose("vault-iisas")
     lab.install("vault-iisas")
 
-    story.play("operate/replace_site.yml", "-e", "remove=vault-iisas")
+    run = story.play("operate/replace_site.yml", "-e", "remove=vault-iisas")
 
+    assert "Then run egi.secrets.operate.rekey" in run.text
     assert len(old) == 4
     assert old.isdisjoint(name for node in (SURVIVOR, "vault-ifca") for name in lab.ssh(node, listing).split())
     story.play(REKEY)
@@ -246,7 +253,7 @@ def test_a_recovery_requires_that_the_lost_sites_are_fenced(story: Story, lab: L
 
     assert (refused.returncode != 0, refused.changes) == (True, [])
     assert f"Then add -e fenced={','.join(LOST)}" in refused.text
-    story.play(RECOVER, *lost, "-e", f"fenced={','.join(LOST)}")
+    assert "have a threshold of valid shares" in story.play(RECOVER, *lost, "-e", f"fenced={','.join(LOST)}").text
     assert lab.ssh(SURVIVOR, "ls /var/lib/auto-unseal/tang") == ""
 
 

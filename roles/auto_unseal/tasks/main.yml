@@ -73,11 +73,11 @@
 - name: Read the node's public key
   ansible.builtin.command:
     argv: ["{{ __auto_unseal_command }}", public-key]
+    removes: "{{ __auto_unseal_config_dir }}/settings.json"  # missing in check mode on a new host
   register: __auto_unseal_key
   changed_when: false
   check_mode: false
-  when: not (ansible_check_mode and (__auto_unseal_apt is changed or __auto_unseal_written is changed))  # no program yet
 
 - name: Set the node's public key
   ansible.builtin.set_fact:
-    auto_unseal_public_key: "{{ __auto_unseal_key.stdout | default('') }}"
+    auto_unseal_public_key: "{{ __auto_unseal_key.stdout if 'BEGIN PGP' in __auto_unseal_key.stdout else '' }}"

@@ -56,6 +56,8 @@
               {{ 'Not a member yet: ' ~ missing | join(', ') ~ '. Make the host reachable by SSH, then run
               egi.secrets.operate.replace_site again with the same options.' if missing | length > 0 else
               'Next, run egi.secrets.site. It gives the services and the failover checkers the new list of nodes.' }}
+              {{ 'Then run egi.secrets.operate.rekey: until then, a node that has joined does not unseal itself.'
+              if auto_unseal_enabled | default(false) | egi.secrets.boolean else '' }}
           vars:
             missing: "{{ groups['vault'] | map('extract', hostvars, 'vault_node_id') | difference(membership_plan.peers) }}"
           run_once: true

@@ -280,3 +280,18 @@ def test_shares_that_the_server_refuses_cost_one_release_and_leave_the_operators
     service.stays_sealed("n3", "does not accept its shares")
     service.ceremony.unseal("bob").succeeded()
     assert not service.sealed("n3")
+
+
+def test_an_error_after_the_release_is_tried_again(service):
+    file = service.sites["n3"].directory / "bundle"
+    good = file.read_text()
+    damaged = json.loads(good)
+    for share in damaged["shares"]:
+        share["message"] = share["message"][:40]
+    file.write_text(json.dumps(damaged))
+    service.reboot("n3")
+    wait_for(lambda: "gpg failed" in service.sites["n3"].log("watch"), 60, service.sites.logs)
+
+    file.write_text(good)
+
+    service.await_unsealed("n3")

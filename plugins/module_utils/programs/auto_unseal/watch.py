@@ -8,6 +8,7 @@ from __future__ import annotations
 
 import logging
 import time
+from collections import Counter
 from contextlib import suppress
 
 from . import files, hold, node_key, peers, report, server, shares
@@ -21,6 +22,7 @@ INTERVAL = 0.25  # seconds between two looks at the server
 _AFTER_ERROR = 10.0  # seconds
 # Anybody can spoil an attempt with a wrong share. After so many, the attempts are left to the operators.
 _ATTEMPTS = 5
+_RELEASES = 3  # of the key for one start, if gpg or the server fails after a release
 
 
 class Watch:
@@ -29,7 +31,7 @@ class Watch:
     def __init__(self) -> None:
         self.obstacle = ""
         self._held_and_sealed = False
-        self._given_up: int | None = None  # process id
+        self._releases: Counter[int] = Counter()  # by process id
         self._helper_since: tuple[int, float] | None = None  # process id, and when a member first could help it
         self._next_try = 0.0
 
@@ -61,7 +63,7 @@ class Watch:
         if why := hold.reason(settings.state):
             self._held_and_sealed = True
             self._note(f"It waits for the operators, because {hold.REASONS[why]}.")
-        elif self._given_up != seen.pid and time.monotonic() >= self._next_try:
+        elif self._releases[seen.pid] < _RELEASES and time.monotonic() >= self._next_try:
             self._note(self._try(settings, seen))
 
     def _try(self, settings: Settings, seen: Seen) -> str:  # noqa: PLR0911 - one for each reason
@@ -85,7 +87,7 @@ class Watch:
         if found.silent and not self._has_waited(seen.pid, settings.patience):
             return f"It waits for {', '.join(found.silent)}, which may know of a recovery of the quorum."
         with node_key.opened(settings, key, found.helpers) as home:
-            self._given_up = seen.pid  # one release for each start
+            self._releases = Counter({seen.pid: self._releases[seen.pid] + 1})
             clear = [[node_key.decrypt(home, message) for message in messages] for messages in sets]
         for each in clear * _ATTEMPTS:
             if hold.reason(settings.state):
@@ -96,6 +98,7 @@ class Watch:
                 with suppress(OSError):  # a full disk has its own alert
                     report.count_unseal(settings, time.time())
                 return ""
+        self._releases[seen.pid] = _RELEASES
         return "The server does not accept its shares."
 
     def _has_waited(self, pid: int, patience: float) -> bool:
