@@ -37,6 +37,13 @@
     node_certificate_wipe: "{{ membership_wipe | egi.secrets.boolean and membership_former not in groups['vault'] }}"
   when: __membership_ping is not unreachable
 
+- name: Remove its keys for auto-unseal
+  ansible.builtin.include_role:
+    name: auto_unseal
+    tasks_from: remove
+    apply: { delegate_to: "{{ membership_former }}", run_once: true }
+  when: __membership_ping is not unreachable
+
 - name: Stop its backups
   ansible.builtin.include_role:
     name: backup
