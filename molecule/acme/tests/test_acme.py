@@ -18,7 +18,7 @@ from shared import backups
 from shared.checkin import Checkin
 from shared.faults import Faults
 from shared.lab import Lab, Run, leaks, wait_for
-from shared.load import Load
+from shared.load import Load, assert_served
 from shared.watch import Checkers, ask
 
 ACME = ("-i", str(Path(__file__).parents[1] / "inventory/acme.yml"))
@@ -221,8 +221,8 @@ def test_the_cluster_changes_to_files_and_back_without_a_restart(lab: Lab, tmp_p
         assert by_acme(lab) == ["vault-infn", "vault-ifca"]
         assert served(lab, own) == x509.load_pem_x509_certificate(lab.secret(f"tls/{own}.crt").encode())
     seen = load.assert_sound()
-    # A playbook can slow the machine so much that there is an election, which gives HTTP errors.
-    assert [each for each in seen.errors if "HTTP" not in each] == [], seen
+    assert seen.errors == {}, seen
+    assert_served(seen, together=10, name=10)
     assert processes(lab) == running
 
 
