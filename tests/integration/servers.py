@@ -248,6 +248,9 @@ listener "unix" {{
   address = "{server.socket}"
   disable_unauthed_rekey_endpoints = true
   disable_unauthed_generate_root_endpoints = false
+  telemetry {{
+    unauthenticated_metrics_access = true
+  }}
 }}
 
 listener "tcp" {{

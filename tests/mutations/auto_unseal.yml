@@ -20,7 +20,7 @@
 - fault: A node that somebody sealed unseals itself
   promise: docs/auto-unseal.md, "When a node stays sealed"
   file: plugins/module_utils/programs/auto_unseal/watch.py
-  old: hold.place(settings.state, "sealed")
+  old: remote_hold.place_anywhere(settings, "sealed")
   new: pass
   test: tests/integration/auto_unseal/test_watch.py::test_a_node_that_somebody_sealed_stays_sealed_until_operators_unseal_it
 - fault: Two lost sites unseal each other before the site that is left has answered

@@ -200,6 +200,17 @@ def test_a_server_that_its_checker_stopped_stays_sealed_after_a_reboot(story: St
     assert "unseals itself after a restart" in lab.ssh("vault-ifca", "auto-unseal status")
 
 
+def test_it_stays_sealed_although_its_disk_was_read_only(story: Story, lab: Lab) -> None:
+    read_only = "mount --bind -o ro /var/lib/auto-unseal /var/lib/auto-unseal"
+    lab.ssh("vault-ifca", f"{read_only} && mkdir -p /run/endpoint-failover && systemctl start endpoint-failover-fence")
+
+    story.reboot("vault-ifca")
+
+    story.stays_sealed("vault-ifca", "sealed or stopped while its disk had failed")
+    story.play("operate/unseal.yml")
+    wait_for(lambda: lab.ssh(SURVIVOR, "ls /var/lib/auto-unseal/holds") == "", 60, "the end of the hold")
+
+
 def test_one_operator_updates_and_reboots_all_hosts(story: Story, lab: Lab) -> None:
     run = story.play("operate/update_hosts.yml", operators=1, vault_server_max_request_size=2_000_000)
 

@@ -31,6 +31,7 @@
       - { path: "{{ __auto_unseal_library }}/auto_unseal", state: directory }
       - { path: "{{ __auto_unseal_state_dir }}", state: directory, group: _tang, mode: "0750" }
       - { path: "{{ __auto_unseal_state_dir }}/tang", state: directory, group: _tang, mode: "0750" }
+      - { path: "{{ __auto_unseal_state_dir }}/holds", state: directory, group: _tang, mode: "0770" }
       - { path: "{{ __auto_unseal_metrics_dir | dirname }}", state: directory }
       - { path: "{{ __auto_unseal_metrics_dir }}", state: directory }
       - { path: "{{ __auto_unseal_fence_dir }}", state: directory }

@@ -27,7 +27,8 @@ class Site:
     def __init__(self, name: str, directory: Path, port: int, server: Path) -> None:
         self.name, self.directory, self.state = name, directory, directory / "state"
         self.processes: dict[str, subprocess.Popen[bytes]] = {}
-        (self.state / "tang").mkdir(parents=True)
+        for each in ("tang", "holds"):
+            (self.state / each).mkdir(parents=True)
         paths = {each: directory / each for each in ("state", "runtime", "metrics", "bundle", "recovery", "rollback")}
         paths |= {"socket": server / "bao.sock", "raft_log": server / "raft/raft/raft.db"}
         self.settings: dict[str, Any] = {"paths": {key: str(path) for key, path in paths.items()}}

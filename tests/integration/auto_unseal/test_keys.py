@@ -71,6 +71,17 @@ def test_bad_requests_of_a_member_release_nothing(sites):
     assert sites.releases("n1") == before
 
 
+def test_only_a_member_changes_a_hold_and_only_its_own(sites):
+    kept = sites["n2"].state / "holds"
+    assert [sites["n2"].ask(each, "PUT", "/hold") for each in (STRANGER, ADDRESSES["n1"])] == [403, 200]
+    assert [sites["n2"].ask(each, "DELETE", "/hold") for each in (STRANGER, ADDRESSES["n3"])] == [403, 200]
+    assert [each.name for each in kept.iterdir()] == ["n1"]
+
+    sites["n2"].ask(ADDRESSES["n1"], "DELETE", "/hold")
+
+    assert list(kept.iterdir()) == []
+
+
 def test_a_revoked_key_never_opens_again_and_the_others_keep_theirs(sites):
     stolen, other = node_key.read(sites["n1"].state / "key.json"), sites["n2"].key["fingerprint"]
     stolen_tang = {file.name for file in sites["n1"].state.glob("tang/*/*")}

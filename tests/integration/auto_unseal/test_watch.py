@@ -183,6 +183,39 @@ def test_a_node_that_its_checker_stopped_stays_sealed(service):
     service.stays_sealed("n2", "its checker stopped the server")
 
 
+def test_the_other_members_keep_the_hold_of_a_node_whose_disk_has_failed(service):
+    site, kept = service.sites["n2"], [service.sites[name].state / "holds/n2" for name in ("n1", "n3")]
+    service.power_off("n2")
+    away = site.state.rename(site.directory / "away")  # root can write to a directory without permission
+    assert "It is kept by n1, n3" in site.run("hold", "--fenced").stderr
+    away.rename(site.state)
+    service.sites["n1"].stop("serve")
+
+    service.boot("n2")
+
+    service.stays_sealed("n2", "sealed or stopped while its disk had failed")
+    service.unseal_as_operators("n2")
+    service.sites["n1"].start("serve")  # it has missed the end of the hold
+    wait_for(lambda: not any(each.exists() for each in kept), 60, service.sites.logs)
+    service.reboot("n2")
+    service.await_unsealed("n2")
+
+
+def test_a_node_that_was_removed_only_from_raft_stays_sealed(service):
+    leader = service.rekey.leader()
+    running, down = (name for name in ADDRESSES if name != leader)
+    client = service.ceremony.client(service.cluster[leader])
+    client.write("sys/storage/raft/remove-peer", {"server_id": down})
+    service.power_off(down)
+    client.write("sys/storage/raft/remove-peer", {"server_id": running})
+
+    wait_for((service.sites[running].state / "hold.excluded").exists, 120, service.sites.logs)
+    service.boot(down)
+
+    service.stays_sealed(down, f"{leader} says that this node was removed from the Raft cluster")
+    assert (service.sites[leader].state / "allowed").exists()
+
+
 def test_operators_unseal_while_no_tang_answers(service):
     for name in ("n1", "n2"):
         service.sites[name].stop("serve")

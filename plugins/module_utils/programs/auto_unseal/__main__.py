@@ -8,10 +8,12 @@ import logging
 import sys
 import threading
 import time
+from collections.abc import Callable
 from pathlib import Path
 
-from . import files, hold, node_key, peers, report, server, shares, tang, watch
+from . import files, hold, node_key, peers, remote_hold, report, roster, server, shares, tang, watch
 from .errors import UnsealError
+from .follow import Follower
 from .gate import Gate
 from .settings import Settings
 
@@ -42,20 +44,21 @@ def arguments() -> argparse.Namespace:
 
 
 def run_watch(file: Path) -> None:
-    """Watch the server. Reports have their own thread, so that a silent member cannot hide that somebody sealed it."""
+    """Watch the server. Other jobs have their own threads, so that a silent member cannot hide that somebody sealed it."""
     watching = watch.Watch()
     Settings.load(file).runtime.mkdir(mode=0o700, exist_ok=True)
 
-    def write_reports() -> None:
+    def repeat(job: Callable[[Settings], None]) -> None:
         while True:
             try:
-                report.write(Settings.load(file), watching.obstacle)
+                job(Settings.load(file))
             except (UnsealError, OSError) as error:
-                log.error("No report was written: %s", error)
+                log.error("%s", error)
             time.sleep(report.INTERVAL)
 
     watching.step(Settings.load(file))
-    threading.Thread(target=write_reports, daemon=True).start()
+    for job in (lambda settings: report.write(settings, watching.obstacle), roster.write, Follower().step):
+        threading.Thread(target=repeat, args=(job,), daemon=True).start()
     while True:
         time.sleep(watch.INTERVAL)
         watching.step(Settings.load(file))
@@ -129,8 +132,10 @@ def run(given: argparse.Namespace) -> int:
             found = report.problems(settings)
             print("\n".join(found) or f"{settings.node} unseals itself after a restart.")
             return 1 if found else 0
+        case "hold" if given.fenced:
+            remote_hold.place_anywhere(settings, "fenced")
         case "hold":
-            hold.place(settings.state, "fenced" if given.fenced else "operator")
+            hold.place(settings.state, "operator")
         case "release":
             release(settings)
         case "public-key":

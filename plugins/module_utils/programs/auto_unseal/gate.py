@@ -1,7 +1,8 @@
 """The port of tang. tang has no login, so only the addresses of members reach it, each with its own keys.
 
-    GET /member      the time of the last recovery of the quorum, and the ids of the caller's keys
-    POST /rec/<id>   tang's part of opening the caller's key. Neither side can learn the key from it
+    GET /member         the time of the last recovery of the quorum, the ids of the caller's keys, and what keeps it sealed
+    PUT, DELETE /hold   keeps or ends the caller's hold: remote_hold.py
+    POST /rec/<id>      tang's part of opening the caller's key. Neither side can learn the key from it
 
 All other addresses get 403 before a byte of their request is read. That tells a former member to stay sealed; a firewall
 would look like a host that is down.
@@ -22,7 +23,7 @@ from http.server import BaseHTTPRequestHandler
 from pathlib import Path
 from typing import Any
 
-from . import hold, tang
+from . import hold, remote_hold, roster, tang
 from .errors import UnsealError
 from .settings import Settings
 
@@ -78,28 +79,39 @@ class _Handler(BaseHTTPRequestHandler):
     def do_GET(self) -> None:
         self._answer(*self._handle())
 
-    do_POST = do_GET  # noqa: N815 - the name that http.server calls
+    do_POST = do_PUT = do_DELETE = do_GET  # noqa: N815 - the names that http.server calls
 
     def _handle(self) -> tuple[int, bytes]:
-        settings, address = Settings.load(self.server.file), self.client_address[0]
-        member, length = settings.member_at(address), self.headers.get("Content-Length", "0")
+        settings = Settings.load(self.server.file)
+        member, length = settings.member_at(self.client_address[0]), self.headers.get("Content-Length", "0")
         if not member or not length.isdecimal() or int(length) > _LONGEST:
             return HTTPStatus.BAD_REQUEST, b""
         body = self.rfile.read(int(length))
         if hold.reason(settings.state) == hold.EXCLUDED:  # the caller may have been left behind too, and not know it
             return HTTPStatus.SERVICE_UNAVAILABLE, b""
         if (self.command, self.path) == ("GET", "/member"):
-            answer = {"recovered": settings.recovered(), "ids": tang.key_ids(settings, member)}
+            answer = {
+                "recovered": settings.recovered(),
+                "ids": tang.key_ids(settings, member),
+                "removed": roster.lacks(settings, member),
+                "held": remote_hold.file(settings, member).exists(),
+            }
             return HTTPStatus.OK, json.dumps(answer).encode()
+        if self.command in ("PUT", "DELETE") and self.path == "/hold":
+            remote_hold.keep(settings, member, held=self.command == "PUT")
+            return HTTPStatus.OK, b""
         if self.command != "POST" or not re.fullmatch(r"/rec/[\w-]{1,64}", self.path, re.ASCII):
             return HTTPStatus.NOT_FOUND, b""
+        return self._release(settings, member, body)
+
+    def _release(self, settings: Settings, member: str, body: bytes) -> tuple[int, bytes]:
         try:
             status, content = tang.ask(settings, member, "POST", self.path, body)
         except UnsealError as error:
             log.error("%s", error)
             return HTTPStatus.INTERNAL_SERVER_ERROR, b""
         what = "Released the key" if status == HTTPStatus.OK else f"Did not release (HTTP {status}) the key"
-        log.warning("%s of %s to %s.", what, member, address.removeprefix("::ffff:"))
+        log.warning("%s of %s to %s.", what, member, self.client_address[0].removeprefix("::ffff:"))
         return status, content
 
     def _answer(self, status: int, content: bytes) -> None:

@@ -11,12 +11,14 @@ from pathlib import Path
 from .files import sync
 
 NEW = "new"
+REMOTE = "remote"
 EXCLUDED = "excluded"
 REASONS = {
     NEW: "it was not unsealed since auto-unseal was installed",
     "sealed": "somebody sealed it",
     "fenced": "its checker stopped the server",
     "operator": "somebody ran `auto-unseal hold`",
+    REMOTE: "it was sealed or stopped while its disk had failed",
     EXCLUDED: "another member said that it is no member any more",
 }
 _ALLOWED = "allowed"

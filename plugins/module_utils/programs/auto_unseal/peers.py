@@ -17,11 +17,21 @@ _SECONDS = 3.0
 
 @dataclass(frozen=True)
 class Answer:
-    """Whether a member refuses this address, the time of its last recovery, and the ids of this node's keys there."""
+    """What a member says.
+
+    Attributes:
+        refused: it knows no member at this address.
+        recovered: the time of its last recovery of the quorum.
+        ids: of this node's keys at its tang.
+        removed: it is active, and this node is not in its Raft cluster.
+        held: it keeps a hold for this node.
+    """
 
     refused: bool = False
     recovered: str = ""
     ids: tuple[str, ...] = ()
+    removed: bool = False
+    held: bool = False
 
 
 @dataclass
@@ -30,12 +40,16 @@ class Survey:
 
     Attributes:
         objections: a sentence for each one that says that this node is no member.
+        removed: one of them says that it was removed from the Raft cluster.
+        keepers: keep a hold for this node.
         helpers: can open this node's key.
         without_key: answer, but cannot.
         silent: do not answer.
     """
 
     objections: list[str] = field(default_factory=list)
+    removed: bool = False
+    keepers: list[str] = field(default_factory=list)
     helpers: list[str] = field(default_factory=list)
     without_key: list[str] = field(default_factory=list)
     silent: list[str] = field(default_factory=list)
@@ -57,6 +71,11 @@ def judge(answers: Mapping[str, Answer | None], recovered: str, key_ids: Mapping
             found.objections.append(f"{member} knows no member at this node's address.")
         elif answer.recovered > recovered:
             found.objections.append(f"{member} says that the quorum was recovered on {answer.recovered} without this node.")
+        elif answer.removed:
+            found.removed = True
+            found.objections.append(f"{member} says that this node was removed from the Raft cluster.")
+        elif answer.held:
+            found.keepers.append(member)
         elif key_ids.get(member) in answer.ids:
             found.helpers.append(member)
         else:
@@ -65,23 +84,41 @@ def judge(answers: Mapping[str, Answer | None], recovered: str, key_ids: Mapping
 
 
 def survey(settings: Settings, key_ids: Mapping[str, str]) -> Survey:
-    """Ask all other members at the same time. No key is released."""
-    with ThreadPoolExecutor(len(settings.peers) or 1) as pool:
-        answers = dict(zip(settings.peers, pool.map(partial(_ask, settings), settings.peers), strict=True))
+    """Ask all other members. No key is released."""
+    answers = {member: _read(*each) for member, each in _ask_all(settings, "GET", "/member").items()}
     return judge(answers, settings.recovered(), key_ids)
 
 
-def _ask(settings: Settings, member: str) -> Answer | None:
+def tell(settings: Settings, method: str, path: str) -> list[str]:
+    """Send a request to all other members. Return those that have accepted it."""
+    return [member for member, (status, _) in _ask_all(settings, method, path).items() if status == HTTPStatus.OK]
+
+
+def _read(status: int, body: bytes) -> Answer | None:
+    if status == HTTPStatus.FORBIDDEN:
+        return Answer(refused=True)
+    try:
+        said = json.loads(body)
+        recovered = " ".join(str(said["recovered"]).split())[:40]
+        return Answer(recovered=recovered, ids=tuple(said["ids"]), removed=bool(said["removed"]), held=bool(said["held"]))
+    except (ValueError, KeyError, TypeError):
+        return None
+
+
+def _ask_all(settings: Settings, method: str, path: str) -> dict[str, tuple[int, bytes]]:
+    """Return member → status and body; the status is 0 if it does not answer. All are asked at the same time."""
+    with ThreadPoolExecutor(len(settings.peers) or 1) as pool:
+        return dict(zip(settings.peers, pool.map(partial(_ask, settings, method, path), settings.peers), strict=True))
+
+
+def _ask(settings: Settings, method: str, path: str, member: str) -> tuple[int, bytes]:
     source = (settings.source, 0) if settings.source else None
     connection = http.client.HTTPConnection(settings.peers[member][0], settings.port, _SECONDS, source)
     try:
-        connection.request("GET", "/member")
+        connection.request(method, path)
         answer = connection.getresponse()
-        if answer.status == HTTPStatus.FORBIDDEN:
-            return Answer(refused=True)
-        content = json.loads(answer.read(4096))
-        return Answer(recovered=" ".join(str(content["recovered"]).split())[:40], ids=tuple(content["ids"]))
-    except (OSError, http.client.HTTPException, ValueError, KeyError, TypeError):
-        return None
+        return answer.status, answer.read(4096)
+    except (OSError, http.client.HTTPException):
+        return 0, b""
     finally:
         connection.close()

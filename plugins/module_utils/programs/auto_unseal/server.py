@@ -51,6 +51,18 @@ def unseal(path: Path, shares: Sequence[str]) -> bool:
     return False
 
 
+def raft_members(path: Path) -> list[str]:
+    """Return the Raft node ids of the cluster; empty unless the server is active.
+
+    In JSON, the metrics are those of the last ten seconds. In the format of Prometheus, a removed node would stay.
+    """
+    try:
+        gauges = _ask(path, "GET", "sys/metrics")[2].get("Gauges") or []
+    except UnsealError:
+        return []
+    return sorted(each["Labels"]["node_id"] for each in gauges if each["Name"].endswith(".autopilot.node.healthy"))
+
+
 def has_raft_data(log: Path) -> bool:
     """Return whether the server was ever a member of a cluster, as node/state.py does."""
     try:

@@ -11,7 +11,7 @@ import time
 from collections import Counter
 from contextlib import suppress
 
-from . import files, hold, node_key, peers, report, server, shares
+from . import files, hold, node_key, peers, remote_hold, report, server, shares
 from .errors import UnsealError
 from .server import Seen
 from .settings import Settings
@@ -52,15 +52,17 @@ class Watch:
             files.write(settings.runtime / "unsealed.json", f'{{"pid": {pid}}}')
         if self._held_and_sealed or hold.reason(settings.state) == hold.NEW:
             hold.lift(settings.state)
+            remote_hold.end(settings)
             log.warning("Operators have unsealed the server. It is unsealed automatically after its next start.")
         self.obstacle, self._held_and_sealed, self._next_try = "", False, 0.0
 
     def _sealed(self, settings: Settings, seen: Seen) -> None:
-        if _unsealed_pid(settings) == seen.pid:
+        was_unsealed = _unsealed_pid(settings) == seen.pid
+        if was_unsealed and not self._held_and_sealed:
             if server.look(settings.socket) != seen:  # it stops, and had accepted the first connection just before
                 return
-            hold.place(settings.state, "sealed")
-        if why := hold.reason(settings.state):
+            remote_hold.place_anywhere(settings, "sealed")
+        if why := hold.reason(settings.state) or ("sealed" if was_unsealed else ""):
             self._held_and_sealed = True
             self._note(f"It waits for the operators, because {hold.REASONS[why]}.")
         elif self._releases[seen.pid] < _RELEASES and time.monotonic() >= self._next_try:
@@ -78,9 +80,10 @@ class Watch:
         if not key or not sets:
             return "It holds no shares that unseal it."
         found = peers.survey(settings, key.key_ids)
-        if found.objections:
-            hold.place(settings.state, hold.EXCLUDED)
-            return " ".join(found.objections)
+        if found.objections or found.keepers:
+            self._held_and_sealed = True
+            hold.place(settings.state, hold.EXCLUDED if found.objections else hold.REMOTE)
+            return " ".join(found.objections) or f"Its hold was kept by {', '.join(found.keepers)}."
         if not found.helpers:
             self._helper_since = None
             return "No other member can open its key."

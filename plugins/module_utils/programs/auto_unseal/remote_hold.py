@@ -1,0 +1,60 @@
+"""The hold of a node whose disk is read-only or hangs, which is one reason why a checker stops its server.
+
+The other members keep it, as a file with the node's name, until the node says that operators have unsealed it.
+"""
+
+from __future__ import annotations
+
+import logging
+from concurrent.futures import ThreadPoolExecutor
+from pathlib import Path
+
+from . import hold, peers
+from .errors import UnsealError
+from .files import sync
+from .settings import Settings
+
+log = logging.getLogger(__name__)
+
+_DISK_SECONDS = 3.0
+
+
+def place_anywhere(settings: Settings, why: str) -> None:
+    """Place a hold on this node's disk, or else at the other members.
+
+    Raises:
+        UnsealError: neither has worked.
+    """
+    pool = ThreadPoolExecutor(1)
+    try:
+        pool.submit(hold.place, settings.state, why).result(_DISK_SECONDS)
+    except OSError as error:  # TimeoutError is one
+        problem = f"No hold could be placed in {settings.state} ({error.strerror or 'the disk hangs'})"
+        if not (keepers := peers.tell(settings, "PUT", "/hold")):
+            raise UnsealError(f"{problem}, and no other member has taken it.") from None
+        log.warning("%s. It is kept by %s.", problem, ", ".join(keepers))
+    finally:
+        pool.shutdown(wait=False)
+
+
+def end(settings: Settings) -> None:
+    """Ask the other members to forget this node's hold."""
+    peers.tell(settings, "DELETE", "/hold")
+
+
+def file(settings: Settings, member: str) -> Path:
+    """Return the file that exists while this node keeps the hold of a member."""
+    return settings.state / "holds" / member
+
+
+def keep(settings: Settings, member: str, *, held: bool) -> None:
+    """Keep or forget the hold of a member."""
+    path = file(settings, member)
+    if held == path.exists():
+        return
+    if held:
+        path.touch()
+    else:
+        path.unlink(missing_ok=True)
+    sync(path.parent)
+    log.warning("%s the hold of %s.", "Keeps" if held else "Ended", member)

@@ -1,0 +1,26 @@
+"""Who is in the Raft cluster. The inventory does not know of a node that was removed with `raft remove-peer` alone.
+
+Only the active node knows it without a token, from its metrics. Its watch writes the list, and its tang tells the others.
+"""
+
+from __future__ import annotations
+
+import json
+import time
+
+from . import files, server
+from .settings import Settings
+
+_FRESH = 30.0  # seconds; after that, another node may be active
+
+
+def write(settings: Settings) -> None:
+    """Write the list, if this node is active."""
+    if members := server.raft_members(settings.socket):
+        files.write(settings.state / "raft.json", json.dumps({"time": time.time(), "members": members}), 0o644)
+
+
+def lacks(settings: Settings, member: str) -> bool:
+    """Return whether this node is active, and the member is not in its cluster."""
+    known = files.read_json(settings.state / "raft.json")
+    return bool(known) and abs(time.time() - known["time"]) < _FRESH and member not in known["members"]
