@@ -252,6 +252,14 @@ def test_a_vm_does_not_send_a_token_again_that_it_has_used_up(user, relay, fault
     assert (code, "the answer was lost" in journal, sum("unwrap" in path for path in relay.seen)) == (1, True, 1), journal
 
 
+def test_run_with_secrets_reports_no_theft_after_it_has_lost_the_answer(user, relay, tmp_path):
+    (tmp_path / "tokens").write_text(user_data(user.service, "--tokens", "app/db"))
+    relay.spoiled, relay.fault = "unwrap", "lost"
+    program = f"{sys.executable} {REPOSITORY}/files/delivery/run-with-secrets {tmp_path}/run true < {tmp_path}/tokens"
+    code, output = ended(user.start(["/bin/sh", "-c", program], name(relay.server_port), ""))
+    assert (code, "the answer was lost" in output, "SOMEBODY" in output) == (1, True, False), output
+
+
 def test_a_vm_gets_its_secret_if_the_token_is_still_unused(user, relay):
     relay.spoiled, relay.fault = "unwrap", "unsent"
     done = user.run("vm", name(relay.server_port), nodes_at(relay.server_port))
