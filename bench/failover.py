@@ -7,9 +7,9 @@ started by cron each minute) gets the same kinds of failures. The times of the f
 for the simple design also over the minute. Then measures planned moves. Prints medians, worst cases and ratios, and writes
 bench/results/failover.json and docs/img/failover-*.svg.
 
-With --clients, it also measures the clients that try the nodes (bench/node_clients.py). Only that, in about ten minutes:
+With --clients, it also measures the clients that try the nodes (bench/node_clients.py). Only that, in about 20 minutes:
 
-    bench/failover.py --clients --ttl 60 --rounds 5 --plain 0 --moves 0
+    bench/failover.py --clients --ttl 60 --rounds 10 --plain 0 --moves 0
 
 The sites have delay and loss between them, unless --no-delay is given. The results contain the measured round trips.
 """

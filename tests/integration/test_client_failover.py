@@ -234,6 +234,13 @@ def test_a_locker_is_used_once_if_the_answer_is_lost(user, relay, command, fault
 
 
 @pytest.mark.parametrize("fault", ["lost", "redirect"])
+def test_a_write_is_sent_once_without_nodes_too(user, relay, fault):
+    relay.spoiled, relay.fault = "/alone", fault
+    code, output = user.run("fedcloud", name(relay.server_port), "", "put", "alone", "k=v", EGI_SECRETS_NODES="")
+    assert (code, sum("/alone" in path for path in relay.seen), PING in relay.seen) == (1, 1, False), output
+
+
+@pytest.mark.parametrize("fault", ["lost", "redirect"])
 def test_a_write_is_sent_once_and_is_no_success_without_its_answer(user, relay, fault):
     relay.spoiled, relay.fault = "/written", fault
     code, output = user.run("fedcloud", name(relay.server_port), nodes_at(relay.server_port), "put", "written", "k=v")

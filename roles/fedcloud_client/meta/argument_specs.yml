@@ -16,7 +16,8 @@ argument_specs:
         elements: str
         description: >-
           Addresses of the nodes as https://name:port, which the clients try when the endpoint does not serve. Their certificates must
-          have the endpoint's name. By default the hosts of the group C(vault), if the endpoint is a generic name. Empty turns it off.
+          have the endpoint's name. By default the hosts of the group C(vault), if the endpoint is a generic name; otherwise EGI's
+          nodes, for EGI's address. Empty turns it off.
       fedcloud_client_ca_file:
         type: str
         default: ""

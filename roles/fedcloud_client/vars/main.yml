@@ -19,6 +19,12 @@ __fedcloud_client_ca_dir: /usr/local/share/ca-certificates
 __fedcloud_client_ca_store: /etc/ssl/certs
 __fedcloud_client_ca_prefix: secret-management-service
 __fedcloud_client_profile: /etc/profile.d/fedcloudclient.sh
+# As DEFAULT_NODES in secrets-for-vm.
+__fedcloud_client_known_nodes:
+  https://vault.services.fedcloud.eu:8200:
+    - https://vault-iisas.services.fedcloud.eu:8200
+    - https://vault-infn.services.fedcloud.eu:8200
+    - https://vault-ifca.services.fedcloud.eu:8200
 # With the endpoint in front, so that the nodes do not apply to another address that a user sets.
 __fedcloud_client_nodes: "{{ fedcloud_client_endpoint ~ '=' ~ fedcloud_client_nodes | join(',') if fedcloud_client_nodes else '' }}"
 __fedcloud_client_variables: >-

@@ -47,7 +47,8 @@ class Nodes(HTTPAdapter):
 
     def send(self, request: requests.PreparedRequest, **options: Any) -> requests.Response:  # type: ignore[override]  # noqa: ANN401
         """Send a request once, and return the answer. `options`: time limit, CAs and proxies of the session."""
-        self.choose_address(options)
+        if len(self.addresses) > 1:
+            self.choose_address(options)
         moved = request.copy()
         moved.url = self.addresses[0] + request.path_url
         try:
@@ -58,6 +59,8 @@ class Nodes(HTTPAdapter):
                 return answer
             problem = "the active node did not answer"
         except requests.RequestException as error:
+            if len(self.addresses) == 1:  # without a ping, the address may just be wrong
+                raise
             problem = str(error)
         raise self.error(f"{self.addresses[0]}: {problem}. The request may have been carried out, and was not sent again")
 
@@ -93,7 +96,7 @@ class Nodes(HTTPAdapter):
 
 
 def use(endpoint: str, error: type[Exception]) -> None:
-    """Make all sessions of requests try the nodes, if EGI_SECRETS_NODES names them for this endpoint.
+    """Make all sessions of requests send once, and try the nodes if EGI_SECRETS_NODES names them for this endpoint.
 
     Args:
         endpoint: address of the service in the client's settings.
@@ -103,9 +106,10 @@ def use(endpoint: str, error: type[Exception]) -> None:
     one = "https://[a-z0-9.-]+(:[0-9]{1,5})?"
     valid = not given or re.fullmatch(f"{one}={one}(,{one})*", given)
     service, _, nodes = given.partition("=")
-    if valid and service != url:
+    if not re.fullmatch(one, url):
         return
-    adapter, original, prefix = Nodes(url, nodes.split(","), error), requests.Session.get_adapter, f"{url}/"
+    adapter = Nodes(url, nodes.split(",") if service == url else [], error)
+    original, prefix = requests.Session.get_adapter, f"{url}/"
 
     def get_adapter(self: requests.Session, url: str) -> BaseAdapter:
         if not url.lower().startswith(prefix):
