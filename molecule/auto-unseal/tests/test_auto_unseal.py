@@ -13,6 +13,7 @@ from pathlib import Path
 import pytest
 import yaml
 
+from shared import backups
 from shared.checkin import Checkin
 from shared.faults import Faults
 from shared.lab import PROJECT, Lab, Run, wait_for
@@ -93,6 +94,12 @@ class Story:
             '"sealed":true'
         )
 
+    def keep_backup(self, name: str) -> None:
+        backups.take(self.lab, SURVIVOR)
+        made = max(backups.verified(self.lab), key=lambda each: each["taken"])
+        source = f"{self.faults.container(made['host'])}:/var/backups/secrets/{made['name']}"
+        self.lab.podman("cp", source, str(self.lab.state / f"{name}.backup"))
+
     def opens(self, node: str, key: str) -> bool:
         """Return whether a key file opens at the address of a node."""
         with_key = f"cp {KEY} /run/own.json && cat > {KEY} && auto-unseal test; mv /run/own.json {KEY}"
@@ -114,6 +121,12 @@ def test_it_is_refused_until_the_risk_is_accepted(story: Story, lab: Lab) -> Non
 
     assert (run.returncode != 0, run.changes) == (True, [])
     assert "one operator alone, can make a root token and open backups" in run.text
+
+
+@pytest.mark.long
+def test_a_backup_is_taken_before(story: Story) -> None:
+    story.play("deploy/backup.yml", auto_unseal_enabled=False)
+    story.keep_backup("before")
 
 
 def test_one_rekey_turns_it_on_without_a_restart(story: Story, lab: Lab) -> None:
@@ -254,6 +267,23 @@ def test_the_key_of_a_replaced_host_does_not_open_at_its_address(story: Story, l
     assert "unseals itself after a restart" in lab.ssh("vault-iisas", "auto-unseal status")
 
 
+@pytest.mark.long
+@pytest.mark.parametrize("backup", ["with-nodes", "before"])
+def test_operators_restore_a_backup_with_or_without_shares_of_nodes(story: Story, lab: Lab, backup: str) -> None:
+    if backup == "with-nodes":
+        story.play("deploy/backup.yml")  # for the new host
+        story.keep_backup(backup)
+    for node in lab.nodes:
+        lab.ssh(node, "systemctl stop openbao && find /var/lib/openbao -mindepth 1 -delete")
+
+    story.play("operate/restore_cluster.yml", "-e", f"backup={lab.state / backup}.backup")
+
+    assert story.serves(lab.active(), story.login())
+    story.play(REKEY)
+    story.reboot("vault-ifca")
+    story.faults.await_whole(120)
+
+
 def test_a_recovery_requires_that_the_lost_sites_are_fenced(story: Story, lab: Lab) -> None:
     story.power("kill", *LOST)
     story.members(SURVIVOR)
@@ -282,6 +312,12 @@ def test_both_lost_sites_return_and_stay_sealed(story: Story, lab: Lab) -> None:
     story.stays_sealed(SURVIVOR, "No other member can open its key")
     story.play("operate/unseal.yml")
     assert story.serves(SURVIVOR, story.login())
+
+
+def test_a_rekey_makes_the_shares_on_the_lost_disks_useless(story: Story, lab: Lab) -> None:
+    before = lab.bundle()["shares"]
+    story.play(REKEY)
+    assert [share for share in lab.bundle()["shares"] if share in before] == []
 
 
 def test_one_rekey_turns_it_off(story: Story, lab: Lab) -> None:

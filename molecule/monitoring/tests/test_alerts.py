@@ -156,9 +156,8 @@ def test_what_takes_days_and_what_stops_beside_the_server(lab: Lab, quiet, undo)
         lab.ssh(receiver, "systemctl start secrets-backup", check=False)
     rules = quiet.rules.read_text()
     undo.callback(quiet.use_rules, rules)
-    quiet.use_rules(
-        rules.replace("2 * secrets_backup_interval_seconds", f"time() - {began:.0f}").replace("35 * 86400", "60")
-    )
+    hurried = rules.replace("2 * secrets_backup_interval_seconds", f"time() - {began:.0f}").replace("35 * 86400", "60")
+    quiet.use_rules(hurried.replace("[1d])) / 4", "[1d])) * 2"))  # the certificate is new, with all its lifetime left
 
     undo.callback(lab.ssh, "monitor", "systemctl start rsyslog")
     lab.ssh("monitor", "systemctl stop syslog.socket rsyslog")

@@ -138,7 +138,10 @@ def _open(settings: Settings, key: NodeKey, helpers: Iterable[str], work: Path) 
         else:
             log.warning("Opened the key %s with the help of %s.", key.fingerprint, member)
             return secret
-    advice = f"Check that the sites' firewalls allow port {settings.port}, and read `journalctl -u auto-unseal-tang` there."
+    advice = (
+        f"Check that the sites' firewalls allow port {settings.port} at the first of vault_peer_addresses, and read "
+        "`journalctl -u auto-unseal-tang` there."
+    )
     raise UnsealError(" ".join([*problems, advice]))
 
 
