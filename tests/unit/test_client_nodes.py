@@ -37,3 +37,7 @@ def test_the_role_names_the_nodes_only_for_their_generic_names() -> None:
     nodes = ",".join(f"https://vault-{site}.lab.test:8200" for site in ("iisas", "infn", "ifca"))
     assert of_role("lab", "vm") == f"https://vault.services.lab.test:8200={nodes}"
     assert of_role("lab", "vm", fedcloud_client_endpoint="https://own.test:8200") == ""
+
+
+def test_the_role_knows_the_nodes_of_egi_without_them_in_the_inventory() -> None:
+    assert of_role("lab", "vm", fedcloud_client_endpoint=FOR_VM["DEFAULT_SERVICE"]) == FOR_VM["DEFAULT_NODES"]

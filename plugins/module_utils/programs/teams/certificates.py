@@ -72,7 +72,8 @@ def _prepare(new: Path, certificate: str, key: str, group: str, secret: str) -> 
             raise ValueError("the certificate has expired")
     except (OSError, LookupError, ValueError) as error:
         shutil.rmtree(new)
-        cause = "they are no PEM certificate and its key without a passphrase" if isinstance(error, ssl.SSLError) else error
+        refused = "the key is of another certificate or has a passphrase, or one of them is no PEM"
+        cause = refused if isinstance(error, ssl.SSLError) else error
         raise TeamError(f"The files of {secret} were not installed: {cause}.") from None
 
 
