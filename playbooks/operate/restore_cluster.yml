@@ -129,7 +129,8 @@
           ansible.builtin.include_role:
             name: vault_server
           vars:
-            node_certificate_take_names: true  # with ACME, the CA must find the generic names here
+            # With ACME, the CA must find the generic names here.
+            node_certificate_take_names: true  # noqa: var-naming[no-role-prefix] - for the role that this one includes
           when: inventory_hostname == first_node
 
         - name: Restore the snapshot on the first node

@@ -197,7 +197,7 @@ def test_a_node_with_a_certificate_for_its_own_name_only_gets_no_request(user, r
 def test_nodes_of_another_address_are_not_tried(user, relay, broken, client):
     theirs = f"{name(8200)}={nodes_at(relay.server_port)}"
     code, output = user.run(client, broken["refused"], "", EGI_SECRETS_NODES=theirs)
-    assert (code, "refused" in output, relay.seen) == (1, True, []), output
+    assert (code, "refused" in output, "carried out" in output, relay.seen) == (1, True, False, []), output
 
 
 @pytest.mark.parametrize("client", ["secrets-for-vm", "fedcloud"])

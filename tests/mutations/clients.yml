@@ -8,8 +8,8 @@
 - fault: fedcloud tries the nodes of another service
   promise: docs/failover.md, "only for this address"
   file: roles/fedcloud_client/files/fedcloudclient_mend/nodes.py
-  old: 'if valid and service != url:'
-  new: 'if not given:'
+  old: 'if service == url else []'
+  new: 'if given else []'
   test: tests/integration/test_client_failover.py::test_nodes_of_another_address_are_not_tried[fedcloud]
 - fault: fedcloud trusts a host that only has the name of a node
   promise: docs/failover.md, "a certificate for the generic name"
@@ -32,6 +32,6 @@
 - fault: A VM reports a theft after it has lost the answer
   promise: docs/failover.md, "sent once"
   file: files/delivery/secrets-for-vm
-  old: 'lost = sent'
-  new: 'lost = False'
+  old: 'if sent:'
+  new: 'if False:'
   test: tests/integration/test_client_failover.py::test_a_vm_does_not_send_a_token_again_that_it_has_used_up[lost]

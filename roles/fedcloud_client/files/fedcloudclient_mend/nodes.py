@@ -17,6 +17,7 @@ from urllib.parse import urlsplit
 
 import requests
 from requests.adapters import BaseAdapter, HTTPAdapter
+from urllib3.exceptions import MaxRetryError
 
 HEAD_START = 0.5  # s in which only the address that served last is asked
 PATIENCE = 15  # s to find an address that serves; longer than an election
@@ -59,8 +60,8 @@ class Nodes(HTTPAdapter):
                 return answer
             problem = "the active node did not answer"
         except requests.RequestException as error:
-            if len(self.addresses) == 1:  # without a ping, the address may just be wrong
-                raise
+            if error.args and isinstance(error.args[0], MaxRetryError):  # while it connected
+                raise self.error(f"{self.addresses[0]}: {error}") from None
             problem = str(error)
         raise self.error(f"{self.addresses[0]}: {problem}. The request may have been carried out, and was not sent again")
 
