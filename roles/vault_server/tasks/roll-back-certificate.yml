@@ -5,6 +5,11 @@
   register: __vault_server_log
   changed_when: false
 
+# The reload below registers the log again, also when it skips that task.
+- name: Keep the end of the log
+  ansible.builtin.set_fact:
+    __vault_server_log_of_new_pair: "{{ __vault_server_log_end }}"
+
 - name: Restore the previous certificate and key
   egi.secrets.tls_rollback:
     state: restored
@@ -20,7 +25,7 @@
     fail_msg: >-
       {{ inventory_hostname }} does not serve its new certificate, and the old one could not be restored:
       {{ __vault_server_restored.msg | default('') }} {{ __vault_server_served.problems | default([]) | join(' ') }} Its server logged:
-      {{ __vault_server_log_end }}. The server continues with the certificate that it has loaded, but may not start again with the files on
+      {{ __vault_server_log_of_new_pair }}. The server continues with the certificate that it has loaded, but may not start again with the files on
       its disk. Correct the node's TLS files in the inventory, and run egi.secrets.operate.rotate_tls again. No further node was changed.
     quiet: true
 
@@ -37,4 +42,4 @@
     vault_server_certificate_rolled_back: >-
       {{ inventory_hostname }} did not serve its new certificate, and the old one was restored:
       {{ __vault_server_served.problems | default([]) | join(' ') }} Its server logged:
-      {{ __vault_server_log_end }}
+      {{ __vault_server_log_of_new_pair }}
