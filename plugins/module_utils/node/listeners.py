@@ -103,6 +103,14 @@ def check(listener: Listener, ca: str) -> ListenerState:
         return ListenerState(listener, errors={"": _reason(error)})
 
 
+def served_chain(listener: Listener) -> tuple[str, ...]:
+    """Return the SHA-256 of each certificate that a listener sends, or () if it does not answer."""
+    try:
+        return tuple(map(certificates.fingerprint, _handshake(listener, _unverified())))
+    except (OSError, ValueError):
+        return ()
+
+
 def problems(state: ListenerState, expected: str | None = None) -> list[str]:
     """Return a message for each reason why clients cannot use a listener.
 

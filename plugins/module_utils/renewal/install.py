@@ -77,8 +77,7 @@ def _checked_copy(settings: Settings, source: Pair, work: Path) -> Pair:
 def _served(settings: Settings) -> set[tuple[str, ...]]:
     """Return the chains of the listeners that answer. A port can be closed until a pending restart."""
     address, name = local_address(settings.listen_address), settings.names[0]
-    found = (listeners.check(listeners.Listener(name, address, port, (name,)), "") for port in settings.ports)
-    return {each.chain for each in found if each.chain}
+    return {listeners.served_chain(listeners.Listener(name, address, port, (name,))) for port in settings.ports} - {()}
 
 
 def _reload(settings: Settings, wanted: tuple[str, ...]) -> str:

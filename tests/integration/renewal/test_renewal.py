@@ -89,6 +89,7 @@ def test_a_healthy_certificate_stays_until_now_orders_a_new_key(site: Site, ca: 
     site.renew()
     first, account, issued = site.disk(), site.run("account").stdout, ca.issued
     assert (site.renew(), site.disk(), ca.issued) == ("", first, issued)
+    assert "bad record MAC" not in site.server.journal(), "a run makes no handshake that must fail"
 
     site.renew("--now")
     assert site.key.read_bytes() != first[1]
