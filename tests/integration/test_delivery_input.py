@@ -2,6 +2,9 @@
 
 from __future__ import annotations
 
+import base64
+import email
+import gzip
 import json
 import os
 import ssl
@@ -178,6 +181,30 @@ def test_files_as_editors_save_them(service, tmp_path):
         done = run(service, "app/db", "--ca-file", str(tmp_path / "ca"), "--cloud-config", str(tmp_path / "own"))
         assert json.dumps(pem) in done.stdout, done.stderr
         assert "I2Nsb3VkLWNvbmZpZwpydW5jbWQ6IFtlY2hvIMSNXQo=" in done.stdout  # `own` in base64
+
+
+@pytest.mark.parametrize(("comment", "size"), [("", 47000), ("  # für uns", 29000)])
+def test_large_user_data_is_compressed_to_fit_into_openstack(service, tmp_path, comment, size):
+    own = f"#cloud-config\nruncmd:{comment}\n" + "".join(f"  - touch /run/{number:05}\n" for number in range(size // 21))
+    (tmp_path / "own").write_text(own)
+
+    given = user_data(service, "app/db", "--cloud-config", str(tmp_path / "own"))
+
+    assert len(base64.b64encode(given.encode())) <= 65535
+    part = email.message_from_string(given).get_payload(0)
+    assert (bytes if comment else gzip.decompress)(part.get_payload(decode=True)).decode() == own
+    assert '"token": "' in given, "for --wait"
+
+
+def test_user_data_that_does_not_fit_is_refused_before_there_is_a_token(service, tmp_path):
+    (tmp_path / "own").write_text(f"#!/bin/sh\n# {base64.b64encode(os.urandom(36000)).decode()}\n")
+    options, before = ("app/db", "--cloud-config", str(tmp_path / "own")), wrapping_tokens(service)
+
+    done = run(service, *options)
+
+    assert (done.returncode, done.stdout) == (1, "") and "the limit is 49149" in done.stderr
+    assert wrapping_tokens(service) == before
+    assert run(service, *options, "--max-size", "65536").returncode == 0
 
 
 def test_own_user_data_that_cloud_init_would_drop_is_refused(service, tmp_path):

@@ -76,6 +76,16 @@ def test_the_secrets_arrive_before_the_users_own_commands_whatever_these_do(lab:
     assert "runcmd" in lab.ssh(VM, "cloud-init status --long", check=False), "their failure is reported"
 
 
+def test_user_data_that_fits_only_when_it_is_compressed(lab: Lab) -> None:
+    lines = [f"line {number}" for number in range(3000)]
+    given = user_data(lab, own="  - path: /run/large\n    content: |\n" + "".join(f"      {line}\n" for line in lines))
+    assert "application/x-gzip" in given
+
+    assert first_boot(lab, given) == "active"
+
+    assert lab.ssh(VM, "cat /run/large").splitlines() == lines
+
+
 @pytest.mark.parametrize("own", ["runcmd:\n", "cloud_final_modules: []\n"])
 def test_the_secrets_arrive_without_any_command_of_cloud_init(lab: Lab, own: str) -> None:
     assert first_boot(lab, user_data(lab, own=own)) == "active"
