@@ -107,6 +107,7 @@ def test_each_node_has_its_own_certificate_with_all_names(lab: Lab) -> None:
 
 
 def test_a_second_run_changes_nothing_and_shows_no_secret(lab: Lab) -> None:
+    play(lab, DEPLOY, "--check")
     run = play(lab, DEPLOY, "-vv", "--diff")
     assert [each for each in run.changes if "if that is due" not in each] == []  # it can be, with this lifetime
     node = "vault-infn"
@@ -248,3 +249,20 @@ def test_a_restore_on_new_hosts_gets_certificates(lab: Lab, tmp_path: Path) -> N
     play(lab, "operate/restore_cluster.yml", *keyrings(lab), "-e", f"backup={tmp_path / 'backup'}")
     assert by_acme(lab) == list(lab.nodes)
     assert sorted(lab.api(node, "GET", "sys/health").status for node in lab.nodes) == [200, 429, 429]
+
+
+@pytest.mark.long
+def test_with_auto_unseal_all_hosts_reboot_and_renew_without_a_person(lab: Lab) -> None:
+    turned_on = json.dumps({"auto_unseal_enabled": True, "auto_unseal_risk_accepted": True})
+    play(lab, "operate/rekey.yml", *keyrings(lab), "-e", turned_on)
+    faults = Faults(lab)
+
+    for command in ("kill", "start"):
+        lab.podman(command, *map(faults.container, lab.nodes))
+    for node in lab.nodes:
+        faults.announce(node)
+
+    faults.await_whole(120)
+    old = serials(lab)
+    wait_for(lambda: serials(lab).isdisjoint(old), LIFETIME, "the timers to renew")
+    assert faults.whole()
