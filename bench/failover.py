@@ -7,7 +7,7 @@ started by cron each minute) gets the same kinds of failures. The times of the f
 for the simple design also over the minute. Then measures planned moves. Prints medians, worst cases and ratios, and writes
 bench/results/failover.json and docs/img/failover-*.svg.
 
-With --clients, it also measures the clients that try the nodes (bench/node_clients.py). Only that, in about 20 minutes:
+With --clients, it also measures the clients that try the nodes (bench/node_clients.py). Only that, in about 15 minutes:
 
     bench/failover.py --clients --ttl 60 --rounds 10 --plain 0 --moves 0
 
