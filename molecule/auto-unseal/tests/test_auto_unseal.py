@@ -1,4 +1,4 @@
-"""Auto-unseal is turned on, hosts reboot, disks are stolen, two sites are lost and return, and it is turned off.
+"""Auto-unseal is turned on, hosts reboot, disks are stolen, it is turned off and on, and two sites are lost and return.
 
 The tests follow each other on the same hosts.
 """
@@ -284,6 +284,15 @@ def test_operators_restore_a_backup_with_or_without_shares_of_nodes(story: Story
     story.faults.await_whole(120)
 
 
+def test_one_rekey_turns_it_off_and_one_on_again(story: Story, lab: Lab) -> None:
+    assert "The nodes hold no shares any more" in story.play(REKEY, auto_unseal_enabled=False).text
+
+    assert [share["operator"] for share in lab.bundle()["shares"]] == ["alice", "bob", "carol"]
+    left = "find /etc /run /usr/local /var/lib -name '*auto-unseal*'; ss -Hltn sport = :8210"
+    assert [lab.ssh(node, left) for node in lab.nodes] == [""] * 3
+    assert "hold 2 shares each, and unseal themselves" in story.play(REKEY).text
+
+
 def test_a_recovery_requires_that_the_lost_sites_are_fenced(story: Story, lab: Lab) -> None:
     story.power("kill", *LOST)
     story.members(SURVIVOR)
@@ -316,12 +325,5 @@ def test_both_lost_sites_return_and_stay_sealed(story: Story, lab: Lab) -> None:
 
 def test_a_rekey_makes_the_shares_on_the_lost_disks_useless(story: Story, lab: Lab) -> None:
     before = lab.bundle()["shares"]
-    story.play(REKEY)
+    assert "The nodes hold no shares any more" in story.play(REKEY).text, "one member cannot unseal itself"
     assert [share for share in lab.bundle()["shares"] if share in before] == []
-
-
-def test_one_rekey_turns_it_off(story: Story, lab: Lab) -> None:
-    assert "The nodes hold no shares any more" in story.play(REKEY, auto_unseal_enabled=False).text
-
-    assert [share["operator"] for share in lab.bundle()["shares"]] == ["alice", "bob", "carol"]
-    assert lab.ssh(SURVIVOR, "find /etc /run /usr/local /var/lib -name '*auto-unseal*'; ss -Hltn sport = :8210") == ""
