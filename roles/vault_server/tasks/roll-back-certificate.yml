@@ -25,8 +25,9 @@
     fail_msg: >-
       {{ inventory_hostname }} does not serve its new certificate, and the old one could not be restored:
       {{ __vault_server_restored.msg | default('') }} {{ __vault_server_served.problems | default([]) | join(' ') }} Its server logged:
-      {{ __vault_server_log_of_new_pair }}. The server continues with the certificate that it has loaded, but may not start again with the files on
-      its disk. Correct the node's TLS files in the inventory, and run egi.secrets.operate.rotate_tls again. No further node was changed.
+      {{ __vault_server_log_of_new_pair }}. The server continues with the certificate that it has loaded, but may not start again with
+      the files on its disk. Correct the node's TLS files in the inventory, and run egi.secrets.operate.rotate_tls again. No further
+      node was changed.
     quiet: true
 
 - name: Reload the previous certificate
