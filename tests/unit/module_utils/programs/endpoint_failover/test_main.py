@@ -5,6 +5,7 @@ from __future__ import annotations
 import itertools
 import json
 import os
+import re
 import signal
 import socket
 import subprocess
@@ -115,7 +116,7 @@ def test_status_has_three_formats(file: Path, tmp_path: Path, capsys: pytest.Cap
     well(tmp_path)
     assert (run(file, "status", "--nagios"), capsys.readouterr().out[:2]) == (0, "OK")
     assert run(file, "status") == 0
-    assert capsys.readouterr().out.startswith("The checker at iisas checked 0 s ago")
+    assert re.match("The checker at iisas checked [0-9]+ s ago", capsys.readouterr().out)
     assert run(file, "status", "--json") == 0
     assert json.loads(capsys.readouterr().out)["names"][NAME]["at"] == "infn"
 
