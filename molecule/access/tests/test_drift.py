@@ -60,12 +60,14 @@ def test_drift_is_shown_and_corrected(lab: Lab, personas: Personas, jwt: str, by
 @pytest.mark.long
 def test_vo_is_added_and_removed_but_keeps_its_secrets(lab: Lab, personas: Personas, jwt: str) -> None:
     new = {"name": "new.egi.eu", "entitlement": "urn:mace:egi.eu:group:new.egi.eu:role=member#aai.egi.eu"}
-    shown = lab.run("operate/show-drift.yml", *extra(vault_config_vos=[new]), jwt=jwt)
+    stays = {key: value.replace("new.egi.eu", "vo.access.egi.eu") for key, value in new.items()}
+    declared = extra(vault_config_vos=[stays, new])  # a run that takes the login from all VOs is refused
+    shown = lab.run("operate/show-drift.yml", *declared, jwt=jwt)
     assert "create role:jwt/new.egi.eu" in shown.text
     assert "remove role:jwt/training.egi.eu" in shown.text
     had = personas.checkin.set_entitlements("dan", [new["entitlement"]])
     try:
-        lab.play("deploy/config.yml", *extra(vault_config_vos=[new]), jwt=jwt)
+        lab.play("deploy/config.yml", *declared, jwt=jwt)
         member = personas.login("dan", "new.egi.eu", WITH_ENTITLEMENTS)
         assert lab.api(NODE, "PUT", "secrets/vos/new.egi.eu/key", {"a": "1"}, token=member).status == 204
 
@@ -75,7 +77,7 @@ def test_vo_is_added_and_removed_but_keeps_its_secrets(lab: Lab, personas: Perso
         assert lab.api(NODE, "GET", "secrets/vos/new.egi.eu/key", token=member).status == 403
 
         lab.play("deploy/config.yml", *extra(vault_config_remove=["vo:new.egi.eu"]), jwt=jwt)
-        lab.play("deploy/config.yml", *extra(vault_config_vos=[new]), jwt=jwt)
+        lab.play("deploy/config.yml", *declared, jwt=jwt)
         again = personas.login("dan", "new.egi.eu", WITH_ENTITLEMENTS)
         assert lab.api(NODE, "GET", "secrets/vos/new.egi.eu/key", token=again).status == 404
     finally:
