@@ -36,6 +36,8 @@ SEEN = 15.0
 # A site that was down for AWAY seconds while others served must serve in `rise` checks before it is a target. Clocks run at
 # different speeds, so only a SHARE of this time is required.
 AWAY, SHARE = 20.0, 0.9
+# The same for a site without a name. It is probed only every `idle_interval` (30 s), so nobody need see a shorter outage.
+AWAY_IDLE = 35.0
 # s. If nothing has changed for so long, a name moves once at most.
 STILL = 20.0
 # s. The DynDNS server refuses the whole domain for so long.
@@ -125,7 +127,7 @@ class Invariants:
         self._at = now
         for site in service.sites:
             serves = service.serves(site)
-            self._come_and_go(site, serves, now)
+            self._come_and_go(site, serves, now, named=site in service.primary.records.values())
             self._serves.setdefault(site, Truth(serves)).become(serves, now)
             for observer in service.processes:
                 sees = service.sees(observer, site)
@@ -161,13 +163,13 @@ class Invariants:
         if state != self._state:
             self._state, self._changed_at = state, now
 
-    def _come_and_go(self, site: str, serves: bool, now: float) -> None:
+    def _come_and_go(self, site: str, serves: bool, now: float, *, named: bool) -> None:
         before = self._serves.get(site)
         if before is None or before.now == serves:
             return
         if not serves:
-            self._away[site] = (now, self._some_served)
-        elif self._some_served - self._away[site][1] >= AWAY:
+            self._away[site] = (AWAY if named else AWAY_IDLE, self._some_served)
+        elif self._some_served - self._away[site][1] >= self._away[site][0]:
             self._back[site] = now
 
     def sent(self, service: SimulatedService, observer: str, name: str, target: str) -> None:

@@ -138,6 +138,10 @@ def test_a_refused_update_is_tried_again_with_normal_checks() -> None:
     play(history, default_settings(2), 30694)
 
 
+def test_an_outage_between_two_probes_of_an_idle_site_is_no_flapping() -> None:
+    play_seed(9066)
+
+
 # --- typical errors of simple checkers: number of updates ----------------------------------------------------------------
 
 
