@@ -36,8 +36,8 @@ SEEN = 15.0
 # A site that was down for AWAY seconds while others served must serve in `rise` checks before it is a target. Clocks run at
 # different speeds, so only a SHARE of this time is required.
 AWAY, SHARE = 20.0, 0.9
-# The same for a site without a name. It is probed only every `idle_interval` (30 s), so nobody need see a shorter outage.
-AWAY_IDLE = 35.0
+# s. A site without a name is probed only every `idle_interval` (30 s). A checker can miss a shorter outage.
+UNSEEN = 35.0
 # s. If nothing has changed for so long, a name moves once at most.
 STILL = 20.0
 # s. The DynDNS server refuses the whole domain for so long.
@@ -108,6 +108,8 @@ class Invariants:
     _locked: dict[str, float] = field(default_factory=dict)
     _away: dict[str, tuple[float, float]] = field(default_factory=dict)
     _back: dict[str, float] = field(default_factory=dict)
+    _named: dict[str, bool] = field(default_factory=dict)  # when it went away
+    _missed_by: dict[str, set[str]] = field(default_factory=dict)
     _held: set[str] = field(default_factory=set)
     _released: dict[str, float] = field(default_factory=dict)
     _state: tuple[object, ...] = ()
@@ -127,7 +129,7 @@ class Invariants:
         self._at = now
         for site in service.sites:
             serves = service.serves(site)
-            self._come_and_go(site, serves, now, named=site in service.primary.records.values())
+            self._come_and_go(service, site, serves, now)
             self._serves.setdefault(site, Truth(serves)).become(serves, now)
             for observer in service.processes:
                 sees = service.sees(observer, site)
@@ -163,14 +165,22 @@ class Invariants:
         if state != self._state:
             self._state, self._changed_at = state, now
 
-    def _come_and_go(self, site: str, serves: bool, now: float, *, named: bool) -> None:
+    def _come_and_go(self, service: SimulatedService, site: str, serves: bool, now: float) -> None:
         before = self._serves.get(site)
         if before is None or before.now == serves:
             return
         if not serves:
-            self._away[site] = (AWAY if named else AWAY_IDLE, self._some_served)
-        elif self._some_served - self._away[site][1] >= self._away[site][0]:
+            self._away[site] = (now, self._some_served)
+            self._named[site] = site in service.primary.records.values()
+        elif self._some_served - self._away[site][1] >= AWAY:
             self._back[site] = now
+            can_be_missed = not self._named[site] and now - self._away[site][0] < UNSEEN
+            self._missed_by[site] = {
+                observer
+                for observer, process in service.processes.items()
+                if can_be_missed
+                and all(last[site].serves for last in process.checker.memory.outcomes.values() if site in last)
+            }
 
     def sent(self, service: SimulatedService, observer: str, name: str, target: str) -> None:
         self.updates += 1
@@ -185,7 +195,8 @@ class Invariants:
             self._broken(CANDIDATE, event)
         rules = service.settings[observer].rules
         back = SHARE * (rules.rise - 1) * rules.retry
-        if now - self._back.get(target, float("-inf")) < back and self._serves[target].now:
+        too_soon = now - self._back.get(target, float("-inf")) < back
+        if too_soon and self._serves[target].now and observer not in self._missed_by[target]:
             self._broken(FLAPPING, f"{event}, which came back {now - self._back[target]:.2f} s ago")
         if now - self._locked.get(observer, float("-inf")) < LOCKED:
             self._broken(LOCK, event)
