@@ -120,7 +120,10 @@ def decrypt(home: Path, message: str) -> str:
     Raises:
         UnsealError: gpg failed.
     """
-    return _gpg(home, "--decrypt", stdin=base64.b64decode(message)).decode().strip()
+    share = _gpg(home, "--decrypt", stdin=base64.b64decode(message)).decode().strip()
+    if not share:  # gpg reports no error for a message that ends in its first packet
+        raise UnsealError("gpg failed: a share in the unseal bundle is incomplete.")
+    return share
 
 
 def _open(settings: Settings, key: NodeKey, helpers: Iterable[str], work: Path) -> bytes:
