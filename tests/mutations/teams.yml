@@ -41,3 +41,9 @@
   old: () if self.check_mode else former
   new: ()
   test: tests/integration/teams/test_approvals.py::test_a_former_member_loses_all_rights_and_tokens_and_their_secrets_are_listed
+- fault: An incomplete entry of pass is imported as an empty password
+  promise: docs/teams.md, "Move in from pass"
+  file: files/teams/team-secrets
+  old: ' or ("--decrypt" in words and "[GNUPG:] DECRYPTION_OKAY" not in lines)'
+  new: ''
+  test: tests/integration/teams/test_commands.py::test_nothing_is_imported_if_one_entry_cannot_be_decrypted[incomplete]

@@ -119,10 +119,24 @@ def test_a_backup_is_decrypted_after_an_approval(teams, encrypted, tmp_path):
     assert (tmp_path / "restored").read_bytes() == (tmp_path / "plain").read_bytes()
 
 
-def test_a_backup_of_the_first_format_is_decrypted(teams):
-    samples = REPOSITORY / "tests/samples/teams"
-    teams.root.write("team_keys/restore/infra.sample", {"backup": (samples / "key").read_text().strip()})
+@pytest.fixture
+def samples(teams):
+    """The folder with a backup whose key the server has."""
+    folder = REPOSITORY / "tests/samples/teams"
+    teams.root.write("team_keys/restore/infra.sample", {"backup": (folder / "key").read_text().strip(), "force": True})
+    return folder
+
+
+def test_a_backup_of_the_first_format_is_decrypted(teams, samples):
     assert teams.ok(teams.service.server.root, "team-secrets decrypt < backup", samples) == "A backup of a team.\n"
+
+
+@pytest.mark.parametrize("kept", [0, 10, 15, 40])
+def test_an_incomplete_backup_is_no_empty_file(teams, samples, tmp_path, kept):
+    header, _, message = (samples / "backup").read_bytes().partition(b"\n")
+    (tmp_path / "backup").write_bytes(header + b"\n" + message[:kept])
+    done = teams.run(teams.service.server.root, "team-secrets decrypt < backup", tmp_path)
+    assert (done.returncode, "Do not use the output" in done.stderr, "GNUPG" in done.stderr) == (1, True, False)
 
 
 def test_one_approval_cannot_open_several_files(teams, encrypted):
@@ -231,9 +245,10 @@ def test_what_may_open_the_backups_of_the_service_is_not_imported(teams, store, 
     assert teams.root.names("teams/metadata/infra/portals/risky/") == ["fine"]
 
 
-def test_nothing_is_imported_if_one_entry_cannot_be_decrypted(teams, store, tmp_path):
+@pytest.mark.parametrize("damage", [lambda _: b"damaged", lambda whole: whole[:30]], ids=["text", "incomplete"])
+def test_nothing_is_imported_if_one_entry_cannot_be_decrypted(teams, store, tmp_path, damage):
     command = store({"a": b"one\n"}, "portals/damaged")
-    (tmp_path / "store/z.gpg").write_text("damaged")
+    (tmp_path / "store/z.gpg").write_bytes(damage((tmp_path / "store/a.gpg").read_bytes()))
     done = teams.run(teams.token("ada"), command)
     assert ("z cannot be decrypted" in done.stderr, teams.root.names("teams/metadata/infra/portals/damaged/")) == (True, [])
 
