@@ -227,7 +227,7 @@ def test_show_drift_fails_for_a_difference(service: Service, tmp_path: Path) -> 
     shown = play(service, "egi.secrets.operate.show_drift", "-e", encrypted(tmp_path, "correct horse"))
     root.delete("sys/policies/acl/by-hand")
     service.server.run(service.declared).succeeded()
-    listed, _, error = shown.stdout.partition("FAILED!")
+    listed, _, error = shown.stdout.partition("FAILED: ")
     assert (shown.returncode, "policy:by-hand" in listed) == (2, True), shown.stdout + shown.stderr
     assert ("update policy:personal" in error, "by-hand" in error) == (True, False), error
 
