@@ -6,6 +6,7 @@ import os
 
 import pytest
 
+from shared.checkin import Checkin
 from shared.lab import Lab
 
 # Stories and files that can follow each other on the same hosts, as in the story `short`.
@@ -25,3 +26,9 @@ def pytest_collection_modifyitems(items: list[pytest.Item]) -> None:
 def lab() -> Lab:
     """The lab of the story."""
     return Lab()
+
+
+@pytest.fixture
+def jwt(lab: Lab) -> str:
+    """Alice's access token. Each test gets a new one: it lasts for an hour, and a story can take longer."""
+    return Checkin(lab).token("alice")

@@ -8,14 +8,8 @@ from shared.checkin import Checkin
 from shared.lab import NODES, Lab
 
 
-@pytest.fixture(scope="session")
-def jwt(lab: Lab) -> str:
-    """Alice's access token. It lasts for an hour."""
-    return Checkin(lab).token("alice")
-
-
 @pytest.fixture(scope="session", autouse=True)
-def service(lab: Lab, jwt: str) -> None:
+def service(lab: Lab) -> None:
     """The service, configured, its first root token revoked."""
     if lab.bundle()["root_token"]["revoked_at"] is None:
-        lab.play(*NODES, jwt=jwt)
+        lab.play(*NODES, jwt=Checkin(lab).token("alice"))

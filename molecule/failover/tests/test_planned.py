@@ -16,11 +16,6 @@ TTL = 10  # s, the default of dyndns_server_ttl
 pytestmark = pytest.mark.long
 
 
-@pytest.fixture(scope="module")
-def jwt(stage: Stage) -> str:
-    return stage.checkin.token("alice")
-
-
 def play(stage: Stage, playbook: str, *arguments: str, jwt: str = "") -> Run:
     return stage.lab.play(f"operate/{playbook}.yml", *[word for given in arguments for word in ("-e", given)], jwt=jwt)
 

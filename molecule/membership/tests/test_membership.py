@@ -25,9 +25,8 @@ DISKS = {"vault-lip": {"vault_server_data_dir": "/srv/openbao"}}  # one site has
 class Sites:
     """The inventory, which the tests edit, and the members of Raft."""
 
-    def __init__(self, lab: Lab, directory: Path, jwt: str) -> None:
+    def __init__(self, lab: Lab, directory: Path) -> None:
         self.lab = lab
-        self._jwt = jwt
         self.directory = directory
         for name in ("group_vars", "host_vars", "defaults.yml"):
             (directory / name).symlink_to(PROJECT / "inventories/lab" / name)
@@ -62,10 +61,11 @@ class Sites:
 
     def refused(self, jwt: str, *arguments: str) -> str:
         """Run the playbook, which must fail without a change of the members. Return its output."""
-        before = self.raft(self._jwt)
+        valid = Checkin(self.lab).token("alice")
+        before = self.raft(valid)
         run = self.replace(jwt, "-e", "membership_patience=2", *arguments)
         assert run.returncode != 0, run.output[-3000:]
-        assert self.raft(self._jwt) == before
+        assert self.raft(valid) == before
         return run.text
 
     def killed(self, jwt: str, task: str, time: int, *arguments: str) -> None:
@@ -115,16 +115,11 @@ class Sites:
 
 
 @pytest.fixture(scope="module")
-def jwt(lab: Lab) -> str:
-    return Checkin(lab).token("alice")
-
-
-@pytest.fixture(scope="module")
-def sites(lab: Lab, jwt: str, tmp_path_factory: pytest.TempPathFactory) -> Iterator[Sites]:
+def sites(lab: Lab, tmp_path_factory: pytest.TempPathFactory) -> Iterator[Sites]:
     """The configured service, with a copy of the inventory that the tests edit."""
-    lab.play(*NODES, jwt=jwt)
+    lab.play(*NODES, jwt=Checkin(lab).token("alice"))
     before = lab.inventory
-    yield Sites(lab, tmp_path_factory.mktemp("inventory"), jwt)
+    yield Sites(lab, tmp_path_factory.mktemp("inventory"))
     lab.inventory = before
 
 

@@ -37,21 +37,16 @@ def product(version: str) -> tuple[str, str]:
 
 
 @pytest.fixture(scope="module")
-def jwt(lab: Lab) -> str:
-    return Checkin(lab).token("alice")
-
-
-@pytest.fixture(scope="module")
 def homes(lab: Lab) -> tuple[str, str]:
     """Arguments of ansible-playbook with two operators' keyrings."""
     return ("-e", json.dumps({"vault_cluster_gnupg_homes": [str(lab.state / "gpg" / name) for name in ("alice", "bob")]}))
 
 
 @pytest.fixture(scope="module", autouse=True)
-def service(lab: Lab, product: tuple[str, str], jwt: str) -> None:
+def service(lab: Lab, product: tuple[str, str]) -> None:
     """Deploy and configure the service."""
     lab.stand_up(*product)
-    lab.play("deploy/config.yml", *product, jwt=jwt)
+    lab.play("deploy/config.yml", *product, jwt=Checkin(lab).token("alice"))
 
 
 def test_the_first_configuration_is_audited(lab: Lab) -> None:

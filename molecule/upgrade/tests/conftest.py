@@ -16,12 +16,6 @@ from shared.lab import PROJECT, Lab
 from shared.upgrades import NEW, OLD
 
 
-@pytest.fixture(scope="module")
-def jwt(lab: Lab) -> str:
-    """Alice's access token."""
-    return Checkin(lab).token("alice")
-
-
 @pytest.fixture(scope="session")
 def old_service(lab: Lab) -> None:
     """The configured service with its checkers. The nodes run the old release, and the inventory asks for the new one."""
