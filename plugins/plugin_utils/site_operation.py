@@ -42,7 +42,8 @@ class SiteOperation(Operation):
                     errors_of(service, site) if service else [str(active.refusal or active.read_error or NO_ACTIVE_NODE)]
                 )
                 warnings = warnings_of(service, site) if service else []
-                if not errors + warnings or wait.is_over(" ".join(errors or warnings), possible=bool(errors)):
+                missing = " ".join(errors or warnings)
+                if not missing or active.login_expired or wait.is_over(missing, possible=bool(errors)):
                     break
                 time.sleep(PAUSE)
         if errors or not service:

@@ -23,7 +23,7 @@ from ansible_collections.egi.secrets.plugins.module_utils.errors import RefusedE
 from shared.matrix import read_matrix
 from tests.integration.checkin import CLIENT, WITH_ENTITLEMENTS, Checkin, checkin
 from tests.integration.configured import OPERATOR, Configured
-from tests.integration.plugins import REPOSITORY
+from tests.integration.plugins import REPOSITORY, run_plugin
 from tests.integration.servers import LOOPBACK, Authority, Cluster, free_ports
 from tests.inventories import Inventory
 
@@ -248,6 +248,22 @@ FORGED: dict[str, dict[str, Any]] = {
 def test_access_tokens_for_others_are_refused(service: Service, claims: dict[str, Any]) -> None:
     with pytest.raises(RefusedError, match=r"HTTP 40[03]"):
         service.login_with(service.checkin.token(**{"subject": PEOPLE["ada"], **claims}))
+
+
+WAITING: dict[str, dict[str, Any]] = {
+    "membership": {"hosts": [], "patience": 30},
+    "wait_until_healthy": {"voter_timeout": 30},
+    "check_drain": {"site": "ifca", "patience": 30},
+}
+
+
+@pytest.mark.parametrize("operation", WAITING)
+def test_no_operation_waits_with_an_expired_access_token(service: Service, operation: str) -> None:
+    cluster = service.server.cluster
+    expired = service.checkin.token(OPERATOR, **FORGED["expired half a minute ago"])
+    nodes = [each | {"site_name": "ifca"} for each in cluster.arguments]
+    done = run_plugin(operation, nodes=nodes, ca_file=str(cluster.ca_file), jwt=expired, **WAITING[operation])
+    assert ("to a new access token" in done.refused(), "Waiting for" in done.output) == (True, False), done.output
 
 
 @pytest.mark.parametrize("role", ["operator", "configurator", "training.egi.eu", "vo.reading.egi.eu.writers"])

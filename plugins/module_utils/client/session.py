@@ -83,6 +83,11 @@ class ActiveNode:
     def __exit__(self, *_: object) -> None:
         self._log_out()
 
+    @property
+    def login_expired(self) -> bool:
+        """Whether the operator's access token has expired, so that waiting cannot help."""
+        return "token is expired" in str(self.refusal)
+
     def read(self, apis: list[Api], states: Sequence[NodeState], reader: Callable[[Server], Answer]) -> Answer | None:
         """Return what a function reads from the active node; None if there is none, or if it does not answer.
 

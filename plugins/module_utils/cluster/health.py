@@ -55,7 +55,8 @@ def wait_until_healthy(
                 autopilot = autopilot.with_indexes(applied_indexes(apis, states))
             problems = gate_problems(states, autopilot, versions, tolerance=tolerance)
             serving = all(each.role in ("active", "standby") for each in states)
-            if not problems or wait.is_over(" ".join(problems), possible=serving):
+            missing = str(active.refusal or " ".join(problems))
+            if not problems or active.login_expired or wait.is_over(missing, possible=serving):
                 if problems and active.refusal is not None:
                     raise active.refusal
                 return ClusterHealth(active.name, problems)

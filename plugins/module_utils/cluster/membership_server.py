@@ -72,7 +72,7 @@ def make_plan(inputs: Inputs, patience: float) -> Plan:
         while True:
             hosts, peers = _read(inputs, active)
             steps = plan(hosts, peers, inputs.request)
-            if steps[-1].kind is not Kind.WAIT or wait.is_over(steps[-1].why):
+            if steps[-1].kind is not Kind.WAIT or active.login_expired or wait.is_over(str(active.refusal or steps[-1].why)):
                 if peers is None and active.refusal is not None:
                     raise active.refusal
                 return Plan(steps, notes(hosts, peers, inputs.request), [peer.name for peer in peers or ()])
