@@ -23,6 +23,8 @@ from shared.sign_in import SignInError
 ARTEFACTS = PROJECT / "artefacts"
 BUNDLE = "/etc/openbao/unseal-bundle.json"
 AUTOPILOT = "sys/storage/raft/autopilot/state"
+# Writes per second of each program. With 10, the load alone takes one core, and a walk does not end within a job of CI.
+RATE = 2
 # When one of these files changes, the tasks are recorded again.
 RECORDED = ("playbooks", "roles", "plugins", "files", "inventories/lab", "molecule/shared")
 
@@ -186,7 +188,8 @@ class Walker:
             self.run(step)
         with ExitStack() as stack:
             self._remember_secrets()
-            load = stack.enter_context(Load(self.lab, name=False, nodes=self._loaded())) if self.walk.load else None
+            nodes = self._loaded() if self.walk.load else []
+            load = stack.enter_context(Load(self.lab, name=False, rate=RATE, nodes=nodes)) if nodes else None
             step = self.walk.steps[number]
             killed = kill(self.lab.start(*self._call(step), **self._operator(step), variables=EVENT_CALLBACK))
             began = time.monotonic()

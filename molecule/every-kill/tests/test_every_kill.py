@@ -37,6 +37,9 @@ def test_killed_and_run_again(lab: Lab, walk: Walk, place: Place) -> None:
     report(walk.name, verdict)
     assert verdict.problems == []
     assert verdict.runs <= len(walk.steps)
+    # The audit logs have just been searched for secrets. They grow fast, and each later kill would search all of them again.
+    for node in lab.nodes:
+        lab.ssh(node, "truncate --no-create --size 0 /var/log/openbao/audit.log")
 
 
 def test_some_task_was_killed_in_its_middle(lab: Lab, walk: Walk) -> None:
