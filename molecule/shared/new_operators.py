@@ -43,7 +43,7 @@ def stand_up(lab: Lab, controller: Controller) -> None:
 
 
 def assert_all_is_well(lab: Lab, controller: Controller) -> None:
-    """The status needs no password of ansible-vault, and has real lines."""
+    """The status needs no password of ansible-vault, and says what it then leaves out. With it, all is checked."""
     jwt, output = Checkin(lab).token("alice"), [""]
 
     def well() -> bool:
@@ -55,4 +55,6 @@ def assert_all_is_well(lab: Lab, controller: Controller) -> None:
         wait_for(well, 180, "a status without problems")
     finally:
         print(output[0][-3000:])
-    assert "\nNothing needs doing." in output[0]
+    assert "\nNo problem was found. Not checked: a part of the configuration.\n" in output[0]
+    complete = controller.play("operate.show_status", jwt=Checkin(lab).token("alice"), password=True)
+    assert "\nNothing needs doing." in complete.output, complete.output[-3000:]
