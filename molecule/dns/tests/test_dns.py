@@ -88,6 +88,13 @@ def test_update_reaches_servers_and_resolvers_at_once(lab: Lab) -> None:
     assert ask(lab, SECONDARY).answer[0].ttl == TTL
 
 
+def test_changes_do_not_wait_in_queues(lab: Lab) -> None:
+    for host in (PRIMARY, SECONDARY):
+        settings = lab.ssh(host, "named-checkconf -px")
+        for setting in ("notify-delay 0;", "notify-rate 1000;", "serial-query-rate 1000;"):
+            assert setting in settings
+
+
 def test_names_move_independently(lab: Lab) -> None:
     move(lab, "192.0.2.10")
     move(lab, "192.0.2.20", OTHER)
