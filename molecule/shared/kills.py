@@ -23,7 +23,7 @@ from shared.sign_in import SignInError
 ARTEFACTS = PROJECT / "artefacts"
 BUNDLE = "/etc/openbao/unseal-bundle.json"
 AUTOPILOT = "sys/storage/raft/autopilot/state"
-# Writes per second of each program. With 10, the load alone takes one core, and a walk does not end within a job of CI.
+# Writes per second of each program. With 10, the load alone takes one core, which the playbooks need.
 RATE = 2
 # When one of these files changes, the tasks are recorded again.
 RECORDED = ("playbooks", "roles", "plugins", "files", "inventories/lab", "molecule/shared")
