@@ -407,7 +407,8 @@ class Lab:
         if hosts:
             places = (
                 "/var/lib/openbao /var/log/openbao /etc/openbao /opt/openbao /etc/systemd/system/openbao.service "
-                "/etc/systemd/system/nftables.service.d /etc/logrotate.d/openbao /etc/profile.d/openbao.sh"
+                "/etc/systemd/system/nftables.service.d /etc/logrotate.d/openbao /etc/profile.d/openbao.sh "
+                "/etc/apt/apt.conf.d/20openbao /usr/local/bin/bao"
             )
             after = "systemctl daemon-reload; nft delete table inet openbao_peers; userdel openbao"
         for node in self.nodes:
