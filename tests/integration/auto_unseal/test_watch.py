@@ -43,7 +43,13 @@ class Service:
         told = self.rekey.run(*operators or ("alice", "bob"), **options)
         for site in self.sites.values():
             (site.directory / "bundle").write_text(self.ceremony.bundle_file.read_text())
+        self.await_roster()
         return told
+
+    def await_roster(self) -> None:
+        """Wait until the active node lists all members. Here, a rekey can end within 25 s after they have joined."""
+        file = self.sites[self.rekey.leader()].state / "raft.json"
+        wait_for(lambda: file.exists() and json.loads(file.read_text())["members"] == list(ADDRESSES), 60, self.sites.logs)
 
     def power_off(self, *names: str) -> None:
         for name in names:
