@@ -43,7 +43,6 @@ class Service:
         told = self.rekey.run(*operators or ("alice", "bob"), **options)
         for site in self.sites.values():
             (site.directory / "bundle").write_text(self.ceremony.bundle_file.read_text())
-        self.await_roster()
         return told
 
     def await_roster(self) -> None:
@@ -97,6 +96,7 @@ def before_rekey(ceremony: Ceremony) -> Iterator[Service]:
 @pytest.fixture
 def service(before_rekey: Service) -> Service:
     before_rekey.replace_shares(**before_rekey.options())
+    before_rekey.await_roster()
     return before_rekey
 
 
@@ -114,6 +114,7 @@ def test_one_rekey_turns_it_on_and_one_turns_it_off(before_rekey):
     assert service.rekey.compare(auto_unseal=True).warnings == "[]"
     assert "The keys match the inventory" in service.replace_shares(**options)
     assert service.sites["n1"].must("status") == "n1 unseals itself after a restart.\n"
+    service.await_roster()
     service.reboot("n3")
     service.await_unsealed("n3")
 
