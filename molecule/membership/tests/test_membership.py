@@ -329,7 +329,7 @@ def make_active(lab: Lab, sites: Sites, jwt: str, wanted: tuple[str, ...]) -> No
         ("Allow only members on the cluster port", 1),
         ("Enable and start the server", 1),
         ("Write the unseal bundle to the node", 2),  # the first time only on the members that stay
-        ("Submit the operator's shares", 1),
+        ("Join the new host to the cluster", 1),
         ("Print the result and the next step", 1),
     ],
 )
