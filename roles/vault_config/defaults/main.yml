@@ -5,6 +5,7 @@
 vault_config_issuer: ""  # https://…; empty: nobody can log in, and nothing is configured
 vault_config_issuer_ca_file: ""  # on the controller: CA of the issuer's certificate; empty: the CAs of the nodes' operating system
 vault_config_client_ids: []  # clients whose access tokens are accepted on the command line (claim azp)
+vault_config_operator_client_ids: []  # the same for the roles of operators; empty: all of vault_config_client_ids, and the status warns
 vault_config_audiences: []  # accepted audiences (claim aud), for tokens that have this claim
 vault_config_subjects: "*@egi.eu"  # pattern of the subjects, or a list of patterns; a subject is the name of the user's folder
 vault_config_signing_algorithms: [RS256]

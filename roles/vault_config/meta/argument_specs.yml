@@ -22,6 +22,14 @@ argument_specs:
         description: >-
           Clients whose access tokens are accepted (claim azp). Without this list, any service that receives a user's token could
           log in as that user.
+      vault_config_operator_client_ids:
+        type: list
+        elements: str
+        default: []
+        description: >-
+          Clients whose access tokens are accepted for the roles of operators (claim azp), such as C([oidc-agent]). Whoever runs
+          one of them can act as each operator who signs in there, so list no portal. If it is empty, all of
+          vault_config_client_ids are accepted, and the status warns.
       vault_config_audiences:
         type: list
         elements: str

@@ -139,7 +139,7 @@ __vault_config_cli_settings:
   token_ttl: "{{ vault_config_login_ttl }}"
   token_max_ttl: "{{ vault_config_locker_max_ttl }}"
 __vault_config_operator_claims:
-  azp: "{{ vault_config_client_ids }}"
+  azp: "{{ vault_config_operator_client_ids or vault_config_client_ids }}"
   sub: "{{ vault_config_operators | map(attribute='subject') }}"
 
 __vault_config_base_roles:
