@@ -1,0 +1,142 @@
+"""Our commands on hosts import no Python from the working directory, and root does not run a service's command itself."""
+
+from __future__ import annotations
+
+import os
+import re
+import subprocess
+import sys
+from collections.abc import Iterable
+from pathlib import Path
+
+import pytest
+from ansible.parsing.dataloader import DataLoader
+from ansible.template import Templar, trust_as_template
+
+ROOT = Path(__file__).parents[2]
+INTERPRETER = r"egi_secrets_python|ansible_playbook_python|sys\.executable|__dyndns_server_manage|\bpython[\d.]*"
+# With -m, -c and standard input, Python searches the working directory first. -P and -I prevent that.
+CALL = re.compile(rf"(?:{INTERPRETER})((?: -[A-Za-z]+)*?) (?:-([A-Za-z]*)[mc]|-|<+\w*)(?= |$)")
+
+
+def unsafe_calls(text: str) -> list[str]:
+    """Return the calls of Python in shell, YAML or Python text that import from the working directory."""
+    text = re.sub(r"(?m)^\s*(#.*|- )|\| quote", " ", text)
+    words = " ".join(re.sub(r"""["',\[\]{}+\\]""", " ", text).split())
+    return [call[0] for call in CALL.finditer(words) if not {"P", "I"} & set(call[1] + (call[2] or ""))]
+
+
+def unsafe_files(files: Iterable[Path]) -> dict[str, list[str]]:
+    return {str(file.relative_to(ROOT)): calls for file in files if (calls := unsafe_calls(file.read_text()))}
+
+
+@pytest.mark.parametrize(
+    ("text", "safe"),
+    [
+        ("exec {{ ansible_facts.egi_secrets_python | quote }} -m backup", False),
+        ("ExecStart=/usr/bin/python3 -B -m backup", False),
+        ("* * * * * root python3.11 -Bc 'import json'", False),
+        ('argv:\n  - "{{ ansible_facts.egi_secrets_python }}"\n  - -c\n  - import json', False),
+        ('argv: ["{{ ansible_facts.egi_secrets_python }}", "-", name]', False),
+        ("python3 <<END", False),
+        ('"$python" \\\n  -m pip', False),
+        ("python3 -m backup -P", False),
+        ("python3 -BP -m backup", True),
+        ("python3 -Ic 'import json'", True),
+        ("python3 /usr/local/lib/program.py", True),
+    ],
+)
+def test_an_unsafe_call_is_recognised(text: str, safe: bool) -> None:
+    assert (unsafe_calls(text) == []) is safe
+
+
+def test_nothing_imports_python_from_the_working_directory() -> None:
+    files = [file for file in ROOT.glob("roles/*/[tf]*/*") if file.is_file() and file.suffix in ("", ".j2")]
+    assert unsafe_files(file for file in files if file.name != "fetch-packages") == {}
+
+
+class Host:
+    """Renders a launcher. Its Python, and each command that would change this machine, only prints its arguments."""
+
+    def __init__(self, directory: Path) -> None:
+        self.directory = directory
+        (directory / "bin").mkdir()
+        for name in ("runuser", "systemctl", "python", "pg_dump"):
+            self.script(f"bin/{name}", f'#!/bin/sh\necho {name} "$@"\nexit 7\n')
+        self.script("bin/id", '#!/bin/sh\nif [ "$1" = -u ]; then echo "$AS_UID"; else echo "uid-$AS_UID"; fi\n')
+
+    def script(self, name: str, text: str) -> Path:
+        file = self.directory / name
+        file.parent.mkdir(exist_ok=True)
+        file.write_text(text)
+        file.chmod(0o755)
+        return file
+
+    def run(self, launcher: str, *words: str, uid: int, **variables: object) -> str:
+        source, loader = ROOT / "roles" / launcher, DataLoader()
+        known = {
+            **loader.load_from_file(str(source.parents[1] / "vars/main.yml"), trusted_as_template=True),
+            "ansible_managed": "Ansible",
+            "ansible_facts": {"egi_secrets_python": str(self.directory / "bin/python")},
+            "__migration_library": str(self.directory),
+            "dyndns_server_dumps": 1,
+            "user_dns_copy_to": "",
+            **variables,
+        }
+        text = Templar(loader, variables=known).template(trust_as_template(source.read_text()))
+        text = re.sub(r"/usr/sbin/(?=runuser)|/opt/dyndns/current/bin/", "", text)
+        self.script("command", text.replace("/var/backups/dyndns", str(self.directory)))
+        environment = {"PATH": f"{self.directory}/bin:{os.environ['PATH']}", "AS_UID": str(uid), "PYTHONPATH": ":/own"}
+        done = subprocess.run(
+            ["./command", *words], cwd=self.directory, env=environment, capture_output=True, text=True, check=False
+        )
+        return (done.stdout or done.stderr).strip()
+
+
+@pytest.fixture
+def host(tmp_path: Path) -> Host:
+    return Host(tmp_path)
+
+
+def test_a_file_with_the_name_of_the_program_is_not_run(host: Host) -> None:
+    host.script("backup.py", "print('of the working directory')")
+    host.script("library/backup.py", "print('ours')")
+    variables = {"ansible_facts": {"egi_secrets_python": sys.executable}, "__backup_library": f"{host.directory}/library"}
+    assert host.run("backup/templates/program.j2", "status", uid=999, **variables) == "ours"
+
+
+def test_the_client_does_not_get_the_working_directory_from_its_caller(host: Host) -> None:
+    host.script("bin/fedcloud", '#!/bin/sh\necho "${PYTHONPATH-none}"\n')
+    variables = {"__fedcloud_client_current": str(host.directory), "__fedcloud_client_profile": os.devnull}
+    assert host.run("fedcloud_client/templates/fedcloud.j2", uid=1000, **variables) == "none"
+
+
+AS_ROOT = [
+    ("team_secrets/templates/team-watch.j2", "--now", "runuser -u team-watch -g team-watch -G adm -- ./command --now"),
+    ("backup/templates/program.j2", "keys a --create", "runuser -u secrets-backup -- ./command keys a --create"),
+    ("backup/templates/program.j2", "run", "systemctl start secrets-backup.service"),
+    ("auto_unseal/templates/auto-unseal.j2", "serve", "runuser -u _tang -- ./command serve"),
+    ("dyndns_server/templates/dump.sh.j2", "", "runuser -u dyndns -- ./command"),
+    ("migration/templates/program.j2", "watch file 0", "secrets-migration watch must not run as root"),
+]
+USERS_DNS = [
+    ("user_dns/files/user-dns", "repair", "runuser -u dyndns -- ./command repair"),
+    ("user_dns/templates/user-dns-dump.j2", "--local", "runuser -u dyndns -- ./command --local"),
+]
+
+
+@pytest.mark.parametrize(("launcher", "words", "expected"), AS_ROOT + USERS_DNS)
+def test_root_does_not_run_the_command_of_a_service_itself(host: Host, launcher: str, words: str, expected: str) -> None:
+    assert host.run(launcher, *words.split(), uid=0).startswith(expected)
+
+
+@pytest.mark.parametrize(("launcher", "words"), [each[:2] for each in AS_ROOT])
+def test_the_user_of_the_service_runs_it(host: Host, launcher: str, words: str) -> None:
+    assert host.run(launcher, *words.split(), uid=999).startswith(("python ", "pg_dump "))
+
+
+@pytest.mark.parametrize(
+    ("launcher", "word"), [("auto_unseal/templates/auto-unseal.j2", "hold"), ("migration/templates/program.j2", "key")]
+)
+def test_root_runs_the_commands_that_need_root(host: Host, launcher: str, word: str) -> None:
+    assert host.run(launcher, word, uid=0).startswith("python ")
