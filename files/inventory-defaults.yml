@@ -4,10 +4,14 @@ hide_secrets: true
 vault_product: openbao
 vault_cluster_name: egi-secrets
 
+# In a delegated task, inventory_hostname is the host that delegates, also in the variables of the target. So derive nothing from it
+# here. The plugin gives each host its own name as a literal; this default is for the implicit localhost.
+__inventory_name: "{{ inventory_hostname }}"
+
 # Names and addresses of a node.
 site_name: "{{ inventory_hostname_short | regex_replace('^vault-', '') }}"
-vault_node_id: "{{ inventory_hostname }}"
-vault_node_fqdn: "{{ inventory_hostname if '.' in inventory_hostname else inventory_hostname ~ '.' ~ service_zone }}"
+vault_node_id: "{{ __inventory_name }}"
+vault_node_fqdn: "{{ __inventory_name if '.' in __inventory_name else __inventory_name ~ '.' ~ service_zone }}"
 vault_api_port: 8200
 vault_cluster_port: 8201
 vault_api_address: "https://{{ vault_node_fqdn }}:{{ vault_api_port }}"
@@ -32,8 +36,8 @@ vault_server_extra_ports: >-
 
 # Files on the controller. The plugin sets vault_files_dir to the directory above the inventory.
 vault_server_tls_source: files
-vault_server_tls_certificate_file: "{{ vault_files_dir }}/tls/{{ inventory_hostname }}.crt"
-vault_server_tls_key_file: "{{ vault_files_dir }}/tls/{{ inventory_hostname }}.key"
+vault_server_tls_certificate_file: "{{ vault_files_dir }}/tls/{{ __inventory_name }}.crt"
+vault_server_tls_key_file: "{{ vault_files_dir }}/tls/{{ __inventory_name }}.key"
 vault_server_tls_ca_file: "{{ vault_files_dir }}/tls/ca.crt"
 vault_cluster_ca_file: "{{ vault_server_tls_ca_file }}"
 vault_cluster_bundle_file: "{{ vault_files_dir }}/.state/unseal-bundle.json"

@@ -46,6 +46,12 @@
         name: vault_server
         tasks_from: read-state
 
+    - name: Resolve the address of the first node
+      ansible.builtin.import_role:
+        name: delegation
+      vars:
+        delegation_targets: ["{{ first_node }}"]
+
     - name: Look for an interrupted restore on the first node
       ansible.builtin.stat:
         path: "{{ item }}"

@@ -26,6 +26,7 @@ plugin: egi.secrets.defaults
 """
 
 _DEFAULTS = Path(__file__).resolve().parents[2] / "files/inventory-defaults.yml"
+_NAME = "__inventory_name"
 
 
 class InventoryModule(BaseInventoryPlugin):
@@ -42,3 +43,22 @@ class InventoryModule(BaseInventoryPlugin):
             inventory.set_variable("all", name, defaults[name])
         for optional in ("user_dns", "team_hosts"):  # Ansible warns of a play whose group does not exist
             inventory.add_group(optional)
+        _name_each_host(inventory)
+
+
+def _name_each_host(inventory: Any) -> None:  # noqa: ANN401
+    """Give each host its own name as a literal variable, which stays the same in a delegated task.
+
+    Ansible reads defaults.yml before hosts.yml, and calls no plugin after the last source. So later hosts get it
+    when they are added.
+    """
+    add_host = inventory.add_host
+
+    def add_named_host(*arguments: Any, **options: Any) -> str:  # noqa: ANN401
+        name: str = add_host(*arguments, **options)
+        inventory.hosts[name].set_variable(_NAME, name)
+        return name
+
+    for name, host in inventory.hosts.items():
+        host.set_variable(_NAME, name)
+    inventory.add_host = add_named_host

@@ -10,6 +10,12 @@
   run_once: true
   register: __backup_to_open
 
+- name: Resolve the address of the host that has the backup
+  ansible.builtin.import_role:
+    name: delegation
+  vars:
+    delegation_targets: ["{{ __backup_to_open.host }}"]
+
 # Its log says why it failed. It ends when it was used, or after a day.
 - name: Restore the backup to a temporary server
   ansible.builtin.command:

@@ -6,6 +6,12 @@
   run_once: true
   register: __endpoint_failover_plan
 
+- name: Resolve the address of the host whose checker moves them
+  ansible.builtin.import_role:
+    name: delegation
+  vars:
+    delegation_targets: ["{{ __endpoint_failover_plan.checker }}"]
+
 - name: Move the names
   ansible.builtin.command:
     argv: >-

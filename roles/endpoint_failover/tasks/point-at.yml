@@ -2,6 +2,12 @@
 - name: Read the settings of the generic names
   ansible.builtin.import_tasks: declare-names.yml
 
+- name: Resolve the address of the node
+  ansible.builtin.import_role:
+    name: delegation
+  vars:
+    delegation_targets: ["{{ endpoint_failover_node }}"]
+
 - name: Point the generic names at the node
   egi.secrets.point_names:
     names: "{{ endpoint_failover_declared }}"

@@ -8,6 +8,12 @@
   ansible.builtin.import_tasks: require-old-hosts.yml
   when: not __migration_from_snapshot
 
+- name: Resolve the address of the first node
+  ansible.builtin.import_role:
+    name: delegation
+  vars:
+    delegation_targets: ["{{ __migration_first }}"]
+
 - name: Survey the old service
   egi.secrets.migration:
     step: survey

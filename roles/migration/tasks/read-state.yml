@@ -1,3 +1,9 @@
+- name: Resolve the addresses of the first node and the old hosts
+  ansible.builtin.import_role:
+    name: delegation
+  vars:
+    delegation_targets: "{{ [__migration_first] + __migration_old }}"
+
 - name: Read the state of the move
   ansible.builtin.slurp:
     src: "{{ __migration_dir }}/state.json"

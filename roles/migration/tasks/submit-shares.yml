@@ -3,6 +3,12 @@
     name: vault_cluster
     tasks_from: preflight
 
+- name: Resolve the address of the first node
+  ansible.builtin.import_role:
+    name: delegation
+  vars:
+    delegation_targets: ["{{ __migration_first }}"]
+
 # The bundle is not kept on this controller, since the keys of a rehearsal would be in the way later.
 - name: Submit your shares when they are needed, until the other run has ended
   egi.secrets.migration:

@@ -1,4 +1,10 @@
 ---
+- name: Resolve the address of the active node
+  ansible.builtin.import_role:
+    name: delegation
+  vars:
+    delegation_targets: ["{{ __vault_cluster_leader }}"]
+
 - name: Cancel the attempt in progress
   egi.secrets.root_attempt:
     socket: "{{ __vault_cluster_profile.paths.socket }}"

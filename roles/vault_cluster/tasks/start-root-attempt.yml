@@ -3,6 +3,12 @@
 - name: Write the unseal bundle to each node
   ansible.builtin.import_tasks: write-bundle.yml
 
+- name: Resolve the address of the active node
+  ansible.builtin.import_role:
+    name: delegation
+  vars:
+    delegation_targets: ["{{ __vault_cluster_leader }}"]
+
 - name: Start or continue the operators' attempt
   egi.secrets.generate_root:
     operator: "{{ vault_cluster_root_for }}"

@@ -1,4 +1,10 @@
 ---
+- name: Resolve the address of the active node
+  ansible.builtin.import_role:
+    name: delegation
+  vars:
+    delegation_targets: ["{{ __vault_cluster_leader }}"]
+
 # Too few shares is not an error.
 - name: Submit the operator's shares
   egi.secrets.generate_root:
