@@ -18,6 +18,11 @@
         name: migration
         tasks_from: require-addresses
 
+    - name: Check that the host has the old server
+      ansible.builtin.import_role:
+        name: migration
+        tasks_from: check-old-host
+
     - name: Refuse an old script that could move the names back
       ansible.builtin.import_role:
         name: migration

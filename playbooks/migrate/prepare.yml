@@ -48,6 +48,11 @@
         name: migration
         tasks_from: refuse-data
 
+    - name: Check that each connection reaches its own new host
+      ansible.builtin.include_role:
+        name: vault_server
+        tasks_from: check-host
+
     - name: Check the old service, and take a snapshot to test the keys with
       when: not migration_given_snapshot
       block:

@@ -35,6 +35,11 @@
         quiet: true
       run_once: true
 
+    - name: Check that each connection reaches its own new host
+      ansible.builtin.include_role:
+        name: vault_server
+        tasks_from: check-host
+
     - name: Read where the generic names point
       ansible.builtin.import_role:
         name: migration

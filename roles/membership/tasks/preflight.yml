@@ -7,6 +7,11 @@
     tasks_from: preflight
   when: not vault_server_state.has_raft_data
 
+- name: Check the hosts that will be stopped, before a member is removed
+  ansible.builtin.include_tasks: reach-former-member.yml
+  loop: "{{ membership_leaving }}"
+  loop_control: { loop_var: membership_former }
+
 # A host that joins gets the data of the active node, which an older release may not be able to read.
 - name: Refuse a version that is older than that of the members
   egi.secrets.validate:

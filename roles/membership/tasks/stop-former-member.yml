@@ -1,12 +1,7 @@
 ---
 # Needs: membership_former, a host of the inventory that is not a member of Raft.
-- name: Check whether the host can be reached
-  ansible.builtin.ping:
-  delegate_to: "{{ membership_former }}"
-  run_once: true
-  ignore_unreachable: true
-  ignore_errors: true  # with any_errors_fatal and run_once, ignore_unreachable alone does not continue the play
-  register: __membership_ping
+- name: Reach the host
+  ansible.builtin.import_tasks: reach-former-member.yml
 
 - name: Report a host that cannot be reached
   ansible.builtin.debug:
@@ -24,8 +19,7 @@
     apply: { delegate_to: "{{ membership_former }}", run_once: true }
   vars:
     vault_server_wipe: "{{ membership_wipe | egi.secrets.boolean }}"
-    vault_server_data_dir: >-
-      {{ hostvars[membership_former].vault_server_data_dir | default((vault_product | egi.secrets.product_profile).paths.data_dir) }}
+    vault_server_data_dir: "{{ __membership_former_data_dir }}"
   when: __membership_ping is not unreachable
 
 - name: Stop the renewal of its certificate

@@ -1,4 +1,8 @@
 # migration_side: old or new. migration_closed: whether users are kept away from it.
+- name: Check that each old host is the one whose firewall was written there
+  ansible.builtin.import_tasks: check-old-fences.yml
+  when: migration_side == 'old' and migration_closed
+
 - name: Close or open the service for users
   ansible.builtin.systemd_service:
     name: "{{ __migration_fence }}"
@@ -10,3 +14,22 @@
   run_once: true
   register: __migration_fenced
   failed_when: __migration_fenced is failed and (migration_closed or 'not find' not in __migration_fenced.msg | default(''))
+
+# Each node answers for itself, without delegation. Only the firewall of a new node has this chain.
+- name: Check that each new node has loaded its firewall
+  when: migration_side == 'new' and migration_closed
+  block:
+    - name: Read the loaded firewall
+      ansible.builtin.command:
+        argv: [/usr/sbin/nft, list, chain, inet, secrets_migration, server]
+      register: __migration_loaded
+      changed_when: false
+      failed_when: false  # the next task says what to do
+
+    - name: Refuse a node that is open to users
+      ansible.builtin.assert:
+        that: __migration_loaded.rc == 0
+        success_msg: "{{ inventory_hostname }} is closed to users."
+        fail_msg: >-
+          {{ inventory_hostname }} has not loaded the firewall that keeps users away. Check that ansible_host and DNS lead to a different
+          machine for each old and new host. Then run egi.secrets.migrate.prepare again.

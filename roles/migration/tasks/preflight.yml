@@ -6,6 +6,11 @@
     quiet: true
   run_once: true
 
+- name: Check that each connection reaches its own new host
+  ansible.builtin.include_role:
+    name: vault_server
+    tasks_from: check-host
+
 - name: Check the operators and their PGP keys
   ansible.builtin.import_role:
     name: vault_cluster

@@ -1,0 +1,38 @@
+"""Tells which node this host is, by its server's configuration. Needs only the standard library.
+
+Host names prove nothing: cloud images choose their own. A deployment keeps the configuration true, because it makes the same
+check before it writes one.
+"""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Collection
+from pathlib import Path
+
+from ..products import PRODUCTS
+
+
+def another_node(node_id: str, members: Collection[str], root: Path = Path("/")) -> str:
+    """Return the id of the node that this host is, if that is not `node_id`. Empty: it is that node, or none yet.
+
+    A former member without data can take a new name.
+
+    Args:
+        node_id: the node that the run expects here.
+        members: node ids of the members in the inventory.
+        root: the root of the filesystem.
+    """
+    for product in PRODUCTS.values():
+        file = root / product.paths["config_dir"].lstrip("/") / product.config_file
+        text = file.read_text(errors="replace") if file.is_file() else ""
+        storage = text.partition('storage "raft"')[2]
+        found, data_dir = _setting(storage, "node_id"), _setting(storage, "path")
+        if found not in ("", node_id) and (found in members or (root / data_dir.lstrip("/") / "raft/raft.db").is_file()):
+            return found
+    return ""
+
+
+def _setting(text: str, name: str) -> str:
+    match = re.search(rf'^\s*{name}\s*=\s*"([^"]*)"', text, re.MULTILINE)
+    return match[1] if match else ""
