@@ -9,13 +9,13 @@ from collections.abc import Callable, Iterable, Mapping
 from ansible.errors import AnsibleFilterError
 
 
-def ipv4_addresses(name: str) -> list[str]:
-    """Return the IPv4 addresses of a node's name, sorted.
+def ipv4_addresses(name: str, variable: str = "vault_node_ipv4") -> list[str]:
+    """Return the IPv4 addresses of a node's name, sorted. An error tells the operator to set `variable` instead.
 
     Raises:
         AnsibleFilterError: there is none that other hosts could use. A firewall must not be written without it.
     """
-    advice = "Correct its DNS record, or set the list vault_node_ipv4 for this host."
+    advice = f"Correct its DNS record, or set the list {variable} in the inventory."
     try:
         found = socket.getaddrinfo(str(name), None, socket.AF_INET, socket.SOCK_STREAM)
     except (OSError, UnicodeError) as error:
@@ -24,6 +24,14 @@ def ipv4_addresses(name: str) -> list[str]:
     if any(address.is_loopback for address in addresses):  # the controller is this node
         raise AnsibleFilterError(f"On the controller, {name} is a loopback address (see /etc/hosts). {advice}")
     return [str(address) for address in addresses]
+
+
+def addresses_of(host: str) -> list[str]:
+    """Return an `ansible_host` itself if it is an address, or the IPv4 addresses of the name."""
+    try:
+        return [str(ipaddress.ip_address(host))]
+    except ValueError:
+        return ipv4_addresses(host, "monitoring_clients")
 
 
 def share_holders(operators: Iterable[Mapping[str, str]], directory: str) -> list[dict[str, object]]:
@@ -41,4 +49,4 @@ class FilterModule:
 
     def filters(self) -> dict[str, Callable[..., object]]:
         """Return the filters by name."""
-        return {"ipv4_addresses": ipv4_addresses, "share_holders": share_holders}
+        return {"addresses_of": addresses_of, "ipv4_addresses": ipv4_addresses, "share_holders": share_holders}

@@ -91,3 +91,18 @@ def test_hosts_can_have_full_names(copy: Path) -> None:
 def test_a_name_without_a_usable_address_is_refused(name: str, cause: str) -> None:
     with pytest.raises(AnsibleError, match=f"{cause}.*vault_node_ipv4"):
         ipv4_addresses(name)
+
+
+@pytest.mark.parametrize(
+    ("ansible_host", "expected"), [("192.0.2.20", "192.0.2.20"), ("2001:db8::20", "2001:db8::20"), (None, "192.0.2.7")]
+)
+def test_the_monitoring_host_can_have_an_address_or_only_its_name(copy: Path, monkeypatch, ansible_host, expected) -> None:
+    host = {"ansible_host": ansible_host} if ansible_host else None
+    (copy / "inventory/monitor.yml").write_text(yaml.safe_dump({"monitoring": {"hosts": {"monitor": host}}}))
+    monkeypatch.setattr(
+        "socket.getaddrinfo", lambda name, *_: [(0, 0, 0, "", ({"monitor.example.org": "192.0.2.7"}[name], 0))]
+    )
+
+    templar = Inventory(copy / "inventory").templar("vault-infn", "monitoring")
+
+    assert templar.evaluate_expression(trust_as_template("monitoring_clients")) == [expected]

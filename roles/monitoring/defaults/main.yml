@@ -1,5 +1,6 @@
 # Hosts with Prometheus. If there is none, no metrics are published.
-monitoring_clients: "{{ groups['monitoring'] | default([]) | map('extract', hostvars, 'ansible_host') | list }}"
+monitoring_clients: >-
+  {{ groups['monitoring'] | default([]) | map('extract', hostvars, 'ansible_host') | map('egi.secrets.addresses_of') | flatten }}
 monitoring_interval: 15  # seconds between two updates of the metrics
 
 # A central host for the audit log, which receives it with RELP over TLS. If empty, the log stays on the nodes.
