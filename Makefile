@@ -24,8 +24,6 @@ LAB := $(CURDIR)/.lab/$(LAB_NAME)
 SUDO := $(if $(filter 0,$(shell id -u)),,sudo --preserve-env=DEBIAN_FRONTEND)
 export PATH := $(VENV)/bin:$(PATH)
 export ANSIBLE_CONFIG := $(CURDIR)/ansible.cfg
-# The secrets of the lab's inventory are encrypted.
-lab: export ANSIBLE_VAULT_PASSWORD_FILE := $(CURDIR)/playbooks/lab/files/vault-password
 # Without buffering, logs show at once what a run waits for.
 export PYTHONUNBUFFERED := 1
 # Without bytecode, each test process compiles the tests and the plugins of pytest again.
@@ -43,29 +41,11 @@ tools: $(VENV)/ready  ## install Ansible and the other tools of the playbooks
 	@echo 'Run this in each shell: . .venv/bin/activate'
 
 ##@ The lab: the whole service on this machine
-.PHONY: lab
-lab: $(CACHE)/packages $(VENV)/ready  ## create the lab with three sites, and print how to use it; LAB_DELAY=1 adds delay between them
-	@play() { printf '\n\n$$ ansible-playbook %s\n' "$$*"; $(PLAY) "$$@"; }
-	# Each run gets a new access token, because on a slow machine one token would expire.
-	as() { OIDC_ACCESS_TOKEN=$$(playbooks/lab/files/lab-token $$1); export OIDC_ACCESS_TOKEN; GNUPGHOME=$(LAB)/gpg/$$1 play "$${@:2}"; }
-	play playbooks/lab/create.yml
-	play playbooks/lab/checkin.yml playbooks/lab/outside.yml
-	printf '\n\n--- alice deploys the service, and submits her key share'
-	as alice egi.secrets.site
-	printf '\n\n--- bob submits his share: the first node is unsealed, and the others join it'
-	as bob egi.secrets.operate.unseal
-	printf '\n\n--- alice submits her share to the other nodes, and configures the service with her login'
-	as alice egi.secrets.site
-	printf '\n\n--- install a resolver and the EGI client on the VM of a user'
-	play playbooks/lab/resolver.yml
-	play egi.secrets.deploy.client
-	tries=20
-	until as alice egi.secrets.operate.show_status; do
-	  ((--tries)) || exit 1
-	  echo "The status still has problems, because the checkers have just started. Next check in 15 s."
-	  sleep 15
-	done
-	sed -e 's|@LAB@|$(LAB)|g' -e 's|@SUBNET@|$(LAB_SUBNET)|g' playbooks/lab/files/how-to-use.txt
+.PHONY: lab lab-full
+lab: $(CACHE)/packages $(VENV)/ready  ## create the core of the lab, and print how to use it; LAB_DELAY=1 adds delay between the sites
+	@playbooks/lab/files/stand-up core
+lab-full: $(CACHE)/packages $(VENV)/ready  ## the same with monitoring and Dynamic DNS for users; also adds them to a running lab
+	@playbooks/lab/files/stand-up full
 
 .PHONY: lab-shell
 lab-shell:  ## open a shell on a host of the lab: make lab-shell HOST=vault-infn
@@ -211,7 +191,7 @@ $(CACHE)/tool-packages $(CACHE)/packages $(CACHE)/browser-packages $(CACHE)/tang
 	fi
 	touch $@
 
-$(CACHE)/openbao/bao: roles/vault_server/vars/main/releases.yml inventories/lab/group_vars/vault/vault_server.yml | $(VENV)/ready
+$(CACHE)/openbao/bao: roles/vault_server/vars/main/releases.yml inventories/lab/group_vars/all/main.yml | $(VENV)/ready
 	@$(PLAY) playbooks/lab/obtain-release.yml
 
 # An S3 server for one test, which is skipped where micromamba is not installed.
@@ -244,7 +224,7 @@ $(CACHE)/acme: | $(CACHE)/monitoring
 	for package in *.deb; do dpkg-deb --extract "$$package" .; done
 	mv $@.new $@
 
-$(VENV)/ready: $(requirements) | $(CACHE)/tool-packages
+$(VENV)/ready: $(requirements) molecule/lab_names.py | $(CACHE)/tool-packages
 	@$(PYTHON) -c 'import sys; sys.exit(sys.version_info < (3, 11))' ||
 	  { echo "$(PYTHON) is not Python 3.11 or newer. Install a newer one and select it: make PYTHON=python3.12 …" >&2; exit 1; }
 	echo "Creating the Python environment, which takes a minute"
@@ -255,7 +235,8 @@ $(VENV)/ready: $(requirements) | $(CACHE)/tool-packages
 	$$pip install --no-deps --no-compile --only-binary :all: --require-hashes --requirement $<
 	$$pip check
 	# As an editable install does: scripts can import the packages bench, tests and shared (molecule/shared).
-	printf '%s\n' $(CURDIR) $(CURDIR)/molecule > "$$(echo $(VENV)/lib/python3*/site-packages)/checkout.pth"
+	# lab_names resolves the names of the lab's hosts.
+	printf '%s\n' $(CURDIR) $(CURDIR)/molecule 'import lab_names' > "$$(echo $(VENV)/lib/python3*/site-packages)/checkout.pth"
 	# pip would compile the collections too, which takes a minute. Ansible does not use their bytecode.
 	$(VENV)/bin/python -m compileall -qq -j 0 -x '/ansible_(collections|test)/' $(VENV)/lib
 	touch $@

@@ -12,7 +12,7 @@
         cmd: grep --quiet --fixed-strings "$line" hosts || echo "$line" >> hosts
         chdir: "{{ lab_state_dir }}"
       environment:
-        line: "{{ hostvars['vault-infn'].ansible_host }} {{ endpoint_names[0].name }}"
+        line: "{{ hostvars['vault-infn'].lab_ip }} {{ endpoint_names[0].name }}"
       changed_when: false
 
 - name: Install the EGI client on a user's VM

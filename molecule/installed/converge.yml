@@ -6,7 +6,7 @@
 - name: Deploy the DNS servers, with the second generic name as a CNAME
   ansible.builtin.import_playbook: ../../playbooks/deploy/dns.yml
   vars:
-    endpoint_zones: [services.lab.test, egi.lab.test]
+    lab_zones: [services.lab.test, egi.lab.test]
     endpoint_names:
       - { name: vault.services.lab.test }
       - { name: secrets.egi.lab.test, alias_of: vault.services.lab.test }

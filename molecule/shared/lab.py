@@ -155,6 +155,26 @@ class Lab:
         return run
 
     @contextmanager
+    def own_inventory(self, directory: Path) -> Iterator[None]:
+        """Let playbooks use a copy of the lab's inventory in an empty directory, which `name_hosts` changes."""
+        for source in self.inventory.iterdir():
+            if source.name not in ("hosts.yml", "lab-spare.yml"):
+                (directory / source.name).symlink_to(source)
+        before, self.inventory = self.inventory, directory
+        self.name_hosts(vault=self.nodes)
+        try:
+            yield
+        finally:
+            self.inventory = before
+
+    def name_hosts(self, variables: Mapping[str, object] | None = None, **groups: Sequence[str]) -> None:
+        """Write hosts.yml within `own_inventory`, with the hosts of each group, and variables by host."""
+        assert not self.inventory.is_relative_to(PROJECT / "inventories")
+        named = {"spare": (), "backup": (), "monitoring": ()} | groups
+        hosts = {group: {"hosts": {host: (variables or {}).get(host) for host in named[group]}} for group in named}
+        (self.inventory / "hosts.yml").write_text(json.dumps(hosts))
+
+    @contextmanager
     def brief(self) -> Iterator[None]:
         """Let playbooks print what operators see."""
         before, self.callback = self.callback, "egi.secrets.brief"
@@ -240,6 +260,8 @@ class Lab:
 
     def install(self, node: str) -> None:
         """Create a host without any installation."""
+        for control in (self.state / "cp").iterdir():  # an open connection would lead to the host that had the name before
+            subprocess.run(["ssh", "-O", "stop", "-o", f"ControlPath={control}", "lab"], capture_output=True, check=False)
         environment = os.environ | {"LAB_HOSTS": node, "ANSIBLE_CONFIG": str(PROJECT / "ansible.cfg")}
         done = subprocess.run(
             [Path(sys.executable).with_name("ansible-playbook"), "-i", self.inventory, PROJECT / "playbooks/lab/create.yml"],

@@ -38,7 +38,7 @@
       ansible.builtin.include_tasks: tasks/network.yml
 
 - name: Create the lab's hosts
-  hosts: "{{ lookup('ansible.builtin.env', 'LAB_HOSTS', default='lab:!spare') }}"  # some tests need fewer or more hosts
+  hosts: "{{ lookup('ansible.builtin.env', 'LAB_HOSTS', default='lab:!spare:!left_out') }}"  # some tests need fewer or more hosts
   connection: local
   gather_facts: false
   vars:
@@ -54,7 +54,7 @@
           - "{{ playbook_dir }}/files/start-host"
           - "{{ lab_resource }}"
           - "{{ inventory_hostname }}"
-          - "{{ ansible_host }}"
+          - "{{ lab_ip }}"
           - "{{ lab_image }}:{{ lab_release }}-{{ lab_image_recipe }}"
           - "{{ lab_state_dir }}"
           - "{{ lab_time_zone }}"

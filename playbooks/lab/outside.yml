@@ -47,7 +47,7 @@
           - path: /etc/systemd/system/lab-ca.service
             content: >-
               {{ lab_unit % ('pebble -config /etc/checkin/pebble.json '
-                             ~ lab_pebble_options | default('-dnsserver %s:53' % hostvars['ns-ifca'].ansible_host)) }}
+                             ~ lab_pebble_options | default('-dnsserver %s:53' % hostvars['ns-ifca'].lab_ip)) }}
           - path: /etc/systemd/system/lab-store.service
             content: >-
               {{ lab_unit % ('rclone serve webdav /var/lib/outside --addr :8443 --dir-cache-time 1s --cert %s --key %s'

@@ -48,7 +48,7 @@
     - name: Wait until the resolver answers for the generic names
       ansible.builtin.command:
         argv: [dig, +time=2, +tries=1, "@127.0.0.1", "{{ item }}", SOA]
-      loop: "{{ endpoint_zones }}"
+      loop: "{{ lab_zones }}"
       register: lab_resolver_answered
       until: "'status: NOERROR' in lab_resolver_answered.stdout"
       retries: 60

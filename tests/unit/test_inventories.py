@@ -16,11 +16,13 @@ from tests.inventories import Inventory
 
 ROOT = Path(__file__).resolve().parents[2]
 INVENTORIES = ("lab", "production")
+LAB_HOSTS = sorted(path.stem for path in (ROOT / "inventories/lab/host_vars").iterdir())
 ROLES = sorted(path.parents[1].name for path in (ROOT / "roles").glob("*/meta/argument_specs.yml"))
 # Whom a role is for, where that is not the members. A role without hosts is one that other roles include.
 GROUPS = {
     "user_dns": "user_dns",
     "connection_limit": "none",
+    "delegation": "none",
     "dns_server": "dns",
     "dyndns_server": "dyndns",
     "python_environment": "none",
@@ -33,15 +35,13 @@ def inventory(name: str) -> Inventory:
     return Inventory(name, vault_node_ipv4=["192.0.2.1"])
 
 
-def written(name: str) -> set[str]:
-    """Return the variables that an inventory sets for the members."""
-    directory = ROOT / "inventories" / name
-    files = [
-        *directory.glob("group_vars/all/*"),
-        *directory.glob("group_vars/vault/*"),
-        *directory.glob("host_vars/vault-*"),
-    ]
-    return {variable for file in files for variable in DataLoader().load_from_file(str(file))}
+def only_in_the_lab() -> set[str]:
+    """Return the variables that the lab sets for a member, and that the example does not ask for."""
+    lab = ROOT / "inventories/lab"
+    files = [file for group in ("all", "lab", "vault") for file in lab.glob(f"group_vars/{group}/*")]
+    written = {name for file in (*files, *lab.glob("host_vars/vault-*")) for name in DataLoader().load_from_file(str(file))}
+    asked = re.findall(r"(?m)^(?:# )?(\w+):", (ROOT / "example/inventory/group_vars/all.yml").read_text())
+    return {name for name in written - set(asked) if not name.startswith("lab_")}
 
 
 @pytest.mark.parametrize("name", INVENTORIES)
@@ -54,7 +54,24 @@ def test_the_docs_list_what_only_the_lab_sets() -> None:
     section = (ROOT / "docs/lab.md").read_text().partition("## What the lab sets differently from production")[2]
     listed = {name for row in re.findall(r"(?m)^\| (.+?) \|", section) for name in re.findall(r"`(\w+)`", row)}
 
-    assert {name for name in written("lab") - written("production") if not name.startswith("lab_")} == listed
+    assert only_in_the_lab() == listed
+
+
+@pytest.mark.parametrize("host", LAB_HOSTS)
+def test_the_lab_reaches_its_hosts_as_the_example_does(host: str) -> None:
+    example = yaml.safe_load((ROOT / "example/inventory/group_vars/all.yml").read_text())
+    variables = inventory("lab").variables(host)
+
+    assert variables["ansible_host"] == example["ansible_host"]
+    assert inventory("lab").templar(host).template(variables["ansible_host"]) == f"{host}.lab.test"
+
+
+@pytest.mark.parametrize("host", LAB_HOSTS)
+def test_no_name_of_the_example_is_left_in_the_lab(host: str) -> None:
+    names = ("service_zone", "endpoint_names", "vault_config_issuer")
+    variables = inventory("lab").variables(host)
+
+    assert not re.search(r"example\.org|aai\.egi\.eu", str([variables[name] for name in names]))
 
 
 @pytest.mark.parametrize("role", ROLES)

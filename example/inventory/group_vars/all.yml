@@ -14,6 +14,7 @@ endpoint_names:
 # Logins. How to register the clients at Check-in: docs/runbooks/stand-up.md.
 vault_config_issuer: https://aai.egi.eu/auth/realms/egi
 vault_config_client_ids: [token-portal, oidc-agent, mytoken]  # their access tokens are accepted
+vault_config_operator_client_ids: [oidc-agent]  # only their tokens give an operator's rights
 vault_config_web_client_id: ""  # for the web page, and for VO members at the command line
 vault_config_web_client_secret: ""  # ansible-vault encrypt_string --stdin-name vault_config_web_client_secret
 

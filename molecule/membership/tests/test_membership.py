@@ -5,8 +5,6 @@ from __future__ import annotations
 import json
 from collections.abc import Iterator
 from contextlib import suppress
-from pathlib import Path
-from typing import Any
 
 import pytest
 import yaml
@@ -14,6 +12,7 @@ import yaml
 from shared.checkin import Checkin
 from shared.lab import NODES, PROJECT, Lab, Run, wait_for
 from shared.load import Load
+from shared.upgrades import server_pids
 
 REPLACE = "operate/replace-site.yml"
 THREE = ("vault-iisas", "vault-infn", "vault-ifca")
@@ -25,23 +24,16 @@ DISKS = {"vault-lip": {"vault_server_data_dir": "/srv/openbao"}}  # one site has
 class Sites:
     """The inventory, which the tests edit, and the members of Raft."""
 
-    def __init__(self, lab: Lab, directory: Path) -> None:
+    def __init__(self, lab: Lab) -> None:
         self.lab = lab
-        self.directory = directory
-        for name in ("group_vars", "host_vars", "defaults.yml"):
-            (directory / name).symlink_to(PROJECT / "inventories/lab" / name)
         self.name(*THREE)
-        lab.inventory = directory
 
     def name(self, *members: str, moved: str = "") -> None:
-        """Write an inventory with these members. One of them may have moved to another address."""
-        text: dict[str, Any] = yaml.safe_load((PROJECT / "inventories/lab/hosts.yml").read_text())
-        groups = text["all"]["children"]["lab"]["children"]
-        groups["vault"]["hosts"] = {name: DISKS.get(name) for name in members}
-        groups["spare"]["hosts"] = {name: DISKS.get(name) for name in (*THREE, *SPARE) if name not in members}
-        (self.directory / "hosts.yml").write_text(yaml.safe_dump(text))
+        """Write an inventory with these members, and with one that has moved to another address."""
+        spare = [name for name in (*THREE, *SPARE) if name not in members]
+        self.lab.name_hosts(DISKS, vault=members, spare=spare)
         if moved:
-            folder = self.directory / "host_vars"
+            folder = self.lab.inventory / "host_vars"
             folder.unlink()
             folder.mkdir()
             for file in (PROJECT / "inventories/lab/host_vars").iterdir():
@@ -118,9 +110,8 @@ class Sites:
 def sites(lab: Lab, tmp_path_factory: pytest.TempPathFactory) -> Iterator[Sites]:
     """The configured service, with a copy of the inventory that the tests edit."""
     lab.play(*NODES, jwt=Checkin(lab).token("alice"))
-    before = lab.inventory
-    yield Sites(lab, tmp_path_factory.mktemp("inventory"))
-    lab.inventory = before
+    with lab.own_inventory(tmp_path_factory.mktemp("inventory")):
+        yield Sites(lab)
 
 
 def standby(sites: Sites, *names: str) -> str:
@@ -196,6 +187,37 @@ def test_a_lost_host_is_replaced_by_one_with_the_same_name(lab: Lab, sites: Site
     assert list((lab.state / "snapshots").glob("before-removal-*"))
     sites.assert_members(jwt, *THREE)
     assert "There is nothing to do" in sites.replaced(jwt, "-e", f"remove={lost}").text
+
+
+def test_a_wrong_address_does_not_lead_to_the_wipe_of_another_node(lab: Lab, sites: Sites, jwt: str) -> None:
+    lost, healthy = "vault-ifca", "vault-iisas"
+    before = server_pids(lab)
+    wrong = {lost: {"ansible_host": f"{healthy}.lab.test"}}
+    reached = f"The SSH connection to {lost} ({healthy}.lab.test) has reached the node {healthy}"
+
+    lab.name_hosts(wrong, vault=others(lost), spare=[lost])
+    assert reached in sites.refused(jwt, "-e", f"remove={lost}", "-e", "wipe=true")
+    lab.name_hosts(wrong, vault=THREE)
+    assert reached in lab.run("deploy/vault.yml", jwt=jwt).text
+
+    sites.name(*THREE)
+    assert server_pids(lab) == before
+
+
+@pytest.mark.parametrize("ansible_host", ["{{ vault_node_fqdn }}", "{{ inventory_hostname }}.{{ service_zone }}"])
+def test_a_host_that_leaves_is_the_one_that_is_wiped(lab: Lab, sites: Sites, jwt: str, ansible_host: str) -> None:
+    """With the ansible_host of the example, and with that of the first releases. An earlier run has removed the host."""
+    former, before = SPARE[0], server_pids(lab)
+    lab.ssh(former, "mkdir -p /etc/openbao /var/lib/openbao/raft; touch /var/lib/openbao/raft/raft.db")
+    configuration = lab.ssh("vault-iisas", "cat /etc/openbao/openbao.hcl").replace("vault-iisas", former)
+    lab.ssh(former, "cat > /etc/openbao/openbao.hcl", stdin=configuration)
+    lab.name_hosts({former: {"ansible_host": ansible_host}}, vault=THREE, spare=[former])
+
+    sites.replaced(jwt, "-e", f"remove={former}", "-e", "wipe=true")
+
+    sites.name(*THREE)
+    assert lab.ssh(former, "ls -A /var/lib/openbao; rm -r /etc/openbao /var/lib/openbao") == ""
+    assert server_pids(lab) == before
 
 
 @pytest.mark.long

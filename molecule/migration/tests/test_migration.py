@@ -36,6 +36,7 @@ def test_site_does_not_start_an_empty_service_under_the_names(story):
 def test_the_new_hosts_are_prepared_and_the_holders_give_their_keys(story):
     story.run("migrate/prepare.yml", kill_at="Write configuration, units")
     assert "ssh -t vault-iisas.lab.test sudo secrets-migration key" in story.run("migrate/prepare.yml").text
+    assert [story.reaches("vm-job", node) for node in story.lab.nodes] == [False] * 3
 
     assert story.give_keys(4, 1) == [f"{count} of 3 keys. Next holder, please.\n" for count in (1, 2)]
     assert "2 of 3 old keys were given" in story.run("migrate/rehearse.yml", fails=True).text

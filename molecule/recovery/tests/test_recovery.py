@@ -28,25 +28,16 @@ SECRET = {"password": "written before the loss"}
 STATUS = "runuser -u endpoint-failover -- endpoint-failover status --json --now"
 
 
-def write_inventory(directory: Path, *members: str, storage: bool = True) -> None:
+def write_inventory(lab: Lab, *members: str, storage: bool = True) -> None:
     """Write an inventory with these members, and one host that only stores backups, unless that is lost too."""
-    text = yaml.safe_load((PROJECT / "inventories/lab/hosts.yml").read_text())
-    groups = text["all"]["children"]["lab"]["children"]
-    groups["vault"]["hosts"] = dict.fromkeys(members)
-    groups["spare"]["hosts"] = {name: None for name in Lab.nodes if name not in members}
-    groups["backup"] = {"hosts": {STORAGE: None} if storage else {}}
-    (directory / "hosts.yml").write_text(yaml.safe_dump(text))
+    lab.name_hosts(vault=members, spare=[name for name in Lab.nodes if name not in members], backup=[STORAGE] * storage)
 
 
 @pytest.fixture(scope="module")
 def inventory(lab: Lab, tmp_path_factory: pytest.TempPathFactory) -> Iterator[Path]:
-    directory, before = tmp_path_factory.mktemp("inventory"), lab.inventory
-    for name in ("group_vars", "host_vars", "defaults.yml"):
-        (directory / name).symlink_to(PROJECT / "inventories/lab" / name)
-    write_inventory(directory, *Lab.nodes)
-    lab.inventory = directory
-    yield directory
-    lab.inventory = before
+    with lab.own_inventory(tmp_path_factory.mktemp("inventory")):
+        write_inventory(lab, *Lab.nodes)
+        yield lab.inventory
 
 
 @pytest.fixture(scope="module")
@@ -196,7 +187,7 @@ def test_two_operators_restore_a_deleted_secret(lab: Lab, personas: Personas) ->
 def recovered(lab: Lab, restored: Run, inventory: Path, keyrings: str) -> Run:
     """The service at one site, after two were lost."""
     assert restored.returncode == 0
-    write_inventory(inventory, SURVIVOR)
+    write_inventory(lab, SURVIVOR)
     options = ("-e", keyrings, "-e", f"lost={','.join(LOST)}")
     refused = lab.run(RECOVER, *options).text  # all three work
     assert "so the cluster has a quorum" in refused or "can be reached and has the data of a member" in refused
@@ -252,7 +243,7 @@ def test_the_lost_hosts_cannot_move_the_names(lab: Lab) -> None:
 
 @pytest.mark.usefixtures("recovered")
 def test_lost_hosts_that_return_are_not_unsealed_with_the_old_inventory(lab: Lab, inventory: Path, keyrings: str) -> None:
-    write_inventory(inventory, *lab.nodes)
+    write_inventory(lab, *lab.nodes)
     for node in LOST:
         lab.podman("start", f"{lab.resource}-{node}")
     try:
@@ -275,13 +266,13 @@ def test_lost_hosts_that_return_are_not_unsealed_with_the_old_inventory(lab: Lab
 
 @pytest.mark.usefixtures("recovered")
 def test_backups_can_be_deployed_on_a_single_host(lab: Lab, inventory: Path) -> None:
-    write_inventory(inventory, SURVIVOR, storage=False)
+    write_inventory(lab, SURVIVOR, storage=False)
     lab.play(BACKUP, jwt=Checkin(lab).token("alice"))
 
 
 @pytest.mark.usefixtures("recovered")
 def test_new_sites_join_the_remaining_one(lab: Lab, inventory: Path, keyrings: str) -> None:
-    write_inventory(inventory, *lab.nodes)
+    write_inventory(lab, *lab.nodes)
     lab.install(LOST[1])  # the other one has returned with its old data
     with lab.brief():
         options = ("-e", keyrings, "-e", f"remove={LOST[0]}", "-e", "wipe=true")

@@ -32,6 +32,12 @@
     lab_authority_name: "{{ lab_resource }} CA"
   when: (lab_state_dir ~ '/ca/ca.crt') is not file  # authority.yml can have replaced it
 
+- name: Link the CA's certificate to the place that the example has
+  ansible.builtin.file:
+    src: ../ca/ca.crt
+    dest: "{{ lab_state_dir }}/tls/ca.crt"
+    state: link
+
 - name: Create the operators' PGP keys
   ansible.builtin.command:
     argv: ["{{ playbook_dir }}/files/make-operator-key", "{{ item }}", "{{ lab_state_dir }}"]

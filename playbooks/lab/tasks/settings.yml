@@ -10,6 +10,12 @@
     dest: "{{ lab_state_dir }}/sites"
     mode: "0644"
 
+- name: Write the operators' SSH configuration
+  ansible.builtin.template:
+    src: ssh-config.j2
+    dest: "{{ lab_state_dir }}/ssh/config"
+    mode: "0644"
+
 - name: Write the names of the lab's hosts
   ansible.builtin.template:
     src: hosts.j2

@@ -2,9 +2,11 @@
 lab_name: "{{ lookup('ansible.builtin.env', 'LAB_NAME', default='lab') }}"
 lab_subnet: "{{ lookup('ansible.builtin.env', 'LAB_SUBNET', default='10.213.10') }}"  # the first three octets
 lab_resource: "egi-secrets-{{ lab_name }}"  # name of the network, and prefix of container names
-lab_state_dir: "{{ ansible_config_file | dirname }}/.lab/{{ lab_name }}"  # CA, SSH and PGP keys; 0700, ignored by git
-lab_cache_dir: "{{ ansible_config_file | dirname }}/.cache/lab"  # host images; kept between labs
+lab_checkout: "{{ lookup('ansible.builtin.config', 'CONFIG_FILE') | dirname }}"
+lab_state_dir: "{{ lab_checkout }}/.lab/{{ lab_name }}"  # CA, SSH and PGP keys; 0700, ignored by git
+lab_cache_dir: "{{ lab_checkout }}/.cache/lab"  # host images; kept between labs
 lab_vault_password: "{{ lookup('ansible.builtin.file', lab_state_dir ~ '/vault-password') }}"  # only to encrypt new secrets
+lab_only_core: "{{ (lab_state_dir ~ '/only-core') is file }}"  # `make lab` creates the file, and `make lab-full` removes it
 lab_zone: lab.test
 lab_operators: [alice, bob, carol]
 
@@ -14,7 +16,7 @@ lab_site_delays: {iisas: 6, infn: 8, ifca: 16}  # ms in each direction, for the 
 lab_site_loss: 0.1  # percent of the packets on each link
 
 lab_image: localhost/egi-secrets-host
-lab_image_recipe: "{{ lookup('ansible.builtin.pipe', (ansible_config_file | dirname) ~ '/playbooks/lab/files/build-host-image --recipe') }}"
+lab_image_recipe: "{{ lookup('ansible.builtin.pipe', lab_checkout ~ '/playbooks/lab/files/build-host-image --recipe') }}"
 lab_image_releases: "{{ groups['lab'] | map('extract', hostvars, 'lab_release') | unique | sort }}"
 lab_inotify_instances: 1024
 lab_become: "{{ lookup('ansible.builtin.pipe', 'id -u') != '0' }}"  # podman runs as root, since systemd does

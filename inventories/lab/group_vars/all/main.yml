@@ -1,8 +1,7 @@
-# What the lab must set differently from production. docs/lab.md says why, and which test takes the default.
+# 00-example.yml is the example itself. The other files fill it in, and add what the lab needs: docs/lab.md.
 service_zone: "{{ lab_zone }}"
-vault_connect_address: "{{ ansible_host }}"
-vault_node_ipv4: ["{{ ansible_host }}"]
+vault_version: "{{ lookup('ansible.builtin.env', 'LAB_VERSION', default='2.7.2') }}"  # tests of upgrades begin with an older one
+vault_config_issuer: "https://checkin.{{ lab_zone }}/auth/realms/egi"
 vault_files_dir: "{{ lab_state_dir }}"
-vault_server_tls_ca_file: "{{ lab_state_dir }}/ca/ca.crt"
 vault_cluster_bundle_file: "{{ lab_state_dir }}/unseal-bundle.json"
 vault_cache_dir: "{{ lab_cache_dir | dirname }}"

@@ -4,12 +4,12 @@ dyndns_server_key_file: "{{ lab_state_dir }}/tls/{{ inventory_hostname }}.key"
 # Like EGI's service, query the secondary for the current address.
 dyndns_server_domains:
   - name: services.lab.test
-    primary: "{{ hostvars['ns-iisas'].ansible_host }}"
-    secondary: "{{ hostvars['ns-ifca'].ansible_host }}"
+    primary: "{{ hostvars['ns-iisas'].lab_ip }}"
+    secondary: "{{ hostvars['ns-ifca'].lab_ip }}"
     hosts: [vault.services.lab.test]
   - name: egi.lab.test
-    primary: "{{ hostvars['ns-iisas'].ansible_host }}"
-    secondary: "{{ hostvars['ns-ifca'].ansible_host }}"
+    primary: "{{ hostvars['ns-iisas'].lab_ip }}"
+    secondary: "{{ hostvars['ns-ifca'].lab_ip }}"
     hosts: [secrets.egi.lab.test]
 dyndns_server_rate_limit_exempt: "{{ lab_checkers }}"
 dyndns_server_update_keys: "{{ lab_update_keys }}"

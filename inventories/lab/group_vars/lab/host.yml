@@ -1,10 +1,8 @@
 # How to connect to a host of the lab, and the names in its certificate.
-ansible_host: "{{ lab_subnet }}.{{ lab_address }}"
-ansible_user: debian  # has sudo
-ansible_ssh_private_key_file: "{{ lab_state_dir }}/ssh/ansible_ed25519"
-ansible_ssh_common_args: "-o UserKnownHostsFile={{ lab_state_dir }}/ssh/known_hosts -o StrictHostKeyChecking=yes"
-ansible_control_path_dir: "{{ lab_state_dir }}/cp"
+ansible_ssh_common_args: "-F {{ lab_state_dir }}/ssh/config"  # in place of ~/.ssh/config
+ansible_control_path_dir: "{{ lab_state_dir }}/cp"  # all labs have the same names
 
+lab_ip: "{{ lab_subnet }}.{{ lab_address }}"
 lab_release: bookworm  # Debian release of a host
 lab_time_zone: Europe/Bratislava  # CET, like the three real sites
 lab_name_on_loopback: false  # whether /etc/hosts has `127.0.1.1 <fqdn>`, as cloud-init writes it

@@ -3,7 +3,7 @@ user_dns_certificate_file: "{{ lab_state_dir }}/tls/{{ inventory_hostname }}.crt
 user_dns_key_file: "{{ lab_state_dir }}/tls/{{ inventory_hostname }}.key"
 user_dns_ca_file: "{{ lab_state_dir }}/ca/ca.crt"
 user_dns_domains: >-
-  {{ lab_user_domains | map('combine', {'primary': hostvars['ns-iisas'].ansible_host, 'secondaries': [hostvars['ns-ifca'].ansible_host]}) }}
+  {{ lab_user_domains | map('combine', {'primary': hostvars['ns-iisas'].lab_ip, 'secondaries': [hostvars['ns-ifca'].lab_ip]}) }}
 user_dns_update_keys: "{{ lab_user_keys }}"
 user_dns_rate_limit_exempt: ["{{ lab_subnet }}.1"]  # this machine, which runs the tests
 

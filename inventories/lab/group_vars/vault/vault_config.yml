@@ -1,6 +1,6 @@
-vault_config_issuer: "https://checkin.{{ lab_zone }}/auth/realms/egi"
 vault_config_issuer_ca_file: "{{ lab_state_dir }}/ca/ca.crt"
 vault_config_client_ids: [fedcloud-cli, entitlements-in-token, mytoken]
+vault_config_operator_client_ids: [fedcloud-cli]
 vault_config_web_client_id: vault-web
 vault_config_web_client_secret: "{{ lookup('ansible.builtin.file', lab_web_secret_file) if lab_web_secret_file is file else 'none' }}"
 lab_web_secret_file: "{{ lab_state_dir }}/web-client-secret"  # encrypted with ansible-vault

@@ -1,0 +1,1 @@
+../../../../example/inventory/group_vars/all.yml
