@@ -12,10 +12,11 @@ import gzip
 import hashlib
 import heapq
 import json
+import os
 import re
 import zlib
 from collections import Counter, OrderedDict
-from collections.abc import Callable, Iterable, Iterator, Mapping
+from collections.abc import Callable, Generator, Iterable, Iterator, Mapping
 from contextlib import contextmanager, suppress
 from dataclasses import dataclass, field
 from datetime import UTC, datetime
@@ -127,7 +128,7 @@ def first_time(current: Path) -> str:
     """Return the second in UTC of the oldest entry in the audit file and its rotated files; empty if there is none."""
     for path in files_since(current, 0):
         # A damaged file of another period must not prevent the search.
-        with suppress(OSError, EOFError, ValueError, zlib.error):
+        with suppress(OSError, ValueError):
             for entry in lines([path], "", "9"):
                 return _dated(entry)[0].decode()
     return ""
@@ -140,32 +141,49 @@ def lines(files: Iterable[Path], since: str, until: str, damaged: list[str] | No
         files: to read.
         since: start of the period in UTC, such as 2026-12-01T12:00:00.
         until: its end.
-        damaged: gets the places of single lines that are no entries, as a crash or a full disk leaves them.
+        damaged: gets the places of single lines that are no entries, as a crash or a full disk leaves them. Before these,
+            it gets files whose gzip is cut or damaged. They are read up to the damage.
 
     Raises:
         ValueError: two lines in a row, or all lines of a file, are no entries.
     """
-    first, last = since.encode(), until.encode()
+    places, ended = [] if damaged is None else damaged, False
     for path in files:
-        good, bad = 0, -1  # numbers of the last such lines
-        with gzip.open(path) if path.suffix == ".gz" else path.open("rb") as file:
-            for number, line in enumerate(file, 1):
-                time, entry = _dated(line)
-                if time:
-                    good = number
-                    if time > last:
-                        break
-                    if time >= first:
-                        yield entry
-                elif line.endswith(b"\n"):  # otherwise the server is still writing it
-                    if bad == number - 1:
-                        good = 0
-                        break
-                    bad = number
-                    if damaged is not None and len(damaged) < _REMEMBERED:
-                        damaged.append(f"line {number} of {path}")
-        if bad > 0 and not good:
-            raise ValueError(f"line {bad} of {path} is not an audit entry in JSON")
+        try:
+            ended |= yield from _lines_of(path, since.encode(), until.encode(), places, verify=not ended)
+        except (EOFError, gzip.BadGzipFile, zlib.error):
+            places.insert(0, f"a part of {path}")
+
+
+def _lines_of(path: Path, first: bytes, last: bytes, damaged: list[str], *, verify: bool) -> Generator[bytes, None, bool]:
+    """Yield the entries of a period in one file, and return whether the file has later ones."""
+    packed = path.suffix == ".gz"
+    if packed and not path.stat().st_size:  # Python reads this without an error
+        raise EOFError
+    good, bad = 0, -1  # numbers of the last such lines
+    time = b""
+    with gzip.open(path) if packed else path.open("rb") as file:
+        for number, line in enumerate(file, 1):
+            time, entry = _dated(line)
+            if time:
+                good = number
+                if time > last:
+                    break
+                if time >= first:
+                    yield entry
+            elif line.endswith(b"\n"):  # otherwise the server is still writing it
+                if bad == number - 1:
+                    good = 0
+                    break
+                bad = number
+                if len(damaged) < _REMEMBERED:
+                    damaged.append(f"line {number} of {path}")
+        # Damage can give wrong lines and wrong times, and only the checksum at the end shows it.
+        if packed and (verify or bad > 0):
+            file.seek(0, os.SEEK_END)
+    if bad > 0 and not good:
+        raise ValueError(f"line {bad} of {path} is not an audit entry in JSON")
+    return time > last
 
 
 def _dated(line: bytes) -> tuple[bytes, bytes]:

@@ -21,6 +21,7 @@ _CHANGING = 300.0  # seconds after a change in which the server or logrotate may
 _BUDGET = 60.0  # seconds of reading for one backup. The next backup has the rest
 _DAY = 86400
 _MOST = 10_000  # files of one sender
+_DAMAGED = "damaged"  # in place of the digest of a file whose gzip cannot be read
 
 
 def digests(directory: Path, state: Path) -> dict[str, str]:
@@ -71,7 +72,7 @@ def remember(storage: Path, sender: str, sent: Mapping[str, str], days: int) -> 
 
 
 def problems(storage: Path, days: Mapping[str, int]) -> dict[str, dict[str, list[str]]]:
-    """Return the rotated audit files of each sender that are `altered` or `missing`.
+    """Return the rotated audit files of each sender that are `altered` or `missing`. A damaged file counts as altered.
 
     Args:
         storage: directory for received backups.
@@ -82,7 +83,11 @@ def problems(storage: Path, days: Mapping[str, int]) -> dict[str, dict[str, list
         known = json_files.read(storage / f"{sender}.audit.json") or {"first": {}, "last": {}}
         last = known["last"]
         found[sender] = {
-            "altered": [name for name, digest in known["first"].items() if last.get(name) not in (None, "", digest)],
+            "altered": [
+                name
+                for name, digest in known["first"].items()
+                if last.get(name) not in (None, "", digest) or last.get(name) == _DAMAGED
+            ],
             # logrotate may run some hours earlier than on the day before.
             "missing": [name for name in known["first"] if name not in last and _age(name) < kept - 1],
         }
@@ -90,11 +95,13 @@ def problems(storage: Path, days: Mapping[str, int]) -> dict[str, dict[str, list
 
 
 def _digest(path: Path) -> str:
+    if path.suffix == ".gz" and not path.stat().st_size:  # Python reads this without an error
+        return _DAMAGED
     try:
         with gzip.open(path) if path.suffix == ".gz" else path.open("rb") as file:
             return hashlib.file_digest(file, "sha256").hexdigest()
     except (gzip.BadGzipFile, EOFError, zlib.error):
-        return "damaged"
+        return _DAMAGED
 
 
 def _age(name: str) -> float:
