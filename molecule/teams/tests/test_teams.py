@@ -58,7 +58,7 @@ def logs_in(lab: Lab, host: str, password: str) -> bool:
 
 def watch_now(lab: Lab) -> None:
     for node in lab.nodes:
-        lab.ssh(node, "runuser -u team-watch -G adm -g team-watch -- team-watch --now")
+        lab.ssh(node, "team-watch --now")
 
 
 def start(lab: Lab, name: str, command: str, host: str = "vm") -> str:
@@ -77,6 +77,20 @@ def test_a_second_run_changes_nothing(lab: Lab) -> None:
     assert [play(lab, f"deploy/{name}.yml").changes for name in ("config", "teams")] == [[], []]
     assert play(lab, "deploy/teams.yml", "--check", "--diff").changes == []
     play(lab, "operate/show_drift.yml")  # it fails if something differs
+
+
+def test_root_leaves_no_file_that_the_watch_cannot_use_and_a_deployment_repairs_one(lab: Lab) -> None:
+    foreign = "find /var/lib/team-watch /var/lib/secrets-metrics/teams ! -user team-watch"
+    assert lab.ssh(NODE, f"team-watch --now; {foreign}") == ""
+    lab.ssh(NODE, "chown root: /var/lib/team-watch/lock /var/lib/team-watch/report.json")
+    assert play(lab, "deploy/teams.yml").changes
+    assert lab.ssh(NODE, f"systemctl start team-watch && {foreign}") == ""
+
+
+@each_host
+def test_a_locked_root_stays_locked(lab: Lab, host: str) -> None:
+    said = lab.ssh(host, "passwd -ql root; team-host run; passwd -S root; passwd -qu root; team-host run")
+    assert ("Root is locked" in said, "root L " in said) == (True, True)
 
 
 def test_a_root_password_that_nobody_could_read_is_refused(lab: Lab) -> None:

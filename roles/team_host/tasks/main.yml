@@ -71,4 +71,11 @@
     - name: Rotate the root password and install TLS keys, if that is due
       ansible.builtin.command: /usr/local/sbin/team-host run
       register: __team_host_run
-      changed_when: __team_host_run.stdout is search('^(Rotated|Installed) ', multiline=true)
+      changed_when: __team_host_run.stdout is search('^(Rotated|Installed|Removed) ', multiline=true)
+
+    - name: Report a locked root, and keys that others could read
+      ansible.builtin.debug:
+        msg: "{{ inventory_hostname }}: {{ __team_host_warnings | join(' ') }}"
+      when: __team_host_warnings | length > 0
+      vars:
+        __team_host_warnings: "{{ __team_host_run.stdout_lines | select('match', 'Root is locked|Removed ') | list }}"

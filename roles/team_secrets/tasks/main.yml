@@ -51,6 +51,19 @@
       - path: "{{ __team_secrets_config_dir }}/ca.crt"
         content: "{{ lookup('egi.secrets.pem', vault_cluster_ca_file, variable='vault_cluster_ca_file') }}"
 
+# Unlike `file` with `recurse`, this follows no link that the user has made.
+- name: Repair the owner of the user's files
+  ansible.builtin.command:
+    argv: >-
+      {{ ['find', __team_secrets_state_dir, __team_secrets_metrics_dir, '-ignore_readdir_race', '-xdev', '!', '-user', __team_secrets_user,
+          '(', '-type', 'd', '-o', '-links', '1', ')', '-print']
+         + ([] if ansible_check_mode else ['-execdir', 'chown', '--no-dereference', __team_secrets_user ~ ':', '{}', '+']) }}
+    chdir: /
+  register: __team_secrets_owners
+  changed_when: __team_secrets_owners.stdout | length > 0
+  failed_when: __team_secrets_owners.rc != 0 and not ansible_check_mode  # check mode has not created the directories
+  check_mode: false
+
 - name: Write the command and its units
   ansible.builtin.template:
     src: "{{ item.dest | basename }}.j2"

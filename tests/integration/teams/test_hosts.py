@@ -11,6 +11,7 @@ import gzip
 import hashlib
 import itertools
 import json
+import re
 import shutil
 import signal
 import subprocess
@@ -153,6 +154,26 @@ def test_a_password_that_the_service_does_not_have_is_replaced(teams, host, even
     assert (host.run("root-password"), host.version_in_use()) == (0, 1 if event == "deleted" else 2)
 
 
+@pytest.mark.parametrize("locked", ["!{}", "!", "*"])
+def test_a_locked_root_stays_locked_and_is_reported_until_it_is_unlocked(teams, host, tmp_path, locked):
+    watch, alert, shadow = Watch(teams, tmp_path / "watch"), "SecretsTeamRootPasswordOld", host.directory / "shadow"
+    before = shadow.read_text()
+    shadow.write_text(locked := locked.format(before))
+    for words, code in ((["run"], 0), (["root-password", "--now"], 1)):
+        assert (host.run(*words), shadow.read_text(), "passwd -u root" in host.printed) == (code, locked, True)
+    assert "Root is locked since" in watch.problems(alert)[0]
+    shadow.write_text(before)
+    assert (host.run("run"), host.version_in_use(), watch.problems(alert)) == (0, 1, [])
+
+
+@pytest.mark.parametrize(("first", "stays"), [("*", False), ("!", False), ("!*", False), ("!$y$j9T$salt$hash", True)])
+def test_a_new_host_gets_a_password_unless_it_has_one_that_is_locked(teams, tmp_path, first, stays):
+    teams.root.delete(METADATA)
+    host = Host(teams, tmp_path / "host")
+    (host.directory / "shadow").write_text(first)
+    assert (host.run("root-password"), (host.directory / "shadow").read_text() == first) == (0, stays)
+
+
 @pytest.mark.parametrize("options", ["", "-wrap-ttl=1m"])
 def test_a_password_that_a_person_has_read_is_rotated_once(teams, host, tmp_path, options):
     watch = Watch(teams, tmp_path / "watch")
@@ -200,12 +221,43 @@ def test_a_new_tls_key_is_installed_and_its_service_reloaded_once(teams, host):
     assert [file.stat().st_mode & 0o777 for file in (host.directory / "tls").glob(".*/key.pem")] == [0o640]
 
 
-@pytest.mark.parametrize("fault", ["another key", "expired", "no PEM", "no key", "reload"])
+def readable_keys(host):
+    files = (host.directory / "tls").glob(".*/*")
+    return [file for file in files if file.stat().st_mode & 0o004 and "PRIVATE KEY" in file.read_text()]
+
+
+@pytest.mark.parametrize("form", ["{chain}{key}", "{key}{chain}", "Bag Attributes\n{chain}{key}{chain}"])
+def test_a_key_in_the_field_of_the_certificate_is_left_out(teams, host, form):
+    chain, key = pair(teams)
+    store(teams, form.format(chain=chain, key=key), key)
+    assert (host.run("certificates"), readable_keys(host)) == (0, [])
+    assert host.installed() == [chain * form.count("{chain}"), key]
+
+
+def test_a_key_in_an_installed_certificate_is_removed_also_without_a_login(teams, host):
+    store(teams, *(old := pair(teams)))
+    host.run("certificates")
+    (host.directory / "tls/web/certificate.pem").write_text("".join(old))
+    (host.directory / "secret-id").unlink()
+    host.run("run")
+    assert (host.installed(), "Store a new key" in host.printed) == (old, True)
+
+
+@pytest.mark.parametrize(
+    "fault", ["another key", "expired", "no PEM", "no key", "cut chain", "key as a certificate", "reload"]
+)
 def test_a_bad_tls_key_leaves_the_old_one(teams, host, fault):
     store(teams, *(old := pair(teams)))
     host.run("certificates")
     new = pair(teams, ended=fault == "expired")
-    store(teams, *{"another key": (new[0], old[1]), "no PEM": ("a", "b"), "no key": (new[0], None)}.get(fault, new))
+    faults = {
+        "another key": (new[0], old[1]),
+        "no PEM": ("a", "b"),
+        "no key": (new[0], None),
+        "cut chain": (new[0] + old[0][:200], new[1]),
+        "key as a certificate": (new[0] + re.sub("(EC |RSA )?PRIVATE KEY", "CERTIFICATE", new[1]), new[1]),
+    }
+    store(teams, *faults.get(fault, new))
     if fault == "reload":
         (host.directory / "broken").touch()
     assert (host.run("certificates"), host.installed(), "PRIVATE" in host.printed) == (1, old, False)

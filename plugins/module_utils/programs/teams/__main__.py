@@ -40,6 +40,8 @@ def jobs(given: argparse.Namespace, settings: Mapping[str, Any]) -> Iterator[Cal
     team, host, rotation = settings["team"], settings["host"], settings["root_password"]
     if given.command == "root-password" and not rotation:
         raise TeamError("team_host_root_password is false for this host, so the password was not changed.")
+    if given.command != "root-password":
+        yield partial(certificates.remove_exposed_keys, Path(settings["tls"]))  # before the login, which can fail
     if given.command != "certificates" and rotation:
         schedule = root_password.Schedule(timedelta(days=rotation["days"]), timedelta(minutes=rotation["read_minutes"]))
         record = state / "root-password.json"

@@ -10,6 +10,7 @@ import gzip
 import hashlib
 import json
 import re
+import zlib
 from collections.abc import Collection, Iterator, Mapping
 from contextlib import suppress
 from pathlib import Path
@@ -31,34 +32,56 @@ _REMEMBERED = 50  # files
 _APPROVE = "sys/control-group/authorize"
 
 
-def new_entries(current: Path, offsets: dict[str, int], since: float) -> Iterator[Json]:
+def new_entries(current: Path, offsets: dict[str, int], since: float, damaged: list[str]) -> Iterator[Json]:
     """Yield the answers that may be about teams, and were not yielded before.
 
     Args:
         current: the audit file. Rotated files are beside it.
         offsets: how far each file was read. This is updated. A file is known by its first line, which a rotation keeps.
         since: epoch seconds. Files that were not written since then are left out.
+        damaged: gets the paths of files whose gzip is cut or damaged. They are read up to the damage.
     """
     before, reached = dict(offsets), dict[str, int]()
-    rotated = [each for each in current.parent.glob(f"{current.name}-*") if each.stat().st_mtime >= since]
+    rotated = set(current.parent.glob(f"{current.name}-*"))
     # While logrotate compresses a file, both exist.
     complete = sorted(each for each in rotated if each.suffix != ".gz" or each.with_suffix("") not in rotated)
     for path in (*complete, current):
-        with suppress(FileNotFoundError), gzip.open(path) if path.suffix == ".gz" else path.open("rb") as file:
-            first = file.readline()
-            if not first.endswith(b"\n"):
-                continue
-            key = hashlib.sha256(first).hexdigest()
-            reached[key] = file.seek(before.get(key, 0))
-            for line in file:
-                if not line.endswith(b"\n"):  # the server is still writing it
-                    break
-                reached[key] += len(line)
-                if b'"type":"response"' in line and _MARKS.search(line):
-                    with suppress(ValueError):  # a crash or a full disk has cut it
-                        yield json.loads(line)
+        try:
+            if path == current or path.stat().st_mtime >= since:
+                yield from _entries(path, before, reached)
+        except FileNotFoundError:  # logrotate has just moved it
+            continue
+        except (EOFError, gzip.BadGzipFile, zlib.error):
+            damaged.append(str(path))
     offsets.clear()
     offsets.update(list((before | reached).items())[-_REMEMBERED:])
+
+
+def _entries(path: Path, before: Mapping[str, int], reached: dict[str, int]) -> Iterator[Json]:
+    """Yield the answers of one file from its offset in `before`, and note the new offset in `reached`."""
+    if path.suffix == ".gz" and not path.stat().st_size:  # Python reads this without an error
+        raise EOFError
+    with gzip.open(path) if path.suffix == ".gz" else path.open("rb") as file:
+        first = file.readline()
+        if not first.endswith(b"\n"):
+            return
+        key = hashlib.sha256(first).hexdigest()
+        reached[key] = file.seek(before.get(key, 0))
+        for line in file:
+            if not line.endswith(b"\n"):  # the server is still writing it
+                break
+            reached[key] += len(line)
+            if b'"type":"response"' in line and _MARKS.search(line) and (entry := _parsed(line)):
+                yield entry
+
+
+def _parsed(line: bytes) -> Json:
+    """Return an entry; empty if a crash has cut it, or a damaged gzip has changed its fields."""
+    with suppress(ValueError, KeyError, TypeError):
+        entry: Json = json.loads(line)
+        if entry["time"] and entry["request"]["operation"]:
+            return entry
+    return {}
 
 
 def root_password_read(entry: Json) -> str:

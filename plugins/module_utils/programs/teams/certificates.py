@@ -6,6 +6,7 @@
 from __future__ import annotations
 
 import hashlib
+import re
 import shutil
 import ssl
 import subprocess
@@ -16,6 +17,20 @@ from . import files
 from .api import Api, TeamError
 
 _LOADED = "loaded"  # a file in the folder: the service was reloaded with it
+_CERTIFICATE = re.compile(r"-----BEGIN ((?:X509 |TRUSTED )?CERTIFICATE)-----[A-Za-z0-9+/=\s]+-----END \1-----", re.ASCII)
+_BEGIN = re.compile(r"BEGIN (?:X509 |TRUSTED )?CERTIFICATE-")
+
+
+def remove_exposed_keys(directory: Path) -> None:
+    """Remove private keys from the installed certificate files, also from those that are not declared any more."""
+    for file in directory.glob(".*@*/certificate.pem"):
+        if "PRIVATE KEY" in (text := file.read_text(errors="replace")):
+            files.write(file, "".join(_certificates(text)), 0o644)
+            name = file.parent.name[1:].rpartition("@")[0]
+            print(
+                f"Removed a private key from {directory / name}/certificate.pem, which all users of this host could read. "
+                "Store a new key and certificate with `bao kv put`, and revoke the old certificate."
+            )
 
 
 def install_if_new(api: Api, folder: str, directory: Path, wanted: Mapping[str, str]) -> None:
@@ -39,6 +54,13 @@ def install_if_new(api: Api, folder: str, directory: Path, wanted: Mapping[str, 
         return
     if not isinstance(certificate, str) or not isinstance(key, str):
         raise TeamError(f"{secret} is deleted, or lacks the field `certificate` or `key`. Nothing was installed.")
+    chain = _certificates(certificate)  # all users can read this file, and a PEM often has the key too
+    if not chain or len(chain) != len(_BEGIN.findall(certificate)):
+        raise TeamError(
+            f"The field `certificate` of {secret} has no certificate in PEM, or a damaged one. Nothing was installed. "
+            f"Store it again: bao kv put {secret} certificate=@FILE key=@FILE"
+        )
+    certificate = "".join(chain)
     new = directory / f".{name}@{hashlib.sha256(f'{certificate} {key} {group}'.encode()).hexdigest()[:16]}"
     old = directory / link.readlink() if link.is_symlink() else None
     if new != old:
@@ -57,12 +79,16 @@ def install_if_new(api: Api, folder: str, directory: Path, wanted: Mapping[str, 
         shutil.rmtree(unused)
 
 
+def _certificates(text: str) -> list[str]:
+    """Return the certificates in PEM text, without keys and other text."""
+    return [f"{block[0]}\n" for block in _CERTIFICATE.finditer(text)]
+
+
 def _prepare(new: Path, certificate: str, key: str, group: str, secret: str) -> None:
     """Write and validate the files. Nothing is left if they are not valid."""
     shutil.rmtree(new, ignore_errors=True)  # of a run that was killed
-    new.mkdir()
+    new.mkdir(0o700)  # until OpenSSL has seen that each block is a certificate
     try:
-        new.chmod(0o755)
         files.write(new / "certificate.pem", certificate, 0o644)
         files.write(new / "key.pem", key, 0o640)
         shutil.chown(new / "key.pem", group=group)
@@ -70,6 +96,7 @@ def _prepare(new: Path, certificate: str, key: str, group: str, secret: str) -> 
         valid = ["openssl", "x509", "-noout", "-checkend", "0", "-in", str(new / "certificate.pem")]
         if subprocess.run(valid, capture_output=True, check=False).returncode:
             raise ValueError("the certificate has expired")
+        new.chmod(0o755)
     except (OSError, LookupError, ValueError) as error:
         shutil.rmtree(new)
         refused = "the key is of another certificate or has a passphrase, or one of them is no PEM"

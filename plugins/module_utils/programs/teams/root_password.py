@@ -2,6 +2,8 @@
 
 After a kill at any step, the password in use is the newest version in the service or an earlier one, back to `in_use` in
 the secret's metadata. The local record is written last, so the next run rotates again.
+
+A new password would unlock a locked root. So a lock stops the rotation, and `locked_at` in the metadata tells the nodes.
 """
 
 from __future__ import annotations
@@ -23,6 +25,10 @@ KEPT_VERSIONS = 10  # as the server keeps by default
 _QUICK_ATTEMPTS = 5  # after so many that stored a password and did not finish, there is one a day
 # For a console with any keyboard layout: no y and z, and nothing that looks like something else. 25 of them have 121 bits.
 _LETTERS = "abcdefghjkmnpqrstuvwx23456789"
+_LOCKED = (
+    "Root is locked, so its password is not rotated. To end the lock, run `passwd -u root`, then `team-host run`. To keep "
+    "it, set team_host_root_password to false for this host, and run egi.secrets.deploy.teams."
+)
 
 
 @dataclass(frozen=True)
@@ -52,6 +58,16 @@ def first_read(metadata: Mapping[str, Any]) -> datetime | None:
         return read if read >= datetime.fromisoformat(newest(metadata)["created_time"]) else None
     except (KeyError, ValueError, TypeError):
         return None
+
+
+def is_locked(password_hash: str, *, rotated_before: bool) -> bool:
+    """Return whether somebody has locked root. Pure function.
+
+    Args:
+        password_hash: the second field of /etc/shadow.
+        rotated_before: whether this program has set a password here. A new host has `!` or `*` without a hash, for none.
+    """
+    return password_hash.startswith(("!", "*")) and (rotated_before or "$" in password_hash)
 
 
 def reason(metadata: Mapping[str, Any], record: Mapping[str, str], shadow: str, schedule: Schedule, now: datetime) -> str:
@@ -86,7 +102,7 @@ def reason(metadata: Mapping[str, Any], record: Mapping[str, str], shadow: str, 
 
 
 def rotate_if_due(api: Api, secret: str, record_file: Path, schedule: Schedule, *, now: bool) -> None:
-    """Rotate the password if there is a reason, or `now`.
+    """Rotate the password if there is a reason, or `now`. A locked root is only reported.
 
     Args:
         api: the service.
@@ -96,10 +112,18 @@ def rotate_if_due(api: Api, secret: str, record_file: Path, schedule: Schedule, 
         now: whether to rotate in any case.
 
     Raises:
-        TeamError: a step failed. The password in use is still known.
+        TeamError: a step failed, or root is locked and `now` is true. The password in use is still known.
     """
     about = f"teams/metadata/{secret}"
     metadata = api.request("GET", about)
+    locked = is_locked(_password_hash(), rotated_before=record_file.exists())
+    if metadata and locked != ("locked_at" in (metadata.get("custom_metadata") or {})):
+        api.request("PATCH", about, {"custom_metadata": {"locked_at": api.now.isoformat() if locked else None}})
+    if locked:
+        if now:
+            raise TeamError(_LOCKED)
+        print(_LOCKED)
+        return
     why = "--now was given" if now else reason(metadata, files.read_json(record_file), _shadow(), schedule, api.now)
     if not why:
         return
@@ -108,6 +132,8 @@ def rotate_if_due(api: Api, secret: str, record_file: Path, schedule: Schedule, 
     password = "-".join("".join(secrets.choice(_LETTERS) for _ in range(5)) for _ in range(5))
     content = {"data": {"password": password}, "options": {"cas": metadata.get("current_version", 0)}}
     stored = api.request("POST", f"teams/data/{secret}", content)
+    if is_locked(_password_hash(), rotated_before=record_file.exists()):  # while the service answered
+        raise TeamError(_LOCKED)
     _run("chpasswd", text=f"root:{password}\n")
     noted = {"in_use": str(stored["version"]), "rotate_by": f"{api.now + schedule.every:%Y-%m-%d}"}
     api.request("PATCH", about, {"custom_metadata": noted, "max_versions": KEPT_VERSIONS})
@@ -121,8 +147,12 @@ def _unfinished(metadata: Mapping[str, Any]) -> int:
     return max(0, int(metadata.get("current_version", 0)) - (int(in_use) if in_use.isdecimal() else 0))
 
 
+def _password_hash() -> str:
+    return _run("getent", "shadow", "root").split(":")[1]
+
+
 def _shadow() -> str:
-    return hashlib.sha256(_run("getent", "shadow", "root").split(":")[1].encode()).hexdigest()
+    return hashlib.sha256(_password_hash().encode()).hexdigest()
 
 
 def _run(*command: str, text: str = "") -> str:

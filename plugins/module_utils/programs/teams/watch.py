@@ -7,6 +7,7 @@ from __future__ import annotations
 
 import json
 import re
+import socket
 import time
 from collections.abc import Callable, Iterator, Mapping
 from datetime import UTC, date, datetime, timedelta
@@ -37,7 +38,7 @@ def run(connect: Callable[[], Api], settings: Mapping[str, Any], state: Path, *,
         TeamError: the service did not answer. What the log has shown is reported all the same.
     """
     report = {"offsets": {}, "reads": {}, "dangers": {}, "dates": [], "missing": [], "followed": 0, "surveyed": 0}
-    kept: dict[str, Any] = report | files.read_json(state / REPORT)
+    kept: dict[str, Any] = report | {"damaged": {}} | files.read_json(state / REPORT)
     _follow(kept, settings)
     try:
         is_due = now or not 0 <= time.time() - kept["surveyed"] < _SURVEY_INTERVAL
@@ -61,11 +62,12 @@ def run(connect: Callable[[], Api], settings: Mapping[str, Any], state: Path, *,
             (RIGHTS, f"{what}, first at {each['time'][:19]} UTC in {each['path']}. Make sure that the team has agreed.")
             for what, each in kept["dangers"].items()
         ]
+        damaged = [(RIGHTS, _damage(file)) for file in kept["damaged"]]
         missing = [
             (ROOT, f"teams/{each} is missing. See `journalctl -u team-host` on that host, or run egi.secrets.site.")
             for each in kept["missing"]
         ]
-        problems = (*dangers, *missing, *kept["dates"])
+        problems = (*dangers, *damaged, *missing, *kept["dates"])
         kept["problems"] = [{"alert": alert, "what": _printable(what)} for alert, what in problems]
         files.write(state / REPORT, json.dumps(kept))
         files.write(Path(settings["metrics_file"]), _metrics(kept), 0o644)
@@ -75,13 +77,26 @@ def _follow(kept: dict[str, Any], settings: Mapping[str, Any]) -> None:
     started = int(time.time())
     since = (kept["followed"] or started) - _SLACK
     dangers = {what: each for what, each in kept["dangers"].items() if started - each["seen"] < _DANGER_SHOWN}
-    for entry in audit.new_entries(Path(settings["audit_file"]), kept["offsets"], since):
+    damaged: list[str] = []
+    for entry in audit.new_entries(Path(settings["audit_file"]), kept["offsets"], since, damaged):
         if secret := audit.root_password_read(entry):
             kept["reads"][secret] = entry["time"]
         # Before the first run, the log has the changes that set the teams up.
         if kept["followed"] and (what := audit.danger(entry, settings["open_folders"], settings["rights"])):
             dangers.setdefault(what, {"time": entry["time"], "path": entry["request"]["path"]})["seen"] = started
     kept["dangers"], kept["followed"] = dangers, started
+    for file in damaged:
+        if file not in kept["damaged"]:
+            print(_damage(file))
+    shown = {file: seen for file, seen in kept["damaged"].items() if started - seen < _DANGER_SHOWN}
+    kept["damaged"] = shown | dict.fromkeys(damaged, started)
+
+
+def _damage(file: str) -> str:
+    return (
+        f"{file} on {socket.gethostname()} is cut or damaged, so changes of rights and reads of root passwords may have "
+        "been missed. Run egi.secrets.operate.show_drift, and `team-host root-password --now` on the hosts of teams."
+    )
 
 
 def _note_read(api: Api, secret: str, when: str) -> None:
@@ -121,9 +136,10 @@ def problem(path: str, metadata: Mapping[str, Any], now: datetime, remind_days: 
         read, stored = root_password.first_read(metadata), datetime.fromisoformat(version["created_time"])
         unfinished = noted.get("in_use") != str(metadata["current_version"]) and now - stored > _PATIENCE / 24
         late = (read and now - read > _PATIENCE) or (due and today > due + _PATIENCE) or unfinished
-        return (
-            (ROOT, f"The host has not rotated teams/{path} in time. See `journalctl -u team-host` there.") if late else None
-        )
+        what = f"The host has not rotated teams/{path} in time"
+        if locked := noted.get("locked_at"):
+            what = f"Root is locked since {locked[:19]} UTC on the host of teams/{path}, so that password does not log in"
+        return (ROOT, f"{what}. See `journalctl -u team-host` there.") if late or locked else None
     if owner and due:
         soon = (due - today).days <= remind_days
         return (DUE, f"{owner} must rotate teams/{path} by {due}, and then set its next date.") if soon else None

@@ -1,0 +1,61 @@
+# Programs on hosts: what they import, who runs them, and what they do with keys, locks and damaged files.
+- fault: A private key in a team's field `certificate` gets into a file that all users can read
+  promise: docs/teams.md, "it gets only the certificates"
+  file: plugins/module_utils/programs/teams/certificates.py
+  old: "    certificate = \"\".join(chain)\n"
+  new: ""
+  test: tests/integration/teams/test_hosts.py::test_a_key_in_the_field_of_the_certificate_is_left_out
+- fault: A private key stays in an installed certificate file
+  promise: docs/teams.md, "it removes the key"
+  file: plugins/module_utils/programs/teams/certificates.py
+  old: files.write(file, "".join(_certificates(text)), 0o644)
+  new: files.write(file, text, 0o644)
+  test: tests/integration/teams/test_hosts.py::test_a_key_in_an_installed_certificate_is_removed_also_without_a_login
+- fault: secrets-backup runs a backup.py of the working directory
+  promise: No command imports Python from the working directory
+  file: roles/backup/templates/program.j2
+  old: -P -m backup
+  new: -m backup
+  test: tests/unit/test_launchers.py::test_a_file_with_the_name_of_the_program_is_not_run
+- fault: The check of a node imports Python from its working directory
+  promise: No command imports Python from the working directory
+  file: roles/monitoring/templates/secrets-node-check.j2
+  old: -P -m
+  new: -m
+  test: tests/unit/test_launchers.py::test_nothing_imports_python_from_the_working_directory
+- fault: team-watch runs as root, and leaves a report that its service cannot use
+  promise: docs/teams.md, "Alerts"
+  file: roles/team_secrets/templates/team-watch.j2
+  old: '[ "$(id -u)" != 0 ] ||'
+  new: true ||
+  test: tests/unit/test_launchers.py::test_root_does_not_run_the_command_of_a_service_itself
+- fault: A rotation unlocks a locked root
+  promise: docs/teams.md, "A locked root stays locked"
+  file: plugins/module_utils/programs/teams/root_password.py
+  old: password_hash.startswith(("!", "*")) and
+  new: False and
+  test: tests/integration/teams/test_hosts.py::test_a_locked_root_stays_locked_and_is_reported_until_it_is_unlocked
+- fault: The status does not say that a root is locked
+  promise: docs/teams.md, "A locked root stays locked"
+  file: plugins/module_utils/programs/teams/watch.py
+  old: if late or locked else None
+  new: if late else None
+  test: tests/integration/teams/test_hosts.py::test_a_locked_root_stays_locked_and_is_reported_until_it_is_unlocked
+- fault: The watch of teams skips a damaged audit file silently
+  promise: docs/teams.md, "a rotated audit file that is cut or damaged"
+  file: plugins/module_utils/programs/teams/audit.py
+  old: damaged.append(str(path))
+  new: continue
+  test: tests/unit/module_utils/programs/test_damaged_audit_files.py::test_the_watch_of_teams
+- fault: A search skips a damaged audit file silently
+  promise: An answer of ask_audit names what was not searched
+  file: plugins/module_utils/node/audit_log.py
+  old: places.insert(0, f"a part of {path}")
+  new: continue
+  test: tests/unit/module_utils/programs/test_damaged_audit_files.py::test_the_search
+- fault: An audit file that was damaged before its first digest is never reported
+  promise: docs/audit.md, altered and missing files
+  file: plugins/module_utils/programs/backup/audit.py
+  old: " or last.get(name) == _DAMAGED"
+  new: ""
+  test: tests/unit/module_utils/programs/test_damaged_audit_files.py::test_the_digests_of_backups
