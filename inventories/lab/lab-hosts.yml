@@ -1,4 +1,8 @@
 # What the lab adds to the example's hosts.yml: Check-in, DNS and users' VMs. `make lab` creates them as containers on this machine.
+all:
+  children:
+    lab:  # optional.yml sees the variables of `all` only through this line
+    left_out:  # hosts that create.yml does not create
 lab:
   hosts:
     # optional.yml puts these two into their groups.
