@@ -97,24 +97,27 @@ mutations: export VAULT_TEST_BINARY := $(CACHE)/openbao/bao
 mutations: $(VENV)/ready $(CACHE)/openbao/bao  ## insert known faults into the code, and check that tests find them: ONLY=text, ON_LAB=1
 	@python tests/mutations/play.py
 
-# The parts of test-full. The scheduled workflow runs each in a job of its own.
-FULL_STORIES := lab-itself installed dns user-dns upgrade+failover keys tls acme membership recovery auto-unseal takeover migration monitoring+on-call delivery teams product access cluster
+# The parts of test-full, the longest first. The scheduled workflow runs each in a job of its own.
+FULL_STORIES := membership upgrade+failover access auto-unseal keys tls acme cluster monitoring+on-call recovery migration installed takeover user-dns teams dns product delivery lab-itself
 FULL_KILLS := site upgrade-cluster rekey replace-site
-FULL_PARTS := test integration simulation $(FULL_STORIES) $(addprefix kill-,$(FULL_KILLS))
+FULL_PARTS := $(addprefix kill-,$(FULL_KILLS)) $(FULL_STORIES) integration test simulation
+FULL_NEEDS := $(TEST_NEEDS) $(CACHE)/acme $(CACHE)/browser-packages $(CACHE)/tang-packages
+PARTS ?= $(FULL_PARTS)
+LANES ?= 2
 
-.PHONY: test-full
-test-full: export VAULT_TEST_BINARY := $(CACHE)/openbao/bao
-test-full: test $(CACHE)/acme $(CACHE)/browser-packages $(CACHE)/tang-packages  ## run test, and the tests that are too long for each commit
-	@pytest --quiet --numprocesses 2 -m long tests/unit tests/integration
-	@LONG=1 .ci/stories $(FULL_STORIES) -- every-kill
-	@.ci/long-simulation
-
-.PHONY: test-part test-parts
+.PHONY: test-full test-results test-part test-parts
+test-full: $(FULL_NEEDS)  ## run all parts that have not passed with these files, in a copy of the checkout: PARTS='dns tls', LANES=1
+	@$(if $(filter-out $(FULL_PARTS),$(PARTS)),$(error PARTS must be some of: $(FULL_PARTS)))
+	# The lanes would build the images at the same time.
+	trap 'make lab-down LAB_NAME=images' EXIT
+	LAB_NAME=images LAB_SUBNET=10.213.19 LAB_HOSTS='all:!all' $(PLAY) playbooks/lab/create.yml
+	python .ci/parts.py --lanes $(LANES) $(PARTS)
+test-results: $(VENV)/ready  ## print the result and the minutes of each part of test-full
+	@python .ci/parts.py --results $(FULL_PARTS)
 test-part: export VAULT_TEST_BINARY := $(CACHE)/openbao/bao
-test-part: $(TEST_NEEDS) $(CACHE)/acme $(CACHE)/browser-packages $(CACHE)/tang-packages  ## run one part of test-full, and fail without micromamba: make test-part PART=dns
+test-part: export PYTEST_ADDOPTS := -p shared.no_skips
+test-part: $(FULL_NEEDS)  ## run one part of test-full in this checkout; a skipped test fails: make test-part PART=dns
 	@[[ " $(FULL_PARTS) " == *" $${PART:-?} "* ]] || { echo "PART must be one of: $(FULL_PARTS)" >&2; exit 2; }
-	[[ -d $(CACHE)/vault && -d $(CACHE)/seaweedfs ]] ||
-	  { echo "Install micromamba. Without it, the tests with HashiCorp Vault and SeaweedFS are skipped." >&2; exit 1; }
 	case $$PART in
 	  test) $(MAKE) test ;;
 	  integration) pytest --quiet --numprocesses 2 -m long tests/unit tests/integration ;;

@@ -13,13 +13,12 @@ from shared.lab import Lab
 ORDER = {"cluster": 1, "test_00_hand_over.py": 2, "test_00_deploy.py": 3, "access": 4, "failover": 5, "short": 6}
 
 
-def pytest_collection_modifyitems(items: list[pytest.Item]) -> None:
-    """Sort the tests, and skip those marked `long` unless LONG=1 is set, as in `make test-full`."""
+def pytest_collection_modifyitems(config: pytest.Config, items: list[pytest.Item]) -> None:
+    """Sort the tests, and leave out those marked `long` unless LONG=1 is set, as in `make test-full`."""
     items.sort(key=lambda item: ORDER.get(item.path.name) or ORDER.get(item.path.parents[1].name, 0))
     if not os.environ.get("LONG"):
-        for item in items:
-            if item.get_closest_marker("long"):
-                item.add_marker(pytest.mark.skip(reason="LONG=1 runs it"))
+        config.hook.pytest_deselected(items=[item for item in items if item.get_closest_marker("long")])
+        items[:] = [item for item in items if not item.get_closest_marker("long")]
 
 
 @pytest.fixture(scope="session")

@@ -1,7 +1,4 @@
-"""Configures the cluster and deploys the checkers, which the other tests need.
-
-In a lab where the checkers are deployed already (`make lab`), tests of the first deployment are skipped.
-"""
+"""Configures the cluster and deploys the checkers, which the other tests need."""
 
 from __future__ import annotations
 
@@ -54,11 +51,12 @@ def secrets_of(lab: Lab) -> list[str]:
 
 @pytest.mark.long
 def test_without_a_login_the_checkers_without_credentials_are_listed(lab: Lab) -> None:
-    if lab.ssh("vault-iisas", "test -e /etc/endpoint-failover/secret-id", check=False) or lab.ssh(
-        "vault-iisas", "ls /etc/endpoint-failover/secret-id", check=False
-    ):
-        pytest.skip("the checkers of this lab have their identity")
-    run = lab.play("deploy/failover.yml")
+    move = "cd /etc/endpoint-failover && mv {} {}"  # after the story `upgrade`, they have credentials
+    lab.ssh("vault-iisas", move.format("secret-id", "secret-id.kept"), check=False)
+    try:
+        run = lab.play("deploy/failover.yml")
+    finally:
+        lab.ssh("vault-iisas", move.format("secret-id.kept", "secret-id"), check=False)
     assert "cannot log in to the cluster yet, so they move no names" in run.text
     assert "OIDC_ACCESS_TOKEN is not set" in run.text
 

@@ -1,0 +1,197 @@
+"""Runs the parts of `make test-full` in a frozen copy of the checkout, and remembers which have passed.
+
+A part is skipped if it has passed with the same files. After a failure, the other parts go on.
+"""
+
+from __future__ import annotations
+
+import argparse
+import hashlib
+import json
+import os
+import queue
+import shutil
+import subprocess
+import sys
+import tempfile
+import time
+from collections.abc import Iterator, Sequence
+from concurrent.futures import ThreadPoolExecutor
+from contextlib import contextmanager, suppress
+from dataclasses import asdict, dataclass
+from pathlib import Path
+
+CHECKOUT = Path(__file__).resolve().parents[1]
+# Stories read nothing below these paths, except the files in READ_BY_STORIES.
+NOT_FOR_STORIES = ("docs/", "tests/", ".github/", "README.md", "CHANGELOG.md", "CONTRIBUTING.md", "meta/interface.txt")
+READ_BY_STORIES = ("docs/audit.md", "docs/user-dns.md", "tests/odd_keys.py", "tests/samples/")
+FIRST_SUBNET = 21  # of 10.213.x; the story of `make test` has 20
+
+
+@dataclass(frozen=True)
+class Result:
+    """One run of a part. `inputs` is the digest of its files."""
+
+    part: str
+    inputs: str
+    passed: bool
+    minutes: float
+
+
+def files_of(tree: Path) -> list[str]:
+    """Return the files and links of a checkout that git does not ignore."""
+    listed = _git(tree, "ls-files", "-z", "--cached", "--others", "--exclude-standard").split("\0")
+    return sorted({name for name in listed if name and os.path.lexists(tree / name)})
+
+
+def is_input(file: str, part: str) -> bool:
+    """Return whether a file can change the result of a part. In doubt, it can."""
+    folders = file.split("/")
+    of_a_story = folders[0] == "molecule" and folders[1] != "shared" and "tests" in folders
+    if part == "test":
+        return True
+    if part in ("integration", "simulation"):
+        return not of_a_story
+    if of_a_story:
+        return folders[1] in (["every-kill"] if part.startswith("kill-") else part.split("+"))
+    return file.startswith(READ_BY_STORIES) or not file.startswith(NOT_FOR_STORIES)
+
+
+def digests(tree: Path, parts: Sequence[str]) -> dict[str, str]:
+    """Return the digest of the inputs of each part."""
+
+    def digest(path: Path) -> str:
+        content = bytes(path.readlink()) if path.is_symlink() else path.read_bytes()
+        return f"{hashlib.sha256(content).hexdigest()} {os.access(path, os.X_OK)}"
+
+    lines = {name: f"{name} {digest(tree / name)}\n" for name in files_of(tree)}
+    texts = {part: "".join(line for name, line in lines.items() if is_input(name, part)) for part in parts}
+    return {part: hashlib.sha256(text.encode()).hexdigest()[:12] for part, text in texts.items()}
+
+
+@contextmanager
+def frozen(checkout: Path) -> Iterator[Path]:
+    """Yield a copy of a checkout as it is now, with its history. The copy shares the Python environment and the cache."""
+    with tempfile.TemporaryDirectory(prefix="parts-", dir="/var/tmp") as folder:  # /tmp can be in memory
+        copy = Path(folder)
+        _git(checkout, "clone", "--quiet", "--shared", "--no-checkout", ".", folder)
+        for name in files_of(checkout):
+            (copy / name).parent.mkdir(parents=True, exist_ok=True)
+            shutil.copy2(checkout / name, copy / name, follow_symlinks=False)  # with its time, or make would install again
+        # The story `installed` installs the last commit.
+        _git(copy, "add", "--all")
+        identity = ("-c", "user.name=test-full", "-c", "user.email=test-full@lab.test", "-c", "commit.gpgsign=false")
+        _git(copy, *identity, "commit", "--quiet", "--no-verify", "--allow-empty", "--message", "The checkout as it is")
+        for name in (".venv", ".cache", "artefacts"):
+            (checkout / name).mkdir(exist_ok=True)
+            (copy / name).symlink_to(checkout / name)
+        yield copy
+
+
+class Ledger:
+    """The results of all runs, and the log of each part's last run."""
+
+    def __init__(self, checkout: Path) -> None:
+        self.folder = checkout / "artefacts/parts"
+        self._file = self.folder / "results.jsonl"
+
+    def runs(self, part: str) -> list[Result]:
+        """Return the results of a part, oldest first."""
+        lines = self._file.read_text().splitlines() if self._file.exists() else []
+        return [result for result in (Result(**json.loads(line)) for line in lines) if result.part == part]
+
+    def has_passed(self, part: str, inputs: str) -> bool:
+        """Return whether the last run with these inputs has passed."""
+        return [run.passed for run in self.runs(part) if run.inputs == inputs][-1:] == [True]
+
+    def add(self, result: Result) -> None:
+        """Remember a result."""
+        with self._file.open("a") as file:
+            file.write(json.dumps(asdict(result)) + "\n")
+
+    def table(self, inputs: dict[str, str]) -> str:
+        """Return a row for each part: its result with these inputs, or else its last one."""
+        rows = [f"{'PART':<22}{'RESULT':<34}MINUTES"]
+        for part, digest in inputs.items():
+            runs = self.runs(part)
+            same = [run for run in runs if run.inputs == digest]
+            if not runs:
+                rows.append(f"{part:<22}not run")
+                continue
+            last = (same or runs)[-1]
+            said = "passed" if last.passed else "FAILED"
+            if not same:
+                said += ", files have changed since"
+            elif last.passed and not all(run.passed for run in same):
+                said += ", after a failure"
+            rows.append(f"{part:<22}{said:<34}{last.minutes:7.1f}")
+        return "\n".join(rows)
+
+
+def run_parts(checkout: Path, parts: Sequence[str], lanes: int, command: Sequence[str]) -> bool:
+    """Run the parts that have no pass, and print the table. Return whether all have passed.
+
+    Args:
+        checkout: what is tested.
+        parts: in the order in which they start.
+        lanes: how many parts run at the same time. Each lane has its own lab.
+        command: runs the part that the variable PART names.
+    """
+    ledger = Ledger(checkout)
+    ledger.folder.mkdir(parents=True, exist_ok=True)
+    free: queue.Queue[int] = queue.Queue()
+    for lane in range(lanes):
+        free.put(lane)
+    with frozen(checkout) as copy:
+        inputs = digests(copy, parts)
+
+        def run(part: str) -> None:
+            lane, began, log = free.get(), time.monotonic(), ledger.folder / f"{part}.log"
+            print(f"{time.strftime('%H:%M')} {part} starts: {log}", flush=True)
+            with log.open("w") as output:
+                done = subprocess.run(
+                    command, cwd=copy, env=_environment(copy, part, lane), check=False,
+                    stdin=subprocess.DEVNULL, stdout=output, stderr=subprocess.STDOUT,
+                )  # fmt: skip
+            free.put(lane)
+            if done.returncode >= 0:  # not ended by Ctrl-C
+                ledger.add(Result(part, inputs[part], done.returncode == 0, round((time.monotonic() - began) / 60, 1)))
+                print(f"{time.strftime('%H:%M')} {part} {'FAILED' if done.returncode else 'passed'}", flush=True)
+
+        with ThreadPoolExecutor(lanes) as pool, suppress(KeyboardInterrupt):
+            list(pool.map(run, [part for part in parts if not ledger.has_passed(part, inputs[part])]))
+    print(f"\n{ledger.table(inputs)}")
+    return all(ledger.has_passed(part, inputs[part]) for part in parts)
+
+
+def _environment(copy: Path, part: str, lane: int) -> dict[str, str]:
+    first = int(os.environ.get("FIRST_LANE", "0"))
+    inherited = {name: value for name, value in os.environ.items() if name not in ("MAKEFLAGS", "MAKELEVEL")}
+    return inherited | {
+        "PART": part,
+        "PYTHONPATH": f"{copy}:{copy}/molecule",  # before those of the checkout, which the shared environment has
+        "STORY_NAME": f"lane{first + lane}",
+        "STORY_SUBNET": f"10.213.{FIRST_SUBNET + first + lane}",
+        "LAB_KEEP_IMAGES": "1",  # another lane may be creating hosts from them
+    }
+
+
+def _git(tree: Path, *arguments: str) -> str:
+    return subprocess.run(["git", "-C", tree, *arguments], capture_output=True, text=True, check=True).stdout
+
+
+def main() -> int:
+    """Run the parts, or print their results. Return 0 if all have passed."""
+    parser = argparse.ArgumentParser(description=__doc__)
+    parser.add_argument("--lanes", type=int, default=2, help="parts at the same time; default: %(default)s")
+    parser.add_argument("--results", action="store_true", help="only print the results")
+    parser.add_argument("parts", nargs="+")
+    given = parser.parse_args()
+    if given.results:
+        print(Ledger(CHECKOUT).table(digests(CHECKOUT, given.parts)))
+        return 0
+    return 0 if run_parts(CHECKOUT, given.parts, given.lanes, ["make", "test-part"]) else 1
+
+
+if __name__ == "__main__":
+    sys.exit(main())

@@ -1,0 +1,16 @@
+"""A plugin of pytest for `make test-full`: a test that is skipped there has failed."""
+
+from __future__ import annotations
+
+from collections.abc import Generator
+
+import pytest
+
+
+@pytest.hookimpl(wrapper=True)
+def pytest_runtest_makereport() -> Generator[None, pytest.TestReport, pytest.TestReport]:
+    """Turn a skip into a failure, with its reason."""
+    report = yield
+    if report.skipped:
+        report.outcome, report.longrepr = "failed", f"A skipped test is no pass: {report.longrepr}"
+    return report

@@ -1,0 +1,76 @@
+"""The runner of `make test-full`, on a small repository whose parts are shell commands."""
+
+from __future__ import annotations
+
+import os
+import runpy
+import subprocess
+import sys
+from pathlib import Path
+
+import pytest
+
+ROOT = Path(__file__).resolve().parents[2]
+PARTS = ["dns", "tls"]
+
+
+@pytest.fixture(scope="module")
+def run_parts():
+    return runpy.run_path(str(ROOT / ".ci/parts.py"))["run_parts"]
+
+
+@pytest.fixture
+def checkout(tmp_path):
+    files = {".gitignore": "/artefacts\n/.venv\n/.cache\n", "roles/main.yml": "", "docs/page.md": ""}
+    for name, text in (files | {f"molecule/{part}/tests/test.py": "true" for part in PARTS}).items():
+        (tmp_path / name).parent.mkdir(parents=True, exist_ok=True)
+        (tmp_path / name).write_text(text)
+    subprocess.run(["git", "init", "--quiet", tmp_path], check=True)
+    return tmp_path
+
+
+@pytest.fixture
+def run(run_parts, checkout):
+    def run():
+        """Return whether all parts have passed, and those that ran."""
+        ran = checkout / "artefacts/ran"
+        ran.unlink(missing_ok=True)
+        passed = run_parts(checkout, PARTS, 1, ["sh", "-c", "echo $PART >> artefacts/ran; . molecule/$PART/tests/test.py"])
+        return passed, ran.read_text().split() if ran.exists() else []
+
+    return run
+
+
+def test_it_goes_on_after_a_failure_and_repeats_only_the_failed_part(run, checkout, capsys):
+    (checkout / "molecule/dns/tests/test.py").write_text("false")
+
+    assert [run(), run()] == [(False, ["dns", "tls"]), (False, ["dns"])]
+    assert [row.split()[:2] for row in capsys.readouterr().out.splitlines()[-2:]] == [["dns", "FAILED"], ["tls", "passed"]]
+
+
+@pytest.mark.parametrize(
+    ("file", "again"),
+    [("docs/page.md", []), ("molecule/tls/tests/test.py", ["tls"]), ("roles/main.yml", PARTS), ("roles/new.yml", PARTS)],
+)
+def test_a_change_repeats_the_parts_that_it_can_affect(run, checkout, file, again):
+    run()
+    (checkout / file).write_text("true # changed")
+
+    assert run() == (True, again)
+
+
+def test_an_edit_during_the_run_does_not_reach_it(run, checkout):
+    (checkout / "molecule/dns/tests/test.py").write_text(f"echo false > {checkout}/molecule/tls/tests/test.py")
+
+    assert [run(), run()] == [(True, PARTS), (False, ["tls"])]
+
+
+def test_a_skipped_test_is_no_pass(tmp_path):
+    (tmp_path / "test_one.py").write_text("import pytest\ndef test_it(): pytest.skip('no browser')\n")
+
+    done = subprocess.run(
+        [sys.executable, "-m", "pytest", "-p", "shared.no_skips"],
+        cwd=tmp_path, env=os.environ | {"PYTEST_DISABLE_PLUGIN_AUTOLOAD": "1"}, capture_output=True, text=True, check=False,
+    )  # fmt: skip
+
+    assert (done.returncode, "no browser" in done.stdout) == (1, True)
