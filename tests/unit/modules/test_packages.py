@@ -1,0 +1,90 @@
+"""The action packages, with the real dpkg-query on a database of its own. apt is replaced."""
+
+from __future__ import annotations
+
+import os
+import subprocess
+from pathlib import Path
+from typing import Any
+from unittest import mock
+
+import pytest
+from ansible.errors import AnsibleActionFail
+
+from ansible_collections.egi.secrets.plugins.action.packages import ActionModule
+
+INSTALLED = "install ok installed"
+FAILED = {"failed": True, "msg": "apt has failed"}
+
+
+class Host:
+    """A host on which each call of apt gives the next of `results`, and leaves the packages in the state beside it."""
+
+    def __init__(self, database: Path) -> None:
+        self.database = database
+        self.results: list[tuple[dict[str, Any], dict[str, str]]] = []
+        self.calls: list[dict[str, Any]] = []
+        self.path = os.environ["PATH"]
+        self.has({})
+
+    def has(self, states: dict[str, str]) -> None:
+        fields = "Version: 1\nArchitecture: all\nMaintainer: nobody\nDescription: none\n"
+        (self.database / "status").write_text(
+            "".join(f"Package: {name}\nStatus: {state}\n{fields}\n" for name, state in states.items())
+        )
+
+    def apt(self, _module: str, options: dict[str, Any], **_: object) -> dict[str, Any]:
+        self.calls.append(options)
+        result, states = self.results.pop(0)
+        self.has(states)
+        return result
+
+    def shell(self, command: str, **_: object) -> dict[str, Any]:
+        environment = {"PATH": self.path, "DPKG_ADMINDIR": str(self.database)}
+        done = subprocess.run(["/bin/sh", "-c", command], env=environment, capture_output=True, text=True, check=False)
+        return {"rc": done.returncode, "stdout": done.stdout, "stderr": done.stderr}
+
+    def packages(self, *names: str, check_mode: bool = False, **options: object) -> dict[str, Any]:
+        task = mock.Mock(args={"names": list(names), **options}, check_mode=check_mode, async_val=0)
+        action = ActionModule(task, mock.Mock(), mock.Mock(), mock.Mock(), mock.Mock())
+        with mock.patch.multiple(action, _execute_module=self.apt, _low_level_execute_command=self.shell):
+            return action.run(task_vars={})
+
+
+@pytest.fixture
+def host(tmp_path: Path) -> Host:
+    return Host(tmp_path)
+
+
+def test_a_host_that_has_its_packages_needs_no_mirror(host: Host) -> None:
+    host.has({"cron": INSTALLED, "nginx": "hold ok installed"})
+    assert (host.packages("cron", "nginx"), host.calls) == ({"changed": False, "missing": []}, [])
+
+
+def test_check_mode_names_unknown_and_removed_packages(host: Host) -> None:
+    host.has({"cron": INSTALLED, "nginx": "deinstall ok config-files"})
+    result = host.packages("cron", "nginx", "curl", check_mode=True)
+    assert (result["changed"], result["missing"], host.calls) == (True, ["nginx", "curl"], [])
+
+
+def test_a_missing_package_is_installed_without_its_service(host: Host) -> None:
+    host.results = [({"changed": True}, {"nginx": INSTALLED})]
+    assert host.packages("nginx", start_services=False) == {"changed": True, "missing": ["nginx"]}
+    assert [call["policy_rc_d"] for call in host.calls] == [101]
+
+
+def test_recent_but_empty_package_lists_are_updated(host: Host) -> None:
+    host.results = [(FAILED, {}), ({"changed": True}, {"cron": INSTALLED})]
+    assert host.packages("cron") == {"changed": True, "missing": ["cron"]}
+    assert host.calls[-1] == {"name": ["cron"], "install_recommends": False, "update_cache": True}
+
+
+def test_a_failed_script_of_a_package_fails_the_task(host: Host) -> None:
+    host.results = [(FAILED, {"cron": "install ok half-configured"}), ({"changed": False}, {})]
+    assert host.packages("cron")["failed"]
+
+
+def test_a_host_without_dpkg_is_reported(host: Host) -> None:
+    host.path = "/nonexistent"
+    with pytest.raises(AnsibleActionFail, match="dpkg-query cannot list"):
+        host.packages("cron")
