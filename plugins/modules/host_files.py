@@ -15,6 +15,7 @@ module: host_files
 short_description: Write directories, files and links in one task
 description:
   - Validates all new contents before it replaces any path. Each path is replaced by a rename, with its new owner and mode.
+  - Creates no directory that is not listed. In check mode, the directory of a file or link can be missing.
   - Does not follow symbolic links that a user other than root created.
   - Sends O(files[].secret_content) only through a pipe. It turns pipelining on, and fails if that is not possible.
 options:
@@ -104,7 +105,8 @@ def main() -> None:
         supports_check_mode=True,
     )
     try:
-        changes = host_files.plan([host_files.entry_from(options) for options in module.params["files"]])
+        entries = [host_files.entry_from(options) for options in module.params["files"]]
+        changes = host_files.plan(entries, check_mode=module.check_mode)
         unvalidated = host_files.validate(changes)
         if not module.check_mode:
             if unvalidated:

@@ -118,8 +118,12 @@ def _content(option: str, value: str) -> bytes:
     return Path(value).read_bytes() if option == "source" else value.encode()
 
 
-def plan(entries: Sequence[Entry]) -> list[Change]:
+def plan(entries: Sequence[Entry], *, check_mode: bool = False) -> list[Change]:
     """Return the paths that differ, in the same order. Changes nothing.
+
+    Args:
+        entries: the expected paths.
+        check_mode: the directory of a file or link can be missing, because an earlier task or package would create it.
 
     Raises:
         HostFileError: the path has another type and must not be replaced, or a parent is a link of a user other than root.
@@ -127,7 +131,10 @@ def plan(entries: Sequence[Entry]) -> list[Change]:
     new_directories = {entry.path for entry in entries if entry.state == DIRECTORY}
     changes = []
     for entry in entries:
-        current = read(entry.path, new_directories=new_directories)
+        if check_mode and entry.state != DIRECTORY:
+            current = read(entry.path, new_directories=[str(Path(entry.path).parent)])
+        else:
+            current = read(entry.path, new_directories=new_directories)
         if current.state not in (ABSENT, entry.state) and (current.state, entry.state) not in _REPLACEABLE:
             raise HostFileError(
                 f"{entry.path} is a {current.state}, but must be a {entry.state}. Find out what created it, move it away, "

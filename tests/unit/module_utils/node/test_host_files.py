@@ -175,3 +175,16 @@ def test_a_directory_can_be_created_with_the_files_in_it(tmp_path: Path) -> None
     assert len(host_files.plan(entries)) == 2
     with pytest.raises(HostFileError, match="List the directory before the file"):
         host_files.plan(entries[1:])
+
+
+def test_check_mode_accepts_a_file_in_a_directory_that_a_package_would_create(tmp_path: Path) -> None:
+    file = entry(tmp_path / "mtail/audit.mtail", content="new\n")
+
+    assert [change.entry for change in host_files.plan([file], check_mode=True)] == [file]
+    with pytest.raises(HostFileError, match="its directory does not exist"):
+        host_files.plan([file])
+
+
+def test_check_mode_refuses_a_directory_without_its_parent(tmp_path: Path) -> None:
+    with pytest.raises(HostFileError, match="its directory does not exist"):
+        host_files.plan([entry(tmp_path / "not-mounted/data", state="directory")], check_mode=True)
