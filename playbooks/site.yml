@@ -4,29 +4,39 @@
 - name: Validate the inventory and the hosts
   ansible.builtin.import_playbook: deploy/check.yml
 
+# With __site_checked, the playbooks and their roles do not repeat the checks of check.yml.
 - name: Deploy the DNS servers
   ansible.builtin.import_playbook: deploy/dns.yml
+  vars: {__site_checked: true}
 
 - name: Deploy the DynDNS server
   ansible.builtin.import_playbook: deploy/dyndns.yml
+  vars: {__site_checked: true}
 
 - name: Deploy the nodes and the cluster
   ansible.builtin.import_playbook: deploy/vault.yml
+  vars: {__site_checked: true}
 
 - name: Configure logins, policies and VOs
   ansible.builtin.import_playbook: deploy/config.yml
+  vars: {__site_checked: true}
 
 - name: Deploy the backups
   ansible.builtin.import_playbook: deploy/backup.yml
+  vars: {__site_checked: true}
 
 - name: Deploy the failover checkers
   ansible.builtin.import_playbook: deploy/failover.yml
+  vars: {__site_checked: true}
 
 - name: Deploy the Dynamic DNS for users
   ansible.builtin.import_playbook: deploy/user_dns.yml
+  vars: {__site_checked: true}
 
 - name: Deploy the monitoring
   ansible.builtin.import_playbook: deploy/monitoring.yml
+  vars: {__site_checked: true}
 
 - name: Deploy the secrets of teams
   ansible.builtin.import_playbook: deploy/teams.yml
+  vars: {__site_checked: true}

@@ -1,4 +1,5 @@
 # Validates the whole inventory, its files and its hosts, and changes nothing. site.yml begins with it.
+# The later playbooks of site.yml do not repeat these checks, so each must run here on all hosts of its role.
 # A mistake on one host stops the run for all (max_fail_percentage). A host that is down does not.
 ---
 - name: Check the controller
@@ -16,16 +17,21 @@
         fail_msg: The inventory has no hosts in the group vault. Name your inventory with -i. Nothing was changed.
         quiet: true
 
+# All groups of site.yml, so that it also runs with --limit.
+- name: Check the input
+  hosts: vault:backup:dns:dyndns:user_dns:monitoring:team_hosts
+  gather_facts: false
+  tasks:
+    - name: Check the options and the variables
+      egi.secrets.check_input:
+      run_once: true
+
 - name: Check the nodes and the settings of the service
   hosts: vault
   gather_facts: false
   become: true
   max_fail_percentage: 0
   tasks:
-    - name: Check the options and the variables
-      egi.secrets.check_input:
-      run_once: true
-
     - name: Refuse hosts that wait for the data of an old Vault
       ansible.builtin.include_role:
         name: migration
@@ -58,6 +64,12 @@
         name: endpoint_failover
         tasks_from: preflight
 
+- name: Check the hosts that publish metrics
+  hosts: vault:backup:user_dns
+  gather_facts: false
+  become: true
+  max_fail_percentage: 0
+  tasks:
     - name: Check the settings of the metrics
       ansible.builtin.import_role:
         name: monitoring

@@ -10,25 +10,28 @@
     - name: Check the options and the variables
       egi.secrets.check_input:
       run_once: true
+      when: not __site_checked | default(false)  # site.yml begins with all checks
 
     - name: Validate the host and the settings
-      ansible.builtin.import_role:
+      ansible.builtin.include_role:
         name: monitoring
         tasks_from: preflight
+      when: not __site_checked | default(false)
 
+    # An import, so that the conditions of this play see the role's defaults.
     - name: Install the exporters
       ansible.builtin.import_role:
         name: monitoring
       when: monitoring_clients | length > 0
 
     - name: Send the audit log to a central host
-      ansible.builtin.import_role:
+      ansible.builtin.include_role:
         name: monitoring
         tasks_from: ship-audit
       when: monitoring_audit_host | length > 0 and 'vault' in group_names
 
     - name: Stop sending the audit log if there is no central host
-      ansible.builtin.import_role:
+      ansible.builtin.include_role:
         name: monitoring
         tasks_from: stop-shipping-audit
       when: monitoring_audit_host | length == 0 and 'vault' in group_names

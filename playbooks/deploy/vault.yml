@@ -10,6 +10,7 @@
     - name: Check the options and the variables
       egi.secrets.check_input:
       run_once: true
+      when: not __site_checked | default(false)  # site.yml begins with all checks
 
     - name: Refuse hosts that wait for the data of an old Vault
       ansible.builtin.include_role:
@@ -18,9 +19,10 @@
       when: groups['old_vault'] | default([]) | length > 0
 
     - name: Check the operators and their PGP keys
-      ansible.builtin.import_role:
+      ansible.builtin.include_role:
         name: vault_cluster
         tasks_from: preflight
+      when: not __site_checked | default(false)
 
     - name: Hold the lock while the service is changed
       block:

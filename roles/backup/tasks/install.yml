@@ -1,19 +1,7 @@
 ---
-# A host that has its packages can be repaired while no Debian mirror can be reached.
-- name: List the installed packages
-  ansible.builtin.package_facts:
-  failed_when: false  # it needs python3-apt, which the next task installs too
-
 - name: Install the missing packages
-  ansible.builtin.apt:
-    name: "{{ __backup_packages }}"
-    install_recommends: false
-    update_cache: true  # a new host can have recent but empty package lists
-  register: __backup_apt
-  # Check mode does not update the package lists.
-  changed_when: __backup_apt is changed or 'No package matching' in __backup_apt.msg | default('')
-  failed_when: __backup_apt is failed and not (ansible_check_mode and __backup_apt is changed)
-  when: ansible_facts.packages | default({}) is not superset(__backup_packages)
+  egi.secrets.packages:
+    names: "{{ __backup_packages }}"
 
 - name: Create the user
   ansible.builtin.user:
@@ -32,48 +20,32 @@
     - ansible_check_mode
     - __backup_hosts | map('extract', hostvars, ['__backup_account', 'changed']) is any
 
-- name: Create the directories
-  ansible.builtin.file:
-    path: "{{ item }}"
-    state: directory
-    owner: root
-    group: root
-    mode: "0755"
-  loop:
-    - "{{ __backup_library }}"
-    - "{{ __backup_library }}/backup"
-    - "{{ __backup_config_dir }}"
-    - "{{ __backup_config_dir }}/.ssh"
-    - "{{ __backup_metrics_dir | dirname }}"
-
-# Unlike `file`, this module does not follow a link that the user has put in the place of a directory.
-- name: Create the user's directories
+# The timer may start the program at any time, so its files change together.
+- name: Write the directories, the program and its units
   egi.secrets.host_files:
-    files:
+    files: "{{ __backup_directories + __backup_program + __backup_command_and_units }}"
+  vars:
+    __backup_directories:
+      - {path: "{{ __backup_library }}", state: directory}
+      - {path: "{{ __backup_library }}/backup", state: directory}
+      - {path: "{{ __backup_config_dir }}", state: directory}
+      - {path: "{{ __backup_config_dir }}/.ssh", state: directory}
+      - {path: "{{ __backup_metrics_dir | dirname }}", state: directory}
       - {path: "{{ __backup_config_dir }}/approle", state: directory, owner: "{{ __backup_user }}", mode: "0700"}
       - {path: "{{ __backup_config_dir }}/ssh", state: directory, owner: "{{ __backup_user }}", mode: "0700"}
       - {path: "{{ __backup_state_dir }}", state: directory, owner: "{{ __backup_user }}", mode: "0700"}
       - {path: "{{ __backup_state_dir }}/gnupg", state: directory, owner: "{{ __backup_user }}", mode: "0700"}
       - {path: "{{ backup_directory }}", state: directory, owner: "{{ __backup_user }}", mode: "0700"}
       - {path: "{{ __backup_metrics_dir }}", state: directory, owner: "{{ __backup_user }}"}
-
-- name: Write the command and its units
-  ansible.builtin.template:
-    src: "{{ item.src }}"
-    dest: "{{ item.dest }}"
-    owner: root
-    group: root
-    mode: "{{ item.mode }}"
-  loop:
-    - { src: program.j2, dest: /usr/local/bin/secrets-backup, mode: "0755" }
-    - { src: secrets-backup.service.j2, dest: /etc/systemd/system/secrets-backup.service, mode: "0644" }
-    - { src: secrets-backup.timer.j2, dest: /etc/systemd/system/secrets-backup.timer, mode: "0644" }
-  loop_control: { label: "{{ item.dest }}" }
-
-# The timer may start the program at any time, so its files change together.
-- name: Write the program
-  egi.secrets.host_files:
-    files: "{{ 'plugins/module_utils/programs/backup' | egi.secrets.package_files(__backup_library ~ '/backup') }}"
+    __backup_program: "{{ 'plugins/module_utils/programs/backup' | egi.secrets.package_files(__backup_library ~ '/backup') }}"
+    __backup_command_and_units:
+      - path: /usr/local/bin/secrets-backup
+        content: "{{ lookup('ansible.builtin.template', 'program.j2') }}"
+        mode: "0755"
+      - path: /etc/systemd/system/secrets-backup.service
+        content: "{{ lookup('ansible.builtin.template', 'secrets-backup.service.j2') }}"
+      - path: /etc/systemd/system/secrets-backup.timer
+        content: "{{ lookup('ansible.builtin.template', 'secrets-backup.timer.j2') }}"
 
 # Runs on the controller only, with the settings of the first member.
 - name: Download the release for hosts that only store backups

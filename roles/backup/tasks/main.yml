@@ -12,7 +12,8 @@
   when: __backup_missing | length > 0
 
 - name: Validate the host and the settings
-  ansible.builtin.import_tasks: preflight.yml
+  ansible.builtin.include_tasks: preflight.yml
+  when: not __site_checked | default(false)  # site.yml begins with all checks
 
 - name: Install the program and its timer
   ansible.builtin.import_tasks: install.yml
@@ -44,28 +45,21 @@
   vars:
     __backup_public_keys: "{{ __backup_keys.stdout | from_json }}"
 
-- name: Copy the cluster's CA
-  ansible.builtin.copy:
-    content: "{{ lookup('egi.secrets.pem', vault_cluster_ca_file, variable='vault_cluster_ca_file') }}"
-    dest: "{{ __backup_config_dir }}/ca.crt"
-    owner: root
-    group: root
-    mode: "0644"
-  when: __backup_member
-
-- name: Write the other hosts' keys and the settings
-  ansible.builtin.template:
-    src: "{{ item | basename }}.j2"
-    dest: "{{ __backup_config_dir }}/{{ item }}"
-    owner: root
-    group: root
-    mode: "0644"
-  loop: [known_hosts, .ssh/authorized_keys, settings.json]
-
-- name: Write the credentials of the remote for further copies
+- name: Write the cluster's CA, the other hosts' keys and the settings
   egi.secrets.host_files:
-    files:
-      - path: "{{ __backup_config_dir }}/rclone.conf"
+    files: "{{ (__backup_ca if __backup_member else []) + __backup_keys_and_settings }}"
+  vars:
+    __backup_ca:
+      - path: "{{ __backup_config_dir }}/ca.crt"
+        content: "{{ lookup('egi.secrets.pem', vault_cluster_ca_file, variable='vault_cluster_ca_file') }}"
+    __backup_keys_and_settings:
+      - path: "{{ __backup_config_dir }}/known_hosts"
+        content: "{{ lookup('ansible.builtin.template', 'known_hosts.j2') }}"
+      - path: "{{ __backup_config_dir }}/.ssh/authorized_keys"
+        content: "{{ lookup('ansible.builtin.template', 'authorized_keys.j2') }}"
+      - path: "{{ __backup_config_dir }}/settings.json"
+        content: "{{ lookup('ansible.builtin.template', 'settings.json.j2') }}"
+      - path: "{{ __backup_config_dir }}/rclone.conf"  # credentials of the remote for further copies
         state: "{{ 'file' if backup_copy_to else 'absent' }}"
         secret_content: "{{ backup_rclone_config }}"
         owner: "{{ __backup_user }}"

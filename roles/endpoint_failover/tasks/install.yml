@@ -1,18 +1,6 @@
-# A host that has its packages can be repaired while no Debian mirror can be reached.
-- name: List the installed packages
-  ansible.builtin.package_facts:
-  failed_when: false  # it needs python3-apt, which the next task installs too
-
 - name: Install the missing packages
-  ansible.builtin.apt:
-    name: [cron, python3-dnspython]
-    update_cache: true  # a new host can have recent but empty package lists
-    install_recommends: false
-  register: __endpoint_failover_apt
-  # Check mode does not update the package lists.
-  changed_when: __endpoint_failover_apt is changed or 'No package matching' in __endpoint_failover_apt.msg | default('')
-  failed_when: __endpoint_failover_apt is failed and not (ansible_check_mode and __endpoint_failover_apt is changed)
-  when: ansible_facts.packages | default({}) is not superset(['cron', 'python3-dnspython'])
+  egi.secrets.packages:
+    names: [cron, python3-dnspython]
 
 - name: Create the checker's user, without a login
   ansible.builtin.user:
@@ -61,18 +49,16 @@
   changed_when: false  # only a cache
 
 - name: Write the cron entry and the units for fencing
-  ansible.builtin.template:
-    src: "{{ item.src }}"
-    dest: "{{ item.dest }}"
-    owner: root
-    group: root
-    mode: "0644"
-  loop:
-    - { src: cron.j2, dest: /etc/cron.d/endpoint-failover }
-    - { src: tmpfiles.conf.j2, dest: /etc/tmpfiles.d/endpoint-failover.conf }
-    - { src: fence.service.j2, dest: /etc/systemd/system/endpoint-failover-fence.service }
-    - { src: fence.path.j2, dest: /etc/systemd/system/endpoint-failover-fence.path }
-  loop_control: { label: "{{ item.dest }}" }
+  egi.secrets.host_files:
+    files:
+      - path: /etc/cron.d/endpoint-failover
+        content: "{{ lookup('ansible.builtin.template', 'cron.j2') }}"
+      - path: /etc/tmpfiles.d/endpoint-failover.conf
+        content: "{{ lookup('ansible.builtin.template', 'tmpfiles.conf.j2') }}"
+      - path: /etc/systemd/system/endpoint-failover-fence.service
+        content: "{{ lookup('ansible.builtin.template', 'fence.service.j2') }}"
+      - path: /etc/systemd/system/endpoint-failover-fence.path
+        content: "{{ lookup('ansible.builtin.template', 'fence.path.j2') }}"
 
 # Before the first configuration, no operator can log in to read the credentials.
 - name: Continue in check mode only if a checker is installed

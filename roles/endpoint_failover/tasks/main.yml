@@ -1,7 +1,8 @@
 # The program endpoint-failover runs on each node, started by cron. It checks all sites and changes DNS if a site fails. It can also stop
 # the local server, if that is active and cannot write.
 - name: Validate the settings
-  ansible.builtin.import_tasks: preflight.yml
+  ansible.builtin.include_tasks: preflight.yml
+  when: not __site_checked | default(false)  # site.yml begins with all checks
 
 - name: Deploy the checker
   when: __endpoint_failover_enabled
@@ -22,7 +23,7 @@
   when: not __endpoint_failover_enabled
   block:
     - name: Remove the checker, if there is one
-      ansible.builtin.import_tasks: retire.yml
+      ansible.builtin.include_tasks: retire.yml
 
     - name: Report that there are no checkers
       ansible.builtin.debug:

@@ -45,27 +45,15 @@
       - path: "{{ __vault_server_current }}"
         state: link
         target: "{{ __vault_server_next_release }}"
-
-- name: Put the command on the PATH
-  ansible.builtin.file:
-    path: "/usr/local/bin/{{ __vault_server_profile.binary }}"
-    src: "{{ __vault_server_current }}/{{ __vault_server_profile.binary }}"
-    state: link
-    follow: false
-    force: true  # in check mode, a new host has no release
-
-- name: Write the settings of logrotate, the shell and apt
-  ansible.builtin.template:
-    src: "{{ item.src }}"
-    dest: "{{ item.dest }}"
-    owner: root
-    group: root
-    mode: "0644"
-  loop:
-    - { src: logrotate.j2, dest: "/etc/logrotate.d/{{ vault_product }}" }
-    - { src: profile.sh.j2, dest: "/etc/profile.d/{{ vault_product }}.sh" }
-    - { src: apt.conf.j2, dest: "/etc/apt/apt.conf.d/20{{ vault_product }}" }
-  loop_control: { label: "{{ item.dest }}" }
+      - path: "/usr/local/bin/{{ __vault_server_profile.binary }}"
+        state: link
+        target: "{{ __vault_server_current }}/{{ __vault_server_profile.binary }}"
+      - path: "/etc/logrotate.d/{{ vault_product }}"
+        content: "{{ lookup('ansible.builtin.template', 'logrotate.j2') }}"
+      - path: "/etc/profile.d/{{ vault_product }}.sh"
+        content: "{{ lookup('ansible.builtin.template', 'profile.sh.j2') }}"
+      - path: "/etc/apt/apt.conf.d/20{{ vault_product }}"
+        content: "{{ lookup('ansible.builtin.template', 'apt.conf.j2') }}"
 
 # This task runs on all nodes at once. rotate-tls.yml installs a new certificate on one node at a time, and can roll it back.
 - name: Report that rotate_tls must install the certificate
@@ -76,4 +64,4 @@
   when: __vault_server_pair_deferred and vault_server_state.tls.served is not none
 
 - name: Write the TLS files
-  ansible.builtin.include_tasks: write-tls.yml
+  ansible.builtin.import_tasks: write-tls.yml

@@ -12,17 +12,9 @@
   any_errors_fatal: true
   when: __vault_server_runs_binary
 
-# A host that has its packages can be repaired while no Debian mirror can be reached.
-- name: List the installed packages
-  ansible.builtin.package_facts:
-  failed_when: false  # it needs python3-apt, which the next task installs too
-
 - name: Install nftables and logrotate
-  ansible.builtin.apt:
-    name: [nftables, logrotate]
-    update_cache: true  # always: a new host can have empty package lists that look recent
-    install_recommends: false
-  when: ansible_facts.packages | default({}) is not superset(['nftables', 'logrotate'])
+  egi.secrets.packages:
+    names: [nftables, logrotate]
 
 - name: Create the server's user
   ansible.builtin.user:
@@ -34,6 +26,7 @@
     create_home: false
     password_lock: true
 
+# The state has the checksum already. `copy` would read 180 MB again, on the host and on the controller.
 - name: Copy the binary
   ansible.builtin.copy:
     src: "{{ vault_server_release.path }}"
@@ -42,3 +35,4 @@
     group: root
     mode: "0755"
     directory_mode: "0755"
+  when: vault_server_state.binary != dict(sha256=vault_server_release.sha256, uid=0, gid=0, mode='0755')

@@ -1,6 +1,7 @@
 # Starts a stopped server. Never restarts a running one.
 - name: Check the inventory, the host and the release
-  ansible.builtin.import_tasks: preflight.yml
+  ansible.builtin.include_tasks: preflight.yml
+  when: not __site_checked | default(false)  # site.yml begins with all checks
 
 - name: Read the state of the node
   ansible.builtin.import_tasks: read-state.yml
