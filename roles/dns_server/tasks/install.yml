@@ -1,30 +1,14 @@
-- name: Create the directory for drop-ins of the unit
-  ansible.builtin.file:
-    path: /etc/systemd/system/named.service.d
-    state: directory
-    owner: root
-    group: root
-    mode: "0755"
-
 - name: Harden the unit before its first start
-  ansible.builtin.template:
-    src: hardening.conf.j2
-    dest: /etc/systemd/system/named.service.d/hardening.conf
-    owner: root
-    group: root
-    mode: "0644"
-
-# A host that has its packages can be repaired while no Debian mirror can be reached.
-- name: List the installed packages
-  ansible.builtin.package_facts:
-  failed_when: false  # it needs python3-apt, which the next task installs too
+  egi.secrets.host_files:
+    files:
+      - { path: /etc/systemd/system/named.service.d, state: directory }
+      - path: /etc/systemd/system/named.service.d/hardening.conf
+        content: "{{ lookup('ansible.builtin.template', 'hardening.conf.j2') }}"
 
 - name: Install missing packages
-  ansible.builtin.apt:
-    name: "{{ __dns_server_packages }}"
-    update_cache: true  # always: a new host can have recent but empty package lists
-    install_recommends: false
-  when: not __dns_server_installed
+  egi.secrets.packages:
+    names: [bind9, bind9-dnsutils, python3-dnspython]
+  register: __dns_server_packages
 
 - name: Create the TSIG key for this role's own updates
   ansible.builtin.command:

@@ -1,5 +1,6 @@
 - name: Validate the settings, and read the state of the host
-  ansible.builtin.import_tasks: preflight.yml
+  ansible.builtin.include_tasks: preflight.yml
+  when: not __site_checked | default(false)  # site.yml begins with all checks
 
 - name: Install BIND
   ansible.builtin.import_tasks: install.yml

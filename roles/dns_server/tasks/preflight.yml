@@ -59,14 +59,18 @@
   any_errors_fatal: true
 
 - name: Look for the zone files
-  ansible.builtin.stat:
-    path: "{{ '/var/lib/bind' if __dns_server_is_primary else '/var/cache/bind' }}/{{ item }}.db"
-  loop: "{{ __dns_server_zone_names }}"
+  ansible.builtin.command:
+    argv: "{{ ['sh', '-c', __dns_server_list_zones, __dns_server_zone_dir] + __dns_server_zone_names }}"
+  vars:
+    __dns_server_list_zones: for zone; do [ ! -e "$0/$zone.db" ] || echo "$zone"; done
+    __dns_server_zone_dir: "{{ '/var/lib/bind' if __dns_server_is_primary else '/var/cache/bind' }}"
   register: __dns_server_zone_files
+  changed_when: false
+  check_mode: false
 
 - name: Remember which zones the host has
   ansible.builtin.set_fact:
-    __dns_server_has_zones: "{{ __dns_server_zone_files.results | selectattr('stat.exists') | map(attribute='item') }}"
+    __dns_server_has_zones: "{{ __dns_server_zone_files.stdout_lines }}"
 
 - name: Require all DNS servers before zones are created
   ansible.builtin.assert:

@@ -3,7 +3,7 @@
     name: postgresql.service
     enabled: true
     state: started
-  when: ansible_facts.packages.postgresql is defined or not ansible_check_mode
+  when: not (ansible_check_mode and __dyndns_server_postgresql_package is changed)
 
 - name: Create the database and its role
   ansible.builtin.command:

@@ -1,22 +1,13 @@
-# A host that has its packages can be repaired while no Debian mirror can be reached.
-- name: List the installed packages
-  ansible.builtin.package_facts:
-  failed_when: false  # it needs python3-apt, which the next task installs too
-
 - name: Install PostgreSQL
-  ansible.builtin.apt:
-    name: postgresql
-    update_cache: true  # always: a new host can have recent but empty package lists
-    install_recommends: false
-  when: ansible_facts.packages.postgresql is not defined
+  egi.secrets.packages:
+    names: [postgresql]
+  register: __dyndns_server_postgresql_package
 
 - name: Install nginx, without starting Debian's example site
-  ansible.builtin.apt:
-    name: nginx
-    update_cache: true
-    install_recommends: false
-    policy_rc_d: 101
-  when: ansible_facts.packages.nginx is not defined
+  egi.secrets.packages:
+    names: [nginx]
+    start_services: false
+  register: __dyndns_server_nginx_package
 
 - name: Create the service's user
   ansible.builtin.user:

@@ -1,29 +1,15 @@
 # The role user_dns imports this file too, like install.yml, database.yml, service.yml and verify.yml.
-- name: Create the directories
-  ansible.builtin.file:
-    path: "{{ item.path }}"
-    state: directory
-    owner: "{{ item.owner }}"
-    group: "{{ item.group }}"
-    mode: "{{ item.mode }}"
-  loop:
-    - { path: /usr/local/lib/dyndns, owner: root, group: root, mode: "0755" }
-    - { path: /etc/systemd/system/nginx.service.d, owner: root, group: root, mode: "0755" }
-    - { path: /etc/dyndns, owner: root, group: dyndns, mode: "0750" }
-    - { path: /var/backups/dyndns, owner: dyndns, group: root, mode: "0700" }
-  loop_control: { label: "{{ item.path }}" }
-
-- name: Write the units
-  ansible.builtin.template:
-    src: "{{ item.src }}"
-    dest: "/etc/systemd/system/{{ item.dest }}"
-    owner: root
-    group: root
-    mode: "0644"
-  loop:
-    - { src: dyndns.service.j2, dest: dyndns.service }
-    - { src: nginx-unit.conf.j2, dest: nginx.service.d/dyndns.conf }
-  loop_control: { label: "{{ item.dest }}" }
+- name: Write the directories and the units
+  egi.secrets.host_files:
+    files:
+      - { path: /usr/local/lib/dyndns, state: directory }
+      - { path: /etc/systemd/system/nginx.service.d, state: directory }
+      - { path: /etc/dyndns, state: directory, group: dyndns, mode: "0750" }
+      - { path: /var/backups/dyndns, state: directory, owner: dyndns, mode: "0700" }
+      - path: /etc/systemd/system/dyndns.service
+        content: "{{ lookup('ansible.builtin.template', 'dyndns.service.j2') }}"
+      - path: /etc/systemd/system/nginx.service.d/dyndns.conf
+        content: "{{ lookup('ansible.builtin.template', 'nginx-unit.conf.j2') }}"
 
 - name: Select the installed version of the program
   ansible.builtin.file:
@@ -54,7 +40,7 @@
     mode: "0644"
     validate: nginx -t -q -c %s
   register: __dyndns_server_nginx
-  when: ansible_facts.packages.nginx is defined or not ansible_check_mode
+  when: not (ansible_check_mode and __dyndns_server_nginx_package is changed)
 
 - name: Create Django's secret key
   ansible.builtin.command:

@@ -1,21 +1,22 @@
 # A handler would be lost if the run is interrupted after it has written the files.
-- name: Find files that have changed since their service started
-  ansible.builtin.shell: >-
-    find {{ item.value | join(' ') }}
-    -newermt "$(systemctl show --timestamp=us+utc --property=ExecMainStartTimestamp --value {{ item.key }})"
-  loop: "{{ __dyndns_server_service_files | dict2items }}"
-  loop_control: { label: "{{ item.key }}" }
-  register: __dyndns_server_newer
+- name: Find services whose files have changed since their start
+  ansible.builtin.shell:
+    cmd: |
+      {% for unit, files in __dyndns_server_service_files.items() %}
+      started=$(systemctl show --timestamp=us+utc --property=ExecMainStartTimestamp --value {{ unit }})
+      newer=$(find {{ files | join(' ') }} -newermt "$started") || exit
+      [ -z "$newer" ] || echo {{ unit }}
+      {% endfor %}
+  register: __dyndns_server_outdated
   changed_when: false
 
 - name: Start the services, or restart those with changed files
   ansible.builtin.systemd_service:
-    name: "{{ item.item.key }}"
+    name: "{{ item }}"
     enabled: true
-    state: "{{ 'restarted' if item.stdout else 'started' }}"
+    state: "{{ 'restarted' if item in __dyndns_server_outdated.stdout_lines else 'started' }}"
     daemon_reload: true
-  loop: "{{ __dyndns_server_newer.results }}"
-  loop_control: { label: "{{ item.item.key }}" }
+  loop: "{{ __dyndns_server_service_files | list }}"
   when: not ansible_check_mode
 
 # In each run, for the same reason. A reload does not interrupt requests.

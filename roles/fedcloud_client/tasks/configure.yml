@@ -1,48 +1,30 @@
-- name: Create the directory of the corrections
-  ansible.builtin.file:
-    path: "{{ __fedcloud_client_packages }}/fedcloudclient_mend"
-    state: directory
-    owner: root
-    group: root
-    mode: "0755"
-
-- name: Copy the corrections of the published client
-  ansible.builtin.copy:
-    src: "{{ item }}"
-    dest: "{{ __fedcloud_client_packages }}/{{ item }}"
-    owner: root
-    group: root
-    mode: "0644"
-  # nodes.py is first, because __init__.py imports it.
-  loop: [fedcloudclient_mend/nodes.py, fedcloudclient_mend/__init__.py, fedcloudclient_mend/__main__.py, fedcloudclient_mend.pth]
-
-- name: Select the installed version of the client
-  ansible.builtin.file:
-    path: "{{ __fedcloud_client_current }}"
-    src: "{{ python_environment_home | basename }}"
-    state: link
-    follow: false
+- name: Write the corrections of the published client, and select its installed version
+  egi.secrets.host_files:
+    files:
+      - { path: "{{ __fedcloud_client_packages }}/fedcloudclient_mend", state: directory }
+      # nodes.py is first, because __init__.py imports it.
+      - path: "{{ __fedcloud_client_packages }}/fedcloudclient_mend/nodes.py"
+        content: "{{ lookup('ansible.builtin.file', 'fedcloudclient_mend/nodes.py', rstrip=false) }}"
+      - path: "{{ __fedcloud_client_packages }}/fedcloudclient_mend/__init__.py"
+        content: "{{ lookup('ansible.builtin.file', 'fedcloudclient_mend/__init__.py', rstrip=false) }}"
+      - path: "{{ __fedcloud_client_packages }}/fedcloudclient_mend/__main__.py"
+        content: "{{ lookup('ansible.builtin.file', 'fedcloudclient_mend/__main__.py', rstrip=false) }}"
+      - path: "{{ __fedcloud_client_packages }}/fedcloudclient_mend.pth"
+        content: "{{ lookup('ansible.builtin.file', 'fedcloudclient_mend.pth', rstrip=false) }}"
+      - { path: "{{ __fedcloud_client_current | normpath }}", state: link, target: "{{ python_environment_home | basename }}" }
   when: __fedcloud_client_installed or not ansible_check_mode
 
-- name: Write the settings and the command fedcloud
-  ansible.builtin.template:
-    src: "{{ item.src }}"
-    dest: "{{ item.dest }}"
-    owner: root
-    group: root
-    mode: "{{ item.mode }}"
-  loop:
-    - { src: profile.sh.j2, dest: "{{ __fedcloud_client_profile }}", mode: "0644" }
-    - { src: fedcloud.j2, dest: /usr/local/bin/fedcloud, mode: "0755" }
-  loop_control: { label: "{{ item.dest }}" }
-
-- name: Copy the command secrets-for-vm
-  ansible.builtin.copy:
-    src: "{{ role_path | dirname | dirname }}/files/delivery/secrets-for-vm"
-    dest: /usr/local/bin/secrets-for-vm
-    owner: root
-    group: root
-    mode: "0755"
+- name: Write the settings, and the commands fedcloud and secrets-for-vm
+  egi.secrets.host_files:
+    files:
+      - path: "{{ __fedcloud_client_profile }}"
+        content: "{{ lookup('ansible.builtin.template', 'profile.sh.j2') }}"
+      - path: /usr/local/bin/fedcloud
+        content: "{{ lookup('ansible.builtin.template', 'fedcloud.j2') }}"
+        mode: "0755"
+      - path: /usr/local/bin/secrets-for-vm
+        content: "{{ lookup('ansible.builtin.file', role_path | dirname | dirname ~ '/files/delivery/secrets-for-vm', rstrip=false) }}"
+        mode: "0755"
 
 - name: Update the trusted CAs
   ansible.builtin.import_tasks: trust.yml

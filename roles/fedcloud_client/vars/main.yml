@@ -7,7 +7,7 @@ __fedcloud_client_secret_settings: [oidc_access_token, vault_token, locker_token
 
 # One directory for each version of the client and of Python. The link `current` selects one.
 __fedcloud_client_current: "{{ fedcloud_client_install_dir }}/current"
-__fedcloud_client_packages: "{{ python_environment_home }}/lib/python{{ python_environment_python }}/site-packages"
+__fedcloud_client_packages: "{{ python_environment_home | normpath }}/lib/python{{ python_environment_python }}/site-packages"
 __fedcloud_client_installed: "{{ python_environment_check is not changed }}"  # before this run
 
 # One file for each CA, because OpenSSL creates no links by hash to files with several certificates.

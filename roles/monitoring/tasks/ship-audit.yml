@@ -1,45 +1,25 @@
 # Sends the audit log to a central host with rsyslog.
 - name: Install rsyslog
-  ansible.builtin.apt:
-    name: [rsyslog, rsyslog-relp]
-    install_recommends: false
-    update_cache: true  # a new host can have recent but empty package lists
+  egi.secrets.packages:
+    names: [rsyslog, rsyslog-relp]
   register: __monitoring_rsyslog_apt
-  # Check mode does not update the package lists.
-  changed_when: __monitoring_rsyslog_apt is changed or 'No package matching' in __monitoring_rsyslog_apt.msg | default('')
-  failed_when: __monitoring_rsyslog_apt is failed and not (ansible_check_mode and __monitoring_rsyslog_apt is changed)
 
 - name: Continue in check mode only if the packages are installed
   ansible.builtin.meta: end_role
   when: ansible_check_mode and __monitoring_rsyslog_apt is changed
 
-- name: Create the directory for drop-ins of the unit
-  ansible.builtin.file:
-    path: /etc/systemd/system/rsyslog.service.d
-    state: directory
-    owner: root
-    group: root
-    mode: "0755"
-
-# systemd removes this directory when rsyslog stops: see ship-audit.conf.j2.
-- name: Give rsyslog a directory for its positions in the files
-  ansible.builtin.copy:
-    content: |
-      [Service]
-      RuntimeDirectory=secrets-audit
-    dest: /etc/systemd/system/rsyslog.service.d/secrets-audit.conf
-    owner: root
-    group: root
-    mode: "0644"
-
 - name: Write the settings
-  ansible.builtin.template:
-    src: ship-audit.conf.j2
-    dest: /etc/rsyslog.d/00-secrets-audit.conf
-    owner: root
-    group: root
-    mode: "0644"
-    validate: rsyslogd -N1 -f %s
+  egi.secrets.host_files:
+    files:
+      - { path: /etc/systemd/system/rsyslog.service.d, state: directory }
+      # A directory for rsyslog's positions in the files. systemd removes it when rsyslog stops: see ship-audit.conf.j2.
+      - path: /etc/systemd/system/rsyslog.service.d/secrets-audit.conf
+        content: |
+          [Service]
+          RuntimeDirectory=secrets-audit
+      - path: /etc/rsyslog.d/00-secrets-audit.conf
+        content: "{{ lookup('ansible.builtin.template', 'ship-audit.conf.j2') }}"
+        validate: [[rsyslogd, -N1, -f, "%s"]]
 
 # An interrupted run may have written the settings only, and the certificate may have been renewed. After the central host had a wrong
 # certificate, rsyslog discards all entries. It is not restarted without need, because it then sends the newest files again.

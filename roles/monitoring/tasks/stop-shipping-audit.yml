@@ -4,24 +4,25 @@
     path: /etc/systemd/system/rsyslog.service.d/secrets-audit.conf
   register: __monitoring_audit_drop_in
 
-- name: Stop sending it
-  when: __monitoring_audit_drop_in.stat.exists
-  block:
-    - name: Remove the settings
-      ansible.builtin.file:
-        path: /etc/rsyslog.d/00-secrets-audit.conf
-        state: absent
+- name: Continue only if it was
+  ansible.builtin.meta: end_role
+  when: not __monitoring_audit_drop_in.stat.exists
 
-    - name: Restart rsyslog
-      ansible.builtin.systemd_service:
-        name: rsyslog.service
-        state: restarted
+- name: Remove the settings
+  ansible.builtin.file:
+    path: /etc/rsyslog.d/00-secrets-audit.conf
+    state: absent
 
-    - name: Remove the drop-in
-      ansible.builtin.file:
-        path: "{{ __monitoring_audit_drop_in.stat.path }}"
-        state: absent
+- name: Restart rsyslog
+  ansible.builtin.systemd_service:
+    name: rsyslog.service
+    state: restarted
 
-    - name: Reload systemd
-      ansible.builtin.systemd_service:
-        daemon_reload: true
+- name: Remove the drop-in
+  ansible.builtin.file:
+    path: "{{ __monitoring_audit_drop_in.stat.path }}"
+    state: absent
+
+- name: Reload systemd
+  ansible.builtin.systemd_service:
+    daemon_reload: true

@@ -1,102 +1,73 @@
 - name: Validate the settings
-  ansible.builtin.import_tasks: preflight.yml
+  ansible.builtin.include_tasks: preflight.yml
+  when: not __site_checked | default(false)  # site.yml begins with all checks
 
 - name: Install Prometheus, Alertmanager and the blackbox exporter
-  ansible.builtin.apt:
-    name: [prometheus, prometheus-alertmanager, prometheus-blackbox-exporter]
-    install_recommends: false
-    update_cache: true  # a new host can have recent but empty package lists
+  egi.secrets.packages:
+    names: [prometheus, prometheus-alertmanager, prometheus-blackbox-exporter]
   register: __monitoring_server_packages
-  # Check mode does not update the package lists.
-  changed_when: __monitoring_server_packages is changed or 'No package matching' in __monitoring_server_packages.msg | default('')
-  failed_when: __monitoring_server_packages is failed and not (ansible_check_mode and __monitoring_server_packages is changed)
 
 - name: Continue in check mode only if the packages are installed
   ansible.builtin.meta: end_role
   when: ansible_check_mode and __monitoring_server_packages is changed
 
-- name: Write their command lines
-  ansible.builtin.copy:
-    content: |
-      ARGS="{{ item.arguments }}"
-    dest: "{{ item.dest }}"
-    owner: root
-    group: root
-    mode: "0644"
-  loop:
-    - dest: /etc/default/prometheus
-      arguments: >-
-        --web.listen-address={{ monitoring_server_address }}:9090
-        --storage.tsdb.retention.time={{ monitoring_server_retention | egi.secrets.duration }}
-        --web.console.templates=/etc/prometheus/consoles --web.console.libraries=/etc/prometheus/console_libraries
-    - dest: /etc/default/prometheus-alertmanager
-      arguments: --web.listen-address={{ monitoring_server_address }}:9093 --cluster.listen-address=
-    - dest: /etc/default/prometheus-blackbox-exporter
-      arguments: --config.file=/etc/prometheus/blackbox.yml --web.listen-address=127.0.0.1:9115
-  loop_control: { label: "{{ item.dest }}" }
-
-- name: Write the CA of the service
-  ansible.builtin.copy:
-    content: "{{ __monitoring_server_ca }}"
-    dest: /etc/prometheus/ca.crt
-    owner: root
-    group: root
-    mode: "0644"
-
-- name: Copy the alert rules and the status page
-  ansible.builtin.copy:
-    src: "{{ item.src }}"
-    dest: "{{ item.dest }}"
-    owner: root
-    group: root
-    mode: "0644"
-    validate: "{{ item.validate | default(omit) }}"
-  loop:
-    - { src: "{{ monitoring_server_rules_file }}", dest: /etc/prometheus/secrets-alerts.yml, validate: promtool check rules %s }
-    - { src: "{{ role_path | dirname | dirname }}/files/dashboards/status.html", dest: /etc/prometheus/consoles/index.html }
-  loop_control: { label: "{{ item.dest }}" }
-
-- name: Write the configuration of Prometheus and the blackbox exporter
-  ansible.builtin.template:
-    src: "{{ item.src }}"
-    dest: "{{ item.dest }}"
-    owner: root
-    group: root
-    mode: "0644"
-    validate: "{{ item.validate }}"
-  loop:
-    - { src: blackbox.yml.j2, dest: /etc/prometheus/blackbox.yml, validate: prometheus-blackbox-exporter --config.check --config.file=%s }
-    - { src: prometheus.yml.j2, dest: /etc/prometheus/prometheus.yml, validate: promtool check config --syntax-only %s }
-  loop_control: { label: "{{ item.dest }}" }
-
-- name: Write the configuration of Alertmanager
+- name: Write their command lines, the CA of the service, the alert rules and the status page
   egi.secrets.host_files:
     files:
+      - path: /etc/default/prometheus
+        content: >
+          ARGS="--web.listen-address={{ monitoring_server_address }}:9090
+          --storage.tsdb.retention.time={{ monitoring_server_retention | egi.secrets.duration }}
+          --web.console.templates=/etc/prometheus/consoles --web.console.libraries=/etc/prometheus/console_libraries"
+      - path: /etc/default/prometheus-alertmanager
+        content: |
+          ARGS="--web.listen-address={{ monitoring_server_address }}:9093 --cluster.listen-address="
+      - path: /etc/default/prometheus-blackbox-exporter
+        content: |
+          ARGS="--config.file=/etc/prometheus/blackbox.yml --web.listen-address=127.0.0.1:9115"
+      - path: /etc/prometheus/ca.crt
+        content: "{{ __monitoring_server_ca }}"
+      - path: /etc/prometheus/secrets-alerts.yml
+        content: "{{ lookup('ansible.builtin.file', monitoring_server_rules_file, rstrip=false) }}"
+        validate: [[promtool, check, rules, "%s"]]
+      - path: /etc/prometheus/consoles/index.html
+        content: "{{ lookup('ansible.builtin.file', role_path | dirname | dirname ~ '/files/dashboards/status.html', rstrip=false) }}"
+
+# They name the files above, which the validation can read.
+- name: Write the configuration of the blackbox exporter, Prometheus and Alertmanager
+  egi.secrets.host_files:
+    files:
+      - path: /etc/prometheus/blackbox.yml
+        content: "{{ lookup('ansible.builtin.template', 'blackbox.yml.j2') }}"
+        validate: [[prometheus-blackbox-exporter, --config.check, "--config.file=%s"]]
+      - path: /etc/prometheus/prometheus.yml
+        content: "{{ lookup('ansible.builtin.template', 'prometheus.yml.j2') }}"
+        validate: [[promtool, check, config, --syntax-only, "%s"]]
       - path: /etc/prometheus/alertmanager.yml
         secret_content: "{{ lookup('ansible.builtin.template', 'alertmanager.yml.j2') }}"  # the URL of a webhook can contain a token
         group: prometheus
         mode: "0640"
         validate: [[amtool, check-config, "%s"]]
-  when: not (ansible_check_mode and __monitoring_server_packages is changed)  # the group and amtool would not exist
 
 # A handler would be lost if the run is interrupted after it has written the files.
-- name: Find files that have changed since their service started
-  ansible.builtin.shell: >-
-    find {{ item.value | join(' ') }}
-    -newermt "$(systemctl show --timestamp=us+utc --property=ExecMainStartTimestamp --value {{ item.key }})"
-  loop: "{{ __monitoring_server_service_files | dict2items }}"
-  loop_control: { label: "{{ item.key }}" }
-  register: __monitoring_server_newer
+- name: Find services whose files have changed since their start
+  ansible.builtin.shell:
+    cmd: |
+      {% for unit, files in __monitoring_server_service_files.items() %}
+      started=$(systemctl show --timestamp=us+utc --property=ExecMainStartTimestamp --value {{ unit }})
+      newer=$(find {{ files | join(' ') }} -newermt "$started") || exit
+      [ -z "$newer" ] || echo {{ unit }}
+      {% endfor %}
+  register: __monitoring_server_outdated
   changed_when: false
 
 - name: Start the services, or restart those with changed files
   ansible.builtin.systemd_service:
-    name: "{{ item.item.key }}"
+    name: "{{ item }}"
     enabled: true
-    state: "{{ 'restarted' if item.stdout else 'started' }}"
-    daemon_reload: "{{ item.stdout | length > 0 }}"
-  loop: "{{ __monitoring_server_newer.results }}"
-  loop_control: { label: "{{ item.item.key }}" }
+    state: "{{ 'restarted' if item in __monitoring_server_outdated.stdout_lines else 'started' }}"
+    daemon_reload: "{{ item in __monitoring_server_outdated.stdout_lines }}"
+  loop: "{{ __monitoring_server_service_files | list }}"
   when: not ansible_check_mode
 
 - name: Wait until Prometheus answers
