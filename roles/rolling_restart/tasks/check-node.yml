@@ -4,6 +4,7 @@
   ansible.builtin.include_role:
     name: vault_cluster
     tasks_from: lock
+    rolespec_validate: false  # done at the start of the run
   run_once: true
 
 - name: Check that the cluster can lose the node

@@ -32,12 +32,14 @@
   ansible.builtin.include_role:
     name: vault_cluster
     tasks_from: lock
+    rolespec_validate: false  # done at the start of the run
   run_once: true
 
 - name: Read the state of the nodes again
   ansible.builtin.include_role:
     name: vault_server
     tasks_from: read-state
+    rolespec_validate: false  # done at the start of the run
 
 # The version of a stopped server is known only after its start.
 - name: Check versions and free disk space again

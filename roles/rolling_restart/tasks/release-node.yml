@@ -9,6 +9,7 @@
   ansible.builtin.include_role:
     name: vault_cluster
     tasks_from: lock
+    rolespec_validate: false  # done at the start of the run
   run_once: true
 
 # A node cannot stop in the first ten seconds after a step-down. An early step-down saves this time.

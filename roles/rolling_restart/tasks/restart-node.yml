@@ -18,6 +18,7 @@
       ansible.builtin.include_role:
         name: vault_cluster
         tasks_from: lock
+        rolespec_validate: false  # done at the start of the run
       run_once: true
 
     - name: Restart the server, or roll it back if it does not start

@@ -33,6 +33,7 @@
   ansible.builtin.include_role:
     name: vault_cluster
     tasks_from: lock
+    rolespec_validate: false  # done at the start of the run
   run_once: true
 
 - name: Restart the server, or roll it back if it does not start
@@ -56,6 +57,7 @@
       ansible.builtin.include_role:
         name: vault_server
         tasks_from: read-state
+        rolespec_validate: false  # done at the start of the run
 
     - name: Wait until the server answers
       ansible.builtin.include_role:

@@ -3,6 +3,7 @@
   ansible.builtin.include_role:
     name: vault_server
     tasks_from: read-state
+    rolespec_validate: false  # done at the start of the run
   when: not ansible_check_mode
 
 - name: Find the nodes with a pending restart
