@@ -161,7 +161,8 @@ interface: $(VENV)/ready  ## add new public names to meta/interface.txt, which `
 	python .ci/interface.py --add
 
 .PHONY: clean
-clean:  ## remove the venv and the cache (host images, binaries), but not a running lab
+clean:  ## remove the venv and the cache (host images, snapshots, binaries), but not a running lab
+	[[ ! -d $(CACHE)/snapshots ]] || molecule/shared/snapshot remove
 	rm -rf $(VENV) $(CACHE)
 
 .PHONY: help

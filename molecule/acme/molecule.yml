@@ -11,7 +11,7 @@ ansible:
         - --inventory=${MOLECULE_PROJECT_DIRECTORY}/inventories/lab
         - --inventory=${MOLECULE_SCENARIO_DIRECTORY}/inventory/acme.yml
   playbooks:
-    create: ../shared/create.yml
+    create: ../shared/create-with-services.yml
     prepare: prepare.yml
     converge: ../shared/converge.yml
     destroy: ../shared/destroy.yml

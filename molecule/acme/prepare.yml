@@ -1,14 +1,5 @@
 # All that the nodes need from others. The generic names have no address yet.
 ---
-- name: Install the test identity provider
-  ansible.builtin.import_playbook: egi.secrets.lab.checkin
-
-- name: Deploy the DNS servers
-  ansible.builtin.import_playbook: egi.secrets.deploy.dns
-
-- name: Deploy the DynDNS server
-  ansible.builtin.import_playbook: egi.secrets.deploy.dyndns
-
 - name: Set up the resolvers of the user's VM and of the CA
   ansible.builtin.import_playbook: egi.secrets.lab.resolver
   vars:

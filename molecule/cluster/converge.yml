@@ -1,8 +1,5 @@
-# Prepares a test identity provider and a user's VM. The tests deploy the cluster.
+# Prepares a user's VM. The tests deploy the cluster.
 ---
-- name: Install the test identity provider
-  ansible.builtin.import_playbook: egi.secrets.lab.checkin
-
 - name: Add the generic name to the hosts file, because this story has no DNS servers
   hosts: localhost
   gather_facts: false

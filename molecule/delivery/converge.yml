@@ -1,10 +1,4 @@
 ---
-- name: Install the test identity provider
-  ansible.builtin.import_playbook: egi.secrets.lab.checkin
-
-- name: Deploy the nodes and unseal them as two operators
-  ansible.builtin.import_playbook: ../shared/converge.yml
-
 - name: Install the EGI client on the user's VM
   ansible.builtin.import_playbook: egi.secrets.deploy.client
   vars:

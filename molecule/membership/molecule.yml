@@ -10,12 +10,11 @@ ansible:
       ansible_playbook:
         - --inventory=${MOLECULE_PROJECT_DIRECTORY}/inventories/lab
   playbooks:
-    create: ../shared/create.yml
-    converge: converge.yml
+    create: ../shared/create-with-cluster.yml
     destroy: ../shared/destroy.yml
 verifier:
   name: testinfra
   options:
     v: true
 scenario:
-  test_sequence: [create, converge, verify, destroy]
+  test_sequence: [create, verify, destroy]

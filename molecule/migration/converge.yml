@@ -1,14 +1,5 @@
 # Prepares what exists before the move. The tests set up the old cluster's keys and content.
 ---
-- name: Install the test identity provider
-  ansible.builtin.import_playbook: egi.secrets.lab.checkin
-
-- name: Deploy the DNS servers
-  ansible.builtin.import_playbook: egi.secrets.deploy.dns
-
-- name: Deploy the DynDNS server
-  ansible.builtin.import_playbook: egi.secrets.deploy.dyndns
-
 - name: Install the old Vault with a script
   hosts: old_vault
   gather_facts: false

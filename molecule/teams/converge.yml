@@ -1,10 +1,4 @@
 ---
-- name: Install the test identity provider
-  ansible.builtin.import_playbook: egi.secrets.lab.checkin
-
-- name: Deploy the nodes and unseal them as two operators
-  ansible.builtin.import_playbook: ../shared/converge.yml
-
 - name: Make the team's hosts the computers of its members too
   hosts: team_hosts
   gather_facts: false

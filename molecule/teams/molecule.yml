@@ -11,7 +11,7 @@ ansible:
         - --inventory=${MOLECULE_PROJECT_DIRECTORY}/inventories/lab
         - --inventory=${MOLECULE_SCENARIO_DIRECTORY}/inventory/teams.yml
   playbooks:
-    create: ../shared/create.yml
+    create: ../shared/create-with-cluster.yml
     converge: converge.yml
     destroy: ../shared/destroy.yml
 verifier:

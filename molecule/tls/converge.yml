@@ -1,16 +1,3 @@
-# Same as the story `failover`.
 ---
-- name: Install the test identity provider
-  ansible.builtin.import_playbook: egi.secrets.lab.checkin
-
-- name: Deploy the DNS servers
-  ansible.builtin.import_playbook: egi.secrets.deploy.dns
-
-- name: Deploy the DynDNS server
-  ansible.builtin.import_playbook: egi.secrets.deploy.dyndns
-
-- name: Deploy the nodes and unseal them as two operators
-  ansible.builtin.import_playbook: ../shared/converge.yml
-
 - name: Set up the resolver of the user's VM
   ansible.builtin.import_playbook: egi.secrets.lab.resolver

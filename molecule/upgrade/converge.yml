@@ -1,14 +1,5 @@
-# Installs three nodes with the old release of OpenBao, and the hosts that users need to reach them.
+# Installs three nodes with the old release of OpenBao.
 ---
-- name: Install the test identity provider
-  ansible.builtin.import_playbook: egi.secrets.lab.checkin
-
-- name: Deploy the DNS servers
-  ansible.builtin.import_playbook: egi.secrets.deploy.dns
-
-- name: Deploy the DynDNS server
-  ansible.builtin.import_playbook: egi.secrets.deploy.dyndns
-
 - name: Deploy the nodes and unseal them as two operators
   ansible.builtin.import_playbook: ../shared/converge.yml
   vars:

@@ -1,3 +1,4 @@
+# What the snapshot contains. The cluster has no configuration yet, and its first root token is valid.
 ---
 - name: Install the test identity provider
   ansible.builtin.import_playbook: egi.secrets.lab.checkin
@@ -9,4 +10,4 @@
   ansible.builtin.import_playbook: egi.secrets.deploy.dyndns
 
 - name: Deploy the nodes and unseal them as two operators
-  ansible.builtin.import_playbook: ../shared/converge.yml
+  ansible.builtin.import_playbook: converge.yml

@@ -1,0 +1,18 @@
+# Like create.yml. But Check-in, and the DNS and DynDNS servers if LAB_HOSTS has them, are deployed already: they come from a snapshot.
+---
+- name: Remove the hosts of an earlier story
+  ansible.builtin.import_playbook: ../../playbooks/lab/destroy.yml
+
+- name: Use the snapshot
+  hosts: localhost
+  gather_facts: false
+  tasks:
+    - name: Put back the lab's keys, and choose the images (3 minutes after a change of the product)
+      ansible.builtin.command:
+        argv: "{{ [playbook_dir ~ '/snapshot', 'use'] + query('ansible.builtin.inventory_hostnames', story_deployed_hosts) }}"
+      vars:
+        story_deployed_hosts: "identity_provider:dns:dyndns{{ ':vault' if story_with_cluster | default(false) else '' }}"
+      changed_when: true
+
+- name: Create the hosts
+  ansible.builtin.import_playbook: ../../playbooks/lab/create.yml
