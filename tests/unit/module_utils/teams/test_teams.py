@@ -168,7 +168,7 @@ def test_a_line_that_is_still_being_written_is_read_later_and_once(tmp_path):
     for text in (f"damaged team {line}{line}{line[:30]}", line[30:], ""):
         with log.open("a") as file:
             file.write(text)
-        counts.append(len(list(audit.new_entries(log, offsets, 1))))
+        counts.append(len(list(audit.new_entries(log, offsets, 1, []))))
     assert counts == [1, 1, 0]
 
 
