@@ -12,7 +12,7 @@ from ansible_collections.egi.secrets.plugins.module_utils.client.server import F
 from ansible_collections.egi.secrets.plugins.module_utils.client.transport import Secret
 from ansible_collections.egi.secrets.plugins.module_utils.errors import DeclarationError, ReconcileError, RefusedError
 from ansible_collections.egi.secrets.plugins.module_utils.keys import bundle, root_token
-from ansible_collections.egi.secrets.plugins.module_utils.reconcile import audit, declare, grants, settings
+from ansible_collections.egi.secrets.plugins.module_utils.reconcile import audit, declare, grants, operator_clients, settings
 from ansible_collections.egi.secrets.plugins.module_utils.reconcile.apply import Result, Run
 from ansible_collections.egi.secrets.plugins.module_utils.reconcile.plan import NO_CHANGES
 from ansible_collections.egi.secrets.plugins.module_utils.reconcile.report import diff_of, kept_objects, steps_of
@@ -39,7 +39,8 @@ class ActionModule(Operation):
         if options["concurrency"] < 1:
             raise ReconcileError(f"concurrency is {options['concurrency']}: set it to 1 or more.")
         if options["validate_only"]:
-            if problems := declaration.policy_problems():
+            problems = [*declaration.policy_problems(), *operator_clients.problems(declared, options["operator_client_ids"])]
+            if problems:
                 raise DeclarationError("\n".join(problems))
             shown = ("type", "auth", "alias")
             objects = {

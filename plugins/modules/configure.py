@@ -35,6 +35,11 @@ options:
     description: Only validate O(declared) and the policies. This needs no server and no login.
     type: bool
     default: false
+  operator_client_ids:
+    description: With O(validate_only), refuse roles that give the policy of operators to access tokens of other clients.
+    type: list
+    elements: str
+    default: []
   access_only:
     description: Write only the objects with C(access), which operators need to log in. Remove nothing.
     type: bool

@@ -51,8 +51,9 @@ class Service:
     declared: dict[str, Any]
 
     def login(self, name: str, role: str = "", **claims: Any) -> str:
-        """Log in with an access token that has the entitlements."""
-        given = {"azp": WITH_ENTITLEMENTS, "entitlements": ENTITLEMENTS.get(name, []), **claims}
+        """Log in with an access token that has the entitlements. Operators use their own client."""
+        client = WITH_ENTITLEMENTS if name in PEOPLE else CLIENT
+        given = {"azp": client, "entitlements": ENTITLEMENTS.get(name, []), **claims}
         return self.login_with(self.checkin.token(PEOPLE.get(name, OPERATOR), **given), role)
 
     def login_with(self, token: str, role: str = "") -> str:

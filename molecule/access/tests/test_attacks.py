@@ -37,6 +37,13 @@ def test_a_token_with_exactly_the_claims_of_a_real_one_is_accepted(personas: Per
     assert personas.try_login(personas.checkin.sign(claims)).status == 200
 
 
+@pytest.mark.parametrize("role", ["operator", "configurator"])
+def test_an_operators_token_of_a_users_client_gets_no_role_of_operators(personas: Personas, role: str) -> None:
+    of_users, own = personas.checkin.token("alice", WITH_ENTITLEMENTS), personas.checkin.token("alice")
+    assert (personas.try_login(of_users).status, personas.try_login(own, role).status) == (200, 200)
+    assert personas.try_login(of_users, role).status in REFUSED
+
+
 @pytest.mark.parametrize(
     "forged",
     [

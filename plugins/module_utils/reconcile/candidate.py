@@ -23,6 +23,10 @@ CANDIDATE_AUTH = "_candidate"
 SHORTEST_LOGIN = 60  # seconds; a run needs a login for at least as long
 DEFAULT = Ident("policy", "default")
 _COPY = OPERATORS_AUTH + CANDIDATE_AUTH  # path of the copy
+_OTHER_CLIENT = (
+    " The client of your access token is not in vault_config_operator_client_ids (if it is empty, vault_config_client_ids)."
+    " If the list is right, set OIDC_ACCESS_TOKEN to a token of a client in it: docs/runbooks/operators.md."
+)
 
 
 def login_objects(declared: Iterable[DeclaredObject]) -> set[Ident]:
@@ -102,7 +106,8 @@ class Candidate:
             token, seconds = log_in(self.server, self.jwt, _COPY, name)
         except RefusedError as error:
             reasons = "; ".join(error.reasons) or f"HTTP {error.status}"
-            raise ReconcileError(f"a login with role {name} was refused ({reasons}).") from None
+            advice = _OTHER_CLIENT if '"azp"' in reasons else ""
+            raise ReconcileError(f"a login with role {name} was refused ({reasons}).{advice}") from None
         if seconds < SHORTEST_LOGIN:
             raise ReconcileError(
                 f"a login with role {name} would last {seconds} s, which is too short for a run. Set its token_ttl and the "

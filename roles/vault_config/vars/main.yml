@@ -34,6 +34,7 @@ __vault_config_for_teams:
   version: "{{ vault_version | default('') }}"
   auth: "{{ __vault_config_base_auth[0].settings }}"
   role: "{{ __vault_config_cli_settings }}"
+  operators: "{{ __vault_config_operator_claims }}"
   node_addresses: "{{ __vault_config_node_addresses }}"
   login_rate: "{{ vault_config_login_rate }}"
   request_rate: "{{ vault_config_request_rate }}"

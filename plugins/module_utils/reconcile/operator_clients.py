@@ -1,0 +1,52 @@
+"""Keeps the clients of users away from the rights of operators.
+
+Whoever runs a client at Check-in gets the access tokens of all who sign in there. The claim `azp` names that client.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Iterator, Mapping, Sequence
+from typing import Any
+
+from ..client.login import OPERATORS_AUTH
+from .candidate import OPERATORS_ROLES
+
+VARIABLE = "vault_config_operator_client_ids"
+
+Json = Mapping[str, Any]
+
+
+def problems(declared: Json, client_ids: Sequence[str]) -> Iterator[str]:
+    """Return a message for each entry of the list that is not valid, and for each role that gets around it.
+
+    Args:
+        declared: the option of the operation `configure`.
+        client_ids: the operators' clients. Without any, the inventory has no such list.
+    """
+    for each in client_ids:
+        if "*" in each or not each.strip():
+            yield f"{VARIABLE} contains {each!r}, which could match every client. Write the complete value."
+        elif " " in each.strip() or not each.strip().isprintable():
+            yield f"{VARIABLE} contains {each!a}, with a space or an invisible character. Remove that."
+    issuers = {each["path"]: _issuers(each["settings"]) for each in declared["auth"]}
+    for role in declared["roles"] if client_ids else ():
+        settings = role["settings"]
+        given = {*_listed(settings.get("token_policies")), *_listed(settings.get("policies"))} & set(OPERATORS_ROLES)
+        # A role of the type oidc, which is the default, takes no access token. Other issuers have other clients.
+        if given and settings.get("role_type") == "jwt" and issuers.get(role["auth"], set()) & issuers[OPERATORS_AUTH]:
+            accepted = _listed((settings.get("bound_claims") or {}).get("azp"))
+            if others := sorted(set(accepted) - {each.strip() for each in client_ids}) if accepted else ["every client"]:
+                yield (
+                    f"role:{role['auth']}/{role['name']} gives the policy {min(given)}, but accepts access tokens of "
+                    f"{', '.join(others)}. In vault_config_roles, set its bound_claims.azp to clients of {VARIABLE}."
+                )
+
+
+def _issuers(settings: Json) -> set[str]:
+    return {str(settings[key]).rstrip("/") for key in ("bound_issuer", "oidc_discovery_url") if settings.get(key)}
+
+
+def _listed(value: object) -> list[str]:
+    """Return a setting that is a list, or a text with commas."""
+    parts = value if isinstance(value, list) else str(value).split(",") if value else []
+    return [str(each).strip() for each in parts]

@@ -1,0 +1,94 @@
+"""The operators' own list of clients, on one server with the configuration of the lab."""
+
+from __future__ import annotations
+
+import json
+
+import pytest
+from ansible.template import trust_as_template
+
+from ansible_collections.egi.secrets.plugins.module_utils.errors import RefusedError
+from tests.integration.checkin import CLIENT
+from tests.integration.configured import OPERATOR
+from tests.integration.test_access import play, service
+from tests.inventories import Inventory
+
+__all__ = ["service"]
+pytestmark = pytest.mark.long
+
+PORTAL = "mytoken"  # a client of users
+ROLES = ["operator", "configurator"]
+
+
+def apply(service, clients, **login):
+    variables = service.variables | {"vault_config_operator_client_ids": clients}
+    role = Inventory("lab", **variables).templar("vault-iisas", "vault_config")
+    return service.server.run(role.template(trust_as_template("{{ __vault_config_declared }}")), **login)
+
+
+def token_of(service, client):
+    return service.checkin.token(OPERATOR, azp=client)
+
+
+def roles_of(service, client):
+    """Return the roles that an operator's access token of a client gets."""
+    found = []
+    for role in ["personal", *ROLES]:
+        try:
+            found += [role] * bool(service.login_with(token_of(service, client), role))
+        except RefusedError:
+            continue
+    return found
+
+
+@pytest.fixture(autouse=True)
+def without_a_list(service):
+    apply(service, []).succeeded()
+
+
+def test_without_a_list_each_client_of_users_is_accepted(service):
+    assert roles_of(service, PORTAL) == ["personal", *ROLES]
+
+
+def test_an_operators_token_of_a_users_client_gets_no_role_of_operators(service):
+    apply(service, [CLIENT, "only-operators"], jwt=token_of(service, CLIENT)).succeeded()
+    assert roles_of(service, PORTAL) == ["personal"]
+    assert roles_of(service, CLIENT) == ["personal", *ROLES]
+    assert roles_of(service, "only-operators") == ROLES
+
+
+@pytest.mark.parametrize(("clients", "used"), [([CLIENT], PORTAL), (["fedcloud-cil"], CLIENT)], ids=str)
+def test_a_list_that_would_lock_out_the_operator_is_not_applied(service, clients, used):
+    said = apply(service, clients, jwt=token_of(service, used)).refused()
+    assert "is not in vault_config_operator_client_ids" in said
+    assert roles_of(service, used) == ["personal", *ROLES]
+
+
+def test_a_root_token_replaces_a_client_that_is_gone(service):
+    apply(service, [CLIENT]).succeeded()
+    apply(service, ["new"], token=service.server.root, jwt=token_of(service, "new")).succeeded()
+    assert (roles_of(service, "new"), roles_of(service, CLIENT)) == (ROLES, ["personal"])
+
+
+def own_role(policies, **claims):
+    settings = {"role_type": "jwt", "user_claim": "sub", "bound_claims": {"sub": [OPERATOR], **claims}}
+    return {"vault_config_roles": [{"auth": "jwt", "name": "own", "settings": settings | {"token_policies": policies}}]}
+
+
+@pytest.mark.parametrize(
+    ("clients", "more", "words"),
+    [
+        (["*-cli"], {}, "could match every client"),
+        (["a b"], {}, "with a space"),
+        ([CLIENT], own_role(["configurator"], azp=[CLIENT, PORTAL]), f"accepts access tokens of {PORTAL}."),
+        ([CLIENT], own_role(["default", "operator"]), "accepts access tokens of every client"),
+        ([CLIENT], own_role(["operator"], azp=CLIENT), ""),
+        ([], own_role(["operator"]), ""),
+    ],
+    ids=["star", "space", "role of a portal", "role of all clients", "role of the list", "no list"],
+)
+def test_preflight_refuses_ways_around_the_list(service, tmp_path, clients, more, words):
+    task = {"import_role": {"name": "egi.secrets.vault_config", "tasks_from": "preflight"}}
+    (tmp_path / "play.yml").write_text(json.dumps([{"hosts": "vault", "gather_facts": False, "tasks": [task]}]))
+    done = play(service, str(tmp_path / "play.yml"), "-e", json.dumps({"vault_config_operator_client_ids": clients, **more}))
+    assert (done.returncode, words in done.stdout) == (2 if words else 0, True), done.stdout + done.stderr
