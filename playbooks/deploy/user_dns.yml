@@ -1,4 +1,5 @@
 # Installs Dynamic DNS for users' VMs, if the group user_dns has a host: docs/runbooks/user-dns.md.
+# With an operator's access token in OIDC_ACCESS_TOKEN, it also copies the blocks of the cluster to that host.
 ---
 - name: Deploy the Dynamic DNS for users
   hosts: user_dns

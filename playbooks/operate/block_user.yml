@@ -1,8 +1,9 @@
 # Blocks a person whose account, laptop or VM was stolen. Runbook: docs/runbooks/block-user.md
 #
 # What it does     closes every login of the person; ends their tokens and lockers for good; verifies both; names wrapped answers that
-#                  are still open. Their secrets stay
-# What it needs    -e person=<subject at Check-in>; -e why='…' for the status; an operator's access token in OIDC_ACCESS_TOKEN. No SSH
+#                  are still open. Their secrets stay. Then blocks them and their hosts in the Dynamic DNS for users, if there is one
+# What it needs    -e person=<subject at Check-in>; -e why='…' for the status; an operator's access token in OIDC_ACCESS_TOKEN.
+#                  SSH and sudo only on the host of the Dynamic DNS. Without them, the cluster has the block, and the run fails
 # What it refuses  your own login; a person that is not one subject
 # If interrupted   run it again
 ---
@@ -42,3 +43,13 @@
           ansible.builtin.import_role:
             name: vault_cluster
             tasks_from: unlock
+
+- name: Block the person in the Dynamic DNS for users
+  hosts: "{{ 'user_dns' if 'user_dns' in groups else '!all' }}"  # Ansible warns of a group that does not exist
+  gather_facts: false
+  become: true
+  tasks:
+    - name: Close the API and the web page, end the secrets of the hosts, and remove their records
+      ansible.builtin.include_role:
+        name: user_dns
+        tasks_from: follow-cluster

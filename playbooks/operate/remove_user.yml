@@ -1,9 +1,10 @@
 # Removes the folder and the entities of a person who has left, or abuses the service. Runbook: docs/runbooks/remove-user.md
 #
 # What it does     takes a backup, and waits until another host has verified it; ends the person's tokens; deletes their secrets without
-#                  reading one. A person who was blocked stays blocked
-# What it needs    -e person=<whole subject at Check-in>; an operator's access token in OIDC_ACCESS_TOKEN; SSH to the nodes.
-#                  -e new_backup=false accepts the newest verified backup, if there is no space for another
+#                  reading one. A person who was blocked stays blocked, also in the Dynamic DNS for users. Their hosts there are
+#                  not deleted
+# What it needs    -e person=<whole subject at Check-in>; an operator's access token in OIDC_ACCESS_TOKEN; SSH to the nodes, and to the
+#                  host of the Dynamic DNS. -e new_backup=false accepts the newest verified backup, if there is no space for another
 # What it refuses  to delete without a verified backup; a shortened subject; your own login
 # If interrupted   run it again. Until then, the person may be blocked
 ---
@@ -71,3 +72,13 @@
           ansible.builtin.import_role:
             name: vault_cluster
             tasks_from: unlock
+
+- name: Keep a block, or name the hosts that stay, in the Dynamic DNS for users
+  hosts: "{{ 'user_dns' if 'user_dns' in groups else '!all' }}"  # Ansible warns of a group that does not exist
+  gather_facts: false
+  become: true
+  tasks:
+    - name: Apply the result of the cluster
+      ansible.builtin.include_role:
+        name: user_dns
+        tasks_from: follow-cluster

@@ -1,7 +1,8 @@
 # Lets a blocked person log in again. Runbook: docs/runbooks/block-user.md
 #
-# What it does     removes the block. Tokens and lockers from before it stay invalid
-# What it needs    -e person=<subject at Check-in>; an operator's access token in OIDC_ACCESS_TOKEN. No SSH
+# What it does     removes the block, also in the Dynamic DNS for users. Tokens, lockers and secrets of hosts from before it stay invalid
+# What it needs    -e person=<subject at Check-in>; an operator's access token in OIDC_ACCESS_TOKEN. SSH and sudo only on the host of
+#                  the Dynamic DNS
 # If interrupted   run it again
 ---
 - name: Unblock a person
@@ -38,3 +39,13 @@
           ansible.builtin.import_role:
             name: vault_cluster
             tasks_from: unlock
+
+- name: Unblock the person in the Dynamic DNS for users
+  hosts: "{{ 'user_dns' if 'user_dns' in groups else '!all' }}"  # Ansible warns of a group that does not exist
+  gather_facts: false
+  become: true
+  tasks:
+    - name: Remove the block
+      ansible.builtin.include_role:
+        name: user_dns
+        tasks_from: follow-cluster

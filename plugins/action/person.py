@@ -16,7 +16,6 @@ from ansible_collections.egi.secrets.plugins.plugin_utils.operation import Opera
 
 Result = dict[str, Any]
 
-_REMOVAL = "the folder is being removed"  # the reason of a block that only lasts until then
 _UNBLOCK = "egi.secrets.operate.unblock_user"
 _SHOWN = 10  # wrapped answers
 _LONGEST_REASON = 200
@@ -37,12 +36,13 @@ class ActionModule(Operation):
         with session.as_operator(options, leader) as server:
             self.subject = blocks.subject_of(server, person, options["subjects"])
             operator = str((server.read("auth/token/lookup-self") or {}).get("display_name")).removeprefix("jwt-")
+            expected = self._expected(server, state, all_wrapped=options["all_wrapped"]) if self.check_mode else {}
         if state == "removed" and self.subject != person:
             raise UserError(f"A removal needs the whole subject: -e person={self.subject}. Nothing was changed.")
         if state != "unblocked" and self.subject == operator:
             raise UserError("This is your own login, which the run needs. Ask another operator. Nothing was changed.")
         if self.check_mode:
-            return {"changed": True, "subject": self.subject, "messages": [f"{self.subject} would be {state}."]}
+            return expected | {"subject": self.subject}
         self.options = options
         self.reason = {
             "by": next((name for name, subject in subjects.items() if subject == operator), operator),
@@ -52,11 +52,23 @@ class ActionModule(Operation):
         rights = blocks.RIGHTS + tokens.RIGHTS + (folders.rights(self.subject) if state == "removed" else "")
         with session.with_rights(options, leader, "change-person", rights) as server:
             result: Result = getattr(self, state)(server)
-        return result | {"subject": self.subject}
+        return {"subject": self.subject, "state": state} | result
+
+    def _expected(self, server: Server, state: str, *, all_wrapped: bool) -> Result:
+        """Return the result of check mode. Its login cannot see tokens and folders, so it does not promise to find none."""
+        subject, blocked = self.subject, blocks.is_blocked(server, self.subject)
+        if state == "unblocked":
+            said = "would be unblocked" if blocked else "is not blocked"
+            return {"changed": blocked, "state": state, "messages": [f"{subject} {said}."]}
+        if state == "blocked" and blocks.is_complete(server, subject) and not all_wrapped:
+            said = "is already blocked. Without --check, the run also looks for tokens that are left"
+            return {"changed": False, "state": state, "messages": [f"{subject} {said}."]}
+        after = "blocked" if blocks.stays_blocked(server, subject) else state
+        return {"changed": True, "state": after, "messages": [f"{subject} would be {state}."]}
 
     def blocked(self, server: Server) -> Result:
         """Block the person."""
-        block = blocks.block(server, self.subject, self.reason, replaces=_REMOVAL)
+        block = blocks.block(server, self.subject, self.reason, replaces=blocks.REMOVAL)
         ended = tokens.end(server, self.subject, block.entities, all_wrapped=self.options["all_wrapped"])
         changed = block.changed or ended.logins + ended.lockers + ended.wrapped > 0
         return {"changed": changed, "messages": list(self._report(block, ended)), "still_open": ended.still_open}
@@ -87,10 +99,10 @@ class ActionModule(Operation):
         if folders.is_empty(server, subject) and not entities:
             return {"changed": False, "messages": [f"{subject} has no secret and no login. Nothing was removed."]}
         by_hand = any(each["disabled"] for each in entities.values())
-        block = blocks.block(server, subject, self.reason | {"why": "blocked earlier" if by_hand else _REMOVAL})
+        block = blocks.block(server, subject, self.reason | {"why": "blocked earlier" if by_hand else blocks.REMOVAL})
         ended = tokens.end(server, subject, block.entities, all_wrapped=False)
         count = folders.remove(server, subject)
-        stays = blocks.record_of(server, subject)["metadata"]["why"] != _REMOVAL
+        stays = blocks.record_of(server, subject)["metadata"]["why"] != blocks.REMOVAL
         if not stays:
             blocks.unblock(server, subject)
         messages = [
@@ -99,4 +111,5 @@ class ActionModule(Operation):
             if stays
             else f"The person can log in again. To prevent that, run {blocks.PLAYBOOK}.",
         ]
-        return {"changed": bool(count) or block.changed or not stays, "messages": messages}
+        changed = bool(count) or block.changed or not stays
+        return {"changed": changed, "state": "blocked" if stays else "removed", "messages": messages}

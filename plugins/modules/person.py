@@ -43,6 +43,7 @@ EXAMPLES = r"""
 
 RETURN = r"""
 subject: {description: The whole subject., returned: success, type: str}
+state: {description: "O(state), or V(blocked) if a removed person stays blocked.", returned: success, type: str}
 messages: {description: "What was done, and what to do next.", returned: success, type: list, elements: str}
 still_open:
   description: C(path), C(created) and C(expires) (UTC) of each wrapped answer that may be the person's.

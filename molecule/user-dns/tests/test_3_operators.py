@@ -153,6 +153,30 @@ def test_a_block_ends_records_secrets_and_sessions_for_good(lab: Lab, ada: User,
     )
 
 
+def test_the_block_of_a_person_needs_no_restart_and_outlasts_a_restore(lab: Lab, ada: User, ben: User, undo) -> None:
+    def change(state: str) -> None:
+        options = {"user_dns_person": ben.subject, "user_dns_person_state": state}
+        lab.play(str(PROJECT / "molecule/user-dns/change-person.yml"), "-e", json.dumps(options))
+
+    def assert_blocked() -> None:
+        refused = [ben.nic("hosts"), bens.challenge("present", "v" * 43), ben.ask(f"/api/hosts/{bens.fqdn}/certificate")]
+        assert [each.status_code for each in refused] == [403] * 3
+        assert (bens.update("192.0.2.1"), values(lab, bens.fqdn, servers=SERVERS[:1])) == ("abuse", set())
+        assert "Sign in with" in page.get(URL).text
+
+    adas, bens, page = ada.register("free"), ben.register("stolen"), ben.signed_in()
+    dump = lab.ssh(HOST, "user-dns-dump --local").split()[-1].rstrip(".")
+    undo.callback(lab.ssh, HOST, f"user-dns unblock {ben.subject}")
+    change("blocked")
+    assert_blocked()
+    lab.play(RESTORE, "-e", f"dump={dump}")
+    assert_blocked()
+    assert adas.update("192.0.2.1") == "good 192.0.2.1"
+
+    change("unblocked")
+    assert (ben.nic("hosts").status_code, bens.update("192.0.2.1")) == (200, "badauth")
+
+
 def test_names_expire_only_where_the_domain_says_so(lab: Lab, ada: User) -> None:
     kept, used, unused = ada.register("kept"), ada.register("used", "demo.lab.test"), ada.register("unused", "demo.lab.test")
     assert kept.challenge("present", "v" * 43).ok

@@ -22,6 +22,7 @@ from ..errors import UserError
 
 PLAYBOOK = "egi.secrets.operate.block_user"
 PREFIX = "blocked-"  # of the name of the disabled entity; the subject follows
+REMOVAL = "the folder is being removed"  # the reason of a block that only lasts until then
 RIGHTS = """
 path "sys/auth" { capabilities = ["read"] }
 path "identity/entity" { capabilities = ["update"] }
@@ -170,11 +171,45 @@ def block(server: Server, subject: str, reason: Mapping[str, str], replaces: str
 
 def unblock(server: Server, subject: str) -> bool:
     """Delete the disabled entities of a person, so that the next login makes new ones. Return whether there were any."""
+    return _delete(server, _of_block(server, subject))
+
+
+def is_blocked(server: Server, subject: str) -> bool:
+    """Return whether `unblock` would change anything."""
+    return bool(_of_block(server, subject))
+
+
+def is_complete(server: Server, subject: str) -> bool:
+    """Return whether `block` would change nothing."""
+    record, entities = record_of(server, subject), entities_of(server, subject)
+    if not record.get("disabled") or not stays_blocked(server, subject):
+        return False
+    moved = all(entities.get(accessor, {}).get("id") == record["id"] for accessor in logins(server))
+    return moved and not any(server.read(f"identity/entity/id/{each}") for each in _former(record))
+
+
+def stays_blocked(server: Server, subject: str) -> bool:
+    """Return whether a person has a block that a removal does not end."""
+    if record := record_of(server, subject):
+        return bool((record.get("metadata") or {}).get("why") != REMOVAL)
+    return is_blocked(server, subject)
+
+
+def blocked_subjects(server: Server) -> list[str]:
+    """Return the people who are blocked, except those whose block only lasts for a removal."""
+    ids = list(all_entities(server))
+    read = zip(ids, server.each(ids, lambda each: server.read(f"identity/entity/id/{each}")), strict=True)
+    blocked, _ = describe({key: each for key, each in read if each}, ids, logins(server))
+    return [each["subject"] for each in blocked if each["why"] != REMOVAL]
+
+
+def _of_block(server: Server, subject: str) -> list[str]:
+    """Return the ids of the entities that the end of a block deletes."""
     record = record_of(server, subject)
     disabled = [
         each["id"] for each in entities_of(server, subject).values() if each["disabled"] and each["id"] != record.get("id")
     ]
-    return _delete(server, [*_former(record), *disabled, *([record["id"]] if record else [])])
+    return [*_former(record), *disabled, *([record["id"]] if record else [])]
 
 
 def _delete(server: Server, ids: Iterable[str]) -> bool:

@@ -151,3 +151,15 @@ argument_specs:
         type: str
         required: true
         description: Name of a dump, or a file on the controller. If it is empty, the run fails with a list of the dumps.
+  change-person:
+    short_description: Blocks or unblocks a person on this host
+    options:
+      user_dns_person:
+        type: str
+        required: true
+        description: Whole subject at Check-in.
+      user_dns_person_state:
+        type: str
+        required: true
+        choices: [blocked, unblocked, removed]
+        description: C(removed) changes nothing, and says which hosts the person keeps.

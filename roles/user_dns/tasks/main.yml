@@ -34,6 +34,9 @@
         name: dyndns_server
         tasks_from: database
 
+    - name: Copy the blocks of the cluster, before a new host serves users
+      ansible.builtin.import_tasks: copy-blocks.yml
+
     - name: Start the services
       ansible.builtin.import_role:
         name: dyndns_server

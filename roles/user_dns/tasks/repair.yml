@@ -1,6 +1,6 @@
 - name: Compare the zones with the database
   ansible.builtin.command:
-    argv: [/usr/local/sbin/user-dns, repair, --json]
+    argv: ["{{ __user_dns_command }}", repair, --json]
   register: __user_dns_repaired
   changed_when: __user_dns_repaired.stdout | length > 0 and (__user_dns_repaired.stdout | from_json).changed | length > 0
   failed_when: not __user_dns_repaired.stdout  # the last task fails for errors of DNS, after the changes are shown

@@ -30,6 +30,9 @@
     || { echo 'The dump was not found. Without -e dump=, this playbook lists them. Nothing was changed.' >&2; exit 1; }
   changed_when: true
 
+- name: Copy the blocks of the cluster, before the secrets of the dump work
+  ansible.builtin.import_tasks: copy-blocks.yml
+
 - name: Replace the database
   ansible.builtin.command:
     argv: [/usr/local/sbin/user-dns-restore, "{{ user_dns_dump | basename }}"]

@@ -1,6 +1,12 @@
 # Derived from the inventory. Do not set these variables.
 __user_dns_files: "{{ role_path | dirname }}/user_dns/files"  # other roles read it too, and have another role_path
 __user_dns_domain_names: "{{ user_dns_domains | map(attribute='name') | list }}"
+__user_dns_command: /usr/local/sbin/user-dns
+__user_dns_state: /var/lib/dyndns
+__user_dns_has_cluster: "{{ groups['vault'] | default([]) | length > 0 }}"
+__user_dns_in_cluster: >-
+  {{ (groups['vault'] + groups['backup'] | default([])) | map('extract', hostvars)
+     | selectattr('vault_config_person_changed', 'defined') | map(attribute='vault_config_person_changed') | list }}
 __user_dns_trusted: /usr/local/share/ca-certificates/user-dns.crt
 __user_dns_dump_file: "{{ [lookup('ansible.builtin.env', 'PWD'), user_dns_dump | expanduser] | path_join }}"
 

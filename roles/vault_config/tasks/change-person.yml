@@ -9,3 +9,13 @@
     people: "{{ vault_config_operators }}"
   run_once: true
   register: vault_config_person_changed
+
+- name: Warn that --limit leaves out the Dynamic DNS for users
+  egi.secrets.show:
+    msg: >-
+      WARNING: --limit leaves out {{ __vault_config_left_out | join(', ') }}, so the Dynamic DNS for users is not changed.
+      To change it too, run this without --limit.
+  vars:
+    __vault_config_left_out: "{{ groups['user_dns'] | difference(query('ansible.builtin.inventory_hostnames', ansible_limit)) }}"
+  run_once: true
+  when: ansible_limit is defined and groups['user_dns'] is defined and __vault_config_left_out | length > 0

@@ -9,6 +9,7 @@ import pytest
 
 from ansible_collections.egi.secrets.plugins.module_utils.client.server import Server
 from ansible_collections.egi.secrets.plugins.module_utils.errors import RefusedError
+from ansible_collections.egi.secrets.plugins.module_utils.users import blocks
 from tests.integration import test_access
 from tests.integration.configured import OPERATOR
 from tests.integration.plugins import run_plugin
@@ -250,7 +251,24 @@ def test_the_largest_folders_are_named(person, service):
     assert sum(each["size"] for each in run(service, "usage")["folders"]) < 900_000
 
 
-def test_the_playbooks(person, service):
+def test_check_mode_says_changed_only_if_a_block_would_begin_or_end(person):
+    def expected():
+        return [person.change(state, check_mode=True)["changed"] for state in ("blocked", "unblocked")]
+
+    person.use("jwt")
+    assert expected() == [True, False]
+    person.change("blocked").succeeded()
+    assert expected() == [False, True]
+    assert person.open_logins() == []
+
+
+def test_the_block_of_an_interrupted_removal_is_not_listed(person, service):
+    person.change("blocked", why=blocks.REMOVAL).succeeded()
+    assert person.subject not in run(service, "blocked_people")["subjects"]
+
+
+def test_the_playbooks(person, service, monkeypatch):
+    monkeypatch.setenv("LAB_HOSTS", "vault")  # without the Dynamic DNS for users
     tokens = person.use("jwt")
     for playbook, words in (("block_user", "is blocked"), ("unblock_user", "can log in again")):
         done = play(service, f"egi.secrets.operate.{playbook}", "-e", f"person={person.subject}")

@@ -11,9 +11,11 @@ import django
 
 django.setup()
 
-from . import hosts, repair  # noqa: E402 - needs django.setup()
+from . import blocks, hosts, repair  # noqa: E402 - needs django.setup()
+from .config import config  # noqa: E402 - the same
 
 _SHOWN = 10  # changes
+_PLAYBOOKS = "egi.secrets.operate"
 
 
 def _repair(options: argparse.Namespace) -> int:
@@ -21,9 +23,69 @@ def _repair(options: argparse.Namespace) -> int:
     if len(report.changed) > _SHOWN:
         print("\n".join(report.changed), file=sys.stderr)
         report.changed[_SHOWN:] = [f"There are {len(report.changed) - _SHOWN} more changes."]
-    lines = [*report.changed, *report.notes, *report.errors] or ["The zones are equal to the database."]
+    return _print(report, options, "The zones are equal to the database.")
+
+
+def _print(report: repair.Report, options: argparse.Namespace, otherwise: str = "Nothing was changed.") -> int:
+    lines = [*report.changed, *report.notes, *report.errors] or [otherwise]
     print(json.dumps(dataclasses.asdict(report)) if options.json else "\n".join(lines))
     return 1 if report.errors else 0
+
+
+def _block(options: argparse.Namespace) -> int:
+    """Block people. This needs neither the database nor DNS, so it also works while they are down."""
+    before, given = blocks.listed(), {each.lower(): each for each in options.subjects}
+    if not options.check:
+        blocks.add(given)
+    verb = "would be" if options.check else "is"
+    report = repair.Report([f"{given[each]} {verb} blocked in the Dynamic DNS." for each in sorted(given.keys() - before)])
+    if not options.all_of_cluster:
+        report.notes += [f"{given[each]} was already blocked in the Dynamic DNS." for each in sorted(given.keys() & before)]
+        return _print(report, options)
+    if not options.check:
+        blocks.COPIED.touch()
+    report.notes += [
+        f"{each} is blocked in the Dynamic DNS, but not in the cluster. Run {_PLAYBOOKS}.block_user or unblock_user."
+        for each in sorted(before - given.keys())
+    ]
+    return _print(report, options)
+
+
+def _unblock(options: argparse.Namespace) -> int:
+    report, subject = repair.Report(), options.subject
+    is_listed = subject.lower() in blocks.listed()
+    if is_listed and options.check:
+        report.changed.append(f"{subject} would be unblocked in the Dynamic DNS.")
+    elif is_listed:
+        report.changed += repair.end_access()  # the run that blocked them may have been interrupted before this
+        blocks.remove(subject)
+        report.changed.append(f"The block of {subject} in the Dynamic DNS has ended. Their hosts need new secrets.")
+    if subject.lower() in map(str.lower, config().blocked_users):
+        report.notes.append(
+            f"WARNING: {subject} stays blocked in the Dynamic DNS by user_dns_blocked_users. To end that, remove the entry "
+            "and run egi.secrets.deploy.user_dns."
+        )
+    elif not is_listed:
+        report.notes.append(f"{subject} is not blocked in the Dynamic DNS.")
+    return _print(report, options)
+
+
+def _kept(options: argparse.Namespace) -> int:
+    subject = options.subject
+    names = ", ".join(each.fqdn for each in hosts.entries().filter(host__created_by__username__iexact=subject))
+    if blocks.is_blocked(subject):
+        note = f"{subject} is blocked in the Dynamic DNS. If that is not intended, run {_PLAYBOOKS}.unblock_user."
+    elif names:
+        note = f"These hosts in the Dynamic DNS stay, and their secrets work: {names}. {_PLAYBOOKS}.block_user closes them."
+    else:
+        note = f"{subject} has no host in the Dynamic DNS."
+    return _print(repair.Report(notes=[note]), options)
+
+
+def _subject(text: str) -> str:
+    if not text.strip(". "):
+        raise argparse.ArgumentTypeError("write a subject at Check-in")
+    return text.strip()
 
 
 def _show(options: argparse.Namespace) -> int:
@@ -41,10 +103,25 @@ def main() -> int:
     """Run a subcommand."""
     parser = argparse.ArgumentParser(prog="user-dns", description=__doc__)
     commands = parser.add_subparsers(required=True)
-    command = commands.add_parser("repair", help="apply blocks and expiry, and write missing or wrong records to DNS")
+    reporting = argparse.ArgumentParser(add_help=False)
+    reporting.add_argument("--json", action="store_true", help="print changed, notes and errors as JSON")
+    checking = argparse.ArgumentParser(add_help=False, parents=[reporting])
+    checking.add_argument("--check", action="store_true", help="only say what would change")
+    text = "apply blocks and expiry, and write missing or wrong records to DNS"
+    command = commands.add_parser("repair", parents=[reporting], help=text)
     command.add_argument("--remove-unknown", action="store_true", help="also remove records of names without an owner")
-    command.add_argument("--json", action="store_true", help="print changed, notes and errors as JSON")
     command.set_defaults(run=_repair)
+    text = "refuse people and their hosts at once. `repair` then removes their records"
+    command = commands.add_parser("block", parents=[checking], help=text)
+    command.add_argument("subjects", nargs="*", type=_subject, help="at Check-in")
+    command.add_argument("--all-of-cluster", action="store_true", help="the cluster has no other blocks: name those here")
+    command.set_defaults(run=_block)
+    command = commands.add_parser("unblock", parents=[checking], help="end the block of a person")
+    command.add_argument("subject", type=_subject, help="at Check-in")
+    command.set_defaults(run=_unblock)
+    command = commands.add_parser("kept", parents=[reporting], help="say what a person keeps here after remove_user")
+    command.add_argument("subject", type=_subject, help="at Check-in")
+    command.set_defaults(run=_kept)
     command = commands.add_parser("show", help="show the owner of a host, and all hosts of that owner")
     command.add_argument("name", help="a host's full name, or a subject at Check-in")
     command.set_defaults(run=_show)

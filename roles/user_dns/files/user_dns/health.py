@@ -10,7 +10,7 @@ from django.db import DatabaseError
 from django.http import HttpRequest, HttpResponse, JsonResponse
 from django.views.decorators.http import require_GET
 
-from . import hosts, logins, zone
+from . import blocks, hosts, logins, zone
 from .config import STATE, Zone, config
 from .errors import DnsError
 
@@ -23,17 +23,18 @@ _JOBS = {
 
 @require_GET
 def status(_: HttpRequest) -> HttpResponse:
-    """Return the number of hosts, and a sentence for each problem."""
+    """Return the number of hosts, a sentence for each problem, and the people whom block_user has blocked here."""
     with ThreadPoolExecutor() as pool:
         checks = [pool.submit(_checkin), *(pool.submit(_servers, each) for each in config().zones.values())]
     problems = [problem for each in checks if (problem := each.result())]
     for name, (oldest, problem) in _JOBS.items():
         if not (STATE / name).exists() or (STATE / name).stat().st_mtime < time.time() - oldest:
             problems.append(problem)
+    blocked = {"blocked": sorted(blocks.listed()), "blocks_copied": blocks.COPIED.exists()}
     try:
-        return JsonResponse({"hosts": hosts.entries().count(), "problems": problems})
+        return JsonResponse({"hosts": hosts.entries().count(), "problems": problems, **blocked})
     except DatabaseError:
-        return JsonResponse({"hosts": None, "problems": ["PostgreSQL does not answer. Start it.", *problems]})
+        return JsonResponse({"hosts": None, "problems": ["PostgreSQL does not answer. Start it.", *problems], **blocked})
 
 
 def _servers(place: Zone) -> str:

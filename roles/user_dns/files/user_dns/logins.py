@@ -17,6 +17,7 @@ from django.http import HttpRequest, HttpResponse
 from django.shortcuts import redirect
 from social_core.strategy import BaseStrategy
 
+from . import blocks
 from .config import config
 from .errors import RefusedError
 
@@ -55,7 +56,7 @@ def by_token(request: HttpRequest) -> Person:
 
 def by_session(request: HttpRequest) -> Person | None:
     """Return the person who is signed in on the web page."""
-    if not request.user.is_authenticated or request.user.username in config().blocked_users:
+    if not request.user.is_authenticated or blocks.is_blocked(request.user.username):
         return None
     if request.session.get("signed_in", 0) < time.time() - settings.SESSION_COOKIE_AGE:  # each change renews the cookie
         auth.logout(request)
@@ -104,7 +105,7 @@ def _person(info: Mapping[str, Any]) -> Person:
     subject = info.get("sub")
     if not isinstance(subject, str) or not 0 < len(subject) <= _LONGEST_SUBJECT or subject == "inventory":
         raise _bad_login("Check-in gives no usable subject for you.")
-    if subject in config().blocked_users:
+    if blocks.is_blocked(subject):
         raise RefusedError("The operators have blocked your account.", 403, "abuse")
     return Person(User.objects.get_or_create(username=subject)[0], _texts(info.get(config().claim)))
 

@@ -6,6 +6,7 @@ from django.conf import settings
 from django.db import models
 from django.utils import timezone
 
+from . import blocks
 from .config import Zone, config
 
 
@@ -33,8 +34,8 @@ class Entry(models.Model):
 
     @property
     def blocked(self) -> bool:
-        """Whether the inventory blocks the host or its owner."""
-        return self.fqdn in config().blocked_hosts or self.host.created_by.username in config().blocked_users
+        """Whether operators have blocked the host or its owner."""
+        return self.fqdn in config().blocked_hosts or blocks.is_blocked(self.host.created_by.username)
 
 
 class Order(models.Model):

@@ -12,9 +12,10 @@ from django.contrib.auth.models import User
 from django.core.management import call_command
 from django.db import transaction
 from django.db.models import Q
+from django.db.models.functions import Lower
 from django.utils import timezone
 
-from . import hosts, rules, zone
+from . import blocks, hosts, rules, zone
 from .config import STATE, Zone, config
 from .errors import DnsError
 from .models import Entry
@@ -37,7 +38,7 @@ def repair(*, remove_unknown: bool = False) -> Report:
     report, restored = Report(), RESTORED.exists()
     if restored:
         Entry.objects.update(used=timezone.now())  # the dump does not know the last updates
-    report.changed += _block()
+    report.changed += end_access()
     report.notes += _unused_settings()
     _forget_challenges()
     call_command("clearsessions")
@@ -54,13 +55,15 @@ def repair(*, remove_unknown: bool = False) -> Report:
     return report
 
 
-def _block() -> Iterator[str]:
+def end_access() -> Iterator[str]:
     """End secrets, addresses and sessions for good: those of a thief must not come back with the end of the block."""
-    for user in User.objects.filter(username__in=config().blocked_users):
+    people = Q(username__in=config().blocked_users) | Q(subject__in=blocks.listed())
+    users = list(User.objects.annotate(subject=Lower("username")).filter(people))
+    for user in users:
         user.set_unusable_password()  # a new random one, which ends the sessions
         user.save()
     labels = [each.partition(".")[0] for each in config().blocked_hosts]
-    named = Q(host__name__in=labels) | Q(host__created_by__username__in=config().blocked_users)
+    named = Q(host__name__in=labels) | Q(host__created_by__in=users)
     for each in hosts.entries().filter(named):
         with hosts.locked(each.fqdn) as entry:
             if entry is None or not entry.blocked:

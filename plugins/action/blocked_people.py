@@ -1,0 +1,21 @@
+"""List the people who are blocked."""
+
+from __future__ import annotations
+
+from typing import Any
+
+from ansible_collections.egi.secrets.plugins.module_utils.client import session
+from ansible_collections.egi.secrets.plugins.module_utils.client.nodes import active_node
+from ansible_collections.egi.secrets.plugins.module_utils.users import blocks
+from ansible_collections.egi.secrets.plugins.plugin_utils import arguments
+from ansible_collections.egi.secrets.plugins.plugin_utils.operation import Operation
+
+
+class ActionModule(Operation):
+    """See plugins/modules/blocked_people.py."""
+
+    def operate(self, options: dict[str, Any]) -> dict[str, Any]:
+        """Run the operation."""
+        leader, _ = active_node(arguments.connection(options), patience=0)
+        with session.as_operator(options, leader) as server:
+            return {"changed": False, "subjects": blocks.blocked_subjects(server)}

@@ -1,0 +1,51 @@
+"""Who is blocked: the people of `user_dns_blocked_users`, and those of egi.secrets.operate.block_user.
+
+Each of the latter is an empty file. It is not in the database, so the restore of a dump unblocks nobody. Each request reads
+the folder, so a block needs no restart. As in the cluster, the letter case of their subjects does not count.
+"""
+
+from __future__ import annotations
+
+import os
+from collections.abc import Iterable
+from urllib.parse import quote, unquote
+
+from .config import STATE, config
+
+FOLDER = STATE / "blocked"
+COPIED = STATE / "blocks-copied"  # this host has got all blocks of the cluster at least once
+
+
+def listed() -> set[str]:
+    """Return the subjects that block_user has blocked, in lower case."""
+    try:
+        return {unquote(each.name) for each in FOLDER.iterdir()}
+    except FileNotFoundError:  # any other error must refuse the request
+        return set()
+
+
+def is_blocked(subject: str) -> bool:
+    """Return whether a person is blocked, in either way."""
+    return subject in config().blocked_users or subject.lower() in listed()
+
+
+def add(subjects: Iterable[str]) -> None:
+    """Block people."""
+    FOLDER.mkdir(exist_ok=True)
+    for subject in subjects:
+        (FOLDER / _name(subject)).touch()
+    for folder in (FOLDER, STATE):  # a power cut must not unblock them
+        descriptor = os.open(folder, os.O_RDONLY)
+        try:
+            os.fsync(descriptor)
+        finally:
+            os.close(descriptor)
+
+
+def remove(subject: str) -> None:
+    """End the block of a person."""
+    (FOLDER / _name(subject)).unlink(missing_ok=True)
+
+
+def _name(subject: str) -> str:
+    return quote(subject.lower(), safe="@")

@@ -1,0 +1,42 @@
+# Blocks or unblocks user_dns_person on this host. After a removal, only says what the person keeps.
+- name: Change the person, or keep the error for the next task
+  block:
+    - name: Block or unblock the person in the Dynamic DNS
+      ansible.builtin.command:
+        argv: >-
+          {{ [__user_dns_command, {'blocked': 'block', 'unblocked': 'unblock', 'removed': 'kept'}[user_dns_person_state], '--json']
+             + (['--check'] if ansible_check_mode and user_dns_person_state != 'removed' else []) + ['--', user_dns_person] }}
+      register: __user_dns_person
+      check_mode: false
+      changed_when: __user_dns_person.rc | default(1) == 0 and (__user_dns_person.stdout | from_json).changed | length > 0
+      failed_when: false  # the message below says what is still open
+      ignore_unreachable: true
+  rescue:
+    # failed_when does not apply if sudo fails.
+    - name: Keep the error
+      ansible.builtin.set_fact:
+        __user_dns_person: { msg: "{{ ansible_failed_result.msg }}" }
+
+- name: Fail if the Dynamic DNS was not changed
+  ansible.builtin.fail:
+    msg: >-
+      {{ __user_dns_not_done[user_dns_person_state] }} the Dynamic DNS on {{ inventory_hostname }}.
+      The cause: {{ __user_dns_cause | trim | trim('.') }}.
+      {{ 'Start the host, and check your SSH login.' if __user_dns_person.unreachable | default(false)
+         else 'If sudo needs a password, add --ask-become-pass. Otherwise run egi.secrets.deploy.user_dns, which installs or repairs it.' }}
+      Then run this playbook again with -e person={{ user_dns_person }}.
+  vars:
+    __user_dns_not_done:
+      blocked: "{{ user_dns_person }} is NOT blocked in"
+      unblocked: "{{ user_dns_person }} is NOT unblocked in"
+      removed: "It is not known whether {{ user_dns_person }} has hosts in"
+    __user_dns_cause: "{{ __user_dns_person.stderr_lines | default([]) | last | default(__user_dns_person.msg, true) }}"
+  when: __user_dns_person.rc | default(1) != 0
+
+- name: Report the result in the Dynamic DNS
+  egi.secrets.show:
+    msg: "{{ (__user_dns_person.stdout | from_json).changed + (__user_dns_person.stdout | from_json).notes }}"
+
+- name: End the secrets and sessions, and remove the records
+  ansible.builtin.include_tasks: repair.yml
+  when: user_dns_person_state == 'blocked'

@@ -1,0 +1,39 @@
+# Blocks the people whom the cluster has blocked. It unblocks nobody: a restore of the cluster can have lost a block.
+- name: Read who is blocked in the cluster
+  egi.secrets.blocked_people:
+    ca_file: "{{ hostvars[groups['vault'][0]].vault_cluster_ca_file | default('') }}"
+  register: __user_dns_cluster
+  failed_when: false  # this service must be repairable while the cluster is down. The last task warns
+  when: __user_dns_has_cluster and lookup('egi.secrets.has_login')
+
+- name: Block them on this host
+  ansible.builtin.command:
+    argv: "{{ [__user_dns_command, 'block', '--json', '--all-of-cluster', '--'] + __user_dns_cluster.subjects }}"
+  register: __user_dns_copied
+  changed_when: __user_dns_copied.rc == 0 and (__user_dns_copied.stdout | from_json).changed | length > 0
+  failed_when: __user_dns_copied.rc != 0 and not __user_dns_copied.stderr is search('invalid choice')  # a restore before the upgrade
+  when: __user_dns_cluster.subjects is defined and not ansible_check_mode
+
+- name: Show the new blocks, and those that the cluster does not have
+  egi.secrets.show:
+    msg: "{{ __user_dns_lines }}"
+  vars:
+    __user_dns_lines: "{{ (__user_dns_copied.stdout | from_json).changed + (__user_dns_copied.stdout | from_json).notes }}"
+  when: __user_dns_copied.rc | default(1) == 0 and __user_dns_lines | length > 0
+
+- name: Look whether this host has ever got the blocks
+  ansible.builtin.stat:
+    path: "{{ __user_dns_state }}/blocks-copied"
+  register: __user_dns_ever_copied
+
+- name: Warn that blocks can be missing
+  egi.secrets.show:
+    msg: >-
+      WARNING: the blocks of the cluster were not copied to {{ inventory_hostname }}, so blocked people may be able to use the Dynamic DNS.
+      {{ __user_dns_cluster.msg | default('') }}
+      Run egi.secrets.deploy.user_dns with an operator's access token in OIDC_ACCESS_TOKEN.
+  vars:
+    __user_dns_read: "{{ __user_dns_cluster.subjects is defined }}"
+  when:
+    - __user_dns_has_cluster and not (ansible_check_mode and __user_dns_read)
+    - not __user_dns_ever_copied.stat.exists or (__user_dns_cluster is not skipped and not __user_dns_read)

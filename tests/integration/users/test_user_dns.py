@@ -1,0 +1,286 @@
+"""One block closes the cluster and the Dynamic DNS for users: the playbooks, a server, and the app as a process."""
+
+from __future__ import annotations
+
+import hashlib
+import json
+import os
+import re
+import secrets
+import shutil
+import subprocess
+import sys
+from contextlib import suppress
+from pathlib import Path
+
+import pytest
+import requests
+
+from shared.lab import wait_for
+from tests.integration.checkin import CLIENT, WEB_CLIENT
+from tests.integration.configured import OPERATOR
+from tests.integration.plugins import REPOSITORY
+from tests.integration.servers import free_ports
+from tests.integration.test_access import service
+from tests.integration.users.test_people import run
+
+__all__ = ["service"]
+pytestmark = pytest.mark.long
+
+FILES = REPOSITORY / "roles/user_dns/files"
+NAME, DOMAIN = "names.test", "vm.test"
+DOORS = ["token", "token and host", "certificate", "secret", "DNS-01", "session", "sign-in", "record"]
+
+
+class Dns:
+    """The app, and an inventory with its host."""
+
+    def __init__(self, service, python, home):
+        self.service, self.home, self.state, (self.port,) = service, home, home / "state", free_ports(1)
+        self.state.mkdir()
+        shutil.copy(service.server.cluster.ca_file, home / "ca.crt")
+        (home / "zones.json").write_text("{}")
+        self.configure()
+        self.command = home / "user-dns"
+        program = f"{python} -B -P {Path(__file__).with_name('user_dns_process.py')}"
+        self.command.write_text(f'#!/bin/sh\nexport USER_DNS_HOME={home} PYTHONPATH={FILES}\nexec {program} "$@"\n')
+        (home / "ssh").write_text("#!/bin/sh\necho 'ssh: No route to host' >&2\nexit 255\n")
+        for each in (self.command, home / "ssh"):
+            each.chmod(0o755)
+        self.call("migrate")
+
+    def configure(self, **changes):
+        settings = {
+            **dict.fromkeys(["audiences", "reserved_names", "blocked_hosts", "blocked_users"], ()),
+            **dict.fromkeys(["acme_directory", "acme_email", "acme_eab_kid", "acme_eab_key"], ""),
+            **{"name": NAME, "url": f"http://{NAME}", "ttl": 60, "hosts_per_user": 20, "certificates_per_week": 1},
+            **{"issuer": self.service.checkin.issuer, "claim": "entitlements", "client_ids": [CLIENT]},
+            **{"web_client_id": WEB_CLIENT, "web_client_secret": "any", "update_keys": {DOMAIN: "a2V5"}},
+            "domains": [{"name": DOMAIN, "primary": "127.0.0.1", "secondaries": []}],
+        }
+        (self.home / "settings.json").write_text(json.dumps(settings | changes))
+
+    def call(self, *arguments):
+        done = subprocess.run([self.command, *arguments], capture_output=True, text=True, check=False)
+        assert done.returncode == 0, done.stderr
+        return done.stdout
+
+    def ask(self, path, method="GET", headers=None, **more):
+        given = {"Host": NAME, "X-Real-IP": "192.0.2.1", **(headers or {})}
+        url = f"http://127.0.0.1:{self.port}{path}"
+        return requests.request(method, url, headers=given, allow_redirects=False, timeout=30, **more)
+
+    def answers(self):
+        with suppress(requests.ConnectionError):
+            return self.ask("/myip").ok
+        return False
+
+    def play(self, playbook, *options, code=0, host=None, login=True, group=True):
+        """Run a playbook of `operate`, or tasks of roles. Return the output with single spaces."""
+        cluster = self.service.server.cluster
+        node = {"vault_node_id": "one", "vault_api_address": cluster.servers[0].url, "vault_connect_address": "127.0.0.1"}
+        node |= {"vault_cluster_ca_file": str(cluster.ca_file), "vault_product": "openbao", "ansible_connection": "local"}
+        here = {"ansible_connection": "local", "ansible_become": False, "ansible_python_interpreter": sys.executable}
+        groups = {"vault": {"hosts": {"one": node}}} | (
+            {"user_dns": {"hosts": {"names": here | (host or {})}}} if group else {}
+        )
+        (self.home / "hosts.yml").write_text(json.dumps(groups))
+        if isinstance(playbook, list):
+            (self.home / "play.yml").write_text(json.dumps(playbook))
+        # The inventory cannot change the variables of a role's vars/.
+        paths = {"__user_dns_command": str(self.command), "__user_dns_state": str(self.state)}
+        (self.home / "paths.yml").write_text(json.dumps(paths))
+        name = self.home / "play.yml" if isinstance(playbook, list) else f"egi.secrets.operate.{playbook}"
+        ansible = [Path(sys.executable).with_name("ansible-playbook"), "-i", self.home / "hosts.yml"]
+        token = {"OIDC_ACCESS_TOKEN": self.service.checkin.token(OPERATOR) if login else "", "VAULT_TOKEN": ""}
+        done = subprocess.run(
+            [*ansible, "-e", f"@{self.home}/paths.yml", *options, name],
+            env={**os.environ, "ANSIBLE_CONFIG": str(REPOSITORY / "ansible.cfg"), **token},
+            cwd=REPOSITORY, stdout=subprocess.PIPE, stderr=subprocess.STDOUT, text=True, check=False,
+        )  # fmt: skip
+        assert done.returncode == code, done.stdout
+        return " ".join(done.stdout.split())
+
+    def copy_blocks(self, **more):
+        """Do what a deployment and a restore do about blocks."""
+        return self.play([tasks_of("user_dns", "user_dns", "copy-blocks", "repair")], **more)
+
+
+def tasks_of(hosts, role, *names, **variables):
+    tasks = [{"include_role": {"name": f"egi.secrets.{role}", "tasks_from": name}} for name in names]
+    return {"hosts": hosts, "gather_facts": False, "vars": variables, "tasks": tasks}
+
+
+class User:
+    """Somebody new, with a host and a session."""
+
+    def __init__(self, dns):
+        self.dns, self.subject, self.label = dns, f"{secrets.token_hex(32)}@egi.eu", f"h{secrets.token_hex(6)}"
+        self.fqdn, self.option = f"{self.label}.{DOMAIN}", f"--extra-vars=person={self.subject}"
+        token = dns.service.checkin.token(self.subject)
+        dns.service.checkin.userinfo[token] = {"sub": self.subject}
+        self.bearer = {"Authorization": f"Bearer {token}"}
+        self.secret = self.ask(f"/nic/register?fqdn={self.fqdn}").json()["host"]["update_secret"]
+        self.session = self.sign_in()
+
+    def ask(self, path):
+        return self.dns.ask(path, headers=self.bearer)
+
+    def sign_in(self):
+        page = self.dns.ask("/")
+        form = dict(re.findall(r'name="(csrfmiddlewaretoken)" value="(\w+)"', page.text))
+        begun = self.dns.ask("/login/egi-checkin/", "POST", data=form, cookies=page.cookies.get_dict())
+        back = self.dns.service.checkin.authorize(begun.headers["Location"], self.subject)
+        return self.dns.ask(f"/complete/egi-checkin/?{back}", cookies=begun.cookies.get_dict()).cookies.get_dict()
+
+    def open_doors(self):
+        dns, basic = self.dns, (self.fqdn, self.secret)
+        challenge = {"fqdn": f"_acme-challenge.{self.fqdn}.", "value": "v" * 43}
+        found = {
+            "record": bool(json.loads((dns.home / "zones.json").read_text())[self.label]),
+            "token": self.ask("/nic/domains").ok,
+            "token and host": self.ask(f"/nic/delete?hostname={self.fqdn}&myip=::1").ok,
+            "certificate": "not available" in self.ask(f"/api/hosts/{self.fqdn}/certificate").text,
+            "secret": dns.ask("/nic/update", auth=basic).text.startswith(("good", "nochg")),
+            "DNS-01": dns.ask("/cleanup", "POST", json=challenge, auth=basic).ok,
+            "session": self.fqdn in dns.ask("/", cookies=self.session).text,
+            "sign-in": self.fqdn in dns.ask("/", cookies=self.sign_in()).text,
+        }
+        return [door for door in DOORS if found[door]]
+
+    def change_in_cluster(self, state):
+        return run(self.dns.service, "person", person=self.subject, state=state).succeeded()
+
+
+@pytest.fixture(scope="module")
+def python():
+    """The interpreter of an environment with the role's pinned packages."""
+    wanted, uv = FILES / "requirements.txt", Path(sys.executable).with_name("uv")
+    home = REPOSITORY / ".cache" / f"user-dns-{hashlib.sha256(wanted.read_bytes()).hexdigest()[:12]}"
+    subprocess.run([uv, "venv", "--quiet", "--allow-existing", "--python", sys.executable, home], check=True)
+    subprocess.run([uv, "pip", "install", "--quiet", "--python", home, "--require-hashes", "-r", wanted], check=True)
+    return home / "bin/python"
+
+
+@pytest.fixture(scope="module")
+def dns(service, python, tmp_path_factory):
+    made = Dns(service, python, tmp_path_factory.mktemp("dns"))
+    with subprocess.Popen([made.command, "serve", str(made.port)]) as process:
+        try:
+            wait_for(made.answers, 60, "the app")
+            yield made
+        finally:
+            process.terminate()
+
+
+@pytest.fixture
+def user(dns):
+    made = User(dns)
+    yield made
+    made.change_in_cluster("unblocked")
+
+
+def test_one_block_closes_every_door_and_its_end_revives_nothing_stolen(dns, user):
+    other = User(dns)
+    assert user.open_doors() == DOORS
+
+    dns.play("block_user", user.option)
+    assert (user.open_doors(), other.open_doors()) == ([], DOORS)
+
+    dns.play("unblock_user", user.option)
+    assert user.open_doors() == ["token", "token and host", "certificate", "sign-in"]
+    user.secret = user.ask(f"/nic/generate_secret?fqdn={user.fqdn}").json()["secret"]
+    assert "secret" in user.open_doors()
+
+
+def test_an_interrupted_block_in_other_letter_case_closes_the_doors_and_revives_nothing(dns, user):
+    dns.call("block", user.subject.upper())
+    assert user.open_doors() == ["record"]
+    dns.call("unblock", user.subject)
+    assert {"secret", "DNS-01", "session"} & set(user.open_doors()) == set()
+
+
+def test_an_unreachable_host_fails_the_run_and_the_cluster_has_the_block(dns, user):
+    away = {"ansible_connection": "ssh", "ansible_ssh_executable": str(dns.home / "ssh"), "ansible_ssh_retries": 0}
+    said = dns.play("block_user", user.option, host=away, code=2)
+    assert f"{user.subject} is NOT blocked in the Dynamic DNS on names" in said
+    assert "No route to host" in said
+    assert user.subject in run(dns.service, "blocked_people")["subjects"]
+
+
+def test_a_failure_of_sudo_fails_the_run(dns, user):
+    refused = {"ansible_become": True, "ansible_become_user": "nobody", "ansible_become_exe": "/bin/false"}
+    assert "is NOT unblocked in the Dynamic DNS" in dns.play("unblock_user", user.option, host=refused, code=2)
+
+
+def test_a_limit_that_leaves_out_the_host_is_named(dns, user):
+    assert "--limit leaves out names" in dns.play("block_user", user.option, "--limit", "vault")
+
+
+def test_an_inventory_without_the_group_hears_nothing_of_it(dns, user):
+    said = dns.play("block_user", user.option, group=False)
+    assert ("[WARNING]" in said, "DNS" in said) == (False, False), said
+
+
+def test_check_mode_changes_nothing_and_tells_the_truth(dns, user):
+    assert "changed=1" not in dns.play("unblock_user", user.option, "--check")
+    assert dns.play("block_user", user.option, "--check").count("changed=1") == 2
+    assert user.open_doors() == DOORS
+    dns.call("block", user.subject)
+    assert "would be unblocked in the Dynamic DNS" in dns.play("unblock_user", user.option, "--check")
+    assert "token" not in user.open_doors()
+
+
+def test_a_dump_from_before_the_block_unblocks_nobody(dns, user):
+    dump = (dns.home / "database").read_bytes()
+    dns.play("block_user", user.option)
+    (dns.home / "database").write_bytes(dump)
+    (dns.state / "restored").touch()
+    assert user.open_doors() == []
+    dns.call("repair")
+    assert user.open_doors() == []
+
+
+def test_a_new_or_upgraded_host_gets_the_blocks_of_the_cluster_or_a_warning(dns, user):
+    by_hand, root = User(dns), dns.service.server.client()
+    token = dns.service.login_with(dns.service.checkin.token(by_hand.subject))
+    entity = dns.service.server.client(token).read("auth/token/lookup-self")["entity_id"]
+    root.write(f"identity/entity/id/{entity}", {"disabled": True})
+    user.change_in_cluster("blocked")
+    shutil.rmtree(dns.state)
+    dns.state.mkdir()
+
+    assert "WARNING: the blocks of the cluster were not copied" in dns.copy_blocks(login=False)
+    assert dns.ask("/status").json()["blocks_copied"] is False
+    assert "WARNING" not in dns.copy_blocks()
+    assert (user.open_doors(), by_hand.open_doors()) == ([], [])
+    assert "WARNING" not in dns.copy_blocks(login=False)
+    by_hand.change_in_cluster("unblocked")
+
+
+def test_a_block_that_the_cluster_has_lost_stays_and_is_named(dns, user):
+    dns.call("block", user.subject)
+    assert f"{user.subject} is blocked in the Dynamic DNS, but not in the cluster" in dns.copy_blocks()
+    assert user.open_doors() == []
+
+
+def test_a_block_of_the_inventory_stays_and_is_named(dns, user):
+    dns.configure(blocked_users=[user.subject])
+    try:
+        assert "stays blocked in the Dynamic DNS by user_dns_blocked_users" in dns.call("unblock", user.subject)
+    finally:
+        dns.configure()
+
+
+def test_a_removal_keeps_a_block_and_otherwise_names_the_hosts(dns, user):
+    person = {"vault_config_person": user.subject, "vault_config_person_state": "removed"}
+    removal = [
+        tasks_of("vault", "vault_config", "change-person", **person),
+        tasks_of("user_dns", "user_dns", "follow-cluster"),
+    ]
+    dns.service.login_with(dns.service.checkin.token(user.subject))
+    assert f"their secrets work: {user.fqdn}" in dns.play(removal)
+    assert user.open_doors() == DOORS
+    user.change_in_cluster("blocked")
+    dns.play(removal)
+    assert user.open_doors() == []

@@ -1,0 +1,49 @@
+---
+- fault: Whoever runs a client of users can log in as an operator who signs in there
+  promise: docs/access.md
+  file: roles/vault_config/vars/main.yml
+  old: vault_config_operator_client_ids or vault_config_client_ids
+  new: vault_config_operator_client_ids + vault_config_client_ids
+  test: tests/integration/reconcile/test_operator_clients.py::test_an_operators_token_of_a_users_client_gets_no_role_of_operators
+- fault: A role of the inventory gives an operator's policy to the tokens of a portal
+  promise: docs/runbooks/operators.md
+  file: roles/vault_config/tasks/preflight.yml
+  old: "operator_client_ids: \"{{ vault_config_operator_client_ids }}\""
+  new: "operator_client_ids: []"
+  test: tests/integration/reconcile/test_operator_clients.py::test_preflight_refuses_ways_around_the_list
+- fault: A blocked person's access token registers names and gets certificates
+  promise: docs/runbooks/block-user.md
+  file: roles/user_dns/files/user_dns/logins.py
+  old: if blocks.is_blocked(subject)
+  new: if subject in config().blocked_users
+  test: tests/integration/users/test_user_dns.py::test_one_block_closes_every_door_and_its_end_revives_nothing_stolen
+- fault: The secrets of a blocked person's hosts work until the next repair
+  promise: docs/runbooks/block-user.md
+  file: roles/user_dns/files/user_dns/models.py
+  old: " or blocks.is_blocked(self.host.created_by.username)"
+  new: ""
+  test: tests/integration/users/test_user_dns.py::test_an_interrupted_block_in_other_letter_case_closes_the_doors_and_revives_nothing
+- fault: The end of an interrupted block revives stolen secrets and sessions
+  promise: docs/runbooks/block-user.md
+  file: roles/user_dns/files/user_dns/__main__.py
+  old: report.changed += repair.end_access()
+  new: pass
+  test: tests/integration/users/test_user_dns.py::test_an_interrupted_block_in_other_letter_case_closes_the_doors_and_revives_nothing
+- fault: block_user succeeds although the host of the Dynamic DNS cannot be reached
+  promise: docs/runbooks/block-user.md
+  file: roles/user_dns/tasks/change-person.yml
+  old: "  ansible.builtin.fail:\n"
+  new: "  ansible.builtin.meta: end_host\n  when: __user_dns_person.rc is not defined\n- ansible.builtin.fail:\n"
+  test: tests/integration/users/test_user_dns.py::test_an_unreachable_host_fails_the_run_and_the_cluster_has_the_block
+- fault: A new host of the Dynamic DNS serves blocked people
+  promise: docs/runbooks/user-dns.md
+  file: roles/user_dns/tasks/copy-blocks.yml
+  old: " + __user_dns_cluster.subjects"
+  new: ""
+  test: tests/integration/users/test_user_dns.py::test_a_new_or_upgraded_host_gets_the_blocks_of_the_cluster_or_a_warning
+- fault: unblock_user --check says "changed" for somebody who is not blocked
+  promise: check mode tells what a run would do
+  file: plugins/action/person.py
+  old: '{"changed": blocked,'
+  new: '{"changed": True,'
+  test: tests/integration/users/test_people.py::test_check_mode_says_changed_only_if_a_block_would_begin_or_end
