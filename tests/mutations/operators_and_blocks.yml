@@ -47,3 +47,9 @@
   old: '{"changed": blocked,'
   new: '{"changed": True,'
   test: tests/integration/users/test_people.py::test_check_mode_says_changed_only_if_a_block_would_begin_or_end
+- fault: A wrong list of clients locks out all users, because the operators' login still works
+  promise: docs/runbooks/operators.md
+  file: plugins/module_utils/reconcile/guards.py
+  old: if before and after and not after & (before | tested)
+  new: if False
+  test: tests/integration/reconcile/test_operator_clients.py::test_a_wrong_list_of_users_clients_is_not_applied

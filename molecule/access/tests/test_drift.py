@@ -91,6 +91,7 @@ BAD: list[tuple[dict[str, Any], str]] = [
     ({"vault_config_issuer": "https://checkin.lab.test/auth/realms/elsewhere"}, "so it was not changed"),
     ({"vault_config_operators": [{"name": "nobody", "subject": "nobody@egi.eu"}]}, "so it was not changed"),
     ({"vault_config_client_ids": ["other-service"]}, "so it was not changed"),
+    ({"vault_config_operator_client_ids": ["other-service"]}, "so it was not changed"),
     (
         {"vault_config_roles": [{"auth": "jwt", "name": "x", "settings": {"token_policies": ["nobody"]}}]},
         "which is not declared",

@@ -81,6 +81,10 @@ class Run:
         plan = plans.make(declared, live, ledger, vos=vos, remove=self.declaration.remove, partial=self.access_only)
         guards.refuse_unknown_fields(self.server, plan.steps, live.present)
         notes = self._validate(plan, check_mode=check_mode)
+        if reason := guards.lockout_of_all_users(plan, declared):
+            if not check_mode:
+                raise ReconcileError(reason)
+            notes.append(reason)
         if not self.lock_out_all_vos and (reason := guards.lockout_of_all_vos(plan, live, stored)):
             if not check_mode:
                 raise ReconcileError(f"{reason} Nothing was changed.")

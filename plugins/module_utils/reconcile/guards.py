@@ -2,14 +2,16 @@
 
 from __future__ import annotations
 
-from collections.abc import Collection, Iterable
+from collections.abc import Collection, Iterable, Mapping
+from typing import Any
 
 from .. import spelling
+from ..client.login import OPERATORS_AUTH
 from ..client.server import Server
 from ..errors import DeclarationError
 from .ledger import VOS, Ledger
 from .live import Live
-from .objects import Ident, api_path
+from .objects import DeclaredObject, Ident, api_path
 from .plan import Plan, Step
 
 
@@ -61,3 +63,26 @@ def lockout_of_all_vos(plan: Plan, live: Live, ledger: Ledger) -> str:
         f"This takes a login from all VOs at once ({len(vos)}, such as {min(vos)}). Check vault_config_vos and "
         "vault_config_web_client_id. If you want that, add -e vault_config_lock_out_all_vos=true."
     )
+
+
+def lockout_of_all_users(plan: Plan, declared: Iterable[DeclaredObject]) -> str:
+    """Return why a plan is refused if it replaces all clients of users by untested ones; otherwise an empty text.
+
+    The test of the operators' login tries only the operators' clients.
+    """
+
+    def clients(role: Mapping[str, Any]) -> set[str]:
+        bound = (role.get("bound_claims") or {}).get("azp") or []
+        return set(bound) if isinstance(bound, list) else {bound}
+
+    users, operators = (Ident("role", f"{OPERATORS_AUTH}/{name}") for name in ("personal", "operator"))
+    tested = {client for each in declared if each.ident == operators for client in clients(each.content)}
+    for step in plan.steps:
+        before, after = (clients(step.before), clients(step.after)) if step.ident == users else (set(), set())
+        if before and after and not after & (before | tested):
+            return (
+                f"The users' login would accept none of its present clients ({', '.join(sorted(before))}), so it was not "
+                "changed. Check vault_config_client_ids. To replace all clients, add the new ones in one run, and remove "
+                "the old ones in the next."
+            )
+    return ""

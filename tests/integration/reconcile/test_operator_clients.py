@@ -20,8 +20,8 @@ PORTAL = "mytoken"  # a client of users
 ROLES = ["operator", "configurator"]
 
 
-def apply(service, clients, **login):
-    variables = service.variables | {"vault_config_operator_client_ids": clients}
+def apply(service, clients, of_users=(CLIENT, PORTAL), **login):
+    variables = service.variables | {"vault_config_operator_client_ids": clients, "vault_config_client_ids": [*of_users]}
     role = Inventory("lab", **variables).templar("vault-iisas", "vault_config")
     return service.server.run(role.template(trust_as_template("{{ __vault_config_declared }}")), **login)
 
@@ -68,6 +68,11 @@ def test_a_root_token_replaces_a_client_that_is_gone(service):
     apply(service, [CLIENT]).succeeded()
     apply(service, ["new"], token=service.server.root, jwt=token_of(service, "new")).succeeded()
     assert (roles_of(service, "new"), roles_of(service, CLIENT)) == (ROLES, ["personal"])
+
+
+def test_a_wrong_list_of_users_clients_is_not_applied(service):
+    assert "none of its present clients" in apply(service, [CLIENT], ["other-service"]).refused()
+    assert "personal" in roles_of(service, PORTAL)
 
 
 def own_role(policies, **claims):
