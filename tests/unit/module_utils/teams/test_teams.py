@@ -163,7 +163,8 @@ def test_which_requests_of_somebody_who_is_no_member_are_reported(operation, pat
 
 def test_a_line_that_is_still_being_written_is_read_later_and_once(tmp_path):
     log, offsets = tmp_path / "audit.log", {}
-    line = json.dumps({"type": "response", "request": {"path": "teams/a"}}, separators=(",", ":")) + "\n"
+    entry = {"time": CREATED, "type": "response", "request": {"operation": "read", "path": "teams/a"}}
+    line = json.dumps(entry, separators=(",", ":")) + "\n"
     counts = []
     for text in (f"damaged team {line}{line}{line[:30]}", line[30:], ""):
         with log.open("a") as file:
