@@ -19,7 +19,8 @@ class ActionModule(Operation):
         """Run the operation."""
         held = {host: str(accessor or "") for host, accessor in options["held"].items()}
         try:
-            leader, _ = active_node(arguments.connection(options))
+            # Waits for an election, but not for a sealed cluster: the next run creates the credentials.
+            leader, _ = active_node(arguments.connection(options), patience=0.0)
         except NoLeaderError as error:
             return {"changed": False, "role_id": "", "issued": {}, "missing": [], "revoked": [], "not_yet": str(error)}
         with session.as_operator(options, leader) as server:
