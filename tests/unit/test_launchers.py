@@ -51,8 +51,24 @@ def test_an_unsafe_call_is_recognised(text: str, safe: bool) -> None:
 
 
 def test_nothing_imports_python_from_the_working_directory() -> None:
-    files = [file for file in ROOT.glob("roles/*/[tf]*/*") if file.is_file() and file.suffix in ("", ".j2")]
-    assert unsafe_files(file for file in files if file.name != "fetch-packages") == {}
+    files = [
+        file
+        for folder in ("roles", "playbooks", "plugins", "files")
+        for file in (ROOT / folder).rglob("*")
+        if file.is_file() and file.suffix in ("", ".j2", ".yml", ".py", ".sh") and ROOT / "playbooks/lab" not in file.parents
+    ]
+    assert unsafe_files(files) == {
+        # Advice for people; nothing runs it.
+        "plugins/module_utils/errors.py": ["sys.executable -m"],
+        "plugins/module_utils/status/node_check.py": ["python3 -m"],
+        "roles/fedcloud_client/files/fedcloudclient_mend/__init__.py": ["python -m"],
+    }
+
+
+def test_gunicorn_starts_in_a_directory_of_root() -> None:
+    """It adds its working directory to Python's path, also with -P."""
+    units = [text for file in ROOT.glob("roles/*/templates/*.j2") if "bin/gunicorn" in (text := file.read_text())]
+    assert {"\nWorkingDirectory=/usr/local/lib/" in unit for unit in units} == {True}
 
 
 class Host:

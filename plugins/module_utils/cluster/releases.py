@@ -154,7 +154,7 @@ def _fetch(release: Release, scratch: Path) -> Path:
 
 def _from_pypi(release: Release, scratch: Path) -> Path:
     """Download the wheel with pip, which uses the operator's package index, proxy and CA."""
-    command = [sys.executable, "-m", "pip", "download", "--quiet", "--disable-pip-version-check", "--no-deps"]
+    command = [sys.executable, "-P", "-m", "pip", "download", "--quiet", "--disable-pip-version-check", "--no-deps"]
     command += ["--only-binary=:all:", "--dest", str(scratch)]
     command += [f"--platform={platform}" for platform in MANYLINUX]
     command.append(f"{release.location}=={release.version}")

@@ -30,7 +30,7 @@
 
 - name: Create or update the tables
   ansible.builtin.command:
-    argv: "{{ __dyndns_server_manage + ['-m', 'django', 'migrate', '--no-input'] }}"
+    argv: "{{ __dyndns_server_manage + ['-P', '-m', 'django', 'migrate', '--no-input'] }}"
     chdir: /
   register: __dyndns_server_migrated
   changed_when: "'Applying' in __dyndns_server_migrated.stdout"

@@ -1,6 +1,7 @@
 - name: Wait until the server refuses a request without a login, with its new certificate
   ansible.builtin.command:
-    argv: ["{{ ansible_facts.egi_secrets_python }}", "-", "{{ dyndns_server_name }}", "{{ dyndns_server_port }}", /etc/dyndns/server.crt]
+    argv: ["{{ ansible_facts.egi_secrets_python }}", -I, "-",
+           "{{ dyndns_server_name }}", "{{ dyndns_server_port }}", /etc/dyndns/server.crt]
     stdin: "{{ lookup('ansible.builtin.file', 'verify.py') }}"
   register: __dyndns_server_answer
   changed_when: false

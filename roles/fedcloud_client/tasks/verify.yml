@@ -1,6 +1,6 @@
 - name: Check for known errors of the client, as an ordinary user
   ansible.builtin.command:
-    argv: [runuser, -u, nobody, --, "{{ __fedcloud_client_current }}/bin/python", -m, fedcloudclient_mend]
+    argv: [runuser, -u, nobody, --, "{{ __fedcloud_client_current }}/bin/python", -I, -m, fedcloudclient_mend]
     chdir: /
   register: __fedcloud_client_verified
   changed_when: false

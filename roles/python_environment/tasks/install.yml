@@ -13,7 +13,7 @@
 
 - name: Create an empty environment
   ansible.builtin.command:
-    argv: ["{{ ansible_facts.egi_secrets_python }}", -m, venv, --clear, --without-pip, "{{ python_environment_home }}"]
+    argv: ["{{ ansible_facts.egi_secrets_python }}", -I, -m, venv, --clear, --without-pip, "{{ python_environment_home }}"]
   changed_when: true
 
 - name: Create the directory for the packages

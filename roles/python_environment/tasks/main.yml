@@ -7,6 +7,7 @@
   ansible.builtin.command:
     argv:
       - "{{ ansible_facts.egi_secrets_python }}"
+      - -I
       - -c
       - import platform as p; print(".".join(p.python_version_tuple()[:2]), p.machine(), p.libc_ver()[1].split(".")[1])
   register: __python_environment_platform
