@@ -12,7 +12,13 @@ from ansible.parsing.dataloader import DataLoader
 from ansible.template import Templar, trust_as_template
 
 ROLES = Path(__file__).parents[2] / "roles"
-TASKS = ["team_secrets/tasks/main.yml"]
+TASKS = [
+    "backup/tasks/install.yml",
+    "dyndns_server/tasks/prepare.yml",
+    "endpoint_failover/tasks/install.yml",
+    "team_secrets/tasks/main.yml",
+    "user_dns/tasks/configure.yml",
+]
 
 pytestmark = pytest.mark.skipif(os.geteuid() != 0, reason="only root can change owners")
 

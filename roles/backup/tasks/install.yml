@@ -47,6 +47,21 @@
       - path: /etc/systemd/system/secrets-backup.timer
         content: "{{ lookup('ansible.builtin.template', 'secrets-backup.timer.j2') }}"
 
+# Unlike `file` with `recurse`, this follows no link that the user has made. record-restore.yml writes `restored` as root.
+- name: Repair the owner of the user's files
+  ansible.builtin.command:
+    argv: >-
+      {{ ['find', __backup_state_dir, backup_directory, __backup_metrics_dir,
+          __backup_config_dir ~ '/ssh', '-ignore_readdir_race', '-xdev',
+          '(', '-name', 'lost+found', '-o', '-name', 'restored', ')', '-prune', '-o',
+          '!', '-user', __backup_user, '(', '-type', 'd', '-o', '-links', '1', ')', '-print']
+         + ([] if ansible_check_mode else ['-execdir', 'chown', '--no-dereference', __backup_user ~ ':', '{}', '+']) }}
+    chdir: /
+  register: __backup_owners
+  changed_when: __backup_owners.stdout | length > 0
+  failed_when: __backup_owners.rc != 0 and not ansible_check_mode  # check mode has not created the directories
+  check_mode: false
+
 # Runs on the controller only, with the settings of the first member.
 - name: Download the release for hosts that only store backups
   ansible.builtin.include_role:

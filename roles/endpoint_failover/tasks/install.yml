@@ -42,6 +42,19 @@
   register: __endpoint_failover_files_written
   when: not (ansible_check_mode and __endpoint_failover_account is changed)  # in check mode the owner would not exist
 
+# Unlike `file` with `recurse`, this follows no link that the user has made.
+- name: Repair the owner of the user's files
+  ansible.builtin.command:
+    argv: >-
+      {{ ['find', '/var/lib/endpoint-failover', '/var/lib/secrets-metrics/checker', '-ignore_readdir_race', '-xdev',
+          '!', '-user', 'endpoint-failover', '(', '-type', 'd', '-o', '-links', '1', ')', '-print']
+         + ([] if ansible_check_mode else ['-execdir', 'chown', '--no-dereference', 'endpoint-failover:', '{}', '+']) }}
+    chdir: /
+  register: __endpoint_failover_owners
+  changed_when: __endpoint_failover_owners.stdout | length > 0
+  failed_when: __endpoint_failover_owners.rc != 0 and not ansible_check_mode  # check mode has not created the directories
+  check_mode: false
+
 # The checker's user cannot write there, so Python would compile the program at each start.
 - name: Compile the program
   ansible.builtin.command:

@@ -30,6 +30,7 @@
       - path: /usr/local/sbin/user-dns-status
         content: |
           #!/bin/sh
+          [ "$(id -u)" != 0 ] || exec /usr/sbin/runuser -u dyndns -- "$0" "$@"
           exec /opt/dyndns/current/bin/python -I /usr/local/lib/dyndns/user_dns_status.py "$@"
         mode: "0755"
     __user_dns_configuration:
@@ -39,6 +40,19 @@
         {{ {'path': __user_dns_trusted, 'content': lookup('egi.secrets.pem', user_dns_ca_file, variable='user_dns_ca_file')}
            if user_dns_ca_file else {'path': __user_dns_trusted, 'state': 'absent'} }}
   when: not (ansible_check_mode and python_environment_check is changed)
+
+# Unlike `file` with `recurse`, this follows no link that the user has made.
+- name: Repair the owner of the user's files
+  ansible.builtin.command:
+    argv: >-
+      {{ ['find', '/var/lib/dyndns', '/var/lib/secrets-metrics/user-dns', '-ignore_readdir_race', '-xdev',
+          '!', '-user', 'dyndns', '(', '-type', 'd', '-o', '-links', '1', ')', '-print']
+         + ([] if ansible_check_mode else ['-execdir', 'chown', '--no-dereference', 'dyndns:', '{}', '+']) }}
+    chdir: /
+  register: __user_dns_owners
+  changed_when: __user_dns_owners.stdout | length > 0
+  failed_when: __user_dns_owners.rc != 0 and not ansible_check_mode  # check mode has not created the directories
+  check_mode: false
 
 # In each run, because an interrupted one can have written the file only.
 - name: Update the host's list of CAs
