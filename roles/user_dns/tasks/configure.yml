@@ -1,9 +1,6 @@
 - name: Install rclone
-  ansible.builtin.apt:
-    name: [rclone, ca-certificates, openssl]
-    update_cache: true
-    install_recommends: false
-  when: "['rclone', 'ca-certificates', 'openssl'] is not subset(ansible_facts.packages | default({}))"
+  egi.secrets.packages:
+    names: [rclone, ca-certificates, openssl]
 
 - name: Write the app, its commands and its settings
   egi.secrets.host_files:

@@ -1,5 +1,6 @@
 - name: Validate the settings
-  ansible.builtin.import_tasks: preflight.yml
+  ansible.builtin.include_tasks: preflight.yml
+  when: not __site_checked | default(false)  # site.yml begins with all checks
 
 - name: Install nsupdate.info as the role dyndns_server does, with the app for users
   vars:
