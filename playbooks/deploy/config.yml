@@ -10,6 +10,7 @@
     - name: Check the options and the variables
       egi.secrets.check_input:
       run_once: true
+      when: not __site_checked | default(false)  # site.yml begins with all checks
 
     - name: Refuse hosts that wait for the data of an old Vault
       ansible.builtin.include_role:

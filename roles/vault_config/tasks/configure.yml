@@ -1,6 +1,7 @@
 ---
 - name: Validate the settings, and read the declared audit devices
-  ansible.builtin.import_tasks: preflight.yml
+  ansible.builtin.include_tasks: preflight.yml
+  when: not __site_checked | default(false)  # site.yml begins with all checks
 
 - name: Require a login
   ansible.builtin.assert:
