@@ -9,6 +9,7 @@
     - name: Check the options and the variables
       egi.secrets.check_input:
       run_once: true
+      when: not __site_checked | default(false)  # site.yml begins with all checks
 
     - name: Install the watch
       ansible.builtin.include_role:

@@ -1,25 +1,15 @@
 # Gives the node a key, and sets auto_unseal_public_key. The node unseals itself once a rekey has given shares to that key.
 - name: Check the settings
-  ansible.builtin.import_tasks: preflight.yml
+  ansible.builtin.include_tasks: preflight.yml
+  when: not __site_checked | default(false)  # site.yml begins with all checks
 
 - name: Check that the host is supported
   egi.secrets.platform:
 
-# A host that has its packages can be repaired while no Debian mirror can be reached.
-- name: List the installed packages
-  ansible.builtin.package_facts:
-  failed_when: false  # it needs python3-apt, which the next task installs too
-
 - name: Install clevis, tang and gpg
-  ansible.builtin.apt:
-    name: "{{ __auto_unseal_packages }}"
-    update_cache: true  # a new host can have recent but empty package lists
-    install_recommends: false
+  egi.secrets.packages:
+    names: "{{ __auto_unseal_packages }}"
   register: __auto_unseal_apt
-  # Check mode does not update the package lists.
-  changed_when: __auto_unseal_apt is changed or 'No package matching' in __auto_unseal_apt.msg | default('')
-  failed_when: __auto_unseal_apt is failed and not (ansible_check_mode and __auto_unseal_apt is changed)
-  when: ansible_facts.packages | default({}) is not superset(__auto_unseal_packages)
 
 - name: Write the program, its directories and its units
   egi.secrets.host_files:

@@ -1,20 +1,13 @@
 - name: Validate the settings
-  ansible.builtin.import_tasks: preflight.yml
+  ansible.builtin.include_tasks: preflight.yml
+  when: not __site_checked | default(false)  # site.yml begins with all checks
 
 - name: Check that the host is supported
   egi.secrets.platform:
 
-# A host that has its packages can be repaired while no Debian mirror can be reached.
-- name: List the installed packages
-  ansible.builtin.package_facts:
-  failed_when: false  # it needs python3-apt, which the next task installs too
-
 - name: Install the missing packages
-  ansible.builtin.apt:
-    name: "{{ __team_host_packages }}"
-    install_recommends: false
-    update_cache: true  # a new host can have recent but empty package lists
-  when: not ansible_check_mode and ansible_facts.packages | default({}) is not superset(__team_host_packages)
+  egi.secrets.packages:
+    names: "{{ __team_host_packages }}"
 
 # The timer may start the program at any time, so its files change together.
 - name: Write the program, its settings and its directories
