@@ -49,3 +49,5 @@ jobs:
           micromamba-binary-path: /usr/local/bin/micromamba
           init-shell: none
       - run: make test-part PART=${{ matrix.part }}
+        env:
+          KILLS_SINGLE: all  # see molecule/every-kill/molecule.yml

@@ -1,7 +1,12 @@
 ---
-# Kills operators' playbooks at each task that changes something (make test-full): in its middle, and after its first
-# host was changed. The next runs must complete the work and leave no secret on a disk.
-# KILLS='site upgrade-cluster' selects playbooks. Results: artefacts/kills-<name>.json.
+# Kills operators' playbooks (make test-full). The next runs must complete the work, and leave no secret on a disk.
+# Each playbook has a walk in shared/kills.py. First comes its chain: each run is killed after its first change in a task
+# that was not killed before. Then come single kills, each from an untouched state. Results: artefacts/kills-<walk>.json.
+#
+#   KILLS='site rekey'   selects walks
+#   KILLS_SINGLE=5       number of single kills, by default 2. `all`: after each change, and in the middle of its task
+#   KILLS_SEED=123       chooses the single kills. By default it is random, and printed
+#   KILLS_AT=7           no chain, only the two single kills at the seventh task that changes something
 prerun: false
 ansible:
   env:

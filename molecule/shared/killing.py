@@ -1,27 +1,26 @@
-"""Follow the tasks of a running playbook, and kill it at a given one."""
+"""Follow the tasks of a running playbook, and kill it when a trigger says so."""
 
 from __future__ import annotations
 
 import json
+import math
 import queue
 import subprocess
 import threading
 import time
-from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
-from dataclasses import dataclass
+from collections import Counter
+from collections.abc import Callable, Mapping
+from dataclasses import dataclass, field
 from pathlib import Path
-from typing import Literal
 
 from shared.lab import ANSI, Run, kill_tree
 
 MARK = "event: "
-# Enables the callback plugin that prints a line for each task and result.
+# Enables the callback plugin that prints a line for each task and change.
 EVENT_CALLBACK: Mapping[str, str] = {
     "ANSIBLE_CALLBACK_PLUGINS": str(Path(__file__).with_name("callback_plugins")),
     "ANSIBLE_CALLBACKS_ENABLED": "task_events",
 }
-Kind = Literal["start", "middle", "after"]
-LONG = 3.0  # s: a longer task is killed at several moments
 
 
 @dataclass(frozen=True)
@@ -29,228 +28,138 @@ class TaskEvent:
     """A line of the callback.
 
     Attributes:
-        event: task (it begins), or a host's result: changed, ok or failed.
-        name: of the task.
-        host: of the result.
-        at: monotonic time when it was read, in s.
+        name: of the task, as Ansible shows it.
+        module: of the task, without the collection.
+        host: the host that the task has changed. Empty: the task starts.
     """
 
-    event: str
     name: str
-    host: str
-    at: float
+    module: str
+    host: str = ""
 
 
-@dataclass(frozen=True)
-class Task:
-    """A task that changed something in a complete run.
+# Arguments: the number of the step, and an event of its run. Returns the seconds until the kill, or None for no kill.
+Trigger = Callable[[int, TaskEvent], float | None]
+
+
+@dataclass
+class NewTask:
+    """Kills each run after its first change in a task that was not killed before in this step.
 
     Attributes:
-        name: as Ansible shows it.
-        occurrence: number among the tasks with this name, from 0.
-        hosts: number of hosts that it changed.
-        seconds: from its start to the last host's result.
+        active: a task is killed once more when it changes this node. Empty: hosts make no difference.
+    """
+
+    active: str = ""
+    _killed: set[tuple[int, str, bool]] = field(default_factory=set)
+
+    def __call__(self, step: int, event: TaskEvent) -> float | None:
+        """See `Trigger`."""
+        key = (step, event.name, event.host == self.active)
+        if not event.host or key in self._killed:
+            return None
+        self._killed.add(key)
+        return 0
+
+
+@dataclass
+class Halfway:
+    """Kills while a task runs. If the task is faster than expected, the kill comes at its first change or its end.
+
+    Attributes:
+        name: of the task.
+        occurrence: number among the tasks with this name in all steps, from 1.
+        seconds: from its start to the kill.
     """
 
     name: str
     occurrence: int
-    hosts: int
     seconds: float
+    _started: int = 0
+
+    def __call__(self, _: int, event: TaskEvent) -> float | None:
+        """See `Trigger`."""
+        if self._started == self.occurrence:
+            return 0
+        self._started += not event.host and event.name == self.name
+        return self.seconds if self._started == self.occurrence else None
 
 
-@dataclass(frozen=True)
-class Point:
-    """Where a run is killed.
-
-    Attributes:
-        name: of the task.
-        occurrence: number among the tasks with this name, from 0.
-        kind: when the task starts, `seconds` later, or after the first host was changed.
-        seconds: for a kill in the middle.
-    """
-
-    name: str
-    occurrence: int
-    kind: Kind
-    seconds: float = 0.0
-
-    def __str__(self) -> str:
-        which = f" #{self.occurrence + 1}" if self.occurrence else ""
-        when = f" {self.seconds:.1f} s" if self.kind == "middle" else ""
-        return f"{self.name}{which}, {self.kind}{when}"
-
-
-@dataclass(frozen=True)
-class Killed:
-    """Result of a run that was killed.
+@dataclass
+class NthChange:
+    """Kills after the first change of the n-th task that changes something. A repeated task counts each time.
 
     Attributes:
-        run: output up to the kill. The return code is negative if it was killed.
-        landed: hosts that the task had changed by then. None: the run did not reach the task.
-        late: the task was over before the kill.
+        number: of that task in all steps, from 1.
+        changes: tasks that have changed something so far.
+        halfway: a trigger for the middle of the same task. It is set at the kill.
     """
 
-    run: Run
-    landed: int | None
-    late: bool
+    number: int
+    changes: int = 0
+    halfway: Halfway | None = None
+    _started: Counter[str] = field(default_factory=Counter)
+    _since: float | None = None
+
+    def __call__(self, _: int, event: TaskEvent) -> float | None:
+        """See `Trigger`."""
+        if not event.host:
+            self._started[event.name] += 1
+            self._since = time.monotonic()
+            return None
+        if self._since is None:  # a further host of the same task
+            return None
+        seconds, self._since = time.monotonic() - self._since, None
+        self.changes += 1
+        if self.changes != self.number:
+            return None
+        self.halfway = Halfway(event.name, self._started[event.name], seconds / 2)
+        return 0
 
 
-def parse_event(line: str, at: float) -> TaskEvent | None:
+def parse_event(line: str) -> TaskEvent | None:
     """Parse a line of output. Return None if the callback did not print it."""
     if not line.startswith(MARK):
         return None
     try:
-        told = json.loads(line.removeprefix(MARK))
-        return TaskEvent(str(told["event"]), str(told["name"]), str(told.get("host", "")), at)
-    except (ValueError, KeyError, TypeError):
+        return TaskEvent(**json.loads(line.removeprefix(MARK)))
+    except (ValueError, TypeError):
         return None
 
 
-def changing_tasks(told: Iterable[TaskEvent]) -> list[Task]:
-    """Return the tasks that changed something, in order."""
-    tasks: list[Task] = []
-    seen: dict[str, int] = {}
-    name, began, last, changed = "", 0.0, 0.0, 0
+def follow(process: subprocess.Popen[str], delay: Callable[[TaskEvent], float | None]) -> tuple[Run, TaskEvent | None]:
+    """Read the output of a run, and kill the run with all its child processes when it is time.
 
-    def close() -> None:
-        if changed:
-            tasks.append(Task(name, seen[name] - 1, changed, last - began))
+    Args:
+        process: the run, started with EVENT_CALLBACK.
+        delay: returns the seconds from an event to the kill, or None. It gets no events after the kill.
 
-    for each in told:
-        if each.event == "task":
-            close()
-            name, began, last, changed = each.name, each.at, each.at, 0
-            seen[name] = seen.get(name, 0) + 1
-        else:
-            last = each.at
-            changed += each.event == "changed"
-    close()
-    return tasks
-
-
-def points(tasks: Sequence[Task]) -> list[Point]:
-    """Return the points for a kill: each task in its middle, and after it has changed its first host.
-
-    A long task is killed at two moments. Of a task that is repeated for each node, the first and the last time count.
+    Returns:
+        The run, and the first event that asked for the kill. None: the run ended by itself.
     """
-    first = {task.name: task.occurrence for task in reversed(tasks)}
-    last = {task.name: task.occurrence for task in tasks}
-    found = []
-    for task in tasks:
-        if task.occurrence in (first[task.name], last[task.name]):
-            for part in (0.3, 0.8) if task.seconds > LONG else (0.5,):
-                found.append(Point(task.name, task.occurrence, "middle", round(part * task.seconds, 2)))
-            found.append(Point(task.name, task.occurrence, "after"))
-    return found
-
-
-def record(process: subprocess.Popen[str]) -> tuple[Run, list[TaskEvent]]:
-    """Read the output of a run to its end. Return the run and its events."""
-    told: list[TaskEvent] = []
-    output = _follow(process, lambda each: told.append(each) if each else None)
-    return Run(process.wait(), output), told
-
-
-def kill_at(process: subprocess.Popen[str], point: Point) -> Killed:
-    """Kill a run and all its child processes at a point.
-
-    If a task ends before its kill in the middle, the run is killed at the end of the task, and the result is `late`.
-    """
-    watch = _Watch(point)
-
-    def judge(each: TaskEvent | None) -> None:
-        if not watch.over and watch.reached(each, time.monotonic()):
-            watch.over = True
-            kill_tree(process.pid)
-
-    output = _follow(process, judge)
-    return Killed(Run(process.wait(), output), watch.landed, watch.late)
-
-
-@dataclass
-class _Watch:
-    """Compares the events of a run with the point where it is killed."""
-
-    point: Point
-    landed: int | None = None
-    late: bool = False
-    over: bool = False
-    _seen: int = 0
-    _deadline: float | None = None
-
-    def reached(self, each: TaskEvent | None, now: float) -> bool:
-        """Return whether to kill the run after this event. None: no event, only time has passed."""
-        if each is None:
-            return self._deadline is not None and now >= self._deadline
-        if each.event == "task":
-            return self._ended() if self.landed is not None else self._begun(each, now)
-        if self.landed is not None and each.event == "changed":
-            self.landed += 1
-            return self.point.kind == "after"
-        return False
-
-    def _begun(self, each: TaskEvent, now: float) -> bool:
-        self._seen += each.name == self.point.name
-        if each.name != self.point.name or self._seen != self.point.occurrence + 1:
-            return False
-        self.landed = 0
-        if self.point.kind == "middle":
-            self._deadline = now + self.point.seconds
-        return self.point.kind == "start"
-
-    def _ended(self) -> bool:
-        """The task has ended: kill the run now, and record that this was late."""
-        self.late = True
-        return True
-
-
-def kill_after_changes(process: subprocess.Popen[str], changes: int) -> Killed:
-    """Kill a run after this number of results that changed something."""
-    count = 0
-
-    def judge(each: TaskEvent | None) -> None:
-        nonlocal count
-        if each is not None and each.event == "changed" and count < changes:
-            count += 1
-            if count == changes:
-                kill_tree(process.pid)
-
-    output = _follow(process, judge)
-    return Killed(Run(process.wait(), output), count if count >= changes else None, late=False)
-
-
-def _follow(process: subprocess.Popen[str], judge: Callable[[TaskEvent | None], None]) -> str:
-    """Call `judge` with each event, and with None every few milliseconds. Return the other lines."""
-    lines: queue.Queue[tuple[str, float] | None] = queue.Queue()
-
-    def read() -> None:
-        for line in _lines(process):
-            lines.put((line, time.monotonic()))
-        lines.put(None)
-
-    threading.Thread(target=read, daemon=True).start()
-    kept = []
-    while True:
+    lines: queue.Queue[str] = queue.Queue()
+    reader = threading.Thread(target=_read, args=(process, lines), daemon=True)
+    reader.start()
+    kept, cause, deadline, killed = [], None, math.inf, False
+    while process.poll() is None:
         try:
-            got = lines.get(timeout=0.01)
+            line = lines.get(timeout=0.01)
         except queue.Empty:
-            judge(None)
-            if process.poll() is not None and lines.empty():  # a child process may still have the pipe open
-                time.sleep(0.2)
-                if lines.empty():
-                    break
-            continue
-        if got is None:
-            break
-        told = parse_event(*got)
-        if told is None:
-            kept.append(got[0])
-        else:
-            judge(told)
-        judge(None)
-    return ANSI.sub("", "".join(kept))
+            line = ""
+        if (event := parse_event(line)) is None:
+            kept.append(line)
+        elif not killed and (seconds := delay(event)) is not None:
+            cause, deadline = cause or event, min(deadline, time.monotonic() + seconds)
+        if not killed and time.monotonic() >= deadline:
+            kill_tree(process.pid)
+            killed = True
+    reader.join(5)  # a daemon that the run has started may keep the pipe open
+    kept += [line for line in list(lines.queue) if parse_event(line) is None]
+    run = Run(process.returncode, ANSI.sub("", "".join(kept)))
+    return run, cause if killed and run.returncode < 0 else None
 
 
-def _lines(process: subprocess.Popen[str]) -> Iterator[str]:
+def _read(process: subprocess.Popen[str], lines: queue.Queue[str]) -> None:
     assert process.stdout
-    yield from process.stdout
+    for line in process.stdout:
+        lines.put(line)

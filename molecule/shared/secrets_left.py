@@ -111,14 +111,22 @@ def left(lab: Lab, secrets: Sequence[Secret], since: float, hosts: Sequence[str]
     """
     asked = {"secrets": [base64.b64encode(each.value.encode()).decode() for each in secrets], "since": since}
     mine = [str(lab.state), str(PROJECT / ".cache/ansible"), str(Path.home() / ".ansible")]
-    mine += sorted({tempfile.gettempdir(), "/tmp", "/var/tmp", "/var/log", "/dev/shm"})
+    common = sorted({tempfile.gettempdir(), "/tmp", "/var/tmp", "/var/log", "/dev/shm"})
     values = [each.value.encode() for each in secrets]
-    found = misplaced(scanner.scan(mine, values, since, TESTS_OWN), secrets, CONTROLLER)
+    # `make test-full` has its checkout in /var/tmp, and with it the labs and tests of the other lanes.
+    here = scanner.scan(mine, values, since) + scanner.scan(common, values, since, (*TESTS_OWN, str(PROJECT)))
+    found = misplaced(here, secrets, CONTROLLER)
     command = f"python3 -I -c {shlex.quote(PROGRAM.read_text())}"
     for host in hosts:
         answer = lab.ssh(host, command, stdin=json.dumps({**asked, "places": HOST_PLACES, "journal": True}))
         found += misplaced([(int(number), str(path)) for number, path in json.loads(answer)], secrets, host)
     return found
+
+
+def empty_audit_logs(lab: Lab, hosts: Sequence[str]) -> None:
+    """Empty the audit logs after a search. They grow fast under load, and each later search would read all of them again."""
+    for host in hosts:
+        lab.ssh(host, "truncate --no-create --size 0 /var/log/openbao/audit.log")
 
 
 def now() -> float:

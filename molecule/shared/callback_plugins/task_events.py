@@ -1,4 +1,4 @@
-"""Prints `event: {json}` for each task that starts and for each result of a host."""
+"""Prints `event: {json}` for each task that starts and for each host that a task has changed."""
 
 from __future__ import annotations
 
@@ -15,7 +15,7 @@ DOCUMENTATION = """
 name: task_events
 type: aggregate
 short_description: prints the progress of a run for the tests
-description: Prints a line for each task that starts, and for each result whether it changed something. Prints no values.
+description: Prints a line for each task that starts, and for each host that a task has changed. Prints no values.
 requirements: [enabled with ANSIBLE_CALLBACKS_ENABLED]
 """
 
@@ -28,22 +28,19 @@ class CallbackModule(CallbackBase):
     CALLBACK_NAME = "task_events"
     CALLBACK_NEEDS_ENABLED = True
 
-    def _print(self, **what: object) -> None:
-        self._display.display("event: " + json.dumps(what))
+    def _print(self, task: Task, host: str = "") -> None:
+        event = {"name": task.get_name(), "module": task.action.rpartition(".")[2], "host": host}
+        self._display.display("event: " + json.dumps(event))
 
     def v2_playbook_on_task_start(self, task: Task, is_conditional: bool) -> None:
         """A task starts."""
-        self._print(event="task", name=task.get_name())
+        self._print(task)
 
     def v2_playbook_on_handler_task_start(self, task: Task) -> None:
         """A handler starts."""
-        self._print(event="task", name=task.get_name())
+        self._print(task)
 
     def v2_runner_on_ok(self, result: CallbackTaskResult) -> None:
         """The task succeeded on a host."""
-        changed = bool(result.result.get("changed"))
-        self._print(event="changed" if changed else "ok", name=result.task.get_name(), host=result.host.get_name())
-
-    def v2_runner_on_failed(self, result: CallbackTaskResult, ignore_errors: bool = False) -> None:
-        """The task failed on a host."""
-        self._print(event="failed", name=result.task.get_name(), host=result.host.get_name())
+        if result.result.get("changed"):
+            self._print(result.task, result.host.get_name())

@@ -9,10 +9,13 @@ import subprocess
 import sys
 import time
 from pathlib import Path
+from types import SimpleNamespace
+from typing import Any
 
 import pytest
 
 from shared import scan_for_secrets as scanner
+from shared import secrets_left
 from shared.secrets_left import PROGRAM, Secret, encoded, misplaced
 
 SHARE = Secret("share 0", "00c0ffee" * 8)
@@ -134,6 +137,20 @@ def test_what_tests_write_for_themselves_is_not_looked_at(tmp_path: Path) -> Non
     (tmp_path / "ansible").write_text(SHARE.value)
     assert scanner.scan([str(tmp_path)], VALUES, 0.0, (f"{tmp_path}/pytest-of-",)) == [(0, str(tmp_path / "ansible"))]
     assert found(tmp_path) == [(0, "ansible"), (0, "profile")]
+
+
+def test_of_a_checkout_in_a_temporary_directory_only_the_own_lab_is_searched(
+    tmp_path: Path, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    monkeypatch.setattr(secrets_left, "PROJECT", tmp_path / "checkout")
+    monkeypatch.setattr(secrets_left, "TESTS_OWN", ())
+    since = secrets_left.now()
+    for folder in ("checkout/.lab/own", "checkout/.lab/other", "elsewhere"):
+        (tmp_path / folder).mkdir(parents=True)
+        (tmp_path / folder / "log").write_text(SHARE.value)
+    lab: Any = SimpleNamespace(state=tmp_path / "checkout/.lab/own")
+    said = [each for each in secrets_left.left(lab, SECRETS, since, ()) if f"{tmp_path}/" in each]
+    assert said == [f"controller:{tmp_path}/{folder}/log holds share 0" for folder in ("checkout/.lab/own", "elsewhere")]
 
 
 def test_a_file_that_is_cut_while_it_is_read_ends_nothing(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:

@@ -1,0 +1,73 @@
+"""The results of walks: artefacts/kills-<walk>.json, and as text."""
+
+from __future__ import annotations
+
+import json
+from dataclasses import asdict, dataclass, field
+from pathlib import Path
+
+from shared.lab import PROJECT
+
+ARTEFACTS = PROJECT / "artefacts"
+
+
+@dataclass(frozen=True)
+class Kill:
+    """Where a run was killed.
+
+    Attributes:
+        step: number of the step, from 1.
+        task: name of the task.
+        module: its module.
+        host: the host that it had changed. Empty: it was killed while it ran.
+    """
+
+    step: int
+    task: str
+    module: str
+    host: str
+
+    def __str__(self) -> str:
+        return f"step {self.step}, " + (f"after '{self.task}' on {self.host}" if self.host else f"in '{self.task}'")
+
+
+@dataclass
+class Verdict:
+    """Result of a chain or of a single kill.
+
+    Attributes:
+        label: which of them it was.
+        kills: in their order.
+        runs: runs after the last kill, without the one that only shows that nothing is left to do.
+        seconds: from the reset to the last check.
+        remedy: message that made a manual step necessary.
+        problems: sentences. Empty if the test passes.
+    """
+
+    label: str
+    kills: list[Kill] = field(default_factory=list)
+    runs: int = 0
+    seconds: int = 0
+    remedy: str = ""
+    problems: list[str] = field(default_factory=list)
+
+    def __str__(self) -> str:
+        result = "FAILED" if self.problems else f"passed after '{self.remedy}'" if self.remedy else "passed"
+        return "\n  ".join([f"{self.label}: {result}, kills: {len(self.kills)}, {self.seconds} s", *self.problems])
+
+
+def clear(walk: str) -> None:
+    """Remove the walk's report."""
+    _path(walk).unlink(missing_ok=True)
+
+
+def report(walk: str, verdict: Verdict) -> None:
+    """Add a verdict to the walk's report."""
+    path = _path(walk)
+    rows = json.loads(path.read_text()) if path.exists() else []
+    ARTEFACTS.mkdir(exist_ok=True)
+    path.write_text(json.dumps([*rows, asdict(verdict)], indent=1))
+
+
+def _path(walk: str) -> Path:
+    return ARTEFACTS / f"kills-{walk}.json"

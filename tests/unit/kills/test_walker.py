@@ -1,0 +1,320 @@
+"""Chains and single kills, with a shell script or a small playbook in place of the lab."""
+
+from __future__ import annotations
+
+import itertools
+import json
+import shutil
+import subprocess
+from collections.abc import Sequence
+from dataclasses import replace
+from pathlib import Path
+from types import SimpleNamespace
+from typing import Any
+
+import pytest
+
+from shared import kill_report, walker
+from shared.kill_plan import verdicts
+from shared.kill_report import Verdict
+from shared.killing import Halfway, follow
+from shared.lab import Lab
+from shared.secrets_left import Secret
+from shared.walker import Remedy, Step, Walk, Walker
+
+# `always` reports a change in each run, `once` only if its file is missing. After each event, the script waits for a line
+# on its input, so that a kill comes before the next task on a busy machine too.
+SHELL = r"""
+changed=0
+event() { printf 'event: {"name": "%s", "module": "%s", "host": "%s"}\n' "$1" "${2:-copy}" "$3"; read -r _; }
+change() { changed=$((changed + 1)); event "$1" "$2" "${3:-n1}"; }
+always() { event "$1" "$2"; change "$@"; }
+once() { event "$1" "$2"; [ -e "$1$3" ] || { touch "$1$3"; change "$@"; }; }
+eval "$1"
+echo "n1 : ok=9 changed=$changed unreachable=0 failed=0"
+"""
+ABC = "once a; once b; once c"
+PLAYBOOK = """
+- hosts: one,two
+  connection: local
+  gather_facts: false
+  vars: {ansible_python_interpreter: "{{ ansible_playbook_python }}", second: shares, work: "{{ playbook_dir }}/work"}
+  tasks:
+    - name: Take a snapshot
+      ansible.builtin.debug: {msg: in each run that has work to do}
+      changed_when: true
+      run_once: true
+      when: (work ~ '/shares') is not exists
+    - name: gate-1
+      ansible.builtin.debug: {msg: waits for the test}
+      until: (work ~ '/gate-1') is exists
+      retries: 3000
+      delay: 0.1
+    - name: "Write {{ second }}"
+      ansible.builtin.command: {argv: [mkdir, "{{ work }}/shares"], creates: "{{ work }}/shares"}
+      run_once: true
+      no_log: true
+    - name: gate-2
+      ansible.builtin.debug: {msg: waits for the test}
+      until: (work ~ '/gate-2') is exists
+      retries: 3000
+      delay: 0.1
+"""
+
+
+class ShellLab:
+    """A lab whose playbooks are shell commands, and whose state is a directory."""
+
+    nodes = ("n1", "n2", "n3")
+
+    def __init__(self, state: Path) -> None:
+        self.state = state
+        self.runs: list[tuple[str, str]] = []
+        self.resets = 0
+
+    def start(self, playbook: str, *_: str, operator: str, jwt: str, **__: Any) -> subprocess.Popen[str]:
+        self.runs.append((operator, jwt))
+        command = ["sh", "-c", SHELL, "sh", playbook]
+        return subprocess.Popen(command, cwd=self.state, stdin=subprocess.PIPE, stdout=subprocess.PIPE, text=True)
+
+    def active(self) -> str:
+        return "n3"
+
+    def api(self, *_: str) -> SimpleNamespace:
+        return SimpleNamespace(status=200)
+
+    def reset(self) -> Sequence[str]:
+        self.resets += 1
+        shutil.rmtree(self.state, ignore_errors=True)
+        self.state.mkdir()
+        return ("-e", "x=1")
+
+
+def in_step(process: subprocess.Popen[str], delay: Any) -> Any:
+    """Follow a script, and let it go on after each event that does not kill it."""
+
+    def answer(event: Any) -> float | None:
+        seconds = delay(event)
+        if seconds is None and process.stdin:
+            process.stdin.write("\n")
+            process.stdin.flush()
+        return seconds
+
+    return follow(process, answer)
+
+
+@pytest.fixture
+def lab(monkeypatch: pytest.MonkeyPatch, tmp_path: Path) -> ShellLab:
+    """A lab in which the file `leak` is a secret in a wrong place."""
+    tokens = itertools.count()
+    monkeypatch.setattr(walker, "Checkin", lambda _: SimpleNamespace(token=lambda _: f"token-{next(tokens)}"))
+    monkeypatch.setattr(walker, "known", lambda *_: [])
+    monkeypatch.setattr(walker, "left", lambda lab, *_: ["a leak"] if (lab.state / "leak").exists() else [])
+    monkeypatch.setattr(walker, "empty_audit_logs", lambda *_: None)
+    monkeypatch.setattr(walker, "follow", in_step)
+    return ShellLab(tmp_path / "state")
+
+
+def walking(lab: Any, *steps: str | Step, **more: Any) -> Walker:
+    made = tuple(Step(step) if isinstance(step, str) else step for step in steps)
+    return Walker(lab, replace(Walk("made-up", made, lambda _: lab.reset(), lambda *_: []), **more))
+
+
+def tasks(verdict: Verdict) -> list[str]:
+    return [kill.task for kill in verdict.kills]
+
+
+# --- chains --------------------------------------------------------------------------------------------------------------
+
+
+def test_a_chain_kills_a_real_playbook(lab: ShellLab, tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
+    def with_gates(process: subprocess.Popen[str], delay: Any) -> Any:
+        """Open a gate only in a run that was not killed before it."""
+
+        def answer(event: Any) -> Any:
+            if event.name.startswith("gate-"):
+                (tmp_path / "work" / event.name).touch()
+            return delay(event)
+
+        return follow(process, answer)
+
+    monkeypatch.setattr(walker, "follow", with_gates)
+    (tmp_path / "play.yml").write_text(PLAYBOOK)
+    (tmp_path / "hosts.yml").write_text("all: {hosts: {one: , two: }}")
+    (tmp_path / "work").mkdir()
+    real = Lab()
+    real.inventory, real.state = tmp_path / "hosts.yml", tmp_path
+    verdict = walking(real, str(tmp_path / "play.yml"), reset=lambda _: ()).chain()
+    assert verdict.problems == []
+    assert [(kill.task, kill.module, kill.host) for kill in verdict.kills] == [
+        ("Take a snapshot", "debug", "one"),
+        ("Write shares", "command", "one"),
+    ]
+
+
+def test_a_chain_kills_each_task_once_with_one_reset(lab: ShellLab) -> None:
+    verdict = walking(lab, f"[ -e c ] || always snapshot; {ABC}").chain()
+    assert (tasks(verdict), verdict.problems, lab.resets) == (["snapshot", "a", "b", "c"], [], 1)
+    assert len(lab.runs) == 5  # the run after the last kill changes nothing, so no further one is needed
+
+
+def test_each_operator_repeats_the_own_run_with_a_new_token(lab: ShellLab) -> None:
+    verdict = walking(lab, "once unseal '' n1", Step("once unseal '' n2", ("bob",))).chain()
+    assert [(kill.step, kill.task) for kill in verdict.kills] == [(1, "unseal"), (2, "unseal")]
+    assert lab.runs == [("alice", "token-0"), ("alice", "token-1"), ("bob", "token-2"), ("bob", "token-3")]
+
+
+def test_a_task_for_each_node_is_killed_on_a_standby_and_on_the_active_node(lab: ShellLab) -> None:
+    verdict = walking(lab, "for n in n1 n2 n3; do once restart '' $n; done", again_on_active=True).chain()
+    assert [kill.host for kill in verdict.kills] == ["n1", "n3"]
+
+
+def test_installers_are_not_killed(lab: ShellLab) -> None:
+    assert tasks(walking(lab, "once a user; once b").chain()) == ["b"]
+
+
+@pytest.mark.parametrize(
+    ("steps", "more", "problem"),
+    [
+        (["true"], {}, "step 1 was never killed"),
+        ([ABC, ABC], {}, "step 2 was never killed"),
+        ([ABC], {"fewest": 4}, "too few kills: 3"),
+        ([ABC], {"must_kill": ("copy", "rekey")}, "no task of the module rekey"),
+        (["always a"], {}, "still changes something"),
+        (["always $$"], {}, "does not end"),
+        (["[ -e a ] && echo it is stuck && exit 2; once a"], {}, "after 'a' on n1\nit is stuck"),
+        (["[ -e b ] && exit 2; always a; touch b"], {}, "a further run failed"),
+        (["touch leak; once a; rm leak"], {}, "a leak, right after the kill: step 1, after 'a'"),
+        (["once a; touch leak"], {}, "a leak, at the end"),
+        ([ABC], {"check": lambda _, given: [f"not whole with {given[-1]}"]}, "not whole with x=1"),
+    ],
+)
+def test_a_chain_fails(lab: ShellLab, steps: list[str], more: dict[str, Any], problem: str) -> None:
+    assert problem in walking(lab, *steps, **more).chain().problems[0]
+
+
+def test_the_load_runs_during_all_runs_and_its_history_is_checked(lab: ShellLab, monkeypatch: pytest.MonkeyPatch) -> None:
+    class Load:
+        def __init__(self, *_: object, **__: object) -> None:
+            self.runs: list[int] = []
+
+        def __enter__(self) -> Load:
+            self.runs.append(len(lab.runs))
+            return self
+
+        def __exit__(self, *_: object) -> None:
+            self.runs.append(len(lab.runs))
+
+        def assert_sound(self, _: float) -> None:
+            raise AssertionError(f"a write was lost in the runs {self.runs}")
+
+    monkeypatch.setattr(walker, "Load", Load)
+    assert walking(lab, ABC, load=3).chain().problems == ["history: a write was lost in the runs [0, 4]"]
+
+
+def test_the_last_search_covers_the_whole_walk_and_replaced_secrets(lab: ShellLab, monkeypatch: pytest.MonkeyPatch) -> None:
+    shares, clock = iter(["old", "old", "new", "newer"]), itertools.count()
+    asked: list[tuple[list[str], float]] = []
+
+    def left(_: object, secrets: list[Secret], since: float, __: object) -> list[str]:
+        asked.append(([each.value for each in secrets], since))
+        return []
+
+    monkeypatch.setattr(walker, "known", lambda *_: [Secret("share 0", next(shares))])
+    monkeypatch.setattr(walker, "now", lambda: next(clock))
+    monkeypatch.setattr(walker, "left", left)
+    walking(lab, "once a; once b").chain()
+    assert asked == [(["old"], 0), (["old", "new"], 1), (["old", "new", "newer"], 0)]
+
+
+# --- single kills --------------------------------------------------------------------------------------------------------
+
+LOSES_AN_ANSWER = "[ -e lost ] && echo empty it && exit 2; [ -e seen ] || touch seen lost; once a initialise; rm -f lost"
+REMEDY = Remedy("initialise", "empty it", lambda lab: (lab.state / "lost").unlink())
+
+
+def test_a_single_kill_leaves_the_later_runs_alone(lab: ShellLab) -> None:
+    verdict = walking(lab, ABC).kill_after(2)
+    assert (tasks(verdict), verdict.runs, verdict.problems, len(lab.runs)) == (["b"], 1, [], 3)
+
+
+def test_a_manual_step_is_allowed_after_a_kill_in_the_middle_of_its_task(lab: ShellLab) -> None:
+    verdict = walking(lab, LOSES_AN_ANSWER, remedy=REMEDY).single("x", Halfway("a", 1, 0))
+    assert (verdict.remedy, verdict.problems) == ("empty it", [])
+
+
+@pytest.mark.parametrize("remedy", [replace(REMEDY, module="unseal"), replace(REMEDY, do=lambda _: None)])
+def test_a_manual_step_is_allowed_once_and_not_for_other_tasks(lab: ShellLab, remedy: Remedy) -> None:
+    assert "empty it" in walking(lab, LOSES_AN_ANSWER, remedy=remedy).single("x", Halfway("a", 1, 0)).problems[0]
+
+
+def test_no_manual_step_is_allowed_in_a_chain(lab: ShellLab) -> None:
+    assert "empty it" in walking(lab, LOSES_AN_ANSWER, remedy=REMEDY).chain().problems[0]
+
+
+def test_all_operators_have_another_turn_after_a_kill_in_the_middle_of_a_task(lab: ShellLab) -> None:
+    walking(lab, "once a", Step("once b", ("bob",))).single("x", Halfway("b", 1, 0))
+    assert [operator for operator, _ in lab.runs] == ["alice", "bob", "bob", "alice", "bob"]
+
+
+# --- which kills ---------------------------------------------------------------------------------------------------------
+
+
+def planned(lab: ShellLab, script: str, **environment: str) -> list[str]:
+    """Return the killed tasks of each verdict, with ! for a problem and ~ for a kill in the middle."""
+    return [
+        "".join(kill.task + "~" * (not kill.host) for kill in verdict.kills) + "!" * bool(verdict.problems)
+        for verdict in verdicts(walking(lab, script), environment)
+    ]
+
+
+def test_the_printed_seed_gives_the_same_single_kills(lab: ShellLab, capsys: pytest.CaptureFixture[str]) -> None:
+    script = f"{ABC}; once d; once e; once f"
+    chain, *single = planned(lab, script)
+    seed = capsys.readouterr().out.partition("KILLS_SEED=")[2].split()[0]
+    assert (chain, len(set(single) & set("bcdef"))) == ("abcdef", 2)
+    assert planned(lab, script, KILLS_SEED=seed) == [chain, *single]
+
+
+def test_other_seeds_give_other_kills(lab: ShellLab) -> None:
+    assert {planned(lab, ABC, KILLS_SEED=str(seed), KILLS_SINGLE="1")[1] for seed in range(4)} == {"b", "c"}
+
+
+def test_a_point_that_only_a_chain_has_is_replaced(lab: ShellLab) -> None:
+    repairs = "if [ -e a ] && [ ! -e b ]; then once x; once y; fi; once a; once b"
+    assert planned(lab, repairs, KILLS_SEED="1", KILLS_SINGLE="3")[1:] in (["", "b"], ["b", ""])
+
+
+@pytest.mark.parametrize(
+    ("script", "environment", "expected"),
+    [
+        (ABC, {"KILLS_SINGLE": "all"}, ["abc", "a", "a~", "b", "b~", "c", "c~", ""]),
+        (ABC, {"KILLS_SINGLE": "0"}, ["abc"]),
+        (ABC, {"KILLS_AT": "2"}, ["b", "b~"]),
+        (ABC, {"KILLS_AT": "4"}, ["", "!"]),
+        ("once a", {}, ["a", "!"]),
+        (f"{ABC}; exit 2", {}, ["abc!"]),
+    ],
+)
+def test_the_environment_chooses_the_kills(
+    lab: ShellLab, script: str, environment: dict[str, str], expected: list[str]
+) -> None:
+    assert planned(lab, script, **environment) == expected
+
+
+def test_a_wrong_number_of_single_kills_is_refused_before_any_run(lab: ShellLab) -> None:
+    with pytest.raises(ValueError, match="KILLS_SINGLE is 'many'"):
+        planned(lab, ABC, KILLS_SINGLE="many")
+    assert lab.runs == []
+
+
+def test_a_report_has_the_verdicts_since_it_was_cleared(
+    lab: ShellLab, monkeypatch: pytest.MonkeyPatch, tmp_path: Path
+) -> None:
+    monkeypatch.setattr(kill_report, "ARTEFACTS", tmp_path)
+    kill_report.report("w", Verdict("old"))
+    kill_report.clear("w")
+    kill_report.report("w", walking(lab, "once a").chain())
+    kill_report.report("w", Verdict("single"))
+    rows = json.loads((tmp_path / "kills-w.json").read_text())
+    assert [(row["label"], [kill["task"] for kill in row["kills"]]) for row in rows] == [("chain", ["a"]), ("single", [])]
