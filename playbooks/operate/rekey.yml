@@ -3,12 +3,15 @@
 # What it does   if share-holders, PGP keys or the threshold differ from the unseal bundle: the server makes new shares, each
 #                encrypted to its operator. Submits the shares that you can decrypt, first old ones, then new ones to verify them;
 #                says how many are missing, and who has them. Writes the unseal bundle to every node after each step
+#                First takes a verified backup, if the nodes take backups, and makes a node active that was started with its data
 #                With auto_unseal_enabled, the nodes get shares too. This turns auto-unseal on or off: docs/auto-unseal.md
 # What it needs  your PGP key (GNUPGHOME, agent, smart card); an operator's access token in OIDC_ACCESS_TOKEN, or a VAULT_TOKEN;
 #                SSH to every node; as many operators as the threshold, first with old shares, then with new ones. To make new shares
 #                for the same operators, add -e vault_cluster_rekey_anew=true
 # What it refuses  a PGP key that cannot encrypt or expires soon; a host without SSH; another rekey while a node may still need the
-#                shares from before the last one. It cancels and reports a rekey that no playbook started
+#                shares from before the last one; a cluster in which no such node becomes active, until you restart the one that it
+#                names; a failed backup, unless you add -e vault_cluster_rekey_backup=false.
+#                It cancels and reports a rekey that no playbook started
 # When it stops halfway  run it again. The old shares are valid until the new ones are verified
 ---
 - name: Replace the key shares

@@ -41,6 +41,7 @@ class ActionModule(Operation):
             "bundle": bundle.render() if bundle else "",
             "bundle_id": bundle.bundle_id if bundle else "",
             "root_token": root_token.state(bundle) if bundle else {"state": "none"},
+            "initialised": outcome.initialised,
             "messages": outcome.messages,
             "diff": arguments.diff(outcome.before, outcome.after, options["bundle_file"]),
         }

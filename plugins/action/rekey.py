@@ -4,8 +4,12 @@ from __future__ import annotations
 
 from typing import Any
 
+from ansible_collections.egi.secrets.plugins.module_utils.client import session
+from ansible_collections.egi.secrets.plugins.module_utils.client.api import Api
+from ansible_collections.egi.secrets.plugins.module_utils.cluster import leadership
+from ansible_collections.egi.secrets.plugins.module_utils.errors import CeremonyError
 from ansible_collections.egi.secrets.plugins.module_utils.keys import node_holders, rekey, root_token
-from ansible_collections.egi.secrets.plugins.module_utils.products import product_named
+from ansible_collections.egi.secrets.plugins.module_utils.products import Product, product_named
 from ansible_collections.egi.secrets.plugins.plugin_utils import arguments
 from ansible_collections.egi.secrets.plugins.plugin_utils.operation import Operation
 
@@ -27,17 +31,43 @@ class ActionModule(Operation):
             options["gnupg_homes"],
             options["anew"],
             node_holders.load({} if unmade else public, options["threshold"], risk_accepted=options["risk_accepted"]),
+            options["safe_nodes"],
         )
         product, apis = product_named(options["product"]), arguments.connection(options)
-        outcome = rekey.run(options, product, apis, request, options["step"], check_mode=self.check_mode)
+        if request.safe_nodes is None and options["step"] == "begin":
+            self.warn(f"Without safe_nodes, the active node may not store the new threshold. Use {rekey.PLAYBOOK}.")
+        try:
+            outcome = rekey.run(options, product, apis, request, options["step"], check_mode=self.check_mode)
+        except rekey.UnsafeLeaderError:
+            if options["step"] != "begin":
+                raise
+            moved = _move_leadership(options, product, apis)
+            outcome = rekey.run(options, product, apis, request, "begin", check_mode=False)
+            outcome.changed, outcome.messages = True, [moved, *outcome.messages]
         if unmade:
             outcome.changed, outcome.messages = True, ["The nodes would get keys, and new shares would be made."]
-        return {
+        return ({"failed": True, "msg": outcome.problem} if outcome.problem else {}) | {
             "changed": outcome.changed,
             "bundle": outcome.bundle.render(),
             "bundle_id": outcome.bundle.bundle_id,
             "retired": outcome.retired.render() if outcome.retired else "",
             "root_token": root_token.state(outcome.bundle),
+            "replaces_keys": outcome.replaces_keys or unmade,
             "messages": outcome.messages,
             "diff": arguments.diff(outcome.before.summary(), outcome.bundle.summary(), options["bundle_file"]),
         }
+
+
+def _move_leadership(options: dict[str, Any], product: Product, apis: list[Api]) -> str:
+    """Make one of the safe nodes active, and return a message. If that fails, say which node to restart."""
+    leader = leadership.move_to(options, apis, options["safe_nodes"])
+    if leader in options["safe_nodes"]:
+        return f"{leader} was made active for the rekey, because it was started with the cluster's data."
+    with session.as_operator(options, next(api for api in apis if api.node.name == leader)) as server:
+        node = leadership.successor(server)
+    raise CeremonyError(
+        "A rekey needs an active node that has initialised the cluster or was started with its data. Another one may not "
+        "store the new threshold. No such node could be made active, and no share was sent. Check the members with "
+        f"egi.secrets.operate.show_status, run `systemctl restart {product.unit}` on {node}, unseal it with "
+        f"egi.secrets.operate.unseal, and run {rekey.PLAYBOOK} again."
+    )

@@ -33,6 +33,7 @@ class ActionModule(Operation):
             "changed": outcome.changed,
             "nodes": [node.result() for node in outcome.nodes],
             "active": outcome.active,
+            "blocked": [node.state.name for node in outcome.nodes if node.blocked],
             "messages": outcome.messages,
             "diff": arguments.diff(before, after, "seal state"),
         }

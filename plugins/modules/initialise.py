@@ -48,5 +48,6 @@ root_token:
   returned: always
   type: dict
   sample: {operator: alice, fingerprint: 3F8E…, state: valid, revoked_at: null}
+initialised: {description: The node that this task has initialised. Empty where there is none., returned: always, type: str}
 messages: {description: What was done., returned: always, type: list, elements: str}
 """

@@ -13,6 +13,7 @@ description:
   - Submits the shares that the keyrings can decrypt, and only to a rekey that this operation started. Any other is cancelled
     and reported. Too few shares is no failure. RV(messages) says how many are missing, and whose.
   - Keep the returned bundle on every node after each step. A step that is not the next one does nothing.
+  - Fails if the cluster does not store the numbers of the new shares. RV(bundle) must be kept on every node even then.
   - With O(auto_unseal), each node gets a threshold of shares, for the key that the role C(auto_unseal) has read from it.
 options:
   step:
@@ -26,6 +27,13 @@ options:
     description: Days that an operator's key must stay valid. C(vault_cluster_key_min_days) changes the default.
     type: float
     default: 90.0
+  safe_nodes:
+    description:
+      - Raft node ids of the nodes whose server has initialised the cluster or was started with its data. Another one may not
+        store the new threshold. The step V(begin) makes one of them active, and shares are sent only to them.
+      - The entry point C(rekey-step) of the role C(vault_cluster) finds them. Without this option, any active node is used.
+    type: list
+    elements: str
   anew: {description: Make new shares even where the bundle is as declared., type: bool, default: false}
 extends_documentation_fragment:
   - egi.secrets.operation
@@ -54,5 +62,9 @@ retired:
   returned: always
   type: str
 root_token: {description: As M(egi.secrets.initialise) returns it., returned: always, type: dict}
+replaces_keys:
+  description: Whether this run may replace the keys, so that a backup is due. Ask for it with V(begin) in check mode.
+  returned: always
+  type: bool
 messages: {description: What is missing and from whom., returned: always, type: list, elements: str}
 """

@@ -35,5 +35,10 @@ nodes:
   sample: [{name: vault-infn, role: active, initialized: true, sealed: false, progress: 0, threshold: 2, missing: 0}]
 active: {description: Name of the active node. Empty where there is none., returned: always, type: str}
 messages: {description: What is missing and from whom., returned: always, type: list, elements: str}
+blocked:
+  description: Joining nodes that a wrong share has blocked. They have no data yet. Restart their servers, and unseal again.
+  returned: always
+  type: list
+  elements: str
 failures: {description: What went wrong., returned: on failure, type: list, elements: str}
 """

@@ -15,7 +15,7 @@ from ansible_collections.egi.secrets.plugins.module_utils.errors import BundleEr
 from ansible_collections.egi.secrets.plugins.module_utils.failover import generic_names
 from ansible_collections.egi.secrets.plugins.module_utils.failover.moves import checker_reports
 from ansible_collections.egi.secrets.plugins.module_utils.keys import bundle as bundles
-from ansible_collections.egi.secrets.plugins.module_utils.keys import rekey_progress
+from ansible_collections.egi.secrets.plugins.module_utils.keys import rekey_progress, stored_numbers
 from ansible_collections.egi.secrets.plugins.module_utils.status import root_status
 from ansible_collections.egi.secrets.plugins.module_utils.status.alerts import Alert, alerts_todo
 from ansible_collections.egi.secrets.plugins.module_utils.status.report import ServiceFacts, Status, status_of
@@ -60,6 +60,16 @@ def _root_todo(hosts: Iterable[HostVars]) -> list[Todo]:
     times = [float(host["vault_server_state"]["time"]) for host in known if host.get("vault_server_state")]
     sentences = root_status.todo(root_records(known), [attempt for attempt in attempts if attempt], max(times, default=0.0))
     return [Todo(each, GENERATE_ROOT, "SecretsRootTokenUsed" if "has a root token" in each else _OPEN) for each in sentences]
+
+
+def _stored(hosts: Iterable[HostVars]) -> dict[str, tuple[int, int]]:
+    """Return the threshold and the number of shares that the active node and sealed nodes report."""
+    servers = {host["vault_node_id"]: (host.get("vault_server_state") or {}).get("server") or {} for host in hosts}
+    return {
+        name: (seal.get("t", 0), seal.get("n", 0))
+        for name, server in servers.items()
+        if (seal := server.get("seal")) and (seal.get("sealed") or (server.get("leader") or {}).get("is_self"))
+    }
 
 
 def _other_hosts_todo(backups: Iterable[HostVars], monitors: Iterable[HostVars]) -> list[Todo]:
@@ -187,6 +197,7 @@ def service_status(
         kept = next(iter(copies.values()))
     todo = [Todo(each, CEREMONY, "SecretsBundlesDiffer") for each in problems]
     todo += [Todo(each, REKEY, _OPEN) for each in rekey_progress.todo(kept)] if kept else []
+    todo += [Todo(each, REKEY, NO_ALERT) for each in stored_numbers.problems(kept, _stored(known))] if kept else []
     states = [
         {
             "node_id": host["vault_node_id"],

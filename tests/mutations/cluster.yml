@@ -545,8 +545,8 @@
 - fault: Shares of another cluster's bundle are sent.
   promise: docs/runbooks/unseal.md, what can go wrong
   file: plugins/module_utils/keys/initialise.py
-  old: "if reported not in known:"
-  new: "if not known:"
+  old: "if kept.fitting(state.name, reported) if state.sealed else reported in kept.known_numbers():"
+  new: "if True:"
   test: tests/unit/module_utils/keys/test_initialise.py::test_what_would_lose_or_mix_up_keys_is_refused
 
 - fault: Bundles of two clusters are accepted as copies of one.
@@ -607,13 +607,9 @@
 - fault: A joining node hangs for good after a wrong share.
   promise: docs/security.md, doors
   file: plugins/module_utils/keys/unseal.py
-  old: |-
-    if completes:
-                prepare()
-  new: |-
-    if begins and completes:
-                prepare()
-  test: tests/unit/module_utils/keys/test_unseal.py::test_the_join_is_requested_only_before_the_last_share
+  old: "if joining and status.progress and len(shares) >= status.threshold:"
+  new: "if False:"
+  test: tests/integration/keys/test_ceremony.py::test_a_wrong_share_does_not_block_a_joining_node
 
 - fault: If shares are missing, the run does not say who has them.
   promise: docs/runbooks/unseal.md, what it does

@@ -279,6 +279,7 @@ def test_operators_restore_a_backup_with_or_without_shares_of_nodes(story: Story
     story.play("operate/restore_cluster.yml", "-e", f"backup={lab.state / backup}.backup")
 
     assert story.serves(lab.active(), story.login())
+    story.play("deploy/backup.yml")  # a rekey needs a new backup, and the restored data may lack the nodes' logins
     story.play(REKEY)
     story.reboot("vault-ifca")
     story.faults.await_whole(120)

@@ -95,6 +95,21 @@ def test_the_new_shares_unseal_a_node_and_the_threshold_can_be_lowered(lab: Lab)
     assert again.recap("changed") == 0
 
 
+def test_only_a_server_that_was_started_with_data_does_a_rekey(lab: Lab) -> None:
+    for node in lab.nodes:
+        lab.ssh(node, "rm -f /run/openbao/started-with-data")
+
+    refused = lab.run(REKEY, *given(lab, ("alice", "bob"), 2), *ANEW, jwt=Checkin(lab).token("alice"))
+
+    (node,) = (each for each in lab.nodes if f"`systemctl restart openbao.service` on {each}" in refused.text)
+    lab.ssh(node, "systemctl reset-failed openbao; systemctl restart openbao")
+    wait_for(lambda: status(lab, node) == 503, 60, f"{node} to start, sealed")
+    unseal(lab, "alice")
+    unseal(lab, "bob")
+    assert f"{node} was made active for the rekey" in rekey(lab, "alice", "bob", arguments=ANEW).text
+    assert_settled(lab)
+
+
 def test_a_node_that_was_down_is_unsealed_with_the_shares_that_it_needs(lab: Lab) -> None:
     node = follower(lab)
     lab.ssh(node, "systemctl stop openbao")

@@ -183,29 +183,19 @@ class Api:
         answer = self._checked(lambda: self._sys.submit_unseal_key(reset=True), "reset its unseal attempt")
         return _seal_status(answer)
 
-    def join(self, leader: Node) -> None:
-        """Make the node fetch its join challenge from `leader` now (POST sys/storage/raft/join).
+    def is_joining(self) -> bool:
+        """Return whether the node lacks the cluster's data. Its seal status does not show that once it has a challenge.
 
-        The node's own retry_join does this every 2 s. The request does not change a node that is already a member.
-
-        Raises:
-            NodeError: the node could not reach the leader, or the leader is sealed.
+        The request is a join without a leader (POST sys/storage/raft/join), which changes nothing. A node with data
+        answers that it has joined. Any other one fails to get a challenge. Never name a leader: see keys/unseal.py.
         """
-        bodies = [{"leader_api_addr": leader.url, "leader_ca_cert": self._transport.ca, "retry": False}]
-        if leader.connect_address:
-            # If the node cannot resolve the leader's name, the address that the controller uses may work.
-            bodies.append({**bodies[0], "leader_api_addr": leader.connect_url, "leader_tls_servername": leader.host})
-        for last, body in enumerate(bodies, start=1 - len(bodies)):
-            try:
-                self._checked(
-                    lambda body=body: self._transport.send("POST", "sys/storage/raft/join", json=body),  # type: ignore[misc]
-                    f"join {leader.name}",
-                )
-            except RefusedError:
-                if not last:
-                    raise
-            else:
-                return
+        try:
+            self._checked(lambda: self._transport.send("POST", "sys/storage/raft/join", json={"retry": False}), "answer")
+        except RefusedError as error:
+            if "failed to join raft cluster" not in " ".join(error.reasons):
+                raise
+            return True
+        return False
 
     def token_policies(self, token: Secret) -> list[str] | None:
         """Return the policies of `token`, or None if the token is not valid."""

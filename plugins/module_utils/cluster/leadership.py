@@ -3,10 +3,14 @@
 from __future__ import annotations
 
 import time
+from collections.abc import Collection, Mapping
 from contextlib import suppress
 from dataclasses import dataclass
+from typing import Any
 
+from ..client import session
 from ..client.api import Api, in_parallel
+from ..client.nodes import observe_nodes
 from ..client.server import Server
 from ..errors import LeadershipError, RefusedError, SecretsError, UnreachableError
 from ..raft import ELECTION
@@ -55,6 +59,36 @@ def step_down(server: Server, apis: list[Api], name: str) -> StepDown:
         f"{name} has stepped down {ATTEMPTS} times and became active again each time. Check that the other nodes are "
         "healthy and have caught up: egi.secrets.operate.show_status."
     )
+
+
+def move_to(options: Mapping[str, Any], apis: list[Api], names: Collection[str]) -> str:
+    """Make active nodes step down until one of some nodes is active. Raft chooses the successor, so this can fail.
+
+    Args:
+        options: the operation's options, with an operator's login.
+        apis: APIs of all members.
+        names: Raft node ids of the nodes that may be active.
+
+    Returns:
+        The name of the active node afterwards.
+
+    Raises:
+        LeadershipError: a node did not step down.
+    """
+    leader = _wait_for_active_node(apis)
+    ready = any(state.name in names and state.role == "standby" for state in observe_nodes(apis))
+    for _ in range(ATTEMPTS if ready else 0):
+        if leader in names:
+            break
+        with session.as_operator(options, next(api for api in apis if api.node.name == leader)) as server:
+            leader = step_down(server, apis, leader).leader
+    return leader
+
+
+def successor(server: Server) -> str:
+    """Return the voter that most likely follows the active node: Raft takes the first of those that have caught up."""
+    peers = (server.read("sys/storage/raft/configuration") or {})["config"]["servers"]
+    return next((str(peer["node_id"]) for peer in peers if peer["voter"] and not peer["leader"]), server.node.name)
 
 
 def _request_step_down(server: Server) -> None:

@@ -21,6 +21,7 @@ from typing import Any
 from ..errors import BundleError
 from .shares import (
     KeySet,
+    Numbers,
     Pending,
     Previous,
     Retired,
@@ -111,6 +112,20 @@ class Bundle:
         if self.previous is not None and node in self.previous.unproven:
             return [self.previous.keys, self.keys]
         return [self.keys]
+
+    def fitting(self, node: str, numbers: Numbers) -> list[KeySet]:
+        """Return the candidates that may unseal a node that reports these numbers, each with the node's threshold.
+
+        Those with the same numbers are first. The others count if the numbers are of earlier keys: see stored_numbers.py.
+        """
+        history = [*((each.threshold, each.shares) for each in self.replaces), self.keys.numbers]
+        earlier = {self.keys: history[:-1]} | ({self.previous.keys: history[:-2]} if self.previous else {})
+        same = [keys for keys in self.candidates(node) if keys.numbers == numbers]
+        return same + [
+            KeySet(numbers[0], keys.shares)
+            for keys in self.candidates(node)
+            if keys not in same and numbers in earlier.get(keys, history) and keys.fits(numbers)
+        ]
 
     def known_numbers(self) -> set[tuple[int, int]]:
         """Return every threshold and number of shares that a member may report. A standby reports those of its start."""

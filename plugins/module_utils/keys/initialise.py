@@ -19,7 +19,7 @@ from ..client.api import Api
 from ..client.nodes import NodeState, observe_nodes
 from ..errors import BundleError, BundleNotWrittenError, CeremonyError, NodeError, RefusedError, UnreachableError
 from . import bundle as bundles
-from . import node_holders, rekey_progress
+from . import node_holders, rekey_progress, stored_numbers
 from .bundle import Bundle, RootToken
 from .pgp import PublicKey
 from .preflight import Operator, check_membership, check_shares, load_key
@@ -58,6 +58,7 @@ class InitialiseResult:
         after: summary of its present bundle.
         messages: messages for the operator.
         warnings: differences between the inventory and the bundle, and nodes that may still need old shares.
+        initialised: name of the node that this run has initialised. Empty: none.
     """
 
     changed: bool
@@ -66,6 +67,7 @@ class InitialiseResult:
     after: Mapping[str, object] | None = None
     messages: list[str] = field(default_factory=list)
     warnings: list[str] = field(default_factory=list)
+    initialised: str = ""
 
 
 def decide(
@@ -127,13 +129,15 @@ def _check_numbers(states: list[NodeState], kept: Bundle, bundle_file: str) -> N
         if state.status and state.initialized and state.status.threshold:
             reported = (state.status.threshold, state.status.shares)
             # An unsealed node reports the numbers of its start, a sealed one those that it needs now.
-            known = {keys.numbers for keys in kept.candidates(state.name)} if state.sealed else kept.known_numbers()
-            if reported not in known:
-                raise CeremonyError(
-                    f"{state.name} is unsealed by {reported[0]} of {reported[1]} shares, but the unseal bundle has "
-                    f"{kept.threshold} of {len(kept.shares)}. The bundle belongs to another cluster, or is from before a "
-                    f"rekey. Find this cluster's bundle on another node or controller, and copy it to {bundle_file}."
-                )
+            if kept.fitting(state.name, reported) if state.sealed else reported in kept.known_numbers():
+                continue
+            if old := stored_numbers.problems(kept, {state.name: reported}):
+                raise CeremonyError(f"{state.name} cannot be unsealed. {old[0]} See {stored_numbers.RUNBOOK}.")
+            raise CeremonyError(
+                f"{state.name} is unsealed by {reported[0]} of {reported[1]} shares, but the unseal bundle has "
+                f"{kept.threshold} of {len(kept.shares)}. The bundle belongs to another cluster, or is from before a "
+                f"rekey. Find this cluster's bundle on another node or controller, and copy it to {bundle_file}."
+            )
 
 
 def compare_with_inventory(kept: Bundle, plan: Plan) -> list[str]:
@@ -213,7 +217,12 @@ def run(
             if own is not None:
                 _archive_replaced(path, own.bundle, kept)
             _write(path, text)
-        warnings = [*compare_with_inventory(kept, plan), *warned]
+        reported = {
+            state.name: (state.status.threshold, state.status.shares)
+            for state in states
+            if state.status and state.role in ("active", "sealed")
+        }
+        warnings = [*compare_with_inventory(kept, plan), *warned, *stored_numbers.problems(kept, reported)]
         return InitialiseResult(changed, kept, before, kept.summary(), [*messages, *done], warnings)
     keys = load_keys(plan.operators, plan.threshold)
     if plan.root_token_operator not in keys:
@@ -229,7 +238,8 @@ def run(
         }
         return InitialiseResult(True, None, None, after, [f"{apis[0].node.name} would be initialised."])
     made = _initialise(apis[0], plan, keys, path)
-    return InitialiseResult(True, made, None, made.summary(), [f"{apis[0].node.name} was initialised."])
+    first = apis[0].node.name
+    return InitialiseResult(True, made, None, made.summary(), [f"{first} was initialised."], initialised=first)
 
 
 def _initialise(api: Api, plan: Plan, keys: Mapping[str, PublicKey], path: Path) -> Bundle:

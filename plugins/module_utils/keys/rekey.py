@@ -7,13 +7,15 @@
 
 Each run submits the shares that its keyrings can decrypt, and the next operator's run continues. The old shares are valid
 until the last share of `close` is submitted. If a run was interrupted then, the next one finds out which shares are valid.
+
+A node that has joined since its start must not do this: see stored_numbers.py.
 """
 
 from __future__ import annotations
 
 import base64
 import datetime
-from collections.abc import Mapping
+from collections.abc import Collection, Mapping
 from dataclasses import dataclass, field, replace
 from pathlib import Path
 from typing import Any, Literal
@@ -21,10 +23,10 @@ from typing import Any, Literal
 from ..client import session
 from ..client.api import Api
 from ..client.nodes import active_node
-from ..errors import WRONG_BUNDLE, BundleError, CeremonyError
+from ..errors import WRONG_BUNDLE, BundleError, CeremonyError, SecretsError
 from ..products import AUDIT_LOG, Product
 from . import bundle as bundles
-from . import initialise, node_holders, rekey_progress
+from . import initialise, node_holders, rekey_progress, stored_numbers
 from .bundle import Bundle
 from .pgp import PublicKey
 from .preflight import Operator, check_keys
@@ -39,6 +41,10 @@ Step = Literal["begin", "give", "verify", "close"]
 _MATCH = "The keys match the inventory."
 
 
+class UnsafeLeaderError(CeremonyError):
+    """The active node may not store the numbers of new shares. Nothing was sent to it."""
+
+
 @dataclass(frozen=True)
 class Request:
     """The options of a rekey.
@@ -51,6 +57,7 @@ class Request:
         gnupg_homes: GnuPG homes to search for secret keys.
         anew: make new shares even if the present ones match the inventory.
         nodes: the nodes that hold shares too, as `node_holders.load` returns them.
+        safe_nodes: the nodes that have initialised the cluster or were started with its data. None: not known.
     """
 
     operators: list[Operator]
@@ -60,17 +67,30 @@ class Request:
     gnupg_homes: list[str]
     anew: bool
     nodes: Mapping[str, PublicKey] = field(default_factory=dict)
+    safe_nodes: Collection[str] | None = None
 
 
 @dataclass
 class RekeyResult:
-    """The result of a step: the new and the previous bundle, messages for the operator, and a bundle with replaced keys."""
+    """The result of a step.
+
+    Attributes:
+        bundle: the present bundle.
+        before: the bundle before the step.
+        changed: whether the server or the bundle was changed.
+        messages: messages for the operator.
+        retired: a bundle with the replaced keys.
+        replaces_keys: whether this run may replace the keys, and no earlier one can have done that.
+        problem: why the rekey has failed although the keys were replaced. The nodes must still get the bundle.
+    """
 
     bundle: Bundle
     before: Bundle
     changed: bool = False
     messages: list[str] = field(default_factory=list)
     retired: Bundle | None = None
+    replaces_keys: bool = False
+    problem: str = ""
 
 
 def run(
@@ -87,6 +107,7 @@ def run(
         check_mode: change nothing, and say what would be done.
 
     Raises:
+        UnsafeLeaderError: one of `request.safe_nodes` must be active first.
         CeremonyError: refused. The old shares are valid, unless the message says otherwise.
         SecretsError: a request failed.
     """
@@ -100,16 +121,24 @@ def run(
         rekey = RekeyServer(server, product)
         attempt = rekey.attempt()
         status = leader.seal_status()
-        decision = decide(bundle, declared, attempt, (status.threshold, status.shares))
         result = RekeyResult(bundle, bundle)
+        if step == "begin" and _needs_repair(bundle, rekey):
+            declared = replace(declared, anew=True)
+            result.messages.append("The cluster stores the numbers of earlier shares. A new rekey stores the right ones.")
+        decision = decide(bundle, declared, attempt, (status.threshold, status.shares))
         if step == "begin" and decision.action == "begin":
             _check_start(request, bundle)
+        if decision.action not in ("nothing", "switch"):
+            result.replaces_keys = not (bundle.pending and bundle.pending.closing)
+            _check_leader(leader.node.name, request.safe_nodes, result, check_mode=check_mode)
         this_run = _Run(path, request, keys, declared, apis, leader, rekey, result)
         if check_mode:
             this_run.describe(decision)
         else:
             bundles.prepare_directory(path)
             this_run.run(step, decision, attempt)
+            if result.bundle.keys != bundle.keys:
+                this_run.confirm()
         if step == "begin" and result.retired is None:
             this_run.return_retired()
     return result
@@ -119,6 +148,29 @@ def _declared_keys(request: Request, keys: Mapping[str, PublicKey]) -> DeclaredK
     names = [*initialise.holders(request.operators), *(name for name in request.nodes for _ in range(request.threshold))]
     holders = tuple(Holder(name, keys[name].fingerprint) for name in names)
     return DeclaredKeys(request.threshold, holders, request.anew)
+
+
+def _needs_repair(bundle: Bundle, server: RekeyServer) -> bool:
+    """Return whether the last rekey has not stored its numbers. Refuse to go on if the shares do not fit the stored ones."""
+    if not bundle.replaces or bundle.pending is not None:
+        return False
+    stored = server.stored_numbers()
+    if stored == bundle.keys.numbers or stored not in bundle.known_numbers():
+        return False
+    if not bundle.keys.fits(stored):
+        raise CeremonyError(f"{stored_numbers.problem(bundle, bundle.keys, stored)} See {stored_numbers.RUNBOOK}.")
+    return True
+
+
+def _check_leader(name: str, safe_nodes: Collection[str] | None, result: RekeyResult, *, check_mode: bool) -> None:
+    """Refuse an active node that may have joined since its start."""
+    if safe_nodes is None or name in safe_nodes:
+        return
+    why = f"The active node {name} is not known to have been started with the cluster's data"
+    if not check_mode:
+        raise UnsafeLeaderError(f"{why}, so no share was sent to it. Run {PLAYBOOK} again, which makes another node active.")
+    remedy = "Another node would be made active" if safe_nodes else "The run would ask you to restart a standby"
+    result.messages.append(f"{why}. {remedy} first.")
 
 
 def _check_start(request: Request, bundle: Bundle) -> None:
@@ -226,7 +278,9 @@ class _Run:
             self._write(pending=Pending(self._recorded(self._start_attempt()), _now()))
         elif decision.action == "begin proof":
             # If the server reports another number of shares than the new set has, the new set might never be complete.
-            first = "new" if self.pending.keys.numbers == self.bundle.keys.numbers else "old"
+            status = self.leader.seal_status()
+            likely = (self.bundle.keys.numbers, (status.threshold, status.shares))
+            first = "new" if self.pending.keys.numbers in likely else "old"
             proof = self._recorded(self._start_attempt())
             self._write(pending=replace(self.pending, proof=proof, proving=self.pending.proving or first))
         elif decision.action == "switch":
@@ -244,7 +298,8 @@ class _Run:
         return RecordedAttempt(attempt.nonce, self.declared.threshold, self.declared.holders)
 
     def _give(self, attempt: Attempt) -> None:
-        own = OperatorShares(self.bundle.keys, self.request.gnupg_homes)
+        keys = replace(self.bundle.keys, threshold=attempt.required)  # the cluster may store an earlier threshold
+        own = OperatorShares(keys, self.request.gnupg_homes)
         shares = own.decrypt()
         with initialise.signals_blocked():  # the server returns the new shares only once
             submitted = self._submitted(self.server.submit(attempt, shares), attempt.progress)
@@ -256,7 +311,7 @@ class _Run:
                 f"{self.leader.node.name} does not accept the shares in the unseal bundle, so no new shares were made. "
                 f"{WRONG_BUNDLE}"
             )
-        self._report_missing(self.bundle.keys, own, attempt.required - submitted.progress, "The rekey")
+        self._report_missing(keys, own, attempt.required - submitted.progress, "The rekey")
 
     def _prove(self, attempt: Attempt) -> None:
         """Submit one set of shares to see whether it is valid.
@@ -421,14 +476,29 @@ class _Run:
             pending=None,
             previous=previous,
         )
+
+    def confirm(self) -> None:
+        """See which members have applied the rekey. Report success only if Raft has the new numbers."""
+        old, new = self.result.before.keys, self.bundle.keys
+        checked, messages, warnings = rekey_progress.check(self.bundle, self.apis)
+        if checked != self.bundle:
+            self._save(checked)
+        try:
+            stored = self.server.stored_numbers()
+        except SecretsError as error:
+            self.result.problem = (
+                f"The keys were replaced, but it is not known whether the cluster stores their numbers. {error} Restart no "
+                f"node, and run {PLAYBOOK} again, which checks this."
+            )
+            return
+        if stored != new.numbers:
+            self.result.problem = f"{stored_numbers.problem(self.bundle, new, stored)} See {stored_numbers.RUNBOOK}."
+            return
         self.result.messages.append(
             f"The new shares are valid: {new.threshold} of {len(new.shares)} unseal the cluster from now on."
         )
-        self.result.messages += node_holders.after_rekey(old.keys, new)
-        checked, messages, warnings = rekey_progress.check(self.bundle, self.apis)
+        self.result.messages += node_holders.after_rekey(old, new)
         self.result.messages += [*messages, *warnings]
-        if checked != self.bundle:
-            self._save(checked)
 
     def _report_missing(self, keys: KeySet, own: OperatorShares, number: int, subject: str) -> None:
         others = [name for name in keys.operators if name not in own.operators]

@@ -104,7 +104,9 @@ def _start(bundle: Bundle, declared: DeclaredKeys, attempt: Attempt | None, why:
 
 def _find_valid_keys(bundle: Bundle, pending: Pending, attempt: Attempt | None, numbers: tuple[int, int]) -> Decision:
     """Return how to find out which shares are valid, after the last share of the verification may have been sent."""
-    if numbers == pending.keys.numbers != bundle.keys.numbers:
+    # The numbers of earlier keys show nothing, because the cluster may have kept them: see stored_numbers.py.
+    earlier = {(each.threshold, each.shares) for each in bundle.replaces}
+    if numbers == pending.keys.numbers != bundle.keys.numbers and numbers not in earlier:
         return Decision("switch", cancel=attempt is not None)
     # The server updates its numbers last. So the old numbers do not show that the old shares are valid.
     why = (

@@ -17,15 +17,19 @@ Source of the calls: https://openbao.org/api-docs/system/rotate/. HashiCorp Vaul
 
 from __future__ import annotations
 
+import tempfile
 from collections.abc import Mapping
 from dataclasses import dataclass, replace
-from typing import Any
+from pathlib import Path
+from typing import Any, BinaryIO, cast
 
 from ..client.server import Server
 from ..client.transport import Secret
 from ..errors import CeremonyError, RefusedError
 from ..products import Product
-from .shares import Holder, RecordedAttempt
+from ..programs.backup import snapshots
+from ..programs.backup.errors import BackupError
+from .shares import Holder, Numbers, RecordedAttempt
 from .unseal import is_wrong_key
 
 
@@ -96,6 +100,22 @@ class RekeyServer:
         """Return the present attempt, or None."""
         found = self._request("GET", "rekey_init")
         return _attempt(found) if found.get("started") else None
+
+    def stored_numbers(self) -> Numbers:
+        """Return the threshold and the number of shares in Raft, which each member reads at its next start.
+
+        Only a snapshot shows them. Running servers report what they have in memory: see stored_numbers.py.
+
+        Raises:
+            SecretsError: no snapshot could be read.
+        """
+        try:
+            with tempfile.NamedTemporaryFile(suffix=".snap") as file:
+                self.server.download("sys/storage/raft/snapshot", cast("BinaryIO", file))
+                file.flush()
+                return snapshots.key_numbers(Path(file.name))
+        except (BackupError, OSError) as error:
+            raise CeremonyError(f"A snapshot of {self.server.node.name} could not be read: {error}.") from None
 
     def start(self, holders: tuple[Holder, ...], threshold: int, keys: Mapping[str, str]) -> Attempt:
         """Start an attempt.

@@ -19,6 +19,8 @@ from typing import Any
 # With auto-unseal, nodes hold shares too. The field `operator` has this prefix then, and the Raft node id.
 NODE_PREFIX = "node:"
 
+Numbers = tuple[int, int]  # the threshold, and the number of shares
+
 _SHARE_FIELDS = {"index", "operator", "fingerprint", "message"}
 _HOLDER_FIELDS = {"operator", "fingerprint"}
 _ATTEMPT_FIELDS = {"nonce", "threshold", "holders"}
@@ -61,6 +63,10 @@ class KeySet:
             {"threshold": self.threshold, "shares": [asdict(share) for share in self.shares]}, sort_keys=True
         )
         return hashlib.sha256(covered.encode()).hexdigest()
+
+    def fits(self, stored: Numbers) -> bool:
+        """Return whether these shares unseal a server that stores other numbers. It combines exactly its threshold."""
+        return self.threshold <= stored[0] <= len(self.shares)
 
     @property
     def numbers(self) -> tuple[int, int]:

@@ -8,8 +8,11 @@ Behaviour of the server (OpenBao 2.7.2) that this code depends on:
 * A node that has not joined reports initialized=false until it has a join challenge from the active node. Its retry_join
   requests one every 2 s, and answers it after the last share. A wrong key in that state **blocks the node**: the request
   never ends, only sys/health answers, and SIGTERM does not stop the server.
-* POST sys/storage/raft/join just before the last share does this exchange at once (1.1 s instead of 4 to 5 s), and a wrong
-  key then gives an error. It does not change a node that is already a member. So it is sent before each last share.
+  So a run that has a threshold of shares removes all others from the attempt of such a node. If operators take turns, the
+  node is reported as blocked, and the playbook restarts it.
+* **Never join by POST sys/storage/raft/join.** A wrong key would give an error then. But if retry_join gets an answer
+  afterwards, a later rekey on that node can make all shares useless: see stored_numbers.py.
+* While a node joins, only sys/health answers.
 
 After a rekey, a node that was down may need the old shares, and does not always show this. The next operator sees only the
 nonce of an attempt, so the nonce must show which of the two sets it has: an attempt is started again until the last bit of
@@ -20,16 +23,18 @@ from __future__ import annotations
 
 import time
 from collections.abc import Callable, Mapping
-from dataclasses import dataclass, field
+from contextlib import suppress
+from dataclasses import dataclass, field, replace
 
-from ..client.api import Api, SealStatus, in_parallel
+from ..client.api import Api, Result, SealStatus, in_parallel
 from ..client.nodes import NodeState, mixed_products, observe_nodes, wedged_sentence
 from ..client.transport import Secret
 from ..errors import WRONG_BUNDLE, CeremonyError, NodeError, PgpError, RefusedError, SecretsError, UnreachableError
 from ..waiting import Wait
+from . import stored_numbers
 from .bundle import Bundle, shares_of
 from .pgp import Keyrings
-from .shares import KeySet, Share
+from .shares import KeySet, Numbers, Share
 
 UNSEAL_PLAYBOOK = "egi.secrets.operate.unseal"
 MISSING_KEY_HINT = "No keyring has a share-holder's secret key. Insert the smart card, or set vault_cluster_gnupg_homes."
@@ -66,6 +71,8 @@ class NodeResult:
         failures: errors. The run fails if any node has one.
         attempt_reset: whether its unseal attempt was started again.
         keys: the key set whose shares it received last. None: none.
+        joining: whether it was seen without the cluster's data.
+        blocked: whether it hangs in its join, and has no data. Only a restart helps.
     """
 
     before: NodeState
@@ -75,6 +82,8 @@ class NodeResult:
     failures: list[str] = field(default_factory=list)
     attempt_reset: bool = False
     keys: KeySet | None = None
+    joining: bool = False
+    blocked: bool = False
 
     @property
     def progress(self) -> int:
@@ -197,9 +206,7 @@ def mark_of(nonce: str) -> int:
     return int(nonce[-1:] or "0", 16) & 1
 
 
-def submit(
-    api: Api, shares: list[Secret], status: SealStatus, prepare: Callable[[], None], mark: int | None = None
-) -> SubmitResult:
+def submit(api: Api, shares: list[Secret], status: SealStatus, mark: int | None = None) -> SubmitResult:
     """Send shares to one node until it is unsealed or no share is left.
 
     If an attempt fails that also had shares of others, it is started again once, with only these shares.
@@ -208,7 +215,6 @@ def submit(
         api: a node that is initialised and sealed.
         shares: the shares to send.
         status: present seal status of the node.
-        prepare: called before a share that may complete the attempt.
         mark: the mark that the nonce of a new attempt must have. None: any, because only one key set is possible.
 
     Raises:
@@ -216,7 +222,7 @@ def submit(
     """
     others = status.progress
     try:
-        return SubmitResult(_submit_shares(api, shares, status, prepare, mark))
+        return SubmitResult(_submit_shares(api, shares, status, mark))
     except RefusedError as error:
         if not is_wrong_key(error):
             raise
@@ -224,7 +230,7 @@ def submit(
     if not others:
         return SubmitResult(fresh, wrong=True)
     try:
-        return SubmitResult(_submit_shares(api, shares, fresh, prepare, mark), restarted=True)
+        return SubmitResult(_submit_shares(api, shares, fresh, mark), restarted=True)
     except RefusedError as error:
         if not is_wrong_key(error):
             raise
@@ -246,13 +252,9 @@ class SubmitResult:
     wrong: bool = False
 
 
-def _submit_shares(
-    api: Api, shares: list[Secret], status: SealStatus, prepare: Callable[[], None], mark: int | None
-) -> SealStatus:
+def _submit_shares(api: Api, shares: list[Secret], status: SealStatus, mark: int | None) -> SealStatus:
     for share in shares:
         begins, completes = status.progress == 0, status.progress + 1 >= status.threshold
-        if completes:
-            prepare()
         status = api.submit_share(share, _SUBMIT_TIMEOUT)
         if not status.sealed or (completes and status.progress == 0):
             break  # unsealed, or joining: the progress of a complete key is 0
@@ -331,6 +333,11 @@ def _check_states(states: list[NodeState]) -> None:
         raise CeremonyError(f"No node that answers is initialised. {first}Run egi.secrets.site to initialise the cluster.")
 
 
+def _refuse_old_numbers(bundle: Bundle, name: str, numbers: Numbers) -> None:
+    if old := stored_numbers.problems(bundle, {name: numbers}):
+        raise NodeError(name, f"{name} cannot be unsealed. {old[0]} See {stored_numbers.RUNBOOK}.")
+
+
 @dataclass
 class _Run:
     """The state of one run."""
@@ -345,16 +352,15 @@ class _Run:
 
     def unseal(self) -> None:
         """Unseal the members first: another node needs an active node to join."""
-        leader = self._active()
         members = [api for api in self.apis if self._is_sealed(api, initialized=True)]
         self._decrypt_shares(members)
-        self._for_each(members, lambda api: self._unseal_member(api, leader))
+        self._for_each(members, self._unseal_member)
         joining = [api for api in self.apis if self._is_sealed(api, initialized=False)]
         if not joining:
             return
         if not any(self._is_unsealed(api) for api in self.apis):
             return  # result() says what is missing
-        leader = leader or self._wait_for_active()
+        leader = self._wait_for_active()
         if leader is None:
             return
         found = leader
@@ -394,7 +400,7 @@ class _Run:
         for node in self.results.values():
             messages += node.messages
             failures += node.failures
-            if node.state.role == "unreachable":
+            if node.state.role == "unreachable" and not node.blocked:
                 messages.append(f"{node.state.problem} It was skipped. Run {UNSEAL_PLAYBOOK} when it answers again.")
             elif node.missing and not node.failures and not (check_mode and self.shares.count >= node.missing):
                 messages.append(self._missing_message(node))
@@ -434,23 +440,38 @@ class _Run:
 
         If one share cannot be decrypted, for example because its smart card was replaced in a rekey, the others are used.
         """
-        needed = dict.fromkeys(keys for api in apis for keys in self.bundle.candidates(api.node.name))
+        needed = dict.fromkeys(keys for api in apis for keys in self._possible_keys(api.node.name))
         sets = [self._shares_of(keys) for keys in needed]
         decrypted = [shares.decrypt_possible() for shares in sets]
         errors = [error for shares in sets for error in shares.errors]
         if errors and not any(decrypted):
             raise PgpError(errors[0])
 
-    def _candidates(self, api: Api, status: SealStatus) -> list[tuple[int | None, KeySet]]:
+    def _possible_keys(self, name: str) -> list[KeySet]:
+        status = self.results[name].before.status
+        fitting = self.bundle.fitting(name, (status.threshold, status.shares)) if status else []
+        return [*self.bundle.candidates(name), *fitting]
+
+    def _candidates(self, api: Api, status: SealStatus, *, joining: bool) -> list[tuple[int | None, KeySet]]:
         """Return the key sets that may unseal a node, each with its mark. The set of the current attempt is first."""
-        possible = self.bundle.candidates(api.node.name)
-        matching = [keys for keys in possible if keys.numbers == (status.threshold, status.shares)]
+        name, numbers = api.node.name, (status.threshold, status.shares)
+        # A joining node gets its challenge from the active node, so the previous keys would block it.
+        bundle = replace(self.bundle, previous=None) if joining else self.bundle
+        matching = bundle.fitting(name, numbers)
         if not matching:
-            known = " or ".join(f"{threshold} of {number}" for threshold, number in sorted({k.numbers for k in possible}))
+            _refuse_old_numbers(bundle, name, numbers)
+            possible = sorted({keys.numbers for keys in bundle.candidates(name)})
+            known = " or ".join(f"{threshold} of {number}" for threshold, number in possible)
             raise NodeError(
-                api.node.name,
-                f"{api.node.name} is unsealed by {status.threshold} of {status.shares} shares, but the unseal bundle has "
+                name,
+                f"{name} is unsealed by {status.threshold} of {status.shares} shares, but the unseal bundle has "
                 f"{known}. {WRONG_BUNDLE}",
+            )
+        if joining and len(matching) > 1:
+            raise NodeError(
+                name,
+                f"{name} cannot join while it is not known whether the old or the new shares are valid. Finish the rekey "
+                "with egi.secrets.operate.rekey, then run this again.",
             )
         if len(matching) == 1:
             return [(None, matching[0])]
@@ -461,12 +482,13 @@ class _Run:
             marked.sort(key=lambda each: each[0] != mark_of(status.nonce))
         return marked
 
-    def _unseal_member(self, api: Api, leader: Api | None) -> None:
-        status = api.seal_status()
+    def _unseal_member(self, api: Api) -> None:
+        status = self._ask(api, api.seal_status)
         if not status.sealed:
             return
         node = self.results[api.node.name]
-        candidates = self._candidates(api, status)
+        joining = node.joining = self._ask(api, api.is_joining)
+        candidates = self._candidates(api, status, joining=joining)
         node.keys = candidates[0][1]
         skipped: list[KeySet] = []
         for number, (mark, keys) in enumerate(candidates, start=1):
@@ -476,7 +498,10 @@ class _Run:
                 skipped.append(keys)
                 continue
             node.keys = keys
-            wrong = self._submit_set(api, leader, shares, mark, only=len(candidates) == 1)
+            if joining and status.progress and len(shares) >= status.threshold:
+                with suppress(RefusedError, UnreachableError):  # another operator's run has completed the attempt
+                    api.reset_unseal()
+            wrong = self._submit_set(api, shares, mark, only=len(candidates) == 1)
             if not wrong:
                 return
             if number < len(candidates):
@@ -488,27 +513,24 @@ class _Run:
         if skipped:
             node.keys = skipped[0]
             return
-        raise NodeError(api.node.name, f"{api.node.name} does not accept the shares in the unseal bundle. {WRONG_BUNDLE}")
+        name, numbers = api.node.name, (status.threshold, status.shares)
+        if not self.bundle.keys.fits(numbers):
+            _refuse_old_numbers(replace(self.bundle, previous=None), name, numbers)
+        raise NodeError(name, f"{name} does not accept the shares in the unseal bundle. {WRONG_BUNDLE}")
 
-    def _submit_set(self, api: Api, leader: Api | None, shares: list[Secret], mark: int | None, *, only: bool) -> bool:
+    def _submit_set(self, api: Api, shares: list[Secret], mark: int | None, *, only: bool) -> bool:
         """Send the shares of one key set to a node. Return True if they are not its key.
 
         Args:
             api: the node.
-            leader: the active node, or None.
             shares: shares of that key set.
             mark: the mark of that key set.
             only: whether no other key set is possible. Then a failed attempt had a wrong share.
         """
         node = self.results[api.node.name]
-        status = api.seal_status()
-
-        def prepare() -> None:
-            if leader is not None:
-                _request_join(api, leader)
-
+        status = self._ask(api, api.seal_status)
         try:
-            result = submit(api, shares, status, prepare, mark)
+            result = submit(api, shares, status, mark)
         except UnreachableError:
             # The node is joining and will answer afterwards, or it received a wrong key and never will.
             self._wait_until_unsealed(api)
@@ -537,22 +559,28 @@ class _Run:
 
     def _join_and_unseal(self, api: Api, leader: Api) -> None:
         wait = Wait(self.timeouts.join)
-        requested = -float("inf")
-        reason = ""
-        while not api.seal_status().initialized:
-            if wait.is_over(f"{api.node.name} has not joined yet{reason}."):
+        name = api.node.name
+        while not self._ask(api, api.seal_status).initialized:
+            if wait.is_over(f"{name} has not joined yet."):
                 raise NodeError(
-                    api.node.name,
-                    f"{api.node.name} did not join the cluster of {leader.node.name} within {self.timeouts.join:g} "
-                    f"s{reason}. Read its journal: it must resolve and reach {leader.node.url}, and trust its certificate "
-                    "(retry_join).",
+                    name,
+                    f"{name} did not join the cluster of {leader.node.name} within {self.timeouts.join:g} s. Read its "
+                    f"journal: it must resolve and reach {leader.node.url}, and trust its certificate (retry_join).",
                 )
-            if time.monotonic() - requested > 2:  # noqa: PLR2004  # the interval of its own retry_join
-                requested = time.monotonic()
-                reason = _request_join(api, leader)
-            else:
-                time.sleep(_POLL)
-        self._unseal_member(api, leader)
+            time.sleep(_POLL)
+        self._unseal_member(api)
+
+    def _ask(self, api: Api, request: Callable[[], Result]) -> Result:
+        """Return the answer to a request. Wait for it while the node joins with the shares of another run."""
+        wait = Wait(_BLOCKED_AFTER)
+        while True:
+            try:
+                return request()
+            except UnreachableError:
+                api.health()  # raises if the server is down
+            if wait.is_over(f"{api.node.name} is joining."):
+                raise self._blocked(api)
+            time.sleep(_POLL)
 
     def _wait_until_unsealed(self, api: Api) -> None:
         wait = Wait(self.timeouts.unseal, stuck_timeout=_BLOCKED_AFTER)
@@ -567,11 +595,20 @@ class _Run:
             if wait.is_over(f"{name} has all its shares, but is not unsealed yet.", possible=answers):
                 break
             time.sleep(_POLL)
-        still_sealed = (
+        if not answers:
+            raise self._blocked(api)
+        raise NodeError(
+            name,
             f"{name} has all its shares, but is still sealed after {self.timeouts.unseal:g} s. Read its journal. A node "
-            "that joins must reach the active node on the cluster port (8201)."
+            "that joins must reach the active node on the cluster port (8201).",
         )
-        raise NodeError(name, still_sealed if answers else wedged_sentence(name))
+
+    def _blocked(self, api: Api) -> NodeError:
+        """Record whether a node that does not answer hangs in its join, and return the error."""
+        api.health()  # raises if the server is down
+        node = self.results[api.node.name]
+        node.blocked = node.joining or not node.before.initialized
+        return NodeError(api.node.name, wedged_sentence(api.node.name))
 
     def _active(self) -> Api | None:
         roles = in_parallel(self.apis, lambda api: api.health().role)
@@ -592,12 +629,3 @@ class _Run:
             return not api.seal_status().sealed
         except SecretsError:
             return False
-
-
-def _request_join(api: Api, leader: Api) -> str:
-    """Make the node fetch its join challenge now. Return "", or why this failed; its own retry_join then continues."""
-    try:
-        api.join(leader.node)
-    except NodeError as error:
-        return f" ({str(error).rstrip('.')})"
-    return ""

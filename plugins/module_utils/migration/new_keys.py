@@ -12,7 +12,7 @@ from dataclasses import replace
 from typing import Any
 
 from ..client.api import Api
-from ..client.nodes import observe_nodes
+from ..client.nodes import NodeState, observe_nodes
 from ..client.server import Server
 from ..errors import MigrationError, PgpError, SecretsError
 from ..keys import initialise, unseal
@@ -72,6 +72,7 @@ def unseal_all(apis: list[Api], bundle: Bundle, homes: list[str], seconds: float
         states = observe_nodes(apis)
         sealed = [state for state in states if state.role not in ("active", "standby")]
         if not sealed:
+            _check_numbers(states, bundle)
             return
         if len(sealed) == len(states):
             raise MigrationError("No new node is unsealed any more.")
@@ -83,6 +84,16 @@ def unseal_all(apis: list[Api], bundle: Bundle, homes: list[str], seconds: float
         if wait.is_over(missing):
             raise MigrationError(f"After {seconds:.0f} s, {missing}")
         time.sleep(_POLL)
+
+
+def _check_numbers(states: list[NodeState], bundle: Bundle) -> None:
+    """Refuse a copy whose members, which have joined after its rekey, do not show the numbers of the new shares."""
+    for state in states:
+        if state.status and (state.status.threshold, state.status.shares) != bundle.keys.numbers:
+            raise MigrationError(
+                f"{state.name} reports {state.status.threshold} of {state.status.shares} shares, but the new keys are "
+                f"{bundle.threshold} of {len(bundle.shares)}. The copy has not stored them. Run this playbook again."
+            )
 
 
 def check_holder(plan: Plan, homes: list[str]) -> None:

@@ -32,3 +32,4 @@ vault_cluster_lock_lease: 600  # seconds after which the lock expires unless it 
 vault_cluster_lock_required: true  # whether to fail if the lock cannot be taken without a login or an active node
 vault_cluster_lock_take_over: "{{ take_over | default('') }}"  # label of a dead run's lock, from the message about it
 vault_cluster_rekey_anew: false  # make new shares even if they match the inventory
+vault_cluster_rekey_backup: true  # require a new verified backup before a rekey, if the nodes take backups

@@ -155,6 +155,10 @@ argument_specs:
         type: bool
         default: false
         description: Whether to make new shares even if operators, keys and threshold match the inventory.
+      vault_cluster_rekey_backup:
+        type: bool
+        default: true
+        description: Whether a rekey requires a new verified backup, if the nodes take backups.
   rotate-encryption-key:
     short_description: Encrypts new data with a new key
     description: Used by C(egi.secrets.operate.rotate_encryption_key).

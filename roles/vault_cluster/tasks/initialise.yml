@@ -8,3 +8,10 @@
               | zip(ansible_play_hosts | map('extract', hostvars) | map(attribute='vault_cluster_member.bundle', default=''))) }}
   run_once: true
   register: vault_cluster_init
+
+- name: Record that this server has initialised the cluster, for later rekeys
+  ansible.builtin.copy:
+    content: ""
+    dest: "{{ __vault_cluster_start_mark }}"
+    mode: "0600"
+  when: vault_cluster_init.initialised == vault_node_id

@@ -14,5 +14,8 @@
 - name: Write the unseal bundle to each node
   ansible.builtin.import_tasks: write-bundle.yml
 
+- name: Record whether a server is started with data, for later rekeys
+  ansible.builtin.import_tasks: record-starts.yml
+
 - name: Submit shares to sealed nodes, and verify the members
   ansible.builtin.import_tasks: submit-shares.yml

@@ -15,6 +15,13 @@
   when:
     - vault_cluster_init.bundle | length > 0
     - not __vault_cluster_all_unsealed
+  failed_when: vault_cluster_unseal is failed and not vault_cluster_unseal.blocked | default([])
+
+- name: Restart joining nodes that a wrong share has blocked
+  ansible.builtin.include_tasks: restart-blocked.yml
+  vars:
+    vault_cluster_blocked: "{{ vault_cluster_unseal.blocked }}"
+  when: vault_cluster_unseal.blocked | default([]) | length > 0
 
 - name: Report what is left to do
   ansible.builtin.debug:

@@ -50,6 +50,17 @@ __vault_cluster_messages: >-
   {{ (vault_cluster_unseal.messages | default([]))
      + ([__vault_cluster_root_message] if __vault_cluster_root_valid else []) }}
 
+# Only a server with this file may do a rekey. systemd deletes the directory when the server stops.
+__vault_cluster_start_mark: "{{ __vault_cluster_profile.paths.runtime_dir }}/started-with-data"
+__vault_cluster_drop_ins: /etc/systemd/system/{{ __vault_cluster_profile.unit }}.d
+__vault_cluster_data_dir: "{{ vault_server_data_dir | default(__vault_cluster_profile.paths.data_dir) }}"
+__vault_cluster_safe_nodes: >-
+  {{ ansible_play_hosts | map('extract', hostvars) | selectattr('__vault_cluster_marked.stat.exists', 'defined')
+     | selectattr('__vault_cluster_marked.stat.exists') | map(attribute='vault_node_id') }}
+__vault_cluster_backup_hosts: >-
+  {{ ansible_play_hosts | map('extract', hostvars) | selectattr('__vault_cluster_backups.stat.exists', 'defined')
+     | selectattr('__vault_cluster_backups.stat.exists') | map(attribute='inventory_hostname') }}
+
 # The file with the shares that a rekey replaced, beside the unseal bundle.
 __vault_cluster_retired: >-
   {{ __vault_cluster_profile.paths.config_dir }}/unseal-bundle.retired-{{ (vault_cluster_init.retired | from_json).bundle_id[:12] }}.json

@@ -107,7 +107,6 @@ def test_a_wrong_share_does_not_block_a_joining_node(ceremony: Ceremony) -> None
     ceremony.submit_wrong_share(n2)
     result = ceremony.unseal("alice", "bob").succeeded()
     assert states(result["nodes"])["n2"] == (True, 0)
-    assert any("n2 contained a share that does not belong to this cluster" in text for text in result["messages"])
 
 
 def test_a_blocked_node_is_reported_with_the_remedy(ceremony: Ceremony) -> None:

@@ -99,7 +99,7 @@ def test_the_status(report, alerts):
 )
 def test_the_preflight_of_the_role(variables, says):
     (task,) = safe_load((ROOT / "roles/auto_unseal/tasks/preflight.yml").read_text())
-    given = {"auto_unseal_enabled": True} | variables | task["vars"]
+    given = {"auto_unseal_enabled": True, "vault_node_ipv4": "{{ ['192.0.2.' ~ lab_address] }}"} | variables | task["vars"]
     trusted = {name: trust_as_template(value) if isinstance(value, str) else value for name, value in given.items()}
     templar = Inventory("lab", **trusted).templar("vault-infn", "auto_unseal")
 

@@ -31,7 +31,7 @@ from ansible_collections.egi.secrets.plugins.module_utils.keys.rekey_plan import
     decide,
     unknown_attempt_message,
 )
-from ansible_collections.egi.secrets.plugins.module_utils.keys.rekey_server import Attempt
+from ansible_collections.egi.secrets.plugins.module_utils.keys.rekey_server import Attempt, RekeyServer
 from ansible_collections.egi.secrets.plugins.module_utils.keys.shares import (
     Holder,
     KeySet,
@@ -268,6 +268,7 @@ def using(model: Model) -> Iterator[None]:
     keys = {name: PublicKey(name.upper(), name, name.upper().encode(), None) for name in PEOPLE}
     with pytest.MonkeyPatch.context() as patch:
         patch.setattr(rekey, "active_node", lambda apis: (apis[NODES.index(model.leader)], None))
+        patch.setattr(RekeyServer, "stored_numbers", lambda _: model.numbers)
         patch.setattr(session, "as_operator", as_operator)
         patch.setattr(initialise, "load_keys", lambda *_: keys)
         patch.setattr(rekey, "check_keys", lambda *_: (keys, [], []))

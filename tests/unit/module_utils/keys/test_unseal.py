@@ -56,7 +56,7 @@ class Server:
 
 
 def run(server: Server, *ours: str) -> SubmitResult:
-    return submit(server, [Secret(share) for share in ours], server.status(), lambda: None)  # type: ignore[arg-type]
+    return submit(server, [Secret(share) for share in ours], server.status())  # type: ignore[arg-type]
 
 
 KEY = {"a", "b", "c", "d"}
@@ -102,18 +102,6 @@ def test_a_repeated_share_changes_nothing() -> None:
     before = NodeState("n1", "sealed", server.status())
     run(server, "a")
     assert not NodeResult(before, NodeState("n1", "sealed", server.status()), 2).changed
-
-
-def test_the_join_is_requested_only_before_the_last_share() -> None:
-    server = Server(KEY, 3)
-    moments: list[int] = []
-    submit(
-        server,  # type: ignore[arg-type]
-        [Secret(share) for share in "abc"],
-        server.status(),
-        lambda: moments.append(len(server.requests)),
-    )
-    assert moments == [2]
 
 
 def test_a_refusal_for_another_reason_is_an_error() -> None:
@@ -189,6 +177,9 @@ class Member(Server):
         if not self.received:
             self.nonce = f"{next(self.nonces):x}"
         return super().submit_share(share, timeout)
+
+    def is_joining(self) -> bool:
+        return False
 
     def health(self) -> Health:
         return Health("sealed" if self.sealed else "standby", 0, "")

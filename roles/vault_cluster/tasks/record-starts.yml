@@ -1,0 +1,13 @@
+---
+# A drop-in, because a change of the unit itself would make a restart pending on every node.
+- name: Write the drop-in that records whether the server is started with data
+  egi.secrets.host_files:
+    files:
+      - { path: "{{ __vault_cluster_drop_ins }}", state: directory }
+      - path: "{{ __vault_cluster_drop_ins }}/started-with-data.conf"
+        content: "{{ lookup('ansible.builtin.template', 'started-with-data.conf.j2') }}"
+
+# In each run, because an interrupted one may have written the file only. The server does not notice it.
+- name: Reload systemd
+  ansible.builtin.systemd_service:
+    daemon_reload: true

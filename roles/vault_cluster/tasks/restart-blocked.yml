@@ -1,0 +1,29 @@
+---
+# vault_cluster_blocked: `blocked` of egi.secrets.unseal. Registers vault_cluster_unseal anew.
+- name: Check that the blocked server is on this host and has no data
+  ansible.builtin.command:
+    argv: [grep, -qF, core/keyring, "{{ __vault_cluster_data_dir }}/vault.db"]
+  register: __vault_cluster_keyring
+  changed_when: false
+  failed_when: __vault_cluster_keyring.rc != 1
+  when: vault_node_id in vault_cluster_blocked
+
+# It ignores the signal, so systemd kills it after 30 s.
+- name: Restart the blocked server
+  ansible.builtin.systemd_service:
+    name: "{{ __vault_cluster_profile.unit }}"
+    state: restarted
+  when: vault_node_id in vault_cluster_blocked
+
+- name: Report the restart
+  ansible.builtin.debug:
+    msg: >-
+      {{ vault_cluster_blocked | join(' and ') }} received a share that does not belong to this cluster while joining (anybody can send
+      one), and had to be restarted. Your shares are sent again. Operators who ran this before must run it again.
+  run_once: true
+
+- name: Submit the operator's shares again
+  egi.secrets.unseal:
+    bundle: "{{ vault_cluster_init.bundle }}"
+  run_once: true
+  register: vault_cluster_unseal
