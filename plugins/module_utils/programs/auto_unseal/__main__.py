@@ -11,8 +11,8 @@ import time
 from collections.abc import Callable
 from pathlib import Path
 
-from . import files, hold, node_key, peers, remote_hold, report, roster, server, shares, tang, watch
-from .errors import UnsealError
+from . import hold, node_key, peers, remote_hold, report, roster, server, shares, tang, watch
+from .errors import DamagedError, UnsealError
 from .follow import Follower
 from .gate import Gate
 from .settings import Settings
@@ -57,25 +57,36 @@ def run_watch(file: Path) -> None:
             time.sleep(report.INTERVAL)
 
     watching.step(Settings.load(file))
-    for job in (lambda settings: report.write(settings, watching.obstacle), roster.write, Follower().step):
-        threading.Thread(target=repeat, args=(job,), daemon=True).start()
-    while True:
+    jobs = (lambda settings: report.write(settings, watching.obstacle), roster.write, Follower().step)
+    threads = [threading.Thread(target=repeat, args=(job,), daemon=True) for job in jobs]
+    for thread in threads:
+        thread.start()
+    while all(thread.is_alive() for thread in threads):
         time.sleep(watch.INTERVAL)
         watching.step(Settings.load(file))
+    raise UnsealError("A job of the watch has ended with the error above. The watch stops, so that systemd starts it again.")
 
 
 def own_shares(settings: Settings) -> tuple[node_key.NodeKey, list[str]] | None:
     """Return the node's key and its encrypted shares; None if it holds none."""
     key = node_key.read(node_key.file(settings))
-    sets = shares.own(files.read_json(settings.bundle), key.fingerprint) if key else []
+    sets = shares.read(settings.bundle, key.fingerprint) if key else []
     return (key, sets[0]) if key and sets else None
+
+
+def _may_unseal(settings: Settings) -> bool:
+    try:
+        settings.recovered()
+        return own_shares(settings) is not None
+    except DamagedError:
+        return False
 
 
 def wait(settings: Settings) -> str:
     """Wait for the watch. A server that stays sealed is no error: the operators' shares follow."""
     deadline = time.monotonic() + _WAIT
     while (seen := server.look(settings.socket)) is None or seen.sealed:
-        if hold.reason(settings.state) or not own_shares(settings) or time.monotonic() > deadline:
+        if hold.reason(settings.state) or not _may_unseal(settings) or time.monotonic() > deadline:
             return f"{settings.node} did not unseal itself. `journalctl -u auto-unseal` there says why."
         time.sleep(watch.INTERVAL)
     return ""
@@ -129,7 +140,7 @@ def run(given: argparse.Namespace) -> int:
         case "serve":
             Gate(given.settings).serve_forever()
         case "status":
-            found = report.problems(settings)
+            found = report.status(settings)
             print("\n".join(found) or f"{settings.node} unseals itself after a restart.")
             return 1 if found else 0
         case "hold" if given.fenced:

@@ -7,14 +7,28 @@ import os
 from pathlib import Path
 from typing import Any
 
+from .errors import DamagedError
 
-def read_json(path: Path) -> dict[str, Any]:
-    """Return the object in a file; empty if the file is missing or damaged."""
+
+def read_json(path: Path, **fields: type | tuple[type, ...]) -> dict[str, Any]:
+    """Return the object in a file; empty only if the file is missing.
+
+    Args:
+        path: the file.
+        fields: the fields that it must have, and their types.
+
+    Raises:
+        DamagedError: it has no such object.
+    """
     try:
         content = json.loads(path.read_text(encoding="utf-8"))
-    except (FileNotFoundError, ValueError):
+    except FileNotFoundError:
         return {}
-    return content if isinstance(content, dict) else {}
+    except ValueError:
+        raise DamagedError(path) from None
+    if not (content and isinstance(content, dict) and all(isinstance(content.get(k), kind) for k, kind in fields.items())):
+        raise DamagedError(path)
+    return content
 
 
 def write(path: Path, text: str, mode: int = 0o600) -> None:

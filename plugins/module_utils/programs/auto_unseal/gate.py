@@ -24,7 +24,7 @@ from pathlib import Path
 from typing import Any
 
 from . import hold, remote_hold, roster, tang
-from .errors import UnsealError
+from .errors import DamagedError, UnsealError
 from .settings import Settings
 
 log = logging.getLogger(__name__)
@@ -77,7 +77,12 @@ class _Handler(BaseHTTPRequestHandler):
     timeout = 10
 
     def do_GET(self) -> None:
-        self._answer(*self._handle())
+        try:
+            status, content = self._handle()
+        except DamagedError as error:  # the caller treats this node as one that does not answer
+            log.error("%s", error)
+            status, content = HTTPStatus.SERVICE_UNAVAILABLE, b""
+        self._answer(status, content)
 
     do_POST = do_PUT = do_DELETE = do_GET  # noqa: N815 - the names that http.server calls
 
@@ -102,6 +107,7 @@ class _Handler(BaseHTTPRequestHandler):
             return HTTPStatus.OK, b""
         if self.command != "POST" or not re.fullmatch(r"/rec/[\w-]{1,64}", self.path, re.ASCII):
             return HTTPStatus.NOT_FOUND, b""
+        settings.recovered()  # with a damaged record, this node cannot tell whether the caller was left behind
         return self._release(settings, member, body)
 
     def _release(self, settings: Settings, member: str, body: bytes) -> tuple[int, bytes]:

@@ -18,7 +18,7 @@ from pathlib import Path
 from typing import Any
 
 from . import commands, files
-from .errors import UnsealError
+from .errors import DamagedError, UnsealError
 from .settings import Settings
 
 log = logging.getLogger(__name__)
@@ -52,12 +52,19 @@ def read(path: Path) -> NodeKey | None:
     """Return the node's key; None if it has none.
 
     Raises:
-        UnsealError: a later release has written it.
+        UnsealError: it is damaged, or a later release has written it.
     """
-    content = files.read_json(path)
+    content = files.read_json(path, format=int)
     if content and content.get("format") != FORMAT:
         raise UnsealError(f"{path} has the format {content.get('format')}. Use the release that wrote it.")
-    return NodeKey(content["fingerprint"], content["public_key"], content["copies"]) if content else None
+    if not content:
+        return None
+    try:
+        key = NodeKey(content["fingerprint"], content["public_key"], content["copies"])
+        _ = key.key_ids
+    except (KeyError, TypeError, ValueError, AttributeError):
+        raise DamagedError(path) from None
+    return key
 
 
 def bind(settings: Settings, advertisements: Mapping[str, Mapping[str, Any]]) -> list[str]:

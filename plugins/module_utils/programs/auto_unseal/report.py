@@ -4,9 +4,10 @@ from __future__ import annotations
 
 import json
 import time
+from contextlib import suppress
 
-from . import files, hold, node_key, peers, shares
-from .errors import UnsealError
+from . import files, hold, node_key, peers, server, shares
+from .errors import DamagedError, UnsealError
 from .settings import Settings
 
 INTERVAL = 10.0  # seconds between two reports
@@ -15,11 +16,40 @@ _HOUR = 3600
 
 def count_unseal(settings: Settings, now: float) -> None:
     """Record that the node has unsealed itself. A counter in memory would miss a host that reboots again and again."""
-    files.write(settings.state / "unseals.json", json.dumps({"times": [*_recent(settings, now), now]}))
+    times = [now]
+    with suppress(DamagedError):  # it only counts, and is written anew
+        times = [*_recent(settings, now), now]
+    files.write(settings.state / "unseals.json", json.dumps({"times": times}))
 
 
 def _recent(settings: Settings, now: float) -> list[float]:
-    return [each for each in files.read_json(settings.state / "unseals.json").get("times", []) if abs(now - each) < _HOUR]
+    file = settings.state / "unseals.json"
+    try:
+        return [each for each in files.read_json(file, times=list).get("times", []) if abs(now - each) < _HOUR]
+    except TypeError:
+        raise DamagedError(file) from None
+
+
+def write_obstacle(settings: Settings, obstacle: str) -> None:
+    """Record why the watch does not unseal the server, for `status`. Empty: it is unsealed."""
+    files.write(settings.runtime / "obstacle", obstacle)
+
+
+def status(settings: Settings) -> list[str]:
+    """Return `problems`, after the reason why the server is sealed now."""
+    seen, obstacle = server.look(settings.socket), ""
+    if seen and seen.sealed:
+        with suppress(OSError, ValueError):
+            obstacle = (settings.runtime / "obstacle").read_text(encoding="utf-8")
+        obstacle = obstacle or "The watch has given no reason yet. Check it with `systemctl status auto-unseal`."
+    return _with_obstacle(settings, obstacle)
+
+
+def _with_obstacle(settings: Settings, obstacle: str) -> list[str]:
+    found = problems(settings)
+    if obstacle and not hold.reason(settings.state):
+        return [f"{settings.node} stays sealed. {obstacle}", *(each for each in found if obstacle not in each)]
+    return found
 
 
 def problems(settings: Settings) -> list[str]:
@@ -35,11 +65,11 @@ def problems(settings: Settings) -> list[str]:
         return [*found, f"{node} does not unseal itself, because it is the only member. Add sites, then rekey."]
     try:
         key = node_key.read(node_key.file(settings))
+        if not key or not shares.read(settings.bundle, key.fingerprint):
+            return [*found, f"{node} does not unseal itself, because it holds no shares. Run egi.secrets.operate.rekey."]
+        survey = peers.survey(settings, key.key_ids)
     except UnsealError as error:
-        return [*found, str(error)]
-    if not key or not shares.own(files.read_json(settings.bundle), key.fingerprint):
-        return [*found, f"{node} does not unseal itself, because it holds no shares. Run egi.secrets.operate.rekey."]
-    survey = peers.survey(settings, key.key_ids)
+        return [*found, f"{node} does not unseal itself. {error}"]
     found += [f"{node} may be no member any more: {each}" for each in survey.objections]
     found += [f"The tang of {each} cannot open the key of {node}. Run egi.secrets.site." for each in survey.without_key]
     return found + [f"The tang of {each} does not answer {node} on port {settings.port}." for each in survey.silent]
@@ -52,10 +82,11 @@ def write(settings: Settings, obstacle: str) -> None:
         settings: of this node.
         obstacle: why the server is still sealed; empty if it is not.
     """
-    found, now = problems(settings), time.time()
-    if obstacle and not hold.reason(settings.state):
-        found.insert(0, f"{settings.node} stays sealed. {obstacle}")
-    unseals = len(_recent(settings, now))
+    found, now, unseals = _with_obstacle(settings, obstacle), time.time(), 0
+    try:
+        unseals = len(_recent(settings, now))
+    except DamagedError as error:
+        found.append(f"{settings.node} cannot count how often it unseals itself. {error}")
     files.write(settings.runtime / "report.json", json.dumps({"time": now, "problems": found, "unseals": unseals}))
     lines = [
         *(f"secrets_auto_unseal_problem{{what={json.dumps(each, ensure_ascii=False)}}} 1" for each in found),

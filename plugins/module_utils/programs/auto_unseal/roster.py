@@ -9,6 +9,7 @@ import json
 import time
 
 from . import files, server
+from .errors import DamagedError
 from .settings import Settings
 
 _FRESH = 30.0  # seconds; after that, another node may be active
@@ -21,6 +22,16 @@ def write(settings: Settings) -> None:
 
 
 def lacks(settings: Settings, member: str) -> bool:
-    """Return whether this node is active, and the member is not in its cluster."""
-    known = files.read_json(settings.state / "raft.json")
+    """Return whether this node is active, and the member is not in its cluster.
+
+    Raises:
+        DamagedError: the list is damaged, and so new that it would count.
+    """
+    file = settings.state / "raft.json"
+    try:
+        known = files.read_json(file, time=(int, float), members=list)
+    except DamagedError:
+        if abs(time.time() - file.stat().st_mtime) < _FRESH:
+            raise
+        return False
     return bool(known) and abs(time.time() - known["time"]) < _FRESH and member not in known["members"]

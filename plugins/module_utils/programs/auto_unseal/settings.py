@@ -8,7 +8,7 @@ from collections.abc import Mapping
 from dataclasses import dataclass
 from pathlib import Path
 
-from .errors import UnsealError
+from .errors import DamagedError, UnsealError
 from .files import read_json
 
 
@@ -70,5 +70,12 @@ class Settings:
         return next((name for name, each in self.peers.items() if found in map(ipaddress.ip_address, each)), "")
 
     def recovered(self) -> str:
-        """Return the time of the last recovery of the quorum that this node knows; empty: none. Later times sort later."""
-        return str(read_json(self.recovery).get("time", ""))
+        """Return the time of the last recovery of the quorum that this node knows; empty: none. Later times sort later.
+
+        Raises:
+            DamagedError: the record is damaged.
+        """
+        record = read_json(self.recovery, time=str)
+        if record and not record["time"][:4].isdecimal():
+            raise DamagedError(self.recovery)
+        return str(record.get("time", ""))

@@ -3,13 +3,30 @@
 from __future__ import annotations
 
 from collections.abc import Mapping
+from pathlib import Path
 from typing import Any
+
+from . import files
+from .errors import DamagedError
+
+
+def read(path: Path, fingerprint: str, numbers: tuple[int, int] | None = None) -> list[list[str]]:
+    """Return `own` for the bundle in a file.
+
+    Raises:
+        DamagedError: the bundle is damaged.
+    """
+    try:
+        return own(files.read_json(path), fingerprint, numbers)
+    except (KeyError, TypeError, AttributeError):
+        raise DamagedError(path) from None
 
 
 def own(bundle: Mapping[str, Any], fingerprint: str, numbers: tuple[int, int] | None = None) -> list[list[str]]:
     """Return the node's encrypted shares of each key set that may unseal it, if it has a threshold of them. Pure function.
 
     At the end of a rekey the new set may be valid already. A node that was down during a rekey needs the previous one.
+    A cluster can store the numbers of earlier keys: keys/stored_numbers.py. The server then combines its own threshold.
 
     Args:
         bundle: content of the unseal bundle.
@@ -18,9 +35,13 @@ def own(bundle: Mapping[str, Any], fingerprint: str, numbers: tuple[int, int] | 
     """
     pending = bundle.get("pending") or {}
     closing = {"threshold": pending["attempt"]["threshold"], "shares": pending["shares"]} if pending.get("closing") else {}
-    found = []
+    history = [(each["threshold"], each["shares"]) for each in bundle.get("replaces") or []]
+    same, others = [], []
     for keys in filter(None, (bundle, closing, bundle.get("previous"))):
         messages = [share["message"] for share in keys["shares"] if share["fingerprint"] == fingerprint]
+        earlier = [*history, (bundle["threshold"], len(bundle["shares"]))] if keys is closing else history
         if len(messages) >= keys["threshold"] and numbers in (None, (keys["threshold"], len(keys["shares"]))):
-            found.append(messages[: keys["threshold"]])
-    return found
+            same.append(messages[: keys["threshold"]])
+        elif numbers and numbers in earlier and keys["threshold"] <= numbers[0] <= len(messages):
+            others.append(messages[: numbers[0]])
+    return same + others

@@ -12,7 +12,7 @@ from collections import Counter
 from contextlib import suppress
 
 from . import files, hold, node_key, peers, remote_hold, report, server, shares
-from .errors import UnsealError
+from .errors import DamagedError, UnsealError
 from .server import Seen
 from .settings import Settings
 
@@ -30,6 +30,7 @@ class Watch:
 
     def __init__(self) -> None:
         self.obstacle = ""
+        self._written: str | None = None
         self._held_and_sealed = False
         self._releases: Counter[int] = Counter()  # by process id
         self._helper_since: tuple[int, float] | None = None  # process id, and when a member first could help it
@@ -46,9 +47,16 @@ class Watch:
         except (UnsealError, OSError) as error:
             self._next_try = time.monotonic() + _AFTER_ERROR
             self._note(str(error))
+        if self.obstacle != self._written:
+            with suppress(OSError):  # the journal has it too
+                report.write_obstacle(settings, self.obstacle)
+                self._written = self.obstacle
 
     def _unsealed(self, settings: Settings, pid: int) -> None:
-        if _unsealed_pid(settings) != pid:
+        known = None
+        with suppress(DamagedError):  # it is written anew
+            known = _unsealed_pid(settings)
+        if known != pid:
             files.write(settings.runtime / "unsealed.json", f'{{"pid": {pid}}}')
         if self._held_and_sealed or hold.reason(settings.state) == hold.NEW:
             hold.lift(settings.state)
@@ -57,7 +65,11 @@ class Watch:
         self.obstacle, self._held_and_sealed, self._next_try = "", False, 0.0
 
     def _sealed(self, settings: Settings, seen: Seen) -> None:
-        was_unsealed = _unsealed_pid(settings) == seen.pid
+        try:
+            was_unsealed = _unsealed_pid(settings) == seen.pid
+        except DamagedError:  # somebody may have sealed it
+            self._held_and_sealed = True
+            raise
         if was_unsealed and not self._held_and_sealed:
             if server.look(settings.socket) != seen:  # it stops, and had accepted the first connection just before
                 return
@@ -76,9 +88,13 @@ class Watch:
         if not server.has_raft_data(settings.raft_log):  # it would vote as the old member, with an empty log
             return "It has no Raft data. Only operators unseal a node that joins."
         key = node_key.read(node_key.file(settings))
-        sets = shares.own(files.read_json(settings.bundle), key.fingerprint, seen.numbers) if key else []
-        if not key or not sets:
-            return "It holds no shares that unseal it."
+        if not key or not shares.read(settings.bundle, key.fingerprint):
+            return "It holds no shares that unseal it. Run egi.secrets.operate.unseal."
+        if not (sets := shares.read(settings.bundle, key.fingerprint, seen.numbers)):
+            return (
+                f"The server needs {seen.numbers[0]} of {seen.numbers[1]} shares, and the node's shares are for other "
+                "numbers. Run egi.secrets.operate.unseal, which unseals it or says what to do."
+            )
         found = peers.survey(settings, key.key_ids)
         if found.objections or found.keepers:
             self._held_and_sealed = True
@@ -118,4 +134,4 @@ class Watch:
 
 def _unsealed_pid(settings: Settings) -> object:
     """Return the last process that was seen unsealed. The file outlasts a restart of the watch, but not a reboot."""
-    return files.read_json(settings.runtime / "unsealed.json").get("pid")
+    return files.read_json(settings.runtime / "unsealed.json", pid=int).get("pid")

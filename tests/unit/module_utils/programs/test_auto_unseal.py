@@ -46,6 +46,8 @@ def keys(name, holders="ppnn"):
         (keys("a", "ppn"), None, []),
         (keys("a"), (2, 4), [["a2", "a3"]]),
         (keys("a"), (2, 3), []),
+        (keys("a") | {"replaces": [{"threshold": 2, "shares": 3}]}, (2, 3), [["a2", "a3"]]),
+        (keys("a") | {"replaces": [{"threshold": 3, "shares": 3}]}, (3, 3), []),
         (keys("a") | {"previous": keys("o")}, (2, 4), [["a2", "a3"], ["o2", "o3"]]),
         (keys("a") | {"pending": keys("b") | {"attempt": {"threshold": 2}, "closing": False}}, None, [["a2", "a3"]]),
         (keys("a", "ppp") | {"pending": keys("b") | {"attempt": {"threshold": 2}, "closing": True}}, None, [["b2", "b3"]]),

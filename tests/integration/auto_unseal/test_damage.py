@@ -1,0 +1,118 @@
+"""Damaged files and unexpected errors: the node stays sealed and says why, or the program ends."""
+
+from __future__ import annotations
+
+import http.server
+import json
+import socketserver
+import threading
+from collections.abc import Iterator
+from typing import Any
+
+import pytest
+
+from tests.integration.auto_unseal.sites import ADDRESSES, Site, Sites, sites_with_keys
+from tests.integration.servers import wait_for
+
+pytestmark = pytest.mark.long
+
+
+class Sealed(socketserver.ThreadingUnixStreamServer):
+    """Stands for a sealed server that stores 2 of 3. `answer` is its answer to every request."""
+
+    daemon_threads = True
+    answer: dict[str, Any]
+
+
+class _Answering(http.server.BaseHTTPRequestHandler):
+    server: Sealed
+
+    def do_GET(self) -> None:
+        self.send_response(200)
+        self.end_headers()
+        self.wfile.write(json.dumps(self.server.answer).encode())
+
+    def log_message(self, *_: object) -> None:
+        pass
+
+
+@pytest.fixture
+def sites(tmp_path) -> Iterator[Sites]:
+    with sites_with_keys(tmp_path) as made:
+        yield made
+
+
+@pytest.fixture
+def server(sites, tmp_path) -> Iterator[Sealed]:
+    """n1 has all that it needs to ask for its key."""
+    site, log = sites["n1"], tmp_path / "n1/raft/raft/raft.db"
+    log.parent.mkdir(parents=True)
+    log.write_text("CurrentTerm")
+    (site.state / "allowed").touch()
+    shares = [{"fingerprint": site.key["fingerprint"], "message": "gQ=="}] * 3
+    (site.directory / "bundle").write_text(json.dumps({"threshold": 2, "shares": shares}))
+    with Sealed(str(tmp_path / "n1/bao.sock"), _Answering) as made:
+        made.answer = {"sealed": True, "t": 2, "n": 3}
+        threading.Thread(target=made.serve_forever, daemon=True).start()
+        yield made
+        made.shutdown()
+
+
+def obstacle(site: Site) -> str:
+    """Start the watch, and return the first line of `status` once the watch has given its reason."""
+    site.start("watch")
+    wait_for(lambda: "stays sealed" in site.log("watch"), 60, lambda: site.log("watch"))
+    wait_for(lambda: "no reason yet" not in site.run("status").stdout, 60)
+    return site.run("status").stdout.splitlines()[0]
+
+
+@pytest.mark.parametrize(
+    ("name", "content"),
+    [
+        ("recovery", '{"format": 1, "time": "2026-'),
+        ("recovery", '{"format": 1}'),
+        ("runtime/unsealed.json", ""),
+        ("state/key.json", "\0\0\0"),
+        ("bundle", '{"threshold": 2}'),
+    ],
+)
+def test_a_damaged_file_keeps_the_node_sealed_and_is_named(sites, server, name, content):
+    file = sites["n1"].directory / name
+    file.write_text(content)
+    before = sites.releases("n1")
+
+    assert f"n1 stays sealed. {file} is damaged" in obstacle(sites["n1"])
+    assert sites.releases("n1") == before
+
+
+@pytest.mark.parametrize("name", ["recovery", "state/raft.json"])
+def test_a_member_with_a_damaged_record_does_not_vouch_for_others(sites, name):
+    (sites["n2"].directory / name).write_text("{")
+
+    assert sites["n2"].ask(ADDRESSES["n1"], "GET", "/member") == 503
+    assert f"{name} is damaged" in sites["n2"].log("serve")
+
+
+def test_a_damaged_counter_is_reported(sites, server):
+    site, report = sites["n1"], sites["n1"].directory / "runtime/report.json"
+    (site.state / "unseals.json").write_text("{")
+
+    site.start("watch")
+
+    wait_for(report.exists, 60, sites.logs)
+    assert "unseals.json is damaged" in report.read_text()
+
+
+def test_the_status_of_a_sealed_node_names_the_obstacle(sites, server):
+    server.answer |= {"t": 4, "n": 5}
+
+    assert "n1 stays sealed. The server needs 4 of 5 shares" in obstacle(sites["n1"])
+
+
+def test_an_unexpected_error_in_a_thread_ends_the_watch(sites, server):
+    server.answer |= {"t": 4, "Gauges": [{"without": "a name"}]}
+
+    sites["n1"].start("watch")
+
+    assert sites["n1"].processes["watch"].wait(30) != 0
+    assert "KeyError" in sites["n1"].log("watch")

@@ -1,0 +1,89 @@
+# A rekey stores its numbers, and auto-unseal notices damage.
+- fault: A node joins by API, and a later rekey on it leaves shares that open nothing
+  promise: docs/runbooks/rekey.md, "Which node does the rekey"
+  file: plugins/module_utils/keys/unseal.py
+  old: "        joining = node.joining = self._ask(api, api.is_joining)\n"
+  new: |2
+            joining = node.joining = self._ask(api, api.is_joining)
+            if joining and (to := self._active()):
+                body = {"leader_api_addr": to.node.connect_url, "leader_tls_servername": to.node.host}
+                api._transport.send("POST", "sys/storage/raft/join", json=body | {"leader_ca_cert": api._transport.ca})
+  test: tests/integration/keys/test_stored_numbers.py::test_a_node_that_has_joined_with_late_answers_stores_a_rekey
+- fault: A rekey runs on a node that has joined since its start
+  promise: docs/runbooks/rekey.md, "Which node does the rekey"
+  file: plugins/module_utils/keys/rekey.py
+  old: "if safe_nodes is None or name in safe_nodes:"
+  new: "if True:"
+  test: tests/integration/keys/test_stored_numbers.py::test_the_rekey_runs_on_a_node_that_was_started_with_data
+- fault: A server that was started without data counts as safe for a rekey
+  promise: docs/runbooks/rekey.md, "Which node does the rekey"
+  file: roles/vault_cluster/templates/started-with-data.conf.j2
+  old: "! grep -qsF core/keyring"
+  new: "! test -e"
+  test: tests/integration/keys/test_stored_numbers.py::test_the_drop_in_marks_only_a_start_with_data
+- fault: A rekey reports success although the cluster stores the old numbers
+  promise: docs/runbooks/rekey.md, "The cluster stores old numbers"
+  file: plugins/module_utils/keys/rekey.py
+  old: "if stored != new.numbers:"
+  new: "if False:"
+  test: tests/integration/keys/test_stored_numbers.py::test_shares_that_do_not_fit_are_no_success_and_the_backup_is_named
+- fault: The right bundle is called foreign because the cluster stores the old numbers
+  promise: docs/runbooks/rekey.md, "The cluster stores old numbers"
+  file: plugins/module_utils/keys/bundle.py
+  old: "and keys.fits(numbers)"
+  new: "and False"
+  test: tests/integration/keys/test_stored_numbers.py::test_shares_that_fit_the_old_numbers_unseal_and_a_rekey_repairs_them
+- fault: Old stored numbers count as proof that the new shares are valid
+  promise: docs/runbooks/rekey.md, "The cluster stores old numbers"
+  file: plugins/module_utils/keys/rekey_plan.py
+  old: " and numbers not in earlier:"
+  new: ":"
+  test: tests/unit/module_utils/keys/test_stored_numbers.py::test_earlier_numbers_do_not_show_that_the_last_share_has_arrived
+- fault: A joining node is blocked by the shares from before a rekey
+  promise: docs/runbooks/unseal.md
+  file: plugins/module_utils/keys/unseal.py
+  old: "replace(self.bundle, previous=None) if joining else self.bundle"
+  new: "self.bundle"
+  test: tests/unit/module_utils/keys/test_stored_numbers.py::test_a_joining_node_never_gets_the_previous_shares
+- fault: A blocked node is not restarted
+  promise: docs/runbooks/unseal.md
+  file: plugins/module_utils/keys/unseal.py
+  old: ".blocked = node.joining or not node.before.initialized"
+  new: ".blocked = False"
+  test: tests/integration/keys/test_stored_numbers.py::test_a_node_that_a_wrong_share_blocks_is_named_for_a_restart
+- fault: The status does not mention old stored numbers
+  promise: docs/runbooks/rekey.md, "The cluster stores old numbers"
+  file: plugins/plugin_utils/service_status.py
+  old: "stored_numbers.problems(kept, _stored(known))"
+  new: "[]"
+  test: tests/unit/module_utils/keys/test_stored_numbers.py::test_the_status_says_what_to_do
+- fault: A migration goes on with a copy that stores the old numbers
+  promise: docs/runbooks/rekey.md, "The cluster stores old numbers"
+  file: plugins/module_utils/migration/new_keys.py
+  old: "            _check_numbers(states, bundle)\n"
+  new: ""
+  test: tests/unit/module_utils/keys/test_stored_numbers.py::test_the_copy_of_a_migration_must_show_the_new_numbers
+- fault: Auto-unseal refuses shares that fit the old numbers
+  promise: docs/runbooks/rekey.md, "The cluster stores old numbers"
+  file: plugins/module_utils/programs/auto_unseal/shares.py
+  old: "return same + others"
+  new: "return same"
+  test: tests/unit/module_utils/programs/test_auto_unseal.py::test_the_shares_that_a_node_tries
+- fault: Auto-unseal takes a damaged file for a missing one
+  promise: docs/auto-unseal.md, "A damaged file"
+  file: plugins/module_utils/programs/auto_unseal/files.py
+  old: "except FileNotFoundError:"
+  new: "except (FileNotFoundError, ValueError):"
+  test: tests/integration/auto_unseal/test_damage.py::test_a_damaged_file_keeps_the_node_sealed_and_is_named
+- fault: "`auto-unseal status` says that a sealed node unseals itself"
+  promise: docs/auto-unseal.md, "Commands on a node"
+  file: plugins/module_utils/programs/auto_unseal/__main__.py
+  old: "report.status(settings)"
+  new: "report.problems(settings)"
+  test: tests/integration/auto_unseal/test_damage.py::test_the_status_of_a_sealed_node_names_the_obstacle
+- fault: A thread of auto-unseal ends, and its unit stays active
+  promise: docs/auto-unseal.md, "Alerts"
+  file: plugins/module_utils/programs/auto_unseal/__main__.py
+  old: "while all(thread.is_alive() for thread in threads):"
+  new: "while True:"
+  test: tests/integration/auto_unseal/test_damage.py::test_an_unexpected_error_in_a_thread_ends_the_watch
