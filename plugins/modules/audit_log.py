@@ -67,7 +67,7 @@ begins:
   returned: success
   type: str
 damaged:
-  description: The first ten places of single lines that are no entries.
+  description: The first ten places that could not be read. Files with a cut or damaged gzip come before single lines.
   returned: success
   type: list
   elements: str

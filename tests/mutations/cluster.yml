@@ -207,9 +207,9 @@
   file: plugins/module_utils/node/tls_rollback.py
   old: |-
     (source.key, target.key, True, key),
-                (source.certificate, target.certificate, False, certificate),
+                (source.certificate, target.certificate, has_key, key if has_key else certificate),
   new: |-
-    (source.certificate, target.certificate, False, certificate),
+    (source.certificate, target.certificate, has_key, key if has_key else certificate),
                 (source.key, target.key, True, key),
   test: tests/unit/module_utils/node/test_tls_rollback.py::test_an_interrupted_rollback_continues_while_the_new_certificate_is_served
 

@@ -59,3 +59,9 @@
   old: " or last.get(name) == _DAMAGED"
   new: ""
   test: tests/unit/module_utils/programs/test_damaged_audit_files.py::test_the_digests_of_backups
+- fault: A rollback makes a certificate file with a key readable for all users
+  promise: No private key gets into a file that others can read
+  file: plugins/module_utils/node/tls_rollback.py
+  old: key if has_key else certificate
+  new: certificate
+  test: tests/unit/module_utils/node/test_tls_rollback.py::test_a_certificate_file_with_a_key_is_not_restored_for_all_to_read

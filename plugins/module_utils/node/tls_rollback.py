@@ -87,12 +87,13 @@ def restore(disk: Pair, backup: Pair, *, owner: str = "root", group: str, key_gr
 
 
 def _copies(source: Pair, target: Pair, *, owner: str, certificate: tuple[str, int], key: tuple[str, int]) -> list[Entry]:
-    """Return both files, the key first."""
+    """Return both files, the key first. A certificate file with a key in it gets the permissions of the key."""
+    has_key = b"PRIVATE KEY" in source.certificate.read_bytes()
     return [
         Entry(str(copy), FILE, original.read_bytes(), secret=secret, owner=owner, group=group, mode=mode)
         for original, copy, secret, (group, mode) in (
             (source.key, target.key, True, key),
-            (source.certificate, target.certificate, False, certificate),
+            (source.certificate, target.certificate, has_key, key if has_key else certificate),
         )
     ]
 

@@ -135,3 +135,13 @@ def test_the_backup_stays_if_the_served_certificate_is_unknown(disk: Pair, backu
     put(disk, pairs[1])
     assert save(disk, backup, "") == []
     assert backup.sha256
+
+
+def test_a_certificate_file_with_a_key_is_not_restored_for_all_to_read(
+    disk: Pair, backup: Pair, pairs: list[Content]
+) -> None:
+    old, new, _ = pairs
+    write(save(disk, backup, put(disk, (old[0] + old[1], old[1]))))
+    put(disk, new)
+    write(restore(disk, backup))
+    assert disk.certificate.stat().st_mode & 0o777 == 0o640
