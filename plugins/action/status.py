@@ -9,6 +9,7 @@ from pathlib import Path
 from typing import Any
 
 from ansible_collections.egi.secrets.plugins.filter.hosts import with_report
+from ansible_collections.egi.secrets.plugins.module_utils.status import access
 from ansible_collections.egi.secrets.plugins.module_utils.status.auto_unseal import auto_unseal_todo
 from ansible_collections.egi.secrets.plugins.module_utils.status.screen import screen
 from ansible_collections.egi.secrets.plugins.module_utils.status.teams import teams_todo
@@ -38,6 +39,12 @@ class ActionModule(Operation):
             nodes, options["clocks"], lock, [*nodes, *backups], monitors=monitors, user_dns=user_dns, more=more
         )
         status.notes.extend(old_access.get("notes", []))
+        todo, notes = access.blocks_in_user_dns(user_dns, status.blocked)
+        status.todo.extend(todo)
+        login = ("vault_config_issuer", "vault_config_operator_client_ids")
+        status.notes.extend(
+            notes + access.clients_notes(*(name in self.variables and self.variable(name) for name in login))
+        )
         snapshot = None
         if "vault_cluster_snapshot_dir" in self.variables:
             snapshot = old_names.newest_snapshot(Path(self.variable("vault_cluster_snapshot_dir")))

@@ -61,6 +61,17 @@ def test_unknown_addresses_do_not_hide_the_rest(tmp_path: Path) -> None:
     assert todo["runbook"] == "docs/runbooks/stand-up.md"
 
 
+@pytest.mark.long
+@pytest.mark.parametrize(("clients", "warnings"), [([], 1), (["cli"], 0)], ids=str)
+def test_operators_without_their_own_clients_are_a_note_and_no_problem(
+    tmp_path: Path, clients: list[str], warnings: int
+) -> None:
+    name = "vault_config_operator_client_ids"
+    show(tmp_path, "-e", json.dumps({"output": "json", name: clients}), "--limit", "vault-infn")
+    found = json.loads((tmp_path / "status.json").read_text())
+    assert (sum(name in note for note in found["notes"]), name in str(found["todo"])) == (warnings, False)
+
+
 def test_an_unknown_output_is_refused_first(tmp_path: Path) -> None:
     run = show(tmp_path, "-v", "-e", "output=jsno")
     assert "output is 'jsno'. Set -e output=screen or -e output=json." in run.stdout
