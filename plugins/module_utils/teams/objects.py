@@ -114,7 +114,7 @@ def declared(teams: Sequence[Team], service: Mapping[str, Any]) -> dict[str, lis
     Args:
         teams: at least one.
         service: `auth` and `role`, the settings of the login with access tokens; `node_addresses`; `login_rate` and
-            `request_rate`, in requests a second.
+            `request_rate`, in requests a second; `operators`, the claims `sub` and `azp` of their logins.
     """
     texts, people, held = policies(teams), members(teams), rights(teams)
     rates = {f"auth/{AUTH}/login": "login_rate", f"{SECRETS}/": "request_rate", f"{KEYS}/": "request_rate"}
@@ -133,7 +133,7 @@ def declared(teams: Sequence[Team], service: Mapping[str, Any]) -> dict[str, lis
         ],
         "policies": [{"name": each.name, "file": each.file, "variables": dict(each.variables)} for each in texts],
         "roles": [
-            *(_member_role(name, subject, service["role"]) for name, subject in people.items()),
+            *(_member_role(name, subject, service) for name, subject in people.items()),
             *(_service_role(host_role(host), addresses) for team in teams for host, addresses in team.hosts.items()),
             _service_role(WATCH_ROLE, service["node_addresses"]),
             _service_role(KEYS_ROLE, [], secret_id_num_uses=1, secret_id_ttl=60),
@@ -153,10 +153,13 @@ def _group(member: str) -> str:
     return f"team-member-{member}"
 
 
-def _member_role(name: str, subject: str, common: Mapping[str, Any]) -> Json:
+def _member_role(name: str, subject: str, service: Mapping[str, Any]) -> Json:
     """Return the login of a member. The server notes the role's name in the entity, where approvers see it."""
+    common, operators = service["role"], service.get("operators") or {"sub": []}
+    # No client of users gets more for an operator than a user's rights.
+    clients = {"azp": operators["azp"]} if subject in (each.strip() for each in operators["sub"]) else {}
     own = {
-        "bound_claims": {**common["bound_claims"], "sub": [subject]},
+        "bound_claims": {**common["bound_claims"], **clients, "sub": [subject]},
         "groups_claim": "sub",
         "token_max_ttl": common["token_ttl"],
     }

@@ -100,3 +100,19 @@ def test_a_second_run_changes_nothing(teams):
     shown = teams.service.server.run(teams.declared(TEAMS), check_mode=True, **operator).succeeded()
     assert (shown["plan"], shown["foreign"], shown["grants"]) == ([], [], [])
     assert (teams.apply()["changed"], teams.upkeep(check_mode=True)["bypasses"]) == (False, [])
+
+
+def test_an_operator_logs_in_to_a_team_only_through_the_operators_clients(teams):
+    def logs_in(name, subject, client):
+        login = {"jwt": teams.service.checkin.token(subject, azp=client), "role": name}
+        try:
+            return bool(teams.service.server.client("none").write("auth/team/login", login))
+        except RefusedError:
+            return False
+
+    try:
+        teams.apply([INFRA | {"members": [*INFRA["members"], {"name": "alice", "subject": OPERATOR}]}, INFRA2])
+        assert [logs_in("alice", OPERATOR, client) for client in ("fedcloud-cli", "mytoken")] == [True, False]
+        assert logs_in("ada", "ada@egi.eu", "mytoken")
+    finally:
+        teams.apply()
