@@ -118,9 +118,10 @@ def _log_in(server: Server, credentials: Credentials) -> Secret:
     except RefusedError as error:
         if error.redirected:
             raise
+        client = ", from a client in vault_config_operator_client_ids" if '"azp"' in " ".join(error.reasons) else ""
         raise ReconcileError(
             f"The login at auth/{OPERATORS_AUTH} with role {credentials.login_role} was refused: HTTP "
             f"{error.status}, {'; '.join(error.reasons) or 'without a reason'}. Set OIDC_ACCESS_TOKEN to a new access token "
-            "of an operator in vault_config_operators."
+            f"of an operator in vault_config_operators{client}."
         ) from None
     return token
