@@ -164,6 +164,11 @@
                 data_dir: "{{ vault_server_data_dir | default(profile.paths.data_dir) }}"
                 snapshot: "{{ copied_snapshot }}"
 
+            - name: Record that the next start is with data, for later rekeys
+              ansible.builtin.include_role:
+                name: vault_cluster
+                tasks_from: record-starts
+
             - name: Restart the server with the restored data
               ansible.builtin.systemd_service:
                 name: "{{ profile.unit }}"

@@ -15,6 +15,11 @@
         data_dir: "{{ __migration_data_dir }}"
         snapshot: "{{ __migration_dir }}/last.snap"
 
+    - name: Record that the next start is with data, for later rekeys
+      ansible.builtin.include_role:
+        name: vault_cluster
+        tasks_from: record-starts
+
     - name: Restart the server with the restored data
       ansible.builtin.systemd_service:
         name: "{{ __migration_profile.unit }}"
