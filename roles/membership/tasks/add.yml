@@ -29,6 +29,23 @@
     bundle: "{{ hostvars[__membership_participants | first].vault_cluster_init.bundle }}"
   run_once: true
   register: membership_unseal
+  failed_when: membership_unseal is failed and not membership_unseal.blocked | default([])
+
+- name: Restart the new host's server if a wrong share has blocked it
+  when: membership_unseal.blocked | default([]) | length > 0
+  block:
+    - name: Restart it, and submit the shares again
+      ansible.builtin.include_role:
+        name: vault_cluster
+        tasks_from: restart-blocked
+      vars:
+        vault_cluster_hosts: "{{ __membership_participants }}"
+        vault_cluster_blocked: "{{ membership_unseal.blocked }}"
+      when: inventory_hostname in __membership_participants
+
+    - name: Use the result of the second attempt
+      ansible.builtin.set_fact:
+        membership_unseal: "{{ hostvars[__membership_participants | first].vault_cluster_unseal }}"
 
 # The new host has Raft data now.
 - name: Read the state of the hosts again
