@@ -1420,7 +1420,7 @@
 
 - fault: The text "false" turns off the guard against the data of another server.
   promise: docs/input.md, booleans
-  file: roles/vault_server/tasks/check-host.yml
+  file: roles/vault_server/tasks/check-identity.yml
   old: vault_server_data_is_ours | egi.secrets.boolean
   new: vault_server_data_is_ours is truthy
   test: tests/unit/test_variable_types.py::test_each_boolean_and_number_passes_its_filter
