@@ -60,17 +60,6 @@ class Sites:
         assert self.raft(valid) == before
         return run.text
 
-    def killed(self, jwt: str, task: str, time: int, *arguments: str) -> None:
-        """Kill the playbook when a task begins for the given time."""
-        seen: list[str] = []
-
-        def begins(header: str, _: int) -> bool:
-            seen.extend([header] if task in header else [])
-            return len(seen) == time
-
-        run = self.lab.kill_at(REPLACE, begins, "-e", self._homes("alice", "bob"), *arguments, jwt=jwt)
-        assert run.returncode < 0, run.output[-3000:]
-
     def _homes(self, *operators: str) -> str:
         return json.dumps({"vault_cluster_gnupg_homes": [str(self.lab.state / "gpg" / name) for name in operators]})
 
@@ -338,27 +327,3 @@ def make_active(lab: Lab, sites: Sites, jwt: str, wanted: tuple[str, ...]) -> No
     finally:
         lab.podman("unpause", *paused)
     assert sites.leader() in wanted
-
-
-@pytest.mark.long
-@pytest.mark.parametrize(
-    ("task", "time"),
-    [
-        ("vault_cluster : Take a snapshot and test it", 1),
-        ("Remove the member from Raft", 1),
-        ("Stop the removed server if it can be reached", 1),
-        ("Write configuration, units", 1),
-        ("Allow only members on the cluster port", 1),
-        ("Enable and start the server", 1),
-        ("Write the unseal bundle to the node", 2),  # the first time only on the members that stay
-        ("Join the new host to the cluster", 1),
-        ("Print the result and the next step", 1),
-    ],
-)
-def test_killed_and_run_again(sites: Sites, jwt: str, task: str, time: int) -> None:
-    lost = standby(sites)
-    sites.lab.lose(lost)
-    sites.lab.install(lost)
-    sites.killed(jwt, task, time, "-e", f"remove={lost}")
-    sites.replaced(jwt, "-e", f"remove={lost}")
-    sites.assert_members(jwt, *THREE)

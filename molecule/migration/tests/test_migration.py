@@ -6,6 +6,8 @@ import base64
 import itertools
 import json
 
+import pytest
+
 from shared.lab import wait_for
 from shared.old_vault import VO
 
@@ -57,6 +59,7 @@ def test_the_copy_of_a_killed_rehearsal_is_closed(story):
 
     assert story.lab.api("vault-iisas", "GET", "sys/health").status == 200
     assert not story.reaches("vm-job", "vault-iisas")
+    assert all("inet secrets_migration" in story.lab.ssh(node, "nft list tables") for node in story.lab.nodes)
     outside = f"runuser -u openbao -- timeout 5 bash -c '< /dev/tcp/{story.lab.addresses['checkin']}/443' && echo yes"
     assert story.lab.ssh("vault-iisas", outside, check=False) == ""
     assert story.lab.ssh("vault-iisas", outside.replace("openbao", "root")) == "yes\n"
@@ -66,10 +69,12 @@ def test_the_copy_of_a_killed_rehearsal_is_closed(story):
 def test_the_rehearsal_proves_the_copy_and_leaves_nothing(story):
     with story.writer() as written, story.bob_is_present():
         run = story.run("migrate/rehearse.yml")
-        times = [each["time"] for each in written()]
+        before = len(written())
+        wait_for(lambda: len(written()) > before, 60, "a write after the rehearsal")
 
     assert "Every secret is there" in run.text
-    assert max(b - a for a, b in itertools.pairwise(times)) < 20, "the old service has paused"
+    assert all(f"{node} is closed to users" in run.text for node in story.lab.nodes)
+    assert story.lab.ssh("old-infn", "nft list tables; ls /etc/secrets-migration*", check=False) == "", "it was never closed"
     assert has_data(story) == [False] * 3
     assert (
         story.lab.ssh("vault-iisas", "ls /var/lib/secrets-migration; pgrep -f 'programs[.]migration'", check=False)
@@ -95,10 +100,23 @@ def test_an_old_script_with_a_valid_host_secret_stops_the_move(story):
     story.lab.ssh("old-ifca", "cat > /usr/local/bin/check-vault", stdin=script.format("replaced"))
 
 
-def test_a_move_without_the_other_operator_opens_the_old_service_again(story):
+def test_the_hosts_are_prepared_again(story):
     story.run("migrate/prepare.yml")
-    story.give_keys(0, 1, 2)
 
+    assert story.give_keys(0, 1, 2)[-1] == "3 of 3 keys. They open the snapshot.\n"
+
+
+@pytest.mark.parametrize(("reached", "said"), [("vault-infn", "one of the new hosts"), ("old-infn", "has reached old-")])
+def test_a_wrong_address_of_an_old_host_stops_the_move(story, tmp_path, reached, said):
+    (tmp_path / "wrong.yml").write_text(
+        json.dumps({"all": {"hosts": {"old-ifca": {"ansible_host": f"{reached}.lab.test"}}}})
+    )
+
+    assert said in story.run("migrate/move.yml", "-i", str(tmp_path / "wrong.yml"), fails=True).text
+    assert all(story.reaches("vm-job", node) for node in OLD)
+
+
+def test_a_move_without_the_other_operator_opens_the_old_service_again(story):
     run = story.run("migrate/move.yml", "-e", "migration_wait=1", fails=True)
 
     assert "need 2 shares. Other operators run egi.secrets.migrate.submit_shares" in run.text
