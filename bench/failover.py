@@ -43,6 +43,14 @@ KINDS: dict[str, Callable[[Faults], Callable[[str], AbstractContextManager[float
     "server sealed": lambda faults: faults.sealed,
     "host stopped": lambda faults: faults.host_stopped,
 }
+# Measured once each, and not compared with the simple design.
+OTHER_KINDS: dict[str, Callable[[Faults], Callable[[str], AbstractContextManager[float]]]] = {
+    "server crashed, comes back sealed": lambda faults: faults.crashed,
+    "host cut from the other sites": lambda faults: faults.cut_from_sites,
+    "one-way cut: nothing gets in": lambda faults: partial(faults.cut_from_everyone, direction="in"),
+    "one-way cut: nothing gets out": lambda faults: partial(faults.cut_from_everyone, direction="out"),
+    "certificate expired": lambda faults: faults.expired,
+}
 # The simple design runs at a site that is not a candidate, like the previous service.
 PLAIN_HOST = "vault-iisas"
 PLAIN = "/usr/local/lib/plain_failover"
@@ -56,6 +64,7 @@ class Figures:
     """All measurements, in s unless the name has a unit."""
 
     checkers: list[Round] = field(default_factory=list)
+    other_kinds: list[Round] = field(default_factory=list)
     plain: list[Round] = field(default_factory=list)
     moves: list[Move] = field(default_factory=list)
     clients: list[dict[str, Served]] = field(default_factory=list)  # for each of `checkers`
@@ -114,7 +123,7 @@ def measure_checkers(stage: Stage, count: int, users: int, clients: NodeClients 
             stage.make_site_of_the_name_active()
         ttl = spread(number, users, stage.ttl) if number < users else None
         stage.strike(kind, fault, within=120, wait_for_user=number < users, ttl=ttl)
-    return stage.rounds
+    return list(stage.rounds)
 
 
 @contextmanager
@@ -299,6 +308,7 @@ def main() -> None:
                 figures.checkers = measure_checkers(stage, given.rounds, min(given.users, given.rounds), clients)
             if clients:
                 figures.clients, figures.clients_idle = clients.rounds, clients.idle
+            figures.other_kinds = [stage.strike(kind, make(stage.faults), within=120) for kind, make in OTHER_KINDS.items()]
             figures.load_average.append(os.getloadavg()[0])
             figures.moves = measure_moves(stage, given.moves)
         figures.load_average.append(os.getloadavg()[0])

@@ -11,14 +11,28 @@ from shared.lab import Lab
 
 # Stories and files that can follow each other on the same hosts, as in the story `short`.
 ORDER = {"cluster": 1, "test_00_hand_over.py": 2, "test_00_deploy.py": 3, "access": 4, "failover": 5, "short": 6}
+# The story `short` runs the short tests of these files, and no later test needs them.
+INDEPENDENT = {
+    "access/tests/test_attacks.py",
+    "access/tests/test_limits.py",
+    "access/tests/test_matrix.py",
+    "access/tests/test_provider.py",
+    "failover/tests/test_faults.py",
+}
+
+
+def is_left_out(item: pytest.Item) -> bool:
+    """Long tests need LONG=1. With WITHOUT_SHORT=1, independent tests are left to the story `short`."""
+    if item.get_closest_marker("long"):
+        return not os.environ.get("LONG")
+    return bool(os.environ.get("WITHOUT_SHORT")) and "/".join(item.path.parts[-3:]) in INDEPENDENT
 
 
 def pytest_collection_modifyitems(config: pytest.Config, items: list[pytest.Item]) -> None:
-    """Sort the tests, and leave out those marked `long` unless LONG=1 is set, as in `make test-full`."""
+    """Sort the tests, and leave some out."""
     items.sort(key=lambda item: ORDER.get(item.path.name) or ORDER.get(item.path.parents[1].name, 0))
-    if not os.environ.get("LONG"):
-        config.hook.pytest_deselected(items=[item for item in items if item.get_closest_marker("long")])
-        items[:] = [item for item in items if not item.get_closest_marker("long")]
+    config.hook.pytest_deselected(items=[item for item in items if is_left_out(item)])
+    items[:] = [item for item in items if not is_left_out(item)]
 
 
 @pytest.fixture(scope="session")

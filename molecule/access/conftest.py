@@ -5,13 +5,13 @@ from __future__ import annotations
 import pytest
 
 from shared.checkin import Checkin
-from shared.lab import NODES, Lab
+from shared.lab import Lab
 from shared.personas import Personas
 
 
-@pytest.fixture(scope="session")
+@pytest.fixture(scope="module")
 def personas(lab: Lab) -> Personas:
-    """All personas with their tokens. The service is configured."""
+    """All personas with their tokens. The service is configured. Each file gets new tokens: some last only 20 minutes."""
     if lab.bundle()["root_token"]["revoked_at"] is None:
-        lab.play(*NODES, jwt=Checkin(lab).token("alice"))
+        lab.play("deploy/config.yml", jwt=Checkin(lab).token("alice"))
     return Personas(lab)

@@ -27,6 +27,8 @@ VAULT_PASSWORD = PROJECT / "playbooks/lab/files/vault-password"
 RECAP = re.compile(r"^(?P<host>[\w.-]+)\s+: ok=(?P<ok>\d+)\s+changed=(?P<changed>\d+)\s+unreachable=(?P<unreachable>\d+)"
                    r"\s+failed=(?P<failed>\d+)", re.MULTILINE)  # fmt: skip
 ANSI = re.compile(r"\x1b\[[0-9;]*m")
+# s. No limit of `wait_for` is shorter: a limit only guards against hanging, and the machine may be busy.
+PATIENCE = 60
 # Prints the median time in ms until a closed port of a host refuses a connection.
 ROUND_TRIP = """
 import socket, statistics, sys, time
@@ -228,7 +230,7 @@ class Lab:
         done = subprocess.run(
             ["ssh", "-i", self.state / "ssh/id_ed25519", "-o", f"UserKnownHostsFile={self.state / 'ssh/known_hosts'}",
              "-o", "KexAlgorithms=curve25519-sha256",  # the default more than doubles the time of a connection
-             "-o", "StrictHostKeyChecking=yes", "-o", "ConnectTimeout=5", f"root@{self.addresses[node]}", command],
+             "-o", "StrictHostKeyChecking=yes", "-o", "ConnectTimeout=20", f"root@{self.addresses[node]}", command],
             capture_output=True, text=True, check=False, input=stdin,
         )  # fmt: skip
         if check:
@@ -430,7 +432,7 @@ class Lab:
             places = (
                 "/var/lib/openbao /var/log/openbao /etc/openbao /opt/openbao /etc/systemd/system/openbao.service "
                 "/etc/systemd/system/nftables.service.d /etc/logrotate.d/openbao /etc/profile.d/openbao.sh "
-                "/etc/apt/apt.conf.d/20openbao /usr/local/bin/bao"
+                "/etc/apt/apt.conf.d/20openbao /usr/local/bin/bao /etc/systemd/system/openbao.service.d"
             )
             after = "systemctl daemon-reload; nft delete table inet openbao_peers; userdel openbao"
         for node in self.nodes:
@@ -440,6 +442,11 @@ class Lab:
                 check=False,
             )
         (self.state / "unseal-bundle.json").unlink(missing_ok=True)
+
+
+def at_task(name: str) -> Callable[[str, int], bool]:
+    """Return a condition for `Lab.kill_at`: the first task that has these words in its name."""
+    return lambda header, _: name in header
 
 
 def descendants(pid: int) -> list[int]:
@@ -476,12 +483,20 @@ def _send(pid: int, number: signal.Signals) -> None:
         os.kill(pid, number)
 
 
-def wait_for(condition: Callable[[], bool], seconds: float, what: str) -> float:
-    """Wait until a condition holds. Return the time in s."""
-    start = time.monotonic()
+def happens_within(condition: Callable[[], bool], seconds: float) -> bool:
+    """Return whether a condition comes to hold in this time. For callers that go on if it does not."""
+    deadline = time.monotonic() + seconds
     while not condition():
-        assert time.monotonic() - start < seconds, f"Waited {seconds} s for {what}."
+        if time.monotonic() >= deadline:
+            return False
         time.sleep(0.1)
+    return True
+
+
+def wait_for(condition: Callable[[], bool], seconds: float, what: str) -> float:
+    """Wait until a condition holds, and fail after `seconds` or PATIENCE, whichever is longer. Return the time in s."""
+    start, limit = time.monotonic(), max(seconds, PATIENCE)
+    assert happens_within(condition, limit), f"Waited {limit} s for {what}."
     return time.monotonic() - start
 
 

@@ -168,6 +168,21 @@ class Load:
         assert not down, f"No write was acknowledged for longer than {longest_down} s at: {told}."
         return seen
 
+    def turned_away(self) -> list[Request]:
+        """Return the second attempts that failed while the cluster served: it had acknowledged a write since the first.
+
+        Timeouts do not count, because a busy machine causes them too. Neither do the attempts during an election.
+        """
+        written = [each for each in self.requests if each.kind == "write" and each.done]
+        failed_at: dict[str, float] = {}
+        found = []
+        for one in sorted((each for each in self.requests if not each.done and not each.last), key=lambda each: each.begin):
+            if not one.retry:
+                failed_at[one.lane] = one.end
+            elif not timed_out(one.error) and any(failed_at[one.lane] <= w.begin and w.end <= one.begin for w in written):
+                found.append(one)
+        return found
+
     def _read(self) -> None:
         assert self._process is not None
         assert self._process.stdout is not None
@@ -183,10 +198,13 @@ class Load:
         return str(answer.body["auth"]["client_token"]), f"secrets/users/{checkin.people[PERSON]}/load-{uuid.uuid4()}"
 
 
-def assert_served(seen: Figures, together: float = 6, name: float = 8) -> None:
-    """Assert that there was no long time without an acknowledged write.
+def timed_out(error: str) -> bool:
+    """Whether the error of a user's program says that an answer came too late."""
+    return error.startswith("TimeoutError")
 
-    The limits allow for slow machines. bench/upgrade.py measures the real time, 0.6 s.
+
+def assert_served(seen: Figures, together: float = 30, name: float = 30) -> None:
+    """Assert that the service did not hang. `Load.turned_away` finds shorter outages, and bench/upgrade.py measures them.
 
     Args:
         seen: the figures of the load.

@@ -98,7 +98,11 @@ class Stage:
         self._site_of = {lab.addresses[f"vault-{site}"]: site for site in SITES}
         subject = self.checkin.people[PERSON]
         first = names[0]
-        self.user = UserClient(lab, first.name, first.port, f"secrets/users/{subject}/name-client", self.login(PERSON, ROLE))
+        token = self.login(PERSON, ROLE)
+        # A login lasts for an hour, and the faults can take longer.
+        renewed = lab.api(lab.active(), "POST", "auth/token/renew-self", {"increment": "24h"}, token=token)
+        assert renewed.status == 200, renewed
+        self.user = UserClient(lab, first.name, first.port, f"secrets/users/{subject}/name-client", token)
 
     @contextmanager
     def watched(self) -> Iterator[Stage]:

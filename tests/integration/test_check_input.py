@@ -65,6 +65,15 @@ endpoint_names: [{name: x, port: "44 3"}]
     assert "sesame" not in output
 
 
+@pytest.mark.long
+def test_what_is_no_duration_stops_a_playbook(tmp_path):
+    code, output = play(tmp_path, "vault_config_login_ttl: an hour", "-e", "for=soon")
+
+    assert code == 2, output
+    assert "'soon', which is not a duration" in output
+    assert "'an hour', which is not a duration" in output
+
+
 def test_peoples_own_variables_at_most_give_a_warning(tmp_path):
     variables = """
 egi_secrets_own_variables: [backup_dailyy, "monitoring_my_*"]

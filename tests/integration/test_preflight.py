@@ -105,6 +105,11 @@ def test_a_bare_host_passes_while_another_one_is_down(check: Check, tmp_path: Pa
         (SYSTEMD, {"vault_cluster_key_min_days": 9999}, "vault_cluster_key_min_days is 9999"),
         (SYSTEMD, {"vault_cluster_root_token_operator": "nobody"}, "vault_cluster_root_token_operator is 'nobody'"),
         (SYSTEMD, {"vault_cluster_ca_file": "/missing.crt"}, "/missing.crt"),
+        (SYSTEMD, {"vault_product": "valut"}, "valut"),
+        (SYSTEMD, {"vault_server_checksum": "0" * 64}, f"expected {'0' * 64}"),
+        (SYSTEMD, {"vault_server_tls_certificate_file": "/no.crt"}, "vault_server_tls_certificate_file (/no.crt)"),
+        (SYSTEMD, {"vault_server_tls_key_file": "/srv"}, "vault_server_tls_key_file (/srv)"),
+        (SYSTEMD, {"vault_node_fqdn": "{{ inventory_hostname }}.other"}, "does not name here.other"),
     ],
 )
 def test_refusals(check: Check, prepare: str, more: dict[str, object], says: str) -> None:
@@ -119,4 +124,14 @@ def test_a_release_for_another_architecture(check: Check, tmp_path: Path) -> Non
     output = check(**release(tmp_path / "other", b"\x7fELF\x02\x02" + bytes(12) + b"\x00\x16"))
 
     assert "is for s390x" in output, output
+    assert PASSED not in output
+
+
+@pytest.mark.long
+def test_two_operators_with_one_key(check: Check, tmp_path: Path) -> None:
+    (tmp_path / "bob.asc").write_bytes((tmp_path / "alice.asc").read_bytes())
+
+    output = check()
+
+    assert "alice and bob have the same key" in output, output
     assert PASSED not in output

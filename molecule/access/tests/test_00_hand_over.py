@@ -19,11 +19,6 @@ def root_is_valid(lab: Lab) -> bool:
 
 
 @pytest.fixture(scope="module")
-def jwt(lab: Lab) -> str:
-    return Checkin(lab).token("alice")
-
-
-@pytest.fixture(scope="module")
 def fresh(lab: Lab) -> None:
     if not root_is_valid(lab):
         pytest.skip("the root token of this lab has been revoked")
@@ -100,6 +95,7 @@ def test_no_other_root_token_exists(lab: Lab, personas: Personas) -> None:
         lab.api(active, "DELETE", "sys/policies/acl/auditor", token=token)
 
 
+@pytest.mark.long
 def test_second_run_changes_nothing(lab: Lab, jwt: str) -> None:
     assert lab.play("deploy/config.yml", jwt=jwt).recap("changed") == 0
 

@@ -3,7 +3,6 @@
 from __future__ import annotations
 
 import json
-import time
 from collections.abc import Iterator
 from typing import Any
 
@@ -16,7 +15,7 @@ from shared.personas import NODE, Personas
 NARROW = 'path "x" { capabilities = ["read"] }'
 
 
-@pytest.fixture(scope="module")
+@pytest.fixture
 def jwt(lab: Lab) -> str:
     return Checkin(lab).token("bob")  # any operator
 
@@ -86,58 +85,23 @@ def test_vo_is_added_and_removed_but_keeps_its_secrets(lab: Lab, personas: Perso
     assert lab.play("operate/show-drift.yml", jwt=jwt).returncode == 0
 
 
-# Invalid settings, and part of the message. CI only tests the first two, which need a server.
-BAD: list[tuple[dict[str, Any], str]] = [
-    ({"vault_config_issuer": "https://checkin.lab.test/auth/realms/elsewhere"}, "so it was not changed"),
-    ({"vault_config_operators": [{"name": "nobody", "subject": "nobody@egi.eu"}]}, "so it was not changed"),
-    ({"vault_config_client_ids": ["other-service"]}, "so it was not changed"),
-    ({"vault_config_operator_client_ids": ["other-service"]}, "so it was not changed"),
-    (
-        {"vault_config_roles": [{"auth": "jwt", "name": "x", "settings": {"token_policies": ["nobody"]}}]},
-        "which is not declared",
-    ),
-    (
-        {"vault_config_vos": [{"name": "a", "entitlement": "urn:x"}, {"name": "b", "entitlement": "urn:x"}]},
-        "the same entitlement",
-    ),
-    ({"vault_config_vos": [{"name": "a", "entitlement": "*"}]}, "can match several"),
-    ({"vault_config_vos": [{"name": "../operations", "entitlement": "urn:x"}]}, "is not a valid name of a VO"),
-    ({"vault_config_policies": [{"name": "x", "file": "README.md"}]}, "uses ${name}"),
-    ({"vault_config_login_ttl": "an hour"}, "which is not a duration"),
-    ({"vault_config_operators": []}, "vault_config_operators is empty"),
-    ({"vault_config_client_ids": []}, "vault_config_client_ids is empty"),
+# Only a login shows that these are wrong. tests/unit/module_utils/reconcile has the settings that are invalid in themselves.
+LOCKING_OUT: list[dict[str, Any]] = [
+    {"vault_config_issuer": "https://checkin.lab.test/auth/realms/elsewhere"},
+    {"vault_config_operators": [{"name": "nobody", "subject": "nobody@egi.eu"}]},
+    {"vault_config_client_ids": ["other-service"]},
+    {"vault_config_operator_client_ids": ["other-service"]},
 ]
 
 
-@pytest.mark.parametrize(
-    ("variables", "words"),
-    BAD,
-    ids=lambda value: value if isinstance(value, str) else "",
-)
 @pytest.mark.long
-def test_invalid_declaration_changes_nothing(lab: Lab, jwt: str, variables: dict[str, Any], words: str) -> None:
-    run = lab.run("deploy/config.yml", *extra(**variables), jwt=jwt)
-    assert run.returncode == 2
-    assert words in run.text
+def test_settings_that_would_lock_people_out_change_nothing(lab: Lab, jwt: str) -> None:
+    for variables in LOCKING_OUT:
+        run = lab.run("deploy/config.yml", *extra(**variables), jwt=jwt)
+        assert (run.returncode, "so it was not changed" in run.text) == (2, True), f"{variables}\n{run.output[-3000:]}"
     assert lab.play("operate/show-drift.yml", jwt=jwt).returncode == 0
 
 
 def test_role_operator_cannot_change_the_configuration(lab: Lab, personas: Personas) -> None:
     daily = personas.token("operator")
     assert lab.api(NODE, "PUT", "sys/policies/acl/by-hand", {"policy": NARROW}, token=daily).status == 403
-
-
-@pytest.mark.long
-@pytest.mark.parametrize("task", ["Configure mounts, logins"])
-def test_interrupted_run_is_completed(lab: Lab, jwt: str, task: str) -> None:
-    change = extra(vault_config_login_ttl="2h", vault_config_web_max_ttl="11h")
-
-    def while_it_does(header: str, _: int) -> bool:
-        if task in header:
-            time.sleep(0.5)  # it begins, and takes a second or two
-        return task in header
-
-    killed = lab.kill_at("deploy/config.yml", while_it_does, *change, jwt=jwt)
-    assert killed.returncode < 0
-    lab.play("deploy/config.yml", jwt=jwt)
-    assert lab.play("operate/show-drift.yml", jwt=jwt).returncode == 0

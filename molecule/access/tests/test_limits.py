@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import json
+import threading
 import time
 from collections.abc import Iterator
 from concurrent.futures import ThreadPoolExecutor
@@ -38,15 +39,19 @@ def test_a_larger_secret_is_refused_with_a_clear_message(lab: Lab, personas: Per
 
 
 def test_the_rate_limit_of_logins_applies_to_each_address(lab: Lab, personas: Personas) -> None:
-    jwt = personas.checkin.token("ben")
+    jwt, limited = personas.checkin.token("ben"), threading.Event()
 
     def guess(number: int) -> list[tuple[int, str]]:
         """Try what is no token, as fast as one connection goes: that costs a slow machine little, and is counted alike."""
         connection, answers = lab.connect(NODE), []
-        for turn in range(40):
+        for turn in range(1000):
             connection.request("POST", "/v1/auth/jwt/login", json.dumps({"jwt": f"guess-{number}-{turn}", "role": ""}))
             answer = connection.getresponse()
             answers.append((answer.status, answer.read().decode()))
+            if answer.status == 429:
+                limited.set()
+            if turn >= 40 and limited.is_set():
+                break
         return answers
 
     with ThreadPoolExecutor(4) as pool:
@@ -85,7 +90,7 @@ def test_a_locker_expires_with_the_login_of_its_owner(lab: Lab, personas: Person
     # The login of the owner expires soon, the locker only after an hour.
     owner = personas.fresh("ada")
     locker = personas.locker(owner, ttl="1h")
-    lab.api(NODE, "POST", "auth/token/renew-self", {"increment": "5s"}, token=owner)
     started = time.monotonic()
+    lab.api(NODE, "POST", "auth/token/renew-self", {"increment": "5s"}, token=owner)
     wait_for(lambda: lab.api(NODE, "GET", "auth/token/lookup-self", token=locker).status == 403, 30, "the locker to expire")
     assert time.monotonic() - started > 0.5

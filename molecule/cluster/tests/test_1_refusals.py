@@ -1,4 +1,7 @@
-"""Invalid settings on new hosts are refused with a useful message, and nothing is installed."""
+"""Invalid settings on new hosts are refused with a useful message, and nothing is installed.
+
+tests/integration/test_preflight.py has the refusals that need no host.
+"""
 
 from __future__ import annotations
 
@@ -8,36 +11,8 @@ from shared.lab import Lab, wait_for
 from shared.refused import extra, refused
 
 
-def test_unknown_product(lab: Lab) -> None:
-    refused(lab, *extra(vault_product="valut"), says=["vault_product", "valut", "openbao"])
-
-
-@pytest.mark.long
-def test_wrong_checksum(lab: Lab) -> None:
-    refused(lab, *extra(vault_server_checksum="0" * 64), says=["0" * 64, "sha256"])
-    assert all(lab.ssh(node, "ls /opt").strip() == "" for node in lab.nodes)
-
-
-@pytest.mark.long
-def test_missing_certificate(lab: Lab) -> None:
-    refused(lab, *extra(vault_server_tls_certificate_file="/nowhere/node.crt"),
-            says=["vault_server_tls_certificate_file", "/nowhere/node.crt"])  # fmt: skip
-
-
-@pytest.mark.long
-def test_certificate_without_the_nodes_name(lab: Lab) -> None:
-    refused(lab, *extra(vault_server_tls_certificate_file=str(lab.state / "tls/vault-infn.crt"),
-                        vault_server_tls_key_file=str(lab.state / "tls/vault-infn.key")),
-            says=["vault-iisas.lab.test"])  # fmt: skip
-
-
 def test_key_of_another_certificate(lab: Lab) -> None:
     refused(lab, *extra(vault_server_tls_key_file=str(lab.state / "tls/vault-infn.key")), says=["vault_server_tls_key_file"])
-
-
-@pytest.mark.long
-def test_unreadable_key_file(lab: Lab) -> None:
-    refused(lab, *extra(vault_server_tls_key_file=str(lab.state / "tls")), says=["vault_server_tls_key_file"])
 
 
 @pytest.mark.long

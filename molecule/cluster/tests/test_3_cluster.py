@@ -4,7 +4,6 @@ from __future__ import annotations
 
 import json
 import socket
-import time
 from collections.abc import Iterator
 
 import pytest
@@ -187,7 +186,8 @@ def test_writes_continue_when_the_active_node_is_killed(lab: Lab, token: str) ->
     )
     print(f"writes went on after {took:.1f} s")
     wait_for(lambda: lab.api(victim, "GET", "sys/health").status == 503, 30, "the killed server to be back, sealed")
-    unseal(lab)
+    homes = [str(lab.state / "gpg" / name) for name in ("bob", "carol")]
+    lab.play("operate/unseal.yml", "-e", json.dumps({"vault_cluster_gnupg_homes": homes}))
     assert read(lab, victim, "killed", token) == victim
 
 
@@ -226,6 +226,7 @@ DRIFT = {
 
 @pytest.mark.long
 def test_manual_changes_are_found_and_corrected(lab: Lab) -> None:
+    """The next test shows that a further run has none of them left to correct."""
     for by_hand, _ in DRIFT.values():
         lab.ssh("vault-infn", by_hand)
     status = lab.run("operate/show-status.yml").text
@@ -235,7 +236,6 @@ def test_manual_changes_are_found_and_corrected(lab: Lab) -> None:
     text = " ".join([run.text, *run.changes])
     assert [kind for kind, (_, named) in DRIFT.items() if named not in text] == [], run.output[-6000:]
     assert lab.ssh("vault-infn", "readlink -e /opt/openbao/current/bao"), "the server would not start again"
-    assert lab.play("deploy/vault.yml").recap("changed") == 0
 
 
 @pytest.mark.long
@@ -244,6 +244,7 @@ def test_a_damaged_copy_of_the_bundle_is_found(lab: Lab) -> None:
     run = lab.run("deploy/vault.yml")
     assert run.returncode != 0
     assert "unseal bundle on vault-infn" in run.text
+    assert run.changes == []
     assert "vault-infn" in lab.run("operate/show-status.yml").text
     lab.ssh("vault-infn", "rm /etc/openbao/unseal-bundle.json")
     assert lab.play("deploy/vault.yml").recap("changed") == 1
@@ -265,7 +266,6 @@ def test_a_lost_member_is_found(lab: Lab, token: str) -> None:
     victim = next(node for node in lab.nodes if node != lab.active())
     removed = lab.api(lab.active(), "POST", "sys/storage/raft/remove-peer", {"server_id": victim}, token=token)
     assert removed.status == 204
-    time.sleep(1)
     run = lab.run("deploy/vault.yml", "-e", "vault_cluster_voter_timeout=3")
     assert run.returncode != 0
     assert victim in run.output

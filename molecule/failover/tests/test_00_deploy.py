@@ -21,12 +21,8 @@ NAMES = ("vault.services.lab.test", "secrets.egi.lab.test")
 
 
 @pytest.fixture(scope="module")
-def jwt(lab: Lab) -> str:
-    return Checkin(lab).token("alice")
-
-
-@pytest.fixture(scope="module")
-def deployed(lab: Lab, jwt: str) -> None:
+def deployed(lab: Lab) -> None:
+    jwt = Checkin(lab).token("alice")
     if lab.bundle()["root_token"]["revoked_at"] is None:
         lab.play("deploy/config.yml", jwt=jwt)
     run = lab.play("deploy/failover.yml", "-vvv", "--diff", jwt=jwt)
@@ -119,17 +115,11 @@ def test_a_removed_secret_id_is_replaced_and_revoked(lab: Lab, jwt: str) -> None
 @on_deployed
 @pytest.mark.long
 def test_invalid_settings_are_refused_before_anything_changes(lab: Lab) -> None:
-    for given, sentence in (
-        ('{"endpoint_failover_check": {"fall": 1}}', "check.fall is 1, and must be at least 2"),
-        ('{"endpoint_failover_check": {"fal": 3}}', "check.fal"),
-        ('{"endpoint_failover_secrets": {}}', "has no secret for secrets.egi.lab.test, vault.services.lab.test"),
-        ('{"endpoint_failover_dyndns_url": "http://dyndns-iisas.lab.test/nic/update"}', "must be https://"),
-        ('{"endpoint_failover_dns_servers": []}', "servers of vault.services.lab.test is empty"),
-    ):
-        run = lab.run("deploy/failover.yml", "-e", given)
-        assert run.returncode != 0
-        assert sentence in run.text, run.text[-2000:]
-        assert run.recap("changed") == 0
+    """tests/unit/module_utils/programs/endpoint_failover/test_settings.py has the other mistakes."""
+    run = lab.run("deploy/failover.yml", "-e", '{"endpoint_failover_check": {"fall": 1}}')
+    assert run.returncode != 0
+    assert "check.fall is 1, and must be at least 2" in run.text, run.text[-2000:]
+    assert run.recap("changed") == 0
 
 
 @on_deployed

@@ -89,7 +89,7 @@ def read_only_memory(stage: Stage, node: str) -> Iterator[None]:
 def test_read_only_state_directories_do_not_prevent_moves(stage: Stage) -> None:
     """All three checkers continue without their state files, log in again, and raise an alarm."""
     site, needed = stage.begin()
-    nodes = list(stage.lab.nodes)
+    nodes, writable = list(stage.lab.nodes), time.monotonic()
     with read_only_memory(stage, nodes[0]), read_only_memory(stage, nodes[1]), read_only_memory(stage, nodes[2]):
         began = time.monotonic()
         # Longer than a minute: the next run starts with an old state file.
@@ -97,7 +97,7 @@ def test_read_only_state_directories_do_not_prevent_moves(stage: Stage) -> None:
         with stage.faults.killed(f"vault-{site}") as struck:
             settled = stage.await_elsewhere(needed, site, 60)
             ended = time.monotonic()
-        said = stage.lab.ssh(nodes[0], "journalctl --no-pager -t endpoint-failover --since=-3min")
+        said = "\n".join(stage.checkers.journal(nodes[0], writable))
     one = stage.account("server killed, memories read-only", site, struck, ended, needed=needed, dns_after=settled - struck)
     assert {name: count for name, count in one.changes.items() if count} == dict.fromkeys(one.needed, 1)
     assert "cannot be written" in said

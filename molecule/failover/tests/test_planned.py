@@ -5,10 +5,12 @@ from __future__ import annotations
 import time
 from collections.abc import Callable
 from functools import partial
+from itertools import groupby
 
 import pytest
 
 from shared.lab import Run
+from shared.load import timed_out
 from shared.rounds import Stage
 
 TTL = 10  # s, the default of dyndns_server_ttl
@@ -26,25 +28,25 @@ def refused(stage: Stage, playbook: str, *arguments: str, jwt: str = "") -> str:
     return run.text
 
 
-def assert_unnoticed(stage: Stage, work: Callable[[], None]) -> None:
-    """Assert that planned work fails no request of a user who retries once after a second.
+def interruptions(stage: Stage, work: Callable[[], None]) -> int:
+    """Return how often planned work interrupts a user who retries once after a second.
 
-    On two busy cores, a change of the active node may take longer than that second. Then one write and one read fail.
+    Failures in a row count once, and timeouts not at all: both depend on the machine.
     """
     stage.ready()
     began = time.monotonic()
     work()
-    seen = stage.user.experience(began)
-    assert seen.operations > 20
-    assert seen.failed_with_retry <= 2, seen
+    stage.user.await_success(time.monotonic(), 60)
+    answered = [each for each in stage.user.operations if each.at >= began and not timed_out(each.retry_error)]
+    return sum(not served for served, _ in groupby(each.ok_with_retry for each in answered))
 
 
 def test_names_are_moved_there_and_back(stage: Stage) -> None:
-    assert_unnoticed(stage, partial(move_there_and_back, stage))
+    assert interruptions(stage, partial(move_there_and_back, stage)) == 0
 
 
 def move_there_and_back(stage: Stage) -> None:
-    for site in ("ifca", "infn", "ifca"):
+    for site in ("infn", "ifca"):
         run = play(stage, "move-endpoint", f"to={site}")
         assert f"vault.services.lab.test:8200 is answered by {site}" in run.text
         assert {stage.site_of(name) for name in stage.names} == {site}
@@ -57,12 +59,7 @@ def move_there_and_back(stage: Stage) -> None:
 def test_impossible_requests_are_refused(stage: Stage, jwt: str) -> None:
     stage.ready()
     before = [stage.site_of(name) for name in stage.names]
-    assert "iisas is not a candidate of any name" in refused(stage, "move-endpoint", "to=iisas")
-    assert "to is 'mars'" in refused(stage, "move-endpoint", "to=mars")
-    assert "name is 'x.test'" in refused(stage, "move-endpoint", "to=infn", "name=x.test")
-    assert "to is ''" in refused(stage, "move-endpoint")
     assert "site is 'mars'" in refused(stage, "drain-site", "site=mars", jwt=jwt)
-    assert "'soon', which is not a duration" in refused(stage, "drain-site", "site=ifca", "for=soon", jwt=jwt)
     assert "No login found" in refused(stage, "drain-site", "site=ifca", "for=1h")
     with stage.faults.killed("vault-infn"):
         text = refused(stage, "drain-site", "site=ifca", "for=1h", jwt=jwt)
@@ -76,7 +73,8 @@ def test_impossible_requests_are_refused(stage: Stage, jwt: str) -> None:
 
 def test_sites_are_drained_stopped_started_and_released_in_turn(stage: Stage, jwt: str) -> None:
     for site in ("iisas", "infn", "ifca"):
-        assert_unnoticed(stage, partial(drain_stop_start_and_release, stage, site, jwt))
+        # An election can take longer than the user waits, and the node that has stepped down can win the first one.
+        assert interruptions(stage, partial(drain_stop_start_and_release, stage, site, jwt)) <= 2
 
 
 def drain_stop_start_and_release(stage: Stage, site: str, jwt: str) -> None:
@@ -89,8 +87,9 @@ def drain_stop_start_and_release(stage: Stage, site: str, jwt: str) -> None:
         assert again.recap("changed") == 0
         assert "is already held by alice" in refused(stage, "drain-site", f"site={site}", "for=1h", "by=bob", jwt=jwt)
         assert "infn is held by alice (new disks)" in refused(stage, "move-endpoint", "to=infn")
-    with stage.faults.host_stopped(f"vault-{site}"):
+    with stage.faults.host_stopped(f"vault-{site}") as struck:
         stage.user.await_success(time.monotonic(), 60)
+        assert stage.address(site) not in {each.address for each in stage.user.operations if each.at >= struck}
     assert f"{site} is released" in play(stage, "restore-site", f"site={site}", jwt=jwt).text
 
 

@@ -2,26 +2,29 @@
 
 from __future__ import annotations
 
+from pathlib import Path
+
 import yaml
 
 from shared import backups
 from shared.alerts import Alerts
-from shared.checkin import Checkin
 from shared.lab import PROJECT, Lab, wait_for
 from shared.upgrades import server_pids
 
+IMPORT = "ansible.builtin.import_playbook"
 # By converge.yml and the tests before. A second run of them would take three minutes.
 DEPLOYED = {f"deploy/{part}.yml" for part in ("dns", "dyndns", "vault", "config", "failover")}
 
 
-def test_the_rest_of_site_adds_backups_and_monitoring_and_restarts_no_server(lab: Lab) -> None:
+def test_the_rest_of_site_adds_backups_and_monitoring_and_restarts_no_server(lab: Lab, jwt: str, tmp_path: Path) -> None:
     """The tests below need this one."""
-    parts = [
-        play["ansible.builtin.import_playbook"] for play in yaml.safe_load((PROJECT / "playbooks/site.yml").read_text())
-    ]
+    site = yaml.safe_load((PROJECT / "playbooks/site.yml").read_text())
+    # With their variables, which keep the parts from repeating the checks.
+    rest = [part | {IMPORT: str(PROJECT / "playbooks" / part[IMPORT])} for part in site if part[IMPORT] not in DEPLOYED]
+    (tmp_path / "rest.yml").write_text(yaml.safe_dump(rest))
     before = server_pids(lab)
 
-    lab.play(*(str(PROJECT / "playbooks" / part) for part in parts if part not in DEPLOYED), jwt=Checkin(lab).token("alice"))
+    lab.play(str(tmp_path / "rest.yml"), jwt=jwt)
 
     assert server_pids(lab) == before
 

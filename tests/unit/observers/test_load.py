@@ -117,9 +117,21 @@ def seen(together: float, **places: float) -> Figures:
 
 
 def test_an_outage_of_all_nodes_or_of_the_name_is_told() -> None:
-    assert_served(seen(5.9, infn=50, name=7.9))
-    assert_served(seen(5.9, infn=50))
-    with pytest.raises(AssertionError, match=r"anywhere for 12\.0 s"):
-        assert_served(seen(12, infn=12, name=12))
-    with pytest.raises(AssertionError, match=r"through the name for 7\.0 s"):
-        assert_served(seen(1, infn=2, name=7), name=6)
+    assert_served(seen(29, infn=50, name=29))
+    assert_served(seen(29, infn=50))
+    with pytest.raises(AssertionError, match=r"anywhere for 31\.0 s"):
+        assert_served(seen(31, infn=31, name=31))
+    with pytest.raises(AssertionError, match=r"through the name for 31\.0 s"):
+        assert_served(seen(1, infn=2, name=31))
+
+
+@pytest.mark.parametrize(
+    ("error", "other", "told"),
+    [("HTTP 503", "done", True), ("HTTP 503", "refused", False), ("TimeoutError: timed out", "done", False)],
+    ids=["one node is sealed", "an election", "a busy machine"],
+)
+def test_a_request_is_turned_away_only_while_the_cluster_serves(error: str, other: str, told: bool) -> None:
+    first = replace(write("vault-a", BEGIN + 1, "refused"), error=error)
+    second = replace(write("vault-a", BEGIN + 2, "refused"), error=error, retry=True)
+    others = [write("vault-b", BEGIN), write("vault-b", BEGIN + 1.5, other), write("vault-b", BEGIN + 3)]
+    assert load([first, second, *others]).turned_away() == [second] * told

@@ -101,3 +101,11 @@ def test_names_are_not_moved_to_unsuitable_sites() -> None:
     seen["sites"]["ifca"]["hold"] = {"by": "alice", "why": "new disks"}
     (held,) = moves.move_problems(seen, "ifca", [])
     assert "ifca is held by alice (new disks)" in held
+
+
+@pytest.mark.parametrize(
+    ("site", "names", "words"), [("mars", [], "to is 'mars'"), ("", [], "to is ''"), ("infn", ["x"], "name is 'x'")]
+)
+def test_an_unknown_site_or_name_is_refused(site: str, names: list[str], words: str) -> None:
+    (problem,) = moves.move_problems(report({"a": ["infn", "ifca"]}, {"a": "infn"}), site, names)
+    assert words in problem

@@ -164,7 +164,9 @@ def test_an_unexpected_error_in_one_probe_does_not_stop_the_others(
 def test_a_refused_checker_logs_in_again_and_raises_an_alarm(env: Environment, capsys: pytest.CaptureFixture[str]) -> None:
     env.sites.answers[VIEW] = (403, {"errors": ["permission denied"]})
     env.sites.answers["auth/approle/login"] = (400, {"errors": ["invalid secret id"]})
+    env.sites.settings = replace(env.settings, rules=replace(env.settings.rules, timeout=PATIENT))
     run = Run(env.settings)
+    run.cluster = env.sites.cluster()  # its clock stands still, so the next login is never due
     for _ in range(5):
         run.check()
 
