@@ -6,7 +6,6 @@ import json
 from collections.abc import Sequence
 
 from shared.checkin import Checkin
-from shared.kill_report import report  # noqa: F401  # the story `upgrade` imports it from here
 from shared.lab import Lab, wait_for
 from shared.walker import INSTALLERS, Remedy, Step, Walk, Walker
 

@@ -13,7 +13,7 @@ from dataclasses import dataclass
 
 from shared.checkin import Checkin
 from shared.kill_report import Kill, Verdict
-from shared.killing import EVENT_CALLBACK, NewTask, NthChange, TaskEvent, Trigger, follow
+from shared.killing import EVENT_CALLBACK, NewTask, TaskEvent, Trigger, follow
 from shared.lab import PROJECT, Lab, Run, wait_for
 from shared.load import Load
 from shared.secrets_left import Secret, empty_audit_logs, known, left, now
@@ -110,10 +110,6 @@ class Walker:
     def single(self, label: str, trigger: Trigger) -> Verdict:
         """Kill one run. The verdict has no kill if the runs end before the trigger fires."""
         return self._walk(label, lambda: trigger, once=True)
-
-    def kill_after(self, changes: int) -> Verdict:
-        """Kill one run after this number of tasks that changed something."""
-        return self.single(f"after change {changes}", NthChange(changes))
 
     def run(self, step: Step) -> Run:
         """Run a step, which must succeed."""

@@ -17,6 +17,13 @@ from shared.upgrades import NEW, OLD
 
 
 @pytest.fixture(scope="session")
+def with_checkers(lab: Lab) -> None:
+    """The configured service with its checkers, and the lab's own candidates of the names."""
+    jwt = Checkin(lab).token("alice")
+    lab.play("deploy/config.yml", str(PROJECT / "playbooks/deploy/failover.yml"), "-e", f"vault_version={OLD}", jwt=jwt)
+
+
+@pytest.fixture(scope="session")
 def old_service(lab: Lab) -> None:
     """The configured service with its checkers. The nodes run the old release, and the inventory asks for the new one."""
     jwt = Checkin(lab).token("alice")

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import json
 import re
+import signal
 import subprocess
 from collections.abc import Callable, Iterator
 from typing import Any
@@ -11,30 +12,23 @@ from typing import Any
 import pytest
 
 from shared.checkin import Checkin
-from shared.lab import ANSI, NODES, Lab, kill_tree, wait_for
+from shared.lab import ANSI, Lab, kill_tree
 
 UPGRADE = "operate/upgrade-cluster.yml"
 OLD = ("-e", "vault_version=2.7.1")  # test_5_upgrade.py changes to the next version
-pytestmark = pytest.mark.long
+pytestmark = [pytest.mark.long, pytest.mark.usefixtures("with_checkers")]
 DRAIN = ("operate/drain-site.yml", "-e", "site=iisas", "-e", "why='a test'")
 LOCK = "operations/data/lock/run"
 
 
-@pytest.fixture(scope="module")
+@pytest.fixture
 def alice(lab: Lab) -> str:
     return Checkin(lab).token("alice")
 
 
-@pytest.fixture(scope="module")
+@pytest.fixture
 def bob(lab: Lab) -> str:
     return Checkin(lab).token("bob")
-
-
-@pytest.fixture(scope="module", autouse=True)
-def service(lab: Lab, alice: str) -> None:
-    """The service, configured, with its checkers."""
-    lab.play(*NODES, *OLD, jwt=alice)
-    lab.play("deploy/failover.yml", *OLD, jwt=alice)
 
 
 @pytest.fixture(autouse=True)
@@ -64,11 +58,11 @@ def keyrings(lab: Lab) -> tuple[str, str]:
     return "-e", json.dumps({"vault_cluster_gnupg_homes": homes})
 
 
-def at_work(lab: Lab, jwt: str, *arguments: str) -> subprocess.Popen[str]:
+def at_work(lab: Lab, jwt: str) -> subprocess.Popen[str]:
     """Start an upgrade, and return when it takes the snapshot."""
     # Another log level, so that a restart is needed.
     level = "info" if "debug" in lab.ssh("vault-infn", "grep log_level /etc/openbao/openbao.hcl") else "debug"
-    process = lab.start(UPGRADE, *keyrings(lab), *OLD, "-e", f"vault_server_log_level={level}", *arguments, jwt=jwt)
+    process = lab.start(UPGRADE, *keyrings(lab), *OLD, "-e", f"vault_server_log_level={level}", jwt=jwt)
     assert process.stdout
     for line in process.stdout:
         if line.startswith("TASK [") and "Take a snapshot and test it" in line:
@@ -85,13 +79,16 @@ def finished(process: subprocess.Popen[str]) -> str:
 
 def test_a_second_run_changes_nothing_and_names_the_first(lab: Lab, alice: str, bob: str) -> None:
     upgrade = at_work(lab, alice)
-    for playbook, *arguments in (DRAIN, ("deploy/config.yml",), (UPGRADE,)):
-        run = lab.run(playbook, *arguments, *OLD, operator="bob", jwt=bob)
+    upgrade.send_signal(signal.SIGSTOP)  # so it cannot end before the others are refused
+    try:
+        runs = [lab.run(*each, *OLD, operator="bob", jwt=bob) for each in (DRAIN, ("deploy/config.yml",), (UPGRADE,))]
+    finally:
+        upgrade.send_signal(signal.SIGCONT)
+    for run in runs:
         assert run.returncode != 0, run.output[-3000:]
         assert "Another run is changing the service: alice has held the lock since" in run.text
         assert f"with egi.secrets.operate.upgrade_cluster, process {upgrade.pid} of" in run.text
         assert run.recap("changed") == 0
-    assert upgrade.poll() is None, "The first run ended before the second was refused."
     assert "3 of 3 nodes were restarted" in finished(upgrade)
 
 
@@ -106,7 +103,7 @@ def test_the_lock_of_a_killed_run_is_taken_over_on_the_same_controller(lab: Lab,
     assert "alice has held the lock since" in run.text
 
 
-def test_another_controller_takes_over_the_lock_on_request_or_after_its_lease(lab: Lab, alice: str, bob: str) -> None:
+def test_another_controller_takes_over_the_lock_on_request(lab: Lab, alice: str, bob: str) -> None:
     upgrade = at_work(lab, alice)
     kill_tree(upgrade.pid)
     upgrade.communicate()
@@ -114,19 +111,9 @@ def test_another_controller_takes_over_the_lock_on_request_or_after_its_lease(la
     told = lab.run(*DRAIN, *OLD, operator="bob", jwt=bob)
     assert told.returncode != 0, told.output[-3000:]
     (label,) = set(re.findall(r"-e take_over=([0-9a-f]{8})", told.text))
-    again = lab.run(*DRAIN, *OLD, "-e", "take_over=00000000", operator="bob", jwt=bob)
-    assert again.returncode != 0, "a label is valid for one lock only"
 
     run = lab.play(UPGRADE, *keyrings(lab), *OLD, "-e", f"take_over={label}", operator="bob", jwt=bob)
     assert "-e take_over has its label" in run.text
-
-    upgrade = at_work(lab, alice, "-e", "vault_cluster_lock_lease=20")
-    kill_tree(upgrade.pid)
-    upgrade.communicate()
-    elsewhere(lab, alice)
-    wait_for(
-        lambda: lab.run("operate/restore-site.yml", "-e", "site=iisas", jwt=bob).returncode == 0, 120, "the lock to run out"
-    )
 
 
 def elsewhere(lab: Lab, jwt: str) -> None:

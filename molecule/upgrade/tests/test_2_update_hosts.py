@@ -6,20 +6,11 @@ import json
 
 import pytest
 
-from shared.checkin import Checkin
-from shared.lab import NODES, Lab
+from shared.lab import Lab
 
 UPDATE = "operate/update-hosts.yml"
 OLD = ("-e", "vault_version=2.7.1")
-pytestmark = pytest.mark.long
-
-
-@pytest.fixture(scope="module")
-def jwt(lab: Lab) -> str:
-    token = Checkin(lab).token("alice")
-    lab.play(*NODES, *OLD, jwt=token)
-    lab.play("deploy/failover.yml", *OLD, jwt=token)
-    return token
+pytestmark = [pytest.mark.long, pytest.mark.usefixtures("with_checkers")]
 
 
 def boots(lab: Lab) -> dict[str, str]:

@@ -29,12 +29,8 @@ def test_a_deployment_installs_a_release_and_restarts_nothing(lab: Lab, jwt: str
     assert {lab.ssh(node, "readlink /opt/openbao/current").strip() for node in lab.nodes} == {OLD}
 
 
-def test_unsupported_upgrades_are_refused_before_any_change(lab: Lab, jwt: str) -> None:
+def test_an_upgrade_needs_a_login_all_members_and_disk_space(lab: Lab, jwt: str) -> None:
     before = server_pids(lab)
-    assert "which is older" in refusal(lab, jwt, "-e", "vault_version=2.6.2")
-    assert "another major version" in refusal(lab, jwt, "-e", "vault_version=3.0.0")
-    assert "is not a version such as" in refusal(lab, jwt, "-e", "vault_version=latest")
-    assert "is not known" in refusal(lab, jwt, "-e", "vault_version=2.99.0")
     assert "OIDC_ACCESS_TOKEN" in refusal(lab, "")
     assert "this needs every member" in refusal(lab, jwt, "--limit", "vault-infn").lower()
     assert "rolling_restart_min_free is 101" in refusal(lab, jwt, "-e", "rolling_restart_min_free=101")

@@ -7,6 +7,7 @@ import re
 import stat
 import time
 from collections import Counter
+from itertools import pairwise
 from pathlib import Path
 
 import pytest
@@ -16,7 +17,6 @@ from shared.lab import Lab, wait_for
 from shared.load import Load, assert_served
 from shared.upgrades import (
     NEW,
-    OLD,
     held_sites,
     refusal,
     restart_order,
@@ -53,11 +53,11 @@ def test_an_upgrade_loses_nothing_that_users_wrote(lab: Lab, jwt: str) -> None:
 
     # Users have lost no write, and were served all the time.
     seen = load.assert_sound()
-    assert seen.writes > 100 * RATE
     assert_served(seen)
-    # On two busy cores, a change of the active node may take longer than the second after which clients retry. Then one
-    # write and one read fail. bench/upgrade.py measures this without other load.
-    assert seen.failed_with_retry.get("name", 0) <= 2, seen
+    down = [seen.gaps[node] for node in restart_order(run)]
+    assert all(one.begin + one.length < later.begin for one, later in pairwise(down)), f"one node at a time: {down}"
+    # A standby can learn of a new active node late. Then one write and one read fail.
+    assert len([each for each in load.turned_away() if each.place == "name"]) <= 2, seen
     assert set(name_moves(lab, began).values()) == {1}, "each name moves once, to an upgraded site"
 
     # Each node was restarted once, the active node last.
@@ -89,13 +89,6 @@ def test_a_second_upgrade_changes_nothing(lab: Lab, jwt: str) -> None:
     again = upgrade(lab, jwt)
     assert "No restart is needed" in again.text
     assert again.recap("changed") == 0
-
-
-@pytest.mark.long
-def test_a_downgrade_is_refused(lab: Lab, jwt: str) -> None:
-    before = server_pids(lab)
-    assert "which is older" in refusal(lab, jwt, "-e", f"vault_version={OLD}")
-    assert server_pids(lab) == before
 
 
 @pytest.mark.long

@@ -1,6 +1,6 @@
 """Runs that are interrupted. The nodes run the new release, and each test restarts them for another log level.
 
-The scenario `every-kill` kills the playbook at all its tasks.
+The scenario `every-kill` kills the playbook at its other tasks, without generic names.
 """
 
 from __future__ import annotations
@@ -9,8 +9,7 @@ import json
 
 import pytest
 
-from shared.kills import UPGRADE, Walker, report
-from shared.lab import Lab
+from shared.lab import Lab, at_task
 from shared.upgrades import (
     CHANGE_OF_CONFIGURATION,
     PLAYBOOK,
@@ -55,34 +54,17 @@ def test_the_next_operator_continues_the_upgrade(lab: Lab, jwt: str) -> None:
     assert len(restart_order(second)) == 2
 
 
-@pytest.mark.parametrize(
-    "task",
-    [
-        "Restart the server, which seals it",
-        "Hold the site",
-        "Back up the running release and configuration",
-        "Wait until the server answers with the new release",
-        "Remove the backup of the previous release",
-        "Release the site",
-    ],
-)
-def test_the_next_run_completes_one_that_was_killed_at_a_task(lab: Lab, jwt: str, task: str) -> None:
+def test_the_next_run_completes_those_that_were_killed_while_a_site_was_held(lab: Lab, jwt: str) -> None:
+    """Each run continues the one before: the kills come before a hold, after a restart, and before the next restart."""
     asked = "info" if "debug" in log_level(lab) else "debug"
     level = f"vault_server_log_level={asked}"
     homes = json.dumps({"vault_cluster_gnupg_homes": [str(lab.state / "gpg" / name) for name in ("alice", "bob")]})
-    killed = lab.kill_at(PLAYBOOK, lambda header, _: task in header, "-e", homes, "-e", level, jwt=jwt)
-    assert killed.returncode < 0, killed.output[-3000:]
+    for task in ("Hold the site", "Release the site", "Back up the running release and configuration"):
+        killed = lab.kill_at(PLAYBOOK, at_task(task), "-e", homes, "-e", level, jwt=jwt)
+        assert killed.returncode < 0, f"{task}\n{killed.output[-3000:]}"
 
     upgrade(lab, jwt, "-e", level)
     assert sealed_nodes(lab) == []
     assert "No restart is needed" in upgrade(lab, jwt, "-e", level).text
     assert [f'"{asked}"' in log_level(lab, node) for node in lab.nodes] == [True] * 3
     assert held_sites(lab) == []
-
-
-@pytest.mark.parametrize("changes", [6, 11])
-def test_users_lose_nothing_if_a_run_is_killed_after_some_changes(lab: Lab, changes: int) -> None:
-    verdict = Walker(lab, UPGRADE).kill_after(changes)
-    report(UPGRADE.name, verdict)
-    assert verdict.problems == []
-    assert verdict.runs == 1

@@ -17,7 +17,7 @@ import pytest
 from shared import kill_report, walker
 from shared.kill_plan import verdicts
 from shared.kill_report import Verdict
-from shared.killing import Halfway, follow
+from shared.killing import Halfway, NthChange, follow
 from shared.lab import Lab
 from shared.secrets_left import Secret
 from shared.walker import Remedy, Step, Walk, Walker
@@ -234,7 +234,7 @@ REMEDY = Remedy("initialise", "empty it", lambda lab: (lab.state / "lost").unlin
 
 
 def test_a_single_kill_leaves_the_later_runs_alone(lab: ShellLab) -> None:
-    verdict = walking(lab, ABC).kill_after(2)
+    verdict = walking(lab, ABC).single("x", NthChange(2))
     assert (tasks(verdict), verdict.runs, verdict.problems, len(lab.runs)) == (["b"], 1, [], 3)
 
 
