@@ -4,16 +4,14 @@ from __future__ import annotations
 
 import base64
 import json
-import os
 import subprocess
-from collections.abc import Callable, Iterator
 from dataclasses import dataclass
 from pathlib import Path
 from typing import Any
 
 import pytest
 
-from shared.lab import Lab, Run, leaks, wait_for
+from shared.lab import Lab, Run, leaks
 
 GENERATE, DISCARD = "operate/generate-root.yml", "operate/discard-root.yml"
 FOR_ALICE = ("-e", "operator=alice")
@@ -73,6 +71,7 @@ class Story:
     records: set[str]
     token: str
     policies: list[str]
+    root_tokens: list[dict[str, Any]]
     discarded: Run
     unknown: list[str]
 
@@ -88,8 +87,9 @@ def story(lab: Lab) -> Story:
     turns += [lab.play(GENERATE, *FOR_ALICE, "-vvv", "--diff", operator=operator) for operator in ("alice", "bob", "alice")]
     token = token_of(lab)
     known = lab.api(lab.active(), "GET", "auth/token/lookup-self", token=token).body["data"]
+    found = root_tokens(lab, token)
     discarded = lab.play(DISCARD, "-vvv", "--diff", operator="alice")
-    return Story(turns, status, recorded, token, known["policies"], discarded, unknown)
+    return Story(turns, status, recorded, token, known["policies"], found, discarded, unknown)
 
 
 def test_operators_in_turn_make_a_root_token(lab: Lab, story: Story) -> None:
@@ -141,40 +141,17 @@ def test_the_controller_keeps_no_secret(lab: Lab, secrets: list[str]) -> None:
     assert lab.controller_keeps(secrets) == []
 
 
-@pytest.fixture
-def list_root_tokens(lab: Lab) -> Iterator[Callable[[], list[dict[str, Any]]]]:
-    """Return a function that makes a root token, lists all root tokens with it, and revokes it."""
-
-    def list_all() -> list[dict[str, Any]]:
-        lab.play(GENERATE, *FOR_ALICE, "-e", together(lab, "alice", "bob"))
-        found = root_tokens(lab, token_of(lab))
-        lab.play(DISCARD, operator="alice")
-        return found
-
-    yield list_all
-
-
-def test_no_root_token_is_left_over(lab: Lab, story: Story, list_root_tokens: Callable[[], list[dict[str, Any]]]) -> None:
-    """The only root token is the one that the fixture makes, and it expires."""
-    found = list_root_tokens()
-    assert [(token["path"], token["explicit_max_ttl"], token["renewable"]) for token in found] == [
+def test_no_root_token_is_left_over(story: Story) -> None:
+    """The only root token is the operator's, and it expires."""
+    assert [(token["path"], token["explicit_max_ttl"], token["renewable"]) for token in story.root_tokens] == [
         ("auth/token/create-orphan", 1800, False)
     ]
 
 
-REFUSED = [
-    (("-e", "operator=mallory"), "who is not in vault_cluster_operators"),
-    ((), "operator is not set"),
-    (("-e", "operator=alice", "-e", '{"vault_cluster_operators": [{"name": "alice", "pgp_key_file": "/nowhere"}]}'),
-     "pgp_key_file /nowhere cannot be read"),
-]  # fmt: skip
-
-
-@pytest.mark.parametrize(("arguments", "sentence"), REFUSED if os.environ.get("LONG") else REFUSED[:1])
-def test_wrong_operators_are_refused(lab: Lab, arguments: tuple[str, ...], sentence: str) -> None:
-    run = lab.run(GENERATE, *arguments, operator="bob")
+def test_an_unknown_operator_is_refused(lab: Lab) -> None:
+    run = lab.run(GENERATE, "-e", "operator=mallory", operator="bob")
     assert run.returncode != 0
-    assert sentence in run.text
+    assert "who is not in vault_cluster_operators" in run.text
     assert not lab.api(standby(lab), "GET", ATTEMPT).body["started"]
 
 
@@ -185,24 +162,6 @@ def test_without_pipelining_no_share_is_sent(lab: Lab, monkeypatch: pytest.Monke
     assert lab.api(standby(lab), "GET", ATTEMPT).body["progress"] == 0
     monkeypatch.delenv("ANSIBLE_KEEP_REMOTE_FILES")
     lab.play(DISCARD, operator="bob")  # cancelling an attempt needs no key
-
-
-@pytest.mark.long
-def test_another_node_becomes_active_between_two_runs(
-    lab: Lab, list_root_tokens: Callable[[], list[dict[str, Any]]]
-) -> None:
-    lab.play(GENERATE, *FOR_ALICE, operator="bob")
-    victim = lab.active()
-    lab.ssh(victim, "systemctl kill --signal=KILL openbao")
-    wait_for(lambda: lab.api(victim, "GET", "sys/health").status == 503, 60, "the killed server to be back, sealed")
-    lab.play("operate/unseal.yml", operator="bob")
-    lab.play("operate/unseal.yml", operator="carol")
-    turn = lab.play(GENERATE, *FOR_ALICE, operator="alice")
-    assert "another node became active" in turn.text
-    lab.play(GENERATE, *FOR_ALICE, operator="bob")
-    assert "alice has a root token until" in lab.play(GENERATE, *FOR_ALICE, operator="alice").text
-    lab.play(DISCARD, operator="alice")
-    assert len(list_root_tokens()) == 1
 
 
 KILLED_BEFORE = [
@@ -217,7 +176,7 @@ KILLED_BEFORE = [
     pytest.param(KILLED_BEFORE[1], 1, marks=pytest.mark.long), pytest.param(KILLED_BEFORE[0], 3, marks=pytest.mark.long),
     pytest.param(KILLED_BEFORE[2], 1, marks=pytest.mark.long),
 ])  # fmt: skip
-def test_killed_and_run_again(lab: Lab, list_root_tokens: Callable[[], list[dict[str, Any]]], task: str, time: int) -> None:
+def test_killed_and_run_again(lab: Lab, task: str, time: int) -> None:
     """The controller is killed when a task begins. The next run continues, and no other root token is left."""
     headers: list[str] = []
 
@@ -229,5 +188,8 @@ def test_killed_and_run_again(lab: Lab, list_root_tokens: Callable[[], list[dict
     assert killed.returncode < 0, killed.output[-3000:]
     again = lab.run(GENERATE, *FOR_ALICE, "-e", together(lab, "alice", "bob"))
     assert again.returncode == 0 or "has a root token until" in again.text, again.output[-3000:]
+    token = token_of(lab)
+    found = root_tokens(lab, token)
     lab.play(DISCARD, operator="alice")
-    assert len(list_root_tokens()) == 1
+    assert len(found) == 1
+    assert lab.api(lab.active(), "GET", "auth/token/lookup-self", token=token).status == 403

@@ -4,7 +4,6 @@ from __future__ import annotations
 
 import base64
 import json
-from collections.abc import Callable
 from pathlib import Path
 
 import pytest
@@ -29,8 +28,8 @@ def given(lab: Lab, operators: tuple[str, ...], threshold: int) -> tuple[str, st
     return "-e", json.dumps({"vault_cluster_gnupg_homes": homes, "vault_cluster_threshold": threshold})
 
 
-def unseal(lab: Lab, operator: str, threshold: int = 2) -> Run:
-    return lab.play("operate/unseal.yml", *given(lab, (operator,), threshold), operator=operator)
+def unseal(lab: Lab, *operators: str, threshold: int = 2) -> Run:
+    return lab.play("operate/unseal.yml", *given(lab, operators, threshold), operator=operators[0])
 
 
 def follower(lab: Lab) -> str:
@@ -51,13 +50,12 @@ def assert_settled(lab: Lab, threshold: int = 2) -> None:
 
 
 def assert_opens(lab: Lab, *operators: str, threshold: int = 2) -> None:
-    """Restart a node, and unseal it with the shares of these operators in turn."""
+    """Restart a node, and unseal it with the shares of these operators."""
     node = follower(lab)
     lab.ssh(node, "systemctl reset-failed openbao; systemctl restart openbao")  # tests restart it more often than people
     wait_for(lambda: status(lab, node) == 503, 60, f"{node} to start, sealed")
-    for operator in operators:
-        assert status(lab, node) == 503
-        unseal(lab, operator, threshold)
+    assert lab.api(node, "GET", "sys/seal-status").body["t"] == threshold
+    unseal(lab, *operators, threshold=threshold)
     assert status(lab, node) == 429
 
 
@@ -77,7 +75,8 @@ def test_operators_in_turn_change_the_threshold_under_load(lab: Lab) -> None:
         runs.append(rekey(lab, "alice", "carol", threshold=3, arguments=("-vvv", "--diff")))
         assert "3 of 3 unseal the cluster from now on" in runs[2].text
     seen = load.assert_sound()
-    assert_served(seen)  # nothing restarts
+    assert_served(seen)
+    assert load.turned_away() == []  # nothing restarts
     assert_settled(lab, 3)
     assert lab.bundle()["root_token"] == old["root_token"]
     secrets += both_forms(lab.clear_shares())
@@ -104,8 +103,7 @@ def test_only_a_server_that_was_started_with_data_does_a_rekey(lab: Lab) -> None
     (node,) = (each for each in lab.nodes if f"`systemctl restart openbao.service` on {each}" in refused.text)
     lab.ssh(node, "systemctl reset-failed openbao; systemctl restart openbao")
     wait_for(lambda: status(lab, node) == 503, 60, f"{node} to start, sealed")
-    unseal(lab, "alice")
-    unseal(lab, "bob")
+    unseal(lab, "alice", "bob")
     assert f"{node} was made active for the rekey" in rekey(lab, "alice", "bob", arguments=ANEW).text
     assert_settled(lab)
 
@@ -125,44 +123,19 @@ def test_a_node_that_was_down_is_unsealed_with_the_shares_that_it_needs(lab: Lab
     assert_opens(lab, "bob", "alice")
 
 
-def after(task: str, further: int) -> Callable[[str, int], bool]:
-    """Return a condition for `kill_at`: this number of tasks after the given one."""
-    begun: list[int] = []
-
-    def reached(header: str, number: int) -> bool:
-        if task in header:
-            begun.append(number)
-        return bool(begun) and number == begun[0] + further
-
-    return reached
-
-
-@pytest.mark.parametrize(
-    ("step", "kept"),
-    [
-        pytest.param("begin", False, marks=pytest.mark.long),
-        pytest.param("begin", True, marks=pytest.mark.long),
-        pytest.param("give", False, marks=pytest.mark.long),
-        pytest.param("give", True, marks=pytest.mark.long),
-        pytest.param("verify", False, marks=pytest.mark.long),
-        pytest.param("verify", True, marks=pytest.mark.long),
-        ("close", False),
-        pytest.param("close", True, marks=pytest.mark.long),
-    ],
-)
-@pytest.mark.parametrize("same", [pytest.param(True, marks=pytest.mark.long), False])
-def test_killed_right_after_a_step_and_run_by_the_next(lab: Lab, step: str, kept: bool, same: bool) -> None:
-    """Killed before or after the nodes have the new bundle, and continued on the same or on another controller."""
+def test_killed_before_the_nodes_have_the_new_shares_and_continued_without_the_bundle(lab: Lab, jwt: str) -> None:
+    """As on another controller. The story `every-kill` kills the rekey after each change, and keeps the bundle."""
     old = lab.bundle()["bundle_id"]
-    people = ("alice", "bob")
-    reached = after(f"Run the rekey step {step}", 3 if kept else 1)
-    killed = lab.kill_at(REKEY, reached, *given(lab, people, 2), *ANEW, jwt=Checkin(lab).token("alice"))
+    headers: list[str] = []
+
+    def after_the_last_step(header: str, _: int) -> bool:
+        headers.append(header)
+        return any("Run the rekey step close" in each for each in headers[:-1])
+
+    killed = lab.kill_at(REKEY, after_the_last_step, *given(lab, ("alice", "bob"), 2), *ANEW, jwt=jwt)
     assert killed.returncode < 0, killed.output[-3000:]
-    bundle = lab.state / "unseal-bundle.json"
-    if not same:
-        bundle.unlink()
-    # On the same controller, the next run takes over the lock at once.
-    rekey(lab, "alice", "carol", arguments=ANEW if step == "begin" else ())
+    (lab.state / "unseal-bundle.json").unlink()
+    rekey(lab, "alice", "carol")  # takes over the lock at once, because its process has ended
     assert_settled(lab)
     assert lab.bundle()["bundle_id"] != old
     assert_opens(lab, "alice", "carol")
