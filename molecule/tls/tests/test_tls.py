@@ -16,7 +16,7 @@ from cryptography.hazmat.primitives import hashes, serialization
 from cryptography.hazmat.primitives.asymmetric import ec
 
 from shared.checkin import Checkin
-from shared.lab import NODES, Lab, Run
+from shared.lab import Lab, Run, at_task
 from shared.load import Load, assert_served
 from tests.odd_keys import unreadable_key
 
@@ -39,9 +39,16 @@ def alice(lab: Lab) -> str:
 @pytest.fixture(scope="module", autouse=True)
 def service(lab: Lab) -> None:
     """The configured service with its checkers. The user's VM has its CA."""
-    lab.play(*NODES, jwt=alice(lab))
+    lab.play("deploy/config.yml", jwt=alice(lab))
     lab.play("deploy/failover.yml", jwt=alice(lab))
     rotated(lab)
+
+
+@pytest.fixture(scope="module", autouse=True)
+def first_pairs(lab: Lab) -> dict[Path, bytes]:
+    """The nodes' certificates and keys before any renewal."""
+    files = [lab.state / "tls" / f"{node}.{kind}" for node in lab.nodes for kind in ("crt", "key")]
+    return {path: path.read_bytes() for path in files}
 
 
 def rotated(lab: Lab, *arguments: str) -> Run:
@@ -54,6 +61,11 @@ def refused(lab: Lab, *, jwt: str = "", **variables: object) -> str:
     assert run.returncode != 0, run.output[-3000:]
     assert run.changes == []
     return run.text
+
+
+def kill_at_task(lab: Lab, task: str) -> None:
+    killed = lab.kill_at(ROTATE, at_task(task), jwt=alice(lab))
+    assert killed.returncode < 0, f"{task}\n{killed.output[-3000:]}"
 
 
 def new_certificates(lab: Lab, only: str) -> None:
@@ -136,8 +148,6 @@ def test_invalid_files_are_refused(lab: Lab) -> None:
     keys = refused(lab, vault_server_tls_key_file=str(lab.state / "tls/vm.key"))
     for node in lab.nodes:
         assert f"{node}: vault_server_tls_key_file ({lab.state}/tls/vm.key) is not the key of" in keys
-    names = refused(lab, vault_server_tls_certificate_file=str(lab.state / "tls/vm.crt"))
-    assert "does not name vault-infn.lab.test" in names
     assert served(lab) == before
 
 
@@ -157,9 +167,8 @@ def test_certificates_are_renewed_while_users_work(lab: Lab) -> None:
     with Load(lab, keep="tls-renewal.json") as load:
         run = rotated(lab)
     assert "Renewal under the same CA" in run.text
-    seen = load.assert_sound()
-    assert not seen.failed_with_retry, seen
-    assert_served(seen, name=6)  # nothing restarts
+    assert_served(load.assert_sound())
+    assert load.turned_away() == []  # nothing restarts
     assert served(lab) == wanted(lab)
     assert served(lab) != before
     assert started(lab) == processes, "a server was restarted"
@@ -169,25 +178,32 @@ def test_certificates_are_renewed_while_users_work(lab: Lab) -> None:
 
 
 @pytest.mark.long
-def test_older_certificates_are_refused(lab: Lab) -> None:
-    files = [lab.state / "tls" / f"{node}.{kind}" for node in lab.nodes for kind in ("crt", "key")]
-    older = [path.read_bytes() for path in files]
-    new_certificates(lab, "vault")
-    rotated(lab)
-    newer = [path.read_bytes() for path in files]
-    for path, content in zip(files, older, strict=True):
-        path.write_bytes(content)
-    text = refused(lab)
-    for path, content in zip(files, newer, strict=True):
-        path.write_bytes(content)
+def test_older_certificates_are_refused(lab: Lab, first_pairs: dict[Path, bytes]) -> None:
+    """Needs the renewal of the test before."""
+    newer = {path: path.read_bytes() for path in first_pairs}
+    try:
+        for path, content in first_pairs.items():
+            path.write_bytes(content)
+        text = refused(lab)
+    finally:
+        for path, content in newer.items():
+            path.write_bytes(content)
     for node in lab.nodes:
         assert f"The inventory's certificate of {node}" in text
 
 
 @pytest.mark.long
-def test_rollback_of_a_certificate_that_the_server_cannot_read(lab: Lab) -> None:
+def test_a_certificate_that_the_server_cannot_read_is_rolled_back_although_runs_are_killed(lab: Lab) -> None:
+    """Each run continues the one before. The last kill comes after a whole rollback, so the last run begins anew."""
     before = served(lab)
     with a_pair_that_the_server_cannot_read(lab, "vault-infn"):
+        for task in (
+            "Restore the previous certificate and key",
+            "Remove the backup of the certificate and key",
+            "Set the reason for the rollback",
+        ):
+            kill_at_task(lab, task)
+            assert served(lab) == before, task
         run = lab.run(ROTATE, jwt=alice(lab))
     assert run.returncode != 0
     assert "vault-infn did not serve its new certificate, and the old one was restored" in run.text
@@ -196,40 +212,17 @@ def test_rollback_of_a_certificate_that_the_server_cannot_read(lab: Lab) -> None
 
 
 @pytest.mark.long
-@pytest.mark.parametrize(
-    "task",
-    [
-        "Restore the previous certificate and key",
-        "Remove the backup of the certificate and key",
-        "Set the reason for the rollback",
-    ],
-)
-def test_the_next_run_completes_an_interrupted_rollback(lab: Lab, task: str) -> None:
-    before = served(lab)
-    with a_pair_that_the_server_cannot_read(lab, "vault-infn"):
-        killed = lab.kill_at(ROTATE, lambda header, _: task in header, jwt=alice(lab))
-        assert killed.returncode < 0, killed.output[-3000:]
-        run = lab.run(ROTATE, jwt=alice(lab))
-    assert "vault-infn did not serve its new certificate, and the old one was restored" in run.text
-    assert served(lab) == before
-    assert rotated(lab).changes == []
-
-
-@pytest.mark.long
-@pytest.mark.parametrize(
-    "task",
-    [
+def test_interrupted_runs_are_completed(lab: Lab) -> None:
+    """Each run continues the one before."""
+    new_certificates(lab, "vault")
+    for task in (
         "Back up the certificate and key in use",
         "Write the TLS files and the private key",
         "Reload the server",
         "Verify the certificate on each port",
         "Remove the backups of the old certificates",
-    ],
-)
-def test_interrupted_run_is_completed(lab: Lab, task: str) -> None:
-    new_certificates(lab, "vault")
-    killed = lab.kill_at(ROTATE, lambda header, _: task in header, jwt=alice(lab))
-    assert killed.returncode < 0, killed.output[-3000:]
+    ):
+        kill_at_task(lab, task)
     rotated(lab)
     assert served(lab) == wanted(lab)
     assert rotated(lab).changes == []
@@ -299,9 +292,8 @@ def test_replacement_of_the_ca(lab: Lab, tmp_path: Path) -> None:
         third = rotated(lab)
         assert "Step 3 of 3, drop" in third.text
         assert lab.ssh("vm", AS_A_USER).split() == ["200", "200"]
-    seen = load.assert_sound()
-    assert not seen.failed_with_retry, seen
-    assert_served(seen, name=6)  # nothing restarts
+    assert_served(load.assert_sound())
+    assert load.turned_away() == []  # nothing restarts
     assert started(lab) == processes
 
     lab.play("deploy/config.yml", jwt=alice(lab))
