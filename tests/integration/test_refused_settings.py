@@ -1,0 +1,84 @@
+"""Playbooks of the optional parts refuse wrong settings before they connect to a host."""
+
+from __future__ import annotations
+
+import json
+import os
+import subprocess
+import sys
+from pathlib import Path
+
+import pytest
+
+ROOT = Path(__file__).resolve().parents[2]
+# The files of a lab that its inventory reads.
+KEYS = ["dns/transfer.key", "dns/update-services.lab.test.key", "dns/update-egi.lab.test.key"]
+KEYS += ["dyndns/vault.services.lab.test.secret", "dyndns/secrets.egi.lab.test.secret"]
+TEAM = {
+    "name": "infra",
+    "members": [{"name": "ada", "subject": "ada@egi.eu"}],
+    "hosts": [{"name": "vm", "addresses": ["192.0.2.1"]}],
+}
+
+pytestmark = pytest.mark.long
+
+
+@pytest.fixture
+def refusal(tmp_path):
+    """Runs a playbook with the lab's inventory, which must fail and not call the stand-in for ssh. Returns the output."""
+    ssh, called = tmp_path / "ssh", tmp_path / "called"
+    ssh.write_text(f"#!/bin/sh\ntouch {called}\nexit 255\n")
+    ssh.chmod(0o755)
+    (tmp_path / "team.yml").write_text("team_hosts: {hosts: {vm: }}")
+    for name in KEYS:
+        (tmp_path / name).parent.mkdir(exist_ok=True)
+        (tmp_path / name).write_text("k" * 43 + "=")
+    environment = os.environ | {"ANSIBLE_SSH_EXECUTABLE": str(ssh), "LAB_NAME": "none", "LAB_HOSTS": "dns,dyndns"}
+
+    def run(playbook, *options, **variables):
+        given = {"lab_state_dir": str(tmp_path), "vault_node_ipv4": ["192.0.2.1"]} | variables
+        ansible = [Path(sys.executable).with_name("ansible-playbook"), "-i", "inventories/lab", "-i", tmp_path / "team.yml"]
+        done = subprocess.run(
+            [*ansible, "-e", json.dumps(given), *options, f"egi.secrets.{playbook}"],
+            env=environment, cwd=ROOT, text=True, check=False,
+            stdin=subprocess.DEVNULL, stdout=subprocess.PIPE, stderr=subprocess.STDOUT,
+        )  # fmt: skip
+        assert (done.returncode, called.exists()) == (2, False), done.stdout
+        return " ".join(done.stdout.split())
+
+    return run
+
+
+@pytest.mark.parametrize(
+    ("given", "sentence"),
+    [
+        ({"dns_server_kind": "primary"}, "Exactly one host must be the primary (dns_server_kind is primary, primary)"),
+        ({"dns_server_transfer_key": "short"}, "The TSIG key transfer is not 32 bytes in base64"),
+        ({"dns_server_zones": [{"name": "services.lab.test", "names": ["a.b.test"]}]}, "a.b.test is not in the zone"),
+    ],
+)
+def test_dns_servers(refusal, given, sentence):
+    assert sentence in refusal("deploy.dns", **given)
+
+
+@pytest.mark.parametrize(
+    ("given", "sentence"),
+    [
+        ({"dyndns_server_secrets": {}}, "no secret for secrets.egi.lab.test, vault.services.lab.test"),
+        (
+            {"dyndns_server_domains": [{"name": "lab.test", "primary": "192.0.2.1", "hosts": ["a.b.lab.test"]}]},
+            "has no key for lab.test",
+        ),
+    ],
+)
+def test_the_dyndns_server(refusal, given, sentence):
+    assert sentence in refusal("deploy.dyndns", **given)
+
+
+def test_a_root_password_that_nobody_could_read(refusal):
+    said = refusal("deploy.teams", "--limit", "vm", team_secrets_teams=[TEAM | {"root_readers": []}])
+    assert "Nobody could read the new root password" in said
+
+
+def test_the_key_of_a_node_that_does_not_exist(refusal):
+    assert "Name the host whose disk was stolen" in refusal("operate.revoke_node_key", node="vault-none")
