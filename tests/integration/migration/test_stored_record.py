@@ -13,7 +13,6 @@ from tests.integration.plugins import REPOSITORY
 from tests.integration.servers import Cluster
 
 
-@pytest.mark.long
 def test_the_record_of_f086cfe_is_read_and_closed_and_a_later_one_refused(tmp_path, authority):
     stored = json.loads((REPOSITORY / "tests/samples/f086cfe/operations.json").read_text())
     cluster = Cluster(tmp_path, ["n1"], authority)

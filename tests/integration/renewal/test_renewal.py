@@ -13,7 +13,7 @@ from typing import Any
 
 import pytest
 
-from ansible_collections.egi.secrets.plugins.module_utils.node import certificates, renewal_record
+from ansible_collections.egi.secrets.plugins.module_utils.node import renewal_record
 from ansible_collections.egi.secrets.plugins.module_utils.status import node_check
 from tests.integration.renewal.sites import GENERIC, Pebble, Site
 from tests.integration.servers import LOOPBACK, Authority, Cluster, free_ports
@@ -175,14 +175,6 @@ def test_a_pair_that_the_checker_would_refuse_waits_and_is_ordered_only_once(sit
     site.renew()
     assert "Pebble" in site.served().issuer
     assert ca.issued == issued + 1
-
-
-def test_the_pair_of_the_sites_own_client_is_installed(site: Site, authority: Authority) -> None:
-    pair = authority.issue(site.server.fqdn, GENERIC)
-    assert "Installed the certificate" in site.renew(**own(pair))
-    assert site.served().sha256 == certificates.fingerprints(pair[0].read_text())[0]
-    assert site.renew(**own(pair)) == ""
-    assert "Use that client" in site.run("renew", "--now", **own(pair)).stderr
 
 
 def test_unusable_pairs_never_reach_the_server(site: Site, authority: Authority, tmp_path: Path) -> None:

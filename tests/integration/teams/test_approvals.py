@@ -46,16 +46,6 @@ def released(teams, request):
         return None
 
 
-def test_a_secret_is_released_after_another_member_has_seen_who_asks_and_approved(teams):
-    asking = teams.start(teams.token("ada"), "team-secrets release teams/infra/master/cloud --field password")
-    accessor = accessors(asking)
-    declined = teams.run(teams.token("ben"), f"echo no | team-secrets approve {accessor}")
-    assert "ada (ada@egi.eu) asks to read teams/infra/master/cloud" in declined.stderr
-    assert (declined.returncode, asking.poll()) == (1, None)
-    teams.ok(teams.token("ben"), f"echo yes | team-secrets approve {accessor}")
-    assert asking.communicate(timeout=30)[0] == f"{VALUE}\n"
-
-
 def test_bao_alone_can_ask_and_approve(teams):
     request = json.loads(teams.ok(teams.token("ada"), "bao kv get -format=json teams/infra/master/cloud"))["wrap_info"]
     teams.ok(teams.token("cleo"), f"bao write sys/control-group/authorize accessor={request['accessor']}")

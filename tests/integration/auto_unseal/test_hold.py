@@ -1,0 +1,30 @@
+"""The watch beside one real server. The node has no key, so this needs neither tang nor clevis."""
+
+from __future__ import annotations
+
+from contextlib import ExitStack
+
+from tests.integration.auto_unseal.sites import Site
+from tests.integration.configured import Configured
+from tests.integration.plugins import REPOSITORY
+from tests.integration.servers import Cluster, free_ports, wait_for
+
+
+def test_a_seal_places_a_hold_until_operators_unseal_the_server(tmp_path, authority):
+    cluster = Cluster(tmp_path, ["n1"], authority)
+    site = Site("n1", tmp_path / "site", free_ports(1)[0], cluster["n1"].directory)
+    allowed = site.state / "allowed"
+    with ExitStack() as stack:
+        stack.callback(cluster.stop)
+        stack.callback(site.stop)
+        service = Configured.start(cluster, REPOSITORY / "files/policies")
+        site.start("watch")
+        wait_for(allowed.exists, 60, lambda: site.log("watch"))
+
+        service.client().write("sys/seal", {})
+
+        wait_for(lambda: "It waits for the operators" in site.log("watch"), 60, lambda: site.log("watch"))
+        assert not allowed.exists()
+        assert "The hold ends when operators unseal it" in site.run("release").stderr
+        service.client().write("sys/unseal", {"key": service.share})
+        wait_for(allowed.exists, 60, lambda: site.log("watch"))

@@ -1,0 +1,34 @@
+"""`secrets-certificate` with a real server and the files of a site's own client. It needs no CA with ACME."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator
+from pathlib import Path
+from unittest.mock import Mock
+
+import pytest
+
+from ansible_collections.egi.secrets.plugins.module_utils.node import certificates
+from tests.integration.renewal.sites import GENERIC, Site
+from tests.integration.renewal.test_renewal import own
+from tests.integration.servers import LOOPBACK, Authority, Cluster, free_ports
+
+
+@pytest.fixture
+def site(tmp_path: Path, authority: Authority) -> Iterator[Site]:
+    cluster, (closed,) = Cluster(tmp_path, ["n0"], authority), free_ports(1)
+    no_ca = Mock(root="", binding="", url=f"https://{LOOPBACK}:{closed}/dir", http_port=closed)
+    made = Site(cluster.servers[0], authority, no_ca, LOOPBACK)
+    try:
+        cluster.start()
+        yield made
+    finally:
+        cluster.stop()
+
+
+def test_the_pair_of_the_sites_own_client_is_installed(site: Site, authority: Authority) -> None:
+    pair = authority.issue(site.server.fqdn, GENERIC)
+    assert "Installed the certificate" in site.renew(**own(pair))
+    assert site.served().sha256 == certificates.fingerprints(pair[0].read_text())[0]
+    assert site.renew(**own(pair)) == ""
+    assert "Use that client" in site.run("renew", "--now", **own(pair)).stderr

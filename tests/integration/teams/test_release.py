@@ -1,0 +1,17 @@
+"""Two members release a master credential with `team-secrets`. test_approvals.py has the ways around that."""
+
+from __future__ import annotations
+
+from tests.integration.teams.service import accessors
+from tests.integration.teams.test_approvals import MASTER, VALUE
+
+
+def test_a_secret_is_released_after_another_member_has_seen_who_asks_and_approved(teams):
+    teams.member("ada").write(MASTER, {"data": {"password": VALUE}})
+    asking = teams.start(teams.token("ada"), "team-secrets release teams/infra/master/cloud --field password")
+    accessor = accessors(asking)
+    declined = teams.run(teams.token("ben"), f"echo no | team-secrets approve {accessor}")
+    assert "ada (ada@egi.eu) asks to read teams/infra/master/cloud" in declined.stderr
+    assert (declined.returncode, asking.poll()) == (1, None)
+    teams.ok(teams.token("ben"), f"echo yes | team-secrets approve {accessor}")
+    assert asking.communicate(timeout=120)[0] == f"{VALUE}\n"

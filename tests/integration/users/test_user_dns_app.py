@@ -1,0 +1,17 @@
+"""The Dynamic DNS for users as a process, without playbooks."""
+
+from __future__ import annotations
+
+from tests.integration.users.test_user_dns import DOORS, User, dns, python, service
+
+__all__ = ["dns", "python", "service"]
+
+
+def test_a_user_has_every_door_until_the_command_blocks_them(dns):
+    user = User(dns)
+    assert user.open_doors() == DOORS
+
+    dns.call("block", user.subject)
+    dns.call("repair")
+
+    assert user.open_doors() == []
