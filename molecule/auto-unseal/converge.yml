@@ -1,10 +1,4 @@
 ---
-- name: Install the test identity provider
-  ansible.builtin.import_playbook: egi.secrets.lab.checkin
-
-- name: Deploy the nodes and unseal them as two operators
-  ansible.builtin.import_playbook: ../shared/converge.yml
-
 # The checkers themselves would need three more hosts, for DNS.
 - name: Install the unit with which a checker stops its server
   hosts: vault

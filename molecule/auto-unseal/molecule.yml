@@ -10,7 +10,7 @@ ansible:
       ansible_playbook:
         - --inventory=${MOLECULE_PROJECT_DIRECTORY}/inventories/lab
   playbooks:
-    create: ../shared/create.yml
+    create: ../shared/create-with-cluster.yml
     converge: converge.yml
     destroy: ../shared/destroy.yml
 verifier:

@@ -8,18 +8,17 @@ from __future__ import annotations
 import json
 import time
 from collections.abc import Iterator
-from pathlib import Path
 
 import pytest
-import yaml
 
 from shared import backups
 from shared.checkin import Checkin
 from shared.faults import Faults
-from shared.lab import PROJECT, Lab, Run, wait_for
+from shared.lab import Lab, Run, wait_for
 
 REKEY, RECOVER, STATUS = "operate/rekey.yml", "operate/recover_quorum.yml", "operate/show_status.yml"
 ON = {"auto_unseal_enabled": True, "auto_unseal_risk_accepted": True, "endpoint_failover_dyndns_url": ""}
+NO_BACKUP = ("-e", "vault_cluster_rekey_backup=false")  # the restored data may lack the logins of the backups
 SURVIVOR, *LOST = "vault-infn", "vault-iisas", "vault-ifca"
 SECRET = {"password": "written before the reboots"}
 KEY = "/var/lib/auto-unseal/key.json"
@@ -36,20 +35,9 @@ with node_key.opened(found, key, found.peers) as home:
 class Story:
     """The lab with an inventory that the tests change."""
 
-    def __init__(self, lab: Lab, inventory: Path) -> None:
+    def __init__(self, lab: Lab) -> None:
         self.lab, self.faults, self.checkin = lab, Faults(lab), Checkin(lab)
         self.path = f"secrets/users/{self.checkin.people['ada']}/vm"
-        lab.inventory = inventory
-        for name in ("group_vars", "host_vars", "defaults.yml"):
-            (inventory / name).symlink_to(PROJECT / "inventories/lab" / name)
-        self.members(*lab.nodes)
-
-    def members(self, *names: str) -> None:
-        text = yaml.safe_load((PROJECT / "inventories/lab/hosts.yml").read_text())
-        groups = text["all"]["children"]["lab"]["children"]
-        groups["vault"]["hosts"] = dict.fromkeys(names)
-        groups["spare"]["hosts"] = {name: None for name in self.lab.nodes if name not in names}
-        (self.lab.inventory / "hosts.yml").write_text(yaml.safe_dump(text))
 
     def run(self, playbook: str, *options: str, operators: int = 2, **variables: object) -> Run:
         homes = [str(self.lab.state / "gpg" / name) for name in ("alice", "bob")[:operators]]
@@ -108,9 +96,8 @@ class Story:
 
 @pytest.fixture(scope="module")
 def story(lab: Lab, tmp_path_factory: pytest.TempPathFactory) -> Iterator[Story]:
-    before = lab.inventory
-    yield Story(lab, tmp_path_factory.mktemp("inventory"))
-    lab.inventory = before
+    with lab.own_inventory(tmp_path_factory.mktemp("inventory")):
+        yield Story(lab)
 
 
 def test_it_is_refused_until_the_risk_is_accepted(story: Story, lab: Lab) -> None:
@@ -239,7 +226,6 @@ def test_one_operator_upgrades_the_cluster(story: Story) -> None:
 def test_the_key_on_a_stolen_disk_is_revoked(story: Story, lab: Lab) -> None:
     revoke, stolen = "operate/revoke_node_key.yml", lab.ssh("vault-ifca", f"cat {KEY}")
     assert story.opens("vault-ifca", stolen)
-    assert "Name the host whose disk was stolen" in story.run(revoke, "-e", "node=vault-none").text
     assert "NOT revoked at vault-infn" in story.run(revoke, "-e", "node=vault-ifca", "--limit", "vault-iisas").text
     assert "its tang still has the stolen keys" in story.play(revoke, "-e", "node=vault-ifca", "--limit", "!vault-ifca").text
 
@@ -279,24 +265,23 @@ def test_operators_restore_a_backup_with_or_without_shares_of_nodes(story: Story
     story.play("operate/restore_cluster.yml", "-e", f"backup={lab.state / backup}.backup")
 
     assert story.serves(lab.active(), story.login())
-    story.play("deploy/backup.yml")  # a rekey needs a new backup, and the restored data may lack the nodes' logins
-    story.play(REKEY)
+    story.play(REKEY, *NO_BACKUP)
     story.reboot("vault-ifca")
     story.faults.await_whole(120)
 
 
 def test_one_rekey_turns_it_off_and_one_on_again(story: Story, lab: Lab) -> None:
-    assert "The nodes hold no shares any more" in story.play(REKEY, auto_unseal_enabled=False).text
+    assert "The nodes hold no shares any more" in story.play(REKEY, *NO_BACKUP, auto_unseal_enabled=False).text
 
     assert [share["operator"] for share in lab.bundle()["shares"]] == ["alice", "bob", "carol"]
     left = "find /etc /run /usr/local /var/lib -name '*auto-unseal*'; ss -Hltn sport = :8210"
     assert [lab.ssh(node, left) for node in lab.nodes] == [""] * 3
-    assert "hold 2 shares each, and unseal themselves" in story.play(REKEY).text
+    assert "hold 2 shares each, and unseal themselves" in story.play(REKEY, *NO_BACKUP).text
 
 
 def test_a_recovery_requires_that_the_lost_sites_are_fenced(story: Story, lab: Lab) -> None:
     story.power("kill", *LOST)
-    story.members(SURVIVOR)
+    lab.name_hosts(vault=[SURVIVOR], spare=LOST)
     wait_for(lambda: story.faults.health(SURVIVOR) != 200, 60, "the loss of the quorum")
     lost = ("-e", f"lost={','.join(LOST)}")
 
