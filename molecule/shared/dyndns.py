@@ -5,7 +5,6 @@ from __future__ import annotations
 import base64
 import http.client
 import socket
-import time
 from dataclasses import dataclass
 from urllib.parse import urlencode
 
@@ -21,7 +20,6 @@ class Said:
 
     status: int
     body: str
-    seconds: float
 
 
 def update(
@@ -33,8 +31,7 @@ def update(
     connection = http.client.HTTPSConnection(DYNDNS_NAME, timeout=30, context=lab.trust)
     connection.sock = lab.trust.wrap_socket(raw, server_hostname=DYNDNS_NAME)
     credentials = base64.b64encode(f"{user}:{secret}".encode()).decode()
-    began = time.monotonic()
     query = urlencode({"hostname": name, "myip": address})
     connection.request("GET", f"{path}?{query}", headers={"Authorization": f"Basic {credentials}"})
     answer = connection.getresponse()
-    return Said(answer.status, answer.read().decode(), time.monotonic() - began)
+    return Said(answer.status, answer.read().decode())
