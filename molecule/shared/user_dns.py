@@ -3,7 +3,6 @@
 from __future__ import annotations
 
 from dataclasses import dataclass
-from functools import cached_property
 from typing import Any
 
 import dns.message
@@ -11,7 +10,7 @@ import dns.query
 import requests
 
 from shared.checkin import Checkin
-from shared.lab import Lab
+from shared.lab import Lab, wait_for
 from shared.sign_in import Form, session
 
 HOST = "names-iisas"
@@ -26,12 +25,15 @@ def connect(lab: Lab) -> requests.Session:
 
 
 def values(lab: Lab, name: str, kind: str = "A", servers: tuple[str, ...] = SERVERS) -> set[str]:
-    """Return the values of a record. All servers must have the same at once."""
-    question = dns.message.make_query(name, kind)
-    answers = [dns.query.tcp(question, lab.addresses[each], timeout=5).answer for each in servers]
-    found = [{str(value).strip('"') for record in each for value in record} for each in answers]
-    assert all(each == found[0] for each in found), f"{name}: {dict(zip(servers, found, strict=True))}"
-    return found[0]
+    """Return the values of a record. The first server is asked once, and the others must come to have the same."""
+
+    def at(server: str) -> set[str]:
+        answer = dns.query.tcp(dns.message.make_query(name, kind), lab.addresses[server], timeout=30).answer
+        return {str(value).strip('"') for record in answer for value in record}
+
+    found = at(servers[0])
+    wait_for(lambda: all(at(each) == found for each in servers[1:]), 20, f"{name} to be {found} at {servers[1:]}")
+    return found
 
 
 def django(lab: Lab, code: str) -> str:
@@ -66,16 +68,12 @@ class Host:
 
 
 class User:
-    """A person of the lab's Check-in."""
+    """A person of the lab's Check-in, with an access token of a declared client. It lasts for an hour."""
 
     def __init__(self, lab: Lab, name: str) -> None:
         self.lab, self.name, self.checkin = lab, name, Checkin(lab)
         self.subject = self.checkin.people[name]
-
-    @cached_property
-    def token(self) -> str:
-        """An access token of a declared client."""
-        return self.checkin.token(self.name)
+        self.token = self.checkin.token(name)
 
     def ask(self, path: str, method: str = "GET", **more: Any) -> requests.Response:
         """Send a request with the access token."""

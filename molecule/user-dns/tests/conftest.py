@@ -1,4 +1,4 @@
-"""The people of the story. Their hosts are deleted after each test."""
+"""The people of the story. They get new access tokens for each test, and their hosts are deleted after it."""
 
 from __future__ import annotations
 
@@ -11,25 +11,20 @@ from shared.lab import Lab
 from shared.user_dns import User
 
 
-@pytest.fixture(scope="session")
-def people(lab: Lab) -> dict[str, User]:
-    return {name: User(lab, name) for name in ("ada", "ben", "eve")}
+@pytest.fixture
+def ada(lab: Lab) -> Iterator[User]:
+    yield from _cleaned(User(lab, "ada"))
 
 
 @pytest.fixture
-def ada(people: dict[str, User]) -> Iterator[User]:
-    yield from _cleaned(people["ada"])
+def ben(lab: Lab) -> Iterator[User]:
+    yield from _cleaned(User(lab, "ben"))
 
 
 @pytest.fixture
-def ben(people: dict[str, User]) -> Iterator[User]:
-    yield from _cleaned(people["ben"])
-
-
-@pytest.fixture
-def eve(people: dict[str, User]) -> Iterator[User]:
+def eve(lab: Lab) -> Iterator[User]:
     """She has no entitlements."""
-    yield from _cleaned(people["eve"])
+    yield from _cleaned(User(lab, "eve"))
 
 
 @pytest.fixture

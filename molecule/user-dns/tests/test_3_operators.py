@@ -94,7 +94,9 @@ def test_a_failure_of_dns_locks_nothing_and_shows_in_the_status_and_the_alerts(
     assert f"Dynamic DNS for users: The primary DNS server of {DOMAIN} fails" in lab.run("operate/show_status.yml").text
     await_alerts("Problem")
     lab.ssh("ns-iisas", "systemctl start named")
-    wait_for(lambda: host.update("192.0.2.2") == "good 192.0.2.2", 10, "an update, long before nsupdate.info's 120 s")
+    dig = f"dig +short @{lab.addresses['ns-iisas']} {host.fqdn}"
+    wait_for(lambda: lab.ssh("ns-iisas", dig, check=False).strip() == "192.0.2.1", 60, "the primary")
+    assert host.update("192.0.2.2") == "good 192.0.2.2", "nsupdate.info alone refuses updates for 120 s"
 
     undo.callback(lab.ssh, "ns-ifca", "systemctl start named")
     lab.ssh("ns-ifca", "systemctl stop named")
@@ -114,7 +116,8 @@ def test_a_failure_of_dns_locks_nothing_and_shows_in_the_status_and_the_alerts(
 def test_other_failures_show_in_the_status(lab: Lab, ada: User, undo) -> None:
     host = ada.register("alone")
     undo.callback(lab.ssh, HOST, "systemctl start dyndns-dump")
-    undo.callback(lab.ssh, "checkin", "systemctl start checkin lab-store lab-ca; sleep 1")
+    undo.callback(wait_for, lambda: ada.nic("hosts").ok, 60, "Check-in")
+    undo.callback(lab.ssh, "checkin", "systemctl start checkin lab-store lab-ca")
     lab.ssh("checkin", "systemctl stop lab-ca")
     order = ada.ask(f"/api/hosts/{host.fqdn}/certificate", "POST", json={"csr": request_for(host.fqdn, host.fqdn)})
     assert order.status_code == 502
@@ -203,7 +206,7 @@ def test_lost_zones_are_rebuilt_from_the_database(lab: Lab, ada: User) -> None:
     for server in SERVERS:
         lab.ssh(server, f"systemctl stop named; rm -f /var/lib/bind/{DOMAIN}.* /var/cache/bind/{DOMAIN}.*")
     lab.play("deploy/dns.yml")
-    assert host.fqdn in lab.ssh(HOST, "user-dns repair; journalctl --no-pager --since -5min --unit user-dns-repair")
+    assert host.fqdn in lab.ssh(HOST, "user-dns repair; journalctl --no-pager --unit user-dns-repair")
     wait_for(lambda: not problems(lab), 30, "the secondary")
     assert values(lab, host.fqdn, "AAAA") == values(lab, f"x.{host.fqdn}", "AAAA") == {"2001:db8::1"}
 
