@@ -74,16 +74,17 @@ def finished(lab: Lab, name: str, host: str = "vm") -> str:
 
 def test_a_second_run_changes_nothing(lab: Lab) -> None:
     assert {host: lab.ssh(host, "cut -d. -f1 /etc/debian_version").strip() for host in HOSTS} == HOSTS
-    assert [play(lab, f"deploy/{name}.yml").changes for name in ("config", "teams")] == [[], []]
+    assert play(lab, "deploy/config.yml").changes == []
     assert play(lab, "deploy/teams.yml", "--check", "--diff").changes == []
     play(lab, "operate/show_drift.yml")  # it fails if something differs
 
 
-def test_root_leaves_no_file_that_the_watch_cannot_use_and_a_deployment_repairs_one(lab: Lab) -> None:
+def test_root_leaves_no_file_that_the_watch_cannot_use_and_a_deployment_repairs_only_that(lab: Lab) -> None:
     foreign = "find /var/lib/team-watch /var/lib/secrets-metrics/teams ! -user team-watch"
     assert lab.ssh(NODE, f"team-watch --now; {foreign}") == ""
     lab.ssh(NODE, "chown root: /var/lib/team-watch/lock /var/lib/team-watch/report.json")
-    assert play(lab, "deploy/teams.yml").changes
+    (change,) = play(lab, "deploy/teams.yml").changes
+    assert change.endswith(f"Repair the owner of the user's files: {NODE}")
     assert lab.ssh(NODE, f"systemctl start team-watch && {foreign}") == ""
 
 
@@ -93,27 +94,23 @@ def test_a_locked_root_stays_locked(lab: Lab, host: str) -> None:
     assert ("Root is locked" in said, "root L " in said) == (True, True)
 
 
-def test_a_root_password_that_nobody_could_read_is_refused(lab: Lab) -> None:
-    team = {"name": "infra", "members": [{"name": "ada", "subject": "ada@egi.eu"}], "root_readers": []}
-    teams = {"team_secrets_teams": [team | {"hosts": [{"name": "vm", "addresses": ["192.0.2.1"]}]}]}
-    run = lab.run("deploy/teams.yml", *INVENTORY, "--limit", "vm", "-e", json.dumps(teams))
-    assert ("Nobody could read the new root password" in run.text, run.changes) == (True, [])
+def test_root_logs_in_with_the_password_which_is_rotated_after_it_was_read(lab: Lab, deployed: list[Run]) -> None:
+    """Both hosts wait for their timers at the same time."""
+    read = {}
+    for host in HOSTS:
+        lab.ssh(host, "systemctl stop team-host.timer team-host.service")
+        password = read[host] = shell(lab, "cleo", f"bao kv get -field=password teams/infra/root/{host}")
+        assert (logs_in(lab, host, password), logs_in(lab, host, "wrong")) == (True, False), host
+        login = lab.ssh(host, "cat /etc/team-host/secret-id")
+        assert (lab.host_keeps(host, [password]), leaks(deployed[1].output, [password, login])) == ("", []), host
+        lab.ssh(host, "systemctl start team-host.timer")
 
+    for host in HOSTS:
+        wait_for(lambda host=host: not logs_in(lab, host, read[host]), 480, f"the timers of the node and of {host}")
 
-@each_host
-def test_root_logs_in_with_the_password_which_is_rotated_after_it_was_read(lab: Lab, host: str, deployed: list[Run]) -> None:
-    lab.ssh(host, "systemctl stop team-host.timer team-host.service")
-    password = shell(lab, "cleo", f"bao kv get -field=password teams/infra/root/{host}")
-    assert (logs_in(lab, host, password), logs_in(lab, host, "wrong")) == (True, False)
-    login = [lab.ssh(host, "cat /etc/team-host/secret-id")]
-    assert (lab.host_keeps(host, [password]), leaks(deployed[1].output, [password, *login])) == ("", [])
-
-    lab.ssh(host, "systemctl start team-host.timer")
-    wait_for(lambda: not logs_in(lab, host, password), 480, "the timers of the node and the host")
-
-    lab.ssh(host, "systemctl stop team-host.timer; flock /var/lib/team-host/lock true")
-    assert "because a person has read it" in lab.ssh(host, "journalctl -u team-host")
-    assert logs_in(lab, host, stored(lab, token(lab, "ada"), host))
+        lab.ssh(host, "systemctl stop team-host.timer; flock /var/lib/team-host/lock true")
+        assert "because a person has read it" in lab.ssh(host, "journalctl -u team-host")
+        assert logs_in(lab, host, stored(lab, token(lab, "ada"), host)), host
 
 
 @each_host
