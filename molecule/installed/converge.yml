@@ -1,18 +1,12 @@
-# What others run: Check-in, DNS with DynDNS, and users' VMs. The three nodes stay bare.
+# What others run, beside Check-in and DynDNS of the snapshot: DNS, and users' VMs. The three nodes stay bare.
 ---
-- name: Install the test identity provider
-  ansible.builtin.import_playbook: ../../playbooks/lab/checkin.yml
-
-- name: Deploy the DNS servers, with the second generic name as a CNAME
+- name: Make the second generic name a CNAME
   ansible.builtin.import_playbook: ../../playbooks/deploy/dns.yml
   vars:
     lab_zones: [services.lab.test, egi.lab.test]
     endpoint_names:
       - { name: vault.services.lab.test }
       - { name: secrets.egi.lab.test, alias_of: vault.services.lab.test }
-
-- name: Deploy the DynDNS server
-  ansible.builtin.import_playbook: ../../playbooks/deploy/dyndns.yml
 
 - name: Set up the resolvers of the VMs
   ansible.builtin.import_playbook: ../../playbooks/lab/resolver.yml

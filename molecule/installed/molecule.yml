@@ -11,7 +11,7 @@ ansible:
       ansible_playbook:
         - --inventory=${MOLECULE_PROJECT_DIRECTORY}/inventories/lab
   playbooks:
-    create: ../shared/create.yml
+    create: ../shared/create-with-services.yml
     converge: converge.yml
     destroy: ../shared/destroy.yml
 verifier:

@@ -24,6 +24,7 @@ def controller_with_inventory(lab: Lab, factory: pytest.TempPathFactory, source:
         vault_config_issuer=ISSUER,
         vault_config_issuer_ca_file="{{ vault_cluster_ca_file }}",  # the lab's CA is no public one
         vault_config_client_ids=["fedcloud-cli"],
+        vault_config_operator_client_ids=["fedcloud-cli"],
         vault_config_web_client_id="vault-web",
         vault_config_web_client_secret=one.encrypt(lab.secret("checkin/web-client-secret").strip()),
         vault_config_operators=[{"name": name, "subject": people[name]} for name in ("alice", "bob", "carol")],
