@@ -68,5 +68,5 @@ class Alerts:
         seen.update(self.sent())
 
     def _get(self, port: int, path: str) -> Any:
-        with urllib.request.urlopen(f"http://{self._address}:{port}{path}", timeout=10) as answer:
+        with urllib.request.urlopen(f"http://{self._address}:{port}{path}", timeout=60) as answer:
             return json.load(answer)

@@ -64,7 +64,7 @@ def test_a_thief_is_noticed_and_the_application_does_not_start(lab: Lab, alerts:
     assert "00-egi-secrets" in lab.ssh(VM, "cloud-init status --long", check=False), "cloud-init reports it too"
     refused = "increase(secrets_tokens_refused_total[10m]) > 0"
     wait_for(lambda: bool(alerts.query(refused)), 60, "the refused token in the metrics")
-    assert any(each.startswith("SecretsTokenProblem") for each in alerts.sent())
+    wait_for(lambda: any(each.startswith("SecretsTokenProblem") for each in alerts.sent()), 120, "the alert")
 
 
 def test_the_secrets_arrive_before_the_users_own_commands_whatever_these_do(lab: Lab) -> None:

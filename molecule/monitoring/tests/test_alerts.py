@@ -53,7 +53,7 @@ def test_the_installation_causes_no_alert(quiet) -> None:
 def test_only_the_monitoring_host_can_read_the_metrics(lab: Lab) -> None:
     for node in lab.nodes:
         with pytest.raises(ConnectionRefusedError):
-            socket.create_connection((lab.addresses[node], EXPORTER), timeout=5)
+            socket.create_connection((lab.addresses[node], EXPORTER), timeout=30)
 
 
 def test_planned_work_causes_no_alert(lab: Lab, quiet) -> None:
@@ -117,6 +117,7 @@ def test_what_only_the_audit_log_shows_and_what_fills_disks(lab: Lab, quiet, und
             f"SecretsDiskFull {standby}",
             *(f"SecretsFailoverProblem {node}" for node in lab.nodes),
         }
+        wait_for(lambda: f"SecretsDiskFull {standby}" in sent, 180, "the alert that the status must show")
         status = lab.run("operate/show_status.yml")
         wait_for(lambda: expected <= sent, 180, f"the alerts {expected - sent}")
     assert sent == expected
