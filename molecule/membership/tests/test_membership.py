@@ -4,13 +4,12 @@ from __future__ import annotations
 
 import json
 from collections.abc import Iterator
-from contextlib import suppress
 
 import pytest
 import yaml
 
 from shared.checkin import Checkin
-from shared.lab import NODES, PROJECT, Lab, Run, wait_for
+from shared.lab import NODES, PROJECT, Lab, Run, happens_within, wait_for
 from shared.load import Load
 from shared.upgrades import server_pids
 
@@ -319,10 +318,7 @@ def make_active(lab: Lab, sites: Sites, jwt: str, wanted: tuple[str, ...]) -> No
     try:
         for _ in range(5):  # the same node may win again
             lab.api(leader, "POST", "sys/step-down", {}, token=token)
-            with suppress(AssertionError):
-                wait_for(
-                    lambda: any(lab.api(name, "GET", "sys/health").status == 200 for name in wanted), 10, "an active node"
-                )
+            if happens_within(lambda: any(lab.api(name, "GET", "sys/health").status == 200 for name in wanted), 10):
                 break
     finally:
         lab.podman("unpause", *paused)
