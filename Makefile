@@ -123,7 +123,7 @@ test-part: $(FULL_NEEDS)  ## run one part of test-full in this checkout; a skipp
 	  integration) pytest --quiet --numprocesses 2 -m long tests/unit tests/integration ;;
 	  simulation) .ci/long-simulation ;;
 	  kill-*) LONG=1 KILLS=$${PART#kill-} .ci/stories every-kill ;;
-	  *) LONG=1 .ci/stories "$$PART" ;;
+	  *) LONG=1 WITHOUT_SHORT=1 .ci/stories "$$PART" ;;  # the part `test` has the story `short`
 	esac
 test-parts:
 	@echo $(FULL_PARTS)
