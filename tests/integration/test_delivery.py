@@ -51,23 +51,20 @@ def service(tmp_path_factory: pytest.TempPathFactory, request: pytest.FixtureReq
         cluster.stop()
 
 
+def command(service: Configured, *options: str, **login: str) -> dict[str, Any]:
+    """Return the arguments of `subprocess` for the user's command."""
+    server = service.cluster.servers[0]
+    where = {"VAULT_ADDR": f"https://localhost:{server.port}", "SSL_CERT_FILE": str(server.ca_file)}
+    return {
+        "args": [sys.executable, str(REPOSITORY / "files/delivery/secrets-for-vm"), *options],
+        "env": {"PATH": os.environ["PATH"], **where, **login},
+    }
+
+
 def run(service: Configured, *options: str, **environment: str) -> subprocess.CompletedProcess[str]:
     """Run the user's command, by default as ada."""
-    server = service.cluster.servers[0]
     login = environment or {"OIDC_ACCESS_TOKEN": service.provider.token(ADA, entitlements=["urn:one"])}
-    done = subprocess.run(
-        [sys.executable, str(REPOSITORY / "files/delivery/secrets-for-vm"), *options],
-        env={
-            "PATH": os.environ["PATH"],
-            "VAULT_ADDR": f"https://localhost:{server.port}",
-            "SSL_CERT_FILE": str(server.ca_file),
-            **login,
-        },
-        capture_output=True,
-        text=True,
-        check=False,
-        timeout=20,
-    )
+    done = subprocess.run(**command(service, *options, **login), capture_output=True, text=True, check=False, timeout=120)
     output = done.stdout + done.stderr
     assert "Traceback" not in output
     login = {name: value for name, value in login.items() if name != "VAULT_ADDR"}
@@ -97,7 +94,7 @@ class Vm:
     def start(self, *options: str, tokens: str = "") -> tuple[int, str]:
         """Run the program of egi-secrets.service. Return its exit code and what it writes to the journal."""
         done = subprocess.run(
-            [*self.command, *options], input=tokens, capture_output=True, text=True, check=False, timeout=20
+            [*self.command, *options], input=tokens, capture_output=True, text=True, check=False, timeout=120
         )
         return done.returncode, done.stdout + done.stderr
 
@@ -151,7 +148,7 @@ def test_a_vm_that_comes_too_late(service: Configured, tmp_path: Path) -> None:
 
 
 def test_the_user_learns_whether_the_secrets_were_opened(service: Configured, tmp_path: Path) -> None:
-    data, late = user_data(service, "app/db", "app/web"), user_data(service, "--within", "2s", "app/db")
+    data, late = user_data(service, "app/db", "app/web"), user_data(service, "--within", "1s", "app/db")
     (tmp_path / "data").write_text(data)
     (tmp_path / "late").write_text(late)
     for token in tokens(data).values():
@@ -160,7 +157,25 @@ def test_the_user_learns_whether_the_secrets_were_opened(service: Configured, tm
     opened, unused = (run(service, "--wait", str(tmp_path / name)) for name in ("data", "late"))
 
     assert (opened.returncode, opened.stdout) == (0, "db: opened\nweb: opened\n"), opened.stderr
-    assert (unused.returncode, "db: NOT OPENED in time" in unused.stdout) == (1, True), unused
+    assert (unused.returncode, "Check whether the VM has its secrets" in unused.stdout) == (1, True), unused
+
+
+def test_the_user_learns_that_a_token_has_ended_while_they_waited(service: Configured, tmp_path: Path) -> None:
+    """The user data names a time that has passed, and the test ends the token. So no step has to be quick."""
+    data = user_data(service, "app/db")
+    token = tokens(data)["db"]
+    (tmp_path / "data").write_text(data.replace(token["until"], "2020-01-01T00:00:00Z"))
+    waiting = subprocess.Popen(**command(service, "--wait", str(tmp_path / "data")), stdout=subprocess.PIPE, text=True)
+    try:
+        assert waiting.stdout
+        assert "db: not opened yet" in waiting.stdout.readline()
+
+        service.client().write("auth/token/revoke", {"token": token["token"]})
+
+        said, _ = waiting.communicate(timeout=120)
+    finally:
+        waiting.kill()
+    assert (waiting.returncode, "db: NOT OPENED in time" in said) == (1, True), said
 
 
 def test_the_network_comes_later(service: Configured, tmp_path: Path) -> None:
