@@ -134,7 +134,7 @@ bench: $(CACHE)/packages $(VENV)/ready $(CACHE)/openbao/bao  ## measure deployme
 	python bench/config.py
 
 .PHONY: bench-lab
-bench-lab: $(VENV)/ready  ## measure the status, failover, upgrades and a restore in a running lab (make lab), in an hour and a half
+bench-lab: $(VENV)/ready  ## measure the status, failover, upgrades and a restore in a running lab (make lab-full), in an hour and a half
 	python bench/status.py
 	python bench/upgrade.py
 	python bench/failover.py

@@ -1,6 +1,6 @@
 """Measure a backup of many secrets, its effect on writes, and the restore after the loss of all nodes.
 
-Needs a running lab (`make lab`). LAB_NAME and LAB_SUBNET select another one. **Removes the lab's three nodes**, and
+Needs a running lab (`make lab-full`). LAB_NAME and LAB_SUBNET select another one. **Removes the lab's three nodes**, and
 restores the service on new ones. Prints how long a backup took and its size, the longest wait for a write meanwhile, and
 the time from three bare hosts until a user reads a secret, with the key shares of two operators at hand. Writes
 bench/results/restore.json.

@@ -1,6 +1,6 @@
 """Measure the effects of a rolling restart of all nodes on users, and its duration.
 
-Needs a running lab (`make lab`). LAB_NAME and LAB_SUBNET select another one. Programs on the users' VM write and read
+Needs a running lab (`make lab-full`). LAB_NAME and LAB_SUBNET select another one. Programs on the users' VM write and read
 through each node and the generic name (bench/workload), while egi.secrets.operate.upgrade_cluster changes the log level
 of all nodes with two operators' keyrings. Prints for each run the longest time without an acknowledged write, failed
 requests without and with a retry, and the duration without the waits for the TTL. Checks the history. A last run without
