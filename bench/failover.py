@@ -1,6 +1,7 @@
 """Measure how long a failover takes, and compare it with the simple design of the previous service.
 
-Needs a running lab (`make lab-full`), and takes about an hour and a half. LAB_NAME and LAB_SUBNET select another lab. Causes 30
+Needs a running lab (`make lab-full`), and takes about an hour and a half.
+LAB_NAME and LAB_SUBNET select another lab. Causes 30
 failures of the site with the generic name, and measures the time (a) until both DNS servers have a site that serves, and (b)
 until a user's program is served again, whose resolver keeps an address for its TTL. The simple design (bench/plain_failover,
 started by cron each minute) gets the same kinds of failures. The times of the failures are spread evenly over the TTL, and

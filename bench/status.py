@@ -1,7 +1,7 @@
 """Measure how long show_status takes: when all is well, with a host that is off, and with one that drops all packets.
 
-Needs a running lab (`make lab-full`). LAB_NAME and LAB_SUBNET select another one. Each time is also given as a ratio to Ansible's
-own `ping` of the same hosts over new connections, in the same run. Writes bench/results/status.json.
+Needs a running lab (`make lab-full`). LAB_NAME and LAB_SUBNET select another one. Each time is also given as a ratio to
+Ansible's own `ping` of the same hosts over new connections, in the same run. Writes bench/results/status.json.
 """
 
 from __future__ import annotations
