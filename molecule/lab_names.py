@@ -10,17 +10,22 @@ import os
 import socket
 
 _ZONE = ".lab.test"
-_LABS = os.path.join(os.path.dirname(os.path.dirname(__file__)), ".lab")  # noqa: PTH118, PTH120  # pathlib slows each start
 _system_getaddrinfo = socket.getaddrinfo
 
 
 def _address(name: str) -> str:
-    """Return the address in the lab's hosts file, or the name if the file does not have it."""
-    try:
-        with open(f"{_LABS}/{os.environ.get('LAB_NAME', 'lab')}/hosts") as file:  # noqa: PTH123
-            return next((words[0] for words in map(str.split, file) if name in words[1:]), name)
-    except FileNotFoundError:
-        return name
+    """Return the address of a host of the lab, or the name if there is no such host."""
+    from pathlib import Path  # noqa: PLC0415  # it would slow each start of Python
+
+    checkout = Path(__file__).parents[1]
+    hosts = checkout / ".lab" / os.environ.get("LAB_NAME", "lab") / "hosts"
+    if hosts.exists():  # stories add hosts, and move them
+        return next((words[0] for words in map(str.split, hosts.read_text().splitlines()) if name in words[1:]), name)
+    # Tests render the inventory without a lab.
+    variables = checkout / "inventories/lab/host_vars" / f"{name.removesuffix(_ZONE)}.yml"
+    if variables.exists():
+        return f"{os.environ.get('LAB_SUBNET', '10.213.10')}.{variables.read_text().partition('lab_address:')[2].split()[0]}"
+    return name
 
 
 def _getaddrinfo(host: bytes | str | None, *arguments: object, **options: object) -> object:
