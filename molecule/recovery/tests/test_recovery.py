@@ -108,7 +108,7 @@ def first_unsealed(lab: Lab, inventory: Path, personas: Personas, tmp_path_facto
     backup = tmp_path_factory.mktemp("backup") / name
     lab.podman("cp", f"{lab.resource}-{STORAGE}:{BACKUPS}/{name}", str(backup))
     for name, secret in generic_names(lab).items():
-        assert update(lab, lab.addresses["vault-infn"], name=name, user=name, secret=secret).body.startswith("good")
+        assert update(lab, lab.addresses["vault-ifca"], name=name, user=name, secret=secret).body.startswith("good")
     for node in lab.nodes:
         lab.lose(node)
     lab.install(":".join(lab.nodes))
@@ -129,7 +129,7 @@ def test_users_can_work_as_soon_as_one_node_is_unsealed(lab: Lab, first_unsealed
     (node,) = nodes_of_the_names(lab)
     assert f"The generic names point at {node}" in first_unsealed.text
     assert [each for each in lab.nodes if lab.api(each, "GET", "sys/health").status == 200] == [node]
-    assert node != "vault-infn", "the names were there, and it still needs shares"
+    assert node != "vault-ifca", "the names were there, and it still needs shares"
     login = lab.api(node, "POST", "auth/jwt/login", {"jwt": personas.checkin.token("ada")}).body["auth"]["client_token"]
     assert lab.api(node, "GET", f"{folder(personas)}/vm", token=login).body["data"] == SECRET
 
@@ -255,7 +255,7 @@ def test_lost_hosts_that_return_are_not_unsealed_with_the_old_inventory(lab: Lab
         runs.append(lab.run(UNSEAL, "-e", keyrings))  # only its API answers
         for run in runs:
             assert (run.returncode != 0, run.changes) == (True, []), run.output[-3000:]
-            assert f"without {', '.join(sorted(LOST))}, according to {SURVIVOR}" in run.text, run.output[-3000:]
+            assert f"without {', '.join(LOST)}, according to {SURVIVOR}" in run.text, run.output[-3000:]
         for node in LOST:
             status = lab.api(node, "GET", "sys/seal-status").body
             assert (status["sealed"], status["progress"]) == (True, 0)
