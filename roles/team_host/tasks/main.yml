@@ -31,17 +31,15 @@
       - { path: /usr/local/bin/team-gpg, state: link, target: team-secrets }
 
 - name: Write the command and its units
-  ansible.builtin.template:
-    src: "{{ item.dest | basename }}.j2"
-    dest: "{{ item.dest }}"
-    owner: root
-    group: root
-    mode: "{{ item.mode }}"
-  loop:
-    - { dest: /usr/local/sbin/team-host, mode: "0755" }
-    - { dest: /etc/systemd/system/team-host.service, mode: "0644" }
-    - { dest: /etc/systemd/system/team-host.timer, mode: "0644" }
-  loop_control: { label: "{{ item.dest }}" }
+  egi.secrets.host_files:
+    files:
+      - path: /usr/local/sbin/team-host
+        content: "{{ lookup('ansible.builtin.template', 'team-host.j2') }}"
+        mode: "0755"
+      - path: /etc/systemd/system/team-host.service
+        content: "{{ lookup('ansible.builtin.template', 'team-host.service.j2') }}"
+      - path: /etc/systemd/system/team-host.timer
+        content: "{{ lookup('ansible.builtin.template', 'team-host.timer.j2') }}"
 
 - name: Give the host its login
   ansible.builtin.include_role:

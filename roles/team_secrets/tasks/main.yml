@@ -65,17 +65,15 @@
   check_mode: false
 
 - name: Write the command and its units
-  ansible.builtin.template:
-    src: "{{ item.dest | basename }}.j2"
-    dest: "{{ item.dest }}"
-    owner: root
-    group: root
-    mode: "{{ item.mode }}"
-  loop:
-    - { dest: /usr/local/sbin/team-watch, mode: "0755" }
-    - { dest: /etc/systemd/system/team-watch.service, mode: "0644" }
-    - { dest: /etc/systemd/system/team-watch.timer, mode: "0644" }
-  loop_control: { label: "{{ item.dest }}" }
+  egi.secrets.host_files:
+    files:
+      - path: /usr/local/sbin/team-watch
+        content: "{{ lookup('ansible.builtin.template', 'team-watch.j2') }}"
+        mode: "0755"
+      - path: /etc/systemd/system/team-watch.service
+        content: "{{ lookup('ansible.builtin.template', 'team-watch.service.j2') }}"
+      - path: /etc/systemd/system/team-watch.timer
+        content: "{{ lookup('ansible.builtin.template', 'team-watch.timer.j2') }}"
 
 - name: Give the node its login
   ansible.builtin.import_tasks: credentials.yml

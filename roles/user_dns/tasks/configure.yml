@@ -57,14 +57,13 @@
   changed_when: false  # the task before shows the change
 
 - name: Write the units of the jobs
-  ansible.builtin.template:
-    src: "job.{{ item.1 }}.j2"
-    dest: "/etc/systemd/system/{{ item.0 }}.{{ item.1 }}"
-    owner: root
-    group: root
-    mode: "0644"
-  loop: "{{ __user_dns_jobs | product(['service', 'timer']) }}"
-  loop_control: { label: "{{ item | join('.') }}" }
+  egi.secrets.host_files:
+    files:
+      - path: /etc/systemd/system/{{ item }}.service
+        content: "{{ lookup('ansible.builtin.template', 'job.service.j2') }}"
+      - path: /etc/systemd/system/{{ item }}.timer
+        content: "{{ lookup('ansible.builtin.template', 'job.timer.j2') }}"
+  loop: "{{ __user_dns_jobs | list }}"
 
 - name: Create the key of the ACME account
   ansible.builtin.command:
