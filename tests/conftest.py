@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import os
 from pathlib import Path
 
 from ansible.plugins.loader import init_plugin_loader
@@ -9,6 +10,7 @@ from hypothesis import HealthCheck, settings
 
 REPOSITORY = Path(__file__).resolve().parents[1]
 
+os.environ["LAB_NAME"] = "none"  # a lab that runs in this checkout has encrypted files, and may lack the optional parts
 init_plugin_loader([str(REPOSITORY / "collections")])
 
 # The same examples in every run, and no verdict on how busy the machine is.

@@ -27,7 +27,6 @@ class Inventory:
         self._hosts = InventoryManager(self._loader, [str(ROOT / "inventories" / name)])
         self._variables = VariableManager(self._loader, self._hosts)
         HostVars(self._hosts, self._variables, self._loader)  # gives hosts the variable hostvars
-        facts.setdefault("lab_name", "none")  # a lab that runs in this checkout has encrypted files
         for host in self._hosts.get_hosts():
             self._variables.set_nonpersistent_facts(host.name, facts)
 
