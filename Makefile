@@ -90,7 +90,7 @@ test-without-hosts: $(TEST_NEEDS)
 	unset MAKEFLAGS  # some tests run make
 	trap 'cat $(CACHE)/test.log' EXIT
 	.ci/check > $(CACHE)/test.log 2>&1
-	pytest --quiet -m 'not long' tests/integration >> $(CACHE)/test.log 2>&1
+	pytest --quiet --numprocesses 2 --dist loadfile -m 'not long' tests/integration >> $(CACHE)/test.log 2>&1
 
 .PHONY: mutations
 mutations: export VAULT_TEST_BINARY := $(CACHE)/openbao/bao
