@@ -197,6 +197,7 @@ $(CACHE)/tool-packages $(CACHE)/packages $(CACHE)/browser-packages $(CACHE)/tang
 
 $(CACHE)/openbao/bao: roles/vault_server/vars/main/releases.yml inventories/lab/group_vars/all/main.yml | $(VENV)/ready
 	@$(PLAY) playbooks/lab/obtain-release.yml
+	touch $@  # a hard link has the time of the download
 
 # An S3 server for one test, which is skipped where micromamba is not installed.
 $(CACHE)/seaweedfs:
