@@ -276,7 +276,7 @@ def test_two_lost_sites_stay_sealed_when_the_site_that_is_left_knows_of_the_reco
     for name in ("n2", "n3"):
         wait_for((service.sites[name].state / "hold.excluded").exists, 30, service.sites.logs)
         service.sites[name].configure(patience=2)
-    assert "the quorum was recovered on 2026-12-18" in service.sites["n2"].log("watch")
+    wait_for(lambda: "the quorum was recovered on 2026-12-18" in service.sites["n2"].log("watch"), 30, service.sites.logs)
     # Also later without that site, and also the one that has never reached it.
     service.sites["n1"].stop("serve")
     service.power_off("n2", "n3")
