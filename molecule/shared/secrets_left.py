@@ -114,7 +114,9 @@ def left(lab: Lab, secrets: Sequence[Secret], since: float, hosts: Sequence[str]
     common = sorted({tempfile.gettempdir(), "/tmp", "/var/tmp", "/var/log", "/dev/shm"})
     values = [each.value.encode() for each in secrets]
     # `make test-full` has its checkout in /var/tmp, and with it the labs and tests of the other lanes.
-    here = scanner.scan(mine, values, since) + scanner.scan(common, values, since, (*TESTS_OWN, str(PROJECT)))
+    outside = scanner.scan(common, values, since, (*TESTS_OWN, str(PROJECT)))
+    # An unknown token there belongs to other work on this machine: the runs of a walk have their TMPDIR in the lab.
+    here = scanner.scan(mine, values, since) + [each for each in outside if each[0] != scanner.ANY_TOKEN]
     found = misplaced(here, secrets, CONTROLLER)
     command = f"python3 -I -c {shlex.quote(PROGRAM.read_text())}"
     for host in hosts:

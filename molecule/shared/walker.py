@@ -193,9 +193,10 @@ class Walker:
         homes = {"vault_cluster_gnupg_homes": [str(self.lab.state / "gpg" / name) for name in step.operators]}
         also = [str(PROJECT / "playbooks" / playbook) for playbook in step.also]
         arguments = [*also, "-e", json.dumps(homes), *step.arguments, *self._given]
-        process = self.lab.start(
-            step.playbook, *arguments, operator=operator, jwt=self._tokens[-1], variables=EVENT_CALLBACK
-        )
+        temporary = self.lab.state / "tmp"  # where the search finds any token
+        temporary.mkdir(parents=True, exist_ok=True)
+        variables = {**EVENT_CALLBACK, "TMPDIR": str(temporary)}
+        process = self.lab.start(step.playbook, *arguments, operator=operator, jwt=self._tokens[-1], variables=variables)
         return follow(
             process, lambda event: trigger(number, event) if trigger and event.module not in self.walk.spared else None
         )

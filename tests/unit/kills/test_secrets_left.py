@@ -153,6 +153,17 @@ def test_of_a_checkout_in_a_temporary_directory_only_the_own_lab_is_searched(
     assert said == [f"controller:{tmp_path}/{folder}/log holds share 0" for folder in ("checkout/.lab/own", "elsewhere")]
 
 
+def test_an_unknown_token_counts_only_in_the_lab(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
+    monkeypatch.setattr(secrets_left, "TESTS_OWN", ())
+    since = secrets_left.now()
+    for folder in ("lab/tmp", "other-work"):
+        (tmp_path / folder).mkdir(parents=True)
+        (tmp_path / folder / "log").write_text("s." + "a1" * 12)
+    lab: Any = SimpleNamespace(state=tmp_path / "lab")
+    said = [each for each in secrets_left.left(lab, SECRETS, since, ()) if f"{tmp_path}/" in each]
+    assert said == [f"controller:{tmp_path}/lab/tmp/log holds a token"]
+
+
 def test_a_file_that_is_cut_while_it_is_read_ends_nothing(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
     log = tmp_path / "log"
     log.write_text("x" * 70_000 + SHARE.value)
