@@ -3,8 +3,9 @@ path "secrets/users/{{identity.entity.aliases.${jwt_accessor}.name}}/*" {
   capabilities = ["create", "read", "update", "delete", "list"]
 }
 
-# A locker is a child token that has only the policy `default` and cannot be renewed. Only the fields that the client sends
+# A locker is a child token that has only the policy `default` and cannot be renewed. Only the fields that EGI's clients send
 # are accepted. Others could give the child more rights, or a longer life than its parent.
+# The Infrastructure Manager's dashboard sends renewable=true. That has no effect: no policy allows the renewal of a locker.
 path "auth/token/create" {
   capabilities = ["update"]
 
@@ -12,7 +13,8 @@ path "auth/token/create" {
     policies          = [["default"]]
     ttl               = []
     num_uses          = []
-    renewable         = [false]
+    explicit_max_ttl  = []
+    renewable         = [false, true]
     display_name      = []
     no_parent         = [false]
     no_default_policy = [false]

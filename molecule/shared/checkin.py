@@ -15,6 +15,9 @@ ISSUER = f"https://{HOST}.lab.test/auth/realms/egi"
 COMMAND_LINE = "fedcloud-cli"  # client id of EGI's command line
 WITH_ENTITLEMENTS = "entitlements-in-token"  # client id whose tokens have the entitlements, as at other issuers
 OTHER_CLIENT = "other-service"  # client id of an unrelated service
+PORTAL = "portal"  # client id of a portal, which acts for people
+SERVICE_ACCOUNT = "pipeline"  # client id of a service account
+SERVICE_SUBJECT = "5e7c1a90-3b2d-4f68-9a41-c07d2e8b6f13@egi.eu"
 
 
 class Checkin:
@@ -44,6 +47,10 @@ class Checkin:
     def token(self, person: str, client: str = COMMAND_LINE) -> str:
         """Return an access token of a person."""
         return self.tokens(person, client).access
+
+    def service_token(self) -> str:
+        """Return an access token of the service account."""
+        return self.client(SERVICE_ACCOUNT).by_secret("pipeline at the lab").access
 
     def tokens(self, person: str, client: str = COMMAND_LINE, **scope: str) -> Tokens:
         """Return all tokens of a login with authorization code and PKCE. `scope` limits the scopes."""
@@ -86,7 +93,7 @@ class Checkin:
         return accounts[person]["password"]
 
     def client(self, client: str = COMMAND_LINE) -> CommandLine:
-        """Return a public client."""
+        """Return a client."""
         return CommandLine(*self._where, client)
 
     # --- settings ------------------------------------------------------------------------------------------------------

@@ -214,6 +214,14 @@ class CommandLine:
         """
         return self._tokens({"grant_type": "refresh_token", "refresh_token": refresh_token})
 
+    def by_secret(self, secret: str) -> Tokens:
+        """Get the access token of a service account, by the client credentials grant (RFC 6749, section 4.4).
+
+        Raises:
+            SignInError: Check-in refuses.
+        """
+        return self._tokens({"grant_type": "client_credentials", "client_secret": secret, "scope": "openid"})
+
     def by_device(self, name: str, password: str, scope: str = SCOPES) -> Tokens:
         """Get tokens with the device flow: the user opens the verification page, and the client polls.
 

@@ -12,7 +12,14 @@ from ansible_collections.egi.secrets.plugins.module_utils.client.server import F
 from ansible_collections.egi.secrets.plugins.module_utils.client.transport import Secret
 from ansible_collections.egi.secrets.plugins.module_utils.errors import DeclarationError, ReconcileError, RefusedError
 from ansible_collections.egi.secrets.plugins.module_utils.keys import bundle, root_token
-from ansible_collections.egi.secrets.plugins.module_utils.reconcile import audit, declare, grants, operator_clients, settings
+from ansible_collections.egi.secrets.plugins.module_utils.reconcile import (
+    audit,
+    declare,
+    grants,
+    operator_clients,
+    programs,
+    settings,
+)
 from ansible_collections.egi.secrets.plugins.module_utils.reconcile.apply import Result, Run
 from ansible_collections.egi.secrets.plugins.module_utils.reconcile.plan import NO_CHANGES
 from ansible_collections.egi.secrets.plugins.module_utils.reconcile.report import diff_of, kept_objects, steps_of
@@ -31,7 +38,7 @@ class ActionModule(Operation):
 
     def operate(self, options: dict[str, Any]) -> dict[str, Any]:
         """Run the operation."""
-        declared = options["declared"]
+        declared = programs.with_vo_folders(options["declared"])
         declared["policies"] = [*declared["policies"], *settings.service_policies(declared["services"])]
         declared["roles"] = [*declared["roles"], *settings.service_roles(declared["services"])]
         not_compared = _drop_unknown_secrets(declared["auth"]) if self.check_mode and not options["validate_only"] else []

@@ -14,7 +14,7 @@ from ansible_collections.egi.secrets.plugins.module_utils.programs.endpoint_fail
 from ansible_collections.egi.secrets.plugins.module_utils.programs.endpoint_failover.dns_lookup import lookup
 from ansible_collections.egi.secrets.plugins.module_utils.programs.endpoint_failover.errors import SettingsError
 from ansible_collections.egi.secrets.plugins.module_utils.programs.endpoint_failover.settings import parse
-from ansible_collections.egi.secrets.plugins.module_utils.reconcile import settings
+from ansible_collections.egi.secrets.plugins.module_utils.reconcile import programs, settings
 from ansible_collections.egi.secrets.plugins.plugin_utils import tls_rotation
 from ansible_collections.egi.secrets.plugins.plugin_utils.operation import Operation
 from ansible_collections.egi.secrets.plugins.plugin_utils.rolling_nodes import rolling_nodes
@@ -56,7 +56,14 @@ class ActionModule(Operation):
             "vault_config_locker_max_ttl": ("1h", "768h"),
         }
         lifetimes = [(name, self.variable(name), *limits) for name, limits in bounds.items()]
-        return settings.login_problems(*map(self.variable, login)) + settings.lifetime_problems(lifetimes)
+        of_programs = programs.problems(
+            self.variable(programs.PORTALS),
+            self.variable(programs.ACCOUNTS),
+            operators=self.variable("vault_config_operators"),
+            clients=self.variable("vault_config_operator_client_ids") or self.variable("vault_config_client_ids"),
+            vos=self.variable("vault_config_vos"),
+        )
+        return [*settings.login_problems(*map(self.variable, login)), *of_programs, *settings.lifetime_problems(lifetimes)]
 
     def _ports(self) -> list[str]:
         # A server whose cluster port is in use can still become active, but then no other node can vote.

@@ -135,6 +135,23 @@ options:
           name: {description: Its name., type: str, required: true}
           addresses: {description: IP addresses or CIDR blocks that it logs in from., type: list, elements: str}
           secrets: {description: Paths that an orchestrator delivers to VMs., type: list, elements: str}
+      service_accounts:
+        description: Service accounts at the identity provider. The role C(jwt/personal) gives them the folders of their VOs.
+        type: list
+        elements: dict
+        default: []
+        suboptions:
+          name: {description: Its name., type: str, required: true}
+          client_id: {description: "Its client, which that role must accept.", type: str}
+          subject: {description: Its subject., type: str}
+          vos:
+            description: VOs whose folders it uses.
+            type: list
+            elements: dict
+            default: []
+            suboptions:
+              name: {description: Name of the VO., type: str, required: true}
+              access: {description: Whether it only reads., type: str, choices: [read, write], default: read}
       quotas:
         description: Rate limits.
         type: list

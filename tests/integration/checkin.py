@@ -20,6 +20,9 @@ from tests.tls_services import context_of, serving
 
 CLIENT, WEB_CLIENT = "fedcloud-cli", "vault-web"
 WITH_ENTITLEMENTS = "entitlements-in-token"  # the client whose access tokens have them
+PORTAL = "portal"  # client id of a portal, which acts for people
+SERVICE_ACCOUNT = "pipeline"  # client id of a service account
+SERVICE_SUBJECT = "5e7c1a90-3b2d-4f68-9a41-c07d2e8b6f13@egi.eu"
 
 
 class Checkin(Provider):
@@ -42,6 +45,10 @@ class Checkin(Provider):
         content = {"iss": self.issuer, "sub": subject, "azp": CLIENT, "iat": now, "exp": now + 300, **claims}
         told = {name: value for name, value in content.items() if value is not None}
         return jwt.encode(told, key or self.key, algorithm="RS256", headers={"kid": "1"})
+
+    def service_token(self) -> str:
+        """Return an access token of the service account."""
+        return self.token(SERVICE_SUBJECT, azp=SERVICE_ACCOUNT, client_id=SERVICE_ACCOUNT)
 
     def authorize(self, address: str, subject: str, **claims: Any) -> str:
         """Have somebody sign in at the address to which a browser was sent; return what it brings back."""

@@ -21,7 +21,7 @@ from cryptography.hazmat.primitives.asymmetric import rsa
 from ansible_collections.egi.secrets.plugins.module_utils.client import server as requests
 from ansible_collections.egi.secrets.plugins.module_utils.errors import RefusedError
 from shared.matrix import read_matrix
-from tests.integration.checkin import CLIENT, WITH_ENTITLEMENTS, Checkin, checkin
+from tests.integration.checkin import CLIENT, PORTAL, WITH_ENTITLEMENTS, Checkin, checkin
 from tests.integration.configured import OPERATOR, Configured
 from tests.integration.plugins import REPOSITORY, run_plugin
 from tests.integration.servers import LOOPBACK, Authority, Cluster, free_ports
@@ -38,6 +38,7 @@ WRITER = "urn:mace:egi.eu:group:vo.reading.egi.eu:role=secrets-writer#aai.egi.eu
 ENTITLEMENTS = {"ada": [MEMBER, READER, WRITER], "ben": [MEMBER, READER], "dan": []}
 CALLBACK = "https://vault-infn.lab.test:8200/ui/vault/auth/oidc/oidc/callback"
 LOCKER = {"policies": ["default"], "ttl": "1h", "renewable": False}
+DASHBOARD = {"renewable": True, "explicit_max_ttl": "1h"}  # what the Infrastructure Manager's dashboard adds
 WORDS = {"create": "c", "read": "r", "update": "u", "delete": "d", "list": "l"}
 
 
@@ -112,6 +113,11 @@ class Service:
             "locker-vo": lambda: self.locker(self.login("ada", VO)),
             "locker-device": lambda: self.locker(self.persona("ada-device")),
             "locker-once": lambda: self.locker(self.login("ada"), num_uses=1),
+            "ada-portal": lambda: self.login("ada", azp=PORTAL, entitlements=None),
+            "alice-portal": lambda: self.login("alice", azp=PORTAL, entitlements=None),
+            "account": lambda: self.login_with(self.checkin.service_token()),
+            "locker-portal": lambda: self.locker(self.persona("ada-portal"), **DASHBOARD),
+            "locker-account": lambda: self.locker(self.persona("account")),
             "operator": lambda: self.login("alice", "operator"),
             "configurator": lambda: self.login("alice", "configurator"),
         }
@@ -366,7 +372,7 @@ def test_lifetime_of_the_role_configurator(service: Service) -> None:
     "body",
     [
         {"policies": ["default"], "ttl": "1h"},  # renewable by default
-        *({**LOCKER, **more} for more in ({"renewable": True}, {"period": "24h"}, {"type": "batch"}, {"meta": {"a": "b"}})),
+        *({**LOCKER, **more} for more in ({"period": "24h"}, {"type": "batch"}, {"meta": {"a": "b"}})),
     ],
     ids=str,
 )

@@ -37,6 +37,19 @@ checkin_clients:
     token_endpoint_auth_method: none
     grant_types: *command_line_grants
     redirect_uris: *command_line_redirects
+  # A portal, which acts for the people who sign in there.
+  - client_id: portal
+    application_type: native
+    token_endpoint_auth_method: none
+    grant_types: *command_line_grants
+    redirect_uris: *command_line_redirects
+  # A service account. Its secret is also in molecule/shared/checkin.py.
+  - client_id: pipeline
+    token_endpoint_auth_method: client_secret_post
+    client_secret: "{{ 'pipeline at the lab' | hash('sha256') }}"
+    grant_types: [client_credentials]
+    response_types: []
+    redirect_uris: []
 checkin_user_dns_client:
   client_id: user-dns
   application_type: web

@@ -254,7 +254,8 @@ class Run:
 
     def _write_group(self, name: str, content: Mapping[str, Any], live: Live) -> None:
         path = f"identity/group/name/{name}"
-        answer = self.server.write(path, {"type": "external", "policies": content["policies"]})
+        fields = {key: content[key] for key in ("policies", "metadata") if key in content}
+        answer = self.server.write(path, {"type": "external", **fields})
         group, alias = live.group_ids.get(name, ("", ""))
         group = group or str((answer.get("data") or {}).get("id") or (self.server.read(path) or {}).get("id"))
         body = {"name": content["alias"], "mount_accessor": live.accessors[content["auth"]], "canonical_id": group}

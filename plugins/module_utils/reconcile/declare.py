@@ -171,7 +171,8 @@ def _listed_objects(declared: Mapping[str, Any]) -> Iterator[DeclaredObject]:
         ident, exact = Ident("role", f"{each['auth']}/{each['name']}"), each["auth"] in known
         yield DeclaredObject(ident, each["settings"], access=each["access"], exact=exact)
     for each in declared.get("groups", ()):
-        yield DeclaredObject(Ident("group", each["name"]), {key: each[key] for key in ("policies", "auth", "alias")})
+        content = {key: each[key] for key in ("policies", "auth", "alias", "metadata") if key in each}
+        yield DeclaredObject(Ident("group", each["name"]), content)
     for each in declared["quotas"]:
         yield DeclaredObject(Ident("quota", each["name"]), each["settings"], exact=True)
 

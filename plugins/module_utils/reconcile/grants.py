@@ -61,7 +61,9 @@ def find(server: Server, declared: Iterable[DeclaredObject], entities: Mapping[s
         return opens_service(str((server.read(f"sys/policies/acl/{policy}") or {}).get("policy", "")), mounts)
 
     # A login at these methods gets the groups of the entity that it names, whatever its role gives.
-    with_groups = {each.content["auth"] for ident, each in objects.items() if ident.kind == "group"}
+    with_groups = {
+        each.content["auth"] for ident, each in objects.items() if ident.kind == "group" and each.content["policies"]
+    }
     found = []
     for ident, path, content in _undeclared(server, objects):
         given = {name for field in ("policies", "token_policies", "allowed_policies") for name in content.get(field) or ()}

@@ -122,4 +122,5 @@ def _group(live: Live, name: str, found: Mapping[str, Any], paths: Mapping[str, 
         "auth": paths.get(str(alias.get("mount_accessor") or ""), ""),
         "alias": str(alias.get("name") or ""),
         "type": found.get("type"),
+        "metadata": found.get("metadata") or {},
     }

@@ -114,7 +114,7 @@ def declared(teams: Sequence[Team], service: Mapping[str, Any]) -> dict[str, lis
     Args:
         teams: at least one.
         service: `auth` and `role`, the settings of the login with access tokens; `node_addresses`; `login_rate` and
-            `request_rate`, in requests a second; `operators`, the claims `sub` and `azp` of their logins.
+            `request_rate`, in requests a second; `operators`, the bound claims of their logins.
     """
     texts, people, held = policies(teams), members(teams), rights(teams)
     rates = {f"auth/{AUTH}/login": "login_rate", f"{SECRETS}/": "request_rate", f"{KEYS}/": "request_rate"}
@@ -155,12 +155,13 @@ def _group(member: str) -> str:
 
 def _member_role(name: str, subject: str, service: Mapping[str, Any]) -> Json:
     """Return the login of a member. The server notes the role's name in the entity, where approvers see it."""
-    common, operators = service["role"], service.get("operators") or {"sub": []}
+    common, claim = service["role"], service["role"].get("user_claim", "sub")
+    operators = service.get("operators") or {claim: []}
     # No client of users gets more for an operator than a user's rights.
-    clients = {"azp": operators["azp"]} if subject in (each.strip() for each in operators["sub"]) else {}
+    clients = operators if subject in (each.strip() for each in operators[claim]) else {}
     own = {
-        "bound_claims": {**common["bound_claims"], **clients, "sub": [subject]},
-        "groups_claim": "sub",
+        "bound_claims": {**common["bound_claims"], **clients, claim: [subject]},
+        "groups_claim": claim,
         "token_max_ttl": common["token_ttl"],
     }
     return {"auth": AUTH, "name": name, "settings": {**common, **own}}

@@ -4,20 +4,26 @@
 # EGI Check-in.
 vault_config_issuer: ""  # https://…; empty: nobody can log in, and nothing is configured
 vault_config_issuer_ca_file: ""  # on the controller: CA of the issuer's certificate; empty: the CAs of the nodes' operating system
-vault_config_client_ids: []  # clients whose access tokens are accepted on the command line (claim azp)
+vault_config_client_ids: []  # clients whose access tokens are accepted on the command line
 vault_config_operator_client_ids: []  # the same for the roles of operators; empty: all of vault_config_client_ids, and the status warns
 vault_config_audiences: []  # accepted audiences (claim aud), for tokens that have this claim
 vault_config_subjects: "*@egi.eu"  # pattern of the subjects, or a list of patterns; a subject is the name of the user's folder
+vault_config_client_claim: azp  # claim with the client; client_id at INDIGO IAM (docs/other-providers.md)
+vault_config_user_claim: sub  # claim with the subject; it cannot be changed on a running service
 vault_config_signing_algorithms: [RS256]
 vault_config_claim: entitlements  # claim with the user's entitlements; its older name is eduperson_entitlement
 vault_config_web_client_id: ""  # the service's client at Check-in; empty: no login on the web page, and none with a device code
 vault_config_web_client_secret: ""
-vault_config_web_scopes: "{{ ['openid', 'eduperson_entitlement' if vault_config_claim == 'eduperson_entitlement' else 'entitlements'] }}"
+vault_config_web_scopes: >-
+  {{ ['openid', 'eduperson_entitlement' if vault_config_claim == 'eduperson_entitlement' else 'entitlements']
+     + ([] if vault_config_user_claim == 'sub' else [vault_config_user_claim]) }}
 vault_config_web_redirect_uris: "{{ groups['vault'] | map('extract', hostvars) | egi.secrets.web_redirect_uris }}"
 
 # Users and services.
 vault_config_operators: []  # name, subject
 vault_config_vos: []  # name, entitlement, members (write or read), writers (entitlements)
+vault_config_portals: []  # name, client_id: programs that log in with a person's access token (docs/runbooks/programs.md)
+vault_config_service_accounts: []  # name, client_id, subject, vos: programs that log in with their own access token
 vault_config_services: "{{ __vault_config_default_services }}"  # backup, monitoring and checker, from the nodes' addresses only
 vault_config_orchestrators: []  # name, secrets, addresses (docs/orchestrators.md)
 

@@ -20,14 +20,14 @@ argument_specs:
         elements: str
         default: []
         description: >-
-          Clients whose access tokens are accepted (claim azp). Without this list, any service that receives a user's token could
+          Clients whose access tokens are accepted. Without this list, any service that receives a user's token could
           log in as that user.
       vault_config_operator_client_ids:
         type: list
         elements: str
         default: []
         description: >-
-          Clients whose access tokens are accepted for the roles of operators (claim azp), such as C([oidc-agent]). Whoever runs
+          Clients whose access tokens are accepted for the roles of operators, such as C([oidc-agent]). Whoever runs
           one of them can act as each operator who signs in there, so list no portal. If it is empty, all of
           vault_config_client_ids are accepted, and the status warns.
       vault_config_audiences:
@@ -38,7 +38,17 @@ argument_specs:
       vault_config_subjects:
         type: raw
         default: "*@egi.eu"
-        description: Pattern of the subjects, or a list of patterns. A subject is the name of the user's folder.
+        description: Pattern of the subjects, or a list of patterns. A subject is the name of the user's folder. For UUIDs, C(*-*-*-*-*).
+      vault_config_client_claim:
+        type: str
+        choices: [azp, client_id]
+        default: azp
+        description: Claim of an access token that names its client.
+      vault_config_user_claim:
+        type: str
+        choices: [sub, voperson_id, eduperson_unique_id]
+        default: sub
+        description: Claim with the subject. It cannot be changed on a running service, because it names the users' folders.
       vault_config_signing_algorithms:
         type: list
         elements: str
@@ -64,6 +74,7 @@ argument_specs:
         elements: str
         description: >-
           Scopes that this client requests. By default C(openid) and C(entitlements), or C(eduperson_entitlement) if that is the claim.
+          A vault_config_user_claim other than C(sub) is requested too.
       vault_config_web_redirect_uris:
         type: list
         elements: str
@@ -106,6 +117,52 @@ argument_specs:
             elements: str
             default: []
             description: Entitlements that may write, if members only read.
+      vault_config_portals:
+        type: list
+        elements: dict
+        default: []
+        description: Programs that log in with a person's access token. They get that person's folder, and never an operator's role.
+        options:
+          name:
+            type: str
+            required: true
+            description: Name of the portal.
+          client_id:
+            type: str
+            required: true
+            description: Its client at the identity provider.
+      vault_config_service_accounts:
+        type: list
+        elements: dict
+        default: []
+        description: Programs that log in with an access token of their own. Each has a folder and lockers, like a user.
+        options:
+          name:
+            type: str
+            required: true
+            description: Name of the service account.
+          client_id:
+            type: str
+            required: true
+            description: Its client at the identity provider.
+          subject:
+            type: str
+            description: Subject of its access tokens. Needed with C(vos), or if it does not match vault_config_subjects.
+          vos:
+            type: list
+            elements: dict
+            default: []
+            description: VOs whose folders it uses (name, access).
+            options:
+              name:
+                type: str
+                required: true
+                description: Name in vault_config_vos.
+              access:
+                type: str
+                choices: [read, write]
+                default: read
+                description: Whether it only reads the VO's secrets, or also writes them.
       vault_config_services:
         type: list
         elements: dict

@@ -5,7 +5,7 @@
     state: "{{ vault_config_person_state }}"
     why: "{{ vault_config_person_why | default('') }}"
     all_wrapped: "{{ vault_config_person_all_wrapped | default(false) }}"
-    subjects: "{{ [vault_config_subjects] | flatten }}"
+    subjects: "{{ __vault_config_all_subjects }}"
     people: "{{ vault_config_operators }}"
   run_once: true
   register: vault_config_person_changed

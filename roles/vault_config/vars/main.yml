@@ -48,6 +48,7 @@ __vault_config_own:
   roles: "{{ __vault_config_base_roles + (__vault_config_base_web_roles if __vault_config_web else []) + vault_config_roles }}"
   quotas: "{{ __vault_config_base_quotas + (__vault_config_base_web_quotas if __vault_config_web else []) + vault_config_quotas }}"
   services: "{{ vault_config_services + vault_config_orchestrators }}"
+  service_accounts: "{{ vault_config_service_accounts }}"
   vos: "{{ vault_config_vos }}"
   vo_template:
     folder: secrets/vos
@@ -57,7 +58,8 @@ __vault_config_own:
     read_policy: vo-read.hcl
     write_policy: vo-write.hcl
     role_policies: [personal]
-    role_settings: "{{ __vault_config_cli_settings | combine({'token_max_ttl': vault_config_vo_max_ttl}) }}"
+    role_settings: >-
+      {{ __vault_config_cli_settings | combine({'bound_claims': __vault_config_vo_claims, 'token_max_ttl': vault_config_vo_max_ttl}) }}
     more_logins: "{{ [__vault_config_vo_login] if __vault_config_web else [] }}"
 __vault_config_auth: >-
   {{ __vault_config_base_auth + (__vault_config_base_web_auth if __vault_config_web else []) + vault_config_auth_methods }}
@@ -125,12 +127,23 @@ __vault_config_base_web_policies:
   - { name: personal-vo, file: personal-vo.hcl }
 
 # Claims are compared as globs because of vault_config_subjects. login_problems refuses stars in all other values.
-__vault_config_bound_claims:
-  azp: "{{ vault_config_client_ids }}"
-  sub: "{{ [vault_config_subjects] | flatten }}"
+__vault_config_subjects: "{{ [vault_config_subjects] | flatten }}"
+__vault_config_bound_claims: >-
+  {{ {vault_config_client_claim: vault_config_client_ids, vault_config_user_claim: __vault_config_subjects} }}
+# Portals also get the roles of VOs. Service accounts get only the role `personal`. Neither gets those of operators or teams.
+__vault_config_vo_claims: >-
+  {{ {vault_config_client_claim: (vault_config_client_ids + __vault_config_portal_clients) | unique(true),
+      vault_config_user_claim: __vault_config_subjects} }}
+__vault_config_personal_claims: >-
+  {{ {vault_config_client_claim: (vault_config_client_ids + __vault_config_program_clients) | unique(true),
+      vault_config_user_claim: __vault_config_all_subjects} }}
+__vault_config_portal_clients: "{{ vault_config_portals | map(attribute='client_id') | map('string') }}"
+__vault_config_program_clients: "{{ (vault_config_portals + vault_config_service_accounts) | map(attribute='client_id') | map('string') }}"
+__vault_config_all_subjects: >-
+  {{ __vault_config_subjects + vault_config_service_accounts | map(attribute='subject', default='') | select | map('trim') | list }}
 __vault_config_cli_settings:
   role_type: jwt
-  user_claim: sub
+  user_claim: "{{ vault_config_user_claim }}"
   bound_claims_type: glob
   bound_claims: "{{ __vault_config_bound_claims }}"
   bound_audiences: "{{ vault_config_audiences }}"
@@ -139,14 +152,15 @@ __vault_config_cli_settings:
   not_before_leeway: -1
   token_ttl: "{{ vault_config_login_ttl }}"
   token_max_ttl: "{{ vault_config_locker_max_ttl }}"
-__vault_config_operator_claims:
-  azp: "{{ vault_config_operator_client_ids or vault_config_client_ids }}"
-  sub: "{{ vault_config_operators | map(attribute='subject') }}"
+__vault_config_operator_clients: "{{ vault_config_operator_client_ids or vault_config_client_ids }}"
+__vault_config_operator_claims: >-
+  {{ {vault_config_client_claim: __vault_config_operator_clients,
+      vault_config_user_claim: vault_config_operators | map(attribute='subject') | list} }}
 
 __vault_config_base_roles:
   - auth: jwt
     name: personal
-    settings: "{{ __vault_config_cli_settings | combine({'token_policies': ['personal']}) }}"
+    settings: "{{ __vault_config_cli_settings | combine(__vault_config_personal_settings) }}"
   - auth: jwt
     name: operator
     settings: "{{ __vault_config_cli_settings | combine(__vault_config_operator_settings) }}"
@@ -155,6 +169,9 @@ __vault_config_base_roles:
     name: configurator
     settings: "{{ __vault_config_cli_settings | combine(__vault_config_configurator_settings) }}"
     access: true
+__vault_config_personal_settings:
+  bound_claims: "{{ __vault_config_personal_claims }}"
+  token_policies: [personal]
 __vault_config_operator_settings:
   bound_claims: "{{ __vault_config_operator_claims }}"
   token_policies: [operator]
@@ -175,9 +192,9 @@ __vault_config_base_web_roles:
     settings: "{{ __vault_config_web_settings }}"
 __vault_config_web_settings:
   role_type: oidc
-  user_claim: sub
+  user_claim: "{{ vault_config_user_claim }}"
   bound_claims_type: glob
-  bound_claims: { sub: "{{ [vault_config_subjects] | flatten }}" }
+  bound_claims: "{{ {vault_config_user_claim: __vault_config_subjects} }}"
   oidc_scopes: "{{ vault_config_web_scopes }}"
   allowed_redirect_uris: "{{ vault_config_web_redirect_uris }}"
   token_policies: [web]

@@ -28,3 +28,6 @@ lab_people:
     entitlements: []
   - name: eve  # without the claim
     subject: "{{ 'eve at the lab' | hash('sha256') }}@egi.eu"
+# Subjects of the service accounts there, by client.
+lab_service_accounts:
+  pipeline: 5e7c1a90-3b2d-4f68-9a41-c07d2e8b6f13@egi.eu

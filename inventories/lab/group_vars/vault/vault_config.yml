@@ -15,6 +15,13 @@ vault_config_vos:
     entitlement: urn:mace:egi.eu:group:vo.reading.egi.eu:role=member#aai.egi.eu
     members: read
     writers: [urn:mace:egi.eu:group:vo.reading.egi.eu:role=secrets-writer#aai.egi.eu]
+vault_config_portals:
+  - { name: dashboard, client_id: portal }
+vault_config_service_accounts:
+  - name: pipeline
+    client_id: pipeline
+    subject: "{{ lab_service_accounts.pipeline }}"
+    vos: [{ name: vo.access.egi.eu, access: read }]
 vault_config_orchestrators:
   - name: orchestrator
     secrets: [secrets/vos/vo.access.egi.eu/vms/*]

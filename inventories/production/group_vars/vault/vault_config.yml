@@ -13,5 +13,8 @@ vault_config_operators: []
 vault_config_vos:
   - name: vo.access.egi.eu
     entitlement: urn:mace:egi.eu:group:vo.access.egi.eu:role=member#aai.egi.eu
+# Programs with their own client at Check-in (docs/runbooks/programs.md).
+vault_config_portals: []
+vault_config_service_accounts: []
 # Services that start VMs or containers with secrets of a VO (docs/orchestrators.md).
 vault_config_orchestrators: []

@@ -45,6 +45,8 @@ function likeKeycloak(ctx, token, jwt) {
   jwt.header = { typ: 'JWT' };
   // Tokens of Check-in have no audience. oidc-provider needs one to sign, so this one disappears in the JSON.
   jwt.payload = { ...claims, azp, typ: 'Bearer', aud: { toJSON: () => undefined } };
+  // A service account has a subject of its own, not the name of its client.
+  if (token.kind === 'ClientCredentials') Object.assign(jwt.payload, { sub: settings.service_accounts[azp], client_id: azp });
 }
 
 export function configuration(keys) {
@@ -70,6 +72,7 @@ export function configuration(keys) {
     renderError: async (ctx, out) => pages.failure(ctx, out.error_description ?? out.error),
     ttl: {
       AccessToken: settings.access_token_lifetime,
+      ClientCredentials: settings.access_token_lifetime,
       IdToken: settings.access_token_lifetime,
       AuthorizationCode: 60,
       DeviceCode: 600,
@@ -79,6 +82,7 @@ export function configuration(keys) {
       Session: 86400,
     },
     features: {
+      clientCredentials: { enabled: true },
       devInteractions: { enabled: false },
       dPoP: { enabled: false },
       pushedAuthorizationRequests: { enabled: false },

@@ -1,0 +1,110 @@
+"""Portals and service accounts: programs that log in with an access token of their own client, and send no role.
+
+They share the role `personal` with all users, so that role cannot simply have a VO's policy. Neither can a group, because
+lockers inherit the policies of groups. So the role gets a policy whose path is complete only for the member of a group.
+"""
+
+from __future__ import annotations
+
+import re
+from collections import Counter
+from collections.abc import Iterator, Mapping, Sequence
+from typing import Any
+
+from ..client.login import OPERATORS_AUTH
+
+Json = Mapping[str, Any]
+
+PORTALS, ACCOUNTS = "vault_config_portals", "vault_config_service_accounts"
+_NAME = re.compile(r"[a-z0-9][a-z0-9_-]{0,63}")  # a dot would end the group's name in a policy
+_CLIENT = re.compile(r"[!-)+-~]+")  # visible ASCII without *
+_SUBJECT = re.compile(r"[A-Za-z0-9][A-Za-z0-9@._:=-]*")
+
+
+def with_vo_folders(declared: Json) -> dict[str, Any]:
+    """Return the option `declared` of the operation `configure`, with what opens VOs' folders to service accounts."""
+    groups: list[Json] = []
+    policies: list[Json] = []
+    for account in (each for each in declared["service_accounts"] if each["vos"]):
+        group = f"account-{account['name']}"
+        member = {"auth": OPERATORS_AUTH, "alias": account["subject"]}
+        groups.append({"name": group, **member, "policies": [], "metadata": {"folder": "vos"}})
+        policies += [
+            {
+                "name": f"{group}.{vo['name']}-{vo['access']}",
+                "file": f"account-{vo['access']}.hcl",
+                "variables": {"group": group, "vo": vo["name"]},
+                "access": False,
+            }
+            for vo in account["vos"]
+        ]
+
+    def extended(role: Json) -> Json:
+        if not groups or (role["auth"], role["name"]) != (OPERATORS_AUTH, "personal"):
+            return role
+        settings = role["settings"]
+        names = [*settings["token_policies"], *(each["name"] for each in policies)]
+        return {**role, "settings": {**settings, "groups_claim": settings["user_claim"], "token_policies": names}}
+
+    return {
+        **declared,
+        "groups": [*declared["groups"], *groups],
+        "policies": [*declared["policies"], *policies],
+        "roles": [extended(role) for role in declared["roles"]],
+    }
+
+
+def problems(
+    portals: Sequence[Json],
+    accounts: Sequence[Json],
+    *,
+    operators: Sequence[Json],
+    clients: Sequence[str],
+    vos: Sequence[Json],
+) -> Iterator[str]:
+    """Return a message for each mistake in the two lists of the inventory.
+
+    Args:
+        portals: `name` and `client_id` of each portal.
+        accounts: the same of each service account, and optionally `subject` and `vos`.
+        operators: `subject` of each operator.
+        clients: the clients whose access tokens give an operator's rights.
+        vos: `name` of each declared VO.
+    """
+    for variable, programs in ((PORTALS, portals), (ACCOUNTS, accounts)):
+        for each in programs:
+            name, client = str(each["name"]), _text(each["client_id"])
+            if not _NAME.fullmatch(name):
+                yield f"{variable}: {name!r} is not a valid name. Use up to 64 lower-case letters, digits, dashes and _."
+            if not _CLIENT.fullmatch(client):
+                yield f"{variable}: {name} has the client_id {client!a}. Write the complete value, without * or spaces."
+            elif client in map(_text, clients):
+                yield (
+                    f"{variable}: {name} has the client {client}, whose access tokens give an operator's rights. Set "
+                    "vault_config_operator_client_ids to a list without it."
+                )
+        for field in ("name", "subject"):
+            for value, times in Counter(_text(each.get(field)) for each in programs).items():
+                if value and times > 1:
+                    yield f"{variable} has the {field} {value} {times} times. Write one entry for each program."
+    for each in accounts:
+        yield from (f"{ACCOUNTS}: {each['name']} {problem}" for problem in _account_problems(each, operators, vos))
+
+
+def _account_problems(account: Json, operators: Sequence[Json], vos: Sequence[Json]) -> Iterator[str]:
+    subject, folders = _text(account.get("subject")), account.get("vos") or []
+    if folders and not subject:
+        yield "has vos, but no subject. Add the subject of its access tokens: docs/runbooks/programs.md."
+    elif account.get("subject") and not _SUBJECT.fullmatch(subject):
+        yield f"has the subject {subject!a}. Write the complete value, without *, +, / or spaces."
+    elif subject in (_text(each["subject"]) for each in operators):
+        yield "has the subject of an operator. Write the subject of its own access tokens."
+    for name, times in Counter(each["name"] for each in folders).items():
+        if name not in (each["name"] for each in vos):
+            yield f"has the VO {name!r}, which is not in vault_config_vos. Correct the name, or add the VO."
+        elif times > 1:
+            yield f"has the VO {name} {times} times. Write it once: `access: write` includes reading."
+
+
+def _text(value: object) -> str:
+    return str(value or "").strip()

@@ -1,0 +1,77 @@
+"""Portals and service accounts. The access matrix has their rights."""
+
+from __future__ import annotations
+
+from typing import Any
+
+import pytest
+
+from ansible_collections.egi.secrets.plugins.module_utils.errors import RefusedError
+from tests.integration.checkin import PORTAL, SERVICE_ACCOUNT, SERVICE_SUBJECT
+from tests.integration.test_access import DASHBOARD, LOCKER, MEMBER, VO, Service, service
+
+__all__ = ["service"]
+pytestmark = pytest.mark.long
+
+SHARED = f"secrets/vos/{VO}/shared"
+
+
+@pytest.mark.parametrize("client", [PORTAL, SERVICE_ACCOUNT])
+@pytest.mark.parametrize("role", ["operator", "configurator"])
+def test_a_program_gets_no_role_of_operators(service: Service, client: str, role: str) -> None:
+    with pytest.raises(RefusedError, match="azp"):
+        service.login("alice", role, azp=client)
+
+
+def test_only_the_service_account_gets_its_vo(service: Service) -> None:
+    service.server.client().write(SHARED, {"a": "1"})
+    account = service.server.client(service.persona("account"))
+    account.write("auth/token/renew-self", {})
+    assert account.read(SHARED) == {"a": "1"}
+    for token in (service.persona("locker-account"), service.login("dan", azp=SERVICE_ACCOUNT)):
+        with pytest.raises(RefusedError, match="403"):
+            service.server.client(token).read(SHARED)
+
+
+def test_a_portal_gets_the_role_of_a_vo_only_for_members(service: Service) -> None:
+    assert service.login("ada", VO, azp=PORTAL)
+    with pytest.raises(RefusedError, match="entitlements"):
+        service.login("dan", VO, azp=PORTAL)
+    with pytest.raises(RefusedError, match="azp"):
+        service.login_with(service.checkin.token(SERVICE_SUBJECT, azp=SERVICE_ACCOUNT, entitlements=[MEMBER]), VO)
+
+
+def test_nobody_renews_the_locker_of_the_dashboard(service: Service) -> None:
+    owner = service.server.client(service.persona("ada-portal"))
+    made = owner.write("auth/token/create", LOCKER | DASHBOARD | {"explicit_max_ttl": "9999h"})["auth"]
+    locker = service.server.client(made["client_token"])
+    locker.write("cubbyhole/mine", {"a": "1"})
+    for client, path, body in (
+        (locker, "renew-self", {}),
+        (owner, "renew", {"token": made["client_token"]}),
+        (owner, "renew-accessor", {"accessor": made["accessor"]}),
+    ):
+        with pytest.raises(RefusedError, match="403"):
+            client.write(f"auth/token/{path}", body)
+    owner.write("auth/token/revoke-self", {})
+    with pytest.raises(RefusedError, match="403"):
+        locker.read("cubbyhole/mine")
+
+
+@pytest.mark.parametrize("change", [{"vos": []}, {"vos": [{"name": VO}]}, {"subject": "other@egi.eu"}], ids=str)
+def test_a_withdrawn_right_ends_for_existing_logins(service: Service, change: dict[str, Any]) -> None:
+    def declare(account: dict[str, Any]) -> None:
+        declared = service.declared | {"service_accounts": [account]}
+        service.server.run(declared, jwt=service.server.operator_token).succeeded()
+        again = service.server.run(declared, check_mode=True, find_grants=True).succeeded()
+        assert (again["plan"], again["grants"]) == ([], [])
+
+    (before,) = service.declared["service_accounts"]
+    writer = before | {"vos": [{"name": VO, "access": "write"}]}
+    declare(writer)
+    account = service.server.client(service.persona("account"))
+    account.write(SHARED, {"a": "1"})
+    declare(writer | change)
+    with pytest.raises(RefusedError, match="403"):
+        account.write(SHARED, {"a": "2"})
+    declare(before)
