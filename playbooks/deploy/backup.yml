@@ -2,7 +2,7 @@
 # Set OIDC_ACCESS_TOKEN to an operator's access token if a member has no credentials yet.
 ---
 - name: Deploy the backups
-  hosts: vault:backup
+  hosts: "{{ lookup('egi.secrets.hosts', 'vault', 'backup') }}"
   gather_facts: false
   become: true
   vars:

@@ -10,16 +10,9 @@
     - name: Check the controller's packages
       egi.secrets.requirements:
 
-    # Ansible only warns of an inventory that it cannot read, and would then end with success.
-    - name: Check that the inventory has members
-      ansible.builtin.assert:
-        that: groups['vault'] | default([]) | length > 0
-        fail_msg: The inventory has no hosts in the group vault. Name your inventory with -i. Nothing was changed.
-        quiet: true
-
 # All groups of site.yml, so that it also runs with --limit.
 - name: Check the input
-  hosts: vault:backup:dns:dyndns:user_dns:monitoring:team_hosts
+  hosts: "{{ lookup('egi.secrets.hosts', 'vault', 'backup', 'dns', 'dyndns', 'user_dns', 'monitoring', 'team_hosts') }}"
   gather_facts: false
   tasks:
     - name: Check the options and the variables
@@ -65,7 +58,7 @@
         tasks_from: preflight
 
 - name: Check the hosts that publish metrics
-  hosts: vault:backup:user_dns
+  hosts: "{{ lookup('egi.secrets.hosts', 'vault', 'backup', 'user_dns') }}"
   gather_facts: false
   become: true
   max_fail_percentage: 0
@@ -76,7 +69,7 @@
         tasks_from: preflight
 
 - name: Check the settings of the backups
-  hosts: vault:backup
+  hosts: "{{ lookup('egi.secrets.hosts', 'vault', 'backup') }}"
   gather_facts: false
   become: true
   max_fail_percentage: 0
@@ -87,7 +80,7 @@
         tasks_from: preflight
 
 - name: Check the DNS servers
-  hosts: dns
+  hosts: "{{ lookup('egi.secrets.hosts', 'dns') }}"
   gather_facts: false
   become: true
   max_fail_percentage: 0
@@ -98,7 +91,7 @@
         tasks_from: preflight
 
 - name: Check the DynDNS server
-  hosts: dyndns
+  hosts: "{{ lookup('egi.secrets.hosts', 'dyndns') }}"
   gather_facts: false
   become: true
   max_fail_percentage: 0
@@ -109,7 +102,7 @@
         tasks_from: preflight
 
 - name: Check the Dynamic DNS for users
-  hosts: user_dns
+  hosts: "{{ lookup('egi.secrets.hosts', 'user_dns') }}"
   gather_facts: false
   become: true
   max_fail_percentage: 0
@@ -120,7 +113,7 @@
         tasks_from: preflight
 
 - name: Check the monitoring host
-  hosts: monitoring
+  hosts: "{{ lookup('egi.secrets.hosts', 'monitoring') }}"
   gather_facts: false
   become: true
   max_fail_percentage: 0
@@ -131,7 +124,7 @@
         tasks_from: preflight
 
 - name: Check the hosts of teams
-  hosts: team_hosts
+  hosts: "{{ lookup('egi.secrets.hosts', 'team_hosts') }}"
   gather_facts: false
   max_fail_percentage: 0
   tasks:

@@ -1,7 +1,7 @@
 # Installs EGI's command-line client on users' VMs. The controller downloads each release from PyPI once.
 ---
 - name: Deploy EGI's client on users' VMs
-  hosts: clients
+  hosts: "{{ lookup('egi.secrets.hosts', 'clients', expected=true) }}"
   gather_facts: false
   become: true
   pre_tasks:

@@ -1,7 +1,7 @@
 # Configures logins, policies, VOs and quotas. Revokes the first root token once operators can log in.
 ---
 - name: Configure the service
-  hosts: vault
+  hosts: "{{ lookup('egi.secrets.hosts', 'vault') }}"
   gather_facts: false
   become: true
   vars:

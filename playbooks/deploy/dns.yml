@@ -2,7 +2,7 @@
 # EGI's own DNS servers have these zones.
 ---
 - name: Deploy the DNS servers
-  hosts: dns
+  hosts: "{{ lookup('egi.secrets.hosts', 'dns', expected=true) }}"
   gather_facts: false
   become: true
   pre_tasks:

@@ -1,7 +1,7 @@
 # Installs nsupdate.info, the DynDNS server of the generic names. Not needed if EGI's own DynDNS service has them.
 ---
 - name: Deploy the DynDNS server
-  hosts: dyndns
+  hosts: "{{ lookup('egi.secrets.hosts', 'dyndns', expected=true) }}"
   gather_facts: false
   become: true
   pre_tasks:

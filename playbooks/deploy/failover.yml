@@ -2,7 +2,7 @@
 # yet. Without endpoint_failover_dyndns_url it installs nothing, and removes installed checkers.
 ---
 - name: Deploy the failover checkers
-  hosts: vault
+  hosts: "{{ lookup('egi.secrets.hosts', 'vault') }}"
   gather_facts: false
   become: true
   vars:

@@ -3,7 +3,7 @@
 # With monitoring_audit_host, it also sends the audit log to a central host: docs/audit.md.
 ---
 - name: Publish the nodes' metrics
-  hosts: vault:backup:user_dns
+  hosts: "{{ lookup('egi.secrets.hosts', 'vault', 'backup', 'user_dns') }}"
   gather_facts: false
   become: true
   tasks:
@@ -37,7 +37,7 @@
       when: monitoring_audit_host | length == 0 and 'vault' in group_names
 
 - name: Install Prometheus
-  hosts: monitoring
+  hosts: "{{ lookup('egi.secrets.hosts', 'monitoring') }}"
   gather_facts: false
   become: true
   roles:

@@ -2,7 +2,7 @@
 # egi.secrets.deploy.config comes first: it writes their mounts, logins and policies.
 ---
 - name: Install the watch of the teams' secrets
-  hosts: vault
+  hosts: "{{ 'vault' if groups['team_hosts'] | default([]) else lookup('egi.secrets.hosts', 'vault') }}"  # a team needs no members
   gather_facts: false
   become: true
   tasks:
@@ -29,7 +29,7 @@
       when: team_secrets_unit.stat.exists | default(false)
 
 - name: Deploy the root passwords and TLS keys of the teams' hosts
-  hosts: team_hosts
+  hosts: "{{ lookup('egi.secrets.hosts', 'team_hosts') }}"
   gather_facts: false
   become: true
   roles:

@@ -2,7 +2,7 @@
 # With an operator's access token in OIDC_ACCESS_TOKEN, it also copies the blocks of the cluster to that host.
 ---
 - name: Deploy the Dynamic DNS for users
-  hosts: user_dns
+  hosts: "{{ lookup('egi.secrets.hosts', 'user_dns', expected=true) }}"
   gather_facts: false
   become: true
   pre_tasks:

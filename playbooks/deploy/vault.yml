@@ -1,7 +1,7 @@
 # Deploys the servers of group `vault`, and makes them one cluster. Does not restart a running server.
 ---
 - name: Deploy the nodes and the cluster
-  hosts: vault
+  hosts: "{{ lookup('egi.secrets.hosts', 'vault') }}"
   gather_facts: false
   become: true
   vars:

@@ -7,7 +7,7 @@
 # If interrupted   run it again
 ---
 - name: Close the old service's logins
-  hosts: vault
+  hosts: "{{ lookup('egi.secrets.hosts', 'vault') }}"
   gather_facts: false
   become: true
   any_errors_fatal: true

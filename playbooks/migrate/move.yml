@@ -8,7 +8,7 @@
 # If interrupted   users may be locked out. Run it again, or run egi.secrets.migrate.roll_back
 ---
 - name: Prepare the old hosts
-  hosts: old_vault
+  hosts: "{{ lookup('egi.secrets.hosts', 'old_vault') }}"
   gather_facts: false
   become: true
   any_errors_fatal: true
@@ -34,7 +34,7 @@
         tasks_from: install-fence
 
 - name: Move the service
-  hosts: vault
+  hosts: "{{ lookup('egi.secrets.hosts', 'vault') }}"
   gather_facts: false
   become: true
   any_errors_fatal: true

@@ -6,7 +6,7 @@
 # If interrupted   run it again. Keys that were given are forgotten
 ---
 - name: Prepare the new hosts
-  hosts: vault
+  hosts: "{{ lookup('egi.secrets.hosts', 'vault') }}"
   gather_facts: false
   become: true
   any_errors_fatal: true

@@ -7,7 +7,7 @@
 # If interrupted   run it again. The copy stays closed until then
 ---
 - name: Rehearse the move
-  hosts: vault
+  hosts: "{{ lookup('egi.secrets.hosts', 'vault') }}"
   gather_facts: false
   become: true
   any_errors_fatal: true

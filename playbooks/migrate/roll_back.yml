@@ -6,7 +6,7 @@
 # If interrupted   run it again
 ---
 - name: Roll the move back
-  hosts: vault
+  hosts: "{{ lookup('egi.secrets.hosts', 'vault') }}"
   gather_facts: false
   become: true
   any_errors_fatal: true

@@ -6,7 +6,7 @@
 # If interrupted   run it again
 ---
 - name: Submit the new shares
-  hosts: vault
+  hosts: "{{ lookup('egi.secrets.hosts', 'vault') }}"
   gather_facts: false
   become: true
   any_errors_fatal: true

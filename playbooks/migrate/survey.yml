@@ -6,7 +6,7 @@
 # Exit code      2 if something stops the move
 ---
 - name: Survey the old service
-  hosts: vault
+  hosts: "{{ lookup('egi.secrets.hosts', 'vault') }}"
   gather_facts: false
   any_errors_fatal: true
   tasks:

@@ -14,7 +14,7 @@
 #                A log that cannot be understood is an error
 ---
 - name: Ask the audit logs
-  hosts: vault
+  hosts: "{{ lookup('egi.secrets.hosts', 'vault') }}"
   gather_facts: false
   become: true
   tasks:

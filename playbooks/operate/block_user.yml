@@ -8,7 +8,7 @@
 # If interrupted   run it again
 ---
 - name: Block a person
-  hosts: vault
+  hosts: "{{ lookup('egi.secrets.hosts', 'vault') }}"
   gather_facts: false
   tasks:
     - name: Check the options and the variables
@@ -45,7 +45,7 @@
             tasks_from: unlock
 
 - name: Block the person in the Dynamic DNS for users
-  hosts: "{{ 'user_dns' if 'user_dns' in groups else '!all' }}"  # Ansible warns of a group that does not exist
+  hosts: "{{ lookup('egi.secrets.hosts', 'user_dns') }}"
   gather_facts: false
   become: true
   tasks:

@@ -8,7 +8,7 @@
 # When it stops halfway  run it again
 ---
 - name: Revoke the root token
-  hosts: vault
+  hosts: "{{ lookup('egi.secrets.hosts', 'vault') }}"
   gather_facts: false
   become: true
   tasks:

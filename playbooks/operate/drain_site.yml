@@ -9,7 +9,7 @@
 # When it stops halfway  run it again; this never shortens the hold
 ---
 - name: Drain a site
-  hosts: vault
+  hosts: "{{ lookup('egi.secrets.hosts', 'vault') }}"
   gather_facts: false
   become: true
   vars:

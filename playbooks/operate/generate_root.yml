@@ -10,7 +10,7 @@
 # When it stops halfway  run it again. It revokes tokens that a killed run left. When you have finished: discard-root.yml
 ---
 - name: Make a root token from shares
-  hosts: vault
+  hosts: "{{ lookup('egi.secrets.hosts', 'vault') }}"
   gather_facts: false
   become: true
   vars:

@@ -8,7 +8,7 @@
 # When it stops halfway  run it again
 ---
 - name: Move the generic names
-  hosts: vault
+  hosts: "{{ lookup('egi.secrets.hosts', 'vault') }}"
   gather_facts: false
   become: true
   vars:

@@ -9,7 +9,7 @@
 ---
 # A play of its own, because the next one would end if a host is unreachable.
 - name: Look for data on the lost hosts
-  hosts: spare
+  hosts: "{{ lookup('egi.secrets.hosts', 'spare') }}"
   gather_facts: false
   become: true
   vars:
@@ -24,7 +24,7 @@
       ignore_unreachable: true
 
 - name: Recover the quorum
-  hosts: vault
+  hosts: "{{ lookup('egi.secrets.hosts', 'vault') }}"
   gather_facts: false
   become: true
   any_errors_fatal: true
@@ -238,7 +238,7 @@
 
 # Before the cluster is active, so that a repeated run does this too. The node that is left may be behind the backups.
 - name: Tell the hosts that store backups
-  hosts: vault:backup
+  hosts: "{{ lookup('egi.secrets.hosts', 'vault', 'backup') }}"
   gather_facts: false
   become: true
   tasks:

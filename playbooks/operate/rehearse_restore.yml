@@ -6,7 +6,7 @@
 # If interrupted   run it again
 ---
 - name: Rehearse a restore
-  hosts: vault
+  hosts: "{{ lookup('egi.secrets.hosts', 'vault') }}"
   gather_facts: false
   become: true
   tasks:

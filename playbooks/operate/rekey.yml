@@ -15,7 +15,7 @@
 # When it stops halfway  run it again. The old shares are valid until the new ones are verified
 ---
 - name: Replace the key shares
-  hosts: vault
+  hosts: "{{ lookup('egi.secrets.hosts', 'vault') }}"
   gather_facts: false
   become: true
   any_errors_fatal: true

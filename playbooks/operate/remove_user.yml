@@ -9,7 +9,7 @@
 # If interrupted   run it again. Until then, the person may be blocked
 ---
 - name: Remove a person
-  hosts: vault:backup
+  hosts: "{{ lookup('egi.secrets.hosts', 'vault', 'backup') }}"
   gather_facts: false
   become: true
   vars:
@@ -74,7 +74,7 @@
             tasks_from: unlock
 
 - name: Keep a block, or name the hosts that stay, in the Dynamic DNS for users
-  hosts: "{{ 'user_dns' if 'user_dns' in groups else '!all' }}"  # Ansible warns of a group that does not exist
+  hosts: "{{ lookup('egi.secrets.hosts', 'user_dns') }}"
   gather_facts: false
   become: true
   tasks:

@@ -13,7 +13,7 @@
 ---
 # The play below ends if a host is unreachable, so this one finds the reachable hosts.
 - name: Find the hosts that can be reached
-  hosts: vault
+  hosts: "{{ lookup('egi.secrets.hosts', 'vault') }}"
   gather_facts: false
   become: true
   tasks:

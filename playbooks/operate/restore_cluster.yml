@@ -8,7 +8,7 @@
 # If interrupted   run it again with the same backup. If shares are missing, the next operator runs egi.secrets.operate.unseal
 ---
 - name: Restore the cluster from a backup
-  hosts: vault
+  hosts: "{{ lookup('egi.secrets.hosts', 'vault') }}"
   gather_facts: false
   become: true
   any_errors_fatal: true
@@ -214,7 +214,7 @@
         name: vault_cluster
 
 - name: Tell the hosts that store backups
-  hosts: vault:backup
+  hosts: "{{ lookup('egi.secrets.hosts', 'vault', 'backup') }}"
   gather_facts: false
   become: true
   tasks:

@@ -8,7 +8,7 @@
 # If interrupted   run it again
 ---
 - name: Restore the secrets of a user or VO
-  hosts: vault
+  hosts: "{{ lookup('egi.secrets.hosts', 'vault') }}"
   gather_facts: false
   become: true
   vars:

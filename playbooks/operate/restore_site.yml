@@ -7,7 +7,7 @@
 # When it stops halfway  run it again
 ---
 - name: Release a drained site
-  hosts: vault
+  hosts: "{{ lookup('egi.secrets.hosts', 'vault') }}"
   gather_facts: false
   become: true
   vars:

@@ -7,7 +7,7 @@
 # If interrupted   run it again
 ---
 - name: Restore the users' hosts
-  hosts: user_dns
+  hosts: "{{ lookup('egi.secrets.hosts', 'user_dns', expected=true) }}"
   gather_facts: false
   become: true
   tasks:

@@ -7,7 +7,7 @@
 # If interrupted   run it again. It fails until it has reached every other member
 ---
 - name: Revoke the key of a node
-  hosts: vault
+  hosts: "{{ lookup('egi.secrets.hosts', 'vault') }}"
   gather_facts: false
   become: true
   vars:

@@ -7,7 +7,7 @@
 # When it stops halfway  run it again
 ---
 - name: Revoke the first root token
-  hosts: vault
+  hosts: "{{ lookup('egi.secrets.hosts', 'vault') }}"
   gather_facts: false
   become: true
   vars:

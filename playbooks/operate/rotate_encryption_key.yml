@@ -7,7 +7,7 @@
 # When it stops halfway  run it again, or leave it. One more key does no harm
 ---
 - name: Rotate the encryption key
-  hosts: vault
+  hosts: "{{ lookup('egi.secrets.hosts', 'vault') }}"
   gather_facts: false
   tasks:
     - name: Check the options and the variables

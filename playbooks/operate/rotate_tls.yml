@@ -9,7 +9,7 @@
 # When it stops halfway  run it again. If a listener does not serve its new certificate, the old one is restored
 ---
 - name: Read the CAs that users' VMs trust
-  hosts: clients
+  hosts: "{{ lookup('egi.secrets.hosts', 'clients') }}"
   gather_facts: false
   become: true
   tasks:
@@ -19,7 +19,7 @@
         tasks_from: read-trusted-cas
 
 - name: Decide on the next step, and update the CA files of nodes and checkers
-  hosts: vault
+  hosts: "{{ lookup('egi.secrets.hosts', 'vault') }}"
   gather_facts: false
   become: true
   any_errors_fatal: true
@@ -65,7 +65,7 @@
             tasks_from: unlock
 
 - name: Update the CAs of users' VMs
-  hosts: clients
+  hosts: "{{ lookup('egi.secrets.hosts', 'clients') }}"
   gather_facts: false
   become: true
   tasks:

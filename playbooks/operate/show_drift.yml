@@ -7,7 +7,7 @@
 # Exit code      0 if nothing differs, otherwise 2
 ---
 - name: Compare the service with the inventory
-  hosts: vault
+  hosts: "{{ lookup('egi.secrets.hosts', 'vault') }}"
   gather_facts: false
   tasks:
     - name: Check the options and the variables

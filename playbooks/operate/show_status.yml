@@ -12,7 +12,7 @@
 # Each task costs time, also one that is skipped. bench/status.py measures it.
 ---
 - name: Read all hosts at the same time
-  hosts: vault:backup:monitoring:user_dns
+  hosts: "{{ lookup('egi.secrets.hosts', 'vault', 'backup', 'monitoring', 'user_dns') }}"
   gather_facts: false
   become: "{{ group_names | intersect(['vault', 'backup', 'user_dns']) | length > 0 }}"
   vars: &options

@@ -5,7 +5,7 @@
 #                  -e lines=50 shows more folders
 ---
 - name: Show who stores the most
-  hosts: vault
+  hosts: "{{ lookup('egi.secrets.hosts', 'vault') }}"
   gather_facts: false
   tasks:
     - name: Check the options and the variables

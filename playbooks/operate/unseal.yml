@@ -8,7 +8,7 @@
 # When it stops halfway  run it again. A share does not count twice
 ---
 - name: Unseal the nodes
-  hosts: vault
+  hosts: "{{ lookup('egi.secrets.hosts', 'vault') }}"
   gather_facts: false
   become: true
   tasks:

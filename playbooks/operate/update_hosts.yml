@@ -8,7 +8,7 @@
 #                  without an error and says who must continue
 ---
 - name: Install Debian's updates, and reboot the hosts
-  hosts: vault
+  hosts: "{{ lookup('egi.secrets.hosts', 'vault') }}"
   gather_facts: false
   become: true
   any_errors_fatal: true

@@ -13,7 +13,7 @@
 #                other operators are missing, it ends without an error and says who must continue
 ---
 - name: Restart servers until all run what the inventory asks for
-  hosts: vault
+  hosts: "{{ lookup('egi.secrets.hosts', 'vault') }}"
   gather_facts: false
   become: true
   any_errors_fatal: true

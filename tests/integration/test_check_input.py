@@ -3,14 +3,17 @@
 from __future__ import annotations
 
 import os
+import re
 import subprocess
 import sys
 from pathlib import Path
 
 import pytest
+import yaml
 
 from tests.integration.plugins import REPOSITORY
 
+PLAYBOOKS = [file for file in REPOSITORY.glob("playbooks/[dom]*/*.yml") if not file.is_symlink()]
 HOSTS = "vault: {hosts: {one: {ansible_host: 127.0.0.1, ansible_port: 1}}}\n"
 PLAY = """
 - hosts: all
@@ -21,7 +24,9 @@ PLAY = """
 """
 
 
-def play(folder: Path, variables: str, *arguments: str, playbook: str = "play.yml") -> tuple[int, str]:
+def play(
+    folder: Path, variables: str, *arguments: str, playbook: str = "play.yml", inventory: str = "inventory"
+) -> tuple[int, str]:
     (folder / "inventory/group_vars").mkdir(parents=True)
     (folder / "inventory/hosts.yml").write_text(HOSTS)
     (folder / "inventory/defaults.yml").write_text("plugin: egi.secrets.defaults\n")
@@ -29,7 +34,7 @@ def play(folder: Path, variables: str, *arguments: str, playbook: str = "play.ym
     (folder / "play.yml").write_text(PLAY)
     environment = {name: value for name, value in os.environ.items() if not name.startswith("ANSIBLE_")}
     environment |= {"ANSIBLE_COLLECTIONS_PATH": str(REPOSITORY / "collections"), "HOME": str(folder)}
-    command = [Path(sys.executable).with_name("ansible-playbook"), "-i", "inventory", playbook, *arguments]
+    command = [Path(sys.executable).with_name("ansible-playbook"), "-i", inventory, playbook, *arguments]
     done = subprocess.run(command, cwd=folder, env=environment, capture_output=True, text=True, check=False)
     return done.returncode, " ".join((done.stdout + done.stderr).split())
 
@@ -111,3 +116,30 @@ def test_our_inventories_pass(tmp_path, inventory):
     code, output = play(tmp_path, "{}", "-i", str(REPOSITORY / inventory), "-e", "lab_state_dir=lab")
     assert code == 0, output
     assert "No role knows" not in output or inventory.startswith("tests/"), "only those of earlier releases may warn"
+
+
+def test_the_first_play_of_each_playbook_needs_hosts():
+    for file in PLAYBOOKS:
+        patterns = [each["hosts"] for each in yaml.load(file.read_text(), yaml.CSafeLoader) if each["hosts"] != "localhost"]
+        assert "egi.secrets.hosts" in patterns[0], file
+
+
+@pytest.mark.long
+@pytest.mark.parametrize("words", ["migrate.survey", "operate.show_status --limit one", "deploy.client", "site"])
+def test_an_inventory_that_does_not_exist_is_a_failure(tmp_path, words):
+    name, *more = words.split()
+    code, output = play(tmp_path, "", *more, playbook=f"egi.secrets.{name}", inventory="missing")
+
+    assert code != 0, output
+    assert f"vault. Ansible has looked in {tmp_path}/missing. Name your inventory with -i." in output
+
+
+@pytest.mark.long
+def test_only_the_playbook_of_an_optional_group_warns_that_it_is_missing(tmp_path):
+    others = [f"egi.secrets.operate.{name}" for name in ("show_status", "rotate_tls", "recover_quorum", "remove_user")]
+    arguments = [*others, "egi.secrets.deploy.client", "--list-hosts"]
+
+    code, output = play(tmp_path, "", *arguments, playbook="egi.secrets.site", inventory="inventory/hosts.yml")
+
+    assert code == 0, output
+    assert re.findall(r"(?:ignoring:|no hosts in the group) (\w+)", output) == ["clients"]

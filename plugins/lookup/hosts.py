@@ -1,0 +1,55 @@
+# Copyright: EGI Foundation and contributors
+# SPDX-License-Identifier: Apache-2.0
+"""The hosts of a play. A task cannot check that there are any: without hosts, no task runs."""
+
+from __future__ import annotations
+
+from typing import Any
+
+from ansible import context
+from ansible.errors import AnsibleError
+from ansible.plugins.lookup import LookupBase
+from ansible.utils.display import Display
+
+DOCUMENTATION = r"""
+name: hosts
+short_description: The hosts of a play, in an inventory that must have members
+description:
+  - Fails if the group C(vault) is empty. Ansible only warns of an inventory that it cannot read, and ends with success.
+    A play for other groups does not need members if it has hosts.
+  - Leaves out optional groups that the inventory does not have. Ansible would warn of each.
+options:
+  _terms: {description: Names of groups., type: list, elements: str, required: true}
+  expected: {description: "Warn if the groups have no host, except in C(site.yml).", type: bool, default: false}
+author: EGI Cloud secret management
+"""
+
+EXAMPLES = r"""
+- name: Deploy the backups
+  hosts: "{{ lookup('egi.secrets.hosts', 'vault', 'backup') }}"
+"""
+
+RETURN = r"""
+_raw: {description: One pattern of hosts., type: list, elements: str}
+"""
+
+
+class LookupModule(LookupBase):
+    """See DOCUMENTATION."""
+
+    def run(self, terms: list[str], variables: dict[str, Any] | None = None, **options: object) -> list[str]:
+        """Return the pattern."""
+        variables = variables or {}
+        groups = variables["groups"]
+        found = [name for name in terms if groups.get(name) or name in groups["all"]]
+        if not context.CLIARGS.get("syntax") and not context.CLIARGS.get("listtasks"):
+            if not groups.get("vault") and ("vault" in terms or not found):
+                sources = ", ".join(variables.get("ansible_inventory_sources") or ())
+                wanted = "vault" if "vault" in terms else " or ".join([*terms, "vault"])
+                raise AnsibleError(
+                    f"The inventory has no hosts in the group {wanted}. Ansible has looked in {sources}. "
+                    "Name your inventory with -i. Nothing was changed."
+                )
+            if not found and options.get("expected") and not variables.get("__site_checked"):
+                Display().warning(f"The inventory has no hosts in the group {' or '.join(terms)}. Nothing was changed.")
+        return [":".join(found) or "!all"]
