@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import json
 import re
+import ssl
 import time
 from collections.abc import Callable, Mapping, Sequence
 from concurrent.futures import ThreadPoolExecutor
@@ -13,7 +14,7 @@ from typing import Any, BinaryIO, Self, TypeVar
 from ..errors import RefusedError, UnreachableError
 from ..raft import ELECTION
 from ..waiting import Wait
-from .transport import NoAnswerError, Node, Secret, Transport, original_error
+from .transport import NoAnswerError, Node, Response, Secret, TimedOutError, Transport, original_error
 
 RATE_LIMIT_PATIENCE = 30.0  # seconds; the limits for users also apply to this address
 TOO_MANY = 429
@@ -70,10 +71,7 @@ class Server:
 
     def fields(self, path: str) -> set[str]:
         """Return the fields that the server reads in a write to a path; none if it does not tell (`bao path-help`)."""
-        try:
-            answer = self._transport.send("GET", path, self._token, params={"help": "1"})
-        except NoAnswerError as error:
-            raise self._unreachable("GET", path, error) from None
+        answer = self._send("GET", path, self._token, params={"help": "1"})
         return set(re.findall(r"^ {4}(\w+) \(.+\)$", str(_object(answer.content).get("help", "")), re.MULTILINE))
 
     def write(self, path: str, body: Mapping[str, Any]) -> dict[str, Any]:
@@ -111,10 +109,7 @@ class Server:
         """
         limit, election = Wait(RATE_LIMIT_PATIENCE), Wait(ELECTION)
         while True:
-            try:
-                answer = self._transport.send(method, path, token or self._token, json=body)
-            except NoAnswerError as error:
-                raise self._unreachable(method, path, error) from None
+            answer = self._send(method, path, token or self._token, json=body)
             status, text = answer.status_code, answer.content
             if status == TOO_MANY:
                 over = limit.is_over(f"{self.node.name} limits the rate of requests.")
@@ -129,6 +124,17 @@ class Server:
             return None
         raise self._refusal(method, path, status, text)
 
+    def _send(self, method: str, path: str, token: Secret | None, **options: object) -> Response:
+        """Send a request. If its connection breaks, send a read once more. A write may have been carried out."""
+        may_repeat = method in ("GET", "LIST")
+        while True:
+            try:
+                return self._transport.send(method, path, token, **options)
+            except NoAnswerError as error:
+                if not may_repeat or isinstance(error, TimedOutError):
+                    raise self._unreachable(method, path, error) from None
+                may_repeat = False
+
     def _refusal(self, method: str, path: str, status: int, text: bytes) -> RefusedError:
         reasons = [" ".join(str(reason).split()).rstrip(".") for reason in _object(text).get("errors") or []]
         sentence = f"{self.node.name} refused {method} {path}: HTTP {status}, {'; '.join(reasons) or 'without a reason'}."
@@ -142,7 +148,8 @@ class Server:
         return RefusedError(self.node.name, status, reasons, sentence)
 
     def _unreachable(self, method: str, path: str, error: Exception) -> UnreachableError:
-        cause = type(original_error(error)).__name__
+        original = original_error(error)
+        cause = f"TLS: {original}" if isinstance(original, ssl.SSLError) else type(original).__name__
         return UnreachableError(
             self.node.name,
             f"{self.node.name} ({self.node.url}) did not answer {method} {path} ({cause}). Check the cluster with "

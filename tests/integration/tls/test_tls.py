@@ -231,7 +231,7 @@ def test_invalid_ca_file_is_refused(node: Node, tmp_path: Path) -> None:
 
 def test_message_for_an_untrusted_certificate(node: Node, new: Authority) -> None:
     client = Client(node.server.node, str(new.ca_file), 5.0, 1)
-    with pytest.raises(UnreachableError, match="SSLCertVerificationError"):
+    with pytest.raises(UnreachableError, match="CERTIFICATE_VERIFY_FAILED"):
         client.request("GET", "sys/health")
 
 

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import http.server
 import json
+import os
 from collections.abc import Iterator
 
 import pytest
@@ -11,7 +12,7 @@ import pytest
 from ansible_collections.egi.secrets.plugins.module_utils.client import server as subject
 from ansible_collections.egi.secrets.plugins.module_utils.client.api import Api
 from ansible_collections.egi.secrets.plugins.module_utils.client.transport import Node, Secret
-from ansible_collections.egi.secrets.plugins.module_utils.errors import RefusedError
+from ansible_collections.egi.secrets.plugins.module_utils.errors import RefusedError, UnreachableError
 from tests.integration.servers import Authority
 from tests.tls_services import context_of, serving
 
@@ -19,6 +20,7 @@ NO_LEADER = (500, {"errors": ["local node not active but active cluster node not
 NOT_CONNECTED: tuple[int, object] = (307, {})
 FAULT = (500, {"errors": ["no audit device can be written"]})
 TOO_MANY = (429, {"errors": ['request path "secrets/x": rate limit quota exceeded']})
+BROKEN = (0, {})
 DONE = (200, {"data": {"a": 1}})
 
 
@@ -28,11 +30,16 @@ class Handler(http.server.BaseHTTPRequestHandler):
     def do_GET(self) -> None:
         self.server.paths.append(self.path)
         status, content = self.server.answers.pop(0)  # type: ignore[attr-defined]
+        if not status:
+            os.write(self.connection.fileno(), b"not a record of TLS")
+            return
         body = json.dumps(content).encode()
         self.send_response(status)
         self.send_header("Content-Length", str(len(body)))
         self.end_headers()
         self.wfile.write(body)
+
+    do_DELETE = do_GET  # noqa: N815
 
     def log_message(self, format: str, *args: object) -> None:
         pass
@@ -80,6 +87,22 @@ def test_other_errors_are_raised_at_once(answers: tuple[subject.Server, list[obj
     given += [FAULT, DONE]
     with pytest.raises(RefusedError, match="no audit device"):
         server.read("x")
+    assert given == [DONE]
+
+
+def test_a_read_is_repeated_once_after_a_broken_connection(answers):
+    server, given = answers
+    given += [BROKEN, DONE, BROKEN, BROKEN]
+    assert server.read("x") == {"a": 1}
+    with pytest.raises(UnreachableError, match=r"did not answer GET x \(TLS: \[SSL"):
+        server.read("x")
+
+
+def test_a_change_is_not_repeated_after_a_broken_connection(answers):
+    server, given = answers
+    given += [BROKEN, DONE]
+    with pytest.raises(UnreachableError):
+        server.delete("x")
     assert given == [DONE]
 
 
