@@ -29,3 +29,9 @@
   old: '> 2 * renewal["interval"] + _LONGEST_RUN'
   new: "< 0"
   test: tests/unit/module_utils/status/test_renewal.py::test_a_renewal_that_fails_or_does_not_run
+- fault: The account on a stolen disk can still order certificates
+  promise: docs/acme.md, "A stolen or lost disk"
+  file: plugins/module_utils/renewal/revoke.py
+  old: 'order.certbot(settings, work, "unregister")'
+  new: '""'
+  test: tests/integration/renewal/test_renewal.py::test_a_stolen_key_is_revoked_and_its_account_ends_before_they_are_deleted

@@ -13,7 +13,7 @@ from pathlib import Path
 
 from ..node import renewal_record
 from ..node.host_files import HostFileError
-from . import check, install, order
+from . import check, install, order, revoke
 from .settings import RenewalError, Settings, read
 
 FAILED = 1  # the node still has a pair that its peers accept
@@ -28,6 +28,8 @@ def arguments() -> argparse.Namespace:
     renew = commands.add_parser("renew", help="order a certificate if that is due, and install a new one, as the timer does")
     renew.add_argument("--now", action="store_true", help="order a new key and certificate also if that is not due")
     commands.add_parser("account", help="print the URL of this node's ACME account, for CAA records")
+    stolen = commands.add_parser("revoke", help="after a theft: revoke this node's certificate, and deactivate its account")
+    stolen.add_argument("--certificate", type=Path, metavar="FILE", help="only revoke this earlier certificate of the node")
     return parser.parse_args()
 
 
@@ -71,6 +73,15 @@ def run(given: argparse.Namespace) -> int:
         if not (url := order.account(settings)):
             raise RenewalError("This node has no ACME account. Its first order creates one.")
         print(url)
+        return 0
+    if given.command == "revoke":
+        if settings.source != "acme":
+            raise RenewalError("This node does not order its certificate itself. Revoke it where it was ordered.")
+        with work_directory(settings) as work:
+            if given.certificate:
+                revoke.other(settings, work, given.certificate)
+            else:
+                revoke.own(settings, work)
         return 0
     if settings.source == "files":
         raise RenewalError("The certificate of this node is in the inventory. Run egi.secrets.operate.rotate_tls.")

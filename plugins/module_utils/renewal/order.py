@@ -27,6 +27,7 @@ SHARE_LEFT = (
 )  # of the lifetime, at which a new certificate is ordered. Warnings begin later: certificates.WARNING_SHARE
 UNUSED_SECONDS = 2 * 86_400  # until a refused pair is ordered again. Let's Encrypt issues five a week for the same names
 _TIMEOUT = 300.0  # s for a command
+_DEBIAN_SETTINGS = {"max-log-backups", "preconfigured-renewal"}  # in the cli.ini of its package
 
 
 def ordered(settings: Settings) -> Pair:
@@ -78,9 +79,9 @@ def order_if_due(settings: Settings, work: Path) -> None:
     made = _run(["openssl", "req", "-new", *key, "-subj", "/", "-addext", f"subjectAltName={names}", "-out", str(request)])
     if made.returncode:
         raise RenewalError(f"openssl made no certificate request: {' '.join(made.stdout.split())}")
-    done = _run(_certbot(settings, request, new.certificate, work), REQUESTS_CA_BUNDLE=settings.acme.ca_file)
-    if done.returncode:
-        why = reason(done.stdout, text_of(work / "letsencrypt.log"))
+    why = certbot(settings, work, "certonly", *_order_options(settings, request, new.certificate, work))
+    if why or not new.sha256:
+        why = why or f"certbot wrote no file.{_settings_of_site()}"
         raise RenewalError(f"{settings.acme.directory} issued no certificate: {why}")
     forget(settings)
     pair.directory.parent.mkdir()
@@ -106,15 +107,40 @@ def reason(output: str, log: str) -> str:
     return " ".join("; ".join(dict.fromkeys(filter(None, lines))).split())[:1000].rstrip(".") + "."
 
 
-def _certbot(settings: Settings, request: Path, chain: Path, work: Path) -> list[str]:
-    """Return the command. Its directories are our own, so a certbot of the site and its timer are not affected."""
+def certbot(settings: Settings, work: Path, *arguments: str) -> str:
+    """Run certbot, and return why it failed, or an empty text.
+
+    Its directories are our own, so a certbot of the site and its timer are not affected.
+    """
+    log = work / "letsencrypt.log"
+    log.unlink(missing_ok=True)
+    command = [
+        *("certbot", *arguments, "--non-interactive", "--server", settings.acme.directory),
+        *("--config-dir", str(settings.state / "certbot"), "--work-dir", str(work / "certbot"), "--logs-dir", str(work)),
+    ]
+    done = _run(command, REQUESTS_CA_BUNDLE=settings.acme.ca_file)
+    return reason(done.stdout, text_of(log)) + _settings_of_site() if done.returncode else ""
+
+
+def _settings_of_site() -> str:
+    """Return a sentence for each file that certbot always reads. It has no values, because they can be secrets."""
+    said = ""
+    for directory in ("/etc", os.environ.get("XDG_CONFIG_HOME", "~/.config")):
+        file = Path(directory, "letsencrypt/cli.ini").expanduser()
+        if names := set(re.findall(r"^[ \t-]*(\w[\w-]*)", text_of(file), re.MULTILINE)) - _DEBIAN_SETTINGS:
+            said += f" certbot also reads {file}, which sets {', '.join(sorted(names))}."
+    return said
+
+
+def _order_options(settings: Settings, request: Path, chain: Path, work: Path) -> list[str]:
     acme = settings.acme
     return [
-        *("certbot", "certonly", "--non-interactive", "--agree-tos", "--no-eff-email", "--server", acme.directory),
+        *("--agree-tos", "--no-eff-email"),
         *(("--email", acme.email) if acme.email else ("--register-unsafely-without-email",)),
         *(("--config", acme.binding_file) if acme.binding_file else ()),  # the process list shows arguments
-        *("--config-dir", str(settings.state / "certbot"), "--work-dir", str(work / "certbot"), "--logs-dir", str(work)),
-        *("--webroot", "--webroot-path", acme.webroot, "--csr", str(request), "--fullchain-path", str(chain)),
+        # These replace the settings in a site's cli.ini. `--webroot` would conflict with them.
+        *("--authenticator", "webroot", "--preferred-challenges", "http"),
+        *("--webroot-path", acme.webroot, "--csr", str(request), "--fullchain-path", str(chain)),
         *("--cert-path", str(work / "leaf.pem"), "--chain-path", str(work / "issuers.pem")),
     ]
 

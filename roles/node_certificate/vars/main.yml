@@ -62,4 +62,5 @@ __node_certificate_program_files:
   - renewal/check.py
   - renewal/install.py
   - renewal/order.py
+  - renewal/revoke.py
   - renewal/settings.py

@@ -17,6 +17,7 @@ from secrets import token_urlsafe
 from typing import Any
 
 from ansible.template import trust_as_template
+from cryptography import x509
 
 from ansible_collections.egi.secrets.plugins.filter.files import package_files
 from ansible_collections.egi.secrets.plugins.module_utils.node import certificates, listeners, renewal_record
@@ -73,11 +74,18 @@ class Pebble:
         command = [PACKAGES / "usr/bin/pebble", f"-config={directory}/pebble.json", f"-dnsserver={LOOPBACK}:{dns}"]
         variables = {"PEBBLE_VA_NOSLEEP": "1", "PEBBLE_WFE_NONCEREJECT": "0", "PEBBLE_AUTHZREUSE": "0"}
         stack.enter_context(running(command, self.log, (LOOPBACK, management), **variables))
-        self.root = self._request(f"https://localhost:{management}/roots/0")
+        self._management = f"https://localhost:{management}"
+        self.root = self._request(f"{self._management}/roots/0")
 
     def point(self, name: str, address: str) -> None:
         self._request(f"http://{LOOPBACK}:{self._dns_api}/clear-a", {"host": name})
         self._request(f"http://{LOOPBACK}:{self._dns_api}/add-a", {"host": name, "addresses": [address]})
+
+    def status(self, certificate: bytes) -> tuple[str, int | None]:
+        """Return Valid or Revoked, and the reason's code of RFC 5280."""
+        serial = x509.load_pem_x509_certificate(certificate).serial_number
+        found = json.loads(self._request(f"{self._management}/cert-status-by-serial/{serial:016x}"))
+        return found["Status"], found.get("Reason")
 
     @property
     def issued(self) -> int:
@@ -155,7 +163,7 @@ class Site(Node):
         file.write_text(json.dumps(self.settings | {"reload": reload} | settings))
         return subprocess.run(
             [sys.executable, "-S", "-P", "-m", "secrets_node.renewal", "--settings", file, *arguments],
-            env={"PYTHONPATH": f"{self.home}/library", "PATH": f"{self.home}/bin:/usr/bin:/bin"},
+            env={"PYTHONPATH": f"{self.home}/library", "PATH": f"{self.home}/bin:/usr/bin:/bin", "HOME": str(self.home)},
             capture_output=True,
             text=True,
             check=False,

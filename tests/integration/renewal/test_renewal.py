@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import http.client
+import shutil
 import socket
 from collections.abc import Callable, Iterator
 from concurrent.futures import ThreadPoolExecutor
@@ -98,6 +99,15 @@ def test_a_healthy_certificate_stays_until_now_orders_a_new_key(site: Site, ca: 
     assert site.run("account").stdout == account
 
 
+def test_a_certificate_at_the_end_of_its_lifetime_is_replaced(site: Site, authority: Authority, ca: Pebble) -> None:
+    site.renew()
+    issued, (ordered,) = ca.issued, (site.home / "state/ordered").iterdir()
+    for old, file in zip(authority.issue(site.server.fqdn, GENERIC, ended=True), (site.certificate, site.key), strict=True):
+        shutil.copy(old, ordered / file.name)
+    site.renew()
+    assert (ca.issued, site.served().sha256) == (issued + 1, site.sha256)
+
+
 def test_the_key_and_the_binding_are_only_in_their_files(site: Site, ca: Pebble) -> None:
     output = site.renew()
 
@@ -116,6 +126,52 @@ def test_a_wrong_binding_is_refused_with_the_answer_of_the_ca(site: Site) -> Non
     done = site.run("renew")
     assert (done.returncode, site.disk()) == (1, before)
     assert "external account binding" in done.stderr
+
+
+def test_the_settings_of_a_sites_certbot_have_no_effect_or_are_named(site: Site) -> None:
+    file = site.home / ".config/letsencrypt/cli.ini"  # certbot reads it like the one in /etc
+    file.parent.mkdir(parents=True)
+    hooks = "".join(f"{each}-hook = touch {site.home}/hooked\n" for each in ("pre", "post", "deploy"))
+    file.write_text(f"authenticator = standalone\npreferred-challenges = dns\nwebroot-path = {file.parent}\n{hooks}")
+    site.renew()
+    assert "Pebble" in site.served().issuer
+    assert not (site.home / "hooked").exists()
+
+    file.write_text("# ours\nmax-log-backups = 0\nstandalone = true\neab-hmac-key = hidden\n")
+    said = site.run("renew", "--now").stderr
+    assert f"{file}, which sets eab-hmac-key, standalone." in said
+    assert "hidden" not in said
+
+
+def test_a_stolen_key_is_revoked_and_its_account_ends_before_they_are_deleted(site: Site, ca: Pebble) -> None:
+    site.renew()
+    stolen, account = site.disk(), site.run("account").stdout
+    copy = shutil.copytree(site.home / "state", site.home / "copy")
+    failed = site.run("revoke", acme=site.settings["acme"] | {"ca_file": str(site.certificate)})
+    assert (failed.returncode, site.run("account").stdout, site.renew(), site.disk()) == (1, account, "", stolen)
+
+    for _ in range(2):  # as after an interruption
+        done = site.run("revoke")
+        assert done.returncode == 0, done.stderr
+    assert ca.status(stolen[0]) == ("Revoked", 1)
+    assert "deactivated" in site.run("renew", "--now", state=str(copy)).stderr
+
+    site.renew()
+    assert ca.status(site.disk()[0])[0] == "Valid"
+    assert site.run("account").stdout not in ("", account)
+
+
+def test_an_earlier_certificate_is_revoked_without_its_key(site: Site, ca: Pebble) -> None:
+    site.renew()
+    earlier = shutil.copy(site.certificate, site.home / "earlier.crt")
+    for file, said in ((earlier, "present certificate"), (site.binding, "no certificate"), (site.home / "no", "No such")):
+        assert said in site.run("revoke", f"--certificate={file}").stderr
+    assert "where it was ordered" in site.run("revoke", source="node").stderr
+    site.renew("--now")
+
+    done = site.run("revoke", f"--certificate={earlier}")
+
+    assert [ca.status(Path(each).read_bytes())[0] for each in (earlier, site.certificate)] == ["Revoked", "Valid"], done
 
 
 def test_a_ca_with_an_unknown_tls_certificate_gets_no_order(site: Site, ca: Pebble, tmp_path: Path) -> None:
