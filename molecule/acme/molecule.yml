@@ -1,5 +1,5 @@
 ---
-# Nodes that get their certificates by ACME, from a CA whose certificates last five minutes: docs/acme.md.
+# Nodes that get their certificates by ACME: docs/acme.md.
 prerun: false
 ansible:
   env:

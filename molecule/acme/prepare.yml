@@ -13,7 +13,7 @@
     lab_user_dumps_password: "{{ story_binding | hash('sha1') }}"
     lab_pebble_options: ""  # the host's resolver knows the nodes' own names too
     lab_pebble_settings:
-      certificateValidityPeriod: 300
+      certificateValidityPeriod: 3888000  # 45 days. The tests make renewals due
       externalAccountBindingRequired: true
       externalAccountMACKeys: { nodes: "{{ story_binding }}" }
 

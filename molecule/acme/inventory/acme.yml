@@ -10,4 +10,4 @@ vault:
     node_certificate_acme_ca_file: "{{ lab_state_dir }}/ca/ca.crt"
     node_certificate_acme_eab_kid: nodes
     node_certificate_acme_eab_key: "{{ story_binding }}"
-    node_certificate_interval: 10
+    node_certificate_interval: 20

@@ -24,7 +24,8 @@ from shared.watch import Checkers, ask
 ACME = ("-i", str(Path(__file__).parents[1] / "inventory/acme.yml"))
 NAMES = ("vault.services.lab.test", "secrets.egi.lab.test")
 PORTS = (8200, 443)
-LIFETIME = 300  # s, as in prepare.yml
+TIMER_RUN = 400  # s; longer than the timer's pause and the time limit of an order
+STATE = "/var/lib/secrets-certificate"
 CHALLENGES = "/.well-known/acme-challenge"
 WEBROOT = "/var/lib/secrets-certificate-http"
 DEPLOY, ROTATE, STATUS = "deploy/vault.yml", "operate/rotate_tls.yml", "operate/show_status.yml"
@@ -59,12 +60,18 @@ def last_error(lab: Lab, node: str) -> str:
     return str(json.loads(lab.ssh(node, "cat /etc/openbao/tls/renewal-result.json"))["error"])
 
 
-def renew_now(lab: Lab, nodes: Sequence[str]) -> None:
+def renew_now(lab: Lab, nodes: Sequence[str], command: str = "secrets-certificate renew --now") -> None:
     """Let nodes order at the same time, and check that each serves a new certificate."""
     before = serials(lab, nodes)
     with ThreadPoolExecutor() as pool:
-        list(pool.map(lambda node: lab.ssh(node, "secrets-certificate renew --now"), nodes))
+        list(pool.map(lambda node: lab.ssh(node, command), nodes))
     assert serials(lab, nodes).isdisjoint(before)
+
+
+def make_due(lab: Lab, nodes: Sequence[str] = Lab.nodes) -> None:
+    """Let the next run of each timer order a certificate."""
+    for node in nodes:
+        lab.ssh(node, f"flock {STATE}/lock rm -r {STATE}/ordered")
 
 
 def node_of(lab: Lab, name: str) -> str:
@@ -109,7 +116,7 @@ def test_each_node_has_its_own_certificate_with_all_names(lab: Lab) -> None:
 def test_a_second_run_changes_nothing_and_shows_no_secret(lab: Lab) -> None:
     play(lab, DEPLOY, "--check")
     run = play(lab, DEPLOY, "-vv", "--diff")
-    assert [each for each in run.changes if "if that is due" not in each] == []  # it can be, with this lifetime
+    assert run.changes == []
     node = "vault-infn"
     binding = lab.ssh(node, "sed -n 's/^eab-hmac-key = //p' /etc/secrets-certificate/binding.ini").strip()
     key = lab.ssh(node, "sed -n 3p /etc/openbao/tls/server.key").strip()
@@ -133,24 +140,32 @@ def test_port_80_gives_only_challenges_and_asks_others_only_for_generic_names(la
 def test_timers_renew_after_the_ca_was_down_and_no_request_fails(lab: Lab) -> None:
     running = processes(lab)
     with Load(lab, rate=2, timeout=30, keep="acme-renewals.json") as load:
-        renew_now(lab, lab.nodes)
         old = serials(lab)
         with ca_down(lab):
-            wait_for(lambda: all(last_error(lab, node) for node in lab.nodes), LIFETIME, "the timers to fail")
+            make_due(lab)
+            wait_for(lambda: all(last_error(lab, node) for node in lab.nodes), TIMER_RUN, "the timers to fail")
             assert "issued no certificate" in last_error(lab, "vault-ifca")
             assert serials(lab) == old
-        wait_for(lambda: serials(lab).isdisjoint(old), LIFETIME / 3, "the timers to renew")
+        wait_for(lambda: serials(lab).isdisjoint(old), TIMER_RUN, "the timers to renew")
         renew_now(lab, lab.nodes)
     seen = load.assert_sound()
     assert seen.errors == {}, seen
     assert processes(lab) == running
 
 
+def test_nodes_revoke_and_order_again_beside_a_certbot_of_the_site(lab: Lab) -> None:
+    def accounts() -> set[str]:
+        return {lab.ssh(node, "secrets-certificate account") for node in lab.nodes}
+
+    before, of_site = accounts(), r"printf '\nauthenticator = standalone\n' >> /etc/letsencrypt/cli.ini"
+    renew_now(lab, lab.nodes, f"{of_site} && secrets-certificate revoke && secrets-certificate renew")
+    assert accounts().isdisjoint(before)
+
+
 def test_nodes_renew_during_a_failover(lab: Lab) -> None:
     """The server under the name hangs, so the name moves while the others order."""
     failing = node_of(lab, NAMES[0])
     others = [node for node in lab.nodes if node != failing]
-    renew_now(lab, [failing])  # so that its certificate outlasts the test
     with Load(lab, rate=2, nodes=others, keep="acme-failover.json") as load, Faults(lab).hung(failing):
         renew_now(lab, others)
         wait_for(lambda: node_of(lab, NAMES[0]) != failing, 60, "the name to move")
@@ -159,30 +174,29 @@ def test_nodes_renew_during_a_failover(lab: Lab) -> None:
 
 def test_nodes_renew_while_a_site_is_cut_off(lab: Lab) -> None:
     """Requests to the first member that a node asks time out."""
-    lost = "vault-iisas"  # no name points at it
-    renew_now(lab, [lost])
+    named = {node_of(lab, name) for name in NAMES}
+    lost = next(node for node in ("vault-iisas", *lab.nodes) if node not in named)
     with Faults(lab).cut_from_sites(lost):
-        renew_now(lab, ["vault-infn", "vault-ifca"])
+        renew_now(lab, [node for node in lab.nodes if node != lost])
 
 
 def test_the_status_shows_a_failed_renewal_and_a_deployment_continues(lab: Lab) -> None:
     node = "vault-iisas"
-    renew_now(lab, lab.nodes)
     with ca_down(lab):
         lab.ssh(node, "! secrets-certificate renew --now")
         deployed = play(lab, DEPLOY)
         status = lab.run(STATUS, *ACME)
     assert f"{node} keeps its old certificate, and its timer tries again" in deployed.text
     assert f"{node} cannot renew its certificate. https://checkin.lab.test:14000/dir issued no certificate" in status.text
-    wait_for(lambda: not last_error(lab, node), 60, "the timer to try again")
+    wait_for(lambda: not last_error(lab, node), TIMER_RUN, "the timer to try again")
 
 
 def test_rsyslog_is_restarted_once_for_a_new_certificate(lab: Lab) -> None:
     node, started = "vault-infn", "systemctl show --property MainPID --value rsyslog"
     play(lab, "deploy/monitoring.yml", "--limit", node, "-e", "monitoring_audit_host=checkin.lab.test")
     before = lab.ssh(node, started)
-    lab.ssh(node, "rm -r /var/lib/secrets-certificate/ordered")  # the timer's unit must be able to restart it
-    wait_for(lambda: lab.ssh(node, started) not in (before, "0\n"), 60, "a restart of rsyslog")
+    make_due(lab, [node])  # the timer's unit must be able to restart it
+    wait_for(lambda: lab.ssh(node, started) not in (before, "0\n"), TIMER_RUN, "a restart of rsyslog")
     after = lab.ssh(node, started)
     lab.ssh(node, "systemctl start secrets-certificate")
     assert lab.ssh(node, started) == after
@@ -261,7 +275,8 @@ def test_with_auto_unseal_all_hosts_reboot_and_renew_without_a_person(lab: Lab) 
     for node in lab.nodes:
         faults.announce(node)
 
-    faults.await_whole(120)
+    faults.await_whole(300)
     old = serials(lab)
-    wait_for(lambda: serials(lab).isdisjoint(old), LIFETIME, "the timers to renew")
-    assert faults.whole()
+    make_due(lab)
+    wait_for(lambda: serials(lab).isdisjoint(old), TIMER_RUN, "the timers to renew")
+    faults.await_whole()
