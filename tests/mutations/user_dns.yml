@@ -33,3 +33,15 @@
   old: "if isinstance(extension.value, x509.SubjectAlternativeName):"
   new: "if False:"
   test: tests/unit/test_user_dns.py::test_a_request_with_other_names_is_refused
+- fault: A mistyped IPv6 address deletes the record.
+  promise: docs/user-dns.md
+  file: roles/user_dns/files/user_dns/addresses.py
+  old: "ipaddress.ip_interface(text)"
+  new: "ipaddress.ip_interface(text.partition('/')[0] + '/32')"
+  test: tests/unit/test_user_dns_addresses.py::test_addresses_are_refused_with_the_cause
+- fault: A user sees the hosts of others.
+  promise: docs/user-dns.md
+  file: roles/user_dns/files/user_dns/listings.py
+  old: ".filter(host__created_by=logins.by_token(request).user)"
+  new: ""
+  test: tests/integration/users/test_user_dns_requests.py::test_hosts_are_listed_in_pages_and_only_for_their_owner

@@ -20,6 +20,7 @@ user_dns_acme_email: ""
 user_dns_acme_eab_kid: ""
 user_dns_acme_eab_key: ""
 user_dns_certificates_per_week: 20  # for each user
+user_dns_certificates_per_domain: "{{ 50 if '//acme-v02.api.letsencrypt.org/' in user_dns_acme_directory else 0 }}"  # 0: no limit
 
 user_dns_cache_dir: >-
   {{ vault_cache_dir

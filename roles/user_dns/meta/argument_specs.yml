@@ -42,6 +42,9 @@ argument_specs:
             elements: str
             description: Only people with one of these can register names. Leave it out to open the domain to everybody.
           comment: {type: str, default: "", description: Shown to users.}
+          registered_domain:
+            type: str
+            description: The domain for which the CA counts certificates, such as example.ac.uk. Without it, the last two labels of the name.
           expire_days: {type: int, default: 0, description: A host without an update for so many days is deleted. With 0 it never is.}
       user_dns_update_keys:
         type: dict
@@ -126,6 +129,11 @@ argument_specs:
         type: int
         default: 20
         description: Certificates that one user can order through that route in seven days.
+      user_dns_certificates_per_domain:
+        type: int
+        description: >-
+          New certificates that all users together can order through that route in seven days, for each registered domain. Renewals do
+          not count. The default is 50 with Let's Encrypt. With other CAs it is 0, which is no limit.
       user_dns_copy_to:
         type: str
         required: true

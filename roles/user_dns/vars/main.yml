@@ -32,6 +32,7 @@ __user_dns_settings:
   acme_eab_kid: "{{ user_dns_acme_eab_kid }}"
   acme_eab_key: "{{ user_dns_acme_eab_key }}"
   certificates_per_week: "{{ user_dns_certificates_per_week | egi.secrets.integer }}"
+  certificates_per_domain: "{{ user_dns_certificates_per_domain | egi.secrets.integer }}"
 
 # Unit → its job.
 __user_dns_jobs:

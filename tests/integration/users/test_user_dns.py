@@ -10,7 +10,7 @@ import secrets
 import shutil
 import subprocess
 import sys
-from contextlib import suppress
+from contextlib import contextmanager, suppress
 from pathlib import Path
 
 import pytest
@@ -35,14 +35,16 @@ DOORS = ["token", "token and host", "certificate", "secret", "DNS-01", "session"
 class Dns:
     """The app, and an inventory with its host."""
 
-    def __init__(self, service, python, home):
+    def __init__(self, service, python, home, ca_file=None):
         self.service, self.home, self.state, (self.port,) = service, home, home / "state", free_ports(1)
         self.state.mkdir()
-        shutil.copy(service.server.cluster.ca_file, home / "ca.crt")
+        shutil.copy(ca_file or service.server.cluster.ca_file, home / "ca.crt")
         (home / "zones.json").write_text("{}")
         self.configure()
         self.command = home / "user-dns"
-        program = f"{python} -B -P {Path(__file__).with_name('user_dns_process.py')}"
+        program = (
+            f"{python} -X pycache_prefix={python.parents[1]}/bytecode -P {Path(__file__).with_name('user_dns_process.py')}"
+        )
         self.command.write_text(f'#!/bin/sh\nexport USER_DNS_HOME={home} PYTHONPATH={FILES}\nexec {program} "$@"\n')
         (home / "ssh").write_text("#!/bin/sh\necho 'ssh: No route to host' >&2\nexit 255\n")
         for each in (self.command, home / "ssh"):
@@ -69,6 +71,15 @@ class Dns:
         given = {"Host": NAME, "X-Real-IP": "192.0.2.1", **(headers or {})}
         url = f"http://127.0.0.1:{self.port}{path}"
         return requests.request(method, url, headers=given, allow_redirects=False, timeout=30, **more)
+
+    @contextmanager
+    def serving(self):
+        with subprocess.Popen([self.command, "serve", str(self.port)]) as process:
+            try:
+                wait_for(self.answers, 60, "the app")
+                yield self
+            finally:
+                process.terminate()
 
     def answers(self):
         with suppress(requests.ConnectionError):
@@ -164,13 +175,8 @@ def python():
 
 @pytest.fixture(scope="module")
 def dns(service, python, tmp_path_factory):
-    made = Dns(service, python, tmp_path_factory.mktemp("dns"))
-    with subprocess.Popen([made.command, "serve", str(made.port)]) as process:
-        try:
-            wait_for(made.answers, 60, "the app")
-            yield made
-        finally:
-            process.terminate()
+    with Dns(service, python, tmp_path_factory.mktemp("dns")).serving() as made:
+        yield made
 
 
 @pytest.fixture

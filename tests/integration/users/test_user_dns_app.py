@@ -12,6 +12,8 @@ def test_a_user_has_every_door_until_the_command_blocks_them(dns):
     assert user.open_doors() == DOORS
 
     dns.call("block", user.subject)
-    dns.call("repair")
+    said = dns.call("repair")
 
     assert user.open_doors() == []
+    assert f"The records of {user.fqdn} are removed." in said
+    assert "written again" not in said

@@ -44,5 +44,6 @@ def set_up():
 if __name__ == "__main__":
     set_up()
     if sys.argv[1] == "serve":
+        vars(import_module("user_dns.authority")).update(_KEY=HOME / "acme-account.key")
         make_server("127.0.0.1", int(sys.argv[2]), import_module("nsupdate.wsgi").application).serve_forever()
     runpy.run_module("django" if sys.argv[1] == "migrate" else "user_dns", run_name="__main__")

@@ -16,6 +16,7 @@ user_dns_web_client_secret: "{{ lab_user_web_secret }}"
 user_dns_acme_directory: "https://checkin.{{ lab_zone }}:14000/dir"
 user_dns_acme_eab_kid: user-dns
 user_dns_acme_eab_key: "{{ lab_user_acme_key }}"
+user_dns_certificates_per_domain: 50  # as with Let's Encrypt
 user_dns_copy_to: store:user-dns
 user_dns_rclone_config: |
   [store]

@@ -7,13 +7,12 @@ from functools import wraps
 from typing import Any
 
 from django.http import HttpRequest, HttpResponse, JsonResponse
-from django.views.decorators.http import require_GET
 
-from . import hosts, logins, rules
+from . import addresses, hosts, logins, rules
+from .answers import View, for_programs
 from .config import Zone, config
 from .errors import RefusedError
 from .logins import Person
-from .middleware import View
 from .models import Entry
 
 Json = dict[str, Any]
@@ -24,14 +23,9 @@ _HOST_FIELDS = ("available", "client_faults", "server_faults", "abuse", "tls_upd
 def _route(answer: Callable[[HttpRequest, Person], Json]) -> View:
     @wraps(answer)
     def view(request: HttpRequest) -> HttpResponse:
-        try:
-            return JsonResponse({"status": "ok", **answer(request, logins.by_token(request))})
-        except RefusedError as error:
-            said = {"status": "error", "message": error.code or str(error), "detail": str(error)}
-            return JsonResponse(said, status=error.status)
+        return JsonResponse({"status": "ok", **answer(request, logins.by_token(request))})
 
-    limited: View = require_GET(view)
-    return limited
+    return for_programs("GET")(view)
 
 
 @_route
@@ -39,8 +33,8 @@ def domains(_: HttpRequest, person: Person) -> Json:
     """List the domains in which the person may register names. Those of VOs are `private`."""
     usable = [each for each in config().zones.values() if each.is_open_to(person.entitlements)]
     return {
-        "private": [_domain(each) for each in usable if each.entitlements],
-        "public": [_domain(each) for each in usable if not each.entitlements],
+        "private": [domain_fields(each) for each in usable if each.entitlements],
+        "public": [domain_fields(each) for each in usable if not each.entitlements],
     }
 
 
@@ -52,7 +46,7 @@ def own_hosts(request: HttpRequest, person: Person) -> Json:
         if rules.canonical(domain) not in config().zones:
             raise RefusedError(f"Unknown domain: {domain}")
         found = found.filter(host__domain__name=rules.canonical(domain))
-    return {"hosts": [_host(each) for each in found]}
+    return {"hosts": [host_fields(each) for each in found]}
 
 
 @_route
@@ -66,7 +60,7 @@ def register(request: HttpRequest, person: Person) -> Json:
         person,
         name,
         domain,
-        address=request.GET.get("ip") or request.META["REMOTE_ADDR"],
+        addresses=addresses.read(dict(request.GET.lists()), "register", request.META["REMOTE_ADDR"]),
         wildcard=wildcard in ("true", "1", "yes"),
         comment=request.GET.get("comment", ""),
     )
@@ -76,7 +70,7 @@ def register(request: HttpRequest, person: Person) -> Json:
         "IPv4_update_url_basic_auth": update.replace("//", f"//{entry.fqdn}:{secret}@"),
         "IPv4_update_url_bearer_auth": f"{update}?hostname={entry.fqdn}&myip=${{myip}}",
     }
-    return {"message": "Host registered.", "host": _host(entry) | more}
+    return {"message": "Host registered.", "host": host_fields(entry) | more}
 
 
 @_route
@@ -105,7 +99,8 @@ def _name(request: HttpRequest) -> tuple[str, str]:
     return request.GET["name"], request.GET["domain"]
 
 
-def _domain(zone: Zone) -> Json:
+def domain_fields(zone: Zone) -> Json:
+    """Return a domain as the API shows it."""
     return {
         "name": zone.name,
         "public": not zone.entitlements,
@@ -126,7 +121,8 @@ def _short_host(entry: Entry) -> Json:
     }
 
 
-def _host(entry: Entry) -> Json:
+def host_fields(entry: Entry) -> Json:
+    """Return a host as the API shows it."""
     times = {name: getattr(entry.host, name) for name in ("last_update_ipv4", "last_update_ipv6")}
     return {
         **_short_host(entry),

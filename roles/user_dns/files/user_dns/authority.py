@@ -10,6 +10,7 @@ import josepy
 import requests
 from acme import challenges, client, errors, messages
 
+from . import csr
 from .config import config
 from .errors import RefusedError
 
@@ -38,12 +39,23 @@ def issue(request: bytes, present: Callable[[str], None]) -> str:
             present(offer.validation(authority.net.key))
         for offer in pending:
             authority.answer_challenge(offer, offer.response(authority.net.key))
-        return str(authority.poll_and_finalize(order, deadline).fullchain_pem)
+        return _finalize(authority, authority.poll_authorizations(order, deadline), deadline)
     except messages.Error as error:
         status = {"badCSR": 400, "rateLimited": 429}.get(error.code or "", 502)
         raise RefusedError(f"The CA refuses: {error.detail or error}", status) from None
     except (errors.Error, requests.RequestException, ValueError) as error:
         raise RefusedError(f"The CA has not issued the certificate: {str(error) or type(error).__name__}", 502) from None
+
+
+def _finalize(authority: client.ClientV2, order: messages.OrderResource, deadline: datetime.datetime) -> str:
+    """Send the request. Some CAs accept a name that is only its common name, so that is not refused earlier."""
+    try:
+        return str(authority.finalize_order(order, deadline).fullchain_pem)
+    except messages.Error as error:
+        if error.code in ("badCSR", "malformed", "unauthorized") and (option := csr.missing_option(order.csr_pem)):
+            advice = f"Its common name is not among its alternative names. Add this to `openssl req`: {option}"
+            raise RefusedError(f"The CA refuses the request ({error.detail}). {advice}") from None
+        raise
 
 
 def _log_in() -> client.ClientV2:

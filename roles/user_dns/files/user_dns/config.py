@@ -23,6 +23,12 @@ class Zone:
     entitlements: list[str] = field(default_factory=list)
     comment: str = ""
     expire_days: int = 0
+    registered_domain: str = ""
+
+    @property
+    def counted_domain(self) -> str:
+        """The domain for which a CA counts the certificates of this zone."""
+        return self.registered_domain or ".".join(self.name.split(".")[-2:])
 
     def is_open_to(self, entitlements: Collection[str]) -> bool:
         """Return whether a person with these entitlements may register names."""
@@ -52,6 +58,7 @@ class Config:
     acme_eab_kid: str
     acme_eab_key: str
     certificates_per_week: int
+    certificates_per_domain: int = 0
 
 
 @cache

@@ -2,6 +2,8 @@
 
 from __future__ import annotations
 
+import datetime
+
 from cryptography import x509
 from cryptography.exceptions import UnsupportedAlgorithm
 from cryptography.hazmat.primitives.serialization import Encoding
@@ -38,3 +40,30 @@ def checked(pem: bytes, fqdn: str) -> bytes:
     ):
         raise RefusedError(f"The certificate request must name {fqdn}, *.{fqdn} or both, and nothing else.")
     return request.public_bytes(Encoding.PEM)
+
+
+def missing_option(pem: bytes) -> str:
+    """Return the option of `openssl req` that a checked request lacks, if its common name is no alternative name."""
+    request = x509.load_pem_x509_csr(pem)
+    if _names(request) == _alternative_names(request.extensions):
+        return ""
+    return f"-addext 'subjectAltName={','.join(f'DNS:{each}' for each in sorted(_names(request)))}'"
+
+
+def renews(pem: bytes, chain: str) -> bool:
+    """Return whether a checked request has exactly the names of a certificate that is still valid. `chain` may be empty."""
+    if not chain:
+        return False
+    last = x509.load_pem_x509_certificate(chain.encode())
+    same = _alternative_names(last.extensions) == _names(x509.load_pem_x509_csr(pem))
+    return same and last.not_valid_after_utc > datetime.datetime.now(datetime.UTC)
+
+
+def _names(request: x509.CertificateSigningRequest) -> set[str]:
+    common = request.subject.get_attributes_for_oid(x509.NameOID.COMMON_NAME)
+    return {str(each.value).lower() for each in common} | _alternative_names(request.extensions)
+
+
+def _alternative_names(extensions: x509.Extensions) -> set[str]:
+    lists = [each.value for each in extensions if isinstance(each.value, x509.SubjectAlternativeName)]
+    return {name.lower() for each in lists for name in each.get_values_for_type(x509.DNSName)}

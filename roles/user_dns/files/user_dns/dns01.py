@@ -5,16 +5,14 @@ from __future__ import annotations
 import json
 
 from django.http import HttpRequest, HttpResponse, JsonResponse
-from django.views.decorators.csrf import csrf_exempt
-from django.views.decorators.http import require_POST
 from nsupdate.api import views
 
 from . import hosts, rules, zone
+from .answers import for_programs
 from .errors import RefusedError
 
 
-@csrf_exempt
-@require_POST
+@for_programs("POST")
 def change(request: HttpRequest, *, present: bool) -> HttpResponse:
     """Add or remove one value."""
     name, secret = views.basic_authenticate(request.headers.get("Authorization", "")) or ("", "")
@@ -27,8 +25,7 @@ def change(request: HttpRequest, *, present: bool) -> HttpResponse:
     except RefusedError as error:
         if error.code == "badauth":
             return views.basic_challenge("authenticate to update DNS", "badauth")
-        # acme.sh takes an answer that contains the value for a success, so errors must not repeat it.
-        return JsonResponse({"detail": str(error)}, status=error.status)
+        raise  # acme.sh takes an answer that contains the value for a success, so errors must not repeat it
     return JsonResponse({"fqdn": fqdn, "value": value})
 
 

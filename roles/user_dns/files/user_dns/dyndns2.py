@@ -4,15 +4,14 @@ from __future__ import annotations
 
 import base64
 
-from django.http import HttpRequest, HttpResponse
+from django.http import HttpRequest, HttpResponse, QueryDict
 from django.utils import timezone
-from django.views.decorators.http import require_GET
 from nsupdate.api import views
 from nsupdate.main import dnstools
 
-from . import hosts, logins, rules
+from . import addresses, answers, hosts, logins, rules
 from .errors import DnsError, RefusedError
-from .models import Entry
+from .models import REFUSED, Entry
 
 # DynDNS2 answers errors with 200. The Infrastructure Manager takes that for a success, so access tokens get these.
 _STATUS = {b"nohost": 404, b"notfqdn": 400, b"abuse": 403, b"dnserr": 502}
@@ -20,29 +19,49 @@ _WITH_SECRET = {"update": views.NicUpdateView.as_view(), "delete": views.NicDele
 _WITH_TOKEN = {"update": views.AuthorizedNicUpdateView.as_view(), "delete": views.AuthorizedNicDeleteView.as_view()}
 
 
-@require_GET
+@answers.for_programs("GET", "POST")
 def change(request: HttpRequest, action: str) -> HttpResponse:
     """Update or delete the address of a host."""
-    request.GET = request.GET.copy()
-    if name := request.GET.pop("hostname", [""])[-1]:
-        request.GET["hostname"] = rules.canonical(name)
     has_token = request.headers.get("Authorization", "").lower().startswith("bearer ")
     try:
-        _check_addresses(request)
-        return _with_token(request, action) if has_token else _with_secret(request, action)
+        request.GET = _parameters(request)
+        request.method = "GET"  # the views take no other
+        response = _with_token(request, action) if has_token else _with_secret(request, action)
     except RefusedError as error:
         if error.code == "badauth":
             return views.basic_challenge("authenticate to update DNS", "badauth")
-        return views.Response(error.code or "dnserr", error.status if has_token or error.code == "911" else 200)
+        response = answers.refusal(request, error)
+    if not has_token and response.content in _STATUS:
+        response.status_code = 200
+    return response
 
 
-def _check_addresses(request: HttpRequest) -> None:
-    """Refuse an invalid address: nsupdate.info would take the caller's. Routers also send `myipv6`, or a prefix."""
-    given = ",".join(request.GET.get(each, "") for each in ("myip", "myipv6")).split(",")
-    addresses = dict.fromkeys(rules.address(each.partition("/")[0]) for each in given if each.strip())
-    if len({rules.family(each) for each in addresses}) < len(addresses):
-        raise RefusedError("A host has one address of each family.")
-    request.GET["myip"] = ",".join(addresses)
+def _parameters(request: HttpRequest) -> QueryDict:
+    """Return the parameters of the query and of the form."""
+    if request.body and not request.POST:
+        raise RefusedError("Send the parameters in the URL, or as a form with POST.")
+    given = request.GET.copy()
+    given.update(request.POST)
+    names = {rules.canonical(each) for each in given.pop("hostname", []) if each}
+    if len(names) > 1 or not all(each.isprintable() for each in names):
+        raise RefusedError("hostname must be the name of one host.", 404, "nohost")
+    if names:
+        given["hostname"] = names.pop()
+    return given
+
+
+def _call(view: answers.View, request: HttpRequest, action: str, entry: Entry) -> HttpResponse:
+    """Give a view only checked addresses: for any other, it would take the caller's."""
+    caller, agent = request.META["REMOTE_ADDR"], request.headers.get("User-Agent", "")
+    try:
+        request.GET["myip"] = ",".join(addresses.read(dict(request.GET.lists()), action, caller, agent))
+    except RefusedError as error:
+        # For the host's page, because routers show no reason. An exception would undo it.
+        entry.host.register_client_result(REFUSED + answers.one_line(error), fault=True)
+        return answers.refusal(request, error)
+    response = view(request)
+    response.status_code = _STATUS.get(response.content, response.status_code)
+    return response
 
 
 def _with_secret(request: HttpRequest, action: str) -> HttpResponse:
@@ -52,7 +71,7 @@ def _with_secret(request: HttpRequest, action: str) -> HttpResponse:
     with hosts.with_secret(name, secret) as entry:
         request.META["HTTP_AUTHORIZATION"] = "Basic " + base64.b64encode(f"{entry.fqdn}:{secret}".encode()).decode()
         del request.headers  # a cached property
-        return _WITH_SECRET[action](request)
+        return _call(_WITH_SECRET[action], request, action, entry)
 
 
 def _with_token(request: HttpRequest, action: str) -> HttpResponse:
@@ -60,10 +79,8 @@ def _with_token(request: HttpRequest, action: str) -> HttpResponse:
     if name and "." not in name:
         raise RefusedError("hostname is the host's full name.", code="notfqdn")
     request.user = person.user
-    with hosts.owned(name, person):
-        response = _WITH_TOKEN[action](request)
-    response.status_code = _STATUS.get(response.content, response.status_code)
-    return response
+    with hosts.owned(name, person) as entry:
+        return _call(_WITH_TOKEN[action], request, action, entry)
 
 
 def set_record(fqdn: dnstools.FQDN, address: str) -> None:

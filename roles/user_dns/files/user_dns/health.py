@@ -8,9 +8,9 @@ from concurrent.futures import ThreadPoolExecutor
 import requests
 from django.db import DatabaseError
 from django.http import HttpRequest, HttpResponse, JsonResponse
-from django.views.decorators.http import require_GET
 
 from . import blocks, hosts, logins, zone
+from .answers import for_programs
 from .config import STATE, Zone, config
 from .errors import DnsError
 
@@ -21,7 +21,7 @@ _JOBS = {
 }
 
 
-@require_GET
+@for_programs("GET")
 def status(_: HttpRequest) -> HttpResponse:
     """Return the number of hosts, a sentence for each problem, and the people whom block_user has blocked here."""
     with ThreadPoolExecutor() as pool:

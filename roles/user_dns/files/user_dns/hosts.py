@@ -5,7 +5,7 @@ from __future__ import annotations
 import logging
 import re
 import time
-from collections.abc import Callable, Iterator
+from collections.abc import Callable, Iterator, Sequence
 from contextlib import AbstractContextManager, contextmanager, suppress
 
 from django.contrib.auth.hashers import check_password
@@ -88,14 +88,16 @@ def refuse_blocked(entry: Entry) -> None:
         raise RefusedError(f"The operators have blocked {entry.fqdn}.", 403, "abuse")
 
 
-def register(person: Person, name: str, domain: str, *, address: str, wildcard: bool, comment: str) -> tuple[Entry, str]:
-    """Register a name, and return the host and its secret. `address` may be empty."""
+def register(
+    person: Person, name: str, domain: str, *, addresses: Sequence[str], wildcard: bool, comment: str
+) -> tuple[Entry, str]:
+    """Register a name, and return the host and its secret. It has at most one address of each family."""
     place = config().zones.get(rules.canonical(domain))
     if place is None or not place.is_open_to(person.entitlements):
         raise RefusedError(f"The domain {domain} does not exist, or is only for the members of a VO.", code="nxdomain")
     rules.check_name(name, place.name, config().reserved_names)
     rules.check_comment(comment)
-    address = address and rules.address(address)
+    by_family = {rules.family(each): each for each in map(rules.host_address, addresses)}
     with turns.at_most(_MOST_REQUESTS, person.user.pk):
         in_dns = zone.is_in_use(place, name)
     # The row is saved first. Otherwise a crash could leave a record without an owner, and nobody could register its name.
@@ -107,11 +109,12 @@ def register(person: Person, name: str, domain: str, *, address: str, wildcard: 
         entry = Entry.objects.create(host=host, shape=rules.shape(name), wildcard=wildcard)
         secret = new_secret(entry)
     log.info("%s is registered by %s", entry.fqdn, person.user.username)
-    if address:
+    if by_family:
         try:
             with owned(entry.fqdn, person) as entry:
-                set_addresses(entry, **{rules.family(address): address})
-                entry.host.poke(rules.family(address), True)
+                set_addresses(entry, **by_family)
+                for family in by_family:
+                    entry.host.poke(family, True)
         except RefusedError as error:
             text = f"{error} {name}.{place.name} is registered without an address. Set it, and create a new secret."
             raise RefusedError(text, error.status, error.code) from None

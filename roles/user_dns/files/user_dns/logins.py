@@ -72,6 +72,7 @@ def signed_in(strategy: BaseStrategy, response: Mapping[str, Any], **_: object) 
         messages.error(strategy.request, str(error))
         return redirect("/")
     strategy.session_set("entitlements", person.entitlements)
+    strategy.session_set("name", response.get("name") or "")  # only if the client gets the scope `profile` by default
     strategy.session_set("signed_in", time.time())
     return {"user": person.user}
 

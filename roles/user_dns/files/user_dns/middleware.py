@@ -2,11 +2,10 @@
 
 from __future__ import annotations
 
-from collections.abc import Callable
+from django.http import HttpRequest, HttpResponse
 
-from django.http import HttpRequest, HttpResponse, HttpResponseBadRequest
-
-View = Callable[..., HttpResponse]
+from .answers import View, refusal
+from .errors import RefusedError
 
 
 def from_nginx(view: View) -> View:
@@ -17,7 +16,7 @@ def from_nginx(view: View) -> View:
         request.encoding = "utf-8"  # not the one that the client names
         # PostgreSQL refuses them in texts.
         if "%00" in request.META.get("QUERY_STRING", "") or "\0" in request.path:
-            return HttpResponseBadRequest("NUL byte", content_type="text/plain")
+            return refusal(request, RefusedError("The request has a NUL byte."))
         response = view(request)
         response.headers["Content-Security-Policy"] = "default-src 'none'; style-src 'self'; base-uri 'none'"
         response.headers["Cache-Control"] = "no-store"  # also GET requests change hosts, and return secrets

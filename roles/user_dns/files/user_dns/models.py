@@ -2,12 +2,16 @@
 
 from __future__ import annotations
 
+import datetime
+
 from django.conf import settings
 from django.db import models
 from django.utils import timezone
 
 from . import blocks
 from .config import Zone, config
+
+REFUSED = "Refused: "  # marks our messages in the field client_result_msg of a host
 
 
 class Entry(models.Model):
@@ -33,6 +37,17 @@ class Entry(models.Model):
         return config().zones[self.host.domain.name]
 
     @property
+    def updated(self) -> datetime.datetime | None:
+        """The time of the last update. The host's own times count failures of DNS too, and a restore sets `used`."""
+        tried = [each for each in (self.host.last_update_ipv4, self.host.last_update_ipv6) if each]
+        return min(self.used, max(tried)) if tried else None
+
+    @property
+    def refusal(self) -> str:
+        """Why the address of the last DynDNS2 request was refused; empty if it was not."""
+        return str(self.host.client_result_msg or "").partition(REFUSED)[2]
+
+    @property
     def blocked(self) -> bool:
         """Whether operators have blocked the host or its owner."""
         return self.fqdn in config().blocked_hosts or blocks.is_blocked(self.host.created_by.username)
@@ -43,3 +58,4 @@ class Order(models.Model):
 
     user = models.ForeignKey(settings.AUTH_USER_MODEL, on_delete=models.CASCADE)
     created = models.DateTimeField(default=timezone.now)
+    domain = models.CharField(max_length=253, db_default="")  # the registered domain for whose limit it counts, if any

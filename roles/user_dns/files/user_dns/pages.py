@@ -13,10 +13,10 @@ from django.shortcuts import redirect, render
 from django.views.decorators.http import require_http_methods, require_POST
 
 from . import hosts, logins, rules
+from .answers import View
 from .config import config
 from .errors import RefusedError
 from .logins import Person
-from .middleware import View
 from .models import Entry
 
 _get_or_post = require_http_methods(["GET", "POST"])
@@ -51,7 +51,7 @@ def home(request: HttpRequest) -> HttpResponse:
             person,
             form.get("name", "").strip(),
             form.get("domain", ""),
-            address=form.get("address", "").strip(),
+            addresses=[address] if (address := form.get("address", "").strip()) else [],
             wildcard="wildcard" in form,
             comment=form.get("comment", ""),
         )
@@ -75,9 +75,12 @@ def host(request: HttpRequest, entry: Entry) -> HttpResponse:
         entry.wildcard = "wildcard" in request.POST
         hosts.set_addresses(entry, **addresses)
     except RefusedError as error:
+        entry.refresh_from_db()
         return _host(request, entry, error=error)
     entry.host.comment = request.POST.get("comment", "")
     entry.host.save()
+    for family in addresses:
+        entry.host.poke(family, True)
     messages.success(request, "The changes are saved.")
     return redirect("host", entry.fqdn)
 
@@ -116,11 +119,6 @@ def old_form(request: HttpRequest, reason: str = "") -> HttpResponse:
     return _error(request, "The form is too old, or comes from another site. Open the page again.", 403)
 
 
-def not_found(request: HttpRequest, exception: Exception) -> HttpResponse:
-    """Answer a path that is no route."""
-    return _error(request, "This page does not exist.", 404)
-
-
 def _fingerprint(entry: Entry) -> str:
     return hashlib.sha256(entry.host.update_secret.encode()).hexdigest()
 
@@ -128,7 +126,7 @@ def _fingerprint(entry: Entry) -> str:
 def _address(text: str, family: str) -> str:
     if text and rules.family(rules.address(text)) != family:
         raise RefusedError(f"{text} is not an {family.replace('ip', 'IP')} address.")
-    return text and rules.address(text)
+    return text and rules.host_address(text)
 
 
 def _list(request: HttpRequest, person: Person, error: RefusedError | None = None) -> HttpResponse:
@@ -151,6 +149,7 @@ def _host(request: HttpRequest, entry: Entry, *, secret: str = "", error: Refuse
         "fingerprint": _fingerprint(entry),
         "url": config().url,
         "server": config().url.removeprefix("https://"),
+        "orders": bool(config().acme_directory),
         "expires": entry.zone.expire_days and entry.used + datetime.timedelta(days=entry.zone.expire_days),
         "form": request.POST if error else stored,
         "error": error,
@@ -159,4 +158,4 @@ def _host(request: HttpRequest, entry: Entry, *, secret: str = "", error: Refuse
 
 
 def _error(request: HttpRequest, text: str, status: int) -> HttpResponse:
-    return render(request, "user_dns/base.html", {"error": text}, status=status)
+    return render(request, "user_dns/error.html", {"error": text}, status=status)

@@ -121,10 +121,13 @@ def _repair_zone(place: Zone, report: Report, *, restored: bool, remove_unknown:
                 continue
             if restored and found and not entry.blocked:
                 _take_addresses(entry)
-                report.changed.append(f"{entry.fqdn} keeps its newer addresses from DNS. Its owner is that of the dump.")
+                done = f"{entry.fqdn} keeps its newer addresses from DNS. Its owner is that of the dump."
+            elif hosts.records(entry):
+                done = f"The records of {entry.fqdn} are written again."
             else:
-                report.changed.append(f"The records of {entry.fqdn} are written again.")
+                done = f"The records of {entry.fqdn} are removed."
             zone.replace(place, entry.host.name, hosts.records(entry))
+            report.changed.append(done)
     reserved = {*rules.RESERVED, *config().reserved_names}
     unknown = sorted(label for label in in_dns if label not in reserved)
     blocked = [label for label in unknown if f"{label}.{place.name}" in config().blocked_hosts]

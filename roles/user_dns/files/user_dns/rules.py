@@ -60,6 +60,16 @@ def address(text: str) -> str:
     return str(getattr(parsed, "ipv4_mapped", None) or parsed)
 
 
+def host_address(text: str) -> str:
+    """Return an IP address as it is stored, if a host can have it."""
+    checked = address(text)
+    if ipaddress.ip_address(checked).is_unspecified:
+        raise RefusedError(f"{checked} stands for no address. Give the address of the host.")
+    if ipaddress.ip_address(checked).is_multicast or checked == "255.255.255.255":
+        raise RefusedError(f"{checked} is a multicast or broadcast address. Give the address of the host.")
+    return checked
+
+
 def family(checked: str) -> str:
     """Return ipv4 or ipv6 for the result of `address`."""
     return "ipv6" if ":" in checked else "ipv4"

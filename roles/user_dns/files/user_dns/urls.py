@@ -3,12 +3,11 @@
 from __future__ import annotations
 
 from django.urls import include, path
-from django.views.decorators.http import require_GET
 from django.views.generic import TemplateView
 from nsupdate.api.views import myip_view
 from social_django import views as social
 
-from . import api, certificates, dns01, dyndns2, health, pages
+from . import answers, api, certificates, dns01, dyndns2, health, listings, pages
 
 _sign_in = [
     path("login/<str:backend>/", social.auth, name="begin"),
@@ -22,7 +21,7 @@ urlpatterns = [
     path("hosts/<str:fqdn>", pages.host, name="host"),
     path("hosts/<str:fqdn>/secret", pages.secret),
     path("hosts/<str:fqdn>/delete", pages.delete),
-    path("myip", require_GET(myip_view)),
+    path("myip", answers.for_programs("GET")(myip_view)),
     path("nic/update", dyndns2.change, {"action": "update"}),
     path("nic/delete", dyndns2.change, {"action": "delete"}),
     path("nic/domains", api.domains),
@@ -30,9 +29,13 @@ urlpatterns = [
     path("nic/register", api.register),
     path("nic/unregister", api.unregister),
     path("nic/generate_secret", api.generate_secret),
+    path("api/domains", listings.domains),
+    path("api/domains/<str:name>", listings.domains),
+    path("api/hosts", listings.own_hosts),
+    path("api/hosts/<str:fqdn>", listings.own_hosts),
     path("api/hosts/<str:fqdn>/certificate", certificates.certificate),
     path("present", dns01.change, {"present": True}),
     path("cleanup", dns01.change, {"present": False}),
     path("status", health.status),
 ]
-handler404 = pages.not_found
+handler400, handler404, handler500 = answers.unreadable, answers.not_found, answers.failed

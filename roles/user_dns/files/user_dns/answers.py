@@ -1,0 +1,70 @@
+"""Refusals in the format of their route: a word of DynDNS2, JSON, or a page."""
+
+from __future__ import annotations
+
+from collections.abc import Callable
+from functools import wraps
+
+from django.http import HttpRequest, HttpResponse, JsonResponse
+from django.shortcuts import render
+from django.views.decorators.csrf import csrf_exempt
+
+from .errors import RefusedError
+
+View = Callable[..., HttpResponse]
+
+
+def refusal(request: HttpRequest, error: RefusedError) -> HttpResponse:
+    """Answer a request that is not carried out."""
+    path = request.path.rstrip("/")
+    if path in ("/nic/update", "/nic/delete", "/myip"):
+        # Clients compare the whole text, or take a second line for a second host.
+        reason = {"X-Reason": one_line(error)}
+        return HttpResponse(error.code or "dnserr", status=error.status, content_type="text/plain", headers=reason)
+    if path.startswith("/nic/"):
+        said = {"status": "error", "message": error.code or str(error), "detail": str(error)}
+        return JsonResponse(said, status=error.status)
+    if path.startswith("/api/") or path in ("/present", "/cleanup", "/status"):
+        return JsonResponse({"detail": str(error)}, status=error.status)
+    return render(None, "user_dns/error.html", {"error": error}, status=error.status)  # without the database
+
+
+def one_line(error: RefusedError) -> str:
+    """Return a message, which can quote the request, as short ASCII text."""
+    return str(error).encode("unicode_escape").decode()[:200]
+
+
+def for_programs(*methods: str) -> Callable[[View], View]:
+    """Make a route of the API. It must not use the session, because it has no check against CSRF."""
+
+    def decorate(answer: View) -> View:
+        @wraps(answer)
+        def view(request: HttpRequest, **arguments: object) -> HttpResponse:
+            if request.method not in methods:
+                response = refusal(request, RefusedError(f"Use the method {' or '.join(methods)}.", 405, "badagent"))
+                response.headers["Allow"] = ", ".join(methods)
+                return response
+            try:
+                return answer(request, **arguments)
+            except RefusedError as error:
+                return refusal(request, error)
+
+        exempt: View = csrf_exempt(view)
+        return exempt
+
+    return decorate
+
+
+def unreadable(request: HttpRequest, exception: Exception) -> HttpResponse:
+    """Answer a request that Django cannot parse."""
+    return refusal(request, RefusedError("The request cannot be read."))
+
+
+def not_found(request: HttpRequest, exception: Exception) -> HttpResponse:
+    """Answer a path that is no route."""
+    return refusal(request, RefusedError("This page does not exist.", 404))
+
+
+def failed(request: HttpRequest) -> HttpResponse:
+    """Answer after an exception, for example while the database is down."""
+    return refusal(request, RefusedError("The service has failed. Try again later.", 500, "911"))

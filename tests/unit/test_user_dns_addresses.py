@@ -1,0 +1,72 @@
+"""The addresses in requests to the Dynamic DNS for users, as routers and people send them."""
+
+from __future__ import annotations
+
+from urllib.parse import parse_qs
+
+import pytest
+
+from roles.user_dns.files.user_dns import addresses
+from roles.user_dns.files.user_dns.errors import RefusedError
+
+CALLER, FOUR, SIX = "198.51.100.1", "192.0.2.7", "2001:db8::7"
+both_routes = pytest.mark.parametrize("action", ["update", "register"])
+
+
+def read(query, action="update", caller=CALLER, agent=""):
+    return addresses.read(parse_qs(query, keep_blank_values=True), action, caller, agent)
+
+
+@both_routes
+@pytest.mark.parametrize(
+    ("query", "meant"),
+    [
+        *[(each, [CALLER]) for each in ("", "myip=", "myip=&myipv6=", "system=dyndns&mx=NOCHG", f"comment=was {FOUR}")],
+        *[(f"myip={FOUR}{more}", [FOUR]) for more in ("", ",", "/24", "/255.255.255.0", "&myipv6=", "&myip=")],
+        (f"ip={FOUR}", [FOUR]),
+        (f"myip=&myipv6={SIX}/64", [SIX]),
+        *[(f"myip={FOUR}{between}{SIX}", [FOUR, SIX]) for between in (",", ", ", "&myip=", "&ip=", "&myipv6=")],
+        *[(f"myip={each}", [each]) for each in ("10.0.0.1", "127.0.0.1", "fd00::1")],
+    ],
+)
+def test_addresses_are_used_as_meant(action, query, meant):
+    assert read(query, action) == meant
+
+
+@both_routes
+@pytest.mark.parametrize(
+    ("query", "cause"),
+    [
+        *[(f"myipv6=2001:db8:1:2::/{each}", "Invalid") for each in ("64aaaa:bbff:fecc:dddd", "641", "64/64", "")],
+        (f"myip={FOUR},<ip6addr>", "Invalid IP address: <ip6addr>"),
+        ("myipv6=", "myipv6 is empty"),
+        *[(f"myipv6={each}", "not an IPv6") for each in (FOUR, f"::ffff:{FOUR}")],
+        *[(f"myip={each}", "multicast") for each in ("224.0.0.1", "::ffff:224.0.0.1", "ff02::", "255.255.255.255")],
+        ("myip=0.0.0.0", "no address"),
+        (f"myip={FOUR}&ip=192.0.2.8", "one IPv4"),
+        *[(each + FOUR, f"Write myip={FOUR}") for each in ("ipv4=", "MYIP=", "amp;myip=", "")],
+    ],
+)
+def test_addresses_are_refused_with_the_cause(action, query, cause):
+    with pytest.raises(RefusedError, match=cause):
+        read(query, action)
+
+
+@pytest.mark.parametrize("action", ["update", "delete"])
+@pytest.mark.parametrize(("query", "agent"), [("myipv6=", ""), ("system=dyndns&myip=", "ddclient/3.10.0")])
+def test_a_request_for_ipv6_alone_never_takes_the_callers_ipv4_address(action, query, agent):
+    assert read(query, action, SIX, agent) == [SIX]
+    with pytest.raises(RefusedError, match="IPv6"):
+        read(query, action, f"::ffff:{CALLER}", agent)
+
+
+def test_only_an_update_takes_a_prefix():
+    assert read("myip=2001:db8::/64") == ["2001:db8::"]
+    with pytest.raises(RefusedError, match="is a network"):
+        read("myip=2001:db8::/64", "register")
+
+
+@pytest.mark.parametrize("query", ["", "myip=2001:db8::/128"])
+def test_the_address_of_a_host_is_not_taken_for_a_prefix(query):
+    with pytest.raises(RefusedError, match="on the web page"):
+        read(query, caller="2001:db8::")
