@@ -32,6 +32,7 @@ myip:
   GET /myip: [200, 200, 200, 200, 200]
 nic/update:
   GET /nic/update?hostname={host}&myip=192.0.2.66: [401, 404, 401, 200, 401]  # DynDNS2 says `nohost` with 200
+  POST /nic/update?hostname={host} myip=192.0.2.66: [401, 404, 401, 200, 401]
 nic/delete:
   GET /nic/delete?hostname={host}&myip=0.0.0.0: [401, 404, 401, 200, 401]
 nic/domains:
@@ -42,8 +43,17 @@ nic/register:
   GET /nic/register?fqdn={host}: [401, 400, 401, 401, 401]
 nic/unregister:
   GET /nic/unregister?fqdn={host}: [401, 401, 401, 401, 401]
+  POST /nic/unregister?fqdn={host}: [405, 405, 405, 405, 405]
 nic/generate_secret:
   GET /nic/generate_secret?fqdn={host}: [401, 400, 401, 401, 401]
+api/domains:
+  GET /api/domains: [401, 200, 401, 401, 401]
+api/domains/<str:name>:
+  GET /api/domains/vm.lab.test: [401, 200, 401, 401, 401]
+api/hosts:
+  GET /api/hosts?search=target: [401, 200, 401, 401, 401]
+api/hosts/<str:fqdn>:
+  GET /api/hosts/{host}: [401, 404, 401, 401, 401]
 api/hosts/<str:fqdn>/certificate:
   GET /api/hosts/{host}/certificate: [401, 404, 401, 401, 401]
   POST /api/hosts/{host}/certificate {csr}: [401, 404, 401, 401, 401]

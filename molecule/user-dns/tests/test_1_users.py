@@ -21,6 +21,7 @@ from shared.user_dns import DOMAIN, HOST, URL, Host, User, connect, values
 
 CA = "https://checkin.lab.test:14000/dir"
 WIDTH = "return document.documentElement.scrollWidth"
+CUT_OFF = "return [...document.querySelectorAll('pre')].some(each => each.scrollWidth > each.clientWidth)"
 MARKUP = '<b>web</b> & "mail" {{ 1 }} Košice'
 
 
@@ -77,6 +78,7 @@ def test_from_the_sign_in_to_a_name_with_a_keyboard_on_a_phone(lab: Lab, eve: Us
         first = browser.wait_for("#secret").text
         assert values(lab, fqdn) == values(lab, f"any.{fqdn}") == {"192.0.2.10"}
         assert driver.execute_script(WIDTH) <= 360
+        assert not driver.execute_script(CUT_OFF)
 
         reach("ipv6")
         press("2001:DB8:0::10", Keys.ENTER)
@@ -92,7 +94,7 @@ def test_from_the_sign_in_to_a_name_with_a_keyboard_on_a_phone(lab: Lab, eve: Us
         browser.open("/")
         assert MARKUP in browser.text()
         assert driver.execute_script(WIDTH) <= 360
-        driver.execute_cdp_cmd("Emulation.setDeviceMetricsOverride", phone | {"width": 900, "height": 1090, "mobile": False})
+        driver.execute_cdp_cmd("Emulation.setDeviceMetricsOverride", phone | {"width": 900, "height": 1284, "mobile": False})
         browser.open(f"/hosts/{fqdn}")
         browser.type("#comment", "our web shop")
         browser.picture("user-dns")  # for docs/img
@@ -114,6 +116,24 @@ def test_ddclient(lab: Lab, ada: User, vm: str) -> None:
     settings = on_the_page(ada, "by-ddclient")["ddclient"]
     lab.ssh(vm, "cat > /etc/ddclient.conf && ddclient -daemon=0 -cache $(mktemp)", stdin=settings + "\n")
     assert values(lab, f"by-ddclient.{DOMAIN}") == {lab.addresses[vm]}
+
+
+def test_ddclient_of_debian_12_with_ipv6_alone_leaves_the_ipv4_address(lab: Lab, ada: User) -> None:
+    fqdn, settings = f"only-six.{DOMAIN}", on_the_page(ada, "only-six")["ddclient"]
+    assert ada.nic("update", hostname=fqdn, myip="192.0.2.1").ok
+    settings = re.sub(r"(?m)^use=.*", "usev6=cmdv6, cmdv6='echo 2001:db8::7'", settings)
+    command = "cat > /etc/ddclient.conf && ddclient -daemon=0 -cache $(mktemp) 2>&1"
+    assert "dnserr" in lab.ssh("vm", command, stdin=settings + "\n", check=False)
+    assert values(lab, fqdn) == {"192.0.2.1"}
+
+
+def test_the_pages_lines_for_a_router_and_for_a_certificate(lab: Lab, ada: User) -> None:
+    fqdn, shown = f"lines.{DOMAIN}", on_the_page(ada, "lines")
+    urls = (shown["router"], shown["fritzbox"].replace("<ipaddr>", "192.0.2.7").replace("<ip6addr>", ""))
+    answers = [connect(lab).get(each, auth=(fqdn, shown["secret"])).text for each in urls]
+    assert answers == [f"good {lab.subnet}.1", "good 192.0.2.7"]
+    script = shown["certificate"].replace("$(oidc-token egi)", ada.token)
+    assert names_in(lab.ssh("vm", "bash -eo pipefail", stdin=script)) == {fqdn}
 
 
 def test_curl_and_the_command_for_cloud_init(lab: Lab, ada: User) -> None:

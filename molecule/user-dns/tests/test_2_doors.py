@@ -146,7 +146,7 @@ def test_a_user_cannot_use_up_the_limits_of_the_ca(lab: Lab, ben: User, undo) ->
     def order(*names: str) -> int:
         return ben.ask(f"/api/hosts/{fqdn}/certificate", "POST", json={"csr": request_for(*names)}).status_code
 
-    assert [order(fqdn, fqdn), order(fqdn), order(fqdn, fqdn)] == [200, 502, 429]  # pebble refuses one with a CN only
+    assert [order(fqdn, fqdn), order(fqdn), order(fqdn, fqdn)] == [200, 400, 429]  # pebble refuses one with a CN only
     sql(lab, "UPDATE user_dns_order SET created = created - interval '61 minutes'")
     assert [order(fqdn, fqdn), order(fqdn, fqdn)] == [200, 429]
 
@@ -211,10 +211,14 @@ def test_the_keys_of_the_host_change_nothing_but_users_records(lab: Lab) -> None
         assert dns.query.tcp(update, lab.addresses["ns-iisas"], timeout=30).rcode() == dns.rcode.REFUSED, (zone, name)
 
 
-def test_one_address_cannot_flood_the_service(lab: Lab) -> None:
+def test_one_address_cannot_flood_the_service(lab: Lab, undo) -> None:
+    """Without the app, nginx answers 502 at once. A slow app would keep the requests below the limit."""
+    socket = "/run/dyndns/gunicorn.sock"
+    lab.ssh(HOST, f"mv {socket} {socket}.away")
+    undo.callback(lab.ssh, HOST, f"mv {socket}.away {socket}")
     said = lab.ssh("vm", f"curl --silent --output /dev/null --write-out '%{{http_code}}\\n' '{URL}/myip?[1-400]'").split()
-    assert {"200", "429"} <= set(said)
-    assert connect(lab).get(f"{URL}/myip").ok
+    assert (said[0], set(said)) == ("502", {"502", "429"})
+    assert connect(lab).get(f"{URL}/myip").status_code == 502
 
 
 def test_many_changes_do_not_make_the_primary_drop_queries_of_the_secondary(lab: Lab) -> None:

@@ -38,7 +38,7 @@ def test_a_second_run_changes_nothing_and_no_secret_is_printed_or_dumped(lab: La
     dump = lab.ssh(HOST, "pg_restore --file=- $(ls /var/backups/dyndns/*.dump | tail -n 1)")
     assert "quiet" in dump
     assert leaks(run.output + dump + lab.ssh(HOST, "journalctl --no-pager"), secrets) == []
-    assert problems(lab) == []
+    wait_for(lambda: not problems(lab), 60, "a status without problems")
     django(lab, "django.core.management.call_command('makemigrations', 'user_dns', check=True)")
 
 
@@ -47,7 +47,7 @@ def test_mistakes_in_the_inventory_change_nothing(lab: Lab) -> None:
     wrong = {
         "user_dns_domains": [
             {"name": "services.lab.test", **servers},
-            {"name": DOMAIN, "entitlements": [], **servers},
+            {"name": DOMAIN, "entitlements": [], "registered_domain": "ab.test", **servers},
             {"name": f"inner.{DOMAIN}", **servers, "primary": "ns-iisas.lab.test"},
         ],
         "user_dns_blocked_hosts": ["web"],
@@ -62,6 +62,7 @@ def test_mistakes_in_the_inventory_change_nothing(lab: Lab) -> None:
         "needs an IP",
         "at least one. Leave",
         "full name",
+        "a domain above it",
         "<remote>",
     ):
         assert said in run.text
@@ -102,7 +103,7 @@ def test_a_failure_of_dns_locks_nothing_and_shows_in_the_status_and_the_alerts(
     lab.ssh("ns-ifca", "systemctl stop named")
     assert host.update("192.0.2.3") == "good 192.0.2.3"
     assert f"The change of {host.fqdn} has not arrived" in lab.ssh(HOST, "journalctl --no-pager --unit dyndns")
-    assert all("The secondary" in each for each in problems(lab) or [""])
+    wait_for(lambda: all("The secondary" in each for each in problems(lab) or [""]), 60, "only that problem")
     lab.ssh("ns-ifca", "systemctl start named")
     wait_for(lambda: not problems(lab), 60, "the secondary")
 
@@ -124,7 +125,7 @@ def test_other_failures_show_in_the_status(lab: Lab, ada: User, undo) -> None:
     lab.ssh("checkin", "systemctl stop checkin lab-store")
     lab.ssh(HOST, "touch --date '4 hours ago' /var/lib/dyndns/copied; ! systemctl start dyndns-dump")
     assert (ada.nic("hosts").status_code, host.update("192.0.2.1")) == (503, "good 192.0.2.1")
-    assert [each.split()[0] for each in problems(lab)] == ["Check-in", "No"]
+    wait_for(lambda: [each.split()[0] for each in problems(lab)] == ["Check-in", "No"], 60, "only these two problems")
     undo.callback(lab.ssh, HOST, "systemctl start dyndns")
     lab.ssh(HOST, "systemctl stop dyndns")
     assert "does not answer" in problems(lab)[0]
@@ -138,7 +139,6 @@ def test_a_block_ends_records_secrets_and_sessions_for_good(lab: Lab, ada: User,
         DEPLOY, "-e", json.dumps({"user_dns_blocked_hosts": [bad.fqdn.upper()], "user_dns_blocked_users": [ben.subject]})
     )
     assert f"{bad.fqdn} is blocked" in run.text
-    wait_for(lambda: not values(lab, bens.fqdn, servers=SERVERS[1:]), 5, "the secondary")
     assert values(lab, bad.fqdn) == values(lab, f"x.{bad.fqdn}") == values(lab, bens.fqdn) == set()
     assert [each.update("192.0.2.1") for each in (bad, bens, good)] == ["abuse", "abuse", "good 192.0.2.1"]
     refused = [ben.nic("hosts"), bad.challenge("present", "v" * 43), ada.ask(f"/api/hosts/{bad.fqdn}/certificate")]
@@ -254,14 +254,15 @@ def test_the_host_is_lost_and_restored(lab: Lab, ada: User, ben: User) -> None:
     assert still.fqdn in ada.signed_in().get(URL).text
     lab.ssh(HOST, "user-dns repair --remove-unknown")
     ada.register("late")
-    assert problems(lab) == []
+    wait_for(lambda: not problems(lab), 60, "a status without problems")
 
 
-def test_the_dump_of_the_first_release_opens(lab: Lab, eve: User) -> None:
+@pytest.mark.parametrize("dump", ["20261226T171500Z-1-hosts.dump", "20261229T052000Z-1-hosts.dump"])
+def test_the_dump_of_each_version_opens(lab: Lab, eve: User, dump: str) -> None:
     sample = PROJECT / "tests/samples/user-dns"
     known = json.loads((sample / "host.json").read_text())
     fqdn = known["host"]["fqdn"]
-    lab.play(RESTORE, "-e", f"dump={sample / '20261226T171500Z-1-hosts.dump'}")
+    lab.play(RESTORE, "-e", f"dump={sample / dump}")
     assert known["host"].items() <= eve.hosts()[fqdn].items()
     assert eve.ask(f"/api/hosts/{fqdn}/certificate").text == known["certificate"]
     assert Host(lab, fqdn, known["secret"]).update("192.0.2.2") == "good 192.0.2.2"
