@@ -121,7 +121,8 @@ def test_ddclient(lab: Lab, ada: User, vm: str) -> None:
 def test_ddclient_of_debian_12_with_ipv6_alone_leaves_the_ipv4_address(lab: Lab, ada: User) -> None:
     fqdn, settings = f"only-six.{DOMAIN}", on_the_page(ada, "only-six")["ddclient"]
     assert ada.nic("update", hostname=fqdn, myip="192.0.2.1").ok
-    settings = re.sub(r"(?m)^use=.*", "usev6=cmdv6, cmdv6='echo 2001:db8::7'", settings)
+    settings = re.sub(r"(?m)^use=.*", "usev6=cmdv6, cmdv6=/root/six", settings)
+    lab.ssh("vm", "cat > /root/six && chmod +x /root/six", stdin="#!/bin/sh\necho 2001:db8::7\n")
     command = "cat > /etc/ddclient.conf && ddclient -daemon=0 -cache $(mktemp) 2>&1"
     assert "dnserr" in lab.ssh("vm", command, stdin=settings + "\n", check=False)
     assert values(lab, fqdn) == {"192.0.2.1"}

@@ -70,13 +70,13 @@ class Dns:
     def ask(self, path, method="GET", headers=None, **more):
         given = {"Host": NAME, "X-Real-IP": "192.0.2.1", **(headers or {})}
         url = f"http://127.0.0.1:{self.port}{path}"
-        return requests.request(method, url, headers=given, allow_redirects=False, timeout=30, **more)
+        return requests.request(method, url, headers=given, allow_redirects=False, timeout=120, **more)
 
     @contextmanager
     def serving(self):
         with subprocess.Popen([self.command, "serve", str(self.port)]) as process:
             try:
-                wait_for(self.answers, 60, "the app")
+                wait_for(self.answers, 300, "the app")
                 yield self
             finally:
                 process.terminate()

@@ -37,7 +37,7 @@ def read(parameters: Parameters, action: str, caller: str, agent: str = "") -> l
     if {word for word, _ in sent} == {"myipv6"}:
         raise RefusedError("myipv6 is empty, and the request does not come from an IPv6 address.")
     if sent and agent.startswith("ddclient/3.10."):  # with `usev6` alone, it sends an empty myip
-        raise RefusedError("ddclient has sent no address. Version 3.10 sends an IPv6 address only with use=, not usev6=.")
+        raise RefusedError("ddclient has sent no address. Check its setting use=, which version 3.10 needs for IPv6 too.")
     return [caller]
 
 
