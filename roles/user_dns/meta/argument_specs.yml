@@ -44,7 +44,7 @@ argument_specs:
           comment: {type: str, default: "", description: Shown to users.}
           registered_domain:
             type: str
-            description: The domain for which the CA counts certificates, such as example.ac.uk. Without it, the last two labels of the name.
+            description: The domain for which the CA counts certificates, such as example.ac.uk. By default, the last two labels.
           expire_days: {type: int, default: 0, description: A host without an update for so many days is deleted. With 0 it never is.}
       user_dns_update_keys:
         type: dict
