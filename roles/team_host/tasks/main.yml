@@ -64,9 +64,9 @@
       register: __team_host_run
       changed_when: __team_host_run.stdout is search('^(Rotated|Installed|Removed) ', multiline=true)
 
-    - name: Report a locked root, and keys that others could read
+    - name: Report a locked root, keys that others could read, and certificates that are not valid yet
       ansible.builtin.debug:
         msg: "{{ inventory_hostname }}: {{ __team_host_warnings | join(' ') }}"
       when: __team_host_warnings | length > 0
       vars:
-        __team_host_warnings: "{{ __team_host_run.stdout_lines | select('match', 'Root is locked|Removed ') | list }}"
+        __team_host_warnings: "{{ __team_host_run.stdout_lines | select('match', 'Root is locked|Removed |Not valid yet') | list }}"

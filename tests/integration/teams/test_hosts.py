@@ -121,6 +121,7 @@ def test_the_password_is_known_after_a_kill_at_each_step_and_the_next_run_finish
 def test_failures_never_push_out_the_password_in_use(teams, host):
     (host.directory / "broken").touch()
     assert [host.run("root-password", "--now") for _ in range(12)] == [1] * 12
+    assert "did not accept version 13" in host.printed
     assert (host.run("root-password"), "The next one is in a day" in host.printed) == (1, True)
     assert (teams.root.read(METADATA)["current_version"], host.version_in_use()) == (13, 1)
     (host.directory / "broken").unlink()

@@ -6,26 +6,22 @@
 from __future__ import annotations
 
 import hashlib
-import re
 import shutil
-import ssl
 import subprocess
 from collections.abc import Mapping
 from pathlib import Path
 
-from . import files
+from . import files, pairs
 from .api import Api, TeamError
 
 _LOADED = "loaded"  # a file in the folder: the service was reloaded with it
-_CERTIFICATE = re.compile(r"-----BEGIN ((?:X509 |TRUSTED )?CERTIFICATE)-----[A-Za-z0-9+/=\s]+-----END \1-----", re.ASCII)
-_BEGIN = re.compile(r"BEGIN (?:X509 |TRUSTED )?CERTIFICATE-")
 
 
 def remove_exposed_keys(directory: Path) -> None:
     """Remove private keys from the installed certificate files, also from those that are not declared any more."""
     for file in directory.glob(".*@*/certificate.pem"):
         if "PRIVATE KEY" in (text := file.read_text(errors="replace")):
-            files.write(file, "".join(_certificates(text)), 0o644)
+            files.write(file, "".join(pairs.certificates(text)), 0o644)
             name = file.parent.name[1:].rpartition("@")[0]
             print(
                 f"Removed a private key from {directory / name}/certificate.pem, which all users of this host could read. "
@@ -35,6 +31,8 @@ def remove_exposed_keys(directory: Path) -> None:
 
 def install_if_new(api: Api, folder: str, directory: Path, wanted: Mapping[str, str]) -> None:
     """Install one certificate with its key, unless the service has loaded them already.
+
+    A certificate that is not valid yet replaces none. The first run after its start installs it.
 
     Args:
         api: the service.
@@ -48,24 +46,29 @@ def install_if_new(api: Api, folder: str, directory: Path, wanted: Mapping[str, 
     name, service, group = wanted["name"], wanted.get("service") or "", wanted.get("group") or "root"
     link, secret = directory / name, f"teams/{folder}/{name}"
     data = api.request("GET", f"teams/data/{folder}/{name}").get("data") or {}
-    certificate, key = data.get("certificate"), data.get("key")
+    store = f"bao kv put {secret} certificate=@FILE key=@FILE"
     if not data and not link.exists():
-        print(f"{secret} does not exist yet. Store it: bao kv put {secret} certificate=@FILE key=@FILE")
+        print(f"{secret} does not exist yet. Store it: {store}")
         return
-    if not isinstance(certificate, str) or not isinstance(key, str):
-        raise TeamError(f"{secret} is deleted, or lacks the field `certificate` or `key`. Nothing was installed.")
-    chain = _certificates(certificate)  # all users can read this file, and a PEM often has the key too
-    if not chain or len(chain) != len(_BEGIN.findall(certificate)):
-        raise TeamError(
-            f"The field `certificate` of {secret} has no certificate in PEM, or a damaged one. Nothing was installed. "
-            f"Store it again: bao kv put {secret} certificate=@FILE key=@FILE"
-        )
-    certificate = "".join(chain)
-    new = directory / f".{name}@{hashlib.sha256(f'{certificate} {key} {group}'.encode()).hexdigest()[:16]}"
     old = directory / link.readlink() if link.is_symlink() else None
-    if new != old:
-        _prepare(new, certificate, key, group, secret)
-        _point(link, new)
+    try:
+        chain, key = pairs.read(data)
+        certificate = "".join(chain)  # all users can read this file, and a PEM often has the key too
+        new = directory / f".{name}@{hashlib.sha256(f'{certificate} {key} {group}'.encode()).hexdigest()[:16]}"
+        if new != old:
+            start = pairs.valid_from(chain, api.now)
+            _prepare(new, certificate, key, group)  # before the wait, so that a fault is known early
+            if start > api.now:
+                kept = " The installed files stay until then." if old else ""
+                print(f"Not valid yet: {secret} begins at {start:%Y-%m-%d %H:%M:%S} UTC.{kept}")
+                if old:
+                    shutil.rmtree(new)
+                    return
+            _point(link, new)
+    except ValueError as error:
+        raise TeamError(f"The files of {secret} were not installed: {error}. Store them again: {store}") from None
+    except (OSError, LookupError) as error:  # of this host, such as a missing group
+        raise TeamError(f"The files of {secret} were not installed: {error}.") from None
     if not (new / _LOADED).exists():
         if service and (problem := _systemctl("try-reload-or-restart", service)):
             if old and old != new:
@@ -79,12 +82,7 @@ def install_if_new(api: Api, folder: str, directory: Path, wanted: Mapping[str, 
         shutil.rmtree(unused)
 
 
-def _certificates(text: str) -> list[str]:
-    """Return the certificates in PEM text, without keys and other text."""
-    return [f"{block[0]}\n" for block in _CERTIFICATE.finditer(text)]
-
-
-def _prepare(new: Path, certificate: str, key: str, group: str, secret: str) -> None:
+def _prepare(new: Path, certificate: str, key: str, group: str) -> None:
     """Write and validate the files. Nothing is left if they are not valid."""
     shutil.rmtree(new, ignore_errors=True)  # of a run that was killed
     new.mkdir(0o700)  # until OpenSSL has seen that each block is a certificate
@@ -92,16 +90,11 @@ def _prepare(new: Path, certificate: str, key: str, group: str, secret: str) -> 
         files.write(new / "certificate.pem", certificate, 0o644)
         files.write(new / "key.pem", key, 0o640)
         shutil.chown(new / "key.pem", group=group)
-        ssl.SSLContext(ssl.PROTOCOL_TLS_SERVER).load_cert_chain(new / "certificate.pem", new / "key.pem", password="")
-        valid = ["openssl", "x509", "-noout", "-checkend", "0", "-in", str(new / "certificate.pem")]
-        if subprocess.run(valid, capture_output=True, check=False).returncode:
-            raise ValueError("the certificate has expired")
+        pairs.load(new / "certificate.pem", new / "key.pem")
         new.chmod(0o755)
-    except (OSError, LookupError, ValueError) as error:
+    except (OSError, LookupError, ValueError):
         shutil.rmtree(new)
-        refused = "the key is of another certificate or has a passphrase, or one of them is no PEM"
-        cause = refused if isinstance(error, ssl.SSLError) else error
-        raise TeamError(f"The files of {secret} were not installed: {cause}.") from None
+        raise
 
 
 def _point(link: Path, folder: Path) -> None:

@@ -23,8 +23,8 @@ from .api import Api, TeamError
 
 KEPT_VERSIONS = 10  # as the server keeps by default
 _QUICK_ATTEMPTS = 5  # after so many that stored a password and did not finish, there is one a day
-# For a console with any keyboard layout: no y and z, and nothing that looks like something else. 25 of them have 121 bits.
-_LETTERS = "abcdefghjkmnpqrstuvwx23456789"
+# For a console with any keyboard layout: no y and z, and nothing that looks like something else.
+_LETTERS, _DIGITS = "abcdefghjkmnpqrstuvwx", "23456789"
 _LOCKED = (
     "Root is locked, so its password is not rotated. To end the lock, run `passwd -u root`, then `team-host run`. To keep "
     "it, set team_host_root_password to false for this host, and run egi.secrets.deploy.teams."
@@ -37,6 +37,16 @@ class Schedule:
 
     every: timedelta
     after_read: timedelta
+
+
+def new_password() -> str:
+    """Return six groups like `Ak3mp`, joined by dashes: 35 characters with 120 bits.
+
+    The form is fixed, so that pam_pwquality never refuses one by chance. It has at least five characters of each of the
+    four classes, at most two of one class in a row, and no character twice in a row.
+    """
+    groups = (secrets.SystemRandom().sample(_LETTERS, 4) for _ in range(6))
+    return "-".join(f"{a.upper()}{b}{secrets.choice(_DIGITS)}{c}{d}" for a, b, c, d in groups)
 
 
 def newest(metadata: Mapping[str, Any]) -> Mapping[str, Any]:
@@ -129,12 +139,18 @@ def rotate_if_due(api: Api, secret: str, record_file: Path, schedule: Schedule, 
         return
     if unfinished := _unfinished(metadata):  # otherwise, enough failures would push out the password in use
         api.request("PATCH", about, {"max_versions": unfinished + KEPT_VERSIONS})
-    password = "-".join("".join(secrets.choice(_LETTERS) for _ in range(5)) for _ in range(5))
+    password = new_password()
     content = {"data": {"password": password}, "options": {"cas": metadata.get("current_version", 0)}}
     stored = api.request("POST", f"teams/data/{secret}", content)
     if is_locked(_password_hash(), rotated_before=record_file.exists()):  # while the service answered
         raise TeamError(_LOCKED)
-    _run("chpasswd", text=f"root:{password}\n")
+    try:
+        _run("chpasswd", text=f"root:{password}\n")
+    except TeamError as error:
+        raise TeamError(
+            f"This host did not accept version {stored['version']} of teams/{secret}, so log in with the password from "
+            f"before. After a repair, run `team-host root-password --now`. {error}"
+        ) from None
     noted = {"in_use": str(stored["version"]), "rotate_by": f"{api.now + schedule.every:%Y-%m-%d}"}
     api.request("PATCH", about, {"custom_metadata": noted, "max_versions": KEPT_VERSIONS})
     files.write(record_file, json.dumps({"created": stored["created_time"], "shadow": _shadow()}))

@@ -1,0 +1,89 @@
+"""Says what is wrong with a certificate and its key. Each fault is a ValueError, whose message has no secret."""
+
+from __future__ import annotations
+
+import re
+import ssl
+import subprocess
+from collections.abc import Mapping, Sequence
+from datetime import UTC, datetime
+from pathlib import Path
+
+_CERTIFICATE = re.compile(r"-----BEGIN ((?:X509 |TRUSTED )?CERTIFICATE)-----[A-Za-z0-9+/=\s]+-----END \1-----", re.ASCII)
+_BEGIN = re.compile(r"BEGIN (?:X509 |TRUSTED )?CERTIFICATE-")
+_WEAK = {  # by OpenSSL's reason
+    "EE_KEY_TOO_SMALL": "the key is too short. Make a new one, for RSA with 2048 bits or more",
+    "CA_KEY_TOO_SMALL": "the key of a CA in the chain is too short. Ask the CA for its current chain",
+    "CA_MD_TOO_WEAK": "a certificate is signed with a weak hash, such as SHA-1. Have it issued again",
+}
+
+
+def certificates(text: str) -> list[str]:
+    """Return the certificates in PEM text, without keys and other text."""
+    return [f"{block[0]}\n" for block in _CERTIFICATE.finditer(text)]
+
+
+def read(fields: Mapping[str, object]) -> tuple[list[str], str]:
+    """Return the certificates and the key in the fields of a secret."""
+    if not fields:
+        raise ValueError("the secret is deleted")
+    for name in ("certificate", "key"):
+        if not isinstance(value := fields.get(name), str):
+            raise ValueError(f"the field `{name}` is missing")
+        if "-----BEGIN " not in value:
+            raise ValueError(f"the field `{name}` is not PEM. Give a file in PEM, with @ before its name")
+    text, key = str(fields["certificate"]), str(fields["key"])
+    chain = certificates(text)
+    if len(chain) != len(_BEGIN.findall(text)):
+        raise ValueError("a certificate is cut, or has characters that are not base64")
+    if not chain and "PRIVATE KEY" in text and certificates(key):
+        raise ValueError("the fields `certificate` and `key` are swapped")
+    if not chain:
+        raise ValueError("the field `certificate` has no block BEGIN CERTIFICATE")
+    if "PRIVATE KEY" not in key:
+        raise ValueError("the field `key` has no private key")
+    return chain, key
+
+
+def valid_from(chain: Sequence[str], now: datetime) -> datetime:
+    """Return when the last of the certificates becomes valid.
+
+    Only the first must not have expired: clients find their way around an expired cross-signature.
+    """
+    starts = []
+    for number, certificate in enumerate(chain, 1):
+        dates = re.findall("=(.+ GMT)", _openssl(certificate, "x509", "-noout", "-dates"))
+        if not dates[1:]:
+            raise ValueError(f"certificate {number} of {len(chain)} is damaged")
+        start, end = (datetime.fromtimestamp(ssl.cert_time_to_seconds(each), UTC) for each in dates)
+        if number == 1 and end < now:
+            raise ValueError(f"the certificate has expired, at {end:%Y-%m-%d %H:%M} UTC. Renew it")
+        starts.append(start)
+    return max(starts)
+
+
+def load(certificate_file: Path, key_file: Path) -> None:
+    """Load the files as a server does."""
+    try:
+        ssl.SSLContext(ssl.PROTOCOL_TLS_SERVER).load_cert_chain(certificate_file, key_file, password="")
+    except ssl.SSLError as error:
+        cause = _WEAK.get(error.reason) or _key_problem(certificates(certificate_file.read_text()), key_file.read_text())
+        raise ValueError(cause or f"OpenSSL refuses them: {error}") from None
+
+
+def _key_problem(chain: Sequence[str], key: str) -> str:
+    if re.search("BEGIN ENCRYPTED|4,ENCRYPTED", key):
+        return "the key has a passphrase. Remove it with `openssl pkey -in FILE`"
+    if "BEGIN OPENSSH" in key:
+        return "the key is in the format of OpenSSH"
+    if not (public := _openssl(key, "pkey", "-pubout", "-passin", "pass:")):
+        return "the key is damaged"
+    certified = [_openssl(each, "x509", "-noout", "-pubkey") for each in chain]
+    if public not in certified:
+        return "the key belongs to another certificate"
+    return "" if public == certified[0] else "the chain has the wrong order. Put the certificate of the host first"
+
+
+def _openssl(given: str, *words: str) -> str:
+    """Return the output, which is empty if openssl cannot read its input."""
+    return subprocess.run(["openssl", *words], input=given.encode(), capture_output=True, check=False).stdout.decode()
