@@ -17,6 +17,7 @@ from tests.pgp_homes import PgpHome
 pytestmark = pytest.mark.long
 
 SIGN = "team-gpg -u team:infra/releases"
+GIT = "git -c user.name=Job -c user.email=job@example.org -c gpg.program=team-gpg -c user.signingkey=team:infra/releases"
 NOTED = "--owner ada --rotate-by 2099-01-01"
 
 
@@ -60,12 +61,21 @@ def test_a_file_of_200_mb_is_signed_and_only_its_hash_travels(teams, keyring, tm
 
 @pytest.mark.usefixtures("certificate")
 def test_a_job_signs_commits_and_tags_with_git(teams, keyring, tmp_path):
-    git = "git -c user.name=Job -c user.email=job@example.org -c gpg.program=team-gpg -c user.signingkey=team:infra/releases"
     teams.ok(
-        teams.service.service("job"), f"git init -q; {git} commit --allow-empty -S -m one; {git} tag -s -m v1 v1", tmp_path
+        teams.service.service("job"), f"git init -q; {GIT} commit --allow-empty -S -m one; {GIT} tag -s -m v1 v1", tmp_path
     )
-    check = f"git verify-commit HEAD; git verify-tag v1; {git} verify-commit HEAD"
+    check = f"git verify-commit HEAD; git verify-tag v1; {GIT} verify-commit HEAD"
     assert teams.run("none", check, tmp_path, GNUPGHOME=str(keyring.path)).stderr.count('Good signature from "Releases') == 3
+
+
+@pytest.mark.usefixtures("certificate")
+@pytest.mark.parametrize(("ended", "words"), [(True, "You have no valid login"), (False, "You may not use team_keys/sign/")])
+def test_the_terminal_shows_why_git_cannot_sign(teams, tmp_path, ended, words):
+    token = teams.token("ben")
+    if ended:
+        teams.root.write("auth/token/revoke", {"token": token})
+    done = teams.run(token, f"git init -q; script -qec '{GIT} commit --allow-empty -S -m one' /dev/null", tmp_path)
+    assert (bool(done.returncode), words in done.stdout, token in done.stdout) == (True, True, False), done.stdout
 
 
 @pytest.mark.usefixtures("certificate")
@@ -199,14 +209,16 @@ def store(keyring, tmp_path):
 def test_a_pass_store_is_imported_and_compared_with_nothing_in_clear_on_disk(teams, store, keyring, tmp_path):
     command, ada = store(ENTRIES, "portals/pass"), teams.member("ada")
     first, second = (teams.run(teams.token("ada"), command, tmp_path) for _ in range(2))
-    assert first.stderr == "Written: 5. Not changed, because they exist: 0.\nCompared: all 5 secrets are as in the store.\n"
+    warning, *result = first.stderr.splitlines()
+    assert warning.startswith("Warning: check binary: ")
+    assert result == ["Written: 5. Not changed, because they exist: 0.", "Compared: all 5 secrets are as in the store."]
     assert (second.returncode, "Written: 0." in second.stderr) == (0, True)
     found = {name: ada.read(f"teams/data/infra/portals/pass/{name}") for name in ENTRIES}
     assert [each["data"] for each in found.values()] == [
         {"password": "hunter2-in-clear", "notes": "user: ada\nurl: https://portal.example.org\n"},
         {"password": "@not-a-file"},
         {"password": "heslo ž"},
-        {"password": "-\r"},
+        {"password": "-"},
         {"base64": base64.b64encode(ENTRIES["binary"]).decode()},
     ]
     assert found["binary"]["metadata"]["custom_metadata"] == {"owner": "ada", "rotate_by": "2099-01-01"}
@@ -243,6 +255,27 @@ def test_what_may_open_the_backups_of_the_service_is_not_imported(teams, store, 
     assert (done.returncode, teams.root.names("teams/metadata/infra/portals/risky/")) == (1, [])
     teams.ok(teams.token("ada"), command + "".join(f" --leave-out {name}" for name in risky))
     assert teams.root.names("teams/metadata/infra/portals/risky/") == ["fine"]
+
+
+def test_a_password_that_looks_like_a_key_share_is_imported_as_the_message_says(teams, store):
+    password = base64.b64encode(os.urandom(33)).decode()
+    command = store({"my api": f"{password}\n".encode(), "other": password.encode()}, "portals/alike")
+    said = teams.run(teams.token("ada"), command).stderr
+    assert ("line 1 has 44 characters of base64" in said, password in said) == (True, False)
+    first, second = re.findall("add (--allow.*)", said)
+    assert "other looks like" in teams.run(teams.token("ada"), f"{command} {first}").stderr
+    teams.ok(teams.token("ada"), f"{command} {first} {second}")
+    assert teams.root.read("teams/data/infra/portals/alike/my api")["data"] == {"password": password}
+
+
+def test_a_dead_link_stops_the_import_and_a_loop_makes_no_copies(teams, store, tmp_path):
+    command, folder = store({"a/one": b"1\n", "old/two": b"2\n"}, "portals/links"), "teams/metadata/infra/portals/links/"
+    (tmp_path / "store/shared").symlink_to("unmounted")
+    (tmp_path / "store/a/all").symlink_to("..")
+    done = teams.run(teams.token("ada"), command)
+    assert (done.returncode, "shared, a link" in done.stderr, teams.root.names(folder)) == (1, True, [])
+    teams.ok(teams.token("ada"), f"{command} --leave-out shared --leave-out old")
+    assert (teams.root.names(folder), teams.root.names(f"{folder}a/")) == (["a/"], ["one"])
 
 
 @pytest.mark.parametrize("damage", [lambda _: b"damaged", lambda whole: whole[:30]], ids=["text", "incomplete"])
