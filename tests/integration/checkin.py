@@ -38,6 +38,7 @@ class Checkin(Provider):
         self.codes: dict[str, dict[str, Any]] = {}
         self.devices: dict[str, dict[str, Any]] = {}  # by code; empty until somebody confirms it
         self.userinfo: dict[str, dict[str, Any]] = {}  # by access token
+        self.refusals: dict[str, dict[str, str]] = {}  # by path; sent in the place of the answer
 
     def token(self, subject: str, *, key: rsa.RSAPrivateKey | None = None, **claims: Any) -> str:
         """Return a token, signed with another key if `key` is set. Claims that are None are omitted."""
@@ -100,8 +101,8 @@ def checkin(authority: Authority, port: int) -> Iterator[Checkin]:
         def do_GET(self) -> None:
             form = self.rfile.read(int(self.headers.get("Content-Length") or 0)).decode()
             bearer = self.headers.get("Authorization", "").removeprefix("Bearer ")
-            body = json.dumps(made.answer(self.path, form, bearer)).encode()
-            self.send_response(200)
+            body = json.dumps(made.refusals.get(self.path) or made.answer(self.path, form, bearer)).encode()
+            self.send_response(400 if self.path in made.refusals else 200)
             self.send_header("Content-Type", "application/json")
             self.send_header("Content-Length", str(len(body)))
             self.end_headers()

@@ -341,6 +341,25 @@ def test_a_refused_login_names_its_cause(service: Service, role: str, entitlemen
     assert (code, token, words in said) == (1, "", True), said
 
 
+@pytest.mark.parametrize(
+    ("error", "description", "words"),
+    [
+        ("invalid_grant", "Client not allowed for OAuth 2.0 Device Authorization Grant", "does not allow device codes"),
+        ("unauthorized_client", "Client is not allowed to initiate OAuth 2.0 Device Authorization Grant.", "device codes"),
+        ("unauthorized_client", "Invalid client or Invalid client credentials", "client secret"),
+        ("invalid_client", "Client disabled.", "vault_config_web_client_id"),
+        ("invalid_scope", "Invalid scopes: entitlements", "does not allow a scope"),
+        ("server_error", "Try later", "server_error: Try later"),
+    ],
+)
+def test_a_client_that_checkin_refuses_is_named(
+    service: Service, monkeypatch: pytest.MonkeyPatch, error: str, description: str, words: str
+) -> None:
+    monkeypatch.setitem(service.checkin.refusals, "/device", {"error": error, "error_description": description})
+    code, token, said = log_in_by_command(service, VO, [MEMBER])
+    assert (code, token, words in said, "{" in said) == (1, "", True, False), said
+
+
 HOUR = 3600
 
 

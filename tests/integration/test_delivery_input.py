@@ -196,6 +196,23 @@ def test_large_user_data_is_compressed_to_fit_into_openstack(service, tmp_path, 
     assert '"token": "' in given, "for --wait"
 
 
+@pytest.mark.parametrize(("size", "options"), [(43_980, []), (43_690, ["--service", "app"])])
+def test_the_largest_random_file_that_fitted_with_1_0_0_fits_and_the_secret_arrives(service, tmp_path, size, options):
+    own = f"#!/bin/sh\n# {base64.b64encode(os.urandom(size)).decode()}"[:size]
+    (tmp_path / "own").write_text(own)
+
+    done = run(service, "app/db", "--cloud-config", str(tmp_path / "own"), *options)
+
+    assert done.returncode == 0 and len(base64.b64encode(done.stdout.encode())) <= 65535, done.stderr
+    included, boothook, *_ = (part.get_payload() for part in email.message_from_string(done.stdout).get_payload())
+    in_this_folder = """systemctl() { :; }; install() { sed "s|/etc/egi-|$PWD/egi-|" > "${5##*/}"; }\n"""
+    subprocess.run(["sh", "-c", in_this_folder + boothook, "boothook"], cwd=tmp_path, check=True)
+    trust = {"SSL_CERT_FILE": str(service.cluster.servers[0].ca_file)}
+    subprocess.run([sys.executable, tmp_path / "open-secrets"], env=trust, check=True, timeout=120)
+    assert (included, (tmp_path / "egi-secrets/db/password").read_text()) == (own, PASSWORD)
+    assert (tmp_path / "boothook.done").exists()
+
+
 def test_user_data_that_does_not_fit_is_refused_before_there_is_a_token(service, tmp_path):
     (tmp_path / "own").write_text(f"#!/bin/sh\n# {base64.b64encode(os.urandom(36000)).decode()}\n")
     options, before = ("app/db", "--cloud-config", str(tmp_path / "own")), wrapping_tokens(service)
