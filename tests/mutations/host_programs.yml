@@ -2,13 +2,13 @@
 - fault: A private key in a team's field `certificate` gets into a file that all users can read
   promise: docs/teams.md, "it gets only the certificates"
   file: plugins/module_utils/programs/teams/certificates.py
-  old: "    certificate = \"\".join(chain)\n"
-  new: ""
+  old: certificate = "".join(chain)
+  new: certificate = data["certificate"]
   test: tests/integration/teams/test_hosts.py::test_a_key_in_the_field_of_the_certificate_is_left_out
 - fault: A private key stays in an installed certificate file
   promise: docs/teams.md, "it removes the key"
   file: plugins/module_utils/programs/teams/certificates.py
-  old: files.write(file, "".join(_certificates(text)), 0o644)
+  old: files.write(file, "".join(pairs.certificates(text)), 0o644)
   new: files.write(file, text, 0o644)
   test: tests/integration/teams/test_hosts.py::test_a_key_in_an_installed_certificate_is_removed_also_without_a_login
 - fault: secrets-backup runs a backup.py of the working directory
