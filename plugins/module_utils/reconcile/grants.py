@@ -60,6 +60,10 @@ def find(server: Server, declared: Iterable[DeclaredObject], entities: Mapping[s
             return policy != "default"
         return opens_service(str((server.read(f"sys/policies/acl/{policy}") or {}).get("policy", "")), mounts)
 
+    @cache
+    def declared_group(group_id: str) -> DeclaredObject | None:
+        return objects.get(Ident("group", (server.read(f"identity/group/id/{group_id}") or {}).get("name", "")))
+
     # A login at these methods gets the groups of the entity that it names, whatever its role gives.
     with_groups = {
         each.content["auth"] for ident, each in objects.items() if ident.kind == "group" and each.content["policies"]
@@ -84,6 +88,8 @@ def find(server: Server, declared: Iterable[DeclaredObject], entities: Mapping[s
             found.append(Grant(ident, f"gives the policy {', '.join(policies)} to {names}", path))
         elif aliases[1:] and any(Ident("auth", each.get("mount_path", "")[5:-1]) in objects for each in aliases):
             found.append(Grant(ident, f"gives each of these logins the rights of the others: {names}", path))
+        elif groups := _unearned_groups(entity, filter(None, map(declared_group, entity.get("group_ids") or ()))):
+            found.append(Grant(ident, f"keeps the group {', '.join(groups)} of another login for {names}", path))
     old = _old_objects(server)
     old_logins = tuple(f"auth/{each.removeprefix('auth:')}/" for each in old if each.startswith("auth:"))
     return sorted(each for each in found if each.ident not in old and not each.path.startswith(old_logins))
@@ -99,6 +105,16 @@ def opens_service(policy: str, mounts: Collection[str]) -> bool:
             if (fixed.startswith(area) or (is_pattern and area.startswith(fixed))) and not _HARMLESS.fullmatch(path):
                 return True
     return False
+
+
+def _unearned_groups(entity: Json, groups: Iterable[DeclaredObject]) -> list[str]:
+    """Return those of an entity's groups that it may have from somebody else's login.
+
+    Only a login at a group's auth method ends a membership. So it stays after a merge, and after its alias is deleted.
+    """
+    logins = {each.get("mount_path") for each in entity.get("aliases") or ()}
+    merged = entity.get("merged_entity_ids")
+    return sorted(each.ident.name for each in groups if merged or f"auth/{each.content['auth']}/" not in logins)
 
 
 def _undeclared(server: Server, declared: Collection[Ident]) -> Iterator[tuple[str, str, Json]]:

@@ -29,6 +29,29 @@ def merged_entities(service, root):
     root.write("identity/entity/merge", {"from_entity_ids": ids[:1], "to_entity_id": ids[1]})
 
 
+def delete_web_alias(root, entity):
+    (alias,) = (each for each in root.read(f"identity/entity/id/{entity}")["aliases"] if each["mount_path"] == "auth/oidc/")
+    root.delete(f"identity/entity-alias/id/{alias['id']}")
+
+
+def merged_without_the_member(service, root):
+    merged_entities(service, root)
+    delete_web_alias(root, entity_of(service, service.login("dan")))
+    service.server.client(service.login("dan")).write(f"secrets/vos/{VO}/opened", {"by": "dan"})
+
+
+def alias_in_place_of_the_member(service, root):
+    entity, accessor = entity_of(service, service.web("ada")), root.read("sys/auth")["jwt/"]["accessor"]
+    root.write("identity/entity-alias", {"name": "new@egi.eu", "mount_accessor": accessor, "canonical_id": entity})
+    delete_web_alias(root, entity)
+
+
+def merged_at_one_login(service, root):
+    dan, ada = (entity_of(service, service.web(name)) for name in ("dan", "ada"))
+    delete_web_alias(root, ada)
+    root.write("identity/entity/merge", {"from_entity_ids": [dan], "to_entity_id": ada})
+
+
 def alias_of_a_group(service, root):
     group = root.write("identity/group/name/extra", {"type": "external", "policies": [WRITE]})["data"]["id"]
     accessor = root.read("sys/auth")["oidc/"]["accessor"]
@@ -58,6 +81,9 @@ GROUP = "identity/group/name/extra", {"policies": ["extra"]}
 WAYS = {
     "policy of an entity": (policy_of_an_entity, f"gives the policy {WRITE} to dan@egi.eu"),
     "merged entities": (merged_entities, "each of these logins the rights of the others"),
+    "merged without the member": (merged_without_the_member, f"keeps the group vo-{VO}"),
+    "merged at one login": (merged_at_one_login, "of another login for dan@egi.eu"),
+    "alias in place of the member": (alias_in_place_of_the_member, "of another login for new@egi.eu"),
     "alias of a group": (alias_of_a_group, "group:extra"),
     "parent of a group": (parent_of_a_group, "gives the policy operator"),
     "user of another login": (user_of_another_login, "users:extra/eve"),
