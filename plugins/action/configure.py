@@ -17,6 +17,7 @@ from ansible_collections.egi.secrets.plugins.module_utils.reconcile import (
     declare,
     grants,
     operator_clients,
+    policies,
     programs,
     settings,
 )
@@ -77,7 +78,11 @@ class ActionModule(Operation):
             "plan": [*steps_of(result.plan), *({"action": "create", "id": f"audit:{each}"} for each in audited.enabled)],
             "foreign": [*map(str, result.plan.foreign), *(f"audit:{each}" for each in audited.foreign)],
             "kept": kept_objects(result.plan),
-            "notes": [*result.notes, *audited.notes],
+            "notes": [
+                *result.notes,
+                *audited.notes,
+                *policies.hiding_copies(Path(options["policy_dir"]), declaration.templates),
+            ],
             "not_compared": not_compared,
             "acted_as": name,
             "diff": diff_of(result.plan) if self._task.diff else {},

@@ -7,7 +7,13 @@ from pathlib import Path
 
 import pytest
 
-from ansible_collections.egi.secrets.plugins.module_utils.reconcile.policies import problems, read_template
+from ansible_collections.egi.secrets.plugins.module_utils.errors import DeclarationError
+from ansible_collections.egi.secrets.plugins.module_utils.reconcile.policies import (
+    BUILT_IN,
+    hiding_copies,
+    problems,
+    read_template,
+)
 
 POLICIES = sorted((Path(__file__).resolve().parents[2] / "files/policies").glob("*.hcl"))
 BLOCK = re.compile(r'^path "([^"]+)" {\n  capabilities = \[(.*)\]', re.MULTILINE)
@@ -31,3 +37,23 @@ def test_a_policy_as_windows_saves_it(tmp_path, encoding):
 
 def test_an_empty_policy_is_refused_before_the_server_sees_it():
     assert problems("own", "\n") == ["Policy own is empty. Write its rules into its file."]
+
+
+def test_the_operators_folder_comes_first_and_a_copy_with_other_rules_is_named(tmp_path):
+    own = 'path "x" { capabilities = ["read"] }'
+    files = {"own.hcl": own, "personal.hcl": own, "web.hcl": "# Ours\n" + (BUILT_IN / "web.hcl").read_text()}
+    for name, text in files.items():
+        (tmp_path / name).write_text(text)
+
+    read = {name: read_template(tmp_path, name, name) for name in (*files, "personal-vo.hcl")}
+
+    assert read == files | {"personal-vo.hcl": (BUILT_IN / "personal-vo.hcl").read_text()}
+    assert [each.split()[0] for each in hiding_copies(tmp_path, read)] == [str(tmp_path / "personal.hcl")]
+
+
+@pytest.mark.parametrize(("folder", "words"), [("misspelt", "is no directory"), (".", "cannot be read")])
+def test_no_built_in_policy_replaces_a_lost_one(tmp_path, folder, words):
+    (tmp_path / "personal.hcl").symlink_to("lost.hcl")
+
+    with pytest.raises(DeclarationError, match=words):
+        read_template(tmp_path / folder, "personal", "personal.hcl")

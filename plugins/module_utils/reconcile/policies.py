@@ -17,6 +17,7 @@ FIELDS = {
     "comment", "expiration", "pagination_limit", "list_scan_response_keys_filter_path", "response_keys_filter_path",
 }  # fmt: skip
 UNKNOWN_ACCESSOR = "(known after apply)"
+BUILT_IN = Path(__file__).resolve().parents[3] / "files/policies"
 
 
 def accessor_variable(path: str) -> str:
@@ -53,7 +54,7 @@ def fill_in(name: str, template: str, variables: Mapping[str, str], accessors: M
 
 
 def read_template(directory: Path, name: str, file: str) -> str:
-    """Return the template of a policy.
+    """Return the template of a policy: the file in `directory`, or else the built-in one.
 
     Raises:
         DeclarationError: the file is in another directory, or cannot be read.
@@ -61,11 +62,34 @@ def read_template(directory: Path, name: str, file: str) -> str:
     path = directory / file
     if path.resolve().parent != directory.resolve():
         raise DeclarationError(f"Policy {name} has the file {file!r}. Write the name of a file in {directory}.")
+    if not directory.is_dir():  # or a typing mistake would replace the operator's policies by the built-in ones
+        raise DeclarationError(f"vault_config_policy_dir is {directory}, which is no directory. Correct it.")
     try:
+        if not (path.exists() or path.is_symlink()) and (BUILT_IN / path.name).is_file():
+            path = BUILT_IN / path.name
         return values.text_file(path.read_bytes())
     except (OSError, ValueError) as error:
         reason = error.strerror if isinstance(error, OSError) else "not UTF-8"
         raise DeclarationError(f"Policy {name}: {path} cannot be read ({reason}).") from None
+
+
+def hiding_copies(directory: Path, templates: Mapping[str, str]) -> list[str]:
+    """Return a message for each file of the operator that is used instead of a built-in one with other rules.
+
+    Args:
+        directory: the operator's policies.
+        templates: text of each used file by its name.
+    """
+
+    def rules(text: str) -> list[str]:
+        return re.sub(r"(?m)^\s*#.*", "", text).split()
+
+    return [
+        f"{directory / file} hides the policy of this release, which has other rules. Compare it with {BUILT_IN / file}. "
+        "Delete your copy unless you need the difference."
+        for file, text in sorted(templates.items())
+        if (BUILT_IN / file).is_file() and rules(text) != rules(read_template(BUILT_IN, file, Path(file).name))
+    ]
 
 
 def problems(name: str, text: str) -> list[str]:

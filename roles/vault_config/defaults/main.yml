@@ -47,5 +47,5 @@ vault_config_configurator_ttl: 20m
 vault_config_login_rate: 20  # logins a second for each client address on each node
 vault_config_request_rate: 200  # requests a second for secrets, and as many for lockers, for each client address on each node
 
-vault_config_policy_dir: "{{ role_path }}/../../files/policies"  # on the controller
+vault_config_policy_dir: "{{ role_path }}/../../files/policies"  # on the controller; the collection has the other files
 vault_config_concurrency: 32  # parallel requests

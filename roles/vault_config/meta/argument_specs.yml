@@ -277,7 +277,7 @@ argument_specs:
         description: Requests a second for secrets, and as many for lockers, for each client address on each node.
       vault_config_policy_dir:
         type: path
-        description: Directory on the controller with the policies.
+        description: Directory on the controller with your own policies. A file that is not there is taken from the collection.
       vault_config_concurrency:
         type: int
         default: 32
