@@ -16,10 +16,15 @@ personas:
   ben-device: ben, logged in for vo.reading.egi.eu with a device code
   ada-web: ada in the web UI
   dan-web: a member of no VO in the web UI
+  ada-portal: a portal that acts for ada
+  alice-portal: a portal that acts for alice, who is an operator
+  account: a service account that may read the folder of vo.access.egi.eu
   locker: a locker that ada made
   locker-vo: a locker that ada made while she was logged in for vo.access.egi.eu
   locker-device: the same after her login with a device code
   locker-once: a locker that opens once
+  locker-portal: a locker that the portal made for ada, in the form of the Infrastructure Manager's dashboard
+  locker-account: a locker that the service account made
   operator: alice in the operators' daily role
   configurator: alice while she changes the configuration
   backup: the backup service
@@ -30,37 +35,43 @@ personas:
 groups:
   anyone:
     [anonymous, ada, ben, ada-vo, ben-reader, ada-writer, ada-web, dan-web, locker, locker-vo, locker-once, operator, configurator,
-     ada-device, ben-device, locker-device, backup, monitoring, checker, orchestrator]
+     ada-device, ben-device, locker-device, ada-portal, alice-portal, account, locker-portal, locker-account,
+     backup, monitoring, checker, orchestrator]
   everyone:
     [ada, ben, ada-vo, ben-reader, ada-writer, ada-web, dan-web, locker, locker-vo, locker-once, operator, configurator,
-     ada-device, ben-device, locker-device]
-  command line: [ada, ben, ada-vo, ben-reader, ada-writer, ada-device, ben-device]
-  ada: [ada, ada-vo, ada-writer, ada-device, ada-web]
+     ada-device, ben-device, locker-device, ada-portal, alice-portal, account, locker-portal, locker-account]
+  command line: [ada, ben, ada-vo, ben-reader, ada-writer, ada-device, ben-device, ada-portal, alice-portal, account]
+  web page: [ada-web, dan-web]
+  ada: [ada, ada-vo, ada-writer, ada-device, ada-web, ada-portal]
   ben: [ben, ben-reader, ben-device]
 
 rows:
   # --- people's and VOs' secrets
   - { what: ada's own secrets, kind: kv, path: "secrets/users/{ada}/", may: { ada*: crudl } }
   - { what: ben's own secrets, kind: kv, path: "secrets/users/{ben}/", may: { ben*: crudl } }
+  - { what: the service account's own secrets, kind: kv, path: "secrets/users/{account}/", may: { account: crudl } }
   - { what: a folder whose name starts as ada's, kind: kv, path: "secrets/users/{ada}x/", may: {} }
-  - { what: whose folders there are, kind: kv, path: secrets/users/, may: {} }
+  - { what: the list of users with only one's own name, kind: kv, path: secrets/users/, may: { command line*: l, web page*: l } }
   - what: secrets of vo.access.egi.eu
     kind: kv
     path: secrets/vos/vo.access.egi.eu/
-    may: { ada-vo: crudl, ada-device: crudl, ada-web: crudl, configurator: dl }
+    may: { ada-vo: crudl, ada-device: crudl, ada-web: crudl, account: rl, configurator: dl }
   - what: secrets that an orchestrator may pass on. It gets only tokens that open one once
     kind: kv
     path: secrets/vos/vo.access.egi.eu/vms/
     untried: r  # the orchestrator is refused without response wrapping: tests/integration/test_delivery.py
-    may: { ada-vo: crudl, ada-device: crudl, ada-web: crudl, configurator: dl, orchestrator: r }
+    may: { ada-vo: crudl, ada-device: crudl, ada-web: crudl, account: rl, configurator: dl, orchestrator: r }
   - what: secrets of vo.reading.egi.eu
     kind: kv
     path: secrets/vos/vo.reading.egi.eu/
     may: { ben-reader: rl, ben-device: rl, ada-writer: crudl, ada-web: crudl, configurator: dl }
   - { what: secrets of a VO that neither is in, kind: kv, path: secrets/vos/training.egi.eu/, may: { configurator: dl } }
   - { what: a folder whose name starts as a VO's, kind: kv, path: secrets/vos/vo.access.egi.eux/, may: { configurator: dl } }
-  - { what: which VOs have secrets, kind: kv, path: secrets/vos/, may: { configurator: dl } }
-  - { what: the top of the secrets, kind: kv, path: secrets/, may: {} }
+  - what: the list of VOs with only those that the token opens
+    kind: kv
+    path: secrets/vos/
+    may: { command line*: l, web page*: l, configurator: dl }
+  - { what: the top of the secrets, kind: kv, path: secrets/, may: { command line*: l, web page*: l } }
   - { what: one's own cubbyhole, kind: kv, path: cubbyhole/, may: { everyone*: crudl } }
 
   # --- tokens

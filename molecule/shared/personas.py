@@ -8,7 +8,7 @@ from collections.abc import Callable
 from typing import Any
 from urllib.parse import parse_qs, urlsplit
 
-from shared.checkin import COMMAND_LINE, WITH_ENTITLEMENTS, Checkin
+from shared.checkin import COMMAND_LINE, PORTAL, WITH_ENTITLEMENTS, Checkin
 from shared.lab import PROJECT, Answer, Lab
 
 Request = tuple[str, str, Any, str]  # method, path, body, token
@@ -40,10 +40,15 @@ class Personas:
             "ben-device": lambda: self.device_login("ben", "vo.reading.egi.eu"),
             "ada-web": lambda: self.web_login("ada"),
             "dan-web": lambda: self.web_login("dan"),
+            "ada-portal": lambda: self.login("ada", client=PORTAL),
+            "alice-portal": lambda: self.login("alice", client=PORTAL),
+            "account": lambda: _token(self.try_login(self.checkin.service_token())),
             "locker": lambda: self.locker(self.token("ada")),
             "locker-vo": lambda: self.locker(self.token("ada-vo")),
             "locker-device": lambda: self.locker(self.token("ada-device")),
             "locker-once": lambda: self.locker(self.token("ada"), uses=1),
+            "locker-portal": lambda: self.locker(self.token("ada-portal"), renewable=True, explicit_max_ttl="1h"),
+            "locker-account": lambda: self.locker(self.token("account")),
             "operator": lambda: self.login("alice", "operator"),
             "configurator": lambda: self.login("alice", "configurator"),
             "backup": lambda: self.service("backup"),
@@ -108,9 +113,9 @@ class Personas:
         """Log a person in to the web UI. Return the token."""
         return _token(self.try_web_login(person, role))
 
-    def locker(self, owner: str, *, uses: int = 1000, ttl: str = "1h") -> str:
-        """Create a locker like the EGI client. Return its token."""
-        body = {"policies": ["default"], "ttl": ttl, "num_uses": uses, "renewable": False}
+    def locker(self, owner: str, *, uses: int = 1000, ttl: str = "1h", **more: object) -> str:
+        """Create a locker like the EGI client, or with `more` fields. Return its token."""
+        body = {"policies": ["default"], "ttl": ttl, "num_uses": uses, "renewable": False, **more}
         return _token(self.lab.api(NODE, "POST", "auth/token/create", body, token=owner))
 
     def service(self, name: str) -> str:

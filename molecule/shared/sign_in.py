@@ -73,7 +73,7 @@ class Address(HTTPAdapter):
         """Return connections to the address. Overrides a method of requests."""
         host, trust = self.build_connection_pool_key_attributes(request, verify is None or verify, cert)
         name = host["host"]
-        request.headers["Host"] = name
+        request.headers["Host"] = urlsplit(str(request.url)).netloc
         pool: ConnectionPool = self.poolmanager.connection_from_host(
             self.address, host["port"], host["scheme"], {**trust, "server_hostname": name, "assert_hostname": name}
         )

@@ -110,6 +110,14 @@ class Browser:
 
         self._wait(clicked, f"a button or link {words!r}")
 
+    def select_line(self, selector: str) -> str:
+        """Click an element three times, and return the text that this selects."""
+        box = self.wait_for(selector).rect
+        place = {"x": box["x"] + box["width"] / 2, "y": box["y"] + box["height"] / 2, "button": "left", "clickCount": 3}
+        for event in ("mousePressed", "mouseReleased"):
+            self.driver.execute_cdp_cmd("Input.dispatchMouseEvent", {"type": event, **place})
+        return str(self.driver.execute_script("return getSelection().toString()")).strip()
+
     def confirm(self) -> None:
         """Confirm a deletion."""
         self.click("button[data-test-confirm-button], .is-danger button, button.is-danger, .hds-button--color-critical")

@@ -63,7 +63,13 @@ class ActionModule(Operation):
             clients=self.variable("vault_config_operator_client_ids") or self.variable("vault_config_client_ids"),
             vos=self.variable("vault_config_vos"),
         )
-        return [*settings.login_problems(*map(self.variable, login)), *of_programs, *settings.lifetime_problems(lifetimes)]
+        found = [*settings.login_problems(*map(self.variable, login)), *of_programs, *settings.lifetime_problems(lifetimes)]
+        if (claim := self.variable("vault_config_user_claim")) != "sub" and self.variables["groups"].get("user_dns"):
+            found.append(
+                f"vault_config_user_claim is {claim}, but the Dynamic DNS for users knows people by sub, so a block would "
+                "miss them there. Set it to sub, or empty the group user_dns."
+            )
+        return found
 
     def _ports(self) -> list[str]:
         # A server whose cluster port is in use can still become active, but then no other node can vote.

@@ -32,6 +32,7 @@ class Product:
         validate: arguments of the command that checks a configuration file (`%s`), or empty.
         audit_in_configuration: whether audit devices are set in the configuration file, not through the API.
         device_login: whether the OIDC login has the device flow (RFC 8628).
+        filters_lists: whether a policy can limit a list to the names that the token may open.
         paths: absolute paths on a node.
         oldest: first supported release, or empty.
         control_groups_since: first release that enforces `control_group` in a policy; empty: none does.
@@ -48,6 +49,7 @@ class Product:
     validate: tuple[str, ...]
     audit_in_configuration: bool
     device_login: bool
+    filters_lists: bool
     paths: Mapping[str, str]
     oldest: tuple[int, ...] = ()
     control_groups_since: tuple[int, ...] = ()
@@ -102,6 +104,7 @@ OPENBAO = Product(
     validate=("operator", "validate-config", "-config=%s"),
     audit_in_configuration=True,
     device_login=True,
+    filters_lists=True,
     control_groups_since=(2, 7),
     paths=_paths("openbao", "/etc/openbao"),
     api={
@@ -126,6 +129,7 @@ VAULT = Product(
     validate=(),  # `vault operator diagnose` opens the storage, which a running server locks
     audit_in_configuration=False,
     device_login=False,
+    filters_lists=False,
     oldest=(1, 13),  # the first release that can listen on a Unix socket
     paths=_paths("vault", "/etc/vault.d"),
     api={

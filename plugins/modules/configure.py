@@ -135,6 +135,11 @@ options:
           name: {description: Its name., type: str, required: true}
           addresses: {description: IP addresses or CIDR blocks that it logs in from., type: list, elements: str}
           secrets: {description: Paths that an orchestrator delivers to VMs., type: list, elements: str}
+      program_clients:
+        description: Clients that only portals and service accounts use. They do not count as a login for users.
+        type: list
+        elements: str
+        default: []
       service_accounts:
         description: Service accounts at the identity provider. The role C(jwt/personal) gives them the folders of their VOs.
         type: list
@@ -193,7 +198,7 @@ options:
               role_policies: {description: Further policies of each role., type: list, elements: str, required: true}
               role_settings: {description: Further fields of each role., type: dict, required: true}
   policy_dir:
-    description: Folder with the policies.
+    description: Folder with the policies. A file that is not there is taken from the collection.
     type: path
     required: true
   remove:

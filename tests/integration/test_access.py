@@ -21,7 +21,7 @@ from cryptography.hazmat.primitives.asymmetric import rsa
 from ansible_collections.egi.secrets.plugins.module_utils.client import server as requests
 from ansible_collections.egi.secrets.plugins.module_utils.errors import RefusedError
 from shared.matrix import read_matrix
-from tests.integration.checkin import CLIENT, PORTAL, WITH_ENTITLEMENTS, Checkin, checkin
+from tests.integration.checkin import CLIENT, PORTAL, SERVICE_SUBJECT, WITH_ENTITLEMENTS, Checkin, checkin
 from tests.integration.configured import OPERATOR, Configured
 from tests.integration.plugins import REPOSITORY, run_plugin
 from tests.integration.servers import LOOPBACK, Authority, Cluster, free_ports
@@ -156,13 +156,14 @@ def service(tmp_path_factory: pytest.TempPathFactory) -> Iterator[Service]:
 
 @pytest.mark.parametrize("persona", [name for name in MATRIX.personas if name != "anonymous"])
 def test_access_matrix(service: Service, persona: str) -> None:
+    subjects = PEOPLE | {"account": SERVICE_SUBJECT}
     rows = [row for row in MATRIX.rows if not (row.refused_body or row.unauthenticated)]
-    places = [place for row in rows for place in (row.place(PEOPLE), row.list_place(PEOPLE))]
+    places = [place for row in rows for place in (row.place(subjects), row.list_place(subjects))]
     asker = service.server.client(service.login("alice", "configurator"))
     told = asker.write("sys/capabilities", {"token": service.persona(persona), "paths": places})["data"]
     wrong = []
     for row in rows:
-        here, listed = told[row.place(PEOPLE)], told[row.list_place(PEOPLE)]
+        here, listed = told[row.place(subjects)], told[row.list_place(subjects)]
         has = {WORDS[one] for one in here if one in WORDS and one != "list"} | ({"l"} if "list" in listed else set())
         if has & set(row.tries) != set(row.may(persona)):
             wrong.append(f"{row.what} ({row.path}): {row.may(persona) or 'nothing'}, and the server says {here} {listed}")
@@ -215,6 +216,8 @@ def test_show_drift_compares_an_encrypted_secret_only_with_the_password(service:
         ({"vault_config_web_client_secret": ""}, "vault_config_web_client_secret is empty"),
         ({"vault_config_issuer_ca_file": "/no/such.crt"}, "vault_config_issuer_ca_file (/no/such.crt) does not exist"),
         ({"vault_config_vos": [{"name": "a", "entitlement": "*"}]}, "can match several"),
+        ({"vault_config_portals": [{"name": "a", "client_id": CLIENT}]}, "give an operator's rights"),
+        ({"vault_config_user_claim": "email"}, "voperson_id"),
     ],
     ids=str,
 )
@@ -276,7 +279,7 @@ def test_no_operation_waits_with_an_expired_access_token(service: Service, opera
 @pytest.mark.parametrize("role", ["operator", "configurator", "training.egi.eu", "vo.reading.egi.eu.writers"])
 def test_roles_of_others_are_refused(service: Service, role: str) -> None:
     with pytest.raises(RefusedError, match=r"HTTP 40[03]"):
-        service.login("ben", role)
+        service.login("ben", role, azp=CLIENT)  # a client of operators too
 
 
 @pytest.mark.parametrize(("subject", "client"), [("ada@egi.eu", "mytoken"), ("ada@community.test", CLIENT)])

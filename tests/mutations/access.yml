@@ -27,10 +27,10 @@
   test: tests/integration/reconcile/test_vault_config.py::test_tokens_without_policies_are_denied
 - fault: A locker can be made that its holder renews
   promise: docs/access.md, "cannot be renewed"
-  file: files/policies/personal.hcl
-  old: "renewable         = [false]"
-  new: "renewable         = []"
-  test: tests/integration/test_access.py::test_lockers_with_other_properties_are_refused
+  file: files/policies/default.hcl
+  old: auth/token/revoke-self
+  new: auth/token/re*
+  test: tests/integration/reconcile/test_programs.py::test_nobody_renews_the_locker_of_the_dashboard
 - fault: A locker can be made that lives as long as it is used
   promise: docs/security.md, Who is trusted
   file: files/policies/personal.hcl
@@ -84,8 +84,8 @@
 - fault: Who has left a VO goes on for a month with the login of before
   promise: docs/security.md, Known limits
   file: roles/vault_config/vars/main.yml
-  old: "combine({'token_max_ttl': vault_config_vo_max_ttl})"
-  new: combine({})
+  old: ", 'token_max_ttl': vault_config_vo_max_ttl}"
+  new: "}"
   test: tests/integration/test_access.py::test_lifetimes_of_logins
 - fault: A VO by the name of ../operations is accepted
   promise: docs/security.md
@@ -110,8 +110,8 @@
 - fault: An access token that was given to another service opens its owner's secrets here
   promise: docs/security.md, Known limits
   file: roles/vault_config/vars/main.yml
-  old: "azp: \"{{ vault_config_client_ids }}\"\n  sub: \"{{ [vault"
-  new: 'sub: "{{ [vault'
+  old: "vault_config_client_claim: (vault_config_client_ids + __vault_config_program_clients) | unique(true),"
+  new: ""
   test: tests/integration/test_access.py::test_access_tokens_for_others_are_refused
 - fault: An access token works for an hour after it expired
   promise: docs/security.md, Known limits
@@ -122,9 +122,27 @@
 - fault: Everybody can log in as an operator
   promise: docs/access.md
   file: roles/vault_config/vars/main.yml
-  old: "{{ vault_config_operators | map(attribute='subject') }}"
-  new: "{{ [vault_config_subjects] }}"
+  old: vault_config_operators | map(attribute='subject')
+  new: __vault_config_subjects
   test: tests/integration/test_access.py::test_roles_of_others_are_refused
+- fault: Every user reads the folder that a service account may read
+  promise: docs/runbooks/programs.md
+  file: files/policies/account-read.hcl
+  old: 'path "secrets/{{identity.groups.names.${group}.metadata.folder}}'
+  new: "# ${group}\npath \"secrets/vos"
+  test: tests/integration/reconcile/test_programs.py::test_only_the_service_account_gets_its_vo
+- fault: Another claim gives users the folders of others
+  promise: docs/other-providers.md
+  file: plugins/module_utils/reconcile/apply.py
+  old: "guards.change_of_the_user_claim(plan, stored) or "
+  new: ""
+  test: tests/integration/reconcile/test_providers.py::test_the_claim_of_a_running_service_stays
+- fault: A merged entity keeps a VO's folder, and no drift is shown
+  promise: docs/runbooks/show-drift.md
+  file: plugins/module_utils/reconcile/grants.py
+  old: entity.get("group_ids") or ()
+  new: ()
+  test: tests/integration/reconcile/test_grants.py::test_a_right_outside_the_inventory_is_found_and_can_be_removed
 - fault: Who configures can do so for an hour with one login
   promise: docs/security.md, "lasts 20 minutes at most"
   file: roles/vault_config/defaults/main.yml

@@ -8,8 +8,8 @@
 - fault: A role of the inventory gives an operator's policy to the tokens of a portal
   promise: docs/runbooks/operators.md
   file: roles/vault_config/tasks/preflight.yml
-  old: "operator_client_ids: \"{{ vault_config_operator_client_ids }}\""
-  new: "operator_client_ids: []"
+  old: __vault_config_operator_clients if __vault_config_program_clients else vault_config_operator_client_ids
+  new: "[]"
   test: tests/integration/reconcile/test_operator_clients.py::test_preflight_refuses_ways_around_the_list
 - fault: A blocked person's access token registers names and gets certificates
   promise: docs/runbooks/block-user.md

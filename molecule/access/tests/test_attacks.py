@@ -124,7 +124,7 @@ def test_an_odd_subject_reaches_nobody_elses_folder(lab: Lab, personas: Personas
         for method in ("GET", "PUT", "DELETE", "LIST"):
             # 400: a policy with such a subject in it is none, so nothing at all is allowed.
             assert lab.api(NODE, method, path, {"a": "2"} if method == "PUT" else None, token=token).status in REFUSED, path
-    assert lab.api(NODE, "LIST", "secrets/users/", token=token).status in REFUSED
+    assert lab.api(NODE, "LIST", "secrets/users/", token=token).status in (*REFUSED, 404)  # 404: an empty list
 
 
 # --- paths that would be others --------------------------------------------------------------------------------------------

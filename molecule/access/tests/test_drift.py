@@ -53,7 +53,8 @@ def test_drift_is_shown_and_corrected(lab: Lab, personas: Personas, jwt: str, by
     assert (clean.returncode, "was not compared" in clean.text) == (0, True), clean.text
     assert "policy:by-hand" in clean.text
     assert lab.api(NODE, "GET", "sys/policies/acl/by-hand", token=by_hand).status == 200
-    assert personas.try_login(personas.checkin.token("ada")).body["auth"]["policies"] == ["default", "personal"]
+    policies = personas.try_login(personas.checkin.token("ada")).body["auth"]["policies"]
+    assert policies == ["account-pipeline.vo.access.egi.eu-read", "browse", "default", "personal"]
 
 
 @pytest.mark.long

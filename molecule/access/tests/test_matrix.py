@@ -6,6 +6,7 @@ from collections.abc import Iterator
 
 import pytest
 
+from shared.checkin import SERVICE_SUBJECT
 from shared.lab import PROJECT, Lab
 from shared.matrix import Row, read_matrix
 from shared.personas import NODE, Personas, Request
@@ -42,7 +43,7 @@ def test_the_table_names_all_personas_and_no_other(personas: Personas) -> None:
 @pytest.mark.parametrize("every", [False, pytest.param(True, marks=pytest.mark.long)])
 def test_every_cell_is_as_declared_when_it_is_tried(lab: Lab, personas: Personas, seeder: str, every: bool) -> None:
     """By default only what the server does not tell when it is asked, as in the next test."""
-    subjects = personas.checkin.people
+    subjects = personas.checkin.people | {"account": SERVICE_SUBJECT}
     rows = [row for row in MATRIX.rows if every or row.refused_body or row.unauthenticated]
     chains, cells = [], []
     for persona in MATRIX.personas:
@@ -64,7 +65,7 @@ def test_every_cell_is_as_declared_when_it_is_tried(lab: Lab, personas: Personas
 
 
 def test_every_cell_is_as_declared_when_the_server_is_asked(lab: Lab, personas: Personas) -> None:
-    subjects = personas.checkin.people
+    subjects = personas.checkin.people | {"account": SERVICE_SUBJECT}
     words = {"create": "c", "read": "r", "update": "u", "delete": "d", "list": "l"}
     asker, wrong = personas.token("configurator"), []
     for persona in MATRIX.personas:

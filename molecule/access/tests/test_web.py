@@ -39,6 +39,53 @@ def test_people_sign_in_on_port_443(browser: Browser, personas: Personas, origin
 
 
 @pytest.mark.long
+def test_a_user_clicks_from_the_sign_in_to_a_secret(browser: Browser, lab: Lab, personas: Personas) -> None:
+    people = personas.checkin.people
+    for folder, token in (
+        (f"users/{people['ada']}", personas.token("ada")),
+        (f"users/{people['ben']}", personas.token("ben")),
+        ("vos/vo.access.egi.eu", personas.token("ada-vo")),
+        ("vos/training.egi.eu", personas.web_login("cleo")),
+    ):
+        assert lab.api(NODE, "PUT", f"secrets/{folder}/a-click", {"password": VALUE}, token=token).status == 204
+    sign_in(browser, personas, "ada")
+
+    for top, own, other in (("users/", people["ada"], people["ben"]), ("vos/", "vo.access.egi.eu/", "training.egi.eu")):
+        for link in ("Secrets engines", "secrets/", top):
+            browser.click_words(link)
+        browser.wait_for_text(own)
+        browser.picture(f"list of {top}")
+        assert other not in browser.text()
+        browser.click_words(own)
+        browser.click_words("a-click")
+        browser.click("button[data-test-button=toggle-masked]")
+        browser.wait_for_text(VALUE)
+
+
+@pytest.mark.long
+def test_a_new_user_follows_the_page_to_the_first_secret(browser: Browser, lab: Lab, personas: Personas) -> None:
+    sign_in(browser, personas, "dan")
+    browser.click_words("See More")
+    browser.wait_for_text("write the path users/<your ID>/<name>")
+    browser.picture("first secret")
+    browser.click_words("secrets/")
+    browser.click_words("Create secret")
+    browser.wait_for("#kv-key")
+    browser.click("button[aria-label='User menu']")
+    subject = browser.select_line(".popup-menu-content .menu-label").removeprefix("Oidc-")
+    assert subject == personas.checkin.people["dan"]
+    browser.type("#kv-key", f"users/{subject}/first")
+    browser.type("input[placeholder=key]", "password")
+    browser.type("textarea", VALUE)
+    browser.click_words("Save")
+    browser.wait_for_text("Edit secret")
+
+    place, token = f"secrets/users/{subject}/first", personas.login("dan")
+    assert lab.api(NODE, "GET", place, token=token).body["data"] == {"password": VALUE}
+    lab.api(NODE, "DELETE", place, token=token)
+
+
+@pytest.mark.long
 def test_users_manage_their_own_secrets_only(browser: Browser, lab: Lab, personas: Personas) -> None:
     people = personas.checkin.people
     own, bens = f"users/{people['ada']}/", f"users/{people['ben']}/"
@@ -69,7 +116,7 @@ def test_users_manage_their_own_secrets_only(browser: Browser, lab: Lab, persona
     browser.wait_for_text(VALUE)
     browser.picture("read")
 
-    for place in (f"{LIST}/{bens}", f"{SHOW}/{bens}bens-own", LIST, f"{LIST}/users/"):
+    for place in (f"{LIST}/{bens}", f"{SHOW}/{bens}bens-own"):
         browser.open(place)
         browser.wait_for_text("Not Authorized")
         assert "bens-own" not in browser.text().replace(f"secrets/{bens}bens-own", "")

@@ -12,6 +12,7 @@ from ..raft import ELECTION
 from .server import SERVER_ERROR, Server
 from .transport import Secret
 
+CLIENT_CLAIMS = ("azp", "client_id")  # the choices of vault_config_client_claim
 OPERATORS_AUTH = "jwt"  # path of the auth method that operators log in at
 _PAUSE = 0.2
 _TEMPORARY = "30m"
@@ -112,13 +113,18 @@ def _log_out(server: Server, token: Secret) -> None:
         time.sleep(_PAUSE)
 
 
+def is_about_the_client(error: RefusedError) -> bool:
+    """Return whether a login was refused because of the client of its access token."""
+    return any(f'"{claim}"' in reason for claim in CLIENT_CLAIMS for reason in error.reasons)
+
+
 def _log_in(server: Server, credentials: Credentials) -> Secret:
     try:
         token, _ = log_in(server, credentials.jwt, OPERATORS_AUTH, credentials.login_role)
     except RefusedError as error:
         if error.redirected:
             raise
-        client = ", from a client in vault_config_operator_client_ids" if '"azp"' in " ".join(error.reasons) else ""
+        client = ", from a client in vault_config_operator_client_ids" if is_about_the_client(error) else ""
         raise ReconcileError(
             f"The login at auth/{OPERATORS_AUTH} with role {credentials.login_role} was refused: HTTP "
             f"{error.status}, {'; '.join(error.reasons) or 'without a reason'}. Set OIDC_ACCESS_TOKEN to a new access token "

@@ -81,7 +81,8 @@ class Run:
         plan = plans.make(declared, live, ledger, vos=vos, remove=self.declaration.remove, partial=self.access_only)
         guards.refuse_unknown_fields(self.server, plan.steps, live.present)
         notes = self._validate(plan, check_mode=check_mode)
-        if reason := guards.lockout_of_all_users(plan, declared):
+        lockout = guards.lockout_of_all_users(plan, declared, self.declaration.program_clients)
+        if reason := guards.change_of_the_user_claim(plan, stored) or lockout:
             if not check_mode:
                 raise ReconcileError(reason)
             notes.append(reason)

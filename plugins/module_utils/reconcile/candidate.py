@@ -10,7 +10,7 @@ from collections.abc import Iterable, Iterator, Mapping, Sequence
 from contextlib import suppress
 from dataclasses import dataclass
 
-from ..client.login import OPERATORS_AUTH, log_in
+from ..client.login import OPERATORS_AUTH, is_about_the_client, log_in
 from ..client.server import Server
 from ..client.transport import Secret
 from ..errors import ReconcileError, RefusedError, SecretsError
@@ -26,6 +26,7 @@ _COPY = OPERATORS_AUTH + CANDIDATE_AUTH  # path of the copy
 _OTHER_CLIENT = (
     " The client of your access token is not in vault_config_operator_client_ids (if it is empty, vault_config_client_ids)."
     " If the list is right, set OIDC_ACCESS_TOKEN to a token of a client in it: docs/runbooks/operators.md."
+    " If the claim is missing, correct vault_config_client_claim."
 )
 
 
@@ -106,7 +107,7 @@ class Candidate:
             token, seconds = log_in(self.server, self.jwt, _COPY, name)
         except RefusedError as error:
             reasons = "; ".join(error.reasons) or f"HTTP {error.status}"
-            advice = _OTHER_CLIENT if '"azp"' in reasons else ""
+            advice = _OTHER_CLIENT if is_about_the_client(error) else ""
             raise ReconcileError(f"a login with role {name} was refused ({reasons}).{advice}") from None
         if seconds < SHORTEST_LOGIN:
             raise ReconcileError(

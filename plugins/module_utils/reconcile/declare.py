@@ -71,6 +71,7 @@ class Declaration:
         vo_folder: folder that contains the VOs' folders.
         remove: objects with users' data or logins that may be removed, as `kind:name`.
         templates: text of each policy file by its name.
+        program_clients: clients that only portals and service accounts use.
     """
 
     objects: list[DeclaredObject]
@@ -79,6 +80,7 @@ class Declaration:
     vo_folder: str
     remove: frozenset[str]
     templates: Mapping[str, str]
+    program_clients: tuple[str, ...] = ()
 
     @property
     def auth_paths(self) -> list[str]:
@@ -150,8 +152,9 @@ def read(declared: Mapping[str, Any], policy_dir: Path, remove: Iterable[str]) -
     if Ident("mount", MOUNT) not in {each.ident for each in objects}:
         found.append(f"The mount {MOUNT!r} of the ledger is not declared. Add it to `mounts`.")
     if found:
-        raise DeclarationError("\n".join(found))
-    declaration = Declaration(objects, texts, [vo.name for vo in vos], template["folder"], removals, templates)
+        raise DeclarationError("\n".join(dict.fromkeys(found)))
+    clients = tuple(declared.get("program_clients", ()))
+    declaration = Declaration(objects, texts, [vo.name for vo in vos], template["folder"], removals, templates, clients)
     declaration.all_objects({})  # validates the policies' variables
     return declaration
 

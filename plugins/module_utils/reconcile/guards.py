@@ -9,9 +9,11 @@ from .. import spelling
 from ..client.login import OPERATORS_AUTH
 from ..client.server import Server
 from ..errors import DeclarationError
+from .candidate import OPERATORS_ROLES
 from .ledger import VOS, Ledger
 from .live import Live
 from .objects import DeclaredObject, Ident, api_path
+from .operator_clients import clients_of
 from .plan import Plan, Step
 
 
@@ -47,6 +49,22 @@ def refuse_unknown_fields(server: Server, steps: Iterable[Step], methods: Collec
         raise DeclarationError("\n".join([*found, "No role, policy or quota was written."]))
 
 
+def change_of_the_user_claim(plan: Plan, ledger: Ledger) -> str:
+    """Return why a plan is refused if it names the users' folders by another claim; otherwise an empty text.
+
+    One role that differs was changed by hand, and is repaired. The inventory's setting changes those of operators too.
+    """
+    roles = {Ident("role", f"{OPERATORS_AUTH}/{name}") for name in OPERATORS_ROLES}
+    steps = [step for step in plan.steps if step.ident in roles and ledger.has(step.ident) and "user_claim" in step.before]
+    if len(steps) < len(roles) or any(step.action != "update" for step in steps):
+        return ""
+    before, after = steps[0].before["user_claim"], steps[0].after["user_claim"]
+    return (
+        f"vault_config_user_claim is {after}, but this service names its users by {before}, so it was not changed. Users "
+        f"could lose their folders or get those of others, and blocks would end. Set it to {before}."
+    )
+
+
 def lockout_of_all_vos(plan: Plan, live: Live, ledger: Ledger) -> str:
     """Return why a plan is refused if it removes a login of each VO; otherwise an empty text.
 
@@ -65,15 +83,15 @@ def lockout_of_all_vos(plan: Plan, live: Live, ledger: Ledger) -> str:
     )
 
 
-def lockout_of_all_users(plan: Plan, declared: Iterable[DeclaredObject]) -> str:
+def lockout_of_all_users(plan: Plan, declared: Iterable[DeclaredObject], of_programs: Collection[str] = ()) -> str:
     """Return why a plan is refused if it replaces all clients of users by untested ones; otherwise an empty text.
 
-    The test of the operators' login tries only the operators' clients.
+    The test of the operators' login tries only the operators' clients. Those of portals and service accounts, `of_programs`,
+    do not count.
     """
 
     def clients(role: Mapping[str, Any]) -> set[str]:
-        bound = (role.get("bound_claims") or {}).get("azp") or []
-        return set(bound) if isinstance(bound, list) else {bound}
+        return set(clients_of(role)) - {each.strip() for each in of_programs}
 
     users, operators = (Ident("role", f"{OPERATORS_AUTH}/{name}") for name in ("personal", "operator"))
     tested = {client for each in declared if each.ident == operators for client in clients(each.content)}

@@ -1,6 +1,6 @@
 """Keeps the clients of users away from the rights of operators.
 
-Whoever runs a client at Check-in gets the access tokens of all who sign in there. The claim `azp` names that client.
+Whoever runs a client at Check-in gets the access tokens of all who sign in there. A claim names that client.
 """
 
 from __future__ import annotations
@@ -8,7 +8,7 @@ from __future__ import annotations
 from collections.abc import Iterator, Mapping, Sequence
 from typing import Any
 
-from ..client.login import OPERATORS_AUTH
+from ..client.login import CLIENT_CLAIMS, OPERATORS_AUTH
 from .candidate import OPERATORS_ROLES
 
 VARIABLE = "vault_config_operator_client_ids"
@@ -34,12 +34,19 @@ def problems(declared: Json, client_ids: Sequence[str]) -> Iterator[str]:
         given = {*_listed(settings.get("token_policies")), *_listed(settings.get("policies"))} & set(OPERATORS_ROLES)
         # A role of the type oidc, which is the default, takes no access token. Other issuers have other clients.
         if given and settings.get("role_type") == "jwt" and issuers.get(role["auth"], set()) & issuers[OPERATORS_AUTH]:
-            accepted = _listed((settings.get("bound_claims") or {}).get("azp"))
+            accepted = clients_of(settings)
             if others := sorted(set(accepted) - {each.strip() for each in client_ids}) if accepted else ["every client"]:
                 yield (
                     f"role:{role['auth']}/{role['name']} gives the policy {min(given)}, but accepts access tokens of "
-                    f"{', '.join(others)}. In vault_config_roles, set its bound_claims.azp to clients of {VARIABLE}."
+                    f"{', '.join(others)}. In vault_config_roles, set its bound_claims.azp to clients of {VARIABLE}. "
+                    "If your provider has client_id instead of azp, set that."
                 )
+
+
+def clients_of(role: Json) -> list[str]:
+    """Return the clients that the settings of a role are bound to. Empty: it accepts all."""
+    claims = role.get("bound_claims") or {}
+    return next((_listed(claims[claim]) for claim in CLIENT_CLAIMS if claims.get(claim)), [])
 
 
 def _issuers(settings: Json) -> set[str]:

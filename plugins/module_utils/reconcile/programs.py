@@ -18,7 +18,7 @@ Json = Mapping[str, Any]
 PORTALS, ACCOUNTS = "vault_config_portals", "vault_config_service_accounts"
 _NAME = re.compile(r"[a-z0-9][a-z0-9_-]{0,63}")  # a dot would end the group's name in a policy
 _CLIENT = re.compile(r"[!-)+-~]+")  # visible ASCII without *
-_SUBJECT = re.compile(r"[A-Za-z0-9][A-Za-z0-9@._:=-]*")
+_SUBJECT = re.compile(r"(?!(users|vos)$)[A-Za-z0-9][A-Za-z0-9@._:=-]*")  # it names a folder
 
 
 def with_vo_folders(declared: Json) -> dict[str, Any]:

@@ -10,7 +10,7 @@ from typing import Any
 from ..errors import DeclarationError
 from .compare import seconds
 
-_SUBJECTS = re.compile(r"\*@[A-Za-z0-9.-]+")
+_SUBJECTS = re.compile(r"\*@[A-Za-z0-9.-]+|\*(-\*){4}")  # the server knows only *, so the second one stands for a UUID
 SERVICE_TTL = "20m"  # enough for one job; a longer one renews its token
 SERVICE_MAX_TTL = "24h"
 _VO_SECRET = re.compile(r"secrets/vos/[^/*+]+/([^*+]+/)?(\*|[^/*+]+)")
@@ -84,7 +84,7 @@ def login_problems(
     if not patterns or not all(_SUBJECTS.fullmatch(str(pattern)) for pattern in patterns):
         found.append(
             f"vault_config_subjects is {subjects!r}. Set it to a star and the end of all subjects, such as *@egi.eu, "
-            "or to a list of such patterns. Subjects are the names of users' folders."
+            "to *-*-*-*-* for UUIDs, or to a list of such patterns. Subjects are the names of users' folders."
         )
     return found
 

@@ -80,6 +80,8 @@ def subject_of(server: Server, person: str, patterns: Sequence[str]) -> str:
     text = values.subject(person)
     if entity_id := _ENTITY_ID.fullmatch(text):
         found = _subjects([server.read(f"identity/entity/id/{entity_id[1]}") or {}], logins(server))
+        if not found and text == entity_id[1] and any(fnmatch.fnmatchcase(text, each) for each in patterns):
+            found = {text}  # subjects can be UUIDs too
     elif text.endswith(values.SHORTENED):
         found = {each for each in _subjects(all_entities(server).values(), logins(server)) if each.startswith(text[:-1])}
     else:

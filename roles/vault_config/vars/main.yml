@@ -44,10 +44,12 @@ __vault_config_own:
   mounts: "{{ __vault_config_base_mounts + vault_config_mounts }}"
   auth: "{{ __vault_config_auth | egi.secrets.readable_secrets if __vault_config_comparing | default(false) else __vault_config_auth }}"
   policies: >-
-    {{ __vault_config_base_policies + (__vault_config_base_web_policies if __vault_config_web else []) + vault_config_policies }}
+    {{ __vault_config_base_policies + (__vault_config_base_web_policies if __vault_config_web else [])
+       + __vault_config_browse_policies + vault_config_policies }}
   roles: "{{ __vault_config_base_roles + (__vault_config_base_web_roles if __vault_config_web else []) + vault_config_roles }}"
   quotas: "{{ __vault_config_base_quotas + (__vault_config_base_web_quotas if __vault_config_web else []) + vault_config_quotas }}"
   services: "{{ vault_config_services + vault_config_orchestrators }}"
+  program_clients: "{{ __vault_config_program_clients | reject('in', vault_config_client_ids) }}"
   service_accounts: "{{ vault_config_service_accounts }}"
   vos: "{{ vault_config_vos }}"
   vo_template:
@@ -57,17 +59,22 @@ __vault_config_own:
     claim: "{{ vault_config_claim }}"
     read_policy: vo-read.hcl
     write_policy: vo-write.hcl
-    role_policies: [personal]
+    role_policies: "{{ ['personal'] + __vault_config_browse }}"
     role_settings: >-
       {{ __vault_config_cli_settings | combine({'bound_claims': __vault_config_vo_claims, 'token_max_ttl': vault_config_vo_max_ttl}) }}
     more_logins: "{{ [__vault_config_vo_login] if __vault_config_web else [] }}"
 __vault_config_auth: >-
   {{ __vault_config_base_auth + (__vault_config_base_web_auth if __vault_config_web else []) + vault_config_auth_methods }}
 
+# The web page shows this after the sign-in. A folder without secrets does not exist, so nobody can click to it.
+__vault_config_first_secret: >-
+  No secret yet? Click secrets/, then Create secret, and write the path users/<your ID>/<name>.
+  Your ID is the first line of the user menu at the top left: click it three times, copy it, and leave out "Oidc-".
+  For a VO, write vos/<VO>/<name>.
 __vault_config_base_mounts:
   - path: secrets
     type: kv
-    description: Secrets of people (users/) and of VOs (vos/)
+    description: "{{ __vault_config_first_secret if __vault_config_browse else 'Secrets of people (users/) and of VOs (vos/)' }}"
     options: { version: "1" }
   - path: operations
     type: kv
@@ -125,6 +132,8 @@ __vault_config_base_policies:
 __vault_config_base_web_policies:
   - { name: web, file: web.hcl }
   - { name: personal-vo, file: personal-vo.hcl }
+__vault_config_browse_policies: "{{ [{'name': 'browse', 'file': 'browse.hcl'}] if __vault_config_profile.filters_lists else [] }}"
+__vault_config_browse: "{{ __vault_config_browse_policies | map(attribute='name') }}"
 
 # Claims are compared as globs because of vault_config_subjects. login_problems refuses stars in all other values.
 __vault_config_subjects: "{{ [vault_config_subjects] | flatten }}"
@@ -171,7 +180,7 @@ __vault_config_base_roles:
     access: true
 __vault_config_personal_settings:
   bound_claims: "{{ __vault_config_personal_claims }}"
-  token_policies: [personal]
+  token_policies: "{{ ['personal'] + __vault_config_browse }}"
 __vault_config_operator_settings:
   bound_claims: "{{ __vault_config_operator_claims }}"
   token_policies: [operator]
@@ -197,12 +206,12 @@ __vault_config_web_settings:
   bound_claims: "{{ {vault_config_user_claim: __vault_config_subjects} }}"
   oidc_scopes: "{{ vault_config_web_scopes }}"
   allowed_redirect_uris: "{{ vault_config_web_redirect_uris }}"
-  token_policies: [web]
+  token_policies: "{{ ['web'] + __vault_config_browse }}"
   token_ttl: "{{ vault_config_login_ttl }}"
   token_max_ttl: "{{ vault_config_web_max_ttl }}"
 __vault_config_vo_login:
   cli_auth: vo
-  role_policies: [personal, personal-vo]
+  role_policies: "{{ ['personal', 'personal-vo'] + __vault_config_browse }}"
   role_settings: >-
     {{ __vault_config_web_settings | combine(__vault_config_vo_settings,
                                              {'callback_mode': 'device'} if __vault_config_profile.device_login else {}) }}

@@ -88,9 +88,10 @@ def own_role(policies, **claims):
         ([CLIENT], own_role(["configurator"], azp=[CLIENT, PORTAL]), f"accepts access tokens of {PORTAL}."),
         ([CLIENT], own_role(["default", "operator"]), "accepts access tokens of every client"),
         ([CLIENT], own_role(["operator"], azp=CLIENT), ""),
-        ([], own_role(["operator"]), ""),
+        ([], own_role(["operator"]) | {"vault_config_portals": [], "vault_config_service_accounts": []}, ""),
+        ([], own_role(["operator"]), "accepts access tokens of every client"),
     ],
-    ids=["star", "space", "role of a portal", "role of all clients", "role of the list", "no list"],
+    ids=["star", "space", "role of a portal", "role of all clients", "role of the list", "no list", "no list, but programs"],
 )
 def test_preflight_refuses_ways_around_the_list(service, tmp_path, clients, more, words):
     task = {"import_role": {"name": "egi.secrets.vault_config", "tasks_from": "preflight"}}

@@ -1,0 +1,50 @@
+"""Lists above a user's folder show the way to it, and no other name."""
+
+from __future__ import annotations
+
+import pytest
+from ansible.template import trust_as_template
+
+from tests.integration.checkin import SERVICE_SUBJECT
+from tests.integration.test_access import VO, service
+from tests.inventories import Inventory
+
+__all__ = ["service"]
+pytestmark = pytest.mark.long
+
+
+@pytest.fixture(scope="module", autouse=True)
+def secrets(service):
+    users = [f"users/{each}" for each in ("0@egi.eu", "ada@egi.eu", "ada@egi.eux", "ben@egi.eu", SERVICE_SUBJECT)]
+    for folder in (*users, "users", "older@egi.eu", f"vos/{VO}", "vos/vo.reading.egi.eu", "vos/training.egi.eu"):
+        service.server.client().write(f"secrets/{folder}/one", {"a": "1"})
+
+
+@pytest.mark.parametrize(
+    ("persona", "users", "vos"),
+    [
+        ("ada", ["ada@egi.eu/"], []),
+        ("ada-vo", ["ada@egi.eu/"], [f"{VO}/"]),
+        ("ben-device", ["ben@egi.eu/"], ["vo.reading.egi.eu/"]),
+        ("ada-web", ["ada@egi.eu/"], [f"{VO}/", "vo.reading.egi.eu/"]),
+        ("dan-web", [], []),
+        ("account", [f"{SERVICE_SUBJECT}/"], [f"{VO}/"]),
+    ],
+)
+def test_a_list_has_only_what_the_token_opens(service, persona, users, vos):
+    client = service.server.client(service.persona(persona))
+    assert [client.names(f"secrets/{each}") for each in ("", "users/", "vos/")] == [["users/", "vos/"], users, vos]
+
+
+@pytest.mark.parametrize("page", ["limit=1", "after=0&limit=1", "after=z"])
+def test_the_server_ignores_pages(service, page):
+    """If it cut a page before it filters, the answers would tell the hidden names letter by letter."""
+    client = service.server.client(service.login("ada"))
+    answer = client._transport.send("LIST", "secrets/users/", params=page, token=client._token)
+    assert answer.json()["data"]["keys"] == ["ada@egi.eu/"]
+
+
+def test_hashicorp_vault_gets_no_such_lists(service):
+    role = Inventory("lab", **service.variables, vault_product="vault", vault_server_declared_audit_devices=[])
+    declared = role.templar("vault-iisas", "vault_config").template(trust_as_template("{{ __vault_config_declared }}"))
+    assert ("browse" in str(service.declared), "browse" in str(declared)) == (True, False)
