@@ -173,7 +173,13 @@ def test_invalid_policy_is_found(text: str, words: str) -> None:
 @pytest.mark.parametrize("file", sorted(POLICIES.glob("*.hcl")), ids=lambda file: file.stem)
 def test_policies_of_this_project_are_valid(file: Path) -> None:
     accessors = {"jwt_accessor": "auth_jwt_1", "oidc_accessor": "auth_oidc_1", "vo_accessor": "auth_oidc_2"}
-    variables = {"vo": "vo.one", "secret": "secrets/vos/vo.one/im/*", **accessors, **products.VAULT.operator_api}
+    variables = {
+        "group": "g",
+        "vo": "vo.one",
+        "secret": "secrets/vos/vo.one/im/*",
+        **accessors,
+        **products.VAULT.operator_api,
+    }
     variables |= {"team": "infra", "folder": "infra/a", "key": "a", "host": "web1", "ttl": "15m", "approvers": '["a"]'}
     used = {name: value for name, value in variables.items() if f"${{{name}}}" in file.read_text()}
     name = file.stem.replace("team-", "team.")  # only such policies may have a control group
