@@ -66,6 +66,7 @@ class CallbackModule(Default):
         self.task_name = ""
         self.changed: list[str] = []
         self.failures: dict[str, list[str]] = {}  # message → hosts
+        self.failed_items: dict[str, list[str]] = {}  # host → reasons
         self.messages: set[str] = set()
         os.environ[terminal.HAS_PROGRESS] = "1" if self.on_terminal else ""
 
@@ -91,28 +92,27 @@ class CallbackModule(Default):
         """Print warnings and the message of `debug`, and remember a change."""
         for each in _parts(result.result):
             self.warn(each)
-            if result.task.action in _DEBUG and not each.get("skipped") and (text := _message(each)) not in self.messages:
-                self.messages.add(text)
-                terminal.say(text)
+        if not (result.task.loop or result.task.loop_with):
+            self.tell(result)
         if result.result.get("changed") and self.lists_changes:
             self.changed.append(result.host.get_name())
 
     @_unless_verbose
     def v2_runner_on_failed(self, result: CallbackTaskResult, ignore_errors: bool = False) -> None:
         """Remember a failure that the playbook does not expect."""
-        failed = [each for each in _parts(result.result) if each.get("failed")] or [result.result]
-        for each in failed:
+        reasons = self.reasons(result)
+        for each in _parts(result.result):
             self.warn(each)
         if not ignore_errors:
-            reasons = dict.fromkeys(map(_reason, failed))
-            hosts = self.failures.setdefault("\n".join(reasons), [])
+            hosts = self.failures.setdefault(reasons, [])
             hosts += [] if result.task.run_once and not result.task.delegate_to else [self.host_label(result)]
 
     @_unless_verbose
     def v2_runner_on_unreachable(self, result: CallbackTaskResult) -> None:
         """Name a host that the playbook continues without, or that ends it."""
+        reasons = self.reasons(result)
         if not result.task.ignore_unreachable:
-            why = " ".join(_reason(result.result).rpartition(_SSH)[2].split())
+            why = " ".join(reasons.rpartition(_SSH)[2].split())
             terminal.say(f"UNREACHABLE: {self.host_label(result)}: {why}", "red")
 
     @_unless_verbose
@@ -163,15 +163,28 @@ class CallbackModule(Default):
             self.progress("")
             Display().warning(str(warning))
 
-    # Events that only -v shows. The result of a loop has those of its items.
+    def tell(self, result: CallbackTaskResult) -> None:
+        """Print the message of `debug`, once for all hosts."""
+        if result.task.action in _DEBUG and (text := _message(result.result)) not in self.messages:
+            self.messages.add(text)
+            terminal.say(text)
+
+    def reasons(self, result: CallbackTaskResult) -> str:
+        """Return why a task or the items of its loop have failed, and forget the items."""
+        return "\n".join(dict.fromkeys(self.failed_items.pop(result.host.get_name(), ()))) or _reason(result.result)
+
+    # From ansible-core 2.21 on, the result of a loop does not say which of its items have failed or were skipped.
     @_unless_verbose
     def v2_runner_item_on_ok(self, result: CallbackTaskResult) -> None:
-        """Print nothing."""
+        """Print the message of `debug`."""
+        self.tell(result)
 
     @_unless_verbose
     def v2_runner_item_on_failed(self, result: CallbackTaskResult) -> None:
-        """Print nothing."""
+        """Remember the reason until the loop ends."""
+        self.failed_items.setdefault(result.host.get_name(), []).append(_reason(result.result))
 
+    # Events that only -v shows.
     @_unless_verbose
     def v2_runner_item_on_skipped(self, result: CallbackTaskResult) -> None:
         """Print nothing."""

@@ -22,9 +22,11 @@ TASKS = [
     {"name": "Look", "ansible.builtin.set_fact": {"a": 1}},
     CHANGE,
     {"name": "Tell", "ansible.builtin.debug": {"msg": ["first", "second"]}},
+    {"name": "Tell some", "ansible.builtin.debug": {"msg": "{{ item }}"}, "loop": ["third", ""], "when": "item != ''"},
+    {"name": "Hide each", "ansible.builtin.debug": {"msg": "{{ item }}"}, "loop": ["the secret"], "no_log": True},
     {"name": "Hide", "ansible.builtin.debug": {"msg": "the secret"}, "no_log": True},
     {"name": "Warn", "egi.secrets.renamed": {"old": "the name old", "new": "new"}},
-    {"name": "Expect", "ansible.builtin.fail": {"msg": "expected"}, "ignore_errors": True},
+    {"name": "Expect", "ansible.builtin.fail": {"msg": "expected"}, "loop": [1], "ignore_errors": True},
     {"name": "Fail", "ansible.builtin.raw": "echo the reason; exit {{ item }}", "loop": [0, 3]},
 ]
 
@@ -44,7 +46,7 @@ def test_only_changes_messages_and_problems_are_printed(tmp_path):
     text, _, recap = done.stdout.partition("\nPLAY RECAP")
     lines = [line for line in text.splitlines() if not line.startswith(("... ", "censored: "))]
     failure = ["FAILED: Fail [one, two]", "non-zero return code", "the reason"]
-    assert lines == ["changed: Change something [one, two]", "first", "second", *failure]
+    assert lines == ["changed: Change something [one, two]", "first", "second", "third", *failure]
     assert "the name old" in done.stderr
     assert (done.returncode, recap.count("failed=1")) == (2, 2)
 
