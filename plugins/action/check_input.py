@@ -19,6 +19,8 @@ from ansible_collections.egi.secrets.plugins.plugin_utils.known_variables import
 from ansible_collections.egi.secrets.plugins.plugin_utils.typed_input import Finding
 
 _EVERYWHERE = {"take_over": "str"}  # the option of the lock
+# On other hosts of a shared inventory, a name such as backup_interval belongs to another role.
+_GROUPS = ("vault", "spare", "old_vault", "backup", "dns", "dyndns", "user_dns", "monitoring", "team_hosts", "clients")
 _YAML = ("", ".yml", ".yaml", ".json")
 
 
@@ -52,8 +54,9 @@ class ActionModule(ActionBase):
         for variables in (extra, *raw.values()):
             listed = self._templar.template(variables.get(OWN) or [])
             own |= set(map(str, listed if isinstance(listed, list) else str(listed).split(",")))
-        yield from typed_input.leftover_words(context.CLIARGS.get("extra_vars", ()), options)
-        yield from typed_input.unknown_options(extra, options, known, own)
+        arguments = context.CLIARGS.get("extra_vars", ())
+        yield from typed_input.leftover_words(arguments, options)
+        yield from typed_input.unknown_options(extra, options, known, own, arguments)
 
         specs = {name: spec for name, spec in known.specs.items() if known_variables.is_read(name, spec)}
         specs |= {name: {"type": kind} for name, kind in options.items() if name in extra and isinstance(kind, str)}
@@ -62,7 +65,9 @@ class ActionModule(ActionBase):
                 listed = " or ".join(f"-e {name}={each}" for each in choices)
                 yield Finding(f"{name} is '{value}'. Set {listed}.", stops=True)
         meanings: dict[str, list[str]] = {}
-        for host, variables in raw.items():
+        ours = {host for group in _GROUPS for host in self.variables["groups"].get(group, ())}
+        for host in sorted(raw.keys() & {*ours, *self.variables["ansible_play_hosts_all"]}):
+            variables = raw[host]
             yield from typed_input.unknown_variables(variables, known, [*own, *extra, *options], meanings)
             for name in sorted(specs.keys() & variables.keys()):
                 if variables[name] != known.defaults.get(name, ...):

@@ -16,7 +16,7 @@ options:
       or C(secret), the path of a secret. For an option with a default, a list of its choices.
     type: dict
     default: {}
-notes: [Runs on the controller and needs no cluster. It checks the variables of all hosts, so run it once.]
+notes: [Runs on the controller and needs no cluster. It checks the variables of all our hosts, so run it once.]
 author: EGI Cloud secret management
 """
 

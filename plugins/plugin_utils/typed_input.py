@@ -15,6 +15,8 @@ from ansible_collections.egi.secrets.plugins.module_utils import spelling, value
 from ansible_collections.egi.secrets.plugins.plugin_utils.known_variables import OWN, Known
 
 _LOADER = getattr(yaml, "CSafeLoader", yaml.SafeLoader)
+# Roles of others also have names such as backup_hour or site_names, so only a mistake in one of these stops a run.
+_ONLY_OURS = ("vault_", "endpoint_", "egi_secrets_", "auto_unseal_", "fedcloud_client_", "team_secrets_", "user_dns_")
 # Other words for the options of the playbooks.
 _SYNONYMS = {
     "before": ("until", "time", "at"),
@@ -61,7 +63,9 @@ def leftover_words(arguments: Iterable[str], options: Collection[str]) -> Iterat
         seen |= parsed.keys()
 
 
-def unknown_options(given: Collection[str], options: Collection[str], known: Known, own: Iterable[str]) -> Iterator[Finding]:
+def unknown_options(
+    given: Collection[str], options: Collection[str], known: Known, own: Iterable[str], arguments: Iterable[str]
+) -> Iterator[Finding]:
     """Find names in -e that nothing reads.
 
     Args:
@@ -69,13 +73,16 @@ def unknown_options(given: Collection[str], options: Collection[str], known: Kno
         options: those of the playbook.
         known: the collection's variables.
         own: names and patterns of the operator's own variables.
+        arguments: each -e of the command line. Other roles may share a file that is given with @.
     """
+    typed = {word for each in arguments if not each.startswith("@") for word in re.findall(r"\w+", each)}
     for name in _others(given, {*options, *known.words, "_raw_params"}, own):
         similar = [*spelling.meant(name, [*options, *known.specs])]
         similar += [each for each in options if name in _SYNONYMS.get(each, ())]
         unknown = f"-e {name}= is no option of this playbook, and no variable of its roles."
         if meant := next((each for each in similar if each not in given), ""):
-            yield Finding(f"{unknown} Did you mean -e {meant}=? {_if_own(name)}", stops=True)
+            stops = meant in options or meant.startswith(_ONLY_OURS) or name in typed
+            yield Finding(f"{unknown} Did you mean -e {meant}=? {_if_own(name)}", stops)
         else:
             nearest = spelling.nearest(name, known.specs) if name.startswith(known.prefixes) else ""
             hint = f"The nearest name is {nearest}." if nearest else f"The options are: {', '.join(options)}."
@@ -98,7 +105,8 @@ def unknown_variables(
             seen[name] = spelling.meant(name, known.specs)
         unset = [each for each in seen[name] if each not in variables or variables[each] == known.defaults.get(each, ...)]
         if unset:
-            yield Finding(f"No role knows the variable {name}. Did you mean {unset[0]}? {_if_own(name)}", stops=True)
+            stops = unset[0].startswith(_ONLY_OURS)
+            yield Finding(f"No role knows the variable {name}. Did you mean {unset[0]}? {_if_own(name)}", stops)
         elif name.startswith(known.prefixes):
             nearest = spelling.nearest(name, known.specs)
             hint = f" The nearest name is {nearest}." if nearest else ""

@@ -15,8 +15,9 @@ from tests.integration.plugins import REPOSITORY
 
 PLAYBOOKS = [file for file in REPOSITORY.glob("playbooks/[dom]*/*.yml") if not file.is_symlink()]
 HOSTS = "vault: {hosts: {one: {ansible_host: 127.0.0.1, ansible_port: 1}}}\n"
+HOSTS += "databases: {hosts: {other: {backup_interval: daily}}}\n"
 PLAY = """
-- hosts: all
+- hosts: vault
   gather_facts: false
   tasks:
     - egi.secrets.check_input: {options: {site: str, for: duration, why: str, before: time}}
@@ -89,14 +90,19 @@ vault_version: "{{ vault_versions }}"
 vault_config_vos: []
 vault_config_vos2: []
 vault_db_password: x
+backup_hour: 3
+site_names: []
 ntp: {server: a, server: b}
 vault_server_afresh: "no"
 """
     options = ["before='2026-12-24 12:30:00 UTC'", "for=2h30m", "vault_server_allow_empty_disk=False", "ticket=7"]
+    (tmp_path / "shared.yml").write_text("backup_month: 1")
+    options.append("@shared.yml")
 
     code, output = play(tmp_path, variables, *(word for each in options for word in ("-e", each)))
 
     assert code == 0, output
+    assert "backup_hour. Did you mean backup_hourly?" in output
     assert "vault_config_vos2. The nearest name is vault_config_vos." in output
     assert ("variable vault_db_password" in output, "-e ticket=" in output, "server stands twice" in output) == (True,) * 3
     assert [name for name in ("backup_dailyy", "monitoring_my", "vault_versions", "afresh") if name in output] == []
