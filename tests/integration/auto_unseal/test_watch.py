@@ -45,11 +45,6 @@ class Service:
             (site.directory / "bundle").write_text(self.ceremony.bundle_file.read_text())
         return told
 
-    def await_roster(self) -> None:
-        """Wait until the active node lists all members. Here, a rekey can end within 25 s after they have joined."""
-        file = self.sites[self.rekey.leader()].state / "raft.json"
-        wait_for(lambda: file.exists() and json.loads(file.read_text())["members"] == list(ADDRESSES), 60, self.sites.logs)
-
     def power_off(self, *names: str) -> None:
         for name in names:
             self.sites[name].stop()
@@ -96,7 +91,6 @@ def before_rekey(ceremony: Ceremony) -> Iterator[Service]:
 @pytest.fixture
 def service(before_rekey: Service) -> Service:
     before_rekey.replace_shares(**before_rekey.options())
-    before_rekey.await_roster()
     return before_rekey
 
 
@@ -114,7 +108,6 @@ def test_one_rekey_turns_it_on_and_one_turns_it_off(before_rekey):
     assert service.rekey.compare(auto_unseal=True).warnings == "[]"
     assert "The keys match the inventory" in service.replace_shares(**options)
     assert service.sites["n1"].must("status") == "n1 unseals itself after a restart.\n"
-    service.await_roster()
     service.reboot("n3")
     service.await_unsealed("n3")
 
@@ -221,6 +214,29 @@ def test_a_node_that_was_removed_only_from_raft_stays_sealed(service):
 
     service.stays_sealed(down, f"{leader} says that this node was removed from the Raft cluster")
     assert (service.sites[leader].state / "allowed").exists()
+
+    service.sites[leader].stop("watch")
+    (service.sites[leader].state / "raft.json").unlink()  # as if it were active no more
+    wait_for(
+        lambda: (service.sites[down].state / "hold.excluded").exists() or not service.sealed(down), 180, service.sites.logs
+    )
+    assert service.sealed(down)
+
+
+def test_a_new_member_that_restarts_before_it_is_listed_unseals_itself(service):
+    leader = service.rekey.leader()
+    new, other = (name for name in ADDRESSES if name != leader)
+    service.sites[leader].stop("watch")
+    service.power_off(new)
+    (service.sites[leader].state / "raft.json").write_text(
+        json.dumps({"time": time.time() + 25, "members": [leader, other]})
+    )
+    service.boot(new)
+    service.stays_sealed(new, "removed from the Raft cluster")
+
+    service.sites[leader].start("watch")
+
+    service.await_unsealed(new)
 
 
 def test_operators_unseal_while_no_tang_answers(service):

@@ -95,10 +95,12 @@ class _Handler(BaseHTTPRequestHandler):
         if hold.reason(settings.state) == hold.EXCLUDED:  # the caller may have been left behind too, and not know it
             return HTTPStatus.SERVICE_UNAVAILABLE, b""
         if (self.command, self.path) == ("GET", "/member"):
+            listed = roster.lists(settings, member)
             answer = {
                 "recovered": settings.recovered(),
                 "ids": tang.key_ids(settings, member),
-                "removed": roster.lacks(settings, member),
+                "removed": listed is False,
+                "listed": listed is True,
                 "held": remote_hold.file(settings, member).exists(),
             }
             return HTTPStatus.OK, json.dumps(answer).encode()

@@ -24,6 +24,7 @@ class Answer:
         recovered: the time of its last recovery of the quorum.
         ids: of this node's keys at its tang.
         removed: it is active, and this node is not in its Raft cluster.
+        listed: it is active, and this node is in its Raft cluster.
         held: it keeps a hold for this node.
     """
 
@@ -31,6 +32,7 @@ class Answer:
     recovered: str = ""
     ids: tuple[str, ...] = ()
     removed: bool = False
+    listed: bool = False
     held: bool = False
 
 
@@ -40,7 +42,8 @@ class Survey:
 
     Attributes:
         objections: a sentence for each one that says that this node is no member.
-        removed: one of them says that it was removed from the Raft cluster.
+        removed: how many of them say that it was removed from the Raft cluster.
+        listed: one says that it is in the Raft cluster.
         keepers: keep a hold for this node.
         helpers: can open this node's key.
         without_key: answer, but cannot.
@@ -48,7 +51,8 @@ class Survey:
     """
 
     objections: list[str] = field(default_factory=list)
-    removed: bool = False
+    removed: int = 0
+    listed: bool = False
     keepers: list[str] = field(default_factory=list)
     helpers: list[str] = field(default_factory=list)
     without_key: list[str] = field(default_factory=list)
@@ -63,7 +67,7 @@ def judge(answers: Mapping[str, Answer | None], recovered: str, key_ids: Mapping
         recovered: time of the last recovery that this node knows.
         key_ids: member → id of its tang's key that opens this node's key.
     """
-    found = Survey()
+    found = Survey(listed=any(answer and answer.listed for answer in answers.values()))
     for member, answer in answers.items():
         if answer is None:
             found.silent.append(member)
@@ -72,7 +76,7 @@ def judge(answers: Mapping[str, Answer | None], recovered: str, key_ids: Mapping
         elif answer.recovered > recovered:
             found.objections.append(f"{member} says that the quorum was recovered on {answer.recovered} without this node.")
         elif answer.removed:
-            found.removed = True
+            found.removed += 1
             found.objections.append(f"{member} says that this node was removed from the Raft cluster.")
         elif answer.held:
             found.keepers.append(member)
@@ -100,7 +104,14 @@ def _read(status: int, body: bytes) -> Answer | None:
     try:
         said = json.loads(body)
         recovered = " ".join(str(said["recovered"]).split())[:40]
-        return Answer(recovered=recovered, ids=tuple(said["ids"]), removed=bool(said["removed"]), held=bool(said["held"]))
+        listed = bool(said.get("listed"))  # earlier releases do not say it
+        return Answer(
+            recovered=recovered,
+            listed=listed,
+            ids=tuple(said["ids"]),
+            removed=bool(said["removed"]),
+            held=bool(said["held"]),
+        )
     except (ValueError, KeyError, TypeError):
         return None
 

@@ -21,8 +21,8 @@ def write(settings: Settings) -> None:
         files.write(settings.state / "raft.json", json.dumps({"time": time.time(), "members": members}), 0o644)
 
 
-def lacks(settings: Settings, member: str) -> bool:
-    """Return whether this node is active, and the member is not in its cluster.
+def lists(settings: Settings, member: str) -> bool | None:
+    """Return whether the member is in the cluster; None unless this node is active. A new one can be missing for 25 s.
 
     Raises:
         DamagedError: the list is damaged, and so new that it would count.
@@ -33,5 +33,5 @@ def lacks(settings: Settings, member: str) -> bool:
     except DamagedError:
         if abs(time.time() - file.stat().st_mtime) < _FRESH:
             raise
-        return False
-    return bool(known) and abs(time.time() - known["time"]) < _FRESH and member not in known["members"]
+        return None
+    return member in known["members"] if known and abs(time.time() - known["time"]) < _FRESH else None

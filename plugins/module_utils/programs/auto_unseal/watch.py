@@ -22,6 +22,7 @@ INTERVAL = 0.25  # seconds between two looks at the server
 _AFTER_ERROR = 10.0  # seconds
 # Anybody can spoil an attempt with a wrong share. After so many, the attempts are left to the operators.
 _ATTEMPTS = 5
+_TO_BE_LISTED = 60.0  # seconds; the active node lists a new member after up to 25
 _RELEASES = 3  # of the key for one start, if gpg or the server fails after a release
 
 
@@ -35,6 +36,7 @@ class Watch:
         self._releases: Counter[int] = Counter()  # by process id
         self._helper_since: tuple[int, float] | None = None  # process id, and when a member first could help it
         self._next_try = 0.0
+        self._removed: tuple[str, float] | None = None  # who has called this node removed, and when first
 
     def step(self, settings: Settings) -> None:
         """Look at the server once, and unseal it if that is allowed."""
@@ -63,6 +65,7 @@ class Watch:
             remote_hold.end(settings)
             log.warning("Operators have unsealed the server. It is unsealed automatically after its next start.")
         self.obstacle, self._held_and_sealed, self._next_try = "", False, 0.0
+        self._removed = None
 
     def _sealed(self, settings: Settings, seen: Seen) -> None:
         try:
@@ -96,6 +99,8 @@ class Watch:
                 "numbers. Run egi.secrets.operate.unseal, which unseals it or says what to do."
             )
         found = peers.survey(settings, key.key_ids)
+        if removed := self._await_listing(settings, found):
+            return removed
         if found.objections or found.keepers:
             self._held_and_sealed = True
             hold.place(settings.state, hold.EXCLUDED if found.objections else hold.REMOTE)
@@ -119,6 +124,24 @@ class Watch:
                 return ""
         self._releases[seen.pid] = _RELEASES
         return "The server does not accept its shares."
+
+    def _await_listing(self, settings: Settings, found: peers.Survey) -> str:
+        """Return why a node that was called removed stays sealed. It may be new, so its hold comes only after a time.
+
+        Silence does not end the doubt: an active node must list it.
+        """
+        if len(found.objections) > found.removed or found.keepers or (found.listed and not found.removed):
+            self._removed = None
+        elif found.removed and not self._removed:
+            self._removed = (" ".join(found.objections), time.monotonic())
+        if not self._removed:
+            return ""
+        sentence, since = self._removed
+        if time.monotonic() - since < _TO_BE_LISTED:
+            return f"{sentence} If it has just joined, it unseals itself within a minute."
+        self._held_and_sealed = True
+        hold.place(settings.state, hold.EXCLUDED)
+        return sentence
 
     def _has_waited(self, pid: int, patience: float) -> bool:
         """Count from the first answer: until then, this node's own network may be down."""
