@@ -202,6 +202,10 @@ def _problem(host: str, report: Mapping[str, Any], reports: Reports, *, has_lead
     failed = next((each for each in reversed(report["backups"]) if each["verified"] is not None), None)
     if failed and not failed["verified"]:
         return f"The newest backup from {failed['sender']} at {{}} cannot be restored: {_sentence(failed['problem'])}"
+    unreached = {sender: why for sender, each in reports.items() if each and (why := each.get("unreached", {}).get(host))}
+    if unreached:
+        causes = _sentence("; ".join(sorted(set(unreached.values()))))
+        return f"{', '.join(unreached)} cannot send backups to {{}}: {causes} Check its backup_ssh_port, firewall and sshd."
     age = _age(report)
     since = report["now"] - report["installed"] if age is None else age
     if since < MISSED * report["interval"] + GRACE or not has_leader:

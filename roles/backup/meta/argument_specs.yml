@@ -59,7 +59,7 @@ argument_specs:
       backup_ssh_port:
         type: int
         default: 22
-        description: Port of the host's SSH server.
+        description: Port at which the other hosts reach this host's SSH server. It does not follow C(ansible_port).
       backup_copy_to:
         type: str
         default: ""

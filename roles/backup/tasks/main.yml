@@ -65,6 +65,12 @@
         owner: "{{ __backup_user }}"
         mode: "0400"
 
+- name: Log in at each host that stores backups
+  ansible.builtin.command: secrets-backup reach
+  register: __backup_reach
+  changed_when: false
+  when: __backup_member and not ansible_check_mode
+
 - name: Create the login for taking snapshots, a secret id of the AppRole `backup`
   ansible.builtin.include_tasks: credentials.yml
   when: __backup_member
@@ -88,5 +94,16 @@
 
     - name: Report the first backup
       ansible.builtin.debug:
-        msg: "{{ 'The first backup is taken and verified.' if backup_taken else 'The first backup has failed. ' ~ backup_problem }}"
+        msg: >-
+          {{ 'The first backup has failed. ' ~ backup_problem if not backup_taken
+             else 'The first backup is taken, but not all hosts can store backups.' if __backup_unreached
+             else 'The first backup is taken and verified.' }}
       run_once: true
+
+- name: Report hosts that get no backups
+  egi.secrets.show:
+    msg: >-
+      WARNING: {{ __backup_unreached | join(' ') }} Check backup_ssh_port, the firewall and sshd of the receiving host
+      (docs/backup.md). Then run egi.secrets.deploy.backup.
+  run_once: true
+  when: __backup_unreached | length > 0

@@ -12,6 +12,8 @@ __backup_packages: "{{ ['gpg', 'gpg-agent', 'openssh-client', 'openssl'] + (['rc
 __backup_hosts: "{{ (groups['vault'] + groups['backup'] | default([])) | unique }}"
 __backup_missing: "{{ __backup_hosts | difference(ansible_play_hosts) }}"
 __backup_others: "{{ __backup_hosts | reject('eq', inventory_hostname) }}"
+__backup_unreached: >-
+  {{ ansible_play_hosts | map('extract', hostvars, '__backup_reach') | map(attribute='stdout_lines', default=[]) | flatten }}
 
 # Members take backups. Other hosts only store them, and get a copy of the members' binary to verify them with.
 __backup_member: "{{ inventory_hostname in groups['vault'] }}"

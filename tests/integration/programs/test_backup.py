@@ -21,6 +21,7 @@ from contextlib import nullcontext
 from dataclasses import dataclass, replace
 from pathlib import Path
 from typing import Any
+from unittest import mock
 
 import pytest
 
@@ -682,3 +683,25 @@ def test_a_sender_cannot_remove_or_block_the_backups_of_others(sites: Sites) -> 
     time.sleep(1)
     assert sites.send() == ""
     assert len(sites.stored()) == 3, "the newest from before the restore is kept"
+
+
+def test_a_receiver_with_another_ssh_port_is_named_at_once_and_until_it_works(sites: Sites, tmp_path: Path) -> None:
+    def todo() -> list[str]:
+        reports = {each.settings.host: __main__.status(each.settings, each.state) for each in (sites.infn, sites.ifca)}
+        return [each.what for each in backups_todo(reports, has_leader=True) if "ifca" in each.what]
+
+    for host in (sites.infn, sites.ifca):
+        (host.settings.directory / SSH_KEY).parent.mkdir()
+        (host.settings.directory / SSH_KEY).touch()
+    (port,) = free_ports(1)
+    closed = replace(sites.infn.settings.receivers[0], address=LOOPBACK, port=port)
+    (tmp_path / "bin/ssh").chmod(0o644)  # so the real one runs
+
+    assert list(send.reach(replace(sites.infn.settings, receivers=(closed,)), sites.infn.state)) == ["ifca"]
+    (told,) = todo()
+    assert told.startswith(f"infn cannot send backups to ifca: ssh: connect to host {LOOPBACK} port {port}")
+
+    (tmp_path / "bin/ssh").chmod(0o755)
+    with mock.patch("resource.setrlimit"), mock.patch(f"{__main__.__name__}.metrics"):
+        __main__.work(replace(sites.infn.settings, turns=0), sites.infn.state)
+    assert todo() == []

@@ -28,6 +28,7 @@ def main() -> int:
     commands = parser.add_subparsers(dest="command", required=True)
     commands.add_parser("run", help="send a backup if one is due, verify received ones, and copy them if a remote is set")
     commands.add_parser("status", help="print the state of the backups as JSON")
+    commands.add_parser("reach", help="log in at each host that stores backups, and print a line for each that fails")
     commands.add_parser("receive", help="for sshd").add_argument("sender")
     copy = commands.add_parser("open", help="restore a backup to a temporary server, and wait for the operators' shares")
     copy.add_argument("backup")
@@ -47,6 +48,9 @@ def main() -> int:
             print(receive.serve(known, given.sender, os.environ.get("SSH_ORIGINAL_COMMAND", ""), sys.stdin.buffer))
         elif given.command == "status":
             print(json.dumps(status(known, STATE)))
+        elif given.command == "reach":
+            for name, why in send.reach(known, STATE).items():
+                print(f"{known.host} cannot send backups to {name}: {why}.")
         elif given.command == "open":
             signal.signal(signal.SIGTERM, lambda *_: sys.exit(1))  # so that the decrypted backup is removed
             with opened.opened(known, STATE, given.backup, given.folder) as copy_of_cluster:
@@ -71,6 +75,8 @@ def work(known: settings.Settings, state: Path) -> int:
         # A backup can grow when it is decrypted and unpacked. It must not fill the disk, which the server may use too.
         disk = os.statvfs(state)
         resource.setrlimit(resource.RLIMIT_FSIZE, (disk.f_bavail * disk.f_frsize // 4,) * 2)
+        if send.read_unreached(state):  # the status names them until they are repaired
+            send.reach(known, state)
         received = storage.stored(known.storage)
         newest = max((each.received for each in received), default=0)
         requested = (state / REQUESTED).exists()
@@ -112,6 +118,7 @@ def status(known: settings.Settings, state: Path) -> dict[str, Any]:
         "copy_to": known.copy_to,
         "backups": [asdict(each) for each in storage.stored(known.storage)],
         "sent": {name: asdict(each) for name, each in send.read_sent(state).items()},
+        "unreached": send.read_unreached(state),
         "free": disk.f_bavail * disk.f_frsize,
         "open": opened.open_copy(),
         "rehearsed": opened.last_rehearsal(state),

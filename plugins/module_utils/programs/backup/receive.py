@@ -31,7 +31,7 @@ def serve(settings: Settings, sender: str, request: str, stream: BinaryIO) -> st
     Args:
         settings: of this host.
         sender: inventory name of the other host, from its key in authorized_keys.
-        request: `check`, or `store <bytes> <sha256>`.
+        request: `ping`, `check`, or `store <bytes> <sha256>`.
         stream: the encrypted backup.
 
     Returns:
@@ -40,6 +40,8 @@ def serve(settings: Settings, sender: str, request: str, stream: BinaryIO) -> st
     Raises:
         BackupError: the backup was refused, or is incomplete.
     """
+    if request == "ping":
+        return "reached"
     if request == "check":
         _refuse(settings, sender, 0)
         return "ready"

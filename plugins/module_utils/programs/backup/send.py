@@ -44,6 +44,24 @@ def read_sent(state: Path) -> dict[str, Sent]:
     return {name: replace(each, time=each.time if each.time <= now else 0.0) for name, each in sent.items()}
 
 
+def read_unreached(state: Path) -> dict[str, str]:
+    """Return the result of the last `reach`."""
+    return json_files.read(state / "unreached.json")
+
+
+def reach(settings: Settings, state: Path) -> dict[str, str]:
+    """Log in at each receiver. Return and keep the reasons of those where that fails."""
+    unreached = {}
+    for receiver in settings.receivers:
+        try:
+            _ask(settings, receiver, "ping")
+        except BackupError as error:
+            unreached[receiver.name] = str(error).removeprefix(f"{receiver.name}: ").rstrip(".")
+    if unreached != read_unreached(state):
+        json_files.write(state / "unreached.json", unreached)
+    return unreached
+
+
 def due(settings: Settings, sent: Mapping[str, Sent], newest: float, now: float) -> list[Receiver]:
     """Return the hosts that this host must send a backup to now.
 
