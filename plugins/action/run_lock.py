@@ -9,7 +9,7 @@ from ansible_collections.egi.secrets.plugins.module_utils.client import session
 from ansible_collections.egi.secrets.plugins.module_utils.client.nodes import active_node
 from ansible_collections.egi.secrets.plugins.module_utils.client.server import Server
 from ansible_collections.egi.secrets.plugins.module_utils.cluster import lock, lock_owner
-from ansible_collections.egi.secrets.plugins.module_utils.errors import LockedError, SecretsError
+from ansible_collections.egi.secrets.plugins.module_utils.errors import LockedError, NoLoginYetError, SecretsError
 from ansible_collections.egi.secrets.plugins.module_utils.raft import ELECTION
 from ansible_collections.egi.secrets.plugins.plugin_utils import arguments
 from ansible_collections.egi.secrets.plugins.plugin_utils.operation import Operation
@@ -59,6 +59,10 @@ class ActionModule(Operation):
                     f"The lock cannot be renewed, so this run stops before its next change: {error} Run it again: it "
                     "continues where it stopped."
                 ) from None
+            if isinstance(error, NoLoginYetError):
+                if not options["required"]:
+                    return lock.LockResult()  # the first configuration creates the login and the lock's mount
+                raise
             if options["required"]:
                 raise LockedError(
                     f"The lock cannot be taken, so nothing was changed: {error} Where permission is denied: a VAULT_TOKEN "

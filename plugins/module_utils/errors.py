@@ -95,6 +95,10 @@ class ReconcileError(SecretsError):
     """The configuration cannot be applied. The message says what was applied and what to do."""
 
 
+class NoLoginYetError(ReconcileError):
+    """The operators' login does not exist, as before the first configuration."""
+
+
 class NoLeaderError(SecretsError):
     """No node that answers is active, so the cluster cannot be changed."""
 

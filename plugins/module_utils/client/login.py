@@ -6,8 +6,9 @@ import time
 from collections.abc import Iterator
 from contextlib import contextmanager, suppress
 from dataclasses import dataclass
+from http import HTTPStatus
 
-from ..errors import ReconcileError, RefusedError, SecretsError, UnreachableError
+from ..errors import NoLoginYetError, ReconcileError, RefusedError, SecretsError, UnreachableError
 from ..raft import ELECTION
 from .server import SERVER_ERROR, Server
 from .transport import Secret
@@ -124,6 +125,11 @@ def _log_in(server: Server, credentials: Credentials) -> Secret:
     except RefusedError as error:
         if error.redirected:
             raise
+        if error.status == HTTPStatus.FORBIDDEN and _login_is_missing(server):
+            raise NoLoginYetError(
+                f"The operators' login auth/{OPERATORS_AUTH} does not exist. The operator with the first root token creates "
+                "it with egi.secrets.site. If it was deleted, see docs/runbooks/generate-root.md."
+            ) from None
         client = ", from a client in vault_config_operator_client_ids" if is_about_the_client(error) else ""
         raise ReconcileError(
             f"The login at auth/{OPERATORS_AUTH} with role {credentials.login_role} was refused: HTTP "
@@ -131,3 +137,12 @@ def _log_in(server: Server, credentials: Credentials) -> Secret:
             f"of an operator in vault_config_operators{client}."
         ) from None
     return token
+
+
+def _login_is_missing(server: Server) -> bool:
+    """A blocked person gets 403 too. But a login that exists answers an empty request with 400."""
+    try:
+        server.request("POST", f"auth/{OPERATORS_AUTH}/login", {"jwt": ""})
+    except RefusedError as error:
+        return error.status == HTTPStatus.FORBIDDEN
+    return False

@@ -82,7 +82,6 @@ def grant(apis: list[Api], record: Record, key: PublicKey, homes: list[str], *, 
                 f"{api.node.name} still accepts {_FROM_SHARES} after its revocation. Run this again. If the message stays, "
                 "read that server's journal."
             )
-    messages.append("The root token from the shares is revoked, and the server no longer accepts it.")
     now = float(api.health().second)
     done = _with_token(replace(record, unswept=not searched), accessor, now + ttl, path, now)
     return TokenResult(done, True, [*messages, token_message(done, path)])

@@ -191,3 +191,21 @@ def test_no_token_is_left_and_check_mode_writes_nothing(service: Configured) -> 
         service.client().write("auth/token/lookup-accessor", {"accessor": each})["data"]["display_name"] for each in tokens
     ]
     assert [name for name in names if name.startswith("jwt")] == []
+
+
+@pytest.mark.long
+def test_a_good_token_is_not_blamed_before_the_first_configuration(tmp_path: Path) -> None:
+    cluster = Cluster(tmp_path, ["one"], Authority(tmp_path))
+    try:
+        new = Configured.start(cluster, POLICIES)
+
+        assert lock(new, required=False).succeeded()["messages"] == []
+        assert "login auth/jwt does not exist" in lock(new).refused()
+
+        new.run().succeeded()
+        new.log_in("operator")
+        for entity in new.client().names("identity/entity/id"):
+            new.client().write(f"identity/entity/id/{entity}", {"disabled": True})
+        assert "was refused" in lock(new, required=False).succeeded()["messages"][0]
+    finally:
+        cluster.stop()

@@ -220,7 +220,7 @@ def test_two_operators_in_turn_and_the_recipient_last(turns: Turns) -> None:
     last = turns.turn("alice")
     assert last["complete"]
     assert last["messages"] == []
-    turns.token("alice").succeeded()
+    assert "is revoked" not in turns.token("alice").succeeded().output, "it would read as if the new token were"
     assert turns.ceremony.api(turns.active).token_policies(turns.clear()) == ["root"]
     assert turns.token("alice", state="absent").succeeded()["record"] == ""
 
