@@ -9,6 +9,16 @@
     vault_server_allow_empty_disk: "{{ vault_node_id == membership_plan.next.name }}"
   when: inventory_hostname in __membership_participants
 
+# Until now, the members' own firewalls have kept them from the new host's cluster port.
+- name: Check the connections between the members and the new host
+  ansible.builtin.include_role:
+    name: vault_server
+    tasks_from: check-connections
+  vars:
+    __vault_server_reached: "{{ __membership_participants }}"
+    __vault_server_joining: "{{ membership_plan.next.name }}"
+  when: inventory_hostname in __membership_participants
+
 # The lock may expire during a long installation.
 - name: Renew the lock
   ansible.builtin.include_role:

@@ -21,6 +21,7 @@ vault_server_listen_address: "[::]"  # all addresses, also IPv4; 0.0.0.0 if the 
 vault_server_extra_ports: []  # API ports in addition to vault_api_port, such as [443]; below 1024 the unit gets a capability
 vault_server_max_request_size: 1048576  # bytes; fits a secret of 512 kB with base64 applied twice, and a Raft entry
 vault_server_ui: true  # web UI, on the same ports
+vault_server_check_connections: true  # look for firewalls between the nodes before the first change
 
 # Changes of the members. egi.secrets.operate.replace_site sets these.
 vault_server_leaving_addresses: []  # addresses of members that are being replaced; they can still reach the cluster port

@@ -106,6 +106,10 @@ argument_specs:
         description: Whether to accept data on a host without our configuration, because it was reinstalled and has kept its data disk.
       vault_server_max_request_size: {type: int, default: 1048576, description: Largest request in bytes.}
       vault_server_ui: {type: bool, default: true, description: Whether to serve the web UI.}
+      vault_server_check_connections:
+        type: bool
+        default: true
+        description: Whether to look for firewalls that block the ports of the service, before the first change.
 
       vault_server_data_dir:
         type: path

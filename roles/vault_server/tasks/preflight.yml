@@ -9,6 +9,9 @@
 - name: Check the host
   ansible.builtin.import_tasks: check-host.yml
 
+- name: Check the connections
+  ansible.builtin.import_tasks: check-connections.yml
+
 - name: Check how the nodes renew their certificates
   ansible.builtin.include_role:
     name: node_certificate

@@ -1,0 +1,103 @@
+"""Name the ports of the service that a firewall blocks."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator, Mapping
+from contextlib import suppress
+from dataclasses import dataclass
+from typing import Any
+from urllib.parse import urlsplit
+
+from ansible.errors import AnsibleConnectionFailure, AnsibleError
+from ansible.plugins.action import ActionBase
+from ansible.utils.display import Display
+
+from ansible_collections.egi.secrets.plugins.module_utils import values
+from ansible_collections.egi.secrets.plugins.module_utils.node import connections
+
+_OPTIONS = {
+    "config_file": {"type": "str", "required": True},
+    "members": {"type": "list", "elements": "str", "required": True},
+    "joining": {"type": "str", "default": ""},
+}
+_TO_JOIN = ("vault_api_port", "vault_cluster_port")
+_SSH = "backup_ssh_port"
+# The defaults of the roles backup and auto_unseal, which hostvars lacks.
+_SSH_PORT, _TANG_PORT = 22, 8210
+_ADVICE = "Allow it in the firewalls of both hosts (such as ufw) and of their sites: docs/runbooks/stand-up.md#firewalls."
+
+
+@dataclass(frozen=True)
+class Target:
+    """A port of a host, and the variable that sets it."""
+
+    host: str
+    addresses: list[str]
+    port: int
+    variable: str
+
+    def __str__(self) -> str:
+        return f"{self.host} ({', '.join(self.addresses)}) on TCP port {self.port} ({self.variable})"
+
+
+class ActionModule(ActionBase):
+    """See plugins/modules/check_connections.py."""
+
+    def run(self, tmp: str | None = None, task_vars: dict[str, Any] | None = None) -> dict[str, Any]:
+        """Run the task."""
+        result: dict[str, Any] = super().run(tmp, task_vars) | {"changed": False}
+        _, given = self.validate_argument_spec(_OPTIONS)
+        variables = task_vars or {}
+        node, hostvars, groups = variables["inventory_hostname"], variables["hostvars"], variables["groups"]
+        others = [name for name in groups["vault"] if name in given["members"] and name != node]
+        receivers = [*others, *(name for name in groups.get("backup", ()) if name not in groups["vault"])]
+        targets = [target for name in others for target in _of_member(name, hostvars[name])]
+        targets += [target for name in receivers for target in _of_receiver(name, hostvars[name])]
+        # On an installed node, the role backup tries the whole login.
+        sent = [{"addresses": each.addresses, "port": each.port, "only_new": each.variable == _SSH} for each in targets]
+        try:
+            found = self._execute_module(
+                "egi.secrets.connections", {"targets": sent, "config_file": given["config_file"]}, task_vars=variables
+            )
+        except AnsibleConnectionFailure:  # with any_errors_fatal, it would end the play for all. A later task reports it
+            return result
+        if found.get("failed"):
+            return result | dict(found)
+        api = _for_controller(node, hostvars[node])
+        tried = [(node, target, state) for target, state in zip(targets, found["states"], strict=True)]
+        tried.append(("The controller", api, connections.states([(api.addresses, api.port)])[0]))
+
+        problems = []
+        for source, target, state in tried:
+            if state == connections.BLOCKED:
+                sentence = f"{source} cannot connect to {target}."
+                new = found["new"] or given["joining"] in (
+                    hostvars[name].get("vault_node_id") for name in (node, target.host)
+                )
+                if new and target.variable in _TO_JOIN:
+                    problems.append(sentence)
+                else:
+                    Display().warning(f"{sentence} {_ADVICE}")
+            elif state == connections.CLOSED and target.variable == _SSH:
+                Display().warning(f"No SSH server answers at {target}, so it gets no backups. Set {_SSH} for that host.")
+        return result | ({"failed": True, "msg": "\n".join([*problems, _ADVICE])} if problems else {})
+
+
+def _of_member(name: str, host: Mapping[str, Any]) -> Iterator[Target]:
+    ports = [(host[variable], variable) for variable in _TO_JOIN]
+    ports += [(port, "vault_server_extra_ports") for port in host.get("vault_server_extra_ports", ())]
+    if values.boolean(host.get("auto_unseal_enabled", False)):
+        ports.append((host.get("auto_unseal_port", _TANG_PORT), "auto_unseal_port"))
+    addresses = list(host["vault_peer_addresses"])
+    return (Target(name, addresses, values.integer(port), variable) for port, variable in ports)
+
+
+def _of_receiver(name: str, host: Mapping[str, Any]) -> Iterator[Target]:
+    with suppress(AnsibleError, LookupError, ValueError):  # the role backup says what is wrong with these variables
+        address = host.get("backup_address") or host["vault_peer_addresses"][0]
+        yield Target(name, [str(address)], values.integer(host.get(_SSH, _SSH_PORT)), _SSH)
+
+
+def _for_controller(name: str, host: Mapping[str, Any]) -> Target:
+    url = urlsplit(host["vault_api_address"])
+    return Target(name, [str(host.get("vault_connect_address") or url.hostname)], url.port or 443, "vault_api_port")

@@ -1,0 +1,66 @@
+"""Finds firewalls between hosts, also before a server listens.
+
+A host answers with a TCP reset if nothing listens on a port. A firewall drops the packet, or answers with ICMP.
+A firewall that answers with a reset is not found.
+"""
+
+from __future__ import annotations
+
+import socket
+import sys
+from collections.abc import Sequence
+from concurrent.futures import ThreadPoolExecutor
+
+OPEN, CLOSED, BLOCKED, UNKNOWN = "open", "closed", "blocked", "unknown"
+_SECONDS = 8.0  # Linux sends the first packet at least four times
+# IP_RECVERR and IPV6_RECVERR of Linux keep an ICMP error, for which connect() gives the same errno as for a reset: ip(7).
+_KEEP_ERRORS = {socket.AF_INET: (socket.IPPROTO_IP, 11), socket.AF_INET6: (socket.IPPROTO_IPV6, 25)}
+
+
+def states(targets: Sequence[tuple[Sequence[str], int]]) -> list[str]:
+    """Try all targets at the same time. Each has the addresses or names of one host, and a port.
+
+    Returns:
+        For each, the state at the first address that answers. BLOCKED if none does, UNKNOWN if no name resolves.
+    """
+    with ThreadPoolExecutor(len(targets) or 1) as pool:
+        return list(pool.map(lambda target: _state(*target), targets))
+
+
+def _state(names: Sequence[str], port: int) -> str:
+    state = UNKNOWN
+    for name in names:
+        try:
+            found = socket.getaddrinfo(name, port, type=socket.SOCK_STREAM)
+        except (OSError, UnicodeError):
+            continue
+        for family, _, _, _, address in found:
+            try:
+                with socket.socket(family) as probe:
+                    state = _connect(probe, address)
+            except OSError:
+                state = BLOCKED
+            if state != BLOCKED:
+                return state
+    return state
+
+
+def _connect(probe: socket.socket, address: tuple[object, ...]) -> str:
+    linux = sys.platform == "linux"
+    if linux:
+        probe.setsockopt(*_KEEP_ERRORS[probe.family], 1)
+    probe.settimeout(_SECONDS)
+    try:
+        probe.connect(address)
+    except ConnectionRefusedError:
+        return BLOCKED if linux and _has_icmp_error(probe) else CLOSED
+    return OPEN
+
+
+def _has_icmp_error(probe: socket.socket) -> bool:
+    probe.settimeout(0)
+    try:
+        probe.recv(1, socket.MSG_ERRQUEUE)
+    except OSError:
+        return False
+    return True

@@ -1,0 +1,8 @@
+# Changes nothing. The role membership repeats it with the members and the node that joins.
+- name: Check that no firewall blocks the service
+  egi.secrets.check_connections:
+    config_file: "{{ __vault_server_config_file }}"
+    members: "{{ __vault_server_reached | default(ansible_play_hosts) }}"
+    joining: "{{ __vault_server_joining | default('') }}"
+  any_errors_fatal: true
+  when: vault_server_check_connections | egi.secrets.boolean
