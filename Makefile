@@ -101,7 +101,7 @@ mutations: $(VENV)/ready $(CACHE)/openbao/bao  ## insert known faults into the c
 FULL_STORIES := membership upgrade+failover access auto-unseal keys tls acme cluster monitoring+on-call recovery migration installed takeover user-dns teams dns product delivery lab-itself
 FULL_KILLS := site upgrade-cluster rekey replace-site
 FULL_PARTS := $(addprefix kill-,$(FULL_KILLS)) $(FULL_STORIES) integration test simulation
-FULL_NEEDS := $(TEST_NEEDS) $(CACHE)/acme $(CACHE)/browser-packages $(CACHE)/tang-packages
+FULL_NEEDS := $(TEST_NEEDS) $(CACHE)/acme $(CACHE)/browser-packages $(CACHE)/tang-packages $(CACHE)/python-3.13
 PARTS ?= $(FULL_PARTS)
 LANES ?= 2
 
@@ -206,6 +206,10 @@ $(CACHE)/seaweedfs:
 # HashiCorp Vault, for the scenario `product` and tests of the audit log, which are skipped where micromamba is not installed.
 $(CACHE)/vault: | $(CACHE)/seaweedfs
 	@if command -v micromamba > /dev/null; then micromamba create --yes --quiet --prefix $@ --channel conda-forge vault; fi
+
+# For the tests with the newest ansible-core, which does not support the Python of Debian 12.
+$(CACHE)/python-3.13: | $(CACHE)/vault
+	@if command -v micromamba > /dev/null; then micromamba create --yes --quiet --prefix $@ --channel conda-forge python=3.13; fi
 
 # Programs for tests of the monitoring. Installed as packages, they would run as services on this machine.
 $(CACHE)/monitoring: | $(CACHE)/packages

@@ -43,7 +43,7 @@ jobs:
           fetch-depth: 0  # some tests run the code of an earlier release
       - name: Let git read the checkout, which belongs to the runner's user
         run: git config --global --add safe.directory "$GITHUB_WORKSPACE"
-      - name: Install micromamba, for HashiCorp Vault and SeaweedFS
+      - name: Install micromamba, for HashiCorp Vault, SeaweedFS and a newer Python
         uses: mamba-org/setup-micromamba@v2
         with:
           micromamba-binary-path: /usr/local/bin/micromamba

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import os
+import re
 import shutil
 import subprocess
 import sys
@@ -10,16 +11,26 @@ import sysconfig
 from pathlib import Path
 from typing import Any
 
+import pytest
 import yaml
 
 from shared.lab import ANSI, PROJECT, Lab, Run
 
+DEPRECATED = "[DEPRECATION WARNING]"
 SSH_CONFIG = """\
 User debian
 IdentityFile {state}/ssh/ansible_ed25519
 HostKeyAlias {address}
 UserKnownHostsFile {state}/ssh/known_hosts
 """
+
+
+def newest_python() -> Path:
+    """Return a Python for the newest ansible-core. With that of Debian 12, pip gives 2.19."""
+    python = PROJECT / ".cache/python-3.13/bin/python"
+    if not python.exists():
+        pytest.skip(f"needs micromamba, and then: make {python.parents[1]}")
+    return python
 
 
 class Encrypted(str):
@@ -38,9 +49,10 @@ class Controller:
         lab: the lab whose hosts it reaches by their names.
         home: an empty directory.
         source: `git` for the last commit, or `package` for a package built from the checkout.
+        newest: take the newest ansible-core and packages that pip gives, as the README does. Otherwise the pinned ones.
     """
 
-    def __init__(self, lab: Lab, home: Path, source: str) -> None:
+    def __init__(self, lab: Lab, home: Path, source: str, *, newest: bool = False) -> None:
         self.lab = lab
         self.home = home
         self.collection = home / ".ansible/collections/ansible_collections/egi/secrets"
@@ -56,7 +68,7 @@ class Controller:
             "ANSIBLE_SSH_COMMON_ARGS": f"-F {home}/ssh-config",  # in place of ~/.ssh/config
             "VAULT_TOKEN": "",
         }
-        self._install(source)
+        self._install(source, newest=newest)
         self._copy_example()
         hosts = [
             f"Host {node}.lab.test\n" + SSH_CONFIG.format(state=lab.state, address=lab.addresses[node]) for node in lab.nodes
@@ -72,9 +84,9 @@ class Controller:
         assert done.returncode == 0, done.stdout + done.stderr
         return done.stdout
 
-    def _install(self, source: str) -> None:
-        (self.home / "pins").write_text(self._call(sys.executable, "-m", "pip", "freeze"))
-        self._call(sys.executable, "-m", "venv", "venv")
+    def _install(self, source: str, *, newest: bool) -> None:
+        (self.home / "pins").write_text("" if newest else self._call(sys.executable, "-m", "pip", "freeze"))
+        self._call(newest_python() if newest else sys.executable, "-m", "venv", "venv")
         pip = ("python", "-m", "pip", "install", "--constraint", "pins")
         self._call(*pip, "ansible-core")
         url = f"git+file://{PROJECT}"
@@ -106,6 +118,11 @@ class Controller:
         """Encrypt a value for the inventory."""
         password = f"--vault-password-file={self.lab.state}/vault-password"
         return Encrypted(self._call("ansible-vault", "encrypt", password, "--output", "-", stdin=secret))
+
+    def warnings(self) -> list[str]:
+        """Return what all runs so far have called deprecated, and their warnings about groups, each with its place."""
+        log = ANSI.sub("", (self.home / "runs.log").read_text())
+        return sorted({*re.findall(rf"(?:{re.escape(DEPRECATED)}|Could not match).*(?:\nOrigin: .*)?", log)})
 
     def files(self) -> dict[Path, int]:
         """Return the files of the installed collection with their times, without Ansible's own bytecode of plugins."""

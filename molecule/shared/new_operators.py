@@ -14,9 +14,11 @@ from shared.lab import Lab, wait_for
 NAME, ALIAS, VO = "vault.services.lab.test", "secrets.egi.lab.test", "vo.access.egi.eu"
 
 
-def controller_with_inventory(lab: Lab, factory: pytest.TempPathFactory, source: str) -> Iterator[Controller]:
+def controller_with_inventory(
+    lab: Lab, factory: pytest.TempPathFactory, source: str, *, newest: bool = False
+) -> Iterator[Controller]:
     """Yield a controller with the example filled in. Afterwards the installed collection must be unchanged."""
-    one, people = Controller(lab, factory.mktemp(source), source), Checkin(lab).people
+    one, people = Controller(lab, factory.mktemp(source), source, newest=newest), Checkin(lab).people
     installed = one.files()
     one.set(
         service_zone="lab.test",
@@ -38,7 +40,8 @@ def stand_up(lab: Lab, controller: Controller) -> None:
     """The three runs of the README."""
     assert "egi.secrets.operate.unseal" in controller.play("site", password=True).text
     controller.play("operate.unseal", operator="bob")
-    controller.play("site", password=True, jwt=Checkin(lab).token("alice"))
+    last = controller.play("site", password=True, jwt=Checkin(lab).token("alice"))
+    assert [words for words in ("new access token", "cannot connect", "cannot send") if words in last.text] == []
     assert sorted(lab.api(node, "GET", "sys/health").status for node in lab.nodes) == [200, 429, 429]
     assert json.loads((controller.service / ".state/unseal-bundle.json").read_text())["root_token"]["revoked_at"]
 

@@ -19,7 +19,6 @@ from typing import Any
 
 from ansible.errors import AnsibleActionFail
 from ansible.module_utils.common.arg_spec import ArgumentSpecValidator
-from ansible.module_utils.common.parameters import remove_values
 from ansible.module_utils.common.yaml import yaml_load
 from ansible.plugins.action import ActionBase
 from ansible.utils.display import Display
@@ -95,7 +94,7 @@ class Operation(ActionBase):
                 result |= {"failed": True, "msg": str(error)}
             except Exception as error:  # Ansible would show it with the secrets that it may quote
                 result |= {"failed": True, "msg": f"{type(error).__name__}: {error}", "exception": traceback.format_exc()}
-        masked: dict[str, Any] = remove_values(_plain(result), secrets)
+        masked: dict[str, Any] = _masked(_plain(result), sorted(secrets, key=len, reverse=True))
         return masked
 
     def hosts(self, names: Iterable[str] | None = None) -> list[Mapping[str, Any]]:
@@ -194,6 +193,18 @@ def _specification(options: Mapping[str, Any]) -> dict[str, Any]:
 def _plain(value: Any) -> Any:  # noqa: ANN401
     """Return a value without Ansible's own types of strings, which YAML and other libraries do not know."""
     return json.loads(json.dumps(value, default=lambda date: date.isoformat()))  # YAML reads 2026-12-01 as a date
+
+
+def _masked(value: Any, secrets: list[str]) -> Any:  # noqa: ANN401
+    """Return a plain value without the secrets in its texts. A secret that contains another one must come first."""
+    if isinstance(value, dict):
+        return {key: _masked(each, secrets) for key, each in value.items()}
+    if isinstance(value, list):
+        return [_masked(each, secrets) for each in value]
+    if isinstance(value, str):
+        for secret in secrets:
+            value = value.replace(secret, "********")
+    return value
 
 
 class _Progress(io.StringIO):

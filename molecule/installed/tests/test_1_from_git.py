@@ -44,6 +44,17 @@ def test_a_stopped_vault_that_was_installed_by_hand_is_refused(lab: Lab, control
     assert all(is_bare(lab, node) for node in lab.nodes)
 
 
+def test_a_firewall_on_a_node_is_named_before_the_first_change(lab: Lab, controller: Controller) -> None:
+    table = "table inet site { chain input { type filter hook input priority 0; tcp dport 8201 drop; }; }\n"
+    lab.ssh("vault-infn", "nft --file -", stdin=table)
+    run = controller.run("deploy.vault", password=True)
+    lab.ssh("vault-infn", "nft delete table inet site")
+
+    assert run.returncode != 0
+    assert f"cannot connect to vault-infn ({lab.addresses['vault-infn']}) on TCP port 8201" in run.text, run.output[-3000:]
+    assert all(is_bare(lab, node) for node in lab.nodes)
+
+
 def test_three_runs_stand_it_up_and_no_temporary_file_has_the_tls_key(lab: Lab, controller: Controller) -> None:
     node = "vault-iisas"
     lines = [line for line in lab.secret(f"tls/{node}.key").splitlines() if len(line) > 40]
@@ -68,3 +79,7 @@ def test_two_operators_make_a_root_token(controller: Controller) -> None:
     controller.play("operate.generate_root", "-e", "operator=alice")
 
     assert "BEGIN PGP MESSAGE" in (controller.service / ".state/root-token.asc").read_text()
+
+
+def test_nothing_is_deprecated_and_no_optional_group_is_missed(controller: Controller) -> None:
+    assert controller.warnings() == []

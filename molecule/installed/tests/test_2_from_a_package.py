@@ -1,4 +1,4 @@
-"""The collection from a package stands up the service with failover, on new hosts. Users then work with it."""
+"""The collection from a package stands up the service with failover and the newest ansible-core. Users work with it."""
 
 from __future__ import annotations
 
@@ -19,7 +19,7 @@ def controller(lab: Lab, tmp_path_factory: pytest.TempPathFactory) -> Iterator[C
     for node in lab.nodes:
         lab.lose(node)
     lab.install("vault")
-    yield from controller_with_inventory(lab, tmp_path_factory, "package")
+    yield from controller_with_inventory(lab, tmp_path_factory, "package", newest=True)
 
 
 def test_three_runs_stand_it_up(lab: Lab, controller: Controller) -> None:
@@ -38,7 +38,7 @@ def test_three_runs_stand_it_up(lab: Lab, controller: Controller) -> None:
     controller.play("operate.show_drift", jwt=Checkin(lab).token("alice"))
 
 
-def test_a_vm_gets_the_secret_of_a_vo_also_after_a_site_was_killed(lab: Lab) -> None:
+def test_a_vm_gets_the_secret_of_a_vo_also_after_a_site_was_killed(lab: Lab, controller: Controller) -> None:
     def address() -> str:
         return lab.ssh("vm", f"getent ahostsv4 {ALIAS}", check=False).partition(" ")[0]
 
@@ -61,3 +61,7 @@ def test_a_vm_gets_the_secret_of_a_vo_also_after_a_site_was_killed(lab: Lab) -> 
     assert lab.ssh("vm", f"dig +short CNAME {ALIAS}").strip() == f"{NAME}."
     through_alias = login | {"FEDCLOUD_VAULT_ENDPOINT": f"https://{ALIAS}"}
     assert "correct-horse" in ada.run(f"fedcloud secret get --vo {VO} app/db password", through_alias)
+
+
+def test_nothing_is_deprecated_and_no_optional_group_is_missed(controller: Controller) -> None:
+    assert controller.warnings() == []

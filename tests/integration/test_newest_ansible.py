@@ -1,0 +1,48 @@
+"""The newest ansible-core that pip gives, without hosts. The story `installed` deploys and fails over with it."""
+
+from __future__ import annotations
+
+import subprocess
+
+import pytest
+
+from shared.controller import DEPRECATED, newest_python
+from tests.integration import test_output
+from tests.integration.plugins import REPOSITORY
+
+pytestmark = pytest.mark.long
+
+
+@pytest.fixture(scope="module")
+def ansible(tmp_path_factory):
+    venv = tmp_path_factory.mktemp("newest")
+    subprocess.run([newest_python(), "-m", "venv", venv], check=True)
+    packages = ["ansible-core", "--requirement", REPOSITORY / "meta/requirements.txt"]
+    subprocess.run([venv / "bin/pip", "install", "--quiet", "--no-compile", *packages], check=True)
+    return venv / "bin/ansible-playbook"
+
+
+@pytest.fixture(autouse=True)
+def newest(ansible, monkeypatch):
+    monkeypatch.setattr(test_output, "COMMAND", [ansible, *test_output.COMMAND[1:]])
+    monkeypatch.setitem(test_output.ENVIRONMENT, "ANSIBLE_DEPRECATION_WARNINGS", "true")
+
+
+def test_the_short_output_is_the_same(tmp_path):
+    test_output.test_only_changes_messages_and_problems_are_printed(tmp_path)
+
+
+def test_the_playbooks_of_operations_have_no_deprecated_syntax():
+    done = test_output.run(
+        "--syntax-check", *(each for each in REPOSITORY.glob("playbooks/[om]*/*.yml") if not each.is_symlink())
+    )
+
+    assert (done.returncode, DEPRECATED in done.stderr) == (0, False), done.stderr
+
+
+def test_an_operation_uses_nothing_deprecated(tmp_path):
+    task = {"egi.secrets.choose_backup": {}}
+    done = test_output.run("-v", test_output.playbook(tmp_path, [task]))
+
+    assert "has a verified backup" in done.stdout
+    assert DEPRECATED not in done.stderr, done.stderr
