@@ -20,7 +20,7 @@ _OPTIONS = {
     "members": {"type": "list", "elements": "str", "required": True},
     "joining": {"type": "str", "default": ""},
 }
-_TO_JOIN = ("vault_api_port", "vault_cluster_port")
+_TO_JOIN = {"vault_api_port": "vault_api_address", "vault_cluster_port": "vault_cluster_address"}
 _SSH = "backup_ssh_port"
 # The defaults of the roles backup and auto_unseal, which hostvars lacks.
 _SSH_PORT, _TANG_PORT = 22, 8210
@@ -84,7 +84,7 @@ class ActionModule(ActionBase):
 
 
 def _of_member(name: str, host: Mapping[str, Any]) -> Iterator[Target]:
-    ports = [(host[variable], variable) for variable in _TO_JOIN]
+    ports = [(urlsplit(host[address]).port or 443, variable) for variable, address in _TO_JOIN.items()]
     ports += [(port, "vault_server_extra_ports") for port in host.get("vault_server_extra_ports", ())]
     if values.boolean(host.get("auto_unseal_enabled", False)):
         ports.append((host.get("auto_unseal_port", _TANG_PORT), "auto_unseal_port"))
