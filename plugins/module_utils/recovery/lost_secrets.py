@@ -34,6 +34,8 @@ def folder_of(text: str) -> str:
         raise CeremonyError(f"folder {error} Nothing was changed.") from None
     if mount == "teams" and parts and _PLAIN.fullmatch(parts[0]):
         return "/".join([mount, *parts])
+    if mount == "secrets" and parts and "@" in parts[0] and _PLAIN.fullmatch(parts[0]):  # the older layout
+        return "/".join(parts)
     if mount != "secrets" or not parts[1:] or parts[0] not in ("users", "vos") or not _PLAIN.fullmatch(parts[1]):
         raise CeremonyError(
             f"{text!r} is not the folder of a user or VO, such as users/<subject at Check-in> or vos/<name>. Nothing was "

@@ -10,11 +10,11 @@ from dataclasses import dataclass
 from ..client.server import Server
 from ..errors import UserError
 from ..programs.backup.cluster import tree
-from .tokens import USERS
+from .tokens import folders_of
 
 LOCKERS, REST = "lockers and wrapped answers", "the service's own data, and other mounts"
 # Paths in a snapshot. The id of a mount is in clear text, but not its name.
-_FOLDER = re.compile(r"logical/[0-9a-f-]+/((?:users|vos)/[^/]+)/")
+_FOLDER = re.compile(r"logical/[0-9a-f-]+/((?:users|vos)/[^/]+|[^/]+@[^/]+)/")
 _CUBBYHOLE = re.compile(r"logical/[0-9a-f-]+/[0-9A-Za-z]{24,}/")
 
 
@@ -61,12 +61,12 @@ def size_text(size: int) -> str:
 
 def rights(subject: str) -> str:
     """Return the policy for `is_empty` and `remove`. It cannot read."""
-    return f'path "{USERS}{subject}/*" {{ capabilities = ["list", "delete"] }}\n'
+    return "".join(f'path "{folder}*" {{ capabilities = ["list", "delete"] }}\n' for folder in folders_of(subject))
 
 
 def is_empty(server: Server, subject: str) -> bool:
     """Return whether the person has no secret."""
-    return not server.names(f"{USERS}{subject}/")
+    return not any(map(server.names, folders_of(subject)))
 
 
 def remove(server: Server, subject: str) -> int:
@@ -75,8 +75,8 @@ def remove(server: Server, subject: str) -> int:
     Raises:
         UserError: some are left.
     """
-    paths = list(tree(f"{USERS}{subject}", lambda folder: server.names(f"{folder}/")))
+    paths = [path for own in folders_of(subject) for path in tree(own[:-1], lambda folder: server.names(f"{folder}/"))]
     server.each(paths, server.delete)
     if not is_empty(server, subject):
-        raise UserError(f"{USERS}{subject} is not empty yet. The person stays blocked. Run this again.")
+        raise UserError(f"The folder of {subject} is not empty yet. The person stays blocked. Run this again.")
     return len(paths)

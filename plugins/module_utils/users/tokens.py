@@ -41,6 +41,11 @@ class Ended:
     still_open: list[dict[str, str]]
 
 
+def folders_of(subject: str) -> tuple[str, ...]:
+    """Return a person's folder, and that of EGI's older layout. Only a name with @ is certain to be a person's there."""
+    return (f"{USERS}{subject}/", *([f"secrets/{subject}/"] if "@" in subject else []))
+
+
 def end(server: Server, subject: str, entities: Collection[str], *, all_wrapped: bool) -> Ended:
     """Revoke the tokens of these entities, and the wrapped answers from the person's own folder. Verify that they are gone.
 
@@ -55,8 +60,8 @@ def end(server: Server, subject: str, entities: Collection[str], *, all_wrapped:
     """
     found = [each for each in server.each(server.names("auth/token/accessors"), lambda each: _look_up(server, each)) if each]
     wrapped = [each for each in found if each["policies"] == ["response-wrapping"]]
-    own = [each for each in wrapped if each["path"].startswith(f"{USERS}{subject}/") or each.get("entity_id") in entities]
-    doubtful = [each for each in wrapped if not each["path"].startswith(USERS) and not each.get("entity_id")]
+    own = [each for each in wrapped if each["path"].startswith(folders_of(subject)) or each.get("entity_id") in entities]
+    doubtful = [each for each in wrapped if not (each["path"].startswith(USERS) or each.get("entity_id") or each in own)]
     if all_wrapped:
         own, doubtful = [*own, *doubtful], []
     tokens = [each for each in found if each.get("entity_id") in entities and each not in own]

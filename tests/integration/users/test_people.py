@@ -230,6 +230,15 @@ def test_a_removal_deletes_the_folder_and_the_entities_and_reads_nothing(person,
     assert person.change("removed")["changed"] is False
 
 
+def test_a_removal_also_deletes_the_folder_of_the_older_layout(person, service):
+    root = service.server.client()
+    root.write(f"secrets/{person.subject}/a/b", {"a": "b"})
+
+    person.change("removed").succeeded()
+
+    assert root.names(f"secrets/{person.subject}/") == []
+
+
 def test_a_blocked_person_stays_blocked_after_a_removal(person):
     person.use("jwt")
     person.change("blocked").succeeded()
