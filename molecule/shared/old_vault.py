@@ -40,6 +40,7 @@ def fill(api, login_settings, audit_file, count):
     own = f"secrets/users/{{{{identity.entity.aliases.{accessors['jwt/']}.name}}}}/*"
     policies = {
         "user": f'path "{own}" {{ capabilities = {ALL} }}\npath "auth/token/create" {{ capabilities = ["update"] }}',
+        "personal": f'path "{own.replace("users/", "")}" {{ capabilities = {ALL} }}',  # the name of a declared policy
         "vo-members": f'path "secrets/vos/{VO}/*" {{ capabilities = {ALL} }}',
         "job": json.dumps({"path": {"team/data/*": {"capabilities": ["read"], "denied_parameters": {"version": ["9"]}}}}),
     }
@@ -49,6 +50,7 @@ def fill(api, login_settings, audit_file, count):
     permissive = {"role_type": "jwt", "user_claim": "sub", "bound_claims_type": "glob", "bound_claims": {"sub": "*"}}
     permissive |= {"token_policies": ["user"], "token_ttl": "12h"}
     api("POST", "auth/jwt/role/anybody", permissive)
+    api("POST", "auth/jwt/role/demo", permissive | {"token_policies": ["personal"]})
     api(
         "POST",
         "auth/jwt/role/member",

@@ -34,3 +34,11 @@
           ansible.builtin.import_role:
             name: vault_cluster
             tasks_from: unlock
+
+    - name: Note the use of an old Vault's logins on nodes that have joined since the move
+      ansible.builtin.include_role:
+        name: migration
+        tasks_from: watch-new-nodes
+      vars:
+        migration_moved: "{{ vault_config_outcome.moved }}"
+      when: vault_config_outcome.moved | default(0) > 0

@@ -1,9 +1,10 @@
 # Closes everything that the old service has left open. Guide: docs/migration.md
 #
-# What it does     revokes all tokens and lockers from before the move; deletes the old logins, roles, policies and groups that the
+# What it does     revokes the old tokens and lockers; deletes the old logins, roles, policies and groups that the
 #                  inventory does not declare. --check lists them. Secrets stay
 # What it needs    an operator's access token in OIDC_ACCESS_TOKEN
-# What it refuses  a service on which egi.secrets.site has not run
+# What it refuses  a service on which egi.secrets.site has not run; to shut out clients that have logged in since the move, or the
+#                  owners of older folders, unless you add -e shut_out=true
 # If interrupted   run it again
 ---
 - name: Close the old service's logins
@@ -11,9 +12,12 @@
   gather_facts: false
   become: true
   any_errors_fatal: true
+  vars:
+    migration_shut_out: "{{ shut_out | default(false) | egi.secrets.boolean }}"
   tasks:
     - name: Check the options and the variables
       egi.secrets.check_input:
+        options: { shut_out: bool }
       run_once: true
 
     - name: Hold the lock while the service is changed

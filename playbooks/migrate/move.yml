@@ -18,6 +18,15 @@
         name: migration
         tasks_from: require-addresses
 
+    - name: Check that the old hosts can be reached
+      ansible.builtin.import_role:
+        name: migration
+        tasks_from: check-old-reachable
+
+    - name: Leave out the old hosts that are down
+      ansible.builtin.meta: end_host
+      when: inventory_hostname in migration_old_hosts_down
+
     - name: Check that the host has the old server
       ansible.builtin.import_role:
         name: migration
@@ -151,5 +160,5 @@
       egi.secrets.show:
         msg:
           - The service has moved. It has no backups and no failover yet.
-          - Next, run egi.secrets.site with --check --diff, and then without. Unset VAULT_TOKEN before.
+          - Next, unset VAULT_TOKEN, set OIDC_ACCESS_TOKEN, and run egi.secrets.site.
       run_once: true

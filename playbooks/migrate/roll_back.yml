@@ -40,6 +40,11 @@
         name: vault_server
         tasks_from: check-host
 
+    - name: Check that the old hosts can be reached
+      ansible.builtin.import_role:
+        name: migration
+        tasks_from: check-old-reachable
+
     - name: Read where the generic names point
       ansible.builtin.import_role:
         name: migration

@@ -16,8 +16,10 @@ from ansible_collections.egi.secrets.plugins.module_utils.reconcile import (
     audit,
     declare,
     grants,
+    older_folders,
     operator_clients,
     policies,
+    postponed,
     programs,
     settings,
 )
@@ -39,7 +41,7 @@ class ActionModule(Operation):
 
     def operate(self, options: dict[str, Any]) -> dict[str, Any]:
         """Run the operation."""
-        declared = programs.with_vo_folders(options["declared"])
+        declared = older_folders.added_to(programs.with_vo_folders(options["declared"]))
         declared["policies"] = [*declared["policies"], *settings.service_policies(declared["services"])]
         declared["roles"] = [*declared["roles"], *settings.service_roles(declared["services"])]
         not_compared = _drop_unknown_secrets(declared["auth"]) if self.check_mode and not options["validate_only"] else []
@@ -50,13 +52,14 @@ class ActionModule(Operation):
             problems = [*declaration.policy_problems(), *operator_clients.problems(declared, options["operator_client_ids"])]
             if problems:
                 raise DeclarationError("\n".join(problems))
-            shown = ("type", "auth", "alias")
+            shown = ("type", "auth", "alias", "policy", "token_policies", "default_role", "oidc_client_id")
             objects = {
                 str(each.ident): {key: each.content[key] for key in shown if key in each.content}
                 for each in declaration.all_objects({})
             }
             return {"changed": False, "objects": objects}
         outside: dict[str, Any] = {"grants": [], "blocked": [], "open_blocks": []}
+        old = postponed.Postponed()
         devices, audited = declared["audit"], audit.AuditChanges()
         leader, _ = active_node(arguments.connection(options))
         server = Server(leader.node, options["ca_file"], options["timeout"], options["concurrency"])
@@ -64,6 +67,8 @@ class ActionModule(Operation):
             with server, _login(server, options) as name:
                 if options["access_only"]:  # the first root token: what it does must be in the audit log
                     audited = audit.enable(server, devices, check_mode=self.check_mode)
+                old = postponed.read(server)
+                declaration = old.applied_to(declaration)
                 limits = {name: options[name] for name in ("access_only", "lock_out_all_vos")}
                 run = Run(server, declaration, Secret(options["jwt"]), **limits)
                 result = run.run(check_mode=self.check_mode)
@@ -84,6 +89,7 @@ class ActionModule(Operation):
                 *policies.hiding_copies(Path(options["policy_dir"]), declaration.templates),
             ],
             "not_compared": not_compared,
+            "moved": old.moved,
             "acted_as": name,
             "diff": diff_of(result.plan) if self._task.diff else {},
             **outside,

@@ -20,6 +20,8 @@ from ansible_collections.egi.secrets.plugins.module_utils.keys import bundle as 
 from ansible_collections.egi.secrets.plugins.module_utils.keys import root_token
 from ansible_collections.egi.secrets.plugins.module_utils.keys.initialise import Plan
 from ansible_collections.egi.secrets.plugins.module_utils.migration import (
+    adoption,
+    closing,
     new_keys,
     obstacles,
     old_access,
@@ -69,6 +71,8 @@ class ActionModule(Operation):
         else:
             with self._old() as server:
                 facts = old_service.survey(server, content=True)
+            facts["host_problems"] = self._host_problems()
+            facts["addresses"] = [node["url"] for node in self.options["nodes"]]
         return {"report": survey.report(facts, self._target()), "blockers": obstacles.blockers(facts, self._target())}
 
     def check_old(self) -> Result:
@@ -82,6 +86,8 @@ class ActionModule(Operation):
             problems.append("migration_until has passed. Set it to the day on which the old logins will be closed.")
         if problems:
             raise MigrationError("\n".join([*problems, "Nothing was changed."]))
+        for problem in self._host_problems():  # the move itself tests whether it can close the host
+            self.warn(problem)
         return {}
 
     def check_old_active(self) -> Result:
@@ -125,7 +131,7 @@ class ActionModule(Operation):
         bundle = new_keys.bundle_of(self._plan(), converted)
         with self._as_root(bundle) as server:
             audit.enable(server, self.options["audit"], check_mode=False)
-            old_access.adopt(server, self._target(), converted["tokens"])
+            adoption.adopt(server, self._target(), converted["tokens"])
         message = f"{converted['revoked']} old root tokens are revoked. {len(converted['tokens'])} other tokens are valid."
         return {"changed": True, "bundle": bundle.render(), "message": message}
 
@@ -160,7 +166,7 @@ class ActionModule(Operation):
     def prove(self) -> Result:
         """Prove that every secret is there, and that all nodes vote."""
         with self._as_root(self._bundle) as server:
-            message = records.prove(server, self._snapshot)
+            message = records.prove(server, self._snapshot, read_all=self.options["read_all"])
             new_keys.wait_for_voters(server, len(self.options["nodes"]))
         return {"message": message}
 
@@ -193,7 +199,8 @@ class ActionModule(Operation):
         """Return notes and problems for the status."""
         with session.as_operator(self.options, active_node(arguments.connection(self.options), 0)[0]) as server:
             record = old_access.read(server)
-        doors, until = old_access.doors(record, self.options["uses"], time.time()), self.options["until"]
+            logins = old_access.logins(server, record, self.options["uses"])
+        doors, until = [*old_access.doors(record, self.options["uses"], time.time()), *logins], self.options["until"]
         if record == old_access.Record():
             return {"notes": ["Nothing of the old service is open. Remove migration_until from the inventory."], "todo": []}
         if time.time() > self._until:
@@ -207,10 +214,14 @@ class ActionModule(Operation):
             record = old_access.read(server)
             if record == old_access.Record():
                 return {"message": "Nothing of the old service is open."}
-            if not self.check_mode:
-                old_access.close(server, record)
-        closed = ", ".join([*record.objects, "all tokens and lockers from before the move"])
-        return {"changed": True, "message": f"{'Would be closed' if self.check_mode else 'Closed'}: {closed}."}
+            closing.require_declared_logins(server)
+            losses = closing.losses(server, record, self.options["uses"])
+            if losses and not (self.check_mode or self.options["shut_out"]):
+                raise MigrationError("\n".join([*losses, "To shut them out, add -e shut_out=true. Nothing was changed."]))
+            left = [closing.BATCH_TOKENS] if self.check_mode else closing.close(server, record)
+        closed = ", ".join([*record.objects, "the tokens and lockers from before the move"])
+        said = [f"{'Would be closed' if self.check_mode else 'Closed'}: {closed}.", *left, *losses]
+        return {"changed": True, "message": "\n".join(said)}
 
     # --- options and logins --------------------------------------------------------------------------------------------
 
@@ -233,6 +244,11 @@ class ActionModule(Operation):
     def _names(self) -> tuple[Name, ...]:
         settings = self.options["names"]["settings"]
         return tuple(parse(settings).names) if settings else ()
+
+    def _host_problems(self) -> list[str]:
+        apis = arguments.connection(self.options)
+        names = self.options["members"] or [api.node.name for api in apis]
+        return old_service.host_problems(dict(zip(names, apis, strict=True)), self.options["down"])
 
     def _target(self) -> Target:
         return Target(product_named(self.options["product"]), **self.options["target"])

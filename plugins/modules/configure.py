@@ -140,6 +140,7 @@ options:
         type: list
         elements: str
         default: []
+      older_folders: {description: Users also have the folder C(secrets/<subject>/)., type: bool, default: false}
       service_accounts:
         description: Service accounts at the identity provider. The role C(jwt/personal) gives them the folders of their VOs.
         type: list
@@ -227,7 +228,7 @@ plan:
   elements: dict
   sample: [{action: update, id: "role:jwt/personal"}]
 objects:
-  description: The declared objects by their ids, with the types of mounts and the aliases of groups.
+  description: The declared objects by their ids, with the fields that the survey of an old Vault needs.
   returned: with O(validate_only)
   type: dict
 foreign: {description: Objects that others created., returned: always, type: list, elements: str}
@@ -249,5 +250,6 @@ blocked:
   type: list
   elements: dict
 open_blocks: {description: A message for each block that is not complete., returned: always, type: list, elements: str}
+moved: {description: "Unix time of a move from an old Vault whose access is open, or 0.", returned: always, type: int}
 acted_as: {description: The login that was used., returned: always, type: str, sample: role configurator}
 """

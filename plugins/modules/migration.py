@@ -19,7 +19,7 @@ options:
     choices: [survey, check_old, check_old_active, take_snapshot, check_old_unchanged, check_keys, convert, unseal,
       submit_shares, prove, check_no_writes, read_names, read_old_access, close_old_access]
   target:
-    description: "The new service: C(version), C(objects), C(subjects), C(client_ids) and C(issuer)."
+    description: "The new service: C(version), C(objects), C(subjects), C(client_ids), C(issuer) and the claims."
     type: dict
   from_snapshot: {description: Survey the snapshot that the key holders have opened., type: bool, default: false}
   snapshot: {description: The old service's snapshot on the controller., type: path}
@@ -38,6 +38,9 @@ options:
   wait: {description: Seconds to wait for the shares of other operators., type: float, default: 600}
   names: {description: The checkers' C(settings) and the C(dyndns_ca)., type: dict}
   uses: {description: The last uses that each node has noted., type: list, elements: dict, default: []}
+  down: {description: Old hosts that are expected to be down., type: list, elements: str, default: []}
+  read_all: {description: "Read each secret for the proof, not only a sample.", type: bool, default: false}
+  shut_out: {description: Close the old access although users need it., type: bool, default: false}
   until: {description: When the old logins must be closed., type: str}
 extends_documentation_fragment: [egi.secrets.operation, egi.secrets.operation.login, egi.secrets.operation.product]
 """

@@ -34,3 +34,17 @@
   old: "    if mixed := mixed_products(states):"
   new: "    if mixed := []:"
   test: tests/integration/migration/test_migration.py::test_openbao_does_not_join_a_cluster_of_vault
+
+- fault: The first site.yml takes the old default role from portals, and the old policy personal from its tokens.
+  promise: docs/migration.md, Apply the inventory
+  file: plugins/module_utils/reconcile/postponed.py
+  old: "        if not self.moved:"
+  new: "        if True:"
+  test: tests/integration/migration/test_old_users.py::test_everybody_has_the_same_rights_until_the_closing[vault]
+
+- fault: A token that an old role has made after the move survives the closing.
+  promise: docs/migration.md, Close the old access
+  file: plugins/module_utils/migration/old_tokens.py
+  old: "    return revoked, spared"
+  new: "    return [], spared"
+  test: tests/integration/migration/test_old_users.py::test_after_the_closing_only_the_inventory_gives_rights[vault]

@@ -10,10 +10,12 @@ import pytest
 
 from shared.lab import wait_for
 from shared.old_vault import VO
+from shared.programs import WORKING
 
 OLD = ("old-iisas", "old-infn", "old-ifca")
 SITE = "site.yml"
 ONLY_NODES = ("--limit", "vault,localhost")  # DNS is deployed, and this lab has no monitoring host
+NO_PROGRAMS = ("-e", json.dumps({"vault_config_portals": [], "vault_config_service_accounts": []}))
 
 
 def has_data(story):
@@ -54,6 +56,12 @@ def test_the_opened_snapshot_can_be_surveyed(story):
     assert f"Mount secrets/: kv version 1, {len(story.secrets)} secrets" in run.text
 
 
+def test_egis_programs_work_with_the_old_service(story):
+    story.programs("old-infn").store()
+
+    assert story.programs("old-infn").results() == WORKING
+
+
 def test_the_copy_of_a_killed_rehearsal_is_closed(story):
     story.run("migrate/rehearse.yml", kill_at="Submit your shares")
 
@@ -91,13 +99,13 @@ def test_an_old_script_with_a_valid_host_secret_stops_the_move(story):
     script = "curl -u " + name + ":{} https://dyndns-iisas.lab.test/nic/update\n"
     story.lab.ssh(
         "old-ifca",
-        "cat > /usr/local/bin/check-vault",
+        "cat > /etc/vault.d/check-vault",
         stdin=script.format(story.lab.secret(f"dyndns/{name}.secret").strip()),
     )
 
-    assert "/usr/local/bin/check-vault on old-ifca has a host secret" in story.run("migrate/move.yml", fails=True).text
+    assert "/etc/vault.d/check-vault on old-ifca has a host secret" in story.run("migrate/move.yml", fails=True).text
 
-    story.lab.ssh("old-ifca", "cat > /usr/local/bin/check-vault", stdin=script.format("replaced"))
+    story.lab.ssh("old-ifca", "cat > /etc/vault.d/check-vault", stdin=script.format("replaced"))
 
 
 def test_the_hosts_are_prepared_again(story):
@@ -114,6 +122,15 @@ def test_a_wrong_address_of_an_old_host_stops_the_move(story, tmp_path, reached,
 
     assert said in story.run("migrate/move.yml", "-i", str(tmp_path / "wrong.yml"), fails=True).text
     assert all(story.reaches("vm-job", node) for node in OLD)
+
+
+def test_an_old_host_that_cannot_be_reached_stops_the_move_before_the_pause(story, tmp_path):
+    (tmp_path / "down.yml").write_text(json.dumps({"all": {"hosts": {"old-ifca": {"ansible_port": 2}}}}))
+
+    run = story.run("migrate/move.yml", "-i", str(tmp_path / "down.yml"), fails=True)
+
+    assert "The old host old-ifca cannot be reached by SSH" in run.text
+    assert "PLAY [Move the service]" not in run.text
 
 
 def test_a_move_without_the_other_operator_opens_the_old_service_again(story):
@@ -171,6 +188,10 @@ def test_the_move_loses_no_acknowledged_write(story):
     print(figures)
 
 
+def test_egis_programs_work_after_the_move(story):
+    assert story.programs("vault-infn").results() == WORKING
+
+
 def test_no_old_key_is_left_on_a_disk(story):
     keys = [*story.keys, *(base64.b64decode(key).hex() for key in story.keys), story.tokens["reader"]]
 
@@ -186,25 +207,27 @@ def test_after_a_write_the_way_back_is_refused(story):
 def test_check_mode_shows_all_that_the_first_site_changes(story):
     run = story.run(SITE, *ONLY_NODES, "--check", "--diff", jwt=story.checkin.token("alice"))
 
-    for expected in ("policy:default", "sys/capabilities-self", "default_role: anybody", "role:jwt/personal"):
+    for expected in ("policy:default", "sys/capabilities-self", "policy:personal.new", "role:jwt/personal"):
         assert expected in run.text
 
 
 def test_old_tokens_and_lockers_work_after_site_and_the_status_names_them(story):
-    story.run(SITE, *ONLY_NODES, jwt=story.checkin.token("alice"))
+    story.run(SITE, *ONLY_NODES, *NO_PROGRAMS, jwt=story.checkin.token("alice"))
     ada, locker = (story.client("vault-ifca", story.tokens[name]) for name in ("ada", "locker"))
 
     assert ada.write("auth/token/renew-self", {})["auth"]["lease_duration"] > 0
     assert locker.read("cubbyhole/db") == {"password": "in the locker"}
     login = ada.write("auth/jwt/login", {"jwt": story.checkin.token("ada")})["auth"]
-    assert login["token_policies"] == ["default", "personal"]
+    assert login["token_policies"] == ["default", "user"]
     assert story.client("vault-ifca", login["client_token"]).names(f"secrets/users/{story.ada}/")
+    assert story.programs("vault-ifca").results() == WORKING
     status = story.run(
         "operate/show_status.yml", "-e", "migration_until=2026-01-01", fails=True, jwt=story.checkin.token("alice")
     )
     for expected in (
         "policy:user, last used",
-        "role:jwt/anybody, not used since",
+        "role:jwt/member, not used since",
+        "Client portal with role:jwt/anybody, 14 logins since the move",
         "owners' groups, last used",
         "group:members, last",
     ):
@@ -212,7 +235,15 @@ def test_old_tokens_and_lockers_work_after_site_and_the_status_names_them(story)
     assert "declared until 2026-01-01. Run egi.secrets.migrate.close_old_access" in status.text
 
 
+def test_the_closing_refuses_to_shut_out_the_programs(story):
+    run = story.run("migrate/close_old_access.yml", fails=True, jwt=story.checkin.token("alice"))
+
+    for expected in ("Client portal with", "vault_config_service_accounts:", "vault_config_older_folders: true"):
+        assert expected in run.text
+
+
 def test_one_command_closes_the_old_access(story):
+    story.run("deploy/config.yml", "-e", "vault_config_older_folders=true", jwt=story.checkin.token("alice"))
     close, jwt = "migrate/close_old_access.yml", story.checkin.token("alice")
     story.run(close, kill_at="Revoke the old tokens", jwt=jwt)
     story.run(close, jwt=jwt)
@@ -221,6 +252,7 @@ def test_one_command_closes_the_old_access(story):
         assert story.lab.api("vault-infn", "GET", "auth/token/lookup-self", token=story.tokens[name]).status == 403
     logins = {role: {"jwt": story.checkin.token("ada"), "role": role} for role in ("anybody", "personal")}
     assert [story.lab.api("vault-infn", "POST", "auth/jwt/login", each).status for each in logins.values()] == [400, 200]
+    assert story.programs("vault-infn").results() == WORKING
 
 
 def test_a_plain_snapshot_is_restored_as_the_page_on_downgrades_says(story):

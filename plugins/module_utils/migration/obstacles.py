@@ -10,7 +10,7 @@ from ..programs.migration.facts import BUILT_IN
 from ..reconcile.ledger import MOUNT
 from .target import Facts, Target, access_objects
 
-# Tokens with these policies get nothing that each user does not get.
+# Each user has these. Old ones other than `default` keep their rules until the closing.
 _HARMLESS = ("policy:default", "policy:personal", "policy:web", "policy:personal-vo")
 # `bao plugin list` of OpenBao 2.7.2. The others are external plugins there.
 _IN_OPENBAO = {
@@ -27,7 +27,12 @@ def old_product(facts: Facts) -> Product:
 
 def blockers(facts: Facts, target: Target) -> list[str]:
     """Return why the move is refused, each with what to do first."""
-    return [*_of_server(facts, target), *_of_mounts(facts, target), *_of_names(facts, target)]
+    return [
+        *facts.get("host_problems", ()),
+        *_of_server(facts, target),
+        *_of_mounts(facts, target),
+        *_of_names(facts, target),
+    ]
 
 
 def dead_mounts(facts: Facts, target: Target) -> list[str]:

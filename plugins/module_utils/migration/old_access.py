@@ -1,6 +1,6 @@
-"""The old service's logins, roles, policies, groups and tokens: keeps them working, names them, and closes them.
+"""The record of the old service's logins, roles, policies, groups and tokens, and what the status says of them.
 
-The move records them beside the ledger. What the inventory declares later is no longer old.
+The move stores it beside the ledger. What the ledger lists later is no longer old.
 """
 
 from __future__ import annotations
@@ -9,30 +9,20 @@ import datetime as dt
 import json
 import time
 from collections.abc import Iterable, Mapping, Sequence
-from dataclasses import dataclass, field
+from dataclasses import asdict, dataclass, field, replace
 from typing import Any
 
-from ..client.login import temporary_approle
 from ..client.server import Server
-from ..client.transport import Secret
 from ..errors import MigrationError, RefusedError
-from ..programs.migration import facts as read_facts
 from ..programs.migration.uses import LOCKERS
 from ..reconcile import ledger, live
-from ..reconcile.objects import Ident, api_path
 from ..waiting import Wait
-from .target import Target
+from . import clients, succession
 
 CLOSE = "egi.secrets.migrate.close_old_access"
-FORMAT = 1
+FORMAT = 2
 _RECORD = "ledger/migration"
 _TOKENS_A_DOCUMENT = 10_000  # a request may have 1 MiB
-_MARK = "# The policy default of the old service, for tokens that have this policy too."
-_CLOSER = """
-path "auth/token/revoke-accessor" { capabilities = ["update"] }
-path "auth/token/revoke-self" { capabilities = ["update"] }
-path "auth/token/roles/*" { capabilities = ["delete"] }
-"""
 
 
 @dataclass(frozen=True)
@@ -44,72 +34,30 @@ class Record:
         lockers: number of lockers.
         lockers_end: when the last one ends, in seconds since the epoch.
         documents: number of documents with the accessors of all tokens.
+        moved: when the service moved, in seconds since the epoch. Format 1 lacks this and the following fields.
+        default_roles: path of an adopted login → its old default role, and the declared one.
+        groups: declared name of an adopted group → its old policies.
+        older_folders: number of folders `secrets/<subject>/`.
     """
 
     objects: Mapping[str, Sequence[str]] = field(default_factory=dict)
     lockers: int = 0
     lockers_end: int = 0
     documents: int = 0
+    moved: int = 0
+    default_roles: Mapping[str, Sequence[str]] = field(default_factory=dict)
+    groups: Mapping[str, Sequence[str]] = field(default_factory=dict)
+    older_folders: int = 0
 
 
-def adopt(server: Server, target: Target, tokens: Sequence[Mapping[str, Any]]) -> None:
-    """Prepare a restored copy for the first site.yml, and record what is old.
-
-    Args:
-        server: the API, with a root token.
-        target: the new service.
-        tokens: `accessor`, `policies` and `ends` of each old token.
-    """
-    facts = read_facts.configuration(server)
-    old = target.old_objects(facts)
-    # A locker inherits the policies of its owner's groups, so those get no further rights.
-    inherited = {name for group in facts["groups"].values() for name in group["policies"]}
-    inherited -= {name for each in (*tokens, *facts["roles"].values()) for name in _policies_of(each)}
-    for name, text in facts["policies"].items():
-        if f"policy:{name}" in old and name not in inherited:
-            server.write(f"sys/policies/acl/{name}", {"policy": with_default(text, facts["policies"]["default"])})
-    if "control-group" in server.names("sys/policies/acl"):  # built into HashiCorp Vault, and a leftover in OpenBao
-        server.delete("sys/policies/acl/control-group")
-    for name, declared in target.adopted_groups(facts).items():
-        server.write(f"identity/group/id/{facts['groups'][name]['id']}", {"name": declared})
-
+def create(server: Server, record: Record, tokens: Sequence[str]) -> None:
+    """Store the record, and the accessors of all old tokens."""
     server.write(f"sys/mounts/{ledger.MOUNT}", {"type": "kv", "options": {"version": "2"}})
-    accessors = [token["accessor"] for token in tokens]
-    parts = [accessors[start : start + _TOKENS_A_DOCUMENT] for start in range(0, len(accessors), _TOKENS_A_DOCUMENT)]
+    parts = [tokens[start : start + _TOKENS_A_DOCUMENT] for start in range(0, len(tokens), _TOKENS_A_DOCUMENT)]
     for number, part in enumerate(parts):
         _store(server, f"{_RECORD}-{number}", {"accessors": "\n".join(part)})
-    ends = [token["ends"] for token in tokens if token["ends"]]
-    objects = {name: facts["groups"][name[6:]]["policies"] if name.startswith("group:") else [] for name in old}
     # As one text, because OpenBao limits the number of strings in a request.
-    record = {"objects": objects, "lockers": len(ends), "lockers_end": max(ends, default=0), "documents": len(parts)}
-    _store(server, _RECORD, {"format": FORMAT, "record": json.dumps(record)})
-
-
-def _policies_of(token_or_role: Mapping[str, Any]) -> list[str]:
-    return list(token_or_role.get("policies") or token_or_role.get("token_policies") or [])
-
-
-def with_default(policy: str, default: str) -> str:
-    """Return a policy that also has the rules of the old policy `default`, such as the renewal of a token."""
-    return f"{_as_hcl(policy).rstrip()}\n\n{_MARK}\n{_as_hcl(default)}"
-
-
-def _as_hcl(policy: str) -> str:
-    """Return a policy as HCL. The server also accepts JSON, which cannot be joined with it."""
-    if not policy.lstrip().startswith("{"):
-        return policy
-
-    def block(content: Mapping[str, Any]) -> str:
-        fields = (f"{json.dumps(k)} = {block(v) if isinstance(v, dict) else json.dumps(v)}" for k, v in content.items())
-        return "{\n" + "\n".join(fields) + "\n}"
-
-    paths = json.loads(policy).get("path") or {}
-    return "\n".join(
-        f"path {json.dumps(path)} {block(each)}"
-        for part in (paths if isinstance(paths, list) else [paths])
-        for path, rules in part.items()
-        for each in (rules if isinstance(rules, list) else [rules])
-    )
+    _store(server, _RECORD, {"format": FORMAT, "record": json.dumps(asdict(replace(record, documents=len(parts))))})
 
 
 def _store(server: Server, name: str, content: Mapping[str, Any]) -> None:
@@ -125,8 +73,8 @@ def _store(server: Server, name: str, content: Mapping[str, Any]) -> None:
             return
 
 
-def read(server: Server) -> Record:
-    """Return what is still open. It is empty after `close`.
+def as_stored(server: Server) -> Record:
+    """Return the record as the move has stored it. It is empty after the closing.
 
     Raises:
         MigrationError: the record is of a later release.
@@ -134,14 +82,62 @@ def read(server: Server) -> Record:
     stored = (server.read(f"{ledger.MOUNT}/data/{_RECORD}") or {}).get("data")
     if not stored:
         return Record()
-    if stored.get("format") != FORMAT:
+    if stored.get("format") not in (1, FORMAT):
         raise MigrationError(f"The record of the move has the format {stored.get('format')}. Update this collection.")
-    content = json.loads(stored["record"])
-    managed = ledger.read(server).managed
-    declared = {f"{kind}:{name}" for kind, names in managed.items() for name in names}
-    present = set(map(str, live.read(server, [], managed["auth"]).present)) - declared
-    objects = {name: of for name, of in content["objects"].items() if name in present or name.startswith("token-role:")}
-    return Record(**content | {"objects": objects})
+    return Record(**json.loads(stored["record"]))
+
+
+def read(server: Server) -> Record:
+    """Return what is still open."""
+    record, managed = as_stored(server), ledger.read(server)
+    present = set(map(str, live.read(server, [], managed.managed["auth"]).present)) - declared(managed)
+
+    def is_open(name: str) -> bool:
+        in_old_login = name.startswith("role:") and f"auth:{name[5:].rpartition('/')[0]}" in present
+        return name in present or in_old_login or name.startswith("token-role:")
+
+    return replace(record, objects={name: of for name, of in record.objects.items() if is_open(name)})
+
+
+def declared(managed: ledger.Ledger) -> set[str]:
+    """Return the ids of the objects in the ledger."""
+    return {f"{kind}:{name}" for kind, names in managed.managed.items() for name in names}
+
+
+def accessors(server: Server, record: Record) -> list[str]:
+    """Return the accessors of the tokens from before the move."""
+    documents = (server.read(f"{ledger.MOUNT}/data/{_RECORD}-{number}") or {} for number in range(record.documents))
+    return [each for document in documents for each in (document.get("data") or {}).get("accessors", "").split()]
+
+
+def remove(server: Server, record: Record) -> None:
+    """Delete the record."""
+    for name in (*(f"{_RECORD}-{number}" for number in range(record.documents)), _RECORD):
+        server.delete(f"{ledger.MOUNT}/metadata/{name}")
+
+
+def successors(server: Server, record: Record, roles: Iterable[str]) -> dict[str, clients.Successor]:
+    """Return what the users of each of these old roles get after the closing."""
+    managed, found = ledger.read(server), {}
+    for name in roles:
+        path, _, short = name.rpartition("/")
+        old_default, default = record.default_roles.get(path, ("", ""))
+        same = succession.declared_role(server, managed, name)
+        role = same or succession.declared_role(server, managed, f"{path}/{default}")
+        audiences = succession.read_role(server, name).get("bound_audiences", ()) if role else ()
+        found[name] = clients.Successor(role, bool(same) or short == old_default, audiences)
+    return found
+
+
+def logins(server: Server, record: Record, uses: Iterable[Mapping[str, Any]]) -> list[str]:
+    """Return a sentence for each client that logs in with an old role."""
+    found = [each for each in clients.seen(uses) if f"role:{each.role}" in record.objects]
+    after = successors(server, record, {each.role for each in found})
+    return [
+        f"{each} since the move, last {shown_time(each.last)}."
+        + (" The closing would shut it out." if any(after[each.role].refusals(each)) else "")
+        for each in found
+    ]
 
 
 def doors(record: Record, uses: Iterable[Mapping[str, float]], now: float) -> list[str]:
@@ -156,7 +152,7 @@ def doors(record: Record, uses: Iterable[Mapping[str, float]], now: float) -> li
 
     def last_use(*names: str) -> str:
         last = max((node.get(name, 0) for node in nodes for name in names), default=0)
-        return f"last used {_time(last)}" if last else "not used since the move"
+        return f"last used {shown_time(last)}" if last else "not used since the move"
 
     found = [
         f"Open door of the old service: {name}, {last_use(name, *(f'group-policy:{each}' for each in policies))}."
@@ -165,46 +161,11 @@ def doors(record: Record, uses: Iterable[Mapping[str, float]], now: float) -> li
     if record.lockers_end > now:
         found.append(
             f"Open door of the old service: up to {record.lockers} lockers, which inherit their owners' groups, "
-            f"{last_use(LOCKERS)}. The last one ends {_time(record.lockers_end)}."
+            f"{last_use(LOCKERS)}. The last one ends {shown_time(record.lockers_end)}."
         )
     return found
 
 
-def close(server: Server, record: Record) -> None:
-    """Revoke the old tokens and lockers, and delete the old objects. An interrupted run can be repeated.
-
-    Args:
-        server: the API, with the login of a configurator.
-        record: what is open.
-
-    Raises:
-        MigrationError: the declared logins do not exist yet.
-    """
-    if not ledger.read(server).has(Ident("role", "jwt/personal")):
-        raise MigrationError("The declared logins do not exist yet. Run egi.secrets.site first. Nothing was changed.")
-    names = [f"{_RECORD}-{number}" for number in range(record.documents)]
-    documents = [(server.read(f"{ledger.MOUNT}/data/{name}") or {}).get("data") or {} for name in names]
-    with temporary_approle(server, "close-old-access", _CLOSER) as login:
-        token = Secret(server.write("auth/approle/login", login)["auth"]["client_token"])
-
-        def revoke(accessor: str) -> None:
-            try:
-                server.request("POST", "auth/token/revoke-accessor", {"accessor": accessor}, token=token)
-            except RefusedError as error:
-                if not any(words in " ".join(error.reasons) for words in ("invalid accessor", "not found")):
-                    raise
-
-        for name in record.objects:  # logins come first, so that nobody gets a new token
-            kind, _, short = name.partition(":")
-            if kind == "token-role":
-                server.request("DELETE", f"auth/token/roles/{short}", token=token)
-            else:
-                server.delete(api_path(Ident(kind, short)))
-        server.each([each for document in documents for each in document.get("accessors", "").split()], revoke)
-        server.request("POST", "auth/token/revoke-self", token=token)
-    for name in (*names, _RECORD):
-        server.delete(f"{ledger.MOUNT}/metadata/{name}")
-
-
-def _time(seconds: float) -> str:
+def shown_time(seconds: float) -> str:
+    """Return a time, given in seconds since the epoch, for a message."""
     return f"{dt.datetime.fromtimestamp(seconds, dt.UTC):%Y-%m-%d %H:%M} UTC"

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterator, Mapping
+from collections.abc import Collection, Iterator, Mapping
 from contextlib import contextmanager
 from pathlib import Path
 from typing import Any
@@ -17,6 +17,7 @@ from ..programs.migration.opening import LEFT_OUT
 from ..recovery.snapshot import draft
 
 TOKEN_VARIABLE = "OLD_VAULT_TOKEN"  # noqa: S105 - its name
+_DOWN = "migration_old_hosts_down"
 _CONCURRENCY = 4  # the service has users
 
 
@@ -38,6 +39,31 @@ def active(apis: list[Api]) -> Api:
         f"No node of the group old_vault is active. {states} The old CA must be in migration_old_ca_file, and this "
         "controller's address in migration_operator_addresses."
     )
+
+
+def host_problems(apis: Mapping[str, Api], down: Collection[str]) -> list[str]:
+    """Return a sentence for each old host that does not answer, unless it is expected to be down.
+
+    Args:
+        apis: by the name of each old host in the inventory.
+        down: the hosts that the move leaves out.
+
+    Raises:
+        MigrationError: one of these is no old host, or serves users.
+    """
+    if unknown := sorted(set(down) - apis.keys()):
+        raise MigrationError(f"{_DOWN} has {', '.join(unknown)}, which is not in the group old_vault. Remove it there.")
+    found = []
+    for name, health in zip(apis, in_parallel(list(apis.values()), lambda api: api.health()), strict=True):
+        if not isinstance(health, SecretsError):
+            if name in down and health.role in ("active", "standby"):
+                raise MigrationError(f"{name} serves users, so the move must close it. Remove it from {_DOWN}.")
+        elif name not in down:
+            found.append(
+                f"The old host {name} does not answer at {apis[name].node.url}. Repair it. Or make sure that it stays off, "
+                f"and add it to {_DOWN}."
+            )
+    return found
 
 
 @contextmanager

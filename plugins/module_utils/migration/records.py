@@ -7,19 +7,21 @@ the same value, gives another ciphertext.
 from __future__ import annotations
 
 import hashlib
+import re
 from collections import Counter
 from collections.abc import Mapping
 from dataclasses import dataclass
 from pathlib import Path
 
 from ..client.server import Server
-from ..errors import MigrationError
+from ..errors import MigrationError, RefusedError
 from ..programs.backup import snapshots
 from ..programs.migration import facts
 from ..reconcile.ledger import MOUNT
 from ..recovery.snapshot import draft
 
-_SAMPLE = 20  # secrets of each mount that are also read
+_SAMPLE = 20  # secrets of each mount that are also read while users wait
+_SHOWN = 10  # secrets that cannot be read
 
 
 @dataclass(frozen=True)
@@ -60,12 +62,13 @@ def compare(server: Server, snapshot: Path) -> Difference:
     )
 
 
-def prove(server: Server, snapshot: Path) -> str:
+def prove(server: Server, snapshot: Path, *, read_all: bool = False) -> str:
     """Prove that a server has every secret of a snapshot, and return a sentence that says so.
 
     Args:
         server: the API, with a root token.
         snapshot: the file that was restored.
+        read_all: read each secret of KV version 1, not only a sample.
 
     Raises:
         MigrationError: it has not.
@@ -76,16 +79,33 @@ def prove(server: Server, snapshot: Path) -> str:
     mounts = facts.mounts(server)
     plain = {each["uuid"]: path for path, each in mounts.items() if (each["type"], each["version"]) == ("kv", "1")}
     stored = sorted(_digests(snapshot, plain))
+    sample = []
     for mount in plain.values():
         paths = [f"{mount}/{path}" for each, path in stored if each == mount]
-        sample = paths[:: len(paths) // _SAMPLE + 1]
-        if not all(server.each(sample, lambda path: server.read(path) is not None)):
-            raise MigrationError(f"The new cluster has the records of {mount}/, but does not return them.")
+        sample += paths if read_all else paths[:: len(paths) // _SAMPLE + 1]
+    if failures := list(filter(None, server.each(sample, lambda path: _failure(server, path)))):
+        heading = (
+            f"The new cluster has all records, but cannot return {len(failures)} of {len(sample)} secrets that were read:"
+        )
+        advice = "A known cause of HTTP 500 is a number beyond 1.8e308. Let the owner store it as text in the old service."
+        raise MigrationError("\n".join([heading, *failures[:_SHOWN], advice]))
     counts = [
         f"{count} {'secrets' if mount in plain.values() else 'records'} in {mount}/"
         for mount, count in sorted(found.same.items())
     ]
-    return f"Every secret is there: {', '.join(counts) or 'the old service has none'}."
+    return (
+        f"Every secret is there: {', '.join(counts) or 'the old service has none'}. All have the same ciphertext. Of the "
+        f"{len(stored)} secrets in KV version 1, {len(sample)} were also read."
+    )
+
+
+def _failure(server: Server, path: str) -> str:
+    """Return why a secret cannot be read; empty if it can."""
+    try:
+        return "" if server.read(path) is not None else f"  {path}: not found"
+    except RefusedError as error:
+        cause = re.sub(r"number \S+", "a number", "; ".join(error.reasons))  # the server quotes the value
+        return f"  {path}: HTTP {error.status}, {cause or 'without a reason'}"
 
 
 def _digests(snapshot: Path, stores: Mapping[str, str]) -> dict[tuple[str, str], bytes]:

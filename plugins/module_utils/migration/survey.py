@@ -9,36 +9,42 @@ from fnmatch import fnmatchcase
 
 import yaml
 
+from ..products import OPENBAO, VAULT
 from ..programs.migration.facts import BUILT_IN
-from . import obstacles
+from ..reconcile import older_folders
+from ..reconcile.postponed import keeps_its_name
+from . import clients, obstacles, rights
 from .target import Facts, Target, access_objects
 
 _WIDTH = 110
-_SHOWN = 10  # subjects that are listed
+_SHOWN = 10  # subjects or folders that are listed
 _ENTITLEMENT = re.compile(r"urn:mace:egi\.eu:group:([a-z0-9._-]+)(?::role=member)?#aai\.egi\.eu")
-_PATH = re.compile(r'^\s*(?:path\s+)?"([^"]*/[^"]*)"\s*:?\s*\{', re.MULTILINE)
-# Paths in the policy `default` of a new server.
-_STOCK = ("auth/token/", "cubbyhole/", "sys/", "identity/entity/", "identity/oidc/", "agent-registry/")
+_SUPPORTED = "1.14.1"  # https://openbao.org/docs/migration-guide
 
 
 def report(facts: Facts, target: Target) -> str:
     """Return the survey as text."""
     sections = {
-        "The old service": _found(facts),
+        "The old service": [*_found(facts), *_support(facts, target)],
         "Adopted: their data and users stay, and the inventory manages them": _adopted(facts, target),
         "Replaced": _replaced(facts, target),
         "Kept": _kept(facts, target),
+        "Rights today, and after close_old_access": rights.comparison(facts, target),
         "Cannot work": [
             *(f"STOPS THE MOVE: {each}" for each in obstacles.blockers(facts, target)),
             *obstacles.dead_mounts(facts, target),
+            *_broken_roles(facts, target),
+            *_unopened(facts, target),
         ],
         "What users will notice": _noticed(facts, target),
-        "Who the declared logins refuse": _refused(facts, target),
+        "Who the declared logins refuse, after close_old_access": _refused(facts, target),
     }
     lines = []
     for heading, sentences in sections.items():
         wrapped = [
-            textwrap.fill(each, _WIDTH, initial_indent="  - ", subsequent_indent="    ", break_long_words=False)
+            textwrap.fill(
+                each, _WIDTH, initial_indent="  - ", subsequent_indent="    ", break_long_words=False, break_on_hyphens=False
+            )
             for each in sentences
         ]
         lines += [heading, *(wrapped or ["  Nothing."]), ""]
@@ -54,13 +60,14 @@ def proposal(facts: Facts, target: Target) -> dict[str, object]:
     ]
     vos = {name: f"urn:mace:egi.eu:group:{name}:role=member#aai.egi.eu" for name in facts["vo_folders"]}
     vos |= {found[1]: found[0] for found in map(_ENTITLEMENT.fullmatch, texts) if found}
-    patterns = {f"*@{each.rpartition('@')[2]}" if "@" in each else each for each in facts["subjects"]}
+    older = _older_folders(facts, target)
     logins = facts["auth"].values()
     proposed = {
         "vault_config_issuer": next((each["issuer"] for each in logins if each.get("issuer")), ""),
-        "vault_config_client_ids": sorted({*_clients(facts), *target.client_ids}),
+        "vault_config_portals": list(map(clients.program, _other_clients(facts, target))),
         "vault_config_web_client_id": next((each["client"] for each in logins if each.get("client")), ""),
-        "vault_config_subjects": sorted(patterns),
+        "vault_config_subjects": sorted(set(map(clients.pattern_of, {*facts["subjects"], *older}))),
+        older_folders.VARIABLE: bool(older),
         "vault_config_vos": [{"name": name, "entitlement": entitlement} for name, entitlement in sorted(vos.items())],
     }
     return {name: value for name, value in proposed.items() if value}
@@ -95,8 +102,11 @@ def _replaced(facts: Facts, target: Target) -> Iterator[str]:
     yield "By the move: the unseal keys, by PGP shares. Root tokens are revoked; their children stay."
     yield "By the move: all audit devices and rate limits, by those of the inventory."
     same = [name for name in access_objects(facts) if name in target.objects and name.startswith(("role:", "policy:"))]
+    same = [name for name in same if not keeps_its_name(name)]
     same += [f"the settings of auth:{path}" for path in facts["auth"] if f"config:{path}" in target.objects]
     yield f"By the first egi.secrets.site: {_listed(same)}."
+    if later := [name for name in target.old_objects(facts) if name in target.objects]:
+        yield f"By close_old_access: {_listed(later)}. Until then, the names of the declared ones end in .new."
 
 
 def _kept(facts: Facts, target: Target) -> Iterator[str]:
@@ -107,30 +117,78 @@ def _kept(facts: Facts, target: Target) -> Iterator[str]:
     yield "Until they end, or until close_old_access: all tokens and lockers."
 
 
+def _support(facts: Facts, target: Target) -> Iterator[str]:
+    if (obstacles.old_product(facts), target.product) == (VAULT, OPENBAO) and facts["version"] != _SUPPORTED:
+        yield (
+            f"OpenBao supports a migration only from Vault {_SUPPORTED}. These playbooks also accept {facts['version']}, so "
+            "rehearse: that tests it with your data."
+        )
+
+
+def _broken_roles(facts: Facts, target: Target) -> Iterator[str]:
+    kept = target.old_objects(facts)
+    for name, role in facts["roles"].items():
+        settings = target.objects.get(f"config:{name.rpartition('/')[0]}")
+        if f"role:{name}" not in kept:
+            yield f"role:{name}: egi.secrets.site replaces it. In the old service, give its users a role with another name."
+        elif settings and role["role_type"] == "oidc":
+            client = settings.get("oidc_client_id")
+            if not client or client not in (role.get("bound_audiences") or [client]):
+                yield f"role:{name}, after egi.secrets.site: the declared login does not have the web client of this role."
+
+
+def _unopened(facts: Facts, target: Target) -> Iterator[str]:
+    found = rights.unopened(facts, target)
+    if older := found.pop(f"secrets/{rights.SUBJECT}/", 0):
+        yield (
+            f"After close_old_access: {older} secrets in the older layout, secrets/{rights.SUBJECT}/. Their owners keep "
+            f"them with {older_folders.VARIABLE}: true, if vault_config_subjects accepts them."
+        )
+    if found:
+        folders = ", ".join(f"{count} in {folder}" for folder, count in found.most_common(_SHOWN))
+        yield (
+            f"After close_old_access: {found.total()} secrets that no declared policy opens: {folders}"
+            f"{', …' if len(found) > _SHOWN else ''}. They stay stored. Declare their VO, their subject, or a policy."
+        )
+
+
+def _older_folders(facts: Facts, target: Target) -> set[str]:
+    names = {found[1] for path in facts.get("paths", ()) if (found := re.match("secrets/([^/]+)/", path))}
+    return {name for name in names if target.is_older_folder(f"{name}/")}
+
+
 def _noticed(facts: Facts, target: Target) -> Iterator[str]:
     tokens = facts["tokens"]
     yield "All: the service refuses connections during the move, and for the TTL of its names."
+    yield (
+        f"Users of the old nodes' own names{_in_brackets(facts.get('addresses', ()))}: they are refused from the move on. "
+        "Only the generic names move. Change the guides, probes and EGI_SECRETS_NODES that have these names. A name works "
+        "again if its host becomes a node: docs/migration.md#keep-your-hosts."
+    )
+    yield "Portals: rate limits count by address. See vault_config_login_rate and vault_config_request_rate."
     yield "VMs with a locker: nothing. A locker keeps the groups of its owner, until these are closed."
     yield "Users and jobs with a token: nothing. They can renew it as before, through its old policies."
-    own = [path for path in _PATH.findall(facts["policies"].get("default", "")) if not path.startswith(_STOCK)]
-    if own:
-        yield f"Lockers and new logins lose these paths of the policy default: {_listed(own)}."
+    if own := rights.added_to_default(facts):
+        yield f"Lockers and declared roles lose these paths of the policy default: {_listed(own)}."
     if tokens["only_default"]:
-        yield f"{tokens['only_default']} tokens have only the policy default. They can no longer be renewed."
+        yield f"{tokens['only_default']} tokens have only the policy default. They lose its old rules, and their renewal."
     yield f"Scripts with a root token ({tokens['root']} exist): they stop working, and so do its batch tokens and leases."
     for path, method in facts["auth"].items():
         if f"auth:{path}" not in target.objects:
             yield f"Users of the login {path}/: nothing until close_old_access, which removes it. Declare it to keep it."
         elif method.get("default_role"):
             yield (
-                f"Users who log in at {path}/ without a role: they get the declared role in place of "
-                f"{method['default_role']}. It opens their own folder; for VOs see docs/client.md."
+                f"Users who log in at {path}/ without a role: nothing until close_old_access. Then they get the declared "
+                f"role in place of {method['default_role']}. It opens their own folder; for VOs see docs/client.md."
             )
         if f"auth:{path}" in target.objects and target.issuer and method.get("issuer") not in (None, "", target.issuer):
             yield f"Users of {method['issuer']} at {path}/: they are refused, because vault_config_issuer differs."
     for name, role in facts["roles"].items():
-        if role["user_claim"] not in (None, "sub"):
-            yield f"Users of role:{name}: they have the folder of the claim {role['user_claim']}. New logins use sub."
+        if role["user_claim"] not in (None, target.user_claim):
+            yield (
+                f"Users of role:{name}: they have the folder of the claim {role['user_claim']}. New logins use "
+                f"{target.user_claim}. If the values differ, set vault_config_user_claim before the move."
+            )
     if vos := [name for name in facts["vo_folders"] if f"role:jwt/{name}" not in target.objects]:
         yield f"Members of {_listed(vos)}: close_old_access locks them out of their folder. Add them to vault_config_vos."
     if facts["leases"]:
@@ -141,13 +199,13 @@ def _refused(facts: Facts, target: Target) -> Iterator[str]:
     refused = [each for each in facts["subjects"] if not any(fnmatchcase(each, pattern) for pattern in target.subjects)]
     more = ", …" if len(refused) > _SHOWN else ""
     yield f"Subjects that vault_config_subjects refuses, of {len(facts['subjects'])}: {_listed(refused[:_SHOWN])}{more}."
-    clients = sorted(_clients(facts) - set(target.client_ids))
-    yield f"Clients of the old roles that vault_config_client_ids refuses: {_listed(clients)}."
-    unbound = [name for name, role in facts["roles"].items() if role["role_type"] == "jwt" and not _bound(role, "azp")]
+    yield f"Clients of the old roles that are not declared: {_listed(_other_clients(facts, target))}."
+    roles = {name: role for name, role in facts["roles"].items() if role["role_type"] == "jwt"}
+    unbound = [name for name, role in roles.items() if not _bound(role, target.client_claim)]
     if unbound:
         yield (
             f"Which other clients are in use cannot be told: {_listed(unbound)} accept tokens of any client, and the server "
-            "keeps no record of them. Ask the users, and watch the last use of these roles in show_status."
+            "keeps no record of them. After the move, show_status names each client that logs in."
         )
 
 
@@ -155,13 +213,18 @@ def _mounts(facts: Facts) -> dict[str, Facts]:
     return {path: mount for path, mount in sorted(facts["mounts"].items()) if mount["type"] not in BUILT_IN}
 
 
-def _clients(facts: Facts) -> set[str]:
-    return {client for role in facts["roles"].values() for client in _bound(role, "azp") if "*" not in client}
+def _other_clients(facts: Facts, target: Target) -> list[str]:
+    bound = {client for role in facts["roles"].values() for client in _bound(role, target.client_claim)}
+    return sorted(client for client in bound - set(target.client_ids) if "*" not in client)
 
 
 def _bound(role: Facts, claim: str) -> list[str]:
     value = (role["bound_claims"] or {}).get(claim) or []
     return [str(each) for each in (value if isinstance(value, list) else [value])]
+
+
+def _in_brackets(names: Iterable[str]) -> str:
+    return f" ({_listed(names)})" if names else ""
 
 
 def _listed(names: Iterable[str]) -> str:

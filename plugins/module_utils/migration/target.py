@@ -4,9 +4,12 @@ from __future__ import annotations
 
 from collections.abc import Mapping, Sequence
 from dataclasses import dataclass
+from fnmatch import fnmatchcase
 from typing import Any
 
 from ..products import Product
+from ..reconcile.older_folders import SHARED
+from ..reconcile.postponed import keeps_its_name
 
 Facts = Mapping[str, Any]  # see programs/migration/facts.py
 
@@ -18,18 +21,35 @@ class Target:
     Attributes:
         product: its product.
         version: its version.
-        objects: id, such as `policy:personal` → `type` of a mount, `auth` and `alias` of a group.
+        objects: id, such as `policy:personal` → some of its fields: see the result of the operation `configure`.
         subjects: patterns of the subjects that may log in.
         client_ids: clients whose access tokens are accepted.
         issuer: of access tokens.
+        client_claim: the claim with the client.
+        user_claim: the claim with the subject.
     """
 
     product: Product
     version: str
-    objects: Mapping[str, Mapping[str, str]]
+    objects: Mapping[str, Mapping[str, Any]]
     subjects: Sequence[str] = ()
     client_ids: Sequence[str] = ()
     issuer: str = ""
+    client_claim: str = "azp"
+    user_claim: str = "sub"
+
+    def is_older_folder(self, name: str) -> bool:
+        """Return whether a name in the list of secrets/ is a person's folder."""
+        subject = name.removesuffix("/")
+        return subject not in (name, *SHARED) and ("@" in name or any(fnmatchcase(subject, each) for each in self.subjects))
+
+    def default_roles(self, facts: Facts) -> dict[str, tuple[str, str]]:
+        """Return path → old and declared default role, of each login whose settings are declared."""
+        return {
+            path: (method["default_role"].lower(), self.objects[f"config:{path}"].get("default_role", ""))
+            for path, method in facts["auth"].items()
+            if "default_role" in method and f"config:{path}" in self.objects
+        }
 
     def adopted_groups(self, facts: Facts) -> dict[str, str]:
         """Return old name → declared name of the groups that have a declared alias. An alias can have only one group."""
@@ -42,10 +62,12 @@ class Target:
         return {name: declared[alias] for name, alias in aliases.items() if alias in declared}
 
     def old_objects(self, facts: Facts) -> list[str]:
-        """Return the ids of the logins, roles, policies and groups that are not declared. They give access too."""
+        """Return the ids of the logins, roles, policies and groups that stay as they are until the closing."""
         adopted = self.adopted_groups(facts)
         return [
-            name for name in access_objects(facts) if name not in self.objects and name.removeprefix("group:") not in adopted
+            name
+            for name in access_objects(facts)
+            if (name not in self.objects or keeps_its_name(name)) and name.removeprefix("group:") not in adopted
         ]
 
 

@@ -23,6 +23,16 @@ argument_specs:
         type: list
         elements: int
         description: TCP ports at which users reach an old host, also through a proxy. Default is 443, and the ports of the new service.
+      migration_old_hosts_down:
+        type: list
+        elements: str
+        default: []
+        description: Hosts of the group C(old_vault) that are off. The move does not close them, so nobody may unseal them again.
+      migration_old_script_paths:
+        type: list
+        elements: str
+        default: [/etc, /home, /opt, /root, /usr/local, /var/spool/cron]
+        description: Where the move searches the old hosts for a script that could move the generic names back.
       migration_wait:
         type: int
         default: 600

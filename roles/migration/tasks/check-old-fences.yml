@@ -3,7 +3,7 @@
   ansible.builtin.slurp:
     src: /etc/secrets-migration-fence.nft
   delegate_to: "{{ item }}"
-  loop: "{{ __migration_old }}"
+  loop: "{{ __migration_old_up }}"
   run_once: true
   register: __migration_fences
 

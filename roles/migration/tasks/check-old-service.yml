@@ -2,6 +2,7 @@
   egi.secrets.migration:
     step: check_old
     members: "{{ __migration_old }}"
+    down: "{{ migration_old_hosts_down }}"
     ca_file: "{{ migration_old_ca_file }}"
     target: "{{ __migration_target }}"
     until: "{{ migration_until | string if migration_is_real | default(false) else omit }}"

@@ -1,6 +1,11 @@
+- name: Read which clients have logged in
+  ansible.builtin.import_tasks: read-uses.yml
+
 - name: Revoke the old tokens and lockers, and delete the old logins, roles, policies and groups
   egi.secrets.migration:
     step: close_old_access
+    uses: "{{ __migration_known_uses }}"
+    shut_out: "{{ migration_shut_out | default(false) | egi.secrets.boolean }}"
   run_once: true
   register: __migration_closed
 
@@ -9,5 +14,5 @@
 
 - name: Report what was closed
   egi.secrets.show:
-    msg: "{{ __migration_closed.message }}"
+    msg: "{{ [__migration_closed.message] + (__migration_unknown_uses if __migration_closed is changed else []) }}"
   run_once: true

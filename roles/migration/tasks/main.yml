@@ -19,6 +19,7 @@
     step: survey
     from_snapshot: "{{ __migration_from_snapshot }}"
     members: "{{ __migration_old }}"
+    down: "{{ migration_old_hosts_down }}"
     ca_file: "{{ migration_old_ca_file }}"
     target: "{{ __migration_target }}"
   delegate_to: "{{ __migration_first }}"

@@ -1,16 +1,11 @@
 # For show_status, which must not fail.
 - name: Read when the old logins were last used
-  ansible.builtin.slurp:
-    src: /var/lib/secrets-migration-uses/uses.json
-  register: __migration_uses
-  failed_when: false  # the status names the nodes without this file
-  ignore_unreachable: true
-  when: not vault_server_report.unreachable | default(false)
+  ansible.builtin.import_tasks: read-uses.yml
 
 - name: Read which old logins are open
   egi.secrets.migration:
     step: read_old_access
-    uses: "{{ __migration_all_uses.values() | select | map('b64decode') | map('from_json') | list }}"
+    uses: "{{ __migration_known_uses }}"
     until: "{{ migration_until | string }}"
     timeout: 2
   run_once: true

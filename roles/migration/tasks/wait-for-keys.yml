@@ -1,15 +1,6 @@
 # migration_given_snapshot: a file on the controller. Empty: one is taken of the old service.
-- name: Write the program
-  egi.secrets.host_files:
-    files: "{{ __migration_program_dirs + __migration_program_files }}"
-
-- name: Write the command
-  ansible.builtin.template:
-    src: program.j2
-    dest: /usr/local/bin/secrets-migration
-    owner: root
-    group: root
-    mode: "0755"
+- name: Install the program
+  ansible.builtin.import_tasks: install-program.yml
 
 - name: Start the program that keeps the old keys
   when: inventory_hostname == __migration_first

@@ -1,6 +1,7 @@
 # Derived values. Do not set them in the inventory.
 __migration_first: "{{ groups['vault'] | first }}"
 __migration_old: "{{ groups['old_vault'] | default([]) }}"
+__migration_old_up: "{{ __migration_old | reject('in', migration_old_hosts_down) }}"
 __migration_profile: "{{ vault_product | egi.secrets.product_profile }}"
 __migration_data_dir: "{{ vault_server_data_dir | default(__migration_profile.paths.data_dir) }}"
 __migration_bundle: "{{ __migration_profile.paths.config_dir }}/unseal-bundle.json"
@@ -11,8 +12,10 @@ __migration_from_snapshot: false  # the playbook survey sets it
 __migration_target:
   version: "{{ vault_version }}"
   objects: "{{ vault_config_declared.objects }}"
-  subjects: "{{ [vault_config_subjects] | flatten }}"
-  client_ids: "{{ vault_config_client_ids }}"
+  subjects: "{{ __vault_config_all_subjects }}"
+  client_ids: "{{ vault_config_client_ids + __vault_config_program_clients }}"
+  client_claim: "{{ vault_config_client_claim }}"
+  user_claim: "{{ vault_config_user_claim }}"
   issuer: "{{ vault_config_issuer }}"
 
 # The state of the move is in state.json on each new node. If a run was killed while it wrote them, the first in this list counts.
@@ -51,11 +54,12 @@ __migration_old_scripts: >-
   {{ __migration_scripts.results | map(attribute='content') | map('b64decode') | zip(__migration_scripts.results | map(attribute='item'))
      | selectattr('0', 'search', __migration_secrets) | map('last') | list if __migration_secrets else [] }}
 
-# For the status.
+# For the status and the closing.
 __migration_all_uses: >-
   {{ dict(groups['vault'] | zip(groups['vault'] | map('extract', hostvars) | map(attribute='__migration_uses.content', default=''))) }}
 __migration_without_uses: "{{ __migration_all_uses | dict2items | rejectattr('value') | map(attribute='key') }}"
-__migration_uses_note: >-
-  {{ ['The last uses of old logins on ' ~ __migration_without_uses | join(', ') ~ ' are not known.']
-     if __migration_without_uses and __migration_open.notes | default([]) | length > 1 else [] }}
+__migration_known_uses: "{{ __migration_all_uses.values() | select | map('b64decode') | map('from_json') | list }}"
+__migration_unknown_uses: >-
+  {{ ['The last uses of old logins on ' ~ __migration_without_uses | join(', ') ~ ' are not known.'] if __migration_without_uses else [] }}
+__migration_uses_note: "{{ __migration_unknown_uses if __migration_open.notes | default([]) | length > 1 else [] }}"
 __migration_not_read: The old service's logins may still be open. To list them, set OIDC_ACCESS_TOKEN.

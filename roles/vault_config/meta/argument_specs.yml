@@ -163,6 +163,12 @@ argument_specs:
                 choices: [read, write]
                 default: read
                 description: Whether it only reads the VO's secrets, or also writes them.
+      vault_config_older_folders:
+        type: bool
+        default: false
+        description: >-
+          Whether users also have the folder C(secrets/<subject>/) and the role C(demo), which fedcloudclient up to 1.3.1 uses. For a
+          service that has taken over an old Vault.
       vault_config_services:
         type: list
         elements: dict

@@ -6,17 +6,31 @@ import os
 from contextlib import contextmanager
 from dataclasses import dataclass, field
 from pathlib import Path
+from types import SimpleNamespace
 
 import pytest
 
+from ansible_collections.egi.secrets.plugins.module_utils import products
 from ansible_collections.egi.secrets.plugins.module_utils.client.api import Api
 from ansible_collections.egi.secrets.plugins.module_utils.client.server import Server
 from ansible_collections.egi.secrets.plugins.module_utils.client.transport import Secret
+from ansible_collections.egi.secrets.plugins.module_utils.keys import bundle, root_token
+from ansible_collections.egi.secrets.plugins.module_utils.keys.initialise import Plan
+from ansible_collections.egi.secrets.plugins.module_utils.keys.preflight import Operator
+from ansible_collections.egi.secrets.plugins.module_utils.migration import (
+    adoption,
+    new_keys,
+    old_service,
+)
+from ansible_collections.egi.secrets.plugins.module_utils.programs.backup.local import LocalServer
+from ansible_collections.egi.secrets.plugins.module_utils.programs.migration.holder import Holder
 from shared import old_vault
+from tests.integration.ceremony import Ceremony
 from tests.integration.configured import ISSUER, Configured, Provider
 from tests.integration.plugins import REPOSITORY
-from tests.integration.servers import Cluster, wait_for
+from tests.integration.servers import Cluster, server_binary, wait_for
 
+POLICIES = REPOSITORY / "files/policies"
 VAULT = REPOSITORY / ".cache/vault/bin/vault"
 OLD_BINARY = Path(os.environ.get("OLD_VAULT_BINARY", VAULT))  # for other releases
 
@@ -29,6 +43,7 @@ def running(directory, authority, binary, names=("n1",)):
         if binary.name == "vault":
             with (server.directory / "server.hcl").open("a") as file:
                 file.write('disable_mlock = true\nenable_unauthenticated_access = ["generate-root"]\n')
+                file.write("raw_storage_endpoint = true\n" if server.name == "old" else "")
     try:
         cluster.start()
         yield cluster
@@ -55,29 +70,77 @@ class Old:
         return [Api(self.cluster.nodes[0], str(self.cluster.ca_file), 5.0)]
 
 
-@pytest.fixture(scope="module")
-def old(tmp_path_factory, authority):
+@contextmanager
+def old_server(directory, authority, provider, login, secrets):
     if not OLD_BINARY.exists():
         pytest.skip(f"{OLD_BINARY} is missing. `make test` installs it where there is micromamba")
-    directory, provider = tmp_path_factory.mktemp("old"), Provider()
     with running(directory, authority, OLD_BINARY, ["old"]) as cluster:
         first = client(cluster, "none").write("sys/init", {"secret_shares": 5, "secret_threshold": 3})
         root = client(cluster, first["root_token"])
         for key in first["keys"][:3]:
             root.write("sys/unseal", {"key": key})
         wait_for(lambda: Configured.is_active(root), 60, cluster.journals)
-        login = {"jwt_validation_pubkeys": [provider.public_key], "bound_issuer": ISSUER}
-        stored = old_vault.fill(root.request, login, str(directory / "audit.log"), 300)
+        stored = old_vault.fill(root.request, login, str(directory / "audit.log"), secrets)
+        yield Old(cluster, provider, first["keys_base64"], {"root": first["root_token"]}, stored)
+
+
+def opened(old, snapshot):
+    """Take a snapshot, and return the program that has its keys."""
+    with old_service.logged_in(old.apis, old.tokens.get("reader", old.tokens["root"])) as server:
+        old_service.take_snapshot(server, snapshot)
+    holder = Holder(server_binary(), snapshot)
+    assert [holder.answer({"do": "key", "key": f"{key}\n"})["given"] for key in old.keys[2:]] == [1, 2, 3]
+    return holder
+
+
+@contextmanager
+def moved(old, holder, target, directory, *, people, authority):
+    """Yield the first new node after the move."""
+    product, snapshot, log = target.product, holder.snapshot, directory / "new-audit.log"
+    with running(directory, authority, VAULT if product == products.VAULT else server_binary()) as cluster:
+        node, ceremony = cluster.servers[0], Ceremony(cluster, people, directory / "controller")
+        wait_for(node.socket.exists, 20)
+        LocalServer(node.socket, node.directory / "raft", 60).replace_data(snapshot)
+        if product == products.OPENBAO:
+            with (node.directory / "server.hcl").open("a") as file:
+                file.write(f'audit "file" "new" {{\n  options {{\n    file_path = "{log}"\n  }}\n}}\n')
+        node.restart()
+        plan = Plan("test", [Operator(each["name"], each["pgp_key_file"], 1) for each in ceremony.operators], 2, "alice")
+        wanted = new_keys.request(plan, product, ceremony.homes("alice"))
+        converted = holder.answer({"do": "convert", "snapshot": str(snapshot), "socket": str(node.socket), **wanted})
+        assert converted["problem"] == ""
+        made = new_keys.bundle_of(plan, converted)
+        bundle.write(ceremony.bundle_file, made.render())
+        token = root_token.decrypt(made, ceremony.homes("alice")).reveal()
+        if product == products.VAULT:
+            client(cluster, token).write("sys/audit/new", {"type": "file", "options": {"file_path": str(log)}})
+        adoption.adopt(client(cluster, token), target, converted["tokens"])
+        yield SimpleNamespace(
+            cluster=cluster,
+            audit_log=log,
+            ceremony=ceremony,
+            converted=converted,
+            root=client(cluster, token),
+            service=Configured(cluster, old.provider, POLICIES, token),
+        )
+
+
+@pytest.fixture(scope="module")
+def old(tmp_path_factory, authority):
+    provider = Provider()
+    login = {"jwt_validation_pubkeys": [provider.public_key], "bound_issuer": ISSUER}
+    with old_server(tmp_path_factory.mktemp("old"), authority, provider, login, 300) as made:
+        cluster, tokens, root = made.cluster, made.tokens, client(made.cluster, made.tokens["root"])
         root.write("sys/policies/acl/migration", {"policy": (REPOSITORY / "files/migration-token.hcl").read_text()})
 
         def child(parent, **settings):
             return client(cluster, parent).write("auth/token/create", settings)["auth"]["client_token"]
 
         jwt = provider.token("ada@egi.eu", azp="portal", entitlements=[old_vault.ENTITLEMENT])
-        tokens = {"root": first["root_token"], "second root": child(first["root_token"])}
+        tokens["second root"] = child(tokens["root"])
         tokens["reader"] = child(tokens["root"], policies=["migration"])
         tokens["job"] = child(tokens["second root"], policies=["job"], ttl="1h")
         tokens["ada"] = root.write("auth/jwt/login", {"jwt": jwt, "role": "member"})["auth"]["client_token"]
         tokens["locker"] = child(tokens["ada"], policies=["default"], ttl="1h", renewable=False, num_uses=50)
         client(cluster, tokens["locker"]).write("cubbyhole/db", {"password": "in the locker"})
-        yield Old(cluster, provider, first["keys_base64"], tokens, stored)
+        yield made

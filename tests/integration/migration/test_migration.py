@@ -4,30 +4,24 @@ from __future__ import annotations
 
 import json
 import time
-from types import SimpleNamespace
 
 import pytest
 
 from ansible_collections.egi.secrets.plugins.module_utils import products
 from ansible_collections.egi.secrets.plugins.module_utils.errors import MigrationError, RefusedError
-from ansible_collections.egi.secrets.plugins.module_utils.keys import bundle, root_token
-from ansible_collections.egi.secrets.plugins.module_utils.keys.initialise import Plan
-from ansible_collections.egi.secrets.plugins.module_utils.keys.preflight import Operator
-from ansible_collections.egi.secrets.plugins.module_utils.migration import new_keys, old_access, old_service, records, survey
+from ansible_collections.egi.secrets.plugins.module_utils.migration import closing, old_access, old_service, records, survey
 from ansible_collections.egi.secrets.plugins.module_utils.migration.target import Target
 from ansible_collections.egi.secrets.plugins.module_utils.programs.backup import snapshots
-from ansible_collections.egi.secrets.plugins.module_utils.programs.backup.local import LocalServer
 from ansible_collections.egi.secrets.plugins.module_utils.programs.migration import uses
 from ansible_collections.egi.secrets.plugins.module_utils.programs.migration.holder import Holder
 from shared.old_vault import ENTITLEMENT, VO
 from tests.integration.ceremony import Ceremony
-from tests.integration.configured import ISSUER, Configured, declared
-from tests.integration.migration.conftest import VAULT, client, running
-from tests.integration.plugins import REPOSITORY, run_plugin
-from tests.integration.servers import server_binary, wait_for
+from tests.integration.configured import ISSUER, Provider, declared
+from tests.integration.migration.conftest import POLICIES, client, moved, old_server, opened, running
+from tests.integration.plugins import run_plugin
+from tests.integration.servers import free_ports, server_binary, wait_for
 
 pytestmark = pytest.mark.long
-POLICIES = REPOSITORY / "files/policies"
 
 
 def declaration(old):
@@ -50,44 +44,20 @@ def refused(server, method, path, body=None):
 
 
 @pytest.fixture(scope="module")
-def snapshot(old, tmp_path_factory):
-    file = tmp_path_factory.mktemp("snapshot") / "old.snap"
-    with old_service.logged_in(old.apis, old.tokens["reader"]) as server:
-        old_service.take_snapshot(server, file)
-    return file
+def holder(old, tmp_path_factory):
+    return opened(old, tmp_path_factory.mktemp("snapshot") / "old.snap")
 
 
 @pytest.fixture(scope="module")
-def holder(old, snapshot):
-    made = Holder(server_binary(), snapshot)
-    assert [made.answer({"do": "key", "key": f"{key}\n"})["given"] for key in old.keys[2:]] == [1, 2, 3]
-    return made
+def snapshot(holder):
+    return holder.snapshot
 
 
 @pytest.fixture(scope="module", params=["openbao", "vault"])
-def new(request, *, old, snapshot, holder, people, authority, tmp_path_factory):
-    """The first new node after the move."""
-    product, directory = products.product_named(request.param), tmp_path_factory.mktemp("new")
-    with running(directory, authority, VAULT if product == products.VAULT else server_binary()) as cluster:
-        node, ceremony = cluster.servers[0], Ceremony(cluster, people, directory / "controller")
-        wait_for(node.socket.exists, 20)
-        LocalServer(node.socket, node.directory / "raft", 60).replace_data(snapshot)
-        node.restart()
-        plan = Plan("test", [Operator(each["name"], each["pgp_key_file"], 1) for each in ceremony.operators], 2, "alice")
-        wanted = new_keys.request(plan, product, ceremony.homes("alice"))
-        converted = holder.answer({"do": "convert", "snapshot": str(snapshot), "socket": str(node.socket), **wanted})
-        assert converted["problem"] == ""
-        made = new_keys.bundle_of(plan, converted)
-        bundle.write(ceremony.bundle_file, made.render())
-        token = root_token.decrypt(made, ceremony.homes("alice")).reveal()
-        old_access.adopt(client(cluster, token), target_of(old, product), converted["tokens"])
-        yield SimpleNamespace(
-            cluster=cluster,
-            ceremony=ceremony,
-            converted=converted,
-            root=client(cluster, token),
-            service=Configured(cluster, old.provider, POLICIES, token),
-        )
+def new(request, *, old, holder, people, authority, tmp_path_factory):
+    target = target_of(old, products.product_named(request.param))
+    with moved(old, holder, target, tmp_path_factory.mktemp("new"), people=people, authority=authority) as made:
+        yield made
 
 
 def test_the_survey_changes_nothing_and_needs_no_right_to_read_a_secret(old, snapshot):
@@ -103,10 +73,11 @@ def test_the_survey_changes_nothing_and_needs_no_right_to_read_a_secret(old, sna
         "Audit devices: file (file)",
         "Live tokens: 6, of which 1 lockers and 2 root tokens",
         f"group:web-members, as group:vo-{VO}",
-        "Cannot work Nothing.",
+        "Cannot work - After close_old_access: 2 secrets that no declared policy opens",
+        "OpenBao supports a migration only from Vault 1.14.1",
         "refuses, of 202: guest@example.org.",
-        "vault_config_client_ids refuses: entitlements-in-token, portal.",
-        "cannot be told: jwt/anybody accept tokens of any client",
+        "that are not declared: entitlements-in-token, portal.",
+        "cannot be told: jwt/anybody, jwt/demo accept tokens of any client",
         f"vault_config_vos: - name: {VO} entitlement: {ENTITLEMENT}",
     ):
         assert expected in report
@@ -194,7 +165,7 @@ def test_only_the_new_shares_unseal_and_new_writes_have_a_new_key(old, new):
 def test_old_access_works_after_the_first_configuration_until_it_is_closed(old, new, snapshot):
     ada, locker, job = (client(new.cluster, old.tokens[name]) for name in ("ada", "locker", "job"))
     with pytest.raises(MigrationError, match=r"Run egi\.secrets\.site first"):
-        old_access.close(new.root, old_access.read(new.root))
+        closing.close(new.root, old_access.read(new.root))
     new.service.run(declaration(old)).succeeded()
 
     assert "renew-self" not in new.root.read("sys/policies/acl/default")["policy"]
@@ -209,14 +180,14 @@ def test_old_access_works_after_the_first_configuration_until_it_is_closed(old, 
     record = old_access.read(operator)
     assert set(record.objects) == {
         *("auth:userpass", "role:jwt/anybody", "role:jwt/member", "token-role:jobs", "group:members"),
-        *("policy:user", "policy:vo-members", "policy:job", "policy:migration"),
+        *("policy:user", "policy:vo-members", "policy:job", "policy:migration", "policy:personal", "role:jwt/demo"),
     }
     assert (record.lockers, record.lockers_end > time.time()) == (1, True)
     with pytest.raises(RefusedError):
-        old_access.close(operator, record)
+        closing.close(operator, record)
 
     for _ in range(2):  # as after an interruption
-        old_access.close(new.service.log_in("configurator"), record)
+        closing.close(new.service.log_in("configurator"), record)
 
     assert all(refused(each, "GET", "auth/token/lookup-self") for each in (ada, locker, job))
     assert old_access.read(operator) == old_access.Record()
@@ -241,3 +212,40 @@ def test_the_last_uses_are_read_from_a_real_audit_log(old, tmp_path):
     )
     doors = old_access.doors(record, [{}, json.loads((tmp_path / "uses.json").read_text())], moved)
     assert ["last used" in door for door in doors] == [True, False, True, True]
+
+
+def test_a_secret_that_openbao_cannot_return_is_named_without_its_value(people, authority, tmp_path):
+    provider, path = Provider(), "secrets/users/user0@egi.eu/z"  # the second one, which is not in the sample
+    login = {"jwt_validation_pubkeys": [provider.public_key]}
+    with old_server(tmp_path / "old", authority, provider, login, 30) as old:
+        root = client(old.cluster, old.tokens["root"])
+        root.delete("secrets/users/guest@example.org/a b")
+        # Vault 1.19 stores this number. Later releases refuse the request.
+        record = path.replace("secrets", f"sys/raw/logical/{root.read('sys/mounts')['secrets/']['uuid']}")
+        root.write(record, {"value": '{"n": 1e400}'})
+        holder = opened(old, tmp_path / "old.snap")
+
+    with moved(old, holder, target_of(old), tmp_path / "new", people=people, authority=authority) as new:
+        assert "Of the 30 secrets in KV version 1, 15 were also read" in records.prove(new.root, holder.snapshot)
+        with pytest.raises(MigrationError, match=f"{path}: HTTP 500") as error:
+            records.prove(new.root, holder.snapshot, read_all=True)
+
+    assert "1e400" not in str(error.value)
+
+
+def test_the_survey_names_an_old_host_that_is_down_and_the_way_on(old, monkeypatch):
+    monkeypatch.setenv("OLD_VAULT_TOKEN", old.tokens["reader"])
+    (up,) = old.cluster.arguments
+    nodes = [up, up | {"name": "off", "url": f"https://localhost:{free_ports(1)[0]}"}]
+    given = {"nodes": nodes, "ca_file": str(old.cluster.ca_file), "target": {"version": "2.7.2", "objects": {}}}
+
+    found, left_out, serving, misspelt = (
+        run_plugin("migration", step="survey", down=down, **given) for down in ([], ["off"], ["old"], ["of"])
+    )
+
+    assert "STOPS THE MOVE: The old host off does not answer" in found.succeeded()["report"]
+    assert "add it to migration_old_hosts_down" in found["blockers"][0]
+    assert left_out["blockers"] == []
+    assert up["url"] in left_out["report"], "the survey says what happens to its name"
+    assert "old serves users" in serving.refused()
+    assert "has of, which is not in the group" in misspelt.refused()

@@ -7,7 +7,7 @@ import json
 import pytest
 
 from ansible_collections.egi.secrets.plugins.module_utils.errors import MigrationError
-from ansible_collections.egi.secrets.plugins.module_utils.migration import old_access
+from ansible_collections.egi.secrets.plugins.module_utils.migration import closing, old_access
 from tests.integration.configured import Configured
 from tests.integration.plugins import REPOSITORY
 from tests.integration.servers import Cluster
@@ -25,11 +25,11 @@ def test_the_record_of_f086cfe_is_read_and_closed_and_a_later_one_refused(tmp_pa
             root.write(f"operations/data/{path}", {"data": content})
 
         record = old_access.read(root)
-        old_access.close(root, record)
+        closing.close(root, record)
 
         assert record == old_access.Record({"token-role:jobs": [], "policy:user": []}, 1, 1798319525, 1)
         assert root.read("sys/policies/acl/user") is None
-        root.write("operations/data/ledger/migration", {"data": {"format": 2}})
+        root.write("operations/data/ledger/migration", {"data": {"format": 3}})
         with pytest.raises(MigrationError, match="Update this collection"):
             old_access.read(root)
     finally:

@@ -88,7 +88,7 @@ def configuration(server: Reader) -> dict[str, Any]:
 
 
 def content(server: Reader, found: Mapping[str, Any], look_up: Callable[[str], Mapping[str, Any]]) -> dict[str, Any]:
-    """Return the numbers of `secrets` and `tokens`, the `subjects`, the `vo_folders`, and the mounts with `leases`.
+    """Return the numbers of `secrets` and `tokens`, and the `paths`, `subjects`, `vo_folders`, and mounts with `leases`.
 
     Args:
         server: the API.
@@ -102,11 +102,10 @@ def content(server: Reader, found: Mapping[str, Any], look_up: Callable[[str], M
     if server.names("identity/entity-alias/id"):
         aliases = (server.request("LIST", "identity/entity-alias/id") or {})["data"]["key_info"]
     folders = {kind: [name.rstrip("/") for name in server.names(f"secrets/{kind}/")] for kind in ("users", "vos")}
+    paths = {path: _secrets(server, path, mount["version"]) for path, mount in stores.items()}
     return {
-        "secrets": {
-            path: _count(server, f"{path}/" if mount["version"] == "1" else f"{path}/metadata/")
-            for path, mount in stores.items()
-        },
+        "secrets": {mount: len(each) for mount, each in paths.items()},
+        "paths": sorted(path for each in paths.values() for path in each),
         "tokens": {
             "all": len(tokens),
             "root": sum("root" in token["policies"] for token in tokens),
@@ -119,11 +118,13 @@ def content(server: Reader, found: Mapping[str, Any], look_up: Callable[[str], M
     }
 
 
-def _count(server: Reader, root: str) -> int:
-    count, folders = 0, [root]
+def _secrets(server: Reader, mount: str, version: str) -> list[str]:
+    """Return the paths at which the secrets of a KV mount are read."""
+    root, data = (f"{mount}/", f"{mount}/") if version == "1" else (f"{mount}/metadata/", f"{mount}/data/")
+    found, folders = [], [root]
     while folders:
         listed = zip(folders, server.each(folders, server.names), strict=True)
         paths = [folder + name for folder, names in listed for name in names]
         folders = [path for path in paths if path.endswith("/")]
-        count += len(paths) - len(folders)
-    return count
+        found += [data + path.removeprefix(root) for path in paths if not path.endswith("/")]
+    return found

@@ -1,0 +1,78 @@
+"""Prepares the old objects in a restored copy, so that their users lose nothing when the inventory is applied."""
+
+from __future__ import annotations
+
+import time
+from collections.abc import Collection, Mapping, Sequence
+from typing import Any
+
+from ..client.server import Server
+from ..programs.migration import facts as read_facts
+from ..programs.migration.uses import CLAIMS
+from ..reconcile.objects import Ident, api_path
+from . import old_access
+from .rights import as_hcl
+from .succession import read_role
+from .target import Facts, Target
+
+_MARK = "# The policy default of the old service, for tokens that have this policy too."
+_OLD_DEFAULT = "default.old"
+
+
+def adopt(server: Server, target: Target, tokens: Sequence[Mapping[str, Any]]) -> None:
+    """Prepare a restored copy for the first site.yml, and record what is old.
+
+    Args:
+        server: the API, with a root token.
+        target: the new service.
+        tokens: `accessor`, `policies` and `ends` of each old token.
+    """
+    facts = read_facts.configuration(server)
+    old, adopted = target.old_objects(facts), target.adopted_groups(facts)
+    # A locker inherits the policies of its owner's groups, so those get no further rights.
+    inherited = {name for group in facts["groups"].values() for name in group["policies"]}
+    inherited -= {name for each in (*tokens, *facts["roles"].values()) for name in _policies_of(each)}
+    for name, text in facts["policies"].items():
+        if f"policy:{name}" in old and name not in inherited:
+            both = f"{as_hcl(text).rstrip()}\n\n{_MARK}\n{as_hcl(facts['policies']['default'])}"
+            server.write(f"sys/policies/acl/{name}", {"policy": both})
+    old += _prepare_roles(server, facts, old)
+    if "control-group" in server.names("sys/policies/acl"):  # built into HashiCorp Vault, and a leftover in OpenBao
+        server.delete("sys/policies/acl/control-group")
+    for name, declared in adopted.items():
+        server.write(f"identity/group/id/{facts['groups'][name]['id']}", {"name": declared})
+
+    ends = [token["ends"] for token in tokens if token["ends"]]
+    record = old_access.Record(
+        objects={name: facts["groups"][name[6:]]["policies"] if name.startswith("group:") else [] for name in old},
+        lockers=len(ends),
+        lockers_end=max(ends, default=0),
+        moved=int(time.time()),
+        default_roles=target.default_roles(facts),
+        groups={
+            declared: [each for each in facts["groups"][name]["policies"] if f"policy:{each}" in old]
+            for name, declared in adopted.items()
+        },
+        older_folders=sum(map(target.is_older_folder, server.names("secrets/"))),
+    )
+    old_access.create(server, record, [token["accessor"] for token in tokens])
+
+
+def _prepare_roles(server: Server, facts: Facts, old: Collection[str]) -> list[str]:
+    """Let old roles tell the client of each login, and keep the old policy `default`. Return the ids of new objects."""
+    added = []
+    for name in (each for each in facts["roles"] if f"role:{each}" in old):
+        role = read_role(server, name)
+        changes: dict[str, Any] = {}
+        if role.get("user_claim"):  # the audit log has only a hash of the access token, but the metadata in clear text
+            changes["claim_mappings"] = role.get("claim_mappings", {}) | CLAIMS
+        if not role.get("token_no_default_policy") and not any(f"policy:{each}" in old for each in _policies_of(role)):
+            server.write(f"sys/policies/acl/{_OLD_DEFAULT}", {"policy": facts["policies"]["default"]})
+            changes["token_policies"], added = [*_policies_of(role), _OLD_DEFAULT], [f"policy:{_OLD_DEFAULT}"]
+        if changes:
+            server.write(api_path(Ident("role", name)), role | changes)
+    return added
+
+
+def _policies_of(token_or_role: Mapping[str, Any]) -> list[str]:
+    return list(token_or_role.get("policies") or token_or_role.get("token_policies") or [])

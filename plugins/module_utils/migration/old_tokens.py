@@ -1,0 +1,41 @@
+"""Finds the tokens that old logins, roles and tokens have made after the move."""
+
+from __future__ import annotations
+
+from collections.abc import Collection, Mapping, Sequence
+from typing import Any
+
+from ..programs.migration import uses
+from ..programs.migration.facts import is_locker
+from .clients import Successor
+
+Token = Mapping[str, Any]
+
+
+def sort_out(
+    tokens: Sequence[Token], old: Collection[str], successors: Mapping[str, Successor]
+) -> tuple[list[Token], list[Token]]:
+    """Return the old tokens to revoke, and those to spare. Pure function.
+
+    Until the closing, all who send no role get an old one, and a locker ends with the login that made it. So a login is
+    spared if its user has a locker, and could log in again with the same client. It loses its old policies.
+
+    Args:
+        tokens: all tokens, as the server describes them.
+        old: ids of the old objects.
+        successors: by the name of each old role.
+    """
+    with_lockers = {each.get("entity_id") for each in tokens if is_locker(each)}
+    revoked, spared = [], []
+    for token in tokens:
+        details, role = token.get("meta") or {}, uses.role_of(token["path"], token.get("meta") or {})
+        marked = role and uses.SUBJECT in details
+        sources = {f"role:{role}", f"token-role:{token.get('role')}", *(f"policy:{name}" for name in token["policies"])}
+        if not marked and sources.isdisjoint(old):
+            continue
+        welcome = marked and role in successors and successors[role].accepts(uses.client_of(details), details[uses.SUBJECT])
+        if welcome and token.get("entity_id") in with_lockers:
+            spared.append(token)
+        else:
+            revoked.append(token)
+    return revoked, spared

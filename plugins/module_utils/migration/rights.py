@@ -1,0 +1,138 @@
+"""Compares what the old policies and roles open with what the declared ones open. Pure functions.
+
+It compares paths and capabilities, not limits on parameters, and not the priority among rules that overlap.
+"""
+
+from __future__ import annotations
+
+import json
+import re
+from collections import Counter
+from collections.abc import Iterable, Iterator, Mapping
+from typing import Any
+
+from ..reconcile.older_folders import SHARED
+from .target import Facts, Target
+
+Rules = dict[str, set[str]]  # path → capabilities
+
+SUBJECT = "<subject>"
+_ALIAS = re.compile(r"\{\{\s*identity\.entity\.aliases\.[^.}]+\.name\s*\}\}")
+_TEXT_OR_COMMENT = re.compile(r'("(?:\\.|[^"\\])*")|(?:#|//)[^\n]*|/\*.*?\*/', re.DOTALL)
+_RULE = re.compile(r'\bpath"?\s+"/?([^"]*)"\s*=?\s*\{')
+_CAPABILITIES = re.compile(r'\bcapabilities"?\s*=\s*\[([^\]]*)\]')
+_LEVEL = re.compile(r'\bpolicy"?\s*=\s*"(\w+)"')  # the older way to write capabilities
+_WRITE = {"create", "read", "update", "delete", "list"}
+_LEVELS = {"read": {"read", "list"}, "write": _WRITE, "sudo": {*_WRITE, "sudo"}}
+# Paths in the policy `default` of a new server.
+_STOCK = re.compile(r"auth/token/\w+-self|cubbyhole/|sys/|identity/(entity|oidc)/|agent-registry/")
+_OF_OPERATORS = ("policy:operator", "policy:configurator")
+
+
+def as_hcl(policy: str) -> str:
+    """Return a policy as HCL. The server also accepts JSON, which cannot be joined with it."""
+    if not policy.lstrip().startswith("{"):
+        return policy
+
+    def block(content: Mapping[str, Any]) -> str:
+        fields = (f"{json.dumps(k)} = {block(v) if isinstance(v, dict) else json.dumps(v)}" for k, v in content.items())
+        return "{\n" + "\n".join(fields) + "\n}"
+
+    paths = json.loads(policy).get("path") or {}
+    return "\n".join(
+        f"path {json.dumps(path)} {block(each)}"
+        for part in (paths if isinstance(paths, list) else [paths])
+        for path, rules in part.items()
+        for each in (rules if isinstance(rules, list) else [rules])
+    )
+
+
+def rules(*policies: str) -> Rules:
+    """Return what policies open together."""
+    found: Rules = {}
+    for policy in policies:
+        _, *parts = _RULE.split(_TEXT_OR_COMMENT.sub(lambda each: each[1] or "", as_hcl(policy)))
+        for path, body in zip(parts[::2], parts[1::2], strict=True):
+            given = found.setdefault(_ALIAS.sub(SUBJECT, path), set())
+            given.update(re.findall(r"\w+", " ".join(_CAPABILITIES.findall(body))))
+            given.update(*(_LEVELS.get(level, {"deny"}) for level in _LEVEL.findall(body)))
+    return {path: given for path, given in found.items() if "deny" not in given}
+
+
+def added_to_default(facts: Facts) -> Rules:
+    """Return the rules that the old operators have added to the policy `default`."""
+    return {path: given for path, given in rules(facts["policies"].get("default", "")).items() if not _STOCK.match(path)}
+
+
+def comparison(facts: Facts, target: Target) -> Iterator[str]:
+    """Yield for each old policy and role what it opens today, and what is left after the closing."""
+    declared = _declared(target)
+    for name, text in sorted(facts["policies"].items()):
+        before = added_to_default(facts) if name == "default" else rules(text)
+        if before or name != "default":
+            lost = _without(before, declared)
+            after = f"no declared policy opens {_shown(lost)}" if lost else "declared policies open all of it"
+            after = "no declared policy opens that" if lost == before else after
+            yield f"policy:{name} opens {_shown(before)}. Afterwards, {after}."
+    for name, role in sorted(facts["roles"].items()):
+        before = added_to_default(facts) | rules(*(facts["policies"].get(each, "") for each in _policies(role)))
+        groups = ", and what the user's groups open" if role.get("groups_claim") else ""
+        yield f"role:{name} opens {_shown(before)}{groups}. Afterwards, {_after_role(name, before, facts, target)}."
+
+
+def _after_role(name: str, before: Rules, facts: Facts, target: Target) -> str:
+    path, _, short = name.rpartition("/")
+    old_default, default = target.default_roles(facts).get(path, ("", ""))
+    successor = f"role:{name}" if f"role:{name}" in target.objects or short != old_default else f"role:{path}/{default}"
+    if successor not in target.objects:
+        return "a login with this role is refused"
+    names = _policies(target.objects[successor])
+    after = rules(*(target.objects.get(f"policy:{each}", {}).get("policy", "") for each in names))
+    gained = {path: given for path, given in _without(after, before).items() if not _STOCK.match(path) and "{{" not in path}
+    who = "its users get the declared" if successor == f"role:{name}" else "its name is refused. Logins without a role get"
+    return f"{who} {successor}. They lose {_shown(_without(before, after))}. They gain {_shown(gained)}"
+
+
+def unopened(facts: Facts, target: Target) -> Counter[str]:
+    """Return the number of secrets that no declared policy lets anybody read, by their folder."""
+    subject = "|".join(re.escape(each).replace(r"\*", "[^/]*") for each in target.subjects) or "[^/]+"
+    readable = [_pattern(path) for path, given in _declared(target).items() if "read" in given]
+    opened = re.compile("|".join(readable).replace(SUBJECT, f"(?:{subject})"))
+    return Counter(_folder(path, target) for path in facts.get("paths", ()) if not opened.fullmatch(path))
+
+
+def _folder(path: str, target: Target) -> str:
+    mount, *folders, _ = path.split("/")
+    if mount != "secrets" or not folders:
+        return f"{mount}/"
+    if target.is_older_folder(f"{folders[0]}/"):
+        return f"secrets/{SUBJECT}/"
+    return "/".join([mount, *folders[: 2 if folders[0] in SHARED else 1], ""])
+
+
+def _policies(role: Mapping[str, Any]) -> list[str]:
+    return [name for name in role.get("token_policies") or () if name != "default"]
+
+
+def _declared(target: Target) -> Rules:
+    return rules(*(each.get("policy", "") for name, each in target.objects.items() if name not in _OF_OPERATORS))
+
+
+def _pattern(path: str) -> str:
+    return re.escape(path).replace(r"\+", "[^/*]+").replace(r"\*", ".*")
+
+
+def _without(these: Rules, others: Rules) -> Rules:
+    patterns = [(re.compile(_pattern(path)), given) for path, given in others.items()]
+    left = {
+        path: given.difference(*(theirs for pattern, theirs in patterns if pattern.fullmatch(path)))
+        for path, given in these.items()
+    }
+    return {path: given for path, given in left.items() if given}
+
+
+def _shown(found: Rules) -> str:
+    def words(given: Iterable[str]) -> str:
+        return "read and write" if given == _WRITE else ", ".join(sorted(given))
+
+    return ", ".join(f"{path} ({words(given)})" for path, given in sorted(found.items()) if given) or "nothing"

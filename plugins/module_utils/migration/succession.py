@@ -1,0 +1,103 @@
+"""Puts the declared roles and policies in the place of old ones: the end of what reconcile/postponed.py describes.
+
+It copies what egi.secrets.site has written to the server, and keeps the ledger. Each function can be repeated.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Collection, Mapping, Sequence
+from typing import Any
+
+from ..client.server import Server
+from ..reconcile import ledger
+from ..reconcile.objects import Ident, api_path
+from ..reconcile.postponed import NEW
+
+# The server also returns these older names of token_* fields.
+_OLDER_FIELDS = ("policies", "ttl", "max_ttl", "period", "num_uses", "bound_cidrs", "local_secret_ids")
+
+
+def read_role(server: Server, name: str) -> dict[str, Any]:
+    """Return a role in a form that can be written. A write of only some fields resets others, such as `role_type`."""
+    found = server.read(api_path(Ident("role", name))) or {}
+    return {key: value for key, value in found.items() if value not in (None, "") and key not in _OLDER_FIELDS}
+
+
+def declared_role(server: Server, managed: ledger.Ledger, name: str) -> dict[str, Any]:
+    """Return the role that will have a name after the closing; empty if there is none."""
+    names = [each for each in (name + NEW, name) if managed.has(Ident("role", each))]
+    return next(filter(None, (read_role(server, each) for each in names)), {})
+
+
+def replace_roles(server: Server, old: Collection[str], default_roles: Mapping[str, Sequence[str]]) -> list[str]:
+    """Let only declared roles answer to declared names, and to logins without a role.
+
+    Args:
+        server: the API, with the login of a configurator.
+        old: ids of the old objects.
+        default_roles: path of a login → its old default role, and the declared one.
+
+    Returns:
+        The logins whose settings egi.secrets.site must still write.
+    """
+    waiting = _waiting(server, "role", old)
+    for name in waiting:
+        _copy_role(server, name + NEW, name)
+    unfinished = {}
+    for path, (_, declared) in default_roles.items():
+        settings = server.read(f"auth/{path}/config") or {}
+        if (current := settings.get("default_role", declared)) == declared:
+            continue
+        if not settings.get("oidc_client_id"):
+            server.write(f"auth/{path}/config", settings | {"default_role": declared})
+            continue
+        # These settings can only be written with the client's secret. Until then, the old name stands for the new role.
+        unfinished[path] = f"{path}/{current}"
+        if declared and not ledger.read(server).has(Ident("role", unfinished[path])):
+            _copy_role(server, f"{path}/{declared}", unfinished[path])
+    for name in waiting:
+        if name + NEW not in unfinished.values():
+            _remove(server, Ident("role", name + NEW))
+    return list(unfinished)
+
+
+def replace_policies(server: Server, old: Collection[str], groups: Mapping[str, Sequence[str]]) -> None:
+    """Give declared policies their names, and take the old policies from the adopted `groups`."""
+    for name, policies in groups.items():
+        path = api_path(Ident("group", name))
+        if group := server.read(path):
+            left = sorted(set(group["policies"] or ()) - set(policies))
+            server.write(path, {"type": group["type"], "policies": left})
+    for name in _waiting(server, "policy", old):
+        if new := server.read(api_path(Ident("policy", name + NEW))):
+            server.write(api_path(Ident("policy", name)), {"policy": new["policy"]})
+        _manage(server, Ident("policy", name))
+        for each in sorted(ledger.read(server).managed["role"]):
+            role = read_role(server, each)
+            if name + NEW in role.get("token_policies", ()):
+                role["token_policies"] = sorted({*role["token_policies"], name} - {name + NEW})
+                server.write(api_path(Ident("role", each)), role)
+        _remove(server, Ident("policy", name + NEW))
+
+
+def _waiting(server: Server, kind: str, old: Collection[str]) -> list[str]:
+    names = (name.removesuffix(NEW) for name in ledger.read(server).managed[kind] if name.endswith(NEW))
+    return sorted(name for name in names if f"{kind}:{name}" in old)
+
+
+def _copy_role(server: Server, source: str, target: str) -> None:
+    if role := read_role(server, source):
+        server.delete(api_path(Ident("role", target)))  # or fields of the old role would stay
+        server.write(api_path(Ident("role", target)), role)
+        _manage(server, Ident("role", target))
+
+
+def _manage(server: Server, ident: Ident) -> None:
+    now = ledger.read(server)
+    ledger.write(server, now, now.managed | {ident.kind: now.managed[ident.kind] | {ident.name}}, now.hashes)
+
+
+def _remove(server: Server, ident: Ident) -> None:
+    server.delete(api_path(ident))
+    now = ledger.read(server)
+    ledger.write(server, now, now.managed | {ident.kind: now.managed[ident.kind] - {ident.name}}, now.hashes)

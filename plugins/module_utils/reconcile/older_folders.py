@@ -1,0 +1,45 @@
+"""The older layout of EGI's service: a person's folder is `secrets/<subject>/`, and the client sends the role `demo`."""
+
+from __future__ import annotations
+
+from collections.abc import Mapping
+from copy import deepcopy
+from fnmatch import fnmatchcase
+from typing import Any
+
+from ..errors import DeclarationError
+
+Json = Mapping[str, Any]
+
+VARIABLE = "vault_config_older_folders"
+POLICY = "older-folder"
+SHARED = ("users", "vos")  # the other folders in secrets/
+_BESIDE = {"personal": POLICY, "web": f"{POLICY}-web", "personal-vo": f"{POLICY}-web"}
+
+
+def added_to(declared: Json) -> dict[str, Any]:
+    """Return the option `declared` of the operation `configure`, with the older folder for each login of a person.
+
+    Raises:
+        DeclarationError: a subject could have the name of a shared folder.
+    """
+    if not declared["older_folders"]:
+        return dict(declared)
+    declared = deepcopy(declared)
+
+    def extended(names: list[str]) -> list[str]:
+        return [*names, *sorted({_BESIDE[name] for name in names if name in _BESIDE})]
+
+    roles = {(each["auth"], each["name"]): each for each in declared["roles"]}
+    for key in roles.keys() & {("jwt", "personal"), ("oidc", "personal"), ("oidc", "web")}:
+        settings = roles[key]["settings"]
+        for pattern in settings["bound_claims"].get(settings["user_claim"], ["*"]):
+            if any(fnmatchcase(name, pattern) for name in SHARED):
+                raise DeclarationError(f"With {VARIABLE}, the subject {pattern!r} would open others' folders. Remove it.")
+        settings["token_policies"] = extended(settings["token_policies"])
+    for login in (declared["vo_template"], *declared["vo_template"]["more_logins"]):
+        login["role_policies"] = extended(login["role_policies"])
+    names = sorted({_BESIDE[each["name"]] for each in declared["policies"] if each["name"] in _BESIDE})
+    policies = [{"name": name, "file": f"{name}.hcl", "variables": {}, "access": False} for name in names]
+    demo = [] if ("jwt", "demo") in roles else [{**roles["jwt", "personal"], "name": "demo"}]
+    return {**declared, "policies": [*declared["policies"], *policies], "roles": [*declared["roles"], *demo]}

@@ -1,0 +1,18 @@
+# For deploy/config.yml, while the old access is open. The status would miss the logins at a node that has joined after the move.
+- name: Look for the noted uses of old logins
+  ansible.builtin.stat:
+    path: /var/lib/secrets-migration-uses/uses.json
+    get_checksum: false
+  register: __migration_noted
+
+- name: Note the uses on this node too
+  when: not __migration_noted.stat.exists and not ansible_check_mode
+  block:
+    - name: Find the host's Python
+      egi.secrets.platform:
+
+    - name: Install the program
+      ansible.builtin.import_tasks: install-program.yml
+
+    - name: Start the program
+      ansible.builtin.import_tasks: watch.yml

@@ -1,0 +1,52 @@
+"""How the survey reads policies, and who the closing would shut out."""
+
+from __future__ import annotations
+
+from pathlib import Path
+
+import pytest
+
+from ansible_collections.egi.secrets.plugins.module_utils.errors import DeclarationError
+from ansible_collections.egi.secrets.plugins.module_utils.migration import clients, rights
+from ansible_collections.egi.secrets.plugins.module_utils.reconcile import older_folders
+from ansible_collections.egi.secrets.plugins.module_utils.recovery.lost_secrets import folder_of
+
+ROOT = Path(__file__).parents[4]
+
+
+@pytest.mark.parametrize(
+    "policy",
+    [
+        'path "/a/#/*" {\n  capabilities = [\n"read", # "update",\n"list"]\n}\n// path "b" { capabilities = ["read"] }',
+        'path "a/#/*" { policy = "read" } /* path "b" { policy = "read" } */ path "c" { capabilities = ["deny"] }',
+        '{"path": {"a/#/*": {"capabilities": ["read", "list"]}}}',
+    ],
+)
+def test_each_way_to_write_a_policy_is_read(policy):
+    assert rights.rules(policy) == {"a/#/*": {"read", "list"}}
+
+
+def test_the_page_has_the_policy_of_the_file():
+    on_page = (ROOT / "docs/migration.md").read_text().split("END")[1]
+
+    assert rights.rules(on_page) == rights.rules((ROOT / "files/migration-token.hcl").read_text())
+
+
+def test_a_declared_client_is_shut_out_by_its_audience():
+    client = clients.Client("jwt/old", "portal", 1, 1, {"ada@egi.eu"}, for_itself=False)
+    successor = clients.Successor({"role_type": "jwt", "bound_claims": {"client_id": ["portal"]}}, True, ["vault"])
+
+    assert list(successor.refusals(client)) == ["vault_config_audiences has no audience of the old role"]
+    assert clients.proposal([client], {"jwt/old": successor}) == ["vault_config_audiences:", '  - "vault"']
+
+
+@pytest.mark.parametrize("subject", ["users", "v*"])
+def test_no_subject_has_a_shared_folder_as_its_older_one(subject):
+    role = {"auth": "jwt", "name": "personal", "settings": {"user_claim": "sub", "bound_claims": {"sub": [subject]}}}
+
+    with pytest.raises(DeclarationError, match="would open others' folders"):
+        older_folders.added_to({"older_folders": True, "roles": [role]})
+
+
+def test_an_older_folder_can_be_named_for_a_restore():
+    assert folder_of("secrets/ada@egi.eu/app") == "ada@egi.eu/app"
