@@ -1,7 +1,7 @@
 # Prepares what exists before the move. The tests set up the old cluster's keys and content.
 ---
 - name: Install the old Vault with a script
-  hosts: old_vault
+  hosts: "{{ story_old_group | default('old_vault') }}"
   gather_facts: false
   become: true
   tasks:
@@ -18,5 +18,5 @@
 
     - name: Run the script
       ansible.builtin.script:
-        cmd: install-old-vault {{ vault_node_fqdn }} {{ groups['old_vault'] | map('extract', hostvars, 'vault_node_fqdn') | join(' ') }}
+        cmd: install-old-vault {{ vault_node_fqdn }} {{ ansible_play_hosts | map('extract', hostvars, 'vault_node_fqdn') | join(' ') }}
         creates: /etc/vault.d/vault.hcl

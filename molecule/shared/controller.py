@@ -130,15 +130,20 @@ class Controller:
         return {path: path.lstat().st_mtime_ns for path in found if not path.match("plugins/*/__pycache__/*")}
 
     def run(self, playbook: str, *arguments: str, operator: str = "alice", jwt: str = "", password: bool = False) -> Run:
-        """Run a playbook by its name in the collection. Only this run sees the lab's names in /etc/hosts."""
+        """Run a playbook by its name in the collection."""
+        options = [f"--vault-password-file={self.lab.state}/vault-password"] if password else []
+        command = ["ansible-playbook", "-i", "inventory", f"egi.secrets.{playbook}", *options, *arguments]
+        return self.execute(command, operator, {"OIDC_ACCESS_TOKEN": jwt})
+
+    def execute(self, command: list[str], operator: str, variables: dict[str, str], typed: str = "") -> Run:
+        """Run a command in the copy of the example. Only this run sees the lab's names in /etc/hosts."""
         private = ["unshare", "--mount", *(["--map-current-user", "--keep-caps"] if os.geteuid() else [])]
         names = ["sh", "-c", 'mount --bind "$0" /etc/hosts && exec "$@"', str(self.home / "hosts")]
-        options = [f"--vault-password-file={self.lab.state}/vault-password"] if password else []
         done = subprocess.run(
-            [*private, *names, "ansible-playbook", "-i", "inventory", f"egi.secrets.{playbook}", *options, *arguments],
-            cwd=self.service, text=True, check=False,
-            stdin=subprocess.DEVNULL, stdout=subprocess.PIPE, stderr=subprocess.STDOUT,
-            env=self._environment | {"GNUPGHOME": str(self.lab.state / "gpg" / operator), "OIDC_ACCESS_TOKEN": jwt},
+            [*private, *names, *command], cwd=self.service, text=True, check=False,
+            input=typed, start_new_session=bool(typed),  # or passwords are read from the terminal
+            stdout=subprocess.PIPE, stderr=subprocess.STDOUT,
+            env=self._environment | {"GNUPGHOME": str(self.lab.state / "gpg" / operator)} | variables,
         )  # fmt: skip
         with (self.home / "runs.log").open("a") as log:
             log.write(done.stdout)

@@ -1,0 +1,162 @@
+"""docs/migration.md for those who keep their hosts. The commands are taken from the page, and none may fail."""
+
+from __future__ import annotations
+
+import json
+import re
+import shutil
+import textwrap
+
+import pytest
+import yaml
+
+from shared.lab import PROJECT, wait_for
+from shared.new_operators import controller_with_inventory
+from shared.old_cluster import NAMES, OldCluster
+from shared.programs import WORKING
+
+OLD, DOWN, SPARE = ["vault-iisas", "vault-infn", "vault-ifca"], "vault-ifca", "vault-cesnet"
+PAGE = (PROJECT / "docs/migration.md").read_text()
+
+
+def block(words):
+    """Return the only block of commands that has these words."""
+    (found,) = (each for each in re.findall(r"```\w*\n(.*?) *```", PAGE, re.DOTALL) if words in each)
+    return textwrap.dedent(found).replace("inventories/production", "inventory")
+
+
+class Operators:
+    """The operators, with their own repository."""
+
+    def __init__(self, controller, old):
+        self.controller, self.old, self.lab = controller, old, old.lab
+        self.old_token = ""
+
+    def paste(self, words, options="", *, operator="alice", typed="", **variables):
+        """Run a block of the page, and answer the questions for the passwords of sudo and ansible-vault."""
+        commands = f'oidc-token() {{ echo "$FROM_AGENT"; }}\n{block(words).rstrip()}{options}\n'
+        variables |= {"FROM_AGENT": self.old.checkin.token(operator), "OLD_VAULT_TOKEN": self.old_token}
+        typed += "\n" + self.lab.secret("vault-password")
+        run = self.controller.execute(["bash", "-ec", commands], operator, variables, typed)
+        assert run.returncode == 0, run.output[-6000:]
+        return run
+
+    def name_hosts(self, **groups):
+        hosts = {name: {"hosts": dict.fromkeys(each)} for name, each in ({"spare": []} | groups).items()}
+        (self.controller.service / "inventory/hosts.yml").write_text(json.dumps(hosts))
+
+    def name_sites(self, *sites):
+        self.controller.set(endpoint_names=[{"name": name, "candidates": list(sites)} for name in NAMES])
+
+    def prepare(self):
+        assert f"ssh -t {SPARE}.lab.test sudo secrets-migration key" in self.paste("migrate.prepare").text
+        for key in self.old.keys[:3]:
+            self.lab.ssh(SPARE, "secrets-migration key", stdin=key)
+
+    def add(self, hosts):
+        for host in hosts:
+            self.lab.ssh(host, "bash -e", stdin=block("/root/old-vault"))
+        runs = [self.paste("operate.replace_site", operator=name) for name in ["alice", "bob", "alice"][: len(hosts) + 1]]
+        assert "The members of Raft are" in runs[-1].text, runs[-1].output
+
+
+@pytest.fixture(scope="module")
+def old(lab):
+    lab.nodes = (*OLD, SPARE)
+    return OldCluster(lab, OLD, 200)
+
+
+@pytest.fixture(scope="module")
+def operators(lab, old, tmp_path_factory):
+    for controller in controller_with_inventory(lab, tmp_path_factory, "git"):
+        shutil.copy(controller.collection / "example/ansible.cfg", controller.service)
+        (controller.home / "venv/bin/vault").symlink_to(PROJECT / ".cache/vault/bin/vault")
+        controller.set(
+            endpoint_failover_dyndns_url="https://dyndns-iisas.lab.test/nic/update",
+            endpoint_failover_dyndns_ca_file="{{ vault_cluster_ca_file }}",
+            endpoint_failover_dns_servers=[
+                {"name": name, "address": lab.addresses[name]} for name in ("ns-iisas", "ns-ifca")
+            ],
+            endpoint_secrets={name: controller.encrypt(lab.secret(f"dyndns/{name}.secret").strip()) for name in NAMES},
+            migration_operator_addresses=[f"{lab.subnet}.1"],
+            migration_until="2099-03-01",
+        )
+        yield Operators(controller, old)
+
+
+def test_the_survey_passes_with_a_host_that_is_down(lab, old, operators):
+    old.programs(OLD[0]).store()
+    root = old.client(OLD[0], old.tokens["root"])
+    wait_for(lambda: len(root.read("sys/storage/raft/autopilot/state")["voters"]) == 3, 120, "three old voters")
+    lab.podman("kill", f"{lab.resource}-{DOWN}")
+    operators.name_hosts(vault=[SPARE], old_vault=OLD)
+    operators.name_sites("cesnet")
+    operators.controller.set(migration_old_hosts_down=[DOWN])
+    login = {"VAULT_ADDR": f"https://{OLD[0]}.lab.test:8200", "VAULT_CACERT": old.ca, "VAULT_TOKEN": old.tokens["root"]}
+    operators.old_token = re.search(r"(?m)^token +(\S+)", operators.paste("vault policy write", **login).output)[1]
+
+    assert "1 secrets in the older layout" in operators.paste("migrate.survey", typed=operators.old_token).text
+
+
+def test_the_rehearsal_passes(operators):
+    operators.prepare()
+
+    assert "Of the 202 secrets in KV version 1, 202 were also read" in operators.paste("migrate.rehearse").text
+
+
+def test_the_service_moves_to_the_spare_host(old, operators):
+    operators.prepare()
+    operators.paste("migrate.move")
+
+    assert old.named_hosts() == [SPARE] * 2
+
+
+def test_the_inventory_is_applied_to_one_node(old, operators):
+    operators.paste("egi.secrets.site")
+
+    assert old.programs(SPARE).results() == WORKING
+
+
+def test_the_repaired_host_joins_first(lab, operators):
+    lab.podman("start", f"{lab.resource}-{DOWN}")
+    wait_for(lambda: lab.ssh(DOWN, "systemctl is-active vault", check=False) == "active\n", 180, f"{DOWN} to boot")
+    operators.name_hosts(vault=[SPARE, DOWN], old_vault=OLD[:2])
+
+    operators.add([DOWN])
+
+
+def test_the_other_hosts_join(operators):
+    operators.name_hosts(vault=[SPARE, *OLD])
+
+    operators.add(OLD[:2])
+
+
+def test_the_names_return_to_the_old_hosts(old, operators):
+    operators.name_sites("infn", "ifca", "cesnet")
+    operators.paste("egi.secrets.site")
+    operators.controller.play("operate.drain_site", "-e", "site=cesnet", jwt=old.checkin.token("alice"))
+
+    assert set(old.named_hosts()) <= set(OLD)
+
+
+def test_the_spare_host_leaves(old, operators):
+    operators.name_sites("infn", "ifca")
+    operators.name_hosts(vault=OLD, spare=[SPARE])
+
+    run = operators.paste("operate.replace_site", f" -e remove={SPARE} -e wipe=true")
+
+    assert f"The members of Raft are {', '.join(sorted(OLD))}." in run.text
+    assert old.client(DOWN, old.tokens["locker"]).read("cubbyhole/db") == {"password": "in the locker"}
+    assert old.programs(DOWN).results() == WORKING
+
+
+def test_with_the_proposed_lines_the_programs_work_after_the_closing(old, operators):
+    output = operators.paste("--check").output
+    operators.controller.set(**yaml.safe_load("\n".join(re.findall(r"(?m)^(?:vault_config_|  - ).*", output))))
+    operators.paste("egi.secrets.site")
+
+    assert "Closed: " in operators.paste("close_old_access --ask-become-pass\n").text
+
+    assert old.programs(DOWN).results() == WORKING
+    assert old.lab.api(DOWN, "GET", "auth/token/lookup-self", token=old.tokens["ada"]).status == 403
+    operators.controller.play("operate.show_drift", jwt=old.checkin.token("alice"))
