@@ -1,0 +1,25 @@
+"""Each fault of a pair has its own message."""
+
+import subprocess
+
+import pytest
+
+from ansible_collections.egi.secrets.plugins.module_utils.node.tls_rollback import Pair
+from ansible_collections.egi.secrets.plugins.module_utils.renewal.check import problem
+
+
+@pytest.mark.parametrize(
+    ("certificate", "key", "message"),
+    [
+        ("a.crt", "b.key", "the key is not that of the certificate"),
+        ("a.crt", "short.key", "the key is not that of the certificate"),
+        ("short.crt", "short.key", "the key is too short"),
+        ("a.crt", "a.crt", "OpenSSL cannot load the pair"),
+    ],
+)
+def test_the_message_names_the_fault(tmp_path, certificate, key, message):
+    for name, algorithm in {"a": "ed25519", "b": "ed25519", "short": "rsa:1024"}.items():
+        command = f"openssl req -x509 -newkey {algorithm} -nodes -subj /CN=node -keyout {name}.key -out {name}.crt"
+        subprocess.run(command.split(), cwd=tmp_path, check=True, capture_output=True)
+    found = problem(Pair(certificate=tmp_path / certificate, key=tmp_path / key, directory=tmp_path), [], [])
+    assert found.partition(" (")[0] == message
