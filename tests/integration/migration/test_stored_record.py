@@ -12,9 +12,21 @@ from tests.integration.configured import Configured
 from tests.integration.plugins import REPOSITORY
 from tests.integration.servers import Cluster
 
+OPEN = {"token-role:jobs": [], "policy:user": []}
+RECORDS = {
+    "f086cfe": old_access.Record(OPEN, 1, 1798319525, 1),
+    "0694ca5": old_access.Record(
+        OPEN,
+        moved=1798522657,
+        default_roles={"jwt": ["anybody", "personal"]},
+        groups={"vo-vo.access.egi.eu": ["vo-members"]},
+    ),
+}
 
-def test_the_record_of_f086cfe_is_read_and_closed_and_a_later_one_refused(tmp_path, authority):
-    stored = json.loads((REPOSITORY / "tests/samples/f086cfe/operations.json").read_text())
+
+@pytest.mark.parametrize("commit", ["f086cfe", pytest.param("0694ca5", marks=pytest.mark.long)])
+def test_a_stored_record_is_read_and_closed_and_a_later_one_refused(tmp_path, authority, commit):
+    stored = json.loads((REPOSITORY / f"tests/samples/{commit}/operations.json").read_text())
     cluster = Cluster(tmp_path, ["n1"], authority)
     try:
         service = Configured.start(cluster, REPOSITORY / "files/policies")
@@ -27,7 +39,7 @@ def test_the_record_of_f086cfe_is_read_and_closed_and_a_later_one_refused(tmp_pa
         record = old_access.read(root)
         closing.close(root, record)
 
-        assert record == old_access.Record({"token-role:jobs": [], "policy:user": []}, 1, 1798319525, 1)
+        assert record == RECORDS[commit]
         assert root.read("sys/policies/acl/user") is None
         root.write("operations/data/ledger/migration", {"data": {"format": 3}})
         with pytest.raises(MigrationError, match="Update this collection"):
