@@ -54,7 +54,7 @@ def test_drift_is_shown_and_corrected(lab: Lab, personas: Personas, jwt: str, by
     assert "policy:by-hand" in clean.text
     assert lab.api(NODE, "GET", "sys/policies/acl/by-hand", token=by_hand).status == 200
     policies = personas.try_login(personas.checkin.token("ada")).body["auth"]["policies"]
-    assert policies == ["account-pipeline.vo.access.egi.eu-read", "browse", "default", "personal"]
+    assert policies == ["account-pipeline.vo.access.egi.eu-read", "default", "egi-secrets-browse", "personal"]
 
 
 @pytest.mark.long

@@ -133,7 +133,9 @@ __vault_config_base_policies:
 __vault_config_base_web_policies:
   - { name: web, file: web.hcl }
   - { name: personal-vo, file: personal-vo.hcl }
-__vault_config_browse_policies: "{{ [{'name': 'browse', 'file': 'browse.hcl'}] if __vault_config_profile.filters_lists else [] }}"
+# The prefix keeps the policy and its file apart from an operator's own.
+__vault_config_browse_policies: >-
+  {{ [{'name': 'egi-secrets-browse', 'file': 'egi-secrets-browse.hcl'}] if __vault_config_profile.filters_lists else [] }}
 __vault_config_browse: "{{ __vault_config_browse_policies | map(attribute='name') }}"
 
 # Claims are compared as globs because of vault_config_subjects. login_problems refuses stars in all other values.

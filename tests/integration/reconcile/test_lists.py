@@ -47,4 +47,4 @@ def test_the_server_ignores_pages(service, page):
 def test_hashicorp_vault_gets_no_such_lists(service):
     role = Inventory("lab", **service.variables, vault_product="vault", vault_server_declared_audit_devices=[])
     declared = role.templar("vault-iisas", "vault_config").template(trust_as_template("{{ __vault_config_declared }}"))
-    assert ("browse" in str(service.declared), "browse" in str(declared)) == (True, False)
+    assert ("egi-secrets-browse" in str(service.declared), "egi-secrets-browse" in str(declared)) == (True, False)
