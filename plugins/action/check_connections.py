@@ -19,6 +19,7 @@ _OPTIONS = {
     "config_file": {"type": "str", "required": True},
     "members": {"type": "list", "elements": "str", "required": True},
     "joining": {"type": "str", "default": ""},
+    "warn_only": {"type": "bool", "default": False},
 }
 _TO_JOIN = {"vault_api_port": "vault_api_address", "vault_cluster_port": "vault_cluster_address"}
 _SSH = "backup_ssh_port"
@@ -74,7 +75,7 @@ class ActionModule(ActionBase):
                 new = found["new"] or given["joining"] in (
                     hostvars[name].get("vault_node_id") for name in (node, target.host)
                 )
-                if new and target.variable in _TO_JOIN:
+                if new and target.variable in _TO_JOIN and not given["warn_only"]:
                     problems.append(sentence)
                 else:
                     Display().warning(f"{sentence} {_ADVICE}")

@@ -14,6 +14,7 @@ options:
   config_file: {description: A node without this file is new., type: str, required: true}
   members: {description: Inventory names of the members that are up., type: list, elements: str, required: true}
   joining: {description: Raft node id of a node that counts as new although it is installed., type: str, default: ""}
+  warn_only: {description: Do not fail for a new or joining node either., type: bool, default: false}
 author: EGI Cloud secret management
 """
 

@@ -15,6 +15,7 @@ from tests.integration.plugins import REPOSITORY
 PASSED = "The check has passed"
 REJECT = "ip daddr 127.0.0.3 tcp dport 8201 reject"
 SENTENCE = "one cannot connect to two (127.0.0.3) on TCP port 8201 (vault_cluster_port)."
+OURS = {"__vault_server_in_our_playbook": True}
 STATES = """
 import socket, sys
 from plugins.module_utils.node import connections
@@ -59,7 +60,7 @@ def test_a_port_without_a_server_is_told_from_one_behind_a_firewall(address):
 
 @pytest.mark.long
 def test_a_new_node_that_allows_only_ssh_stops_the_run(tmp_path):
-    output = check(tmp_path, "ip daddr 127.0.0.3 tcp flags syn tcp dport != 22 drop", auto_unseal_enabled=True)
+    output = check(tmp_path, "ip daddr 127.0.0.3 tcp flags syn tcp dport != 22 drop", auto_unseal_enabled=True, **OURS)
 
     assert PASSED not in output
     assert "The controller cannot connect to two (127.0.0.3) on TCP port 8200" in output
@@ -81,6 +82,13 @@ def test_a_member_that_is_down_is_no_firewall_and_another_ssh_port_is_named(tmp_
 def test_installed_nodes_get_a_warning_unless_one_joins(tmp_path, joining):
     (tmp_path / "server.hcl").touch()
 
-    output = check(tmp_path, REJECT, __vault_server_joining=joining)
+    output = check(tmp_path, REJECT, __vault_server_joining=joining, **OURS)
 
     assert (SENTENCE in output, PASSED in output) == (True, not joining), output
+
+
+@pytest.mark.long
+def test_an_operators_own_playbook_gets_a_warning(tmp_path):
+    output = check(tmp_path, REJECT)
+
+    assert (SENTENCE in output, PASSED in output) == (True, True), output

@@ -1,6 +1,6 @@
 """What vault_server and vault_cluster refuse before anything changes, with Ansible's default settings.
 
-The node is this machine, with its own /run and /srv. A second node cannot be reached.
+The node is this machine, with its own network, /run and /srv. A second node cannot be reached.
 """
 
 from __future__ import annotations
@@ -76,8 +76,8 @@ def check(tmp_path: Path, authority: Authority, people: dict[str, PgpHome]) -> C
     environment |= {"ANSIBLE_COLLECTIONS_PATH": str(ROOT / "collections"), "HOME": str(tmp_path)}
 
     def run(prepare: str = SYSTEMD, **more: object) -> str:
-        script = f'mount -t tmpfs tmpfs /run && mount -t tmpfs tmpfs /srv && {prepare} && exec "$@"'
-        command = ["unshare", "--user", "--map-root-user", "--mount", "sh", "-c", script, "sh"]
+        script = f'ip link set lo up && mount -t tmpfs tmpfs /run && mount -t tmpfs tmpfs /srv && {prepare} && exec "$@"'
+        command = ["unshare", "--user", "--map-root-user", "--mount", "--net", "sh", "-c", script, "sh"]
         command += [str(Path(sys.executable).with_name("ansible-playbook")), "-i", "hosts.yml", "play.yml"]
         done = subprocess.run(
             [*command, "-e", json.dumps(more)], env=environment, cwd=tmp_path, capture_output=True, text=True, check=False

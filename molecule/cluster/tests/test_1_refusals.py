@@ -27,6 +27,16 @@ def test_a_port_that_another_process_uses(lab: Lab) -> None:
 
 
 @pytest.mark.long
+def test_a_firewall_of_the_host(lab: Lab) -> None:
+    rules = "table inet site { chain input { type filter hook input priority 0; tcp dport 8201 drop; }; }"
+    lab.ssh("vault-infn", f"nft '{rules}'")
+    try:
+        refused(lab, says=["vault-iisas cannot connect to vault-infn", "TCP port 8201"])
+    finally:
+        lab.ssh("vault-infn", "nft delete table inet site")
+
+
+@pytest.mark.long
 def test_check_mode_on_bare_hosts_fails_nothing_and_changes_nothing(lab: Lab) -> None:
     run = lab.play("deploy/vault.yml", "--check", "--diff")
     assert "cannot be checked" in run.text
