@@ -16,6 +16,7 @@ from shared.lab import PROJECT, Lab
 
 CONTROLLER = "controller"
 HOST_PLACES = ["/etc", "/var", "/root", "/home", "/tmp", "/run", "/usr/local", "/srv", "/dev/shm"]
+COMMON_PLACES = sorted({tempfile.gettempdir(), "/tmp", "/var/tmp", "/var/log", "/dev/shm"})  # of the controller
 # Files of the tests, also of other stories.
 TESTS_OWN = (f"{tempfile.gettempdir()}/pytest-of-",)
 PROGRAM = Path(scanner.__file__)
@@ -111,10 +112,9 @@ def left(lab: Lab, secrets: Sequence[Secret], since: float, hosts: Sequence[str]
     """
     asked = {"secrets": [base64.b64encode(each.value.encode()).decode() for each in secrets], "since": since}
     mine = [str(lab.state), str(PROJECT / ".cache/ansible"), str(Path.home() / ".ansible")]
-    common = sorted({tempfile.gettempdir(), "/tmp", "/var/tmp", "/var/log", "/dev/shm"})
     values = [each.value.encode() for each in secrets]
     # `make test-full` has its checkout in /var/tmp, and with it the labs and tests of the other lanes.
-    outside = scanner.scan(common, values, since, (*TESTS_OWN, str(PROJECT)))
+    outside = scanner.scan(COMMON_PLACES, values, since, (*TESTS_OWN, str(PROJECT)))
     # An unknown token there belongs to other work on this machine: the runs of a walk have their TMPDIR in the lab.
     here = scanner.scan(mine, values, since) + [each for each in outside if each[0] != scanner.ANY_TOKEN]
     found = misplaced(here, secrets, CONTROLLER)

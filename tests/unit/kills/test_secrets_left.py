@@ -144,6 +144,7 @@ def test_of_a_checkout_in_a_temporary_directory_only_the_own_lab_is_searched(
 ) -> None:
     monkeypatch.setattr(secrets_left, "PROJECT", tmp_path / "checkout")
     monkeypatch.setattr(secrets_left, "TESTS_OWN", ())
+    monkeypatch.setattr(secrets_left, "COMMON_PLACES", [str(tmp_path)])
     since = secrets_left.now()
     for folder in ("checkout/.lab/own", "checkout/.lab/other", "elsewhere"):
         (tmp_path / folder).mkdir(parents=True)
@@ -155,6 +156,7 @@ def test_of_a_checkout_in_a_temporary_directory_only_the_own_lab_is_searched(
 
 def test_an_unknown_token_counts_only_in_the_lab(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setattr(secrets_left, "TESTS_OWN", ())
+    monkeypatch.setattr(secrets_left, "COMMON_PLACES", [str(tmp_path)])
     since = secrets_left.now()
     for folder in ("lab/tmp", "other-work"):
         (tmp_path / folder).mkdir(parents=True)
