@@ -92,5 +92,6 @@ class OldCluster:
 
     def programs(self, node):
         """Return EGI's programs, pointed at a node."""
-        tokens = (self.checkin.token("ada"), self.checkin.token("ada", PORTAL), self.checkin.service_token())
+        # Not ada: a login with a role that reads no entitlements would take her out of her groups.
+        tokens = (self.checkin.token("ben"), self.checkin.token("ben", PORTAL), self.checkin.service_token())
         return Programs(f"https://{self.lab.addresses[node]}:8200", NAMES[0], self.ca, *tokens)
