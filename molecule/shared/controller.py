@@ -66,6 +66,7 @@ class Controller:
             "ANSIBLE_HOME": str(home / ".ansible"),
             "XDG_CACHE_HOME": str(home / ".cache"),
             "ANSIBLE_SSH_COMMON_ARGS": f"-F {home}/ssh-config",  # in place of ~/.ssh/config
+            "ANSIBLE_SSH_CONTROL_PATH_DIR": str(lab.state / "cp"),  # all labs have the same names
             "VAULT_TOKEN": "",
         }
         self._install(source, newest=newest)
