@@ -43,7 +43,7 @@
       ansible.builtin.assert:
         that:
           - lost_hosts | length > 0
-          - lost_hosts | difference(groups['spare']) | length == 0
+          - lost_hosts | difference(groups['spare'] | default([])) | length == 0
         fail_msg: >-
           In the inventory, move the lost hosts from the group vault to the group spare. Then name them: -e lost=<host>,<host>. Nothing was
           changed.

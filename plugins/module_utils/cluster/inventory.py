@@ -52,7 +52,7 @@ def audit_problems(members: Mapping[str, Mapping[str, object]], default: object)
     if not differing:
         return []
     return [
-        f"vault_server_audit_devices is different on {first} and {', '.join(differing)}. Set it once, in group_vars/vault: "
+        f"vault_server_audit_devices is different on {first} and {', '.join(differing)}. Set it once, in group_vars: "
         "with different audit devices, a standby cannot become active."
     ]
 
@@ -60,7 +60,7 @@ def audit_problems(members: Mapping[str, Mapping[str, object]], default: object)
 def _of_one(host: str, variables: Mapping[str, object]) -> Iterator[str]:
     for name in _TEXTS:
         if not isinstance(variables.get(name), str) or not variables[name]:
-            yield f"{host} has no {name}. Set it in host_vars/{host}.yml or group_vars/vault."
+            yield f"{host} has no {name}. Set it in host_vars/{host}.yml or group_vars."
     fqdn = variables.get("vault_node_fqdn")
     if isinstance(fqdn, str) and fqdn and not _FQDN.fullmatch(fqdn):
         yield f"{host}: vault_node_fqdn {fqdn!r} is not a fully qualified DNS name."
@@ -129,4 +129,4 @@ def _not_shared(members: Mapping[str, Mapping[str, object]]) -> Iterator[str]:
         first = next(iter(values), "")
         differing = [host for host, value in values.items() if value != values[first]]
         if differing:
-            yield f"{name} is different on {first} and {', '.join(differing)}. Set it once, in group_vars/vault."
+            yield f"{name} is different on {first} and {', '.join(differing)}. Set it once, in group_vars."

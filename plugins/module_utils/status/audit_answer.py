@@ -151,8 +151,7 @@ def screen(
     )
     text = [*summary, *_coverage(results, search["since"]), *(["", *_aligned(table)] if count else [])]
     if count > search["limit"]:
-        further = f"-e before={search['until']} -e page={search['limit'] // lines + 1}"
-        further += f" -e lines={lines}" if lines != LIMIT else ""
+        further = f"-e before={search['until']} -e page={search['limit'] // lines + 1} -e lines={lines}"
         text.append(f"{count - search['limit']} older lines are not shown. To see them, add {further}")
     cells = [
         *(cell for row in table for cell in row),

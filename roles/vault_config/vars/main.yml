@@ -286,7 +286,7 @@ __vault_config_not_ready: >-
   {{ __vault_config_no_issuer if not vault_config_issuer else (__vault_config_sealed if not __vault_config_available else '') }}
 __vault_config_no_issuer: >-
   vault_config_issuer is empty, so nobody can log in, and nothing was configured. To configure the service, set it in
-  group_vars/vault.
+  group_vars.
 __vault_config_sealed: >-
   The cluster has no active node, so nothing was configured. Start stopped servers, and let the operators unseal the nodes
   (egi.secrets.operate.unseal). Then run egi.secrets.site again.

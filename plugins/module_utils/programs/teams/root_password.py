@@ -89,7 +89,6 @@ def reason(metadata: Mapping[str, Any], record: Mapping[str, str], shadow: str, 
         record: `created` and `shadow` of the last rotation that finished.
         shadow: digest of root's present password hash.
         schedule: when to rotate.
-        outcome: gets what was done.
         now: the server's time, in whole seconds.
 
     Raises:

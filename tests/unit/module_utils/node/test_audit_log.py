@@ -92,6 +92,12 @@ def test_a_person_is_found_with_their_lockers() -> None:
     assert [each.path for each in found] == ["secrets/y", "cubbyhole/x"]
 
 
+def test_the_options_for_the_next_page_keep_the_number_of_lines() -> None:
+    """The default of the module is 200, but that of the playbook is not."""
+    log = (line(f"secrets/{number}", "2026-12-02T10:00:00Z") for number in range(201))
+    assert "-e page=2 -e lines=200" in answered(*log, path="secrets", lines=200)
+
+
 def test_the_newest_lines_are_shown_with_the_number_of_others() -> None:
     log = (line(f"secrets/{number}", f"2026-12-02T10:00:0{number}Z") for number in range(5))
     answer = answered(*log, path="secrets", lines=2)
