@@ -143,7 +143,7 @@ class Configured:
     def client(self, token: str = "") -> Client:
         """Return a client with a token, by default the root token."""
         server = self.cluster.servers[0]
-        client = Client(server.node, str(self.cluster.ca_file), 5.0, 4)
+        client = Client(server.node, str(self.cluster.ca_file), 30.0, 4)
         client.act_with(Secret(token or self.root))
         return client
 

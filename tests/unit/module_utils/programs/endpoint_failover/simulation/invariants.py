@@ -159,7 +159,7 @@ class Invariants:
             self._alive.setdefault(observer, Truth(alive)).become(alive, now)
         state = (
             *(truth.now for truth in (*self._sees.values(), *self._alive.values())),
-            *service.holds.items(),
+            *((site, hold, service.is_held(site)) for site, hold in service.holds.items()),  # a hold can expire
             *((each, self._is_booked(service, each.site)) for each in service.bookings),
             service.primary.state,
             service.secondary.state,

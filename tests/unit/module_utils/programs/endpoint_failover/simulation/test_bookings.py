@@ -100,6 +100,12 @@ def test_a_name_moves_to_the_booked_site_if_no_other_serves():
     assert state(service, START)[0] == "infn"
 
 
+def test_a_name_leaves_the_booked_site_again_when_the_hold_of_the_other_expires():
+    service = booked("ifca")
+    happens(service, START, "hold", "ifca", "60")
+    assert [state(service, START + seconds)[0] for seconds in (55, 100)] == ["infn", "ifca"]
+
+
 def test_a_name_that_cannot_leave_is_an_alarm():
     service = booked()
     happens(service, 20, "dyndns", "", "down")
