@@ -95,6 +95,7 @@ class Invariants:
         most: largest number of updates that are needed, if known.
         trouble: whether the DynDNS server ever locked the domain, refused, did not answer, or reported a false success.
         refused: whether it ever refused a checker's account.
+        wiped: the starts of checkers without their memory.
     """
 
     only: str = ""
@@ -103,10 +104,11 @@ class Invariants:
     most: float = float("inf")
     trouble: bool = False
     refused: bool = False
+    wiped: Sequence[Fault] = ()
     _serves: dict[str, Truth] = field(default_factory=dict)
     _sees: dict[tuple[str, str], Truth] = field(default_factory=dict)
     _alive: dict[str, Truth] = field(default_factory=dict)
-    _locked: dict[str, float] = field(default_factory=dict)
+    _locked: dict[str, tuple[float, str]] = field(default_factory=dict)  # checker → when, and for which name
     _away: dict[str, tuple[float, float]] = field(default_factory=dict)
     _back: dict[str, float] = field(default_factory=dict)
     _named: dict[str, bool] = field(default_factory=dict)  # when it went away
@@ -204,7 +206,10 @@ class Invariants:
         too_soon = now - self._back.get(target, float("-inf")) < back
         if too_soon and self._serves[target].now and observer not in self._missed_by[target]:
             self._broken(FLAPPING, f"{event}, which came back {now - self._back[target]:.2f} s ago")
-        if now - self._locked.get(observer, float("-inf")) < LOCKED:
+        locked_at, locked_name = self._locked.get(observer, (float("-inf"), ""))
+        # Without its memory, a checker knows what the others know: the lease tells of the lock, but only for that name.
+        knows = name == locked_name or not any(each.who == observer and locked_at < each.at < now for each in self.wiped)
+        if knows and now - locked_at < LOCKED:
             self._broken(LOCK, event)
         self._count(service, observer, name, event)
         place = service.primary.records[name]
@@ -259,7 +264,7 @@ class Invariants:
             self.trouble = True
         self.refused |= consequence is UpdateStatus.REFUSED
         if consequence is UpdateStatus.LOCKED:
-            self._locked[observer] = service.now
+            self._locked[observer] = (service.now, name)
 
     def moved(self, service: SimulatedService, name: str, source: str, target: str) -> None:
         self.moves += 1
@@ -353,7 +358,7 @@ def play(
         BrokenError: an invariant is broken.
     """
     rng = random.Random(seed)  # noqa: S311  # a simulation, not a secret
-    judge = Invariants(most=most, only=only)
+    judge = Invariants(most=most, only=only, wiped=[each for each in history if each.to == "started without memory"])
     service = SimulatedService.make(settings, rng, judge, rng.choice(("infn", "ifca")))
     for key, value in service_settings.items():
         setattr(service, key, value)
