@@ -20,6 +20,7 @@ COPIES = "/var/backups/secrets/copies"
 CONSEQUENCES = ("SecretsNoRedundancy", "SecretsFailoverProblem", "SecretsMembersWrong", "SecretsNameNotServed")
 TIMES = {"[10m]": "[45s]", "[1h]": "[45s]", "[5m]": "[20s]", "[2m]": "[20s]", "[1m]": "[12s]", "> 90": "> 30"}
 TIMES |= {"site_held[20s]": "site_held[75s]"}  # checkers read each other's reports every 30 s
+TIMES |= {"[1d:1m]": "[15m:3s]"}
 
 
 def shortened(rules: str) -> str:

@@ -1,0 +1,46 @@
+"""The monitoring host compares the server with its newest release. A file on that host stands for GitHub's answer."""
+
+from __future__ import annotations
+
+import json
+import time
+
+import pytest
+
+from shared.lab import Lab, wait_for
+
+FOLDER, PORT = "/srv/releases", 8099
+SERVE = f"systemd-run --unit releases python3 -m http.server --bind 127.0.0.1 --directory {FOLDER} {PORT}"
+ASK_OFTEN = (
+    "sed -i '/scrape_interval: 4m/d; /scrape_timeout: 15s/d' /etc/prometheus/prometheus.yml; systemctl restart prometheus"
+)
+
+
+@pytest.mark.long
+def test_a_newer_release_causes_an_alert_that_outlasts_a_missing_answer(lab: Lab, service, undo) -> None:
+    version = lab.api(lab.active(), "GET", "sys/health").body["version"]
+
+    def publish(tag: str) -> None:
+        answer = json.dumps({"tag_name": tag, "body": f"Compare with v{version}."}, indent=2)
+        lab.ssh("monitor", f"mkdir -p {FOLDER} && cd {FOLDER} && cat > new && mv new latest", stdin=answer)
+
+    def expect(*alerts: str) -> None:
+        def sent() -> set[str]:
+            time.sleep(1)
+            return {each.split()[0] for each in service.alerts.sent() if each.startswith("SecretsRelease")}
+
+        wait_for(lambda: sent() == set(alerts), 240, f"the alerts {alerts}")
+
+    publish(f"v{version}1")
+    lab.ssh("monitor", SERVE)
+    undo.callback(lab.ssh, "monitor", "systemctl stop releases")
+    undo.callback(service.play, "deploy/monitoring.yml", "--limit", "monitor")
+    service.play("deploy/monitoring.yml", "--limit", "monitor", vault_newest_release_url=f"http://127.0.0.1:{PORT}/latest")
+    lab.ssh("monitor", ASK_OFTEN)
+    expect("SecretsReleaseBehind")
+
+    lab.ssh("monitor", f"rm {FOLDER}/latest")
+    expect("SecretsReleaseBehind", "SecretsReleaseUnknown")
+
+    publish(f"v{version}")
+    expect()
