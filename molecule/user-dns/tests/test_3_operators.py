@@ -180,6 +180,13 @@ def test_the_block_of_a_person_needs_no_restart_and_outlasts_a_restore(lab: Lab,
     assert (ben.nic("hosts").status_code, bens.update("192.0.2.1")) == (200, "badauth")
 
 
+def test_the_empty_dumps_of_a_new_host_do_not_hide_the_last_good_one(lab: Lab, undo) -> None:
+    good, empty = "20990101T000000Z-812-hosts.dump", [f"20990102T{hour:02}0000Z-0-hosts.dump" for hour in range(24)]
+    undo.callback(lab.ssh, HOST, "rm /var/backups/dyndns/2099*")
+    lab.ssh(HOST, f"cd /var/backups/dyndns && touch {good} {' '.join(empty)}")
+    assert lab.ssh(HOST, "user-dns-dump --list").split()[-2:] == [good, empty[-1]]
+
+
 def test_names_expire_only_where_the_domain_says_so(lab: Lab, ada: User) -> None:
     kept, used, unused = ada.register("kept"), ada.register("used", "demo.lab.test"), ada.register("unused", "demo.lab.test")
     assert kept.challenge("present", "v" * 43).ok
