@@ -166,7 +166,7 @@ def test_the_way_back_is_open_until_a_user_writes(story):
     assert has_data(story) == [False] * 3
 
 
-def test_the_move_loses_no_acknowledged_write(story):
+def test_the_move_loses_no_acknowledged_write(story, capsys):
     story.run("migrate/prepare.yml")
     story.give_keys(3, 4, 0)
     new = story.lab.addresses["vault-infn"]
@@ -183,9 +183,8 @@ def test_the_move_loses_no_acknowledged_write(story):
     assert root.each(sample, lambda path: root.read(path)["value"]) == [story.secrets[path] for path in sample]
     assert story.lab.api("vault-ifca", "GET", "sys/seal-status").body["t"] == 2
     pause = max(b["time"] - a["time"] for a, b in itertools.pairwise(writes))
-    figures = {"secrets": len(story.secrets), "pause": round(pause, 1), "found": len(writes)}
-    (story.lab.state / "migration.json").write_text(json.dumps(figures))
-    print(figures)
+    with capsys.disabled():
+        print(f"\nDuring the move of {len(story.secrets)} secrets, a client could not write for {pause:.1f} s.")
 
 
 def test_egis_programs_work_after_the_move(story):
