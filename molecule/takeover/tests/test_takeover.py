@@ -11,6 +11,7 @@ from dataclasses import dataclass
 from pathlib import Path
 
 import pytest
+import yaml
 
 from shared import backups, history
 from shared.checkin import COMMAND_LINE, WITH_ENTITLEMENTS, Checkin
@@ -18,8 +19,10 @@ from shared.lab import PROJECT, Lab, Run, wait_for
 from shared.personas import Personas
 from shared.upgrades import CHANGE_OF_CONFIGURATION, sealed_nodes, server_pids
 
+VERSION = yaml.safe_load((PROJECT / "galaxy.yml").read_text())["version"]
 RELEASE = os.environ.get("TAKEOVER_FROM", "fc409a7")
 ENCRYPTS = RELEASE != "fc409a7"  # its lab has a password of ansible-vault
+BOOKS = RELEASE not in ("fc409a7", "b4b323e9")  # it can book a downtime, and records its version on the hosts
 CLIENT = WITH_ENTITLEMENTS if ENCRYPTS else COMMAND_LINE  # whose tokens have the entitlements in that lab
 VO = "vo.access.egi.eu"
 VO_SECRET = f"secrets/vos/{VO}/shared"
@@ -36,6 +39,7 @@ class Before:
     tokens: dict[str, str]
     bundle: dict
     backups: set[tuple[str, str, int]]
+    bookings: list[dict]
     pids: dict[str, str]
     time: str
 
@@ -88,6 +92,11 @@ def places(lab: Lab, node: str) -> dict[str, str | None]:
     return {name: each["at"] for name, each in report(lab, node).get("names", {}).items()}
 
 
+def versions(lab: Lab) -> set[str]:
+    """Return the versions of the collection that have deployed the nodes."""
+    return {lab.ssh(node, "cat /etc/egi-secrets-version", check=False).strip() for node in lab.nodes}
+
+
 def kept_backups(lab: Lab) -> set[tuple[str, str, int]]:
     """Return host, sender and hour of each verified backup. A later one of the same hour may replace it."""
     return {(each["host"], each["sender"], each["received"] // 3600) for each in backups.verified(lab)}
@@ -115,6 +124,9 @@ def release(lab: Lab) -> Path:
 @pytest.fixture(scope="module")
 def before(lab: Lab, release: Path) -> Before:
     """Users work with the service of the release, and an operator drains a site. Then today's site.yml runs."""
+    if BOOKS:
+        booking = f"site=iisas start={time.strftime('%Y-%m-%d', time.gmtime(time.time() + 30 * 86400))}T08:00Z for=4h by=bob"
+        play_release(lab, release, "operate/drain_site.yml", "-e", booking, jwt=Checkin(lab).token("alice"))
     drain = ("-e", "site=infn", "-e", "by=alice", "-e", "why=disks")
     play_release(lab, release, "operate/drain-site.yml", *drain, jwt=Checkin(lab).token("alice"))
     personas, node = Personas(lab), lab.active()
@@ -125,10 +137,11 @@ def before(lab: Lab, release: Path) -> Before:
         assert lab.api(node, "PUT", path, SECRET, token=tokens[token]).status == 204
     tokens["wrapped"] = lab.api(node, "GET", own_secret, token=tokens["own"], wrap="1h").body["wrap_info"]["token"]
     backups.take(lab, "vault-iisas")
-    # Only later releases report this, so it shows that the release has used its own code.
-    assert "bookings" not in report(lab, node)
+    assert VERSION not in versions(lab), "the release has not used its own code"
+    bookings = report(lab, node).get("bookings", [])
+    assert len(bookings) == BOOKS
     now = time.strftime("%Y-%m-%dT%H:%M:%S", time.gmtime())
-    found = Before(own_secret, tokens, lab.bundle(), kept_backups(lab), server_pids(lab), now)
+    found = Before(own_secret, tokens, lab.bundle(), kept_backups(lab), bookings, server_pids(lab), now)
 
     lab.inventory = release / "inventories/lab"
     play(lab, "site.yml")
@@ -138,6 +151,7 @@ def before(lab: Lab, release: Path) -> Before:
 def test_the_hosts_have_todays_programs_and_no_server_was_restarted(lab: Lab, before: Before) -> None:
     assert all("operator_keys" in lab.ssh(node, "secrets-backup status") for node in lab.nodes)
     assert all("bookings" in report(lab, node) for node in lab.nodes)
+    assert versions(lab) == {VERSION}
     assert server_pids(lab) == before.pids
 
 
@@ -174,13 +188,13 @@ def test_the_unseal_bundle_is_the_same_everywhere(lab: Lab, before: Before) -> N
     assert [lab.bundle(), *copies] == [before.bundle] * 4
 
 
-@pytest.mark.usefixtures("before")
-def test_each_checker_knows_the_hold_and_the_names_have_stayed(lab: Lab) -> None:
+def test_each_checker_knows_the_hold_and_the_bookings_and_the_names_have_stayed(lab: Lab, before: Before) -> None:
     for node in lab.nodes:
         wait_for(lambda node=node: set(places(lab, node).values()) == {"ifca"}, 60, f"the names at ifca, as {node} sees")
         found = report(lab, node)
         hold = found["sites"]["infn"]["hold"]
         assert (hold["by"], hold["why"], found["identity"], found["memory"]) == ("alice", "disks", True, "")
+        assert found["bookings"] == before.bookings
 
 
 def test_the_backups_are_kept_and_one_restores_a_deleted_secret(lab: Lab, before: Before) -> None:
