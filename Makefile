@@ -70,16 +70,20 @@ lab-down: $(VENV)/ready  ## remove the lab: hosts, network, images, keys
 	$(PLAY) playbooks/lab/destroy.yml
 
 ##@ Tests
-.PHONY: check
-check: $(CACHE)/packages $(VENV)/ready $(CACHE)/monitoring  ## run linters, type checks and unit tests, in two to three minutes
+.PHONY: check ansible-lint
+check: $(CACHE)/packages $(VENV)/ready $(CACHE)/monitoring  ## run all linters, type checks and unit tests
 	@.ci/check
+	$(MAKE) ansible-lint
+# It starts Ansible for each playbook and role, so it gets an inventory that is quick to read.
+ansible-lint: $(VENV)/ready  ## lint the roles and playbooks, which `make test` leaves out
+	ANSIBLE_INVENTORY=example/inventory/hosts.yml ansible-lint --offline -q
 
 HOSTS_NEED := $(VENV)/ready $(CACHE)/packages
 TEST_NEEDS := $(HOSTS_NEED) $(CACHE)/monitoring $(CACHE)/openbao/bao $(CACHE)/seaweedfs $(CACHE)/vault $(CACHE)/actionlint
 
 .PHONY: test
 test: export VAULT_TEST_BINARY := $(CACHE)/openbao/bao
-test:  ## run what CI runs: check, integration tests with a real server, and the story `short` on hosts
+test:  ## run the quick linters, unit tests, integration tests with a real server, and the story `short` on hosts
 	@$(MAKE) --jobs 2 --keep-going test-on-hosts test-without-hosts
 
 # These two run at the same time, because the story often waits.
@@ -96,8 +100,8 @@ test-without-hosts: $(TEST_NEEDS)
 	@echo "Checks and integration tests run in the background, and print their output when they end: $(CACHE)/test.log"
 	unset MAKEFLAGS  # some tests run make
 	trap 'cat $(CACHE)/test.log' EXIT
-	.ci/check > $(CACHE)/test.log 2>&1  # with the test of the alerts
-	pytest --quiet --numprocesses 2 --dist loadfile -m 'not long' -k 'not test_alerts_fire_when_they_should' tests/integration >> $(CACHE)/test.log 2>&1
+	nice .ci/check > $(CACHE)/test.log 2>&1  # with the test of the alerts
+	pytest --quiet --numprocesses 3 --dist loadfile -m 'not long' -k 'not test_alerts_fire_when_they_should' tests/integration >> $(CACHE)/test.log 2>&1
 
 .PHONY: mutations
 mutations: export VAULT_TEST_BINARY := $(CACHE)/openbao/bao
