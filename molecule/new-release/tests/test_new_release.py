@@ -20,7 +20,7 @@ from shared.personas import Personas
 from shared.upgrades import CHANGE_OF_CONFIGURATION, sealed_nodes, server_pids
 
 VERSION = yaml.safe_load((PROJECT / "galaxy.yml").read_text())["version"]
-RELEASE = os.environ.get("TAKEOVER_FROM", "fc409a7")
+RELEASE = os.environ.get("OLD_RELEASE") or os.environ.get("TAKEOVER_FROM", "fc409a7")  # the second is its earlier name
 ENCRYPTS = RELEASE != "fc409a7"  # its lab has a password of ansible-vault
 BOOKS = RELEASE not in ("fc409a7", "b4b323e9")  # it can book a downtime, and records its version on the hosts
 CLIENT = WITH_ENTITLEMENTS if ENCRYPTS else COMMAND_LINE  # whose tokens have the entitlements in that lab
@@ -226,7 +226,7 @@ def test_the_configuration_is_as_in_the_inventory(lab: Lab) -> None:
 
 
 def test_a_playbook_with_the_roles_of_3a9f7d2_checks_the_members_and_restarts_the_servers(lab: Lab, before: Before) -> None:
-    run = play(lab, str(PROJECT / "molecule/takeover/old_roles.yml"), *keyrings(lab), "-e", CHANGE_OF_CONFIGURATION)
+    run = play(lab, str(PROJECT / "molecule/new-release/old_roles.yml"), *keyrings(lab), "-e", CHANGE_OF_CONFIGURATION)
 
     assert "The members of Raft are vault-ifca, vault-iisas, vault-infn" in run.text
     assert not set(server_pids(lab).values()) & set(before.pids.values())

@@ -1,6 +1,6 @@
 ---
 # The release fc409a7 creates its own lab and deploys the service. Today's playbooks upgrade it, with that release's inventory.
-# Needs the history of the repository. TAKEOVER_FROM=44462a64 selects another release.
+# Needs the history of the repository. OLD_RELEASE=44462a64 selects another release.
 prerun: false
 ansible:
   env:
