@@ -34,7 +34,8 @@ def reports(hosts: Sequence[HostVars]) -> Iterator[Report]:
         if "units" not in parts:
             yield _not_read(host)
             continue
-        yield units_report(name, parts["units"], steady if "vault" in host["group_names"] else None)
+        own = min(steady, steady_for([host.get("vault_server_state")])) if "vault" in host["group_names"] else None
+        yield units_report(name, parts["units"], own)
         if not parts["units"]["registered"]:
             yield Report(not_checked=[f"the units of {name} (run egi.secrets.site)"])
         if others := [command for command, each in parts["programs"].items() if _is_foreign(**each)]:

@@ -24,25 +24,29 @@ _SENTENCES = {
 
 
 def steady_for(states: Iterable[Mapping[str, Any] | None]) -> float:
-    """Return for how many seconds all these nodes have served without a restart or an election; 0 if one does not serve.
+    """Return for how many seconds these nodes have served without a restart or an election.
+
+    A node that does not serve is left out while another one is active, because no job needs it. Otherwise the result is 0.
 
     Args:
         states: results of the module node_state; None for a node that is away.
     """
-    ages = []
+    ages, all_serve, one_is_active = [], True, False
     for state in states:
         member = Member.from_node_state("", state)
         if not state or not state["process"] or member.sealed or not member.leader:
-            return 0.0
+            all_serve = False
+            continue
+        one_is_active |= member.active
         ages.append(state["time"] - state["process"]["started"])
         with suppress(KeyError, ValueError):  # a standby has no such time
             elected = datetime.fromisoformat(state["server"]["leader"]["active_time"])
             ages += [state["time"] - elected.timestamp()] if member.active else []
-    return max(0.0, min(ages, default=0.0))
+    return max(0.0, min(ages, default=0.0)) if all_serve or one_is_active else 0.0
 
 
 def is_excused(fault: Mapping[str, Any], steady: float | None) -> bool:
-    """Return whether a job has failed while the cluster was not whole. Its next run shows whether it works.
+    """Return whether a job has failed before a restart or an election was over. Its next run shows whether it works.
 
     Args:
         fault: as `units.read` gives it.
@@ -62,7 +66,7 @@ def units_report(host: str, found: Mapping[str, Any], steady: float | None) -> R
     report = Report()
     for fault in found["faults"]:
         if is_excused(fault, steady):
-            what = f"{fault['unit']} on {host} has failed while a node was away, or during an election: {fault['reason']}."
+            what = f"{fault['unit']} on {host} has failed before a restart or an election was over: {fault['reason']}."
             report.notes.append(f"{what} Its timer tries again.")
         else:
             report.todo.append(Todo(_SENTENCES[fault["state"]].format(host=host, **fault), STATUS, UNIT_FAILED))

@@ -20,8 +20,8 @@ from .names import checkers_todo, holds
 
 OWN_JOB = "secrets-heartbeat.service"
 # A heartbeat has only two states. These problems can last for days while the service is well, and would hide all others.
-# Also, only the host of a rehearsal knows of it.
-_NOT_SILENCING = ("SecretsOverBudget", "SecretsRestartPending", "SecretsRestoreNotRehearsed")
+# Also, only the host of a rehearsal knows of it. One VO within its budget can make the room for backups low.
+_NOT_SILENCING = ("SecretsOverBudget", "SecretsBackupRoomLow", "SecretsRestartPending", "SecretsRestoreNotRehearsed")
 
 
 @dataclass(frozen=True)
@@ -76,7 +76,7 @@ def problems(view: View) -> list[Todo]:
     todo = [
         *node_todo(view.node, state, has_checkers=view.has_checker),
         *(Todo(each, INDEX, NO_ALERT) for each in members),
-        *units_report(view.node, others, 0.0 if away else steady_for([state])).todo,
+        *units_report(view.node, others, steady_for([state])).todo,
         *clock_todo(clocks | {view.node: (0.0, 0.0)}),
         *backups_todo(backups, has_leader=True),
         *limits_todo(backups, has_leader=True),

@@ -86,7 +86,8 @@ def test_a_problem_silences_it(called, changes):
 def test_a_budget_silences_nothing(called):
     stopped = {"users/ada@egi.eu": {"reason": "stored", "used": 2e8, "budget": 1e8}}
     limits = {"budgets": {"checked": NOW, "stopped": stopped}, "audit-limit": {"checked": NOW}}
-    assert called(backups={"limits": limits}) == {OWN}
+    low_room = {"vault-iisas": {"needed": 3e10, "size": 1e10, "thinned": None}}
+    assert called(backups={"limits": limits, "low_room": low_room}) == {OWN}
 
 
 def test_what_can_wait_for_days_hides_no_other_problem(called):
@@ -99,7 +100,11 @@ def test_its_own_last_failure_does_not_silence_it_for_ever(called):
 
 @pytest.mark.parametrize(("until", "expected"), [(None, {OWN}), (0, {OWN}), (NOW + 3600, {OWN, OTHER})])
 def test_a_dead_peer_is_silent_unless_its_hold_has_an_end(called, until, expected):
-    assert called(peer=DEAD, checker={"alarms": MISSED}, faults=[FAILED], until=until) == expected
+    assert called(peer=DEAD, checker={"alarms": MISSED}, until=until) == expected
+
+
+def test_a_failed_job_silences_it_during_a_hold_too(called):
+    assert called(peer=DEAD, checker={"alarms": MISSED}, faults=[FAILED], until=NOW + 3600) == {OTHER}
 
 
 def test_a_node_that_has_never_called_fails_because_nobody_watches_it(receiver, tmp_path):

@@ -56,6 +56,16 @@ def test_an_election_or_a_restart_excuses_a_job_but_no_service(other):
     assert "No node is active. Its timer tries again." in found.notes[0]
 
 
+@pytest.mark.parametrize("away", [{"server": SEALED}, {"report": DOWN}], ids=str)
+def test_a_node_that_is_away_excuses_no_job_of_another(away):
+    (todo,) = status(host("a", faults=[FAILED]), host("b", **elected(3600)), host("c", **away)).todo
+    assert todo.what.startswith("secrets-budgets.service on a has failed")
+
+
+def test_a_sealed_node_excuses_its_own_jobs():
+    assert status(host("a", faults=[FAILED], server=SEALED), host("b", **elected(3600))).todo == []
+
+
 @pytest.mark.parametrize(("group", "problems", "left_out"), [("dyndns", 1, []), ("team_hosts", 0, ["a"]), ("backup", 0, [])])
 def test_a_host_that_is_down_is_told_once(group, problems, left_out):
     found = status(host("a", group, report=DOWN))
