@@ -4,7 +4,7 @@
 
 - name: Install Prometheus, Alertmanager and the blackbox exporter
   egi.secrets.packages:
-    names: [prometheus, prometheus-alertmanager, prometheus-blackbox-exporter]
+    names: [prometheus, prometheus-alertmanager, prometheus-blackbox-exporter, time-daemon]
   register: __monitoring_server_packages
 
 - name: Continue in check mode only if the packages are installed
