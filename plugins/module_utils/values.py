@@ -19,6 +19,7 @@ _BOOLEANS |= dict.fromkeys(("false", "no", "off", "n", "f", "0"), False)
 _INTEGER = r"-?(?:0|[1-9][0-9]{0,17})"  # YAML and several programs read 010 as 8
 _UNITS = {"ms": 0.001, "s": 1, "min": 60, "m": 60, "h": 3600, "d": 86400, "w": 604800, "y": 31536000}
 _DURATION = re.compile(rf"([0-9]{{1,12}}(?:\.[0-9]+)?) ?({'|'.join(_UNITS)}) ?")
+_FAR_WEST = "-09"  # from this offset on, the end of a range is likelier than a zone
 _TIME = re.compile(
     r"([0-9]{4}-[0-9]{2}-[0-9]{2}|[0-9]{8})"
     r"(?:[T ]([0-9]{2}(?::[0-9]{2}(?::[0-9]{2}(?:\.[0-9]+)?)?|[0-9]{2}|[0-9]{4})?) ?([+-][0-9]{2}(?::?[0-5][0-9])?)?)?"
@@ -101,7 +102,9 @@ def _may_be_range(found: re.Match[str]) -> bool:
     if not offset.startswith("-") or clock.count(":") > 1 or (":" in clock and offset[1:].isdigit() and offset[3:]):
         return False  # as programs print it
     later = offset[1:].replace(":", "").ljust(6, "0") > clock.replace(":", "").ljust(6, "0")
-    return later or f" {clock}-" in found[0]  # without the T of ISO 8601, also a night: 22:00-02:00
+    if "T" in found[0]:  # ISO 8601, as `date -Iminutes` prints it
+        return later and offset >= _FAR_WEST
+    return later or f" {clock}-" in found[0]  # also a night: 22:00-02:00
 
 
 def zoned_time(value: object, zone: str = "") -> dt.datetime:
@@ -116,7 +119,7 @@ def zoned_time(value: object, zone: str = "") -> dt.datetime:
     if not (found and found[2]):
         raise ValueError(f"is {_shown(value)}, which has no time of day. Write it like {_A_TIME}.")
     is_zone = zone in zoneinfo.available_timezones() - {"localtime"}
-    if is_zone and (found[3] or "").startswith("-") and found[2].count(":") <= 1:
+    if is_zone and (found[3] or "").startswith("-") and (found[2].count(":") <= 1 or found[3] >= _FAR_WEST):
         local = as_utc.astimezone(zoneinfo.ZoneInfo(zone))
         if local.utcoffset() != dt.datetime.fromisoformat(f"{found[1]}T00{found[3]}").utcoffset():
             raise ValueError(
