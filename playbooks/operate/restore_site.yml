@@ -23,6 +23,21 @@
         name: endpoint_failover
         tasks_from: find-hosts
 
+    # The checkers see such a node as sealed or stopped, and the run would wait for it.
+    - name: Refuse a site whose server cannot start or use its data
+      when: site_name == endpoint_failover_site and endpoint_failover_contact.rc | default(1) == 0
+      any_errors_fatal: true
+      block:
+        - name: Read the state of its node
+          ansible.builtin.import_role:
+            name: vault_server
+            tasks_from: read-state
+
+        - name: Name the damage
+          ansible.builtin.fail:
+            msg: "{{ __vault_server_damage }} The site stays held."
+          when: vault_server_state.damage is not none
+
     - name: Hold the lock while the service is changed
       block:
         - name: Take the lock
