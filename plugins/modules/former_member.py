@@ -21,6 +21,7 @@ options:
   name: {description: Name of the host in the inventory., type: str, required: true}
   product: {description: The product of its server., type: str, choices: [openbao, vault], required: true}
   backup_dirs: {description: Directories that may have backups., type: list, elements: path, required: true}
+  unlisted_dirs: {description: Those that a later run will not find., type: list, elements: path, default: []}
   wiped: {description: The operator has asked to wipe the host., type: bool, default: false}
   delete_backups: {description: Delete the backups and the key that opens them., type: bool, default: false}
 attributes:
@@ -39,6 +40,7 @@ EXAMPLES = r"""
 
 RETURN = r"""
 backup_dirs: {description: "With the one in the host's settings.", returned: success, type: list, elements: str}
+unlisted_dirs: {description: Those that only the settings name., returned: success, type: list, elements: str}
 left: {description: Lines for the operator., returned: success, type: list, elements: str}
 """
 
@@ -49,6 +51,7 @@ def main() -> None:
             "name": {"type": "str", "required": True},
             "product": {"type": "str", "choices": ["openbao", "vault"], "required": True},
             "backup_dirs": {"type": "list", "elements": "path", "required": True},
+            "unlisted_dirs": {"type": "list", "elements": "path", "default": []},
             "wiped": {"type": "bool", "default": False},
             "delete_backups": {"type": "bool", "default": False},
         },
@@ -60,11 +63,12 @@ def main() -> None:
         changed = given["delete_backups"] and bool(host.backup_files())
         if changed and not module.check_mode:
             host.delete_backups()
-        left = leftovers.describe(given["name"], host, wiped=given["wiped"])
+        left = leftovers.describe(given["name"], host, wiped=given["wiped"], unlisted=given["unlisted_dirs"])
         directories = host.backup_directories()
     except OSError as error:
         module.fail_json(msg=f"Files can be left on {given['name']}: {error}. Repair that, and run this again.")
-    module.exit_json(changed=changed, left=left, backup_dirs=directories)
+    unlisted = [each for each in directories if each not in given["backup_dirs"]]
+    module.exit_json(changed=changed, left=left, backup_dirs=directories, unlisted_dirs=unlisted)
 
 
 if __name__ == "__main__":

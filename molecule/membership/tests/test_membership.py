@@ -28,8 +28,8 @@ DATABASE = "/var/lib/openbao/vault.db"
 BACKUP, BACKUP_KEY = "/srv/received/20270101T000000Z-vault-infn.backup", "/var/lib/secrets-backup/gnupg"
 # What the optional parts have on a member.
 PARTS = f"""set -e
-mkdir -p /srv/received {BACKUP_KEY} /etc/secrets-backup /etc/secrets-heartbeat
-touch {BACKUP} /srv/received/of-the-site {BACKUP_KEY}/key /etc/secrets-heartbeat/settings.json
+mkdir -p /srv/received {BACKUP_KEY} /etc/secrets-backup /etc/secrets-heartbeat /etc/team-watch
+touch {BACKUP} /srv/received/of-the-site {BACKUP_KEY}/key /etc/secrets-heartbeat/settings.json /etc/team-watch/secret-id
 echo '{{"storage": "/srv/received"}}' > /etc/secrets-backup/settings.json
 cd /etc/systemd/system
 printf '[Service]\\nExecStart=/bin/true\\n' > secrets-heartbeat.service
@@ -237,7 +237,9 @@ def test_a_host_that_leaves_is_the_one_that_is_wiped(
     assert set(kept.split()) == {"/srv/received/of-the-site", *([] if wipe_backups else [BACKUP, f"{BACKUP_KEY}/key"])}
     left = run.text.partition(f"The server on {former} is stopped and disabled. This is left there:")[2]
     assert "the audit log" in left
-    assert [each in left for each in ("/srv/received", BACKUP_KEY, "-e wipe_backups=true")] == [not wipe_backups] * 3
+    told = ("/srv/received. Delete them there", f"{BACKUP_KEY}. -e wipe_backups=true")
+    assert [each in left for each in told] == [not wipe_backups] * 2
+    assert lab.ssh(former, "find /etc -name team-watch") == ""
     assert lab.ssh(former, "find /etc -name 'secrets-heartbeat*'; systemctl list-timers | grep heartbeat", check=False) == ""
 
 
@@ -292,6 +294,7 @@ def test_a_damaged_member_is_not_unsealed_and_the_runbook_replaces_its_data(lab:
     restart_after(lab, node, f"cp -a /srv/kept/vault.db {DATABASE}; rm -r /srv/kept; truncate -s 64K {DATABASE}")
     cut = f"cannot use its data: {DATABASE} is cut off"
     assert_told(lab.run("operate/show-status.yml"), node, cut)
+    assert_told(lab.run("operate/restore_site.yml", "-e", f"site={node.removeprefix('vault-')}", jwt=jwt), node, cut)
     assert_told(sites.replace(jwt, "-e", f"remove={node}", "-e", "wipe=true"), node, cut)
 
     move, replace, delete = printed("Replace the data")

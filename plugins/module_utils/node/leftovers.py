@@ -5,7 +5,7 @@ from __future__ import annotations
 import json
 import re
 import shutil
-from collections.abc import Iterable
+from collections.abc import Collection, Iterable
 from contextlib import suppress
 from dataclasses import dataclass
 from pathlib import Path
@@ -66,13 +66,15 @@ class FormerMember:
                 path.unlink(missing_ok=True)
 
     def left(self) -> dict[str, list[str]]:
-        """Return the paths that are left, by kind: `server`, `backups`, `backup_key` and `audit`."""
+        """Return the paths that are left, by kind: `server`, `copy`, `backups`, `backup_key` and `audit`."""
         data = [self._at(each) for each in self._configured("path")]
+        copies = [each.with_name(f"{each.name}-before-recovery") for each in data]  # by recover_quorum
         data = [each for each in data if any(each.glob("**/*.db"))]
         keys = [*self._config_dir.glob("*/server.key"), *self._config_dir.glob("unseal-bundle*.json")]
         logs = {self._at(each).parent for each in self._configured("file_path")} | {self._at(self.product.paths["log_dir"])}
         found: dict[str, Iterable[Path]] = {
             "server": [*data, *keys, *self.root.glob(_ACME_ACCOUNT)],
+            "copy": [each for each in copies if each.exists()],
             "backups": {file.parent for file in self.backup_files() if file.suffix in (".backup", ".partial")},
             "backup_key": (self.root / _BACKUP_STATE).glob("gnupg"),
             "audit": [each for each in logs if any(each.glob("*"))],
@@ -87,15 +89,19 @@ class FormerMember:
         return self.root / path.lstrip("/")
 
 
-def describe(name: str, host: FormerMember, *, wiped: bool) -> list[str]:
+def describe(name: str, host: FormerMember, *, wiped: bool, unlisted: Collection[str] = ()) -> list[str]:
     """Return the lines that tell the operator what is left on a host.
 
     Args:
         name: its name in the inventory.
         host: the host.
         wiped: the operator has asked to wipe it.
+        unlisted: directories of backups that only the host's removed settings have named, so a later run misses them.
     """
-    left = {kind: ", ".join(paths) for kind, paths in host.left().items() if paths}
+    found = host.left()
+    found["unlisted"] = [each for each in found["backups"] if Path(each) in map(Path, unlisted)]
+    found["backups"] = [each for each in found["backups"] if each not in found["unlisted"]]
+    left = {kind: ", ".join(paths) for kind, paths in found.items() if paths}
     if not host.had_server() and not left:
         return [
             f"The machine that SSH reaches as {name} never had a server. If the old one still exists, it was not changed."
@@ -104,6 +110,10 @@ def describe(name: str, host: FormerMember, *, wiped: bool) -> list[str]:
     if "server" in left:
         advice = "Delete them there: the inventory has other paths" if wiped else "-e wipe=true deletes them"
         lines.append(f"the server's data and keys: {left['server']}. {advice}")
+    if "copy" in left:
+        lines.append(f"a copy of the server's data, from a recovery of the quorum: {left['copy']}. Delete it there")
+    if "unlisted" in left:
+        lines.append(f"backups of the cluster in {left['unlisted']}. Delete them there: the inventory has another path")
     if backups := [f"{what} {left[kind]}" for kind, what in _BACKUPS.items() if kind in left]:
         lines.append(f"{', and '.join(backups)}. -e wipe_backups=true deletes them")
     files = f"{left['audit']}, and " if "audit" in left else ""

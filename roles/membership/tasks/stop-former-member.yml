@@ -81,6 +81,13 @@
     apply: { delegate_to: "{{ membership_former }}", run_once: true }
   when: __membership_reached
 
+- name: Remove the watch of the teams' secrets
+  ansible.builtin.include_role:
+    name: team_secrets
+    tasks_from: remove
+    apply: { delegate_to: "{{ membership_former }}", run_once: true }
+  when: __membership_reached
+
 - name: Say what is left on a host that leaves
   when: __membership_reached and membership_former not in groups['vault']
   run_once: true
@@ -90,6 +97,7 @@
         name: "{{ membership_former }}"
         product: "{{ vault_product }}"
         backup_dirs: "{{ __membership_former_files.backup_dirs }}"
+        unlisted_dirs: "{{ __membership_former_files.unlisted_dirs }}"
         wiped: "{{ membership_wipe | egi.secrets.boolean }}"
         delete_backups: "{{ membership_wipe_backups | egi.secrets.boolean }}"
       delegate_to: "{{ membership_former }}"

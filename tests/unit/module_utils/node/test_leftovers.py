@@ -42,6 +42,19 @@ def test_what_a_wipe_has_left_is_listed(host: FormerMember) -> None:
     assert "/srv/log" in audit
 
 
+def test_the_copy_of_a_recovery_is_listed(host: FormerMember) -> None:
+    (host.root / "srv/bao-before-recovery").mkdir()
+
+    assert "/srv/bao-before-recovery. Delete it there" in describe("ifca", host, wiped=True)[2]
+
+
+def test_no_option_is_advised_for_backups_that_a_later_run_would_miss(host: FormerMember) -> None:
+    *_, backups, key, _ = describe("ifca", host, wiped=True, unlisted=["/srv/shared/"])
+
+    assert "/srv/shared. Delete them there" in backups
+    assert "/srv/shared" not in key
+
+
 def test_only_the_backups_and_their_key_are_deleted(host: FormerMember) -> None:
     (host.root / "var/lib/secrets-backup/link").symlink_to(host.root / "srv")
 
