@@ -74,9 +74,8 @@ lab-down: $(VENV)/ready  ## remove the lab: hosts, network, images, keys
 check: $(CACHE)/packages $(VENV)/ready $(CACHE)/monitoring  ## run all linters, type checks and unit tests
 	@.ci/check
 	$(MAKE) ansible-lint
-# It starts Ansible for each playbook and role, so it gets an inventory that is quick to read.
 ansible-lint: $(VENV)/ready  ## lint the roles and playbooks, which `make test` leaves out
-	ANSIBLE_INVENTORY=example/inventory/hosts.yml ansible-lint --offline -q
+	ansible-lint --offline -q
 
 HOSTS_NEED := $(VENV)/ready $(CACHE)/packages
 TEST_NEEDS := $(HOSTS_NEED) $(CACHE)/monitoring $(CACHE)/openbao/bao $(CACHE)/seaweedfs $(CACHE)/vault $(CACHE)/actionlint
