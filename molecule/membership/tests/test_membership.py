@@ -142,9 +142,10 @@ def test_nothing_changes_if_the_members_match(sites: Sites, jwt: str) -> None:
 def test_mistakes_are_refused(sites: Sites, jwt: str) -> None:
     assert "vault-paris is neither a member of Raft" in sites.replaced(jwt, "-e", "remove=vault-paris").text
     assert "OIDC_ACCESS_TOKEN" in sites.refused("")
-    sites.name("vault-iisas", "vault-infn")
-    assert "-e remove=vault-ifca" in sites.refused(jwt), "a member that is neither in the inventory nor named for removal"
-    assert "could not lose another one" in sites.refused(jwt, "-e", "remove=vault-ifca"), "two members would remain"
+    missing = standby(sites)  # any node can be active after the start from the snapshot
+    sites.name(*others(missing))
+    assert f"-e remove={missing}" in sites.refused(jwt), "a member that is neither in the inventory nor named for removal"
+    assert "could not lose another one" in sites.refused(jwt, "-e", f"remove={missing}"), "two members would remain"
     sites.name(*THREE)
 
 
@@ -198,7 +199,7 @@ def test_a_lost_host_is_replaced_by_one_with_the_same_name(lab: Lab, sites: Site
 
 
 def test_a_wrong_address_does_not_lead_to_the_wipe_of_another_node(lab: Lab, sites: Sites, jwt: str) -> None:
-    lost, healthy = "vault-ifca", "vault-iisas"
+    lost, healthy = standby(sites, "vault-ifca", "vault-infn"), "vault-iisas"
     before = server_pids(lab)
     wrong = {lost: {"ansible_host": f"{healthy}.lab.test"}}
     reached = f"The SSH connection to {lost} ({healthy}.lab.test) has reached the node {healthy}"
