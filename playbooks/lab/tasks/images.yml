@@ -1,4 +1,11 @@
 # One image for each Debian release. The playbooks install everything else.
+- name: Create the directory for the results of the builds
+  ansible.builtin.file:
+    path: "{{ ansible_async_dir }}"
+    state: directory
+    mode: "0755"
+  become: false  # if root created it, a user with sudo could not remove the cache
+
 - name: Build an image of each Debian release (1 to 2 minutes the first time)
   ansible.builtin.command:
     argv:
