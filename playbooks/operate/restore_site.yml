@@ -35,7 +35,7 @@
 
         - name: Name the damage
           ansible.builtin.fail:
-            msg: "{{ __vault_server_damage }} The site stays held."
+            msg: "{{ __vault_server_damage }} Nothing was changed."
           when: vault_server_state.damage is not none
 
     - name: Hold the lock while the service is changed
