@@ -112,6 +112,7 @@ def release(lab: Lab) -> Path:
     code = history.unpack(RELEASE, lab.state / RELEASE)  # removed with the lab
     (PROJECT / ".cache").mkdir(exist_ok=True)
     (code / ".cache").symlink_to(PROJECT / ".cache")  # images and downloads
+    (code / ".lab").symlink_to(lab.state.parent)  # inventory plugins do not see lab_state_dir of the command line
     play_release(lab, code, "lab/create.yml")
     play_release(lab, code, "lab/checkin.yml")
     if ENCRYPTS:
