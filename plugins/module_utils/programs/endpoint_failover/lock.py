@@ -89,9 +89,12 @@ class Lock:
 
     def holder(self) -> Holder | None:
         """Return the process that holds the lock; None if there is none, or the kernel does not show it."""
-        pid = _locking_process(self._file)
-        found = Holder(pid, start_time(pid))
-        return found if found.started else None
+        return _holder(self._file)
+
+    def runs(self) -> set[Holder]:
+        """Return the process that holds the lock, and the one that waits for it. Between two runs, none holds it."""
+        # In this order, because a run stops waiting only when it has the lock.
+        return {found for file in (self._queue, self._file) if (found := _holder(file))}
 
     def _wait_for_holder(self, timeout: float) -> None:
         signalled: Holder | None = None
@@ -119,6 +122,12 @@ def start_time(pid: int) -> int:
         return int(Path(f"/proc/{pid}/stat").read_text(encoding="utf-8", errors="replace").rpartition(")")[2].split()[19])
     except (OSError, ValueError, IndexError):
         return 0
+
+
+def _holder(file: Path) -> Holder | None:
+    pid = _locking_process(file)
+    found = Holder(pid, start_time(pid))
+    return found if found.started else None
 
 
 def _locking_process(file: Path) -> int:

@@ -64,11 +64,10 @@ def remove(directory: Path, names: Mapping[str, str]) -> None:
 
 def trigger_check(directory: Path) -> bool:
     """Let the running checker check everything at once, holds included. Return whether a checker is running."""
-    holder = Lock(directory).holder()
-    if holder is None:
-        return False
-    holder.signal(signal.SIGUSR1)
-    return True
+    runs = Lock(directory).runs()
+    for run in runs:
+        run.signal(signal.SIGUSR1)
+    return bool(runs)
 
 
 def _stored(directory: Path) -> dict[str, MoveRequest]:

@@ -40,7 +40,7 @@ def report(settings: Settings) -> dict[str, Any]:
     return {
         "observer": settings.observer,
         "age": age,
-        "running": Lock(settings.state_dir).holder() is not None,
+        "running": bool(Lock(settings.state_dir).runs()),
         "identity": not memory.identity,
         "cluster_time": round(cluster_now, 1),
         "sites": {site: _site(settings, memory, site, now, cluster_now) for site in settings.sites},

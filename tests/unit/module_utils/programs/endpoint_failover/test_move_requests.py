@@ -93,6 +93,27 @@ with Lock(Path(sys.argv[1])) as lock:
     assert process.returncode == 0
 
 
+def test_between_two_runs_the_next_one_is_woken(tmp_path: Path) -> None:
+    """The last run has ended, and the next one has not yet seen that the lock is free."""
+    run = """
+import signal, sys
+from pathlib import Path
+from programs.endpoint_failover.lock import Lock
+signal.pthread_sigmask(signal.SIG_BLOCK, [signal.SIGUSR1])
+last, Lock._wait_for_holder = Lock(Path(sys.argv[1])), lambda *_: (
+    last.__exit__(), print("between", flush=True), print(signal.sigtimedwait([signal.SIGUSR1], 20) is not None)
+)
+last.take()
+Lock(Path(sys.argv[1])).take()
+"""
+    with subprocess.Popen(
+        [sys.executable, "-c", run, str(tmp_path)], env={"PYTHONPATH": PROGRAM}, stdout=subprocess.PIPE, text=True
+    ) as process:
+        assert process.stdout is not None and process.stdout.readline() == "between\n"
+        assert move_requests.trigger_check(tmp_path) is True
+        assert process.stdout.readline() == "True\n"
+
+
 def test_requests_use_the_monotonic_clock(tmp_path: Path) -> None:
     before = time.monotonic()
     move_requests.add(tmp_path, {NAME: "ifca"}, 60)
