@@ -1,7 +1,10 @@
-# Needs vault_server_state. The running release stays, and the newest other one.
-- name: Remove older releases
+# Needs vault_server_state. The running release stays, and the newest one before it. A later one may be one that did not start.
+- name: Remove other releases
   ansible.builtin.file:
     path: "{{ __vault_server_paths.install_dir }}/{{ item }}"
     state: absent
-  loop: "{{ (__vault_server_versions.installed | difference([vault_version]) | community.general.version_sort)[:-1] }}"
+  loop: "{{ __vault_server_versions.installed | difference([vault_version] + __vault_server_earlier[-1:]) }}"
   when: __vault_server_versions.running == vault_version and __vault_server_versions.current == vault_version
+  vars:
+    __vault_server_earlier: >-
+      {{ __vault_server_versions.installed | select('version', vault_version, '<') | community.general.version_sort }}
