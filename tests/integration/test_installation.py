@@ -12,6 +12,8 @@ from pathlib import Path
 
 import pytest
 
+pytestmark = pytest.mark.long
+
 ROOT = Path(__file__).resolve().parents[2]
 
 
@@ -73,7 +75,6 @@ def index(tmp_path: Path) -> Index:
     return Index(tmp_path)
 
 
-@pytest.mark.long
 def test_a_new_release_of_a_dependency_does_not_break_the_controllers_installation(index: Index, tmp_path: Path) -> None:
     index.release("application", "1.0", requires="library[more]>=1")
     index.release("library", "1.0")

@@ -20,6 +20,8 @@ from tests.integration.programs.test_backup import bundle_of
 from tests.integration.servers import Authority, free_ports
 from tests.pgp_homes import PgpHome
 
+pytestmark = pytest.mark.long
+
 ROOT = Path(__file__).resolve().parents[2]
 SYSTEMD = "mkdir -p /run/systemd/system"
 PASSED = "All checks have passed"
@@ -96,7 +98,6 @@ def test_a_bare_host_passes_while_another_one_is_down(check: Check, tmp_path: Pa
     assert not (tmp_path / "state").exists()
 
 
-@pytest.mark.long
 @pytest.mark.parametrize(
     ("prepare", "more", "says"),
     [
@@ -120,7 +121,6 @@ def test_refusals(check: Check, prepare: str, more: dict[str, object], says: str
     assert PASSED not in output
 
 
-@pytest.mark.long
 def test_a_release_for_another_architecture(check: Check, tmp_path: Path) -> None:
     output = check(**release(tmp_path / "other", b"\x7fELF\x02\x02" + bytes(12) + b"\x00\x16"))
 
@@ -128,7 +128,6 @@ def test_a_release_for_another_architecture(check: Check, tmp_path: Path) -> Non
     assert PASSED not in output
 
 
-@pytest.mark.long
 def test_two_operators_with_one_key(check: Check, tmp_path: Path) -> None:
     (tmp_path / "bob.asc").write_bytes((tmp_path / "alice.asc").read_bytes())
 
@@ -138,7 +137,6 @@ def test_two_operators_with_one_key(check: Check, tmp_path: Path) -> None:
     assert PASSED not in output
 
 
-@pytest.mark.long
 def test_only_a_first_installation_warns_of_a_newer_release(check: Check, tmp_path: Path) -> None:
     (tmp_path / "releases").write_text('[{"tag_name": "v2.6.6"}, {"tag_name": "v2.7.3"}]')
     url = (tmp_path / "releases").as_uri()

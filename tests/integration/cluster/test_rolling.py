@@ -24,6 +24,8 @@ from tests.integration.plugins import Result, run_plugin, start_plugin
 from tests.integration.servers import Authority, Cluster, server_binary
 from tests.pgp_homes import PgpHome
 
+pytestmark = pytest.mark.long
+
 
 @pytest.fixture(scope="module")
 def cluster(
@@ -110,7 +112,6 @@ def _since(entry: os.DirEntry[str], moment: float) -> bool:
         return False
 
 
-@pytest.mark.long
 def test_a_snapshot_is_restored_and_unsealed_as_a_test(healthy: Ceremony, tmp_path: Path) -> None:
     began, kept = time.time(), tmp_path / "kept"
     assert snapshot(healthy, "alice", directory=str(kept), check_mode=True).succeeded().values["changed"]
@@ -132,7 +133,6 @@ def test_a_snapshot_is_restored_and_unsealed_as_a_test(healthy: Ceremony, tmp_pa
     await_(lambda: left_behind(began) == [], "an empty /tmp", 10)
 
 
-@pytest.mark.long
 def test_a_killed_run_leaves_no_server_and_the_next_run_cleans_up(
     healthy: Ceremony, tmp_path: Path, monkeypatch: pytest.MonkeyPatch
 ) -> None:
@@ -209,7 +209,6 @@ def test_the_wait_ends_when_the_cluster_can_lose_a_node(healthy: Ceremony) -> No
     assert gate(healthy).succeeded()["leader"] == leader
 
 
-@pytest.mark.long
 def test_the_wait_continues_with_a_new_active_node(healthy: Ceremony) -> None:
     before = gate(healthy).succeeded()["leader"]
     waiting = start_plugin("wait_until_healthy", voter_timeout=40.0, versions={}, **given(healthy))

@@ -18,6 +18,8 @@ from tests.integration.plugins import REPOSITORY
 from tests.integration.servers import Authority
 from tests.unit.module_utils.programs.endpoint_failover import servers
 
+pytestmark = pytest.mark.long
+
 NAMES = [{"name": "a.test"}, {"name": "b.test", "alias_of": "a.test", "port": 443}]
 DYNDNS = {"endpoint_failover_dyndns_url": "https://dyndns.test/nic/update", "endpoint_secrets": {"a.test": "secret"}}
 
@@ -55,7 +57,6 @@ def test_without_dyndns_no_name_is_moved(tmp_path: Path) -> None:
     assert "cannot move a.test, b.test" in run.stdout
 
 
-@pytest.mark.long
 @pytest.mark.parametrize(
     ("variables", "sentence"),
     [

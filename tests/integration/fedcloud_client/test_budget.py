@@ -15,6 +15,8 @@ from tests.integration.checkin import WITH_ENTITLEMENTS
 from tests.integration.plugins import REPOSITORY
 from tests.integration.test_access import MEMBER, READER, VO
 
+pytestmark = pytest.mark.long
+
 PUT, PUT_IN_VO = ("put", "a", "k=v"), ("put", "a", "k=v", "--vo", VO)
 
 

@@ -11,6 +11,8 @@ import pytest
 
 from tests.integration.fedcloud_client.user import COMMAND, PACKAGE, published
 
+pytestmark = pytest.mark.long
+
 WITH_AGENT = """
 import liboidcagent
 from egi_secrets_client.fedcloud import cli

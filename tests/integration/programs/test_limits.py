@@ -25,6 +25,8 @@ from tests.integration.configured import OPERATOR
 from tests.integration.plugins import REPOSITORY
 from tests.integration.test_access import LOCKER, MEMBER, VO, Service, running
 
+pytestmark = pytest.mark.long
+
 LARGE, SMALL = {"value": "x" * 600_000}, {"value": "x"}
 OLD, DAY = "users/old@egi.eu", 86400
 NAMES = (f"user{number}@egi.eu" for number in itertools.count())
@@ -92,7 +94,7 @@ class Node:
         return True
 
 
-@pytest.fixture(scope="module", params=["openbao", pytest.param("vault", marks=[pytest.mark.long, NO_VAULT])])
+@pytest.fixture(scope="module", params=["openbao", pytest.param("vault", marks=NO_VAULT)])
 def node(request, tmp_path_factory):
     """Budgets of 1 MB. The folder OLD has more before the job first runs."""
     home = tmp_path_factory.mktemp("limits")
@@ -197,7 +199,6 @@ def test_lockers_count_what_their_owner_has_sent_for_a_day(node):
     assert (others in node.check(), node.writes(other, "auth/token/create", LOCKER)) == (False, True)
 
 
-@pytest.mark.long
 @pytest.mark.parametrize(("ttl", "stopped"), [("1h", False), ("700h", True)])
 def test_lockers_with_a_long_life_add_up_also_after_a_change_of_the_active_node(node, ttl, stopped):
     folder, owner = node.person()
@@ -227,7 +228,7 @@ def test_tiny_wrapped_answers_stop_nobody(node):
     assert folder not in node.check()
 
 
-@pytest.mark.parametrize("own", [True, pytest.param(False, marks=pytest.mark.long)])
+@pytest.mark.parametrize("own", [True, False])
 def test_a_flood_of_wrapped_answers_refuses_reads_for_a_day(node, own):
     (folder, owner), (_, other) = node.person(vo=VO), node.person(vo=VO)
     path = f"secrets/{folder}/a" if own else f"secrets/vos/{VO}/wrapped"
@@ -366,7 +367,6 @@ def limit_audit(node, **changes):
     audit_log.AuditLog(replace(node.limits, **changes)).run()
 
 
-@pytest.mark.long
 def test_a_rotation_loses_no_entry_and_hides_no_write(node):
     folder, owner = node.person()
     assert all(node.writes(node.service.locker(owner), "cubbyhole/a", LARGE) for _ in range(2))
@@ -380,7 +380,6 @@ def test_a_rotation_loses_no_entry_and_hides_no_write(node):
     assert folder in node.check()
 
 
-@pytest.mark.long
 def test_a_flood_is_reported_before_its_files_go_and_earlier_days_stay(node, monkeypatch):
     logs, alerts = node.limits.audit_file.parent, []
     old = logs / "audit.log-20200101-1577836800.gz"

@@ -27,6 +27,8 @@ from tests.integration.servers import LOOPBACK, Authority, Cluster, Server, free
 from tests.unit.module_utils.programs.endpoint_failover import servers
 from tests.unit.module_utils.programs.endpoint_failover.sites import RULES, name_of, settings_of
 
+pytestmark = pytest.mark.long
+
 PUBLIC = "127.0.0.2"  # the nodes' declared address. Nothing listens there
 ROLES = ("backup", "checker")
 

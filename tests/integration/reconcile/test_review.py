@@ -14,11 +14,13 @@ from tests.integration.plugins import REPOSITORY
 from tests.integration.test_access import MATRIX, MEMBER, OPERATOR, SERVICE_SUBJECT, SUBJECTS, VO, running
 from tests.inventories import Inventory
 
+pytestmark = pytest.mark.long
+
 JOB = {"aud": "egi-secrets-review", "repository_id": "42", "event_name": "pull_request"}
 WRITE = "create, delete, list, read, update"
 
 
-@pytest.fixture(scope="module", params=["openbao", pytest.param("vault", marks=pytest.mark.long)])
+@pytest.fixture(scope="module", params=["openbao", "vault"])
 def service(request, tmp_path_factory):
     review = {
         "vault_config_review_repository_id": 42,

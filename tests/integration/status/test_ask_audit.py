@@ -25,6 +25,8 @@ from tests.integration.configured import Configured
 from tests.integration.plugins import REPOSITORY, run_plugin
 from tests.integration.servers import Authority, Cluster
 
+pytestmark = pytest.mark.long
+
 ADA, BEN = "ada@egi.eu", "ben@egi.eu"
 FOLDER = f"secrets/users/{ADA}"
 VAULT = REPOSITORY / ".cache/vault/bin/vault"

@@ -10,10 +10,12 @@ from tests.integration.plugins import REPOSITORY, run_plugin
 from tests.integration.servers import Authority, Cluster
 from tests.integration.status.test_ask_audit import VAULT
 
+pytestmark = pytest.mark.long
+
 ADA = "ada@egi.eu"
 
 
-@pytest.fixture(params=["openbao", pytest.param("vault", marks=pytest.mark.long)])
+@pytest.fixture(params=["openbao", "vault"])
 def service(request, tmp_path, monkeypatch):
     cluster = Cluster(tmp_path, ["one"], Authority(tmp_path))
     if request.param == "vault":

@@ -22,6 +22,8 @@ from ansible_collections.egi.secrets.plugins.module_utils.status.backups import 
 from ansible_collections.egi.secrets.plugins.module_utils.status.limits import limits_todo
 from tests.unit.module_utils.programs.backup.receiver import BEGIN, GB, MB, MEMBERS, YEAR, Host, settings_of
 
+pytestmark = pytest.mark.long
+
 # In days.
 OFF = {"a": range(500, 560), "c": range(1100, 1160)}
 STANDBY = range(600, 965)  # a writes no audit log
