@@ -3,7 +3,7 @@
   ansible.builtin.file:
     path: "{{ __vault_server_paths.install_dir }}/{{ item }}"
     state: absent
-  loop: "{{ __vault_server_versions.installed | difference([vault_version] + __vault_server_earlier[-1:]) }}"
+  loop: "{{ __vault_server_versions.installed | difference([vault_version]) | difference(__vault_server_earlier[-1:]) }}"
   when: __vault_server_versions.running == vault_version and __vault_server_versions.current == vault_version
   vars:
     __vault_server_earlier: >-
