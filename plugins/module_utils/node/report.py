@@ -64,14 +64,16 @@ def _run(script: str) -> Json:
 
 def _checker() -> Json:
     """Trigger a check, and read the report. `status --now` would wait for a site that is down, which is tested anyway."""
-    holder = Lock(_CHECKER_STATE).holder()
+    asked, woken = time.time(), False
+    for run in Lock(_CHECKER_STATE).runs():
+        with suppress(OSError):
+            # The checker's user could make its lock a link to that of another program.
+            if Path(f"/proc/{run.pid}").stat().st_uid == _CHECKER_STATE.stat().st_uid:
+                run.signal(signal.SIGUSR1)
+                woken = True
     with suppress(OSError):
-        # The checker's user could make its lock a link to that of another program.
-        if holder and Path(f"/proc/{holder.pid}").stat().st_uid == _CHECKER_STATE.stat().st_uid:
-            asked = time.time()
-            holder.signal(signal.SIGUSR1)
-            while time.time() < asked + _CHECK and (_CHECKER_STATE / "memory.json").stat().st_mtime < asked:
-                time.sleep(0.02)
+        while woken and time.time() < asked + _CHECK and (_CHECKER_STATE / "memory.json").stat().st_mtime < asked:
+            time.sleep(0.02)
     return _run(_CHECKER)
 
 

@@ -13,10 +13,9 @@ import pytest
 
 from ansible_collections.egi.secrets.plugins.module_utils.programs.endpoint_failover import move_requests
 from ansible_collections.egi.secrets.plugins.module_utils.programs.endpoint_failover.errors import FailoverError
+from tests.unit.module_utils.programs.endpoint_failover.between_runs import PROGRAM, between_runs
 from tests.unit.module_utils.programs.endpoint_failover.servers import full_disk
 from tests.unit.module_utils.programs.endpoint_failover.sites import NAME, SECOND
-
-PROGRAM = str(Path(__file__).resolve().parents[5] / "plugins/module_utils")
 
 
 def test_a_request_is_stored_until_it_is_removed(tmp_path: Path) -> None:
@@ -94,24 +93,9 @@ with Lock(Path(sys.argv[1])) as lock:
 
 
 def test_between_two_runs_the_next_one_is_woken(tmp_path: Path) -> None:
-    """The last run has ended, and the next one has not yet seen that the lock is free."""
-    run = """
-import signal, sys
-from pathlib import Path
-from programs.endpoint_failover.lock import Lock
-signal.pthread_sigmask(signal.SIG_BLOCK, [signal.SIGUSR1])
-last, Lock._wait_for_holder = Lock(Path(sys.argv[1])), lambda *_: (
-    last.__exit__(), print("between", flush=True), print(signal.sigtimedwait([signal.SIGUSR1], 20) is not None)
-)
-last.take()
-Lock(Path(sys.argv[1])).take()
-"""
-    with subprocess.Popen(
-        [sys.executable, "-c", run, str(tmp_path)], env={"PYTHONPATH": PROGRAM}, stdout=subprocess.PIPE, text=True
-    ) as process:
-        assert process.stdout is not None and process.stdout.readline() == "between\n"
+    with between_runs(tmp_path) as asked:
         assert move_requests.trigger_check(tmp_path) is True
-        assert process.stdout.readline() == "True\n"
+        assert asked.readline() == "True\n"
 
 
 def test_requests_use_the_monotonic_clock(tmp_path: Path) -> None:

@@ -29,6 +29,7 @@ from ansible_collections.egi.secrets.plugins.module_utils.programs.endpoint_fail
     UNKNOWN,
     WARNING,
 )
+from tests.unit.module_utils.programs.endpoint_failover.between_runs import between_runs
 from tests.unit.module_utils.programs.endpoint_failover.sites import NAME, SECOND, SITES, name_of, settings_of
 
 EPOCH = 1795457000.0
@@ -119,6 +120,8 @@ def test_the_report_is_json_before_the_first_check(settings: Settings) -> None:
 def test_the_report_shows_whether_the_checker_runs(settings: Settings) -> None:
     with Lock(settings.state_dir) as lock:
         lock.take()
+        assert status.report(settings)["running"] is True
+    with between_runs(settings.state_dir):
         assert status.report(settings)["running"] is True
 
 

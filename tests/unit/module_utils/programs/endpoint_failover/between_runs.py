@@ -1,0 +1,35 @@
+"""A checker between two runs: the last one has ended, and the next one has not yet seen that the lock is free."""
+
+from __future__ import annotations
+
+import subprocess
+import sys
+from collections.abc import Iterator
+from contextlib import contextmanager
+from pathlib import Path
+from typing import IO
+
+PROGRAM = str(Path(__file__).resolve().parents[5] / "plugins/module_utils")
+_RUN = """
+import signal, sys
+from pathlib import Path
+from programs.endpoint_failover.lock import Lock
+signal.pthread_sigmask(signal.SIG_BLOCK, [signal.SIGUSR1])
+last, Lock._wait_for_holder = Lock(Path(sys.argv[1])), lambda *_: (
+    last.__exit__(), print("between", flush=True), print(signal.sigtimedwait([signal.SIGUSR1], 20) is not None)
+)
+last.take()
+Lock(Path(sys.argv[1])).take()
+"""
+
+
+@contextmanager
+def between_runs(state_dir: Path) -> Iterator[IO[str]]:
+    """Yield the output of the next run. Its line says whether it was asked for a check."""
+    command = [sys.executable, "-c", _RUN, str(state_dir)]
+    with subprocess.Popen(command, env={"PYTHONPATH": PROGRAM}, stdout=subprocess.PIPE, text=True) as process:
+        try:
+            assert process.stdout is not None and process.stdout.readline() == "between\n"
+            yield process.stdout
+        finally:
+            process.kill()
