@@ -25,11 +25,12 @@ def with_checkers(lab: Lab) -> None:
 
 @pytest.fixture(scope="session")
 def old_service(lab: Lab) -> None:
-    """The configured service with its checkers. The nodes run the old release, and the inventory asks for the new one."""
+    """The whole service. The nodes run the old release, and the inventory asks for the new one."""
     jwt = Checkin(lab).token("alice")
     os.environ.pop("LAB_VERSION", None)
     if lab.bundle()["root_token"]["revoked_at"] is None:
         lab.play("deploy/config.yml", jwt=jwt)
+    lab.play("deploy/backup.yml", jwt=jwt)  # a member without backups is an alert
     lab.play("deploy/failover.yml", "-e", f"vault_version={OLD}", "-e", json.dumps(names_with_all_candidates()), jwt=jwt)
     lab.play("deploy/monitoring.yml")
 
