@@ -1,6 +1,10 @@
 from __future__ import annotations
 
+import os
+from pathlib import Path
+
 from ansible_collections.egi.secrets.plugins.module_utils.node import report
+from ansible_collections.egi.secrets.plugins.module_utils.programs.endpoint_failover.lock import Holder, Lock
 from tests.unit.module_utils.programs.endpoint_failover.between_runs import between_runs
 
 
@@ -10,3 +14,21 @@ def test_between_two_runs_the_status_asks_the_next_one_for_a_check(tmp_path, mon
     with between_runs(tmp_path) as asked:
         assert report._checker()["stdout"] == "the report\n"
         assert asked.readline() == "True\n"
+
+
+def test_the_status_sends_no_signal_to_a_process_of_another_user(tmp_path, monkeypatch):
+    theirs = Path("/")
+    if os.getuid() == 0:
+        theirs = tmp_path / "state"
+        theirs.mkdir()
+        os.chown(theirs, 65534, 65534)
+    sent = []
+    monkeypatch.setattr(report, "_CHECKER_STATE", theirs)
+    monkeypatch.setattr(report, "_CHECKER", "echo the report")
+    # As if the other user had made the lock a link to ours.
+    monkeypatch.setattr(report, "Lock", lambda _: Lock(tmp_path))
+    monkeypatch.setattr(Holder, "signal", lambda _, number: sent.append(number))
+    with between_runs(tmp_path):
+        assert Lock(tmp_path).runs()
+        assert report._checker()["stdout"] == "the report\n"
+    assert sent == []
