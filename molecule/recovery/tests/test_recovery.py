@@ -3,6 +3,8 @@
 from __future__ import annotations
 
 import json
+import os
+import re
 import shlex
 import time
 from collections.abc import Iterator
@@ -16,13 +18,14 @@ import yaml
 
 from ansible_collections.egi.secrets.plugins.module_utils.node import raft_key
 from shared.backups import REQUEST
+from shared.backups import verified as verified_backups
 from shared.checkin import Checkin
 from shared.dyndns import update
 from shared.lab import NODES, PROJECT, Lab, Run, leaks, wait_for
 from shared.personas import Personas
 
 BACKUP, RESTORE, RECOVER = "deploy/backup.yml", "operate/restore-cluster.yml", "operate/recover-quorum.yml"
-UNSEAL = "operate/unseal.yml"
+UNSEAL, REHEARSE = "operate/unseal.yml", "operate/rehearse_restore.yml"
 SURVIVOR, *LOST = "vault-infn", "vault-iisas", "vault-ifca"
 STORAGE = "vm-job"
 BACKUPS = "/var/backups/secrets"
@@ -167,6 +170,30 @@ def test_the_first_backup_follows_at_once(lab: Lab, personas: Personas) -> None:
     assert "The first backup is taken and verified." in lab.play(BACKUP, jwt=personas.checkin.token("alice")).text
     backups = json.loads(lab.ssh(STORAGE, "secrets-backup status"))["backups"]
     assert [each for each in backups if each["verified"] and each["taken"] > began] != []
+
+
+@pytest.mark.usefixtures("restored")
+def test_two_operators_rehearse_a_restore_and_record_it(lab: Lab, tmp_path: Path) -> None:
+    began, record = time.time(), tmp_path / "recovery-tests.md"
+    backup_at_the_fourth_site(lab)  # each member that receives it gives it a name of its own
+    option = f"record={os.path.relpath(record, PROJECT)}"  # relative to where the operator works, as in the runbook
+    refused = lab.run(REHEARSE, "-e", f"record={tmp_path}")
+    assert (refused.returncode != 0, refused.changes) == (True, [])
+    assert "it is a directory" in refused.text
+
+    first = lab.play(REHEARSE, "-e", option, operator="bob")
+    assert f"by running egi.secrets.operate.rehearse_restore -e {option} within a day" in first.text
+    assert not record.exists()
+    lab.play(REHEARSE, "-e", option, operator="alice")
+
+    title, _, opened, shares, *_ = record.read_text().splitlines()
+    assert re.fullmatch(r"## Recovery test of \d{4}-\d\d-\d\d \d\d:\d\d UTC: passed", title)
+    found = re.fullmatch(r"- Backup: (\S+), taken .* UTC, restored on (\S+)", opened)
+    assert found, opened
+    assert found.groups() in [(each["name"], each["host"]) for each in verified_backups(lab) if each["taken"] > began]
+    assert shares == "- Key shares: alice, bob (threshold: 2)"
+    assert leaks(record.read_text(), lab.clear_shares()) == []
+    assert "Operators last opened a backup" in lab.run("operate/show_status.yml").text
 
 
 @pytest.mark.usefixtures("restored")
