@@ -121,7 +121,7 @@ LANES ?= 2
 .PHONY: test-full test-results test-part test-parts
 test-full: $(FULL_NEEDS)  ## run all parts that have not passed with these files, in a copy of the checkout: PARTS='dns tls', LANES=1
 	@$(if $(filter-out $(FULL_PARTS),$(PARTS)),$(error PARTS must be some of: $(FULL_PARTS)))
-	# The lanes would build the images at the same time.
+	# The lanes share the images and keep them. So they are imported once here, and removed at the end.
 	trap 'make lab-down LAB_NAME=images' EXIT
 	LAB_NAME=images LAB_SUBNET=10.213.19 LAB_HOSTS='all:!all' $(PLAY) playbooks/lab/create.yml
 	python .ci/parts.py --lanes $(LANES) $(PARTS)
