@@ -24,14 +24,14 @@ HEADER = """\
 """
 # Command → the file with its argparse parser, wherever that is below plugins/, roles/ or files/.
 COMMANDS = {
-    "endpoint-failover": "endpoint_failover/__main__.py",
-    "auto-unseal": "auto_unseal/__main__.py",
-    "secrets-backup": "backup/__main__.py",
+    "endpoint-failover": "endpoint_failover/main.py",
+    "auto-unseal": "auto_unseal/main.py",
+    "secrets-backup": "backup/main.py",
     "secrets-for-vm": "secrets-for-vm",
     "check_secrets": "check_secrets",
     "team-secrets": "team-secrets",
-    "team-host": "teams/__main__.py",
-    "secrets-certificate": "renewal/__main__.py",
+    "team-host": "teams/main.py",
+    "secrets-certificate": "renewal/main.py",
 }
 PLAYBOOKS = ("deploy", "operate", "migrate")
 # The first line of a task file that is an entry point under its old name.

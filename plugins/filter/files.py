@@ -35,6 +35,8 @@ def program_files(program: str, directory: str) -> list[dict[str, str]]:
     files = program_imports.files_of(program)
     folders = sorted({Path(directory, folder) for file in files for folder in ("secrets_node" / file).parents})
     code = package_files("plugins/module_utils", f"{directory}/secrets_node", map(str, files))
+    for entry in code:  # `python -m` needs the name __main__.py, which Galaxy refuses in a collection
+        entry["path"] = entry["path"].replace(f"/programs/{program}/main.py", f"/programs/{program}/__main__.py")
     return [*({"path": str(folder), "state": "directory"} for folder in folders), *code]
 
 

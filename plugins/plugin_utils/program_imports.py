@@ -12,9 +12,9 @@ _RELATIVE_IMPORT = re.compile(r"^ *from (\.+)([\w.]*) import (\([^)]*\)|.*)", re
 
 
 def files_of(program: str) -> list[Path]:
-    """Return the files that the `__main__.py` of a program reaches by relative imports, relative to module_utils."""
+    """Return the files that the `main.py` of a program reaches by relative imports, relative to module_utils."""
     found: set[Path] = set()
-    waiting = [MODULE_UTILS / "programs" / program / "__main__.py"]
+    waiting = [MODULE_UTILS / "programs" / program / "main.py"]
     while waiting:
         if (file := waiting.pop()) not in found:
             found.add(file)

@@ -389,7 +389,7 @@
   test: tests/unit/module_utils/programs/endpoint_failover/test_loop.py::test_a_triggered_check_starts_at_once_and_reads_the_holds
 - fault: A checker that cannot start leaves no reason in the journal.
   promise: docs/failover.md, When it raises an alarm
-  file: plugins/module_utils/programs/endpoint_failover/__main__.py
+  file: plugins/module_utils/programs/endpoint_failover/main.py
   old: 'journal.log_event(syslog.LOG_ERR, "failed", {"text": text})'
   new: pass
   test: tests/unit/module_utils/programs/endpoint_failover/test_main.py::test_an_error_at_the_start_is_in_the_journal
@@ -449,7 +449,7 @@
 # --- Status and monitoring
 - fault: endpoint-failover status ends without an error although the checker makes no checks.
   promise: docs/failover.md, introduction
-  file: plugins/module_utils/programs/endpoint_failover/__main__.py
+  file: plugins/module_utils/programs/endpoint_failover/main.py
   old: return int(status.is_inactive(found))
   new: return 0
   test: tests/unit/module_utils/programs/endpoint_failover/test_main.py::test_status_of_a_checker_that_makes_no_checks_is_an_error
@@ -461,7 +461,7 @@
   test: tests/unit/module_utils/programs/endpoint_failover/test_status.py::test_each_format_has_a_message_about_a_stopped_checker
 - fault: endpoint-failover status --now answers with what was seen before.
   promise: docs/failover.md, Settings (shared_interval)
-  file: plugins/module_utils/programs/endpoint_failover/__main__.py
+  file: plugins/module_utils/programs/endpoint_failover/main.py
   old: triggered = move_requests.trigger_check(settings.state_dir)
   new: triggered = False
   test: tests/unit/module_utils/programs/endpoint_failover/test_main.py::test_status_now_waits_for_a_new_check

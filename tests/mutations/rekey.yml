@@ -77,13 +77,13 @@
   test: tests/integration/auto_unseal/test_damage.py::test_a_damaged_file_keeps_the_node_sealed_and_is_named
 - fault: "`auto-unseal status` says that a sealed node unseals itself"
   promise: docs/auto-unseal.md, "Commands on a node"
-  file: plugins/module_utils/programs/auto_unseal/__main__.py
+  file: plugins/module_utils/programs/auto_unseal/main.py
   old: "report.status(settings)"
   new: "report.problems(settings)"
   test: tests/integration/auto_unseal/test_damage.py::test_the_status_of_a_sealed_node_names_the_obstacle
 - fault: A thread of auto-unseal ends, and its unit stays active
   promise: docs/auto-unseal.md, "Alerts"
-  file: plugins/module_utils/programs/auto_unseal/__main__.py
+  file: plugins/module_utils/programs/auto_unseal/main.py
   old: "while all(thread.is_alive() for thread in threads):"
   new: "while True:"
   test: tests/integration/auto_unseal/test_damage.py::test_an_unexpected_error_in_a_thread_ends_the_watch

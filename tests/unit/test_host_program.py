@@ -12,11 +12,11 @@ import pytest
 from ansible.parsing.dataloader import DataLoader
 from ansible.template import Templar, trust_as_template
 
-from ansible_collections.egi.secrets.plugins.filter.files import program_files
+from tests.installed_programs import install_program
 
 ROOT = Path(__file__).parents[2]
 ROLE = ROOT / "roles/host_program"
-PROGRAMS = sorted(file.parent.name for file in ROOT.glob("plugins/module_utils/programs/*/__main__.py"))
+PROGRAMS = sorted(file.parent.name for file in ROOT.glob("plugins/module_utils/programs/*/main.py"))
 
 
 def script(file, text):
@@ -33,12 +33,10 @@ def output(command, **options):
 
 @pytest.mark.parametrize("program", PROGRAMS)
 def test_a_program_has_all_that_it_imports(tmp_path, program):
-    for entry in program_files(program, str(tmp_path / "library")):
-        path = Path(entry["path"])
-        path.write_text(entry["content"]) if "content" in entry else path.mkdir()
+    install_program(program, tmp_path / "library")
     (tmp_path / "library/dns").symlink_to(Path(dns.__file__).parent)
-    modules = [file.stem for file in (ROOT / "plugins/module_utils/programs" / program).glob("*.py")]
-    imports = f"from secrets_node.programs.{program} import {', '.join(modules)}"
+    modules = {file.stem for file in (ROOT / "plugins/module_utils/programs" / program).glob("*.py")} - {"main"}
+    imports = f"from secrets_node.programs.{program} import {', '.join(['__main__', *modules])}"
 
     assert output([sys.executable, "-BSE", "-c", imports], cwd=tmp_path / "library") == ""
 

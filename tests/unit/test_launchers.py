@@ -59,7 +59,7 @@ def test_nothing_imports_python_from_the_working_directory() -> None:
     assert unsafe_files(files) == {
         # Advice for people; nothing runs it.
         "plugins/module_utils/errors.py": ["sys.executable -m"],
-        "plugins/module_utils/programs/node_check/__main__.py": ["python3 -m"],
+        "plugins/module_utils/programs/node_check/main.py": ["python3 -m"],
     }
 
 

@@ -45,7 +45,7 @@ class Site:
         program = [
             sys.executable,
             "-m",
-            "module_utils.programs.auto_unseal",
+            "module_utils.programs.auto_unseal.main",
             "--settings",
             str(self.directory / "settings.json"),
             *arguments,

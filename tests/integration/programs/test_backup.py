@@ -35,10 +35,10 @@ from ansible_collections.egi.secrets.plugins.module_utils.keys.initialise import
 from ansible_collections.egi.secrets.plugins.module_utils.keys.pgp import PublicKey
 from ansible_collections.egi.secrets.plugins.module_utils.keys.preflight import Operator
 from ansible_collections.egi.secrets.plugins.module_utils.programs.backup import (
-    __main__,
     audit,
     copies,
     history,
+    main,
     opened,
     package,
     receive,
@@ -68,10 +68,10 @@ export SSH_ORIGINAL_COMMAND="$request" PYTHONPATH={PROGRAM}
 exec {sys.executable} -c '
 import sys
 from pathlib import Path
-from programs.backup import __main__, settings
+from programs.backup import main, settings
 known = settings.load(Path(sys.argv.pop().partition("@")[2]))
 settings.load = lambda: known
-sys.exit(__main__.main())' receive infn "$before"
+sys.exit(main.main())' receive infn "$before"
 """
 
 
@@ -204,7 +204,9 @@ def test_a_host_with_the_program_of_fc409a7_stores_and_verifies_a_backup(sites: 
     """The hosts are not updated at the same moment."""
     program = unpack("fc409a7", tmp_path / "fc409a7") / "plugins/module_utils"
     (tmp_path / "bin/ssh").write_text(
-        SSH.replace(f"PYTHONPATH={PROGRAM}", f"PYTHONPATH={program}").replace("programs.backup", "backup")
+        SSH.replace(f"PYTHONPATH={PROGRAM}", f"PYTHONPATH={program}").replace(
+            "programs.backup import main", "backup import __main__ as main"
+        )
     )
     assert sites.send() == ""
     command = [sys.executable, "-c", VERIFY, sites.ifca.settings.directory, sites.ifca.state]
@@ -274,7 +276,7 @@ def test_altered_and_removed_audit_files_are_found(sites: Sites, tmp_path: Path,
     def found() -> list[str]:
         assert sites.send() == ""
         assert sites.stored()[-1].problem == ""
-        report = __main__.status(sites.ifca.settings, sites.ifca.state)
+        report = main.status(sites.ifca.settings, sites.ifca.state)
         return [each.what for each in backups_todo({"ifca": report}, has_leader=True)]
 
     assert found() == []
@@ -384,7 +386,7 @@ def test_backups_go_on_while_one_key_of_an_operator_is_usable(sites: Sites, tmp_
     package.unpack(sites.file(storage.stored(sites.ifca.settings.storage)[0]), tmp_path, sites.operator.path)
     (infn.settings.directory / "ssh").mkdir()
     (infn.settings.directory / SSH_KEY).touch()
-    todo = backups_todo({"infn": __main__.status(infn.settings, infn.state)}, has_leader=True)
+    todo = backups_todo({"infn": main.status(infn.settings, infn.state)}, has_leader=True)
     assert [" ".join(each.what.split()[4:7]) for each in todo] == [
         "expired has expired,",
         "subkey has no",
@@ -723,7 +725,7 @@ def test_a_backup_from_the_future_is_not_the_newest_and_blocks_none_after_a_rest
     assert "is old" in sites.stored()[-1].problem
     (known.directory / "ssh").mkdir()
     (known.directory / SSH_KEY).touch()
-    report = {"ifca": __main__.status(known, sites.ifca.state)}
+    report = {"ifca": main.status(known, sites.ifca.state)}
     assert [each.alert for each in backups_todo(report, has_leader=True)] == [
         "SecretsBackupNotStored",
         "SecretsBackupFromFuture",
@@ -755,7 +757,7 @@ def test_a_host_at_its_limit_makes_room_and_notes_the_key_of_raft(sites: Sites) 
 
 def test_a_receiver_with_another_ssh_port_is_named_at_once_and_until_it_works(sites: Sites, tmp_path: Path) -> None:
     def todo() -> list[str]:
-        reports = {each.settings.host: __main__.status(each.settings, each.state) for each in (sites.infn, sites.ifca)}
+        reports = {each.settings.host: main.status(each.settings, each.state) for each in (sites.infn, sites.ifca)}
         return [each.what for each in backups_todo(reports, has_leader=True) if "ifca" in each.what]
 
     for host in (sites.infn, sites.ifca):
@@ -770,6 +772,6 @@ def test_a_receiver_with_another_ssh_port_is_named_at_once_and_until_it_works(si
     assert told.startswith(f"infn cannot send backups to ifca: ssh: connect to host {LOOPBACK} port {port}")
 
     (tmp_path / "bin/ssh").chmod(0o755)
-    with mock.patch("resource.setrlimit"), mock.patch(f"{__main__.__name__}.metrics"):
-        __main__.work(replace(sites.infn.settings, turns=0), sites.infn.state)
+    with mock.patch("resource.setrlimit"), mock.patch(f"{main.__name__}.metrics"):
+        main.work(replace(sites.infn.settings, turns=0), sites.infn.state)
     assert todo() == []

@@ -25,11 +25,11 @@ import pytest
 from ansible_collections.egi.secrets.plugins.action import wait_for_site
 from ansible_collections.egi.secrets.plugins.module_utils.failover import drain_server
 from ansible_collections.egi.secrets.plugins.module_utils.programs.endpoint_failover import status, trials
-from ansible_collections.egi.secrets.plugins.module_utils.programs.endpoint_failover.__main__ import main
 from ansible_collections.egi.secrets.plugins.module_utils.programs.endpoint_failover.bookings import shown
 from ansible_collections.egi.secrets.plugins.module_utils.programs.endpoint_failover.cluster import ClusterClient
 from ansible_collections.egi.secrets.plugins.module_utils.programs.endpoint_failover.https import tls_context
 from ansible_collections.egi.secrets.plugins.module_utils.programs.endpoint_failover.loop import Run
+from ansible_collections.egi.secrets.plugins.module_utils.programs.endpoint_failover.main import main
 from ansible_collections.egi.secrets.plugins.module_utils.programs.endpoint_failover.model import (
     Hold,
     Lease,
@@ -546,7 +546,7 @@ def test_an_operator_tries_a_wrong_host_secret_and_then_the_right_one(
     def problems() -> list[str]:
         return [each["text"] for each in status.report(given)["alarms"] if each["key"].startswith("dyndns") and each["told"]]
 
-    command = [sys.executable, "-m", "programs.endpoint_failover", *arguments, "check"]
+    command = [sys.executable, "-m", "programs.endpoint_failover.main", *arguments, "check"]
     with subprocess.Popen(command, cwd=PROGRAM, stdout=subprocess.DEVNULL) as checker:
         try:
             eventually(lambda: status.report(given)["running"] and status.report(given)["names"][NAME]["last_accepted"])

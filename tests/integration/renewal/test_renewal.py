@@ -16,7 +16,7 @@ from typing import Any
 import pytest
 
 from ansible_collections.egi.secrets.plugins.module_utils.node import renewal_record
-from ansible_collections.egi.secrets.plugins.module_utils.programs.node_check import __main__ as node_check
+from ansible_collections.egi.secrets.plugins.module_utils.programs.node_check import main as node_check
 from tests.integration.renewal.sites import GENERIC, Pebble, Site
 from tests.integration.servers import LOOPBACK, Authority, Cluster, free_ports
 from tests.odd_keys import unreadable_key

@@ -153,7 +153,7 @@ class Watch:
         self.problems()
 
     def run(self) -> subprocess.CompletedProcess[str]:
-        command = [sys.executable, "-P", "-m", "module_utils.programs.teams", *self.arguments, "watch", "--now"]
+        command = [sys.executable, "-P", "-m", "module_utils.programs.teams.main", *self.arguments, "watch", "--now"]
         return subprocess.run(command, env={"PYTHONPATH": str(PLUGINS)}, capture_output=True, text=True, check=False)
 
     def problems(self, alert: str = "") -> list[str]:

@@ -19,9 +19,10 @@ from datetime import UTC, datetime, timedelta
 
 import pytest
 
+from tests.installed_programs import install_program
 from tests.integration.plugins import REPOSITORY
 from tests.integration.servers import wait_for
-from tests.integration.teams.service import PLUGINS, Watch
+from tests.integration.teams.service import Watch
 from tests.integration.test_monitoring import PROGRAMS as PROMETHEUS
 from tests.status_parts import status_with
 
@@ -56,7 +57,7 @@ class Host:
             (directory / "bin" / name).chmod(0o755)
         for name in ("sha256sum", "openssl"):
             (directory / "bin" / name).symlink_to(shutil.which(name))
-        (directory / "secrets_node").symlink_to(PLUGINS / "module_utils")
+        install_program("teams", directory)
         (directory / "shadow").write_text("installed -\n")
         (directory / "reloads").touch()
 

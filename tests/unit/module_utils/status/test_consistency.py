@@ -10,7 +10,7 @@ from pathlib import Path
 import pytest
 import yaml
 
-from ansible_collections.egi.secrets.plugins.module_utils.programs.node_check.__main__ import open_ceremonies
+from ansible_collections.egi.secrets.plugins.module_utils.programs.node_check.main import open_ceremonies
 from ansible_collections.egi.secrets.plugins.module_utils.status.report import status_of
 from ansible_collections.egi.secrets.plugins.module_utils.status.screen import screen
 from tests.unit.module_utils.status.test_report import HEALTHY, REPORTS, REVOKED, SEALED, STOPPED, beside, hosts

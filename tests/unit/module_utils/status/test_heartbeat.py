@@ -11,7 +11,7 @@ from http.server import BaseHTTPRequestHandler, HTTPServer
 import pytest
 
 from ansible_collections.egi.secrets.plugins.module_utils.programs.heartbeat import calls
-from ansible_collections.egi.secrets.plugins.module_utils.programs.heartbeat.__main__ import beat
+from ansible_collections.egi.secrets.plugins.module_utils.programs.heartbeat.main import beat
 from ansible_collections.egi.secrets.plugins.module_utils.status.heartbeat import Peer, View
 from shared.heartbeats import receiving
 from tests.unit.module_utils.status.test_report import BACKUPS, NODES, NOW, REPORT, SEALED, STOPPED, server, state, tls

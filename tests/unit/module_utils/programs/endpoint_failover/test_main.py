@@ -20,8 +20,8 @@ from typing import Any
 import pytest
 
 from ansible_collections.egi.secrets.plugins.module_utils.programs.endpoint_failover import move_requests
-from ansible_collections.egi.secrets.plugins.module_utils.programs.endpoint_failover.__main__ import main
 from ansible_collections.egi.secrets.plugins.module_utils.programs.endpoint_failover.cycle import Memory
+from ansible_collections.egi.secrets.plugins.module_utils.programs.endpoint_failover.main import main
 from ansible_collections.egi.secrets.plugins.module_utils.programs.endpoint_failover.model import DnsAnswer, Place, Score
 from ansible_collections.egi.secrets.plugins.module_utils.programs.endpoint_failover.settings import Rules, Settings
 from ansible_collections.egi.secrets.plugins.module_utils.programs.endpoint_failover.state import StateFile
@@ -206,7 +206,7 @@ def test_root_becomes_the_checkers_user(file: Path, tmp_path: Path, monkeypatch:
 
 @contextmanager
 def started(file: Path, *arguments: str) -> Iterator[subprocess.Popen[str]]:
-    command = [sys.executable, "-m", "programs.endpoint_failover", "--settings", str(file), "check", *arguments]
+    command = [sys.executable, "-m", "programs.endpoint_failover.main", "--settings", str(file), "check", *arguments]
     process = subprocess.Popen(
         command, env={"PYTHONPATH": PROGRAM}, stdout=subprocess.PIPE, stderr=subprocess.PIPE, text=True
     )
@@ -307,7 +307,7 @@ def test_status_now_without_a_running_checker_does_not_wait(
 def test_status_now_ends_after_a_timeout(
     file: Path, capsys: pytest.CaptureFixture[str], monkeypatch: pytest.MonkeyPatch
 ) -> None:
-    monkeypatch.setattr(f"{PACKAGE}.__main__.CHECK_TIMEOUT", 0.2)
+    monkeypatch.setattr(f"{PACKAGE}.main.CHECK_TIMEOUT", 0.2)
     monkeypatch.setattr(f"{PACKAGE}.move_requests.trigger_check", lambda _: True)
     assert run(file, "status", "--json", "--now") == 1
     assert json.loads(capsys.readouterr().out)["age"] is None
@@ -356,7 +356,7 @@ def test_an_error_at_the_start_is_in_the_journal(
     text = """
 import sys
 from programs.endpoint_failover import journal
-from programs.endpoint_failover.__main__ import main
+from programs.endpoint_failover.main import main
 journal.SOCKET = sys.argv[2]
 sys.exit(main(["--settings", sys.argv[1], "check", "--once"]))
 """
@@ -379,7 +379,7 @@ def test_a_signal_during_the_start_does_not_end_the_run(file: Path) -> None:
     text = """
 import os, signal, sys
 from programs.endpoint_failover import loop
-from programs.endpoint_failover.__main__ import main
+from programs.endpoint_failover.main import main
 begin, nudge = loop.Run.__init__, loop.Run.trigger_check
 def nudged(self, *given, **named):
     os.kill(os.getpid(), signal.SIGUSR1)

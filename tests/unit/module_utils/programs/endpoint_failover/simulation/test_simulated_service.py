@@ -9,7 +9,7 @@ from unittest import mock
 
 import pytest
 
-from ansible_collections.egi.secrets.plugins.module_utils.programs.endpoint_failover.__main__ import main
+from ansible_collections.egi.secrets.plugins.module_utils.programs.endpoint_failover.main import main
 from ansible_collections.egi.secrets.plugins.module_utils.programs.endpoint_failover.settings import problems
 from ansible_collections.egi.secrets.plugins.module_utils.programs.endpoint_failover.simulated_faults import (
     SITES,

@@ -1,0 +1,11 @@
+"""Lays out the code of a program as the role host_program does on a host."""
+
+from pathlib import Path
+
+from ansible_collections.egi.secrets.plugins.filter.files import program_files
+
+
+def install_program(program: str, library: Path) -> None:
+    for entry in program_files(program, str(library)):
+        path = Path(entry["path"])
+        path.write_text(entry["content"]) if "content" in entry else path.mkdir(exist_ok=True)
