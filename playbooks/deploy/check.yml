@@ -17,6 +17,7 @@
   tasks:
     - name: Check the options and the variables
       egi.secrets.check_input:
+        options: { new_backup: bool }
       run_once: true
 
 - name: Check the nodes and the settings of the service

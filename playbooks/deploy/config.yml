@@ -9,6 +9,7 @@
   tasks:
     - name: Check the options and the variables
       egi.secrets.check_input:
+        options: { new_backup: bool }
       run_once: true
       when: not __site_checked | default(false)  # site.yml begins with all checks
 
@@ -42,3 +43,11 @@
       vars:
         migration_moved: "{{ vault_config_outcome.moved }}"
       when: vault_config_outcome.moved | default(0) > 0
+
+    - name: Take a backup, so that a restore does not bring removed logins back
+      ansible.builtin.include_role:
+        name: backup
+        tasks_from: after-revocation
+      when:
+        - not ansible_check_mode
+        - new_backup | default(vault_config_outcome.revokes | default(false)) | egi.secrets.boolean

@@ -1,6 +1,7 @@
 # Applies changes of logins, policies, VOs and quotas through the API. Runbook: docs/runbooks/pull-request.md
 #
-# What it needs  an operator's access token in OIDC_ACCESS_TOKEN. No SSH. The password of ansible-vault only for logins with a secret
+# What it needs  an operator's access token in OIDC_ACCESS_TOKEN. The password of ansible-vault only for logins with a secret.
+#                SSH and sudo only for the backup after a login was removed: without them, it warns. -e new_backup=false skips it
 # What it refuses  an invalid inventory; a change that locks operators out; to run during the move from an old Vault
 # When it stops halfway  run it again
 ---
@@ -12,6 +13,7 @@
   tasks:
     - name: Check the options and the variables
       egi.secrets.check_input:
+        options: { new_backup: bool }
       run_once: true
 
     - name: Refuse to run during the move from an old Vault
@@ -48,3 +50,11 @@
           ansible.builtin.import_role:
             name: vault_cluster
             tasks_from: unlock
+
+    - name: Take a backup, so that a restore does not bring removed logins back
+      ansible.builtin.include_role:
+        name: backup
+        tasks_from: after-revocation
+      when:
+        - not ansible_check_mode
+        - new_backup | default(vault_config_outcome.revokes | default(false)) | egi.secrets.boolean

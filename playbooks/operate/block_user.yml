@@ -1,9 +1,11 @@
 # Blocks a person whose account, laptop or VM was stolen. Runbook: docs/runbooks/block-user.md
 #
 # What it does     closes every login of the person; ends their tokens and lockers for good; verifies both; names wrapped answers that
-#                  are still open. Their secrets stay. Then blocks them and their hosts in the Dynamic DNS for users, if there is one
+#                  are still open. Their secrets stay. Then blocks them and their hosts in the Dynamic DNS for users, if there is one.
+#                  Last, takes a backup that has the block, unless you add -e new_backup=false
 # What it needs    -e person=<subject at Check-in>; -e why='…' for the status; an operator's access token in OIDC_ACCESS_TOKEN.
-#                  SSH and sudo only on the host of the Dynamic DNS. Without them, the cluster has the block, and the run fails
+#                  SSH and sudo on the host of the Dynamic DNS. Without them, the cluster has the block, and the run fails.
+#                  Without SSH and sudo on the nodes, the run only warns that no backup was taken
 # What it refuses  your own login; a person that is not one subject
 # If interrupted   run it again
 ---
@@ -13,7 +15,7 @@
   tasks:
     - name: Check the options and the variables
       egi.secrets.check_input:
-        options: { person: str, why: str, all_wrapped: bool }
+        options: { person: str, why: str, all_wrapped: bool, new_backup: bool }
       run_once: true
 
     - name: Hold the lock, so that monitoring does not report a change by hand
@@ -44,8 +46,9 @@
             name: vault_cluster
             tasks_from: unlock
 
-- name: Block the person in the Dynamic DNS for users
-  hosts: "{{ lookup('egi.secrets.hosts', 'user_dns') }}"
+# One play, so that the backup is also taken if the host of the Dynamic DNS fails.
+- name: Block the person in the Dynamic DNS for users, and take a backup
+  hosts: "{{ lookup('egi.secrets.hosts', 'vault', 'user_dns') }}"
   gather_facts: false
   become: true
   tasks:
@@ -53,3 +56,12 @@
       ansible.builtin.include_role:
         name: user_dns
         tasks_from: follow-cluster
+      when: "'user_dns' in group_names"
+
+    - name: Take a backup, so that a restore keeps the block
+      ansible.builtin.include_role:
+        name: backup
+        tasks_from: after-revocation
+      when:
+        - "'vault' in group_names and not ansible_check_mode"
+        - new_backup | default(true) | egi.secrets.boolean

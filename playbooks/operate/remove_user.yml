@@ -2,9 +2,9 @@
 #
 # What it does     takes a backup, and waits until another host has verified it; ends the person's tokens; deletes their secrets without
 #                  reading one. A person who was blocked stays blocked, also in the Dynamic DNS for users. Their hosts there are
-#                  not deleted
+#                  not deleted. Last, takes a second backup, which has the removal
 # What it needs    -e person=<whole subject at Check-in>; an operator's access token in OIDC_ACCESS_TOKEN; SSH to the nodes, and to the
-#                  host of the Dynamic DNS. -e new_backup=false accepts the newest verified backup, if there is no space for another
+#                  host of the Dynamic DNS. -e new_backup=false takes neither backup, and accepts the newest verified one
 # What it refuses  to delete without a verified backup; a shortened subject; your own login
 # If interrupted   run it again. Until then, the person may be blocked
 ---
@@ -60,7 +60,8 @@
             msg: "{{ vault_config_person_changed.messages + ([undo, space] if vault_config_person_changed is changed else []) }}"
           vars:
             undo: >-
-              The backup of {{ '%Y-%m-%d %H:%M:%S' | strftime(backup_taken.taken, utc=true) }} UTC has the secrets of that time.
+              The backup of {{ '%Y-%m-%d %H:%M:%S' | strftime(backup_taken.taken, utc=true) }} UTC ({{ backup_taken.name }})
+              has the secrets of that time.
               Later ones are lost. To get those of the backup back:
               egi.secrets.operate.restore_secrets -e folder=users/{{ vault_config_person_changed.subject }}
               -e before={{ '%Y-%m-%dT%H:%M:%S' | strftime(backup_taken.received + 1, utc=true) }}
@@ -73,12 +74,22 @@
             name: vault_cluster
             tasks_from: unlock
 
-- name: Keep a block, or name the hosts that stay, in the Dynamic DNS for users
-  hosts: "{{ lookup('egi.secrets.hosts', 'user_dns') }}"
+# One play, so that the backup is also taken if the host of the Dynamic DNS fails.
+- name: Update the Dynamic DNS for users, and take a backup
+  hosts: "{{ lookup('egi.secrets.hosts', 'vault', 'backup', 'user_dns') }}"
   gather_facts: false
   become: true
   tasks:
-    - name: Apply the result of the cluster
+    - name: Keep a block in the Dynamic DNS, or name the hosts that stay
       ansible.builtin.include_role:
         name: user_dns
         tasks_from: follow-cluster
+      when: "'user_dns' in group_names"
+
+    - name: Take a backup, so that a restore keeps the removal
+      ansible.builtin.include_role:
+        name: backup
+        tasks_from: after-revocation
+      when:
+        - ('vault' in group_names or 'backup' in group_names) and not ansible_check_mode
+        - new_backup | default(true) | egi.secrets.boolean

@@ -2,7 +2,7 @@
 #
 # What it does     decrypts the backup on this controller; says from when the data is; restores it on one node, and points the
 #                  generic names at that; installs the others; sends your shares of that time. All tokens end, since revoked ones
-#                  would be valid again
+#                  would be valid again. Last, says which revocations you must repeat
 # What it needs    -e backup=<backup or plain snapshot on this controller>; your PGP key; new hosts in the group vault
 # What it refuses  hosts with Raft data or another server; a backup of a newer version than vault_version
 # If interrupted   run it again with the same backup. If shares are missing, the next operator runs egi.secrets.operate.unseal
@@ -247,5 +247,19 @@
       vars:
         pointed: "{{ endpoint_failover_declared.settings | length > 0 and endpoint_failover_pointed.msg is undefined }}"
         why: "{{ endpoint_failover_pointed.msg | default(endpoint_failover_pointed.message) }}"
+      run_once: true
+      when: not ansible_check_mode
+
+    - name: Say which revocations the restore has undone
+      egi.secrets.show:
+        msg:
+          - >-
+            WARNING: the service is back at {{ opened.taken }} UTC. As soon as one node is unsealed, first repeat all later blocks
+            (egi.secrets.operate.block_user) and erasures (egi.secrets.operate.remove_user). Logins that you have removed from the
+            inventory since then work until you run egi.secrets.operate.apply_config. Check the holds and booked downtimes too.
+          - >-
+            Logins of programs whose credentials of that time are valid again: {{ opened.approles | join(', ') or 'none' }}.
+            Credentials that were created later do not work. If you have replaced one since then, replace it again:
+            docs/runbooks/restore-cluster.md#repeat-later-revocations
       run_once: true
       when: not ansible_check_mode

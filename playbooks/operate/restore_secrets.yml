@@ -4,7 +4,8 @@
 #                  creates the secrets that are missing in the service. Secrets that exist are not changed, and no value is shown
 # What it needs    -e folder=users/<subject> or vos/<name>, or a folder or one secret in these; your PGP key; an operator's access token
 #                  in OIDC_ACCESS_TOKEN; a threshold of operators within a day. -e before=2026-12-18T12:00 takes the newest backup from
-#                  before that time, in UTC. -e folder=teams/<team>/… restores secrets of a team
+#                  before that time, in UTC. -e folder=teams/<team>/… restores secrets of a team. -e beside=true restores an overwritten
+#                  secret as <name>.restored-<time>
 # If interrupted   run it again
 ---
 - name: Restore the secrets of a user or VO
@@ -16,7 +17,7 @@
   tasks:
     - name: Check the options and the variables
       egi.secrets.check_input:
-        options: { folder: secret, before: time }
+        options: { folder: secret, before: time, beside: bool }
       run_once: true
 
     - name: Check that a folder is given
@@ -41,6 +42,7 @@
           vars:
             backup_folder: "{{ folder }}"
             backup_before: "{{ before | default('') }}"
+            backup_beside: "{{ beside | default(false) | egi.secrets.boolean }}"
             backup_playbook: egi.secrets.operate.restore_secrets
 
       always:

@@ -25,9 +25,14 @@ class ActionModule(Operation):
 
     def operate(self, options: dict[str, Any]) -> dict[str, Any]:
         """Run the operation."""
-        state = self.run_on_host(_MODULE, {})
+        state = self.run_on_host(_MODULE, {"beside": options["beside"]})
         if state.get("failed") or state.get("unreachable"):
             return state
+        if options["beside"] and "suffix" not in state:
+            raise CeremonyError(
+                "The backup program on this host is too old for beside=true. No share was sent. Run "
+                "egi.secrets.deploy.backup, and `systemctl stop secrets-backup-open` on the host. Then run this again."
+            )
         found = bundle.parse(state["bundle"], "in the backup")
         # Otherwise, a stolen host could let operators decrypt other messages that are encrypted to them.
         if found.bundle_id not in bundle.require(options["bundle_file"]).known_ids:
@@ -45,7 +50,7 @@ class ActionModule(Operation):
             leader, _ = active_node(arguments.connection(options))
             with (
                 session.as_operator({**options, "login_role": "configurator"}, leader) as server,
-                lost_secrets.writer(server, state["folder"]) as login,
+                lost_secrets.writer(server, state["folder"], state.get("suffix", "")) as login,
             ):
                 state = self.run_on_host(_MODULE, {"login": login}, secret=True)
         if state.get("failed") or state.get("unreachable"):

@@ -14,6 +14,7 @@ from ansible_collections.egi.secrets.plugins.module_utils.client.transport impor
 from ansible_collections.egi.secrets.plugins.module_utils.errors import DeclarationError, ReconcileError, RefusedError
 from ansible_collections.egi.secrets.plugins.module_utils.keys import bundle, root_token
 from ansible_collections.egi.secrets.plugins.module_utils.reconcile import (
+    access,
     audit,
     budgets,
     declare,
@@ -102,6 +103,7 @@ class ActionModule(Operation):
                 *policies.hiding_copies(Path(options["policy_dir"]), declaration.templates),
             ],
             "not_compared": not_compared,
+            "revokes": bool(access.closed_logins(result.plan) or result.plan.removed_vos),
             "moved": old.moved,
             "acted_as": name,
             "diff": diff_of(result.plan) if self._task.diff else {},

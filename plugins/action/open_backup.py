@@ -37,6 +37,7 @@ class ActionModule(Operation):
             dropped = (*snapshots.AUDIT, *snapshots.TOKENS)
             snapshots.copy_filtered(whole, snapshot, lambda path: not path.startswith(dropped))
             whole.unlink()
+            approles = snapshots.approles(snapshot)
         except (BackupError, OSError) as error:
             return {"failed": True, "msg": f"{options['backup']} cannot be restored: {error}"}
         return {
@@ -45,6 +46,7 @@ class ActionModule(Operation):
             "bundles": {path.name: str(path) for path in sorted(directory.glob("unseal-bundle*.json"))},
             "taken": f"{dt.datetime.fromtimestamp(manifest['taken'], dt.UTC):%Y-%m-%d %H:%M:%S}",
             "index": index,
+            "approles": approles,
             "sender": str(manifest.get("sender") or ""),
             "version": str(manifest.get("version") or ""),
         }

@@ -31,6 +31,11 @@ options:
     type: str
     default: ""
     version_added: 1.2.0
+  beside:
+    description: Restore a secret that exists as C(NAME.restored-TIME), in the same folder. The current one is not changed.
+    type: bool
+    default: false
+    version_added: 1.3.0
 extends_documentation_fragment: [egi.secrets.operation]
 notes: [Delegate it to the host where the backup is open.]
 attributes:

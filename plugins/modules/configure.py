@@ -262,6 +262,11 @@ blocked:
   type: list
   elements: dict
 open_blocks: {description: A message for each block that is not complete., returned: always, type: list, elements: str}
+revokes:
+  description: Whether the plan removes a login, or deletes the secrets of a VO.
+  returned: always
+  type: bool
+  version_added: 1.3.0
 moved: {description: "Unix time of a move from an old Vault whose access is open, or 0.", returned: always, type: int}
 acted_as: {description: The login that was used., returned: always, type: str, sample: role configurator}
 """

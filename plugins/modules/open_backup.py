@@ -50,6 +50,12 @@ snapshot: {description: File with the snapshot., returned: success, type: str}
 bundles: {description: Files with the unseal bundles by name., returned: success, type: dict}
 taken: {description: "When it was taken, in UTC.", returned: success, type: str, sample: 2026-12-18 12:00:07}
 index: {description: Last entry of the Raft log in it., returned: success, type: int}
+approles:
+  description: Names of the AppRoles in it. After a restore, their credentials of that time are valid again.
+  returned: success
+  type: list
+  elements: str
+  version_added: 1.3.0
 sender: {description: The host that took it., returned: success, type: str}
 version: {description: Version of the server that the snapshot is from., returned: success, type: str}
 """

@@ -19,6 +19,7 @@ description:
 options:
   shares: {description: The shares by their index., type: dict}
   login: {description: "An AppRole that can write to the folder: C(role_id) and C(secret_id).", type: dict}
+  beside: {description: Restore secrets that exist under another name., type: bool, default: false, version_added: 1.3.0}
 attributes:
   check_mode: {support: full}
   diff_mode: {support: none}
@@ -34,6 +35,7 @@ EXAMPLES = r"""
 RETURN = r"""
 backup: {description: Name of the backup., returned: success, type: str}
 folder: {description: "Folder of the secrets that are written back, or empty.", returned: success, type: str}
+suffix: {description: "With O(beside), the ending of those names.", returned: success, type: str, version_added: 1.3.0}
 bundle: {description: The backup's unseal bundle as JSON., returned: success, type: str}
 threshold: {description: Number of shares that open it., returned: success, type: int}
 given: {description: Indexes of the shares that it has., returned: success, type: list, elements: int}
@@ -44,7 +46,11 @@ problem: {description: Why that failed. Empty if it did not., returned: success,
 
 def main() -> None:
     module = AnsibleModule(
-        argument_spec={"shares": {"type": "dict", "no_log": True}, "login": {"type": "dict", "no_log": True}},
+        argument_spec={
+            "shares": {"type": "dict", "no_log": True},
+            "login": {"type": "dict", "no_log": True},
+            "beside": {"type": "bool", "default": False},
+        },
         supports_check_mode=True,
     )
     request = {} if module.check_mode else {name: value for name, value in module.params.items() if value}

@@ -1428,7 +1428,7 @@
 - fault: Newer secrets are overwritten with those of a backup.
   promise: docs/runbooks/restore-secrets.md, secrets that exist are not changed
   file: plugins/module_utils/programs/backup/write_back.py
-  old: if writer.exists(path)
+  old: if not writer.exists(target)
   new: if not path
   test: tests/integration/programs/test_backup.py::test_lost_secrets_of_one_folder_are_written_back
 

@@ -8,6 +8,7 @@ import re
 import shlex
 import time
 from collections.abc import Iterator
+from dataclasses import dataclass
 from pathlib import Path
 from secrets import token_hex
 
@@ -26,6 +27,7 @@ from shared.personas import Personas
 
 BACKUP, RESTORE, RECOVER = "deploy/backup.yml", "operate/restore-cluster.yml", "operate/recover-quorum.yml"
 UNSEAL, REHEARSE = "operate/unseal.yml", "operate/rehearse_restore.yml"
+APPLY = "operate/apply_config.yml"
 SURVIVOR, *LOST = "vault-infn", "vault-iisas", "vault-ifca"
 STORAGE = "vm-job"
 BACKUPS = "/var/backups/secrets"
@@ -101,17 +103,72 @@ def nodes_of_the_names(lab: Lab) -> set[str]:
     return {hosts[str(dns.query.udp(query, lab.addresses[server], 5).answer[0][0])] for query, server in queries}
 
 
+@dataclass
+class Revoked:
+    """What operators did before the loss: the newest backup, the credentials of three jobs, and the removal of Dan."""
+
+    backup: Path
+    credentials: dict[str, dict[str, str]]
+    removal: Run
+
+
+def jobs(*names: str) -> str:
+    """Return the variable that declares an AppRole for each job."""
+    roles = [{"auth": "approle", "name": name, "settings": {"token_ttl": "10m"}} for name in names]
+    return json.dumps({"vault_config_roles": roles})
+
+
+def working_jobs(lab: Lab, revoked: Revoked) -> list[str]:
+    logins = revoked.credentials.items()
+    return [name for name, login in logins if lab.api(lab.active(), "POST", "auth/approle/login", login).status == 200]
+
+
 @pytest.fixture(scope="module")
-def first_unsealed(lab: Lab, inventory: Path, personas: Personas, tmp_path_factory: pytest.TempPathFactory) -> Run:
-    """Alice has restored a backup on new hosts, and Bob has sent his share. Her first run was killed halfway."""
-    jwt = personas.checkin.token("alice")
-    lab.play(*NODES, jwt=jwt)
-    lab.play(BACKUP, jwt=jwt)
-    token = personas.token("ada")
-    assert lab.api(lab.active(), "PUT", f"{folder(personas)}/vm", SECRET, token=token).status == 204
-    name = backup_at_the_fourth_site(lab)
-    backup = tmp_path_factory.mktemp("backup") / name
-    lab.podman("cp", f"{lab.resource}-{STORAGE}:{BACKUPS}/{name}", str(backup))
+def revoked(lab: Lab, inventory: Path, personas: Personas, tmp_path_factory: pytest.TempPathFactory) -> Revoked:
+    """Ben is blocked, Dan is removed, and so are the logins of two jobs. Only the last of these has no backup."""
+    people = personas.checkin.people
+    lab.play(*NODES, "-e", jobs("honest", "stolen", "stolen-later"), jwt=personas.checkin.token("alice"))
+    lab.play(BACKUP, jwt=personas.checkin.token("alice"))
+    node, configurator, credentials = lab.active(), personas.fresh("configurator"), {}
+    assert lab.api(node, "PUT", f"{folder(personas)}/vm", SECRET, token=personas.token("ada")).status == 204
+    assert lab.api(node, "PUT", f"secrets/users/{people['dan']}/vm", SECRET, token=personas.login("dan")).status == 204
+    for job in ("honest", "stolen", "stolen-later"):
+        role = lab.api(node, "GET", f"auth/approle/role/{job}/role-id", token=configurator).body["data"]
+        secret = lab.api(node, "POST", f"auth/approle/role/{job}/secret-id", {}, token=configurator).body["data"]
+        credentials[job] = {"role_id": role["role_id"], "secret_id": secret["secret_id"]}
+    names = [backup_at_the_fourth_site(lab)]
+
+    def revoke(playbook: str, option: str) -> Run:
+        run = lab.play(playbook, "-e", option, jwt=personas.checkin.token("alice"))
+        assert "has this change." in run.text, run.output[-3000:]
+        for _ in range(2):  # as its timer does. The first start may join a run that began before the backup arrived
+            lab.ssh(STORAGE, "systemctl start secrets-backup")
+        newest = json.loads(lab.ssh(STORAGE, "secrets-backup status"))["backups"][-1]
+        assert (newest["verified"], newest["name"] in names) == (True, False), run.output[-3000:]
+        names.append(newest["name"])
+        return run
+
+    revoke("operate/block_user.yml", f"person={people['ben']}")
+    removal = revoke("operate/remove_user.yml", f"person={people['dan']}")
+    revoke(APPLY, jobs("honest", "stolen-later"))
+    backup = tmp_path_factory.mktemp("backup") / names[-1]
+    lab.podman("cp", f"{lab.resource}-{STORAGE}:{BACKUPS}/{backup.name}", str(backup))
+    without = lab.play(APPLY, "-e", jobs("honest"), "-e", "new_backup=false", jwt=personas.checkin.token("alice"))
+    assert "Report the backup" not in without.text
+    return Revoked(backup, credentials, removal)
+
+
+def test_the_command_that_undoes_a_removal_chooses_the_backup_before_it(lab: Lab, revoked: Revoked) -> None:
+    found = re.search(r"\((\w+)-\S+\) has the secrets.* -e before=(\S+) .*The new backup (\w+)-", revoked.removal.text)
+    assert found, revoked.removal.output[-3000:]
+    earlier, before, later = (re.sub(r"\D", "", each) for each in found.groups())
+    assert earlier < before < later
+    assert working_jobs(lab, revoked) == ["honest"]
+
+
+@pytest.fixture(scope="module")
+def first_unsealed(lab: Lab, revoked: Revoked) -> Run:
+    """Alice has restored the newest backup on new hosts, and Bob has sent his share. Her first run was killed halfway."""
     for name, secret in generic_names(lab).items():
         assert update(lab, lab.addresses["vault-ifca"], name=name, user=name, secret=secret).body.startswith("good")
     for node in lab.nodes:
@@ -119,7 +176,7 @@ def first_unsealed(lab: Lab, inventory: Path, personas: Personas, tmp_path_facto
     lab.install(":".join(lab.nodes))
     bundle_id = lab.bundle()["bundle_id"]
     (lab.state / "unseal-bundle.json").unlink()
-    options = ["-e", f"backup={backup}"]
+    options = ["-e", f"backup={revoked.backup}"]
     assert f"run this again with -e bundle_id={bundle_id}" in lab.run(RESTORE, *options).text
     options += ["-e", f"bundle_id={bundle_id}"]
     killed = lab.kill_at(RESTORE, lambda header, _: "Install the other nodes" in header, *options)
@@ -156,6 +213,25 @@ def test_users_read_their_secrets_after_the_loss_of_all_sites(lab: Lab, restored
 @pytest.mark.usefixtures("restored")
 def test_tokens_from_before_the_loss_are_not_valid(lab: Lab, personas: Personas) -> None:
     assert lab.api(lab.active(), "GET", f"{folder(personas)}/vm", token=personas.token("ada")).status == 403
+
+
+@pytest.mark.usefixtures("restored")
+def test_a_block_and_an_erasure_survive_the_restore(lab: Lab, personas: Personas) -> None:
+    erased = f"secrets/users/{personas.checkin.people['dan']}/vm"
+    assert lab.api(lab.active(), "GET", erased, token=personas.login("dan")).status == 404
+    assert personas.try_login(personas.checkin.token("ben")).status != 200
+
+
+def test_the_restore_names_what_it_has_undone(lab: Lab, restored: Run, revoked: Revoked, personas: Personas) -> None:
+    assert re.search(r"back at [\d :-]+ UTC.* first repeat all later blocks .* erasures .* booked downtimes", restored.text)
+    (named,) = re.findall(r"are valid again: (.*?)\. ", restored.text)
+    assert [job for job in named.split(", ") if job in revoked.credentials] == ["honest", "stolen-later"]
+    assert working_jobs(lab, revoked) == ["honest", "stolen-later"]
+
+    run = lab.play(APPLY, jwt=personas.checkin.token("alice"))
+
+    assert working_jobs(lab, revoked) == []
+    assert "no verified backup has it yet" in run.text, "the new hosts take no backups yet"
 
 
 @pytest.mark.usefixtures("restored")
@@ -210,6 +286,15 @@ def test_two_operators_restore_a_deleted_secret(lab: Lab, personas: Personas) ->
     assert leaks("".join(run.output for run in runs), secrets) == []
     assert {node: lab.host_keeps(node, secrets) for node in lab.nodes} == dict.fromkeys(lab.nodes, "")
     assert lab.api(lab.active(), "GET", path, token=token).body["data"] == SECRET
+
+
+@pytest.mark.usefixtures("restored")
+def test_a_secret_that_exists_is_restored_beside_itself(lab: Lab, personas: Personas, keyrings: str) -> None:
+    backup_at_the_fourth_site(lab)
+    options = ("-e", keyrings, "-e", f"folder={folder(personas)}/vm", "-e", "beside=true")
+    run = lab.play("operate/restore_secrets.yml", *options, jwt=personas.checkin.token("alice"))
+    (copy,) = set(re.findall(r"restored (\S+/vm\.restored-\w+)", run.text))
+    assert lab.api(lab.active(), "GET", copy, token=personas.fresh("ada")).body["data"] == SECRET
 
 
 @pytest.mark.usefixtures("restored")

@@ -15,7 +15,7 @@ from ..errors import DeclarationError
 from . import policies
 from .objects import DeclaredObject, Ident
 from .operator_clients import listed
-from .plan import Plan
+from .plan import Plan, Step
 
 Objects = Mapping[Ident, Mapping[str, Any]]
 Texts = set[tuple[str, str]]  # name and text of policies
@@ -51,6 +51,22 @@ def changes(declared: Iterable[DeclaredObject], plan: Plan) -> list[Change]:
         found += _grouped(who, {right: has[right] for right in has.keys() - had.keys()}, gains=True)
         found += _grouped(who, {right: had[right] for right in had.keys() - has.keys()}, gains=False)
     return sorted(found, key=lambda change: not change.gains)
+
+
+def closed_logins(plan: Plan) -> list[Step]:
+    """Return the steps that remove a login: an auth method, a role, or a person or client that a role accepted."""
+    return [
+        step
+        for step in plan.steps
+        if step.ident.kind in ("auth", "role") and (step.action == "remove" or _accepts_fewer(step))
+    ]
+
+
+def _accepts_fewer(step: Step) -> bool:
+    old, new = (fields.get("bound_claims") or {} for fields in (step.before, step.after))
+    return step.action == "update" and any(
+        claim not in old or set(listed(old[claim])) - set(listed(accepted)) for claim, accepted in new.items()
+    )
 
 
 def _holders(objects: Objects) -> tuple[dict[str, Texts], dict[str, Texts]]:

@@ -20,6 +20,7 @@ from ..programs.backup import places
 
 NAME = "restore-secrets"  # of the policy and the AppRole, which exist only meanwhile
 _PLAIN = re.compile(r"[\w .@:…-]+")  # parts of a path that mean nothing else in a policy
+_BESIDE = "If a kept secret was overwritten, run this again with -e beside=true, which restores it under another name."
 
 
 def folder_of(text: str) -> str:
@@ -44,14 +45,14 @@ def folder_of(text: str) -> str:
     return "/".join(parts)
 
 
-def _policy(folder: str) -> str:
+def _policy(folder: str, suffix: str) -> str:
     """Return a policy that creates what does not exist in a folder, and can neither read nor change a secret that does."""
     parts = folder_of(folder).split("/")
     plain = list(takewhile(_PLAIN.fullmatch, parts))
     created = [f"{'/'.join(plain)}/*"]
     listed = list(created)
     if plain == parts and parts[2:]:  # it may be one secret
-        created.append("/".join(parts))
+        created += sorted({"/".join(parts), "/".join(parts) + suffix})
         listed += [f"{'/'.join(parts[:-1])}/", "/".join(parts)]  # if it is a folder, the server takes this rule to list it
     rules = defaultdict(list)
     for path in created:
@@ -64,17 +65,23 @@ def _policy(folder: str) -> str:
 
 
 @contextmanager
-def writer(server: Server, folder: str) -> Iterator[dict[str, str]]:
+def writer(server: Server, folder: str, suffix: str = "") -> Iterator[dict[str, str]]:
     """Make a login that can create missing secrets in a folder, and remove it afterwards.
 
     Args:
         server: the API, with the login of a configurator.
         folder: such as `users/ada@egi.eu`.
+        suffix: ending for the copies of secrets that exist, as the host reports it.
 
     Yields:
         `role_id` and `secret_id` of an AppRole.
+
+    Raises:
+        CeremonyError: the folder or the suffix is not valid.
     """
-    with temporary_approle(server, NAME, _policy(folder)) as login:
+    if not re.fullmatch(r"(\.restored-\w+)?", suffix):  # it becomes part of a policy
+        raise CeremonyError(f"The host wants to add {suffix!r} to the names of secrets. Nothing was restored.")
+    with temporary_approle(server, NAME, _policy(folder, suffix)) as login:
         yield login
 
 
@@ -117,5 +124,6 @@ def outcome(state: Mapping[str, Any]) -> str:
             *(f"NOT RESTORED  {places.shown(each)}: {reason}" for each, reason in failed.items()),
             f"{written} secret{'' if written == 1 else 's'} of {path} restored, as of {taken} UTC. Not changed, because "
             f"they exist: {len(state['kept'])}. Not restored: {len(failed)}. Later changes are lost: tell the user.",
+            *([_BESIDE] if state["kept"] and not state.get("suffix") else []),
         ]
     )

@@ -13,3 +13,4 @@ backup_copy_to: ""  # a further copy: folder of an rclone remote, such as s3:egi
 backup_rclone_config: ""  # rclone.conf with that remote, encrypted with ansible-vault
 
 backup_record: ""  # set by rehearse_restore -e record=…
+backup_beside: false  # set by restore_secrets -e beside=true

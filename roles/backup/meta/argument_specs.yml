@@ -22,6 +22,10 @@ argument_specs:
         type: str
         default: ""
         description: File on the controller, to which a rehearsal adds a dated entry. Empty for none.
+      backup_beside:
+        type: bool
+        default: false
+        description: Restore a secret that exists under another name, in the same folder.
   main:
     short_description: Encrypted backups of the cluster, stored on other sites and verified there
     description:

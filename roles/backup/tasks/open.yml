@@ -47,7 +47,10 @@
 
 - name: Submit the operator's shares
   egi.secrets.backup_shares:
-    playbook: "{{ backup_playbook }}{{ '' if ' -e ' in backup_playbook else __backup_to_open.options }}"
+    playbook: >-
+      {{ backup_playbook ~ ('' if ' -e ' in backup_playbook else __backup_to_open.options)
+         ~ (' -e beside=true' if backup_beside | egi.secrets.boolean else '') }}
+    beside: "{{ backup_beside | egi.secrets.boolean }}"
     record: "{{ backup_record }}"
   delegate_to: "{{ __backup_to_open.host }}"
   run_once: true

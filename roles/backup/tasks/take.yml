@@ -39,7 +39,7 @@
          | map('regex_replace', '[.]?$', '.', count=1) | join(' ') | default('See egi.secrets.operate.show_status.', true) }}
   vars:
     __backup_reports: >-
-      {{ ansible_play_hosts | map('extract', hostvars, 'backup_status') | map(attribute='stdout', default='') | select | map('from_json') }}
+      {{ ansible_play_hosts | map('extract', hostvars) | map(attribute='backup_status.stdout', default='') | select | map('from_json') }}
     # This host has made the attempt. The others report earlier ones.
     __backup_senders: "{{ __backup_reports | selectattr('host', 'eq', inventory_hostname) if __backup_take_new else __backup_reports }}"
     # A date in the future is not new. The middle of the hosts' clocks decides, with the tolerance of the status.

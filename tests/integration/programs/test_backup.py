@@ -28,7 +28,7 @@ from unittest import mock
 import pytest
 
 from ansible_collections.egi.secrets.plugins.module_utils.client.transport import Secret
-from ansible_collections.egi.secrets.plugins.module_utils.errors import RefusedError
+from ansible_collections.egi.secrets.plugins.module_utils.errors import CeremonyError, RefusedError
 from ansible_collections.egi.secrets.plugins.module_utils.keys import unseal
 from ansible_collections.egi.secrets.plugins.module_utils.keys.bundle import Bundle
 from ansible_collections.egi.secrets.plugins.module_utils.keys.initialise import Plan, make_bundle
@@ -589,10 +589,30 @@ def test_lost_secrets_of_one_folder_are_written_back(
 
 
 def restore(service: Configured, ask: Callable[..., dict[str, Any]]) -> dict[str, Any]:
-    with lost_secrets.writer(service.client(), ask()["folder"]) as login:
+    with lost_secrets.writer(service.client(), ask()["folder"], ask()["suffix"]) as login:
         state = ask(shares={"1": service.share}, login=login)
     assert state["problem"] == ""
     return state
+
+
+@pytest.mark.parametrize("folder", ["users/one/db", "users/all"], ids=["one secret", "a folder"])
+def test_an_overwritten_secret_is_restored_beside_the_current_one(service: Configured, opened_backup, folder) -> None:
+    client, path = service.client(), f"{folder.removesuffix('/db')}/db"
+    client.write(f"secrets/{path}", {"password": "old"})
+    ask = opened_backup(folder)
+    client.write(f"secrets/{path}", {"password": "new"})
+    ask(beside=True)  # the first operator's option also counts for the last one
+
+    state = restore(service, ask)
+
+    (copy,) = state["written"]
+    assert re.fullmatch(rf"{path}\.restored-\d{{8}}T\d{{6}}Z", copy)
+    assert [client.read(f"secrets/{each}")["password"] for each in (path, copy)] == ["new", "old"]
+
+
+def test_a_host_cannot_widen_the_login_of_a_restore(service: Configured) -> None:
+    with pytest.raises(CeremonyError, match="Nothing was restored"), lost_secrets.writer(service.client(), "users/a/b", "*"):
+        pass
 
 
 def test_any_secret_comes_back_with_its_bytes(service: Configured, opened_backup) -> None:
@@ -670,6 +690,7 @@ def test_a_backup_is_restored_to_a_bare_server(sites: Sites, service: Configured
     controllers.write_text(bundle_of(1).render())
     opened_backup = run_plugin("open_backup", **given).succeeded()
     assert set(opened_backup["bundles"]) == {"unseal-bundle.json"}
+    assert opened_backup["approles"] == service.client().names("auth/approle/role") != []
 
     place = tmp_path / "bare"
     place.mkdir()

@@ -278,9 +278,11 @@ def test_the_block_of_an_interrupted_removal_is_not_listed(person, service):
 
 def test_the_playbooks(person, service, monkeypatch):
     monkeypatch.setenv("LAB_HOSTS", "vault")  # without the Dynamic DNS for users
+    monkeypatch.setenv("ANSIBLE_SSH_EXECUTABLE", "false")  # a block needs no SSH
     tokens = person.use("jwt")
     for playbook, words in (("block_user", "is blocked"), ("unblock_user", "can log in again")):
         done = play(service, f"egi.secrets.operate.{playbook}", "-e", f"person={person.subject}")
         assert (done.returncode, words in done.stdout) == (0, True), done.stdout + done.stderr
-        assert len(done.stdout.splitlines()) < 15
+        assert len(done.stdout.splitlines()) < 20
+        assert ("no verified backup has it yet" in done.stdout) == (playbook == "block_user")
     assert list(filter(person.works, tokens)) == []

@@ -92,9 +92,9 @@ class Dns:
         """Run a playbook of `operate`, or tasks of roles. Return the output with single spaces."""
         cluster = self.service.server.cluster
         node = {"vault_node_id": "one", "vault_api_address": cluster.servers[0].url, "vault_connect_address": "127.0.0.1"}
-        node |= {"vault_cluster_ca_file": str(cluster.ca_file), "vault_product": "openbao", "ansible_connection": "local"}
+        node |= {"vault_cluster_ca_file": str(cluster.ca_file), "vault_product": "openbao"}
         here = {"ansible_connection": "local", "ansible_become": False, "ansible_python_interpreter": sys.executable}
-        groups = {"vault": {"hosts": {"one": node}}} | (
+        groups = {"vault": {"hosts": {"one": node | here}}} | (
             {"user_dns": {"hosts": {"names": here | (host or {})}}} if group else {}
         )
         (self.home / "hosts.yml").write_text(json.dumps(groups))
@@ -213,6 +213,7 @@ def test_an_unreachable_host_fails_the_run_and_the_cluster_has_the_block(dns, us
     said = dns.play("block_user", user.option, host=away, code=2)
     assert f"{user.subject} is NOT blocked in the Dynamic DNS on names" in said
     assert "No route to host" in said
+    assert "no verified backup has it yet" in said, "the run still tries to take a backup"
     assert user.subject in run(dns.service, "blocked_people")["subjects"]
 
 

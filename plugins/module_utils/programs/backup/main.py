@@ -100,7 +100,7 @@ def work(known: settings.Settings, state: Path) -> int:
         if send.read_unreached(state):  # the status names them until they are repaired
             send.reach(known, state)
         received = storage.stored(known.storage)
-        requested = (state / REQUESTED).exists()
+        requested = _requested(state)
         due = list(known.receivers) if requested else send.due(known, send.read_sent(state), received, time.time())
         problems = []
         keys = recipients.states(known)
@@ -113,7 +113,7 @@ def work(known: settings.Settings, state: Path) -> int:
                 print(f"{receiver.name}: {sent[receiver.name].problem or 'backup sent'}", flush=True)
             if send.reaches_nobody(known, sent):
                 problems.append("no host has received the backup")
-        if requested and not problems:
+        if requested and not problems and _requested(state) == requested:  # a later request needs a later snapshot
             (state / REQUESTED).unlink()
         before = {each.name for each in received if each.verified is not None}
         backups = verify.run(known, state)
@@ -126,6 +126,14 @@ def work(known: settings.Settings, state: Path) -> int:
             problems.append(backup.problem)
         metrics.write(known, storage.stored(known.storage), opened.last_rehearsal(state), keys)  # with the new copies
     return 1 if any(problems) else 0
+
+
+def _requested(state: Path) -> int:
+    """Return when a playbook last requested a backup, in nanoseconds; 0 without a request."""
+    try:
+        return (state / REQUESTED).stat().st_mtime_ns
+    except FileNotFoundError:
+        return 0
 
 
 def status(known: settings.Settings, state: Path) -> dict[str, Any]:

@@ -21,6 +21,7 @@ import time
 from collections.abc import Callable, Iterator, Mapping
 from contextlib import contextmanager
 from dataclasses import asdict, dataclass, field
+from functools import partial
 from pathlib import Path
 from typing import Any
 
@@ -50,6 +51,7 @@ class Opened:
         threshold: number of shares that open it.
         asked: `folder` as the operators gave it, perhaps with a shortened subject.
         shares: the shares by their index.
+        suffix: ending for the copies of secrets that exist. Empty until an operator asks for such copies.
     """
 
     server: TrialServer
@@ -60,21 +62,26 @@ class Opened:
     threshold: int
     asked: str = ""
     shares: dict[int, str] = field(default_factory=dict, repr=False)
+    suffix: str = ""
 
     def answer(self, request: Mapping[str, Any]) -> dict[str, Any]:
         """Take an operator's shares. If they are enough, use the copy: rehearse a restore, or write the secrets back.
 
         Args:
             request: `shares`, index → key. After there are enough: `login`, an AppRole that may write to the folder.
+                `beside`: also restore the secrets that exist, under another name.
 
         Returns:
             The state, with `done`: whether the copy was used, and `problem`: why that failed.
         """
         self.shares |= {int(index): str(key) for index, key in request.get("shares", {}).items()}
+        if request.get("beside"):
+            self.suffix = time.strftime(".restored-%Y%m%dT%H%M%SZ", time.gmtime(self.backup.taken))
         state: dict[str, Any] = {
             "backup": self.backup.name,
             "taken": self.backup.taken,
             "folder": self.folder,
+            "suffix": self.suffix,
             "bundle": self.bundle,
             "threshold": self.threshold,
             "done": False,
@@ -100,7 +107,9 @@ class Opened:
             paths.append(self.folder)
         if places.has_versions(self.folder):  # such a mount also lists deleted secrets
             paths = [path for path in paths if self._read(path, token)[0] != http.client.NOT_FOUND]
-        return asdict(write_back.create_missing(self.settings, login, sorted(paths), lambda path: self._stored(path, token)))
+        return asdict(
+            write_back.create_missing(self.settings, login, sorted(paths), partial(self._stored, token=token), self.suffix)
+        )
 
     def _read(self, path: str, token: str) -> tuple[int, bytes]:
         return self.server.exchange_bytes("GET", places.data(path), token=token)

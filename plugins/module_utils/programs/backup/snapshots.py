@@ -141,6 +141,14 @@ def version(path: Path) -> str:
     return ".".join(map(str, max((tuple(map(int, each.groups())) for each in found if each), default=())))
 
 
+def approles(path: Path) -> list[str]:
+    """Return the names of the AppRoles in a snapshot. Other auth methods have roles too, but no role ids."""
+    matches = (re.fullmatch(r"auth/([0-9a-f-]+)/(role|role_id)/([\w.-]+)", name) for name in paths(path))
+    records = [each.groups() for each in matches if each]
+    methods = {method for method, kind, _ in records if kind == "role_id"}
+    return sorted({name for method, kind, name in records if kind == "role" and method in methods})
+
+
 def key_numbers(path: Path) -> tuple[int, int]:
     """Return the threshold and the number of the shares that unseal a snapshot. This record is not encrypted.
 

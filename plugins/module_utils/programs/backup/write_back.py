@@ -22,7 +22,10 @@ _PAUSE = 1.0  # seconds; grows with each attempt
 
 @dataclass
 class Outcome:
-    """What became of each secret, by its path as in places.py. `not_restored` has the reason."""
+    """What became of each secret, by its path as in places.py. `not_restored` has the reason.
+
+    A secret that is restored beside the current one is in `kept`, and its copy in `written`.
+    """
 
     written: list[str] = field(default_factory=list)
     kept: list[str] = field(default_factory=list)
@@ -30,7 +33,7 @@ class Outcome:
 
 
 def create_missing(
-    settings: Settings, login: Mapping[str, str], paths: Iterable[str], stored: Callable[[str], bytes]
+    settings: Settings, login: Mapping[str, str], paths: Iterable[str], stored: Callable[[str], bytes], suffix: str = ""
 ) -> Outcome:
     """Write secrets to the cluster. One that fails does not stop the others.
 
@@ -39,6 +42,7 @@ def create_missing(
         login: `role_id` and `secret_id` of an AppRole that may create the secrets, and list their folders.
         paths: of the secrets, as in places.py.
         stored: returns the JSON of a secret in the backup, or raises BackupError.
+        suffix: a secret that exists is restored under its name with this ending. Empty: it is not restored.
 
     Raises:
         BackupError: no node is active, or the login was refused. Nothing was written.
@@ -46,11 +50,12 @@ def create_missing(
     writer, outcome = _Writer(settings, login), Outcome()
     for path in paths:
         try:
-            if writer.exists(path):
-                outcome.kept.append(path)
-            else:
-                writer.create(path, stored(path))
-                outcome.written.append(path)
+            for target in (path, path + suffix) if suffix else (path,):
+                if not writer.exists(target):
+                    writer.create(target, stored(path))
+                    outcome.written.append(target)
+                    break
+                outcome.kept.append(target)
         except BackupError as error:
             outcome.not_restored[path] = str(error)
     return outcome
