@@ -535,16 +535,16 @@
 # --- the EGI client on VMs
 - fault: EGI's subcommands save tokens in clear in the user's settings
   promise: docs/runbooks/install-client.md, EGI's subcommands
-  file: files/client/egi_secrets_client/egi.py
+  file: files/client/fedcloudclient_mend/fixes.py
   old: name not in not_saved and value
   new: value
   test: tests/integration/fedcloud_client/test_egi.py::test_the_account_of_the_agent_is_saved_and_no_token
 - fault: Others read the file that a secret is written to
-  promise: docs/client.md, "that only you can read"
-  file: files/client/egi_secrets_client/output.py
-  old: is_stream |= not stat.S_ISREG(Path(name).stat().st_mode)
-  new: is_stream |= Path(name).exists()
-  test: tests/integration/fedcloud_client/test_values.py::test_an_output_file_is_replaced_by_a_private_one_or_is_untouched
+  promise: docs/client.md, Write a value to a file
+  file: files/client/egi_secrets_client/destination.py
+  old: stat.S_IRWXU | stat.S_IRWXG
+  new: "0o777"
+  test: tests/unit/test_client_destination.py::test_only_others_lose_their_permissions
 - fault: A kept login is sent to another service
   promise: docs/client.md, "only to the service that issued it"
   file: files/delivery/secrets-for-vm

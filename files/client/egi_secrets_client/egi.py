@@ -7,10 +7,10 @@ import re
 import ssl
 import sys
 import sysconfig
-from collections.abc import Mapping
 from importlib import import_module
 from importlib.util import find_spec
-from typing import Any
+
+import fedcloudclient_mend
 
 from . import settings
 from .secrets_for_vm import DEFAULT_SERVICE
@@ -26,11 +26,8 @@ def main(words: list[str]) -> None:
         _without_egi(words)
         return
     _prepare()  # the client reads its settings when it is imported
-    vars(import_module("fedcloudclient.auth"))["save_config"] = _save_own_settings
-    try:
-        import_module("fedcloudclient.cli").cli(prog_name="fedcloud")
-    except import_module("fedcloudclient.exception").FedcloudError as error:
-        sys.exit(f"Error: {str(error).removeprefix('Error: ')}")
+    fedcloudclient_mend.install()
+    import_module("fedcloudclient.cli").cli(prog_name="fedcloud")
 
 
 def _without_egi(words: list[str]) -> None:
@@ -62,14 +59,3 @@ def _prepare() -> None:
     if sys.flags.isolated:  # then `openstack` must ignore it too
         given.pop("PYTHONPATH", None)
     os.umask(0o077)  # for the client's log and settings
-
-
-def _save_own_settings(file: str, current: Mapping[str, Any]) -> None:
-    """Save only what the user has chosen. The client calls this after each use of oidc-agent or mytoken.
-
-    Its own function saves all settings, also tokens from the environment, and these override the environment from then on.
-    """
-    conf = import_module("fedcloudclient.conf")
-    saved, not_saved = conf.load_config(file) or {}, {*settings.TOKENS, *settings.from_environment()}
-    own = {name for name, value in current.items() if name not in not_saved and value != conf.DEFAULT_SETTINGS.get(name)}
-    conf.save_config(file, {name: value for name, value in current.items() if name in saved or name in own})

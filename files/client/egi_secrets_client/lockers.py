@@ -10,6 +10,7 @@ from typing import Any
 
 from . import device_login, logins, output, refusals, secrets_for_vm
 from .arguments import Given
+from .destination import destination
 from .logins import Login
 from .messages import ProblemError, UsageError, tell, warn
 from .service import RefusedError, Service
@@ -25,7 +26,7 @@ def create(given: Given) -> None:
         uses = int(given.options.get("--num-uses", "10"))
     except ValueError:
         raise UsageError("--num-uses must be a whole number") from None
-    with output.destination("") as file:
+    with destination("") as file:
         login = logins.for_new_locker(given.options)
         if login.is_new:
             ttl = "24h" if ttl is None else ttl
@@ -77,7 +78,7 @@ def _hours(seconds: int) -> str:
 def check(given: Given) -> None:
     """Print what the service knows of a locker."""
     as_text = output.formatter(given.options)
-    with output.destination("") as file:
+    with destination("") as file:
         file.write(as_text(_ask(_locker(given), "GET", "lookup-self", part="data")).encode())
 
 

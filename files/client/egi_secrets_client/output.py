@@ -2,20 +2,17 @@
 
 from __future__ import annotations
 
-import errno
 import os
 import re
-import stat
-import sys
 import tempfile
 import unicodedata
 from collections.abc import Callable, Iterator, Mapping
-from contextlib import contextmanager, suppress
+from contextlib import contextmanager
 from pathlib import Path
 from typing import IO
 
 from . import values
-from .messages import ProblemError, UsageError
+from .messages import UsageError
 
 Values = Mapping[str, object]
 
@@ -63,34 +60,8 @@ def _width(text: str) -> int:
 
 
 @contextmanager
-def destination(name: str) -> Iterator[IO[bytes]]:
-    """Open a private file, or standard output if the name is empty. Open it before a request, which can be a last use."""
-    if not name:
-        if not sys.stdout:
-            raise ProblemError("Standard output is closed")
-        # Buffered also with PYTHONUNBUFFERED, where one call can write only a part.
-        with open(sys.stdout.fileno(), "wb", closefd=False) as file:
-            yield file
-        return
-    try:
-        with private_file(name) as file:
-            yield file
-    except OSError as error:
-        raise ProblemError(f"{name} cannot be written: {error.strerror}") from None
-
-
-@contextmanager
 def private_file(name: str) -> Iterator[IO[bytes]]:
     """Open a new file of mode 0600. It replaces the file `name` when all is written; after an error, that is unchanged."""
-    if name.endswith("/"):
-        raise IsADirectoryError(errno.EISDIR, os.strerror(errno.EISDIR))
-    is_stream = bool(re.match("/dev/(stdout|stderr|fd/)|/proc/[^/]+/fd/", name))
-    with suppress(FileNotFoundError):  # the kernel refuses here to follow a link that another user has put into /tmp
-        is_stream |= not stat.S_ISREG(Path(name).stat().st_mode)
-    if is_stream:
-        with Path(name).open("ab") as stream:
-            yield stream
-        return
     target = Path(name).resolve()
     descriptor, new = tempfile.mkstemp(prefix=".fedcloud-", dir=target.parent)
     try:

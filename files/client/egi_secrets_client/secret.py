@@ -8,6 +8,7 @@ from contextlib import suppress
 
 from . import encryption, output, values
 from .arguments import Given
+from .destination import destination
 from .folder import DeniedError, Folder, check_path
 from .messages import ProblemError, tell, warn
 
@@ -17,7 +18,7 @@ def get(given: Given) -> None:
     path, key = [*given.words, ""][:2]
     as_text = output.formatter(given.options)
     check_path(path)
-    with output.destination(given.options.get("--output-file", "")) as file:
+    with destination(given.options.get("--output-file", "")) as file:
         found = Folder(given.options).read(path)
         if passphrase := given.options.get("--decrypt-key"):
             found = encryption.decrypted(found, passphrase, path)
@@ -60,7 +61,7 @@ def list_(given: Given) -> None:
     """Print the names in a folder, or the paths of all secrets below it."""
     path = "".join(given.words)
     check_path(f"{path}/any")
-    with output.destination("") as file:
+    with destination("") as file:
         folder = Folder(given.options)
         if "--recursive" not in given.options:
             lines, older = folder.names(path), []

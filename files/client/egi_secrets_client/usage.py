@@ -8,8 +8,9 @@ from collections.abc import Mapping
 from contextlib import suppress
 from typing import Any
 
-from . import output, values
+from . import values
 from .arguments import Given
+from .destination import destination
 from .folder import DeniedError, Folder
 from .messages import UsageError, tell
 
@@ -20,7 +21,7 @@ _ESCAPED = re.compile("[<>&\u2028\u2029]")  # the server stores each in six byte
 
 def usage(given: Given) -> None:
     """Print the size of a folder, and its largest secrets."""
-    with output.destination("") as file:
+    with destination("") as file:
         folder = Folder(given.options)
         if folder.login.is_locker:
             raise UsageError("`usage` is for folders: in a locker, each secret would be a use. Unset FEDCLOUD_LOCKER_TOKEN")

@@ -25,6 +25,8 @@ NODE = "https://vault-infn.lab.test:8200"  # for the job's VM, which has no reso
 UNMENDED = r"""
 unpatched() {
   REQUESTS_CA_BUNDLE=/etc/ssl/certs/ca-certificates.crt /opt/fedcloudclient/current/bin/python -c '
+import sys
+sys.meta_path[:] = [each for each in sys.meta_path if type(each).__name__ != "FixingFinder"]
 from fedcloudclient.cli import cli
 cli()
 ' "$@"
@@ -99,6 +101,11 @@ def test_an_interrupted_installation_is_completed(lab: Lab, ada: Account) -> Non
 @pytest.mark.long
 def test_the_script_of_egis_package_runs_our_command_too(ada: Account) -> None:
     assert "logout" in ada.run("/opt/fedcloudclient/current/bin/fedcloud secret --help")
+
+
+@pytest.mark.long
+def test_python_programs_get_a_corrected_fedcloudclient(ada: Account) -> None:
+    assert json.loads(ada.run("/opt/fedcloudclient/current/bin/python -I -m fedcloudclient_mend"))["faults"] == []
 
 
 @pytest.mark.long

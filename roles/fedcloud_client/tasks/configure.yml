@@ -1,4 +1,4 @@
-- name: Write the package egi_secrets_client, and select this environment
+- name: Write the client's packages, and select this environment
   egi.secrets.host_files:
     files: "{{ __fedcloud_client_files + [current] }}"
   vars:
@@ -6,11 +6,12 @@
   when: __fedcloud_client_installed or not ansible_check_mode
 
 # Users cannot write the bytecode, so each of their commands would compile the package again. Only changed files are listed.
-- name: Compile the package
+- name: Compile the packages
   ansible.builtin.shell:
     cmd: >-
       umask 022 && {{ (python_environment_home ~ '/bin/python') | quote }} -I -m compileall
       {{ (__fedcloud_client_packages ~ '/egi_secrets_client') | quote }}
+      {{ (__fedcloud_client_packages ~ '/fedcloudclient_mend') | quote }}
   register: __fedcloud_client_compiled
   changed_when: "'Compiling' in __fedcloud_client_compiled.stdout"
 

@@ -10,12 +10,16 @@ __fedcloud_client_current: "{{ fedcloud_client_install_dir }}/current"
 __fedcloud_client_packages: "{{ python_environment_home | normpath }}/lib/python{{ python_environment_python }}/site-packages"
 __fedcloud_client_installed: "{{ python_environment_check is not changed }}"  # before this run
 
-# The package that pipx installs too. The .pth file is last, because it imports the package.
+# The packages that pipx installs too. The .pth files are last, because they import the packages.
 __fedcloud_client_source: "{{ role_path | dirname | dirname }}/files/client"
+__fedcloud_client_folders: [egi_secrets_client, fedcloudclient_mend]
 __fedcloud_client_files: >-
-  {% set files = [{'path': __fedcloud_client_packages ~ '/egi_secrets_client', 'state': 'directory'}] -%}
-  {% for file in query('ansible.builtin.fileglob', __fedcloud_client_source ~ '/egi_secrets_client/*.py') | sort
-                 + [__fedcloud_client_source ~ '/egi_secrets_client.pth'] -%}
+  {% set files, sources = [], [] -%}
+  {% for folder in __fedcloud_client_folders -%}
+  {% set _ = files.append({'path': __fedcloud_client_packages ~ '/' ~ folder, 'state': 'directory'}) -%}
+  {% set _ = sources.extend(query('ansible.builtin.fileglob', __fedcloud_client_source ~ '/' ~ folder ~ '/*.py') | sort) -%}
+  {% endfor -%}
+  {% for file in sources + query('ansible.builtin.fileglob', __fedcloud_client_source ~ '/*.pth') | sort -%}
   {% set _ = files.append({'path': __fedcloud_client_packages ~ file[__fedcloud_client_source | length:],
                            'content': lookup('ansible.builtin.file', file, rstrip=false)}) -%}
   {% endfor -%}

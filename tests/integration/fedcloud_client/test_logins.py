@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-import http.server
 import json
 import stat
 import subprocess
@@ -12,10 +11,9 @@ import pytest
 
 from ansible_collections.egi.secrets.plugins.module_utils.errors import RefusedError
 from tests.integration import broken_network as network
-from tests.integration.fedcloud_client.user import published
+from tests.integration.fedcloud_client.user import mytoken_server, published
 from tests.integration.plugins import REPOSITORY
 from tests.integration.test_access import MEMBER, READER, VO, WRITER
-from tests.tls_services import serving
 
 DAY = 86400
 
@@ -143,20 +141,10 @@ def test_an_access_token_covers_a_long_locker(user):
 
 
 def test_mytoken_comes_before_the_access_token(user):
-    class Mytoken(http.server.BaseHTTPRequestHandler):
-        def do_POST(self):
-            asked = (self.path, json.loads(self.rfile.read(int(self.headers["Content-Length"]))))
-            self.send_response(
-                200 if asked == ("/api/v0/token/access", {"grant_type": "mytoken", "mytoken": "mine"}) else 401
-            )
-            self.end_headers()
-            self.wfile.write(json.dumps({"access_token": user.service.checkin.token(f"my{user.subject}")}).encode())
-
-    with serving(http.server.ThreadingHTTPServer(("127.0.0.1", 0), Mytoken)) as server:
-        url = f"http://127.0.0.1:{server.server_port}"
-        user.runs("put", "x", "k=mine", FEDCLOUD_MYTOKEN="mine", FEDCLOUD_MYTOKEN_SERVER=url)
+    with mytoken_server({"access_token": user.service.checkin.token(f"my{user.subject}")}) as url:
+        user.runs("put", "x", "k=mine", FEDCLOUD_MYTOKEN="my-token", FEDCLOUD_MYTOKEN_SERVER=url)
         user.runs("put", "x", "k=other", "--mytoken", "wrong", FEDCLOUD_MYTOKEN_SERVER=url)
-        user.runs("locker", "create", "--mytoken", "mine", "--mytoken-server", url, OIDC_ACCESS_TOKEN="")
+        user.runs("locker", "create", "--mytoken", "my-token", "--mytoken-server", url, OIDC_ACCESS_TOKEN="")
 
     assert (user.stored("x"), user.stored(f"../my{user.subject}/x")) == ({"k": "other"}, {"k": "mine"})
 

@@ -166,7 +166,7 @@ def test_bad_input_changes_nothing_and_is_in_no_message_or_log(user, words, stdi
     assert ("Tr0ub4dor" in done.said + logs, advice in logs, user.stored("x")) == (False, code == 1, {"old": "value"})
 
 
-def test_an_output_file_is_replaced_by_a_private_one_or_is_untouched(user):
+def test_an_output_file_is_replaced_or_is_untouched(user):
     old = user.home / "old.txt"
     old.write_text("old")
     old.chmod(0o644)
@@ -176,7 +176,7 @@ def test_an_output_file_is_replaced_by_a_private_one_or_is_untouched(user):
         assert (user.tries("get", *wrong, "-o", "old.txt").code, old.read_text()) == (1, "old")
     with old.open() as opened_before:
         user.runs("get", "x", "pin", "-o", "old.txt")
-        assert (old.read_text(), stat.S_IMODE(old.stat().st_mode), opened_before.read()) == ("1234", 0o600, "old")
+        assert (old.read_text(), stat.S_IMODE(old.stat().st_mode), opened_before.read()) == ("1234", 0o640, "old")
     assert sorted(each.name for each in user.home.iterdir()) == [".config", "old.txt"]
     assert user.runs("get", "x", "pin", "-o", "/dev/stdout") == "1234"
 

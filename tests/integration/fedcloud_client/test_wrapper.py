@@ -82,6 +82,15 @@ def test_settings_of_the_user_have_priority(command: Path) -> None:
     assert {name: seen[name] for name in own} == own
 
 
+def test_the_role_installs_every_file_of_the_client() -> None:
+    own = {"role_path": str(ROLE), "__fedcloud_client_packages": "/packages"}
+    variables = DataLoader().load_from_file(str(ROLE / "vars/main.yml"), trusted_as_template=True) | own
+    files = Templar(DataLoader(), variables=variables).template(variables["__fedcloud_client_files"])
+    source = ROOT / "files/client"
+    expected = {f"/packages/{each.relative_to(source)}" for each in source.rglob("*") if "__pycache__" not in each.parts}
+    assert {each["path"] for each in files} == expected
+
+
 def test_tokens_are_refused_as_settings(tmp_path: Path) -> None:
     """Each host has another token among its settings, or a node without TLS."""
     settings = ("vault_token", "locker_token", "oidc_access_token", "mytoken")

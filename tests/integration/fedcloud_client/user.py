@@ -2,9 +2,12 @@
 
 from __future__ import annotations
 
+import http.server
 import json
 import subprocess
 import sys
+from collections.abc import Iterator
+from contextlib import contextmanager
 from dataclasses import dataclass, field
 from functools import cache
 from pathlib import Path
@@ -12,6 +15,7 @@ from typing import Any
 
 from tests.integration.plugins import REPOSITORY
 from tests.integration.test_access import Service
+from tests.tls_services import serving
 
 PACKAGE = REPOSITORY / "files/client"
 COMMAND = [sys.executable, "-m", "egi_secrets_client"]
@@ -25,6 +29,22 @@ def published() -> Path:
     pins = REPOSITORY / "roles/fedcloud_client/files/requirements.txt"
     subprocess.run([Path(sys.executable).with_name("uv"), "pip", "install", *options, "--requirement", pins], check=True)
     return place
+
+
+@contextmanager
+def mytoken_server(answer: dict[str, Any]) -> Iterator[str]:
+    """Yield the URL of a stand-in for mytoken, which gives this answer for the token `my-token`."""
+
+    class Mytoken(http.server.BaseHTTPRequestHandler):
+        def do_POST(self) -> None:
+            asked = (self.path, json.loads(self.rfile.read(int(self.headers["Content-Length"]))))
+            expected = ("/api/v0/token/access", {"grant_type": "mytoken", "mytoken": "my-token"})
+            self.send_response(200 if asked == expected else 401)
+            self.end_headers()
+            self.wfile.write(json.dumps(answer).encode())
+
+    with serving(http.server.ThreadingHTTPServer(("127.0.0.1", 0), Mytoken)) as server:
+        yield f"http://127.0.0.1:{server.server_port}"
 
 
 @dataclass(frozen=True)

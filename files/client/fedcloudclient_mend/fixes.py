@@ -1,0 +1,221 @@
+"""Corrects errors of fedcloudclient when its modules are imported. The files of the release are not changed.
+
+The releases 1.4.6 and 1.4.7 cannot use the secret management service with an access token, and have other errors. Each
+correction below wraps one function, and only changes wrong calls or results. So it does nothing with a release that no
+longer has the error.
+"""
+
+from __future__ import annotations
+
+import builtins
+import os
+import sys
+from collections.abc import Callable, Mapping, MutableMapping, Sequence
+from functools import partialmethod, wraps
+from importlib.machinery import ModuleSpec, PathFinder, SourceFileLoader
+from types import ModuleType, TracebackType
+from typing import IO, Any
+
+SECRET_SETTINGS = frozenset({"oidc_access_token", "vault_token", "locker_token", "mytoken"})
+
+
+# --- corrections -----------------------------------------------------------------------------------------------------------
+
+
+def fix_user_id(auth: ModuleType) -> None:
+    """Make `OIDCToken.get_user_id` return the subject of the access token.
+
+    The release returns None at the first call: it decodes the token, but drops the result. So every `fedcloud secret`
+    command with an access token ends in a TypeError.
+
+    Args:
+        auth: the module fedcloudclient.auth.
+    """
+    original = auth.OIDCToken.get_user_id
+
+    @wraps(original)
+    def get_user_id(self: object) -> str | None:
+        found: str | None = original(self)
+        return getattr(self, "user_id", None) if found is None else found
+
+    auth.OIDCToken.get_user_id = get_user_id
+
+
+def fix_saved_settings(auth: ModuleType) -> None:
+    """Save only the user's own settings after the use of oidc-agent or mytoken.
+
+    The release saves all current settings to ~/.config/fedcloud/config.yaml, also tokens from the environment in clear text,
+    and default values. Saved settings override the environment. So the client uses the old token from then on, and ignores
+    all variables.
+
+    Args:
+        auth: the module fedcloudclient.auth.
+    """
+    original = getattr(auth, "save_config", None)
+    if original is None:
+        return
+    conf = sys.modules["fedcloudclient.conf"]  # imported by auth
+
+    @wraps(original)
+    def save_config(filename: str, config_data: Mapping[str, Any]) -> None:
+        original(filename, own_settings(config_data, conf.load_config(filename) or {}, conf.DEFAULT_SETTINGS))
+
+    vars(auth)["save_config"] = save_config
+
+
+def own_settings(settings: Mapping[str, Any], saved: Mapping[str, Any], defaults: Mapping[str, Any]) -> dict[str, Any]:
+    """Return the settings that belong into the user's configuration file.
+
+    Args:
+        settings: all current settings.
+        saved: settings that the file already contains. They are kept.
+        defaults: default values of the client.
+    """
+    not_saved = SECRET_SETTINGS | {name[len("FEDCLOUD_") :].lower() for name in os.environ if name.startswith("FEDCLOUD_")}
+    return {
+        name: value
+        for name, value in settings.items()
+        if name in saved or (name not in not_saved and value != defaults.get(name))
+    }
+
+
+def fix_encryption(helper: ModuleType) -> None:
+    """Make `encrypt_data` return text instead of bytes, which are not valid in JSON.
+
+    The release stores the salt as base64 in bytes. This works for lockers, because the client sends them a form. Elsewhere,
+    `put --encrypt-key` ends in a TypeError. The stored text is the same in both cases.
+
+    Args:
+        helper: the module fedcloudclient.secret_helper.
+    """
+    original = helper.encrypt_data
+
+    @wraps(original)
+    def encrypt_data(encrypt_key: str, secrets: MutableMapping[str, Any]) -> None:
+        original(encrypt_key, secrets)
+        for name, value in secrets.items():
+            if isinstance(value, bytes):
+                secrets[name] = value.decode()
+
+    vars(helper)["encrypt_data"] = encrypt_data
+
+
+def fix_binary_files(helper: ModuleType) -> None:
+    """Make `get --binary-file --output-file` write its file.
+
+    The release opens the file in binary mode with an encoding, which Python refuses. So the module gets its own `open`,
+    which ignores the encoding in binary mode.
+
+    Args:
+        helper: the module fedcloudclient.secret_helper.
+    """
+    original: Callable[..., IO[Any]] = builtins.open
+
+    @wraps(original)
+    def open_(file: object, mode: str = "r", *arguments: object, encoding: object = None, **options: object) -> IO[Any]:
+        return original(file, mode, *arguments, encoding=None if "b" in mode else encoding, **options)
+
+    vars(helper)["open"] = open_
+
+
+def fix_tracebacks(exception: ModuleType) -> None:
+    """Show only the message of the client's own errors, as for a wrong option.
+
+    The release does not catch them, so a secret that does not exist gives a long traceback.
+
+    Args:
+        exception: the module fedcloudclient.exception.
+    """
+    original, client_error = sys.excepthook, exception.FedcloudError
+
+    def excepthook(kind: type[BaseException], error: BaseException, trace: TracebackType | None) -> None:
+        if issubclass(kind, client_error):
+            print(f"Error: {str(error).removeprefix('Error: ')}", file=sys.stderr)
+        else:
+            original(kind, error, trace)
+
+    sys.excepthook = excepthook
+
+
+def add_vo_option(secret: ModuleType) -> None:
+    """Give `get`, `list`, `put` and `delete` the option --vo.
+
+    The release can address the folder of a VO, but no command has an option for it.
+
+    Args:
+        secret: the module fedcloudclient.secret.
+    """
+    click, token = secret.click, secret.VaultToken
+
+    def with_vo(original: Callable[..., object]) -> Callable[..., object]:
+        @wraps(original)
+        def command(vo: str | None = None, **options: object) -> object:
+            if vo is not None:
+                if not vo or "/" in vo:
+                    raise click.UsageError(f"--vo is {vo!r}. Give the name of a VO.")
+                if options["locker_token"]:
+                    raise click.UsageError("A locker cannot open the folder of a VO. Unset FEDCLOUD_LOCKER_TOKEN.")
+                options["vault_token"] = options["vault_token"] or os.environ.get("VAULT_TOKEN")
+                if not options["vault_token"]:
+                    raise click.UsageError(
+                        f"--vo needs a login for the VO. Run: export VAULT_TOKEN=$(secrets-for-vm --login {vo})"
+                    )
+                token.vault_command = partialmethod(token.vault_command, vo=vo)
+                # The release allows only tokens of the web page. The server decides who has access.
+                token.get_vault_auth_method = lambda _: "oidc"
+            return original(**options)
+
+        return command
+
+    for name in ("get", "list", "put", "delete"):
+        found = secret.secret.commands[name]
+        if all(parameter.name != "vo" for parameter in found.params):
+            found.params.append(click.Option(["--vo"], help="Use the folder of this VO, with the login in VAULT_TOKEN"))
+            found.callback = with_vo(found.callback)
+
+
+def add_nodes(vault_auth: ModuleType) -> None:
+    """Try the nodes of the service when its name does not serve.
+
+    The release has one address, so after a failover it fails until the old DNS record has expired.
+
+    Args:
+        vault_auth: the module fedcloudclient.vault_auth.
+    """
+    from . import nodes  # it imports requests, which is slow
+
+    nodes.use(str(vault_auth.CONF["vault_endpoint"]), sys.modules["fedcloudclient.exception"].ServiceError)
+
+
+FIXES: Mapping[str, Sequence[Callable[[ModuleType], None]]] = {
+    "fedcloudclient.exception": (fix_tracebacks,),
+    "fedcloudclient.auth": (fix_user_id, fix_saved_settings),
+    "fedcloudclient.secret": (add_vo_option,),
+    "fedcloudclient.secret_helper": (fix_encryption, fix_binary_files),
+    "fedcloudclient.vault_auth": (add_nodes,),
+}
+
+
+# --- import hook -----------------------------------------------------------------------------------------------------------
+
+
+class FixingLoader(SourceFileLoader):
+    """Corrects a module after it was loaded, and before other modules import its functions."""
+
+    def exec_module(self, module: ModuleType) -> None:
+        """Load the module and correct it. A correction whose function is missing in this release is skipped."""
+        super().exec_module(module)
+        for fix in FIXES[module.__name__]:
+            try:
+                fix(module)
+            except (AttributeError, KeyError) as error:
+                print(f"fedcloudclient_mend: {fix.__name__} does not work with this release: {error}", file=sys.stderr)
+
+
+def corrected_spec(name: str, path: Sequence[str] | None, target: ModuleType | None) -> ModuleSpec | None:
+    """Return the spec of a module in `FIXES`, with a `FixingLoader`."""
+    spec = PathFinder.find_spec(name, path, target) if name in FIXES else None
+    if spec is None or not isinstance(spec.loader, SourceFileLoader):
+        return None
+    spec.loader = FixingLoader(spec.loader.name, spec.loader.path)
+    return spec

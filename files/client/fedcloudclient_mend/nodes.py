@@ -1,0 +1,122 @@
+"""Sends each request for the secret management service once, to an address that serves: its name, or one of its nodes.
+
+docs/failover.md has the rules. This is for fedcloudclient, which uses requests. Our commands have their own transport.
+"""
+
+from __future__ import annotations
+
+import os
+import queue
+import re
+import threading
+import time
+from contextlib import suppress
+from http import HTTPStatus
+from typing import Any
+from urllib.parse import urlsplit
+
+import requests
+from requests.adapters import BaseAdapter, HTTPAdapter
+from urllib3.exceptions import MaxRetryError
+
+HEAD_START = 0.5  # s in which only the address that served last is asked
+PATIENCE = 15  # s to find an address that serves; longer than an election
+TIMEOUT = 30  # s for a request that has no limit of its own, as those for lockers
+
+
+class Nodes(HTTPAdapter):
+    """The transport for the address of the service.
+
+    Args:
+        url: that address, without a path, in lower case.
+        nodes: addresses of its nodes. They must have a certificate for the name in `url`.
+        error: class of the client's errors.
+    """
+
+    def __init__(self, url: str, nodes: list[str], error: type[Exception]) -> None:
+        super().__init__()
+        self.url, self.error = url, error
+        self.addresses = [url, *nodes]  # the one that served last is first
+
+    def build_connection_pool_key_attributes(self, *arguments: Any, **options: Any) -> Any:  # noqa: ANN401
+        """Verify each certificate for the name of the service, also through a proxy."""
+        host, pool = super().build_connection_pool_key_attributes(*arguments, **options)
+        return host, {**pool, "server_hostname": urlsplit(self.url).hostname}
+
+    def close(self) -> None:
+        """Keep the connections, because all sessions share them."""
+
+    def send(self, request: requests.PreparedRequest, **options: Any) -> requests.Response:  # type: ignore[override]  # noqa: ANN401
+        """Send a request once, and return the answer. `options`: time limit, CAs and proxies of the session."""
+        if len(self.addresses) > 1:
+            self.choose_address(options)
+        moved = request.copy()
+        moved.url = self.addresses[0] + request.path_url
+        try:
+            answer = super().send(moved, **{**options, "timeout": options.get("timeout") or TIMEOUT})
+            # A standby also redirects a request that it has forwarded, if it got no answer.
+            if not answer.is_redirect:
+                _ = answer.content
+                return answer
+            problem = "the active node did not answer"
+        except requests.RequestException as error:
+            if error.args and isinstance(error.args[0], MaxRetryError):  # while it connected
+                raise self.error(f"{self.addresses[0]}: {error}") from None
+            problem = str(error)
+        raise self.error(f"{self.addresses[0]}: {problem}. The request may have been carried out, and was not sent again")
+
+    def ping(self, address: str, options: dict[str, Any], answers: queue.Queue[tuple[str, int | Exception]]) -> None:
+        """Ask without a token for something that only the active node can refuse. Nothing steps down: that needs PUT."""
+        try:
+            request = requests.Request("GET", f"{address}/v1/sys/step-down").prepare()
+            answer = super().send(request, **{**options, "timeout": PATIENCE})
+            _ = answer.content  # then the next request can use the connection
+            answers.put((address, answer.status_code))
+        except (OSError, ValueError) as error:
+            answers.put((address, error))
+
+    def choose_address(self, options: dict[str, Any]) -> None:
+        """Put an address that serves first. Ask the one that served last, and soon all of them each second."""
+        answers: queue.Queue[tuple[str, int | Exception]] = queue.Queue()
+        results: dict[str, int | Exception] = {}
+        for asked, seconds in [(self.addresses[:1], HEAD_START), *[(self.addresses, 1.0)] * PATIENCE]:
+            for each in asked:  # no ping waits for another: a resolver, a host or a forwarded request can hang
+                threading.Thread(target=self.ping, args=(each, options, answers), daemon=True).start()
+            end = time.monotonic() + seconds
+            with suppress(queue.Empty):
+                while True:
+                    found, result = answers.get(timeout=max(0, end - time.monotonic()))
+                    if isinstance(result, int) and HTTPStatus.BAD_REQUEST <= result < HTTPStatus.INTERNAL_SERVER_ERROR:
+                        self.addresses.sort(key=found.__ne__)
+                        return
+                    results[found] = result
+            if results.keys() == set(self.addresses) and not any(isinstance(each, int) for each in results.values()):
+                break  # no server is there, so no election can help
+        told = "; ".join(f"{each}: {results.get(each, 'no answer')}" for each in self.addresses)
+        raise self.error(f"{self.url}: no node serves ({told})")
+
+
+def use(endpoint: str, error: type[Exception]) -> None:
+    """Make all sessions of requests send once, and try the nodes if EGI_SECRETS_NODES names them for this endpoint.
+
+    Args:
+        endpoint: address of the service in the client's settings.
+        error: class of the client's errors.
+    """
+    given, url = os.environ.get("EGI_SECRETS_NODES", "").strip().lower(), endpoint.rstrip("/").lower()
+    one = "https://[a-z0-9.-]+(:[0-9]{1,5})?"
+    valid = not given or re.fullmatch(f"{one}={one}(,{one})*", given)
+    service, _, nodes = given.partition("=")
+    if not re.fullmatch(one, url):
+        return
+    adapter = Nodes(url, nodes.split(",") if service == url else [], error)
+    original, prefix = requests.Session.get_adapter, f"{url}/"
+
+    def get_adapter(self: requests.Session, url: str) -> BaseAdapter:
+        if not url.lower().startswith(prefix):
+            return original(self, url)
+        if not valid:  # only here, so that the client's commands for other services work
+            raise error("EGI_SECRETS_NODES is not valid. Write it like https://NAME:8200=https://NODE:8200,https://…")
+        return adapter
+
+    requests.Session.get_adapter = get_adapter  # type: ignore[method-assign]

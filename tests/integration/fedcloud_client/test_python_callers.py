@@ -1,0 +1,63 @@
+"""Python programs that import EGI's fedcloudclient in the environment of our client."""
+
+from __future__ import annotations
+
+import json
+import subprocess
+import sys
+
+import pytest
+
+from tests.integration.fedcloud_client.user import PACKAGE, mytoken_server, published
+
+pytestmark = pytest.mark.long
+
+PROGRAM = """
+from fedcloudclient.cli import cli
+from fedcloudclient.secret_helper import encrypt_data
+from fedcloudclient.vault_auth import VaultToken
+assert "token" in cli.commands
+token, values = VaultToken(), {"k": "v"}
+token.get_token_from_mytoken("my-token")
+encrypt_data("phrase", values)
+token.vault_command("put", "app", values)
+"""
+
+
+@pytest.fixture
+def python(user):
+    """Runs a Python that reads our .pth files, as it does after an installation."""
+    (user.home / "sitecustomize.py").write_text(f"import site; site.addsitedir({str(PACKAGE)!r})")
+    variables = user.variables | {
+        "PYTHONPATH": f"{user.home}:{published()}",
+        "FEDCLOUD_VAULT_ENDPOINT": user.variables["VAULT_ADDR"],
+        "FEDCLOUD_OIDC_ACCESS_TOKEN": user.variables["OIDC_ACCESS_TOKEN"],
+        "REQUESTS_CA_BUNDLE": user.variables["SSL_CERT_FILE"],
+    }
+
+    def run(*words, code=0, **more):
+        command = [sys.executable, *words]
+        done = subprocess.run(command, cwd=user.home, env=variables | more, capture_output=True, text=True, check=False)
+        assert done.returncode == code, done.stderr
+        return done.stdout
+
+    return run
+
+
+def test_a_program_stores_an_encrypted_secret_with_a_mytoken_and_no_token_is_saved(user, python):
+    (user.home / "fedcloud_job.py").write_text(PROGRAM)
+    with mytoken_server({"access_token": user.variables["OIDC_ACCESS_TOKEN"]}) as url:
+        python("fedcloud_job.py", FEDCLOUD_MYTOKEN_SERVER=url)
+
+    assert (user.home / ".config/fedcloud/config.yaml").read_text() == "{}\n"
+    assert python("-m", "fedcloudclient.cli", "secret", "get", "app", "k", "-d", "phrase") == "v"
+
+
+def test_the_self_test_finds_errors_only_without_the_corrections(python):
+    assert json.loads(python("-m", "fedcloudclient_mend")) == {"version": "1.4.7", "faults": []}
+    assert len(json.loads(python("-m", "fedcloudclient_mend", "--without-mends", code=1))["faults"]) == 4
+
+
+def test_other_programs_load_only_the_hook(python):
+    loaded = python("-c", "import sys; print(*sys.modules)").split()
+    assert [name for name in loaded if name.startswith(("fedcloud", "egi_"))] == ["fedcloudclient_mend"]

@@ -1,0 +1,115 @@
+"""What `get --output-file` does to a file that exists."""
+
+from __future__ import annotations
+
+import errno
+import os
+import stat
+import struct
+import tempfile
+from contextlib import contextmanager
+from pathlib import Path
+
+import pytest
+from egi_secrets_client.destination import destination
+from egi_secrets_client.messages import ProblemError
+
+OLD, OTHER = "the old value", 12345
+as_root = pytest.mark.skipif(os.geteuid() != 0, reason="needs another user")
+
+
+@pytest.fixture
+def file():
+    with tempfile.TemporaryDirectory() as name:  # other users cannot enter tmp_path
+        made = Path(name, "svc.key")
+        made.write_text(OLD)
+        made.chmod(0o644)
+        yield made
+
+
+@contextmanager
+def unprivileged(*owned):
+    user = os.geteuid()
+    for path in owned:
+        os.chown(path, user or OTHER, -1)
+    os.setresuid(user or OTHER, user or OTHER, user)
+    try:
+        yield
+    finally:
+        os.setresuid(user, user, user)
+
+
+def write(file):
+    """Write the file, and return its mode."""
+    with destination(str(file)) as opened:
+        opened.write(b"new")
+    assert (file.read_text(), list(file.parent.glob(".*"))) == ("new", [])
+    return stat.S_IMODE(file.stat().st_mode)
+
+
+def test_a_new_file_is_private(file):
+    assert write(file.with_name("new")) == 0o600
+
+
+@pytest.mark.parametrize(("before", "after"), [(0o640, 0o640), (0o666, 0o660), (0o400, 0o400), (0o4755, 0o750)])
+def test_only_others_lose_their_permissions(file, before, after):
+    file.chmod(before)
+    with file.open() as opened_before:
+        assert (write(file), opened_before.read()) == (after, OLD)
+
+
+@as_root
+def test_owner_and_group_stay(file):
+    os.chown(file, OTHER, OTHER + 1)
+    assert (write(file), file.stat().st_uid, file.stat().st_gid) == (0o640, OTHER, OTHER + 1)
+
+
+@as_root
+def test_a_writer_who_is_not_the_owner_leaves_the_owner_and_is_warned_of_other_readers(file, capsys):
+    file.chmod(0o666)
+    with unprivileged(file.parent):
+        write(file)
+    assert (file.stat().st_uid, "chmod o=" in capsys.readouterr().err) == (0, True)
+
+
+@as_root
+def test_a_file_that_another_user_has_left_in_a_shared_directory_does_not_give_them_the_secret(file):
+    file.parent.chmod(0o1777)
+    os.chown(file, OTHER, OTHER)
+    assert (write(file), file.stat().st_uid) == (0o600, 0)
+
+
+def test_a_hard_link_gets_the_value_but_only_after_all_is_fetched(file):
+    link = file.with_name("link")
+    link.hardlink_to(file)
+    with pytest.raises(ProblemError), destination(str(file)) as opened:
+        opened.write(b"half")
+        raise ProblemError
+    assert (link.read_text(), write(file), link.read_text()) == (OLD, 0o640, "new")
+
+
+def test_a_writable_file_in_a_read_only_directory(file):
+    file.parent.chmod(0o555)
+    with unprivileged(file):
+        assert write(file) == 0o640
+        with pytest.raises(ProblemError, match="Permission denied"), destination(f"{file}.new"):
+            pytest.fail("A locker would lose a use")
+
+
+def test_a_file_that_is_a_mount_point(file, monkeypatch):
+    def busy(*_):
+        raise OSError(errno.EBUSY, "busy")
+
+    monkeypatch.setattr(Path, "replace", busy)
+    assert write(file) == 0o640
+
+
+def test_an_acl_stays(file):
+    entries = [(1, 6, -1), (2, 4, OTHER), (4, 0, -1), (16, 4, -1), (32, 0, -1)]  # u::rw,u:OTHER:r,g::-,m::r,o::-
+    acl = struct.pack("<I", 2) + b"".join(struct.pack("<HHi", *each) for each in entries)
+    try:
+        os.setxattr(file, "system.posix_acl_access", acl)
+    except OSError:
+        pytest.skip("needs a filesystem with ACLs")
+    write(file)
+    assert os.getxattr(file, "system.posix_acl_access") == acl
