@@ -5,6 +5,7 @@ from __future__ import annotations
 from typing import Any
 
 from ansible_collections.egi.secrets.plugins.module_utils.failover import moves
+from ansible_collections.egi.secrets.plugins.module_utils.node.checker_reports import freshest
 from ansible_collections.egi.secrets.plugins.plugin_utils.operation import Operation
 
 
@@ -14,7 +15,7 @@ class ActionModule(Operation):
     def operate(self, options: dict[str, Any]) -> dict[str, Any]:
         """Run the operation."""
         hosts, site, stopped = self.hosts(), options["to"], options["away_from"]
-        report = moves.freshest(moves.checker_reports(hosts)) or {}
+        report = freshest(moves.checker_reports(hosts)) or {}
         if stopped:
             return {"changed": False, "moves": moves.destinations(report, stopped[0], stopped)}
         if problems := moves.move_problems(report, site, options["names"]):

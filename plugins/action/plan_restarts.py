@@ -6,6 +6,7 @@ from typing import Any
 
 from ansible_collections.egi.secrets.plugins.module_utils.cluster import rolling
 from ansible_collections.egi.secrets.plugins.module_utils.failover import moves
+from ansible_collections.egi.secrets.plugins.module_utils.node.checker_reports import freshest
 from ansible_collections.egi.secrets.plugins.plugin_utils.operation import Operation
 from ansible_collections.egi.secrets.plugins.plugin_utils.rolling_nodes import rolling_nodes
 
@@ -16,7 +17,7 @@ class ActionModule(Operation):
     def operate(self, options: dict[str, Any]) -> dict[str, Any]:
         """Run the operation."""
         hosts = self.hosts()
-        nodes = rolling_nodes(hosts, moves.freshest(moves.checker_reports(hosts)))
+        nodes = rolling_nodes(hosts, freshest(moves.checker_reports(hosts)))
         return {
             "changed": False,
             "order": rolling.order(nodes),

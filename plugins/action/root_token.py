@@ -6,7 +6,8 @@ from pathlib import Path
 from typing import Any
 
 from ansible_collections.egi.secrets.plugins.module_utils.errors import CeremonyError
-from ansible_collections.egi.secrets.plugins.module_utils.keys import bundle, root_grant, root_record, root_shares
+from ansible_collections.egi.secrets.plugins.module_utils.keys import bundle, root_grant, root_shares
+from ansible_collections.egi.secrets.plugins.module_utils.node import root_record
 from ansible_collections.egi.secrets.plugins.plugin_utils import arguments
 from ansible_collections.egi.secrets.plugins.plugin_utils.operation import Operation
 

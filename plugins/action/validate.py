@@ -12,6 +12,7 @@ from ansible_collections.egi.secrets.plugins.module_utils import values
 from ansible_collections.egi.secrets.plugins.module_utils.cluster import inventory, rolling
 from ansible_collections.egi.secrets.plugins.module_utils.failover import generic_names
 from ansible_collections.egi.secrets.plugins.module_utils.node import members, ports, recoveries
+from ansible_collections.egi.secrets.plugins.module_utils.node.checker_reports import cname_problem
 from ansible_collections.egi.secrets.plugins.module_utils.products import product_named
 from ansible_collections.egi.secrets.plugins.module_utils.programs.endpoint_failover.decide import place_of
 from ansible_collections.egi.secrets.plugins.module_utils.programs.endpoint_failover.dns_lookup import lookup
@@ -185,4 +186,4 @@ def _records(content: dict[str, Any]) -> list[str]:
     places = {
         name.name: place_of(tuple(each.result() for each in answers), {}, name.primary) for name, answers in asked.items()
     }
-    return [generic_names.cname_problem(name, place.cname) for name, place in places.items() if place.cname]
+    return [cname_problem(name, place.cname) for name, place in places.items() if place.cname]

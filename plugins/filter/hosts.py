@@ -7,8 +7,8 @@ from collections.abc import Callable, Iterable, Mapping
 from typing import Any, cast
 
 from ansible_collections.egi.secrets.plugins.module_utils import products
-from ansible_collections.egi.secrets.plugins.module_utils.failover import moves
 from ansible_collections.egi.secrets.plugins.module_utils.node import members, recoveries
+from ansible_collections.egi.secrets.plugins.module_utils.node.checker_reports import report_in
 from ansible_collections.egi.secrets.plugins.module_utils.node.members import Member
 
 HostVars = Mapping[str, Any]
@@ -100,7 +100,7 @@ def with_report(host: HostVars) -> HostVars:
 
 def checker_report(result: Mapping[str, Any]) -> dict[str, Any]:
     """Return the checker's report from a task result; empty if there is none."""
-    return dict(moves.report_in(result) or {})
+    return dict(report_in(result) or {})
 
 
 def tls_listeners(hosts: Iterable[HostVars]) -> list[dict[str, object]]:

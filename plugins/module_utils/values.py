@@ -182,3 +182,9 @@ def option(name: str, value: object) -> str:
 
 def _shown(value: object) -> str:
     return "empty" if value in (None, "") else repr(str(value))
+
+
+def size_text(size: int) -> str:
+    """Return a number of bytes with a unit."""
+    unit, name = next((each for each in ((1e9, "GB"), (1e6, "MB")) if size >= each[0]), (1e3, "kB"))
+    return f"{size / unit:.1f} {name}"

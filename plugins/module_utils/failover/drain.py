@@ -8,9 +8,9 @@ from dataclasses import dataclass
 from typing import Any
 
 from ..cluster.health import AutopilotState
+from ..node.checker_reports import cname_problem
 from ..programs.endpoint_failover.model import CNAME_TO
 from ..raft import BEHIND
-from .generic_names import cname_problem
 
 NO_REPORT = (
     "No checker reports to the cluster, so it is unknown which sites serve. See `endpoint-failover status` on the nodes, "

@@ -65,11 +65,3 @@ def candidate_problems(names: Iterable[Entry], sites: Sequence[str]) -> list[str
         for listed in [[str(site) for site in each["candidates"] or ()]]
         if not listed or len(set(listed) & set(sites)) < len(listed)
     ]
-
-
-def cname_problem(name: str, target: str) -> str:
-    """Return cause and remedy for a name that must be moved, but is a CNAME."""
-    return (
-        f"{name} is a CNAME to {target} in DNS, so no update can move it. Declare it with alias_of in endpoint_names and "
-        "run egi.secrets.site, or have the CNAME replaced by an A record."
-    )

@@ -21,10 +21,9 @@ from ..client.nodes import active_node
 from ..client.server import Server
 from ..client.transport import Secret
 from ..errors import CeremonyError, PgpError, RefusedError, SecretsError
+from ..node.root_record import DISCARD, PLAYBOOK, Record, format_time
 from . import bundle as bundles
 from .pgp import Keyrings, PublicKey, encrypt
-from .root_record import Record
-from .root_shares import DISCARD, PLAYBOOK, format_time
 
 MARK = "generate-root"  # in the metadata of the tokens that this module creates
 _CONCURRENCY = 8

@@ -13,14 +13,11 @@ from typing import Any
 
 from ..errors import CeremonyError, PgpError
 from ..node.root_attempt import shares_to_submit
+from ..node.root_record import DISCARD, PLAYBOOK, Record, format_time, newest
 from .bundle import Bundle, shares_of
 from .pgp import Keyrings, PublicKey, load_public_key
 from .preflight import Operator
-from .root_record import Record, newest
 from .shares import Share
-
-PLAYBOOK = "egi.secrets.operate.generate_root"
-DISCARD = "egi.secrets.operate.discard_root"
 
 
 def continue_attempt(
@@ -209,8 +206,3 @@ def missing_message(bundle: Bundle, record: Record) -> str:
         f"{progress} and needs {missing} more: {' or '.join(others)} can supply one by running {command}. {record.operator} "
         "must run it last, because only their key decrypts the token."
     )
-
-
-def format_time(seconds: float) -> str:
-    """Return seconds since the epoch as UTC date and time."""
-    return f"{datetime.datetime.fromtimestamp(seconds, datetime.UTC):%Y-%m-%d %H:%M:%S} UTC"

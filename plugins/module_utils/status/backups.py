@@ -9,9 +9,9 @@ from dataclasses import dataclass
 from typing import Any
 
 from .. import values
+from ..node.backup_dates import dates, is_future
 from ..node.pages import AUDIT, BACKUP, CLOCK, REHEARSE
 from ..programs.backup import places
-from ..programs.backup.clocks import dates, is_future
 from ..programs.backup.errors import BackupError
 from ..programs.common.report import Todo
 

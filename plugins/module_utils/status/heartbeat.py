@@ -6,7 +6,7 @@ from collections.abc import Collection, Mapping
 from dataclasses import dataclass
 from typing import Any
 
-from ..failover.moves import freshest, report_in
+from ..node.checker_reports import freshest, holds, report_in
 from ..node.members import Member, cluster_problems
 from ..node.pages import INDEX
 from ..node.problems import node_todo
@@ -16,7 +16,7 @@ from ..programs.common.report import NO_ALERT, Todo
 from .backups import backups_todo
 from .clocks import clock_todo
 from .limits import limits_todo
-from .names import checkers_todo, holds
+from .names import checkers_todo
 
 OWN_JOB = "secrets-heartbeat.service"
 # A heartbeat has only two states. These problems can last for days while the service is well, and would hide all others.

@@ -6,7 +6,8 @@ from collections.abc import Iterator, Mapping
 from typing import Any
 
 from ..node.pages import AUDIT, BUDGETS
-from ..programs.common.report import Todo, size_text
+from ..programs.common.report import Todo
+from ..values import size_text
 
 # The same as in the alerts.
 _STALE = 900  # seconds

@@ -9,8 +9,7 @@ from __future__ import annotations
 from collections.abc import Collection, Iterator, Mapping, Sequence
 from typing import Any
 
-from ..failover.generic_names import cname_problem
-from ..failover.moves import FRESH, Report, fresh, freshest, serves
+from ..node.checker_reports import FRESH, Report, cname_problem, fresh, freshest, holds, serves
 from ..node.pages import BOOKING, DNS, FAILOVER, RESTORE_SITE
 from ..programs.common.report import NO_ALERT, Todo
 
@@ -53,12 +52,6 @@ def served(report: Report | None, down: Collection[str]) -> bool | None:
         return None
     places = {name: each["at"] for name, each in report["names"].items()}
     return all(at in report["sites"] and at not in down and serves(report, at, name) for name, at in places.items())
-
-
-def holds(report: Report | None) -> dict[str, dict[str, Any]]:
-    """Return the held sites, each with `by`, `until` and `why`."""
-    sites = report["sites"] if report else {}
-    return {site: dict(each["hold"]) for site, each in sites.items() if each["hold"]}
 
 
 def checkers_todo(

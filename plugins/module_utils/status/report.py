@@ -9,8 +9,8 @@ from collections.abc import Mapping, Sequence
 from dataclasses import dataclass, field, replace
 from typing import TYPE_CHECKING, Any
 
-from ..failover.moves import freshest
 from ..node import damage, recoveries
+from ..node.checker_reports import freshest, holds
 from ..node.members import Member, cluster_problems, members_without_data, removed_members, standby_problems, voter_problems
 from ..node.pages import BLOCK, DAMAGED_NODE, DRIFT, INDEX, RECOVER, REPLACE, STAND_UP, UNSEAL
 from ..node.problems import node_todo
@@ -22,7 +22,7 @@ from ..raft import BEHIND
 from .backups import NewestBackup, backups_todo, newest_backup
 from .clocks import clock_todo
 from .limits import limits_todo
-from .names import checkers_todo, holds, last_accepted, locations, served
+from .names import checkers_todo, last_accepted, locations, served
 
 if TYPE_CHECKING:
     from ..keys.bundle import RootToken  # slow to load, and the filters of each task import this file

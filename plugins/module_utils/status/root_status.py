@@ -5,9 +5,8 @@ from __future__ import annotations
 from collections.abc import Iterable, Mapping, Sequence
 from typing import Any
 
-from ..keys.root_record import newest
-from ..keys.root_shares import DISCARD, PLAYBOOK, format_time
 from ..node.pages import GENERATE_ROOT
+from ..node.root_record import DISCARD, PLAYBOOK, format_time, newest
 from ..programs.common.report import Todo
 
 

@@ -10,7 +10,7 @@ from dataclasses import dataclass
 from ..client.server import Server
 from ..errors import UserError
 from ..programs.backup.cluster import tree
-from ..programs.common.report import size_text
+from ..values import size_text
 from .tokens import folders_of
 
 LOCKERS, REST = "lockers and wrapped answers", "the service's own data, and other mounts"

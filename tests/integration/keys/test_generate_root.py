@@ -24,8 +24,9 @@ import pytest
 
 from ansible_collections.egi.secrets.plugins.module_utils.client.transport import Secret
 from ansible_collections.egi.secrets.plugins.module_utils.errors import CeremonyError, SecretsError
-from ansible_collections.egi.secrets.plugins.module_utils.keys import root_record, root_shares
+from ansible_collections.egi.secrets.plugins.module_utils.keys import root_shares
 from ansible_collections.egi.secrets.plugins.module_utils.keys.pgp import encrypt, load_public_key
+from ansible_collections.egi.secrets.plugins.module_utils.node import root_record
 from ansible_collections.egi.secrets.plugins.module_utils.products import OPENBAO
 from ansible_collections.egi.secrets.plugins.module_utils.status import root_status
 from ansible_collections.egi.secrets.plugins.plugin_utils import arguments

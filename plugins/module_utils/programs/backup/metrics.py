@@ -7,9 +7,9 @@ from collections.abc import Iterable, Mapping
 from pathlib import Path
 from typing import Any
 
+from ...node.backup_dates import dates, is_future
 from ..common import metrics
 from . import audit, history
-from .clocks import dates, is_future
 from .recipients import OperatorKey
 from .settings import SSH_KEY, Settings
 from .storage import Stored

@@ -41,9 +41,3 @@ class Report:
     notes: list[str] = field(default_factory=list)
     not_checked: list[str] = field(default_factory=list)
     symptoms: list[Todo] = field(default_factory=list)
-
-
-def size_text(size: int) -> str:
-    """Return a number of bytes with a unit."""
-    unit, name = next((each for each in ((1e9, "GB"), (1e6, "MB")) if size >= each[0]), (1e3, "kB"))
-    return f"{size / unit:.1f} {name}"

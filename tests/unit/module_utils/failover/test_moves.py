@@ -7,6 +7,7 @@ from typing import Any
 import pytest
 
 from ansible_collections.egi.secrets.plugins.module_utils.failover import moves
+from ansible_collections.egi.secrets.plugins.module_utils.node.checker_reports import FRESH, freshest
 
 WELL = {"serving": True, "why": ""}
 ILL = {"serving": False, "why": "sealed"}
@@ -75,16 +76,16 @@ def checker(observer: str, age: float, **given: object) -> dict[str, Any]:
 def test_the_report_of_a_refused_checker_is_used_last() -> None:
     refused, well = checker("iisas", 1.0, identity=False), checker("ifca", 9.0)
     begun = checker("infn", 1.0, sites={"infn": {"names": {"a": {"serving": None, "why": ""}}}})
-    assert moves.freshest([refused, begun, well]) is well
-    assert moves.freshest([refused, begun]) is begun
-    assert moves.freshest([refused]) is refused
+    assert freshest([refused, begun, well]) is well
+    assert freshest([refused, begun]) is begun
+    assert freshest([refused]) is refused
 
 
 def test_old_reports_are_ignored() -> None:
-    stopped = checker("ifca", moves.FRESH + 1)
-    assert moves.freshest([stopped]) is None
-    assert moves.freshest([stopped, checker("infn", moves.FRESH)]) is not None
-    (problem,) = moves.move_problems(moves.freshest([stopped]), "infn", [])
+    stopped = checker("ifca", FRESH + 1)
+    assert freshest([stopped]) is None
+    assert freshest([stopped, checker("infn", FRESH)]) is not None
+    (problem,) = moves.move_problems(freshest([stopped]), "infn", [])
     assert "No checker made a check" in problem
 
 

@@ -16,7 +16,7 @@ from hypothesis import strategies as st
 from ansible_collections.egi.secrets.plugins.module_utils.client import nodes
 from ansible_collections.egi.secrets.plugins.module_utils.client.transport import Secret
 from ansible_collections.egi.secrets.plugins.module_utils.errors import CeremonyError, NodeError, RefusedError
-from ansible_collections.egi.secrets.plugins.module_utils.keys import root_grant, root_record, root_shares
+from ansible_collections.egi.secrets.plugins.module_utils.keys import root_grant, root_shares
 from ansible_collections.egi.secrets.plugins.module_utils.keys.root_grant import (
     TokenResult,
     _revoke_leftovers,
@@ -25,8 +25,8 @@ from ansible_collections.egi.secrets.plugins.module_utils.keys.root_grant import
     is_leftover,
     remaining_record,
 )
-from ansible_collections.egi.secrets.plugins.module_utils.keys.root_record import Record
 from ansible_collections.egi.secrets.plugins.module_utils.keys.root_shares import next_record
+from ansible_collections.egi.secrets.plugins.module_utils.node import root_record
 from ansible_collections.egi.secrets.plugins.module_utils.node.root_attempt import (
     Attempt,
     AttemptRequest,
@@ -36,6 +36,7 @@ from ansible_collections.egi.secrets.plugins.module_utils.node.root_attempt impo
     shares_to_submit,
     submit_shares,
 )
+from ansible_collections.egi.secrets.plugins.module_utils.node.root_record import Record
 from ansible_collections.egi.secrets.plugins.module_utils.products import AUDIT_LOG
 from ansible_collections.egi.secrets.plugins.module_utils.status import root_status
 

@@ -9,6 +9,7 @@ from pathlib import Path
 import pytest
 
 from ansible_collections.egi.secrets.plugins.module_utils.failover import moves
+from ansible_collections.egi.secrets.plugins.module_utils.node.checker_reports import Report
 from ansible_collections.egi.secrets.plugins.module_utils.programs.endpoint_failover import metrics, status
 from ansible_collections.egi.secrets.plugins.module_utils.programs.endpoint_failover.cycle import (
     Checker,
@@ -72,7 +73,7 @@ def with_alias(env: Environment, *candidates: str) -> Checker:
     return checker
 
 
-def report_of(checker: Checker, directory: Path, answers: tuple[DnsAnswer, ...] = ()) -> moves.Report:
+def report_of(checker: Checker, directory: Path, answers: tuple[DnsAnswer, ...] = ()) -> Report:
     StateFile(directory).save(replace(checker.memory, checked_at=time.monotonic()), {NAME: answers})
     return status.report(replace(checker.settings, state_dir=directory))
 

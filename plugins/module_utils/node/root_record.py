@@ -5,11 +5,14 @@ Only root can read the file. It contains no secret in clear text: the token is P
 
 from __future__ import annotations
 
+import datetime
 import json
 from collections.abc import Iterable
 from dataclasses import asdict, dataclass, fields
 
 FORMAT = 1
+PLAYBOOK = "egi.secrets.operate.generate_root"
+DISCARD = "egi.secrets.operate.discard_root"
 
 
 @dataclass(frozen=True)
@@ -79,3 +82,8 @@ def newest(texts: Iterable[str]) -> Record | None:
     """Return the newest record among the nodes' copies, or None if there is none."""
     records = [record for text in texts if (record := parse(text)) is not None]
     return max(records, key=lambda record: record.written, default=None)
+
+
+def format_time(seconds: float) -> str:
+    """Return seconds since the epoch as UTC date and time."""
+    return f"{datetime.datetime.fromtimestamp(seconds, datetime.UTC):%Y-%m-%d %H:%M:%S} UTC"

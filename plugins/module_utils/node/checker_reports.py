@@ -1,0 +1,67 @@
+"""Reads the reports of the failover checkers, which `endpoint-failover status --json` prints."""
+
+from __future__ import annotations
+
+import json
+from collections.abc import Iterable, Mapping
+from typing import Any
+
+Report = Mapping[str, Any]
+
+# s. A checker makes a check every few seconds. Older reports do not show the current state.
+FRESH = 20.0
+
+
+def report_in(result: Mapping[str, Any]) -> Report | None:
+    """Return the checker's report from a task result; None if there is none, for example because it cannot start."""
+    try:
+        report = json.loads(result.get("stdout") or "")
+    except ValueError:
+        return None
+    return report if isinstance(report, dict) else None
+
+
+def fresh(reports: Iterable[Report | None]) -> list[Report]:
+    """Return the reports that show the current state."""
+    return [each for each in reports if each and each.get("age") is not None and each["age"] <= FRESH]
+
+
+def freshest(reports: Iterable[Report | None]) -> Report | None:
+    """Return the most reliable fresh report; None if there is none.
+
+    A checker that the cluster refuses (403) has old holds and leases. One that has just started does not know yet which
+    sites serve. Reports of other checkers are preferred.
+
+    Args:
+        reports: report of each host; None for a host without one.
+    """
+    return min(fresh(reports), key=_unreliability, default=None)
+
+
+def _unreliability(report: Report) -> tuple[bool, int, float]:
+    return not report.get("identity", True), _unknown(report), float(report["age"])
+
+
+def _unknown(report: Report) -> int:
+    """Return for how many sites and names the report does not know whether they serve."""
+    return sum(under["serving"] is None for site in report["sites"].values() for under in site["names"].values())
+
+
+def serves(report: Report, site: str, name: str) -> bool:
+    """Whether a site is up for a name, and served in the last check."""
+    under = report["sites"][site]["names"][name]
+    return under["serving"] is True and not under["why"]
+
+
+def cname_problem(name: str, target: str) -> str:
+    """Return cause and remedy for a name that must be moved, but is a CNAME."""
+    return (
+        f"{name} is a CNAME to {target} in DNS, so no update can move it. Declare it with alias_of in endpoint_names and "
+        "run egi.secrets.site, or have the CNAME replaced by an A record."
+    )
+
+
+def holds(report: Report | None) -> dict[str, dict[str, Any]]:
+    """Return the held sites, each with `by`, `until` and `why`."""
+    sites = report["sites"] if report else {}
+    return {site: dict(each["hold"]) for site, each in sites.items() if each["hold"]}
