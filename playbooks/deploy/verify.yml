@@ -15,7 +15,7 @@
       egi.secrets.warn_untold:
       run_once: true
 
-    - name: Run each job once, and check all units
+    - name: Run each job once, and check all units (a job that hangs is stopped after at most 30 minutes)
       egi.secrets.verify_jobs:
         host: "{{ inventory_hostname }}"
         socket: "{{ (vault_product | egi.secrets.product_profile).paths.socket if 'vault' in group_names else '' }}"

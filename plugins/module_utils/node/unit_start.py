@@ -20,7 +20,7 @@ from .units import Properties
 
 SYSTEMD = Path("/etc/systemd/system")
 SERVERS = ("openbao", "vault")  # a restart would seal them
-_TIMEOUT = 1800.0  # s, the longest limit of a job
+_TIMEOUT = 2000.0  # s, enough for the longest time limit of a job, and to stop it
 _ELECTION = 10.0  # s until a job that has failed is tried again
 _RECORD = """\
 # Managed by Ansible. Records the end of each run, for the status.
@@ -66,6 +66,8 @@ def apply(wanted: Sequence[Wanted], *, check: bool = False) -> list[str]:
             if not check:
                 _systemctl(verb, each.name)
             changes += [] if verb == "reload" else [f"{each.name}: {verb}"]
+        if each.state == "started":
+            changes += _start_instances(each.name, found[each.name], check=check)
         if each.state == "stopped" and not check:
             _unregister(each.name)
     for each in () if check else wanted:
@@ -75,13 +77,21 @@ def apply(wanted: Sequence[Wanted], *, check: bool = False) -> list[str]:
     return changes
 
 
+def _start_instances(name: str, unit: Properties, *, check: bool) -> list[str]:
+    found = units.show(units.instances(name, unit))
+    down = [each for each in found if found[each]["ActiveState"] in ("inactive", "failed")]
+    if down and not check:
+        _systemctl("start", *down)
+    return [f"{each}: start" for each in down]
+
+
 def has_worked(job: str) -> bool:
     """Return whether the last run of a job was a success."""
     return (units.last_result(job) or ("",))[0] == "success"
 
 
 def run_jobs(unless_worked: Collection[str], last: Collection[str]) -> None:
-    """Run each registered job, and a second time if it fails. `units.read` has the results.
+    """Run each registered job, and a second time if it fails before its time limit. `units.read` has the results.
 
     Args:
         unless_worked: jobs that are not run if their last run was a success.
@@ -93,6 +103,7 @@ def run_jobs(unless_worked: Collection[str], last: Collection[str]) -> None:
     for pause in (0.0, _ELECTION):
         time.sleep(pause if waiting else 0.0)
         waiting = [job for job in waiting if commands.run(["systemctl", "start", "--", job], _TIMEOUT).returncode]
+        waiting = [job for job, unit in units.show(waiting).items() if unit["Result"] != "timeout"]
 
 
 def _steps(wanted: Wanted, unit: Properties, *, check: bool) -> Iterator[str]:

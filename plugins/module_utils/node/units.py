@@ -12,6 +12,7 @@ from pathlib import Path
 from typing import Any
 
 from ..programs.common import commands
+from . import nft
 
 REGISTER = Path("/var/lib/egi-secrets-units")
 TEST_ALARM = "secrets-test-alarm.service"  # the playbook test_alarm starts it, and it ends by itself
@@ -19,8 +20,9 @@ TEST_ALARM = "secrets-test-alarm.service"  # the playbook test_alarm starts it, 
 _TIMEOUT = 20.0  # s
 _PROPERTIES = (
     "Id,LoadState,ActiveState,SubState,UnitFileState,Result,NRestarts,InvocationID,ExecMainStartTimestamp,"
-    "ExecMainStartTimestampMonotonic"
+    "ExecMainStartTimestampMonotonic,TimeoutStartUSec,Wants"
 )
+_FIREWALL = "-connections.service"  # ends the name of each unit of the role connection_limit
 _STAYS_UP = 10.0  # s. A service that systemd has restarted works when it has run for this time
 _REASON_LINES, _REASON_LENGTH = 3, 400
 
@@ -58,6 +60,11 @@ def show(names: Iterable[str]) -> dict[str, Properties]:
     return dict(zip(asked, found, strict=True))
 
 
+def instances(name: str, unit: Properties) -> list[str]:
+    """Return the instances of an umbrella unit. postgresql.service stays active while postgresql@15-main.service is down."""
+    return [each for each in unit.get("Wants", "").split() if each.startswith(f"{name.removesuffix('.service')}@")]
+
+
 def read() -> dict[str, Any]:
     """Return the `registered` units, the `faults` among them and their jobs, and whether a `test_alarm` is on.
 
@@ -71,6 +78,9 @@ def read() -> dict[str, Any]:
     jobs = [job for job in map(job_of, names) if job]
     found = show([*names, *jobs, TEST_ALARM] if names else [])
     faults = [_job_fault(name, found[name]) if name in jobs else _fault(name, found[name]) for name in [*names, *jobs]]
+    active = [name for name in names if found[name]["ActiveState"] == "active"]
+    faults += [_fault(*each) for name in active for each in show(instances(name, found[name])).items()]
+    faults += [_firewall_fault(name) for name in active if name.endswith(_FIREWALL)]
     return {
         "registered": names,
         "faults": [each for each in faults if each],
@@ -110,6 +120,16 @@ def _fault(name: str, unit: Properties) -> dict[str, Any] | None:
     return {"unit": name, "state": "disabled", "reason": ""} if unit["UnitFileState"] == "disabled" else None
 
 
+def _firewall_fault(name: str) -> dict[str, Any] | None:
+    """The unit that has loaded a table stays active when somebody flushes the rules."""
+    try:
+        rules = nft.live(nft.Table("inet", f"{name.removesuffix(_FIREWALL)}_connections"))
+    except nft.NftError:  # only root can list them
+        return None
+    is_loaded = "dport" in rules and "reject" in rules
+    return None if is_loaded else {"unit": name, "state": "failed", "reason": "its firewall rules are no longer loaded"}
+
+
 def _job_fault(name: str, unit: Properties) -> dict[str, Any] | None:
     if unit["LoadState"] == "not-found":
         return None
@@ -117,5 +137,6 @@ def _job_fault(name: str, unit: Properties) -> dict[str, Any] | None:
     if unit["ActiveState"] == "failed":  # also on a full disk, where the record stays empty
         result, run = unit["Result"], unit["InvocationID"]
     if result not in ("", "success"):
-        return {"unit": name, "state": "failed", "reason": reason(run, result), "ago": max(0.0, time.time() - ended)}
+        why = f"it did not end within {unit['TimeoutStartUSec']}" if result == "timeout" else reason(run, result)
+        return {"unit": name, "state": "failed", "reason": why, "ago": max(0.0, time.time() - ended)}
     return None if result_file(name).exists() else {"unit": name, "state": "never run", "reason": ""}

@@ -1,0 +1,17 @@
+"""systemd gives a oneshot service no time limit. A job that hangs would never fail, and its timer would never run it again."""
+
+from __future__ import annotations
+
+import re
+
+import pytest
+
+from tests.inventories import ROOT
+
+JOBS = [file for file in sorted(ROOT.glob("roles/*/templates/*.j2")) if "Type=oneshot" in file.read_text()]
+
+
+@pytest.mark.parametrize("template", JOBS, ids=lambda file: file.name)
+def test_each_job_ends_within_the_time_that_site_yml_waits(template):
+    (minutes,) = re.findall(r"^TimeoutStartSec=(\d+)min$", template.read_text(), re.MULTILINE)
+    assert 0 < int(minutes) <= 30
