@@ -231,6 +231,16 @@ rows:
     path: operations/data/lock/run
     only: r
     may: { operator: r, configurator: r, backup: r }
+  - what: which logins, mounts and policies the nodes check
+    kind: api
+    path: operations/data/ledger/users-path
+    only: r
+    may: { operator: r, configurator: r, backup: r }
+  - what: results of the health checks
+    kind: kv
+    path: operations/data/health/
+    version: 2
+    may: { operator: rl, configurator: rl, backup: cru }
   - what: what the checkers saw
     kind: kv
     path: operations/data/failover/

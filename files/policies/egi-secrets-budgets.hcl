@@ -96,3 +96,20 @@ path "sys/rotate/root/init" {
 path "sys/rekey/init" {
   capabilities = ["read", "sudo"]
 }
+
+# The health checks have the same login: what they must check, the users' policies, and their results.
+path "operations/data/ledger/users-path" {
+  capabilities = ["read"]
+}
+
+path "sys/policies/acl/personal*" {
+  capabilities = ["read"]
+}
+
+path "sys/policies/acl/web*" {
+  capabilities = ["read"]
+}
+
+path "operations/data/health/*" {
+  capabilities = ["create", "read", "update"]
+}

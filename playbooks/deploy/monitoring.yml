@@ -19,6 +19,12 @@
         tasks_from: preflight
       when: not __site_checked | default(false)
 
+    - name: Install the check of the users' logins, mounts and policies
+      ansible.builtin.include_role:
+        name: monitoring
+        tasks_from: users-path
+      when: "'vault' in group_names"
+
     # An import, so that the conditions of this play see the role's defaults.
     - name: Install the exporters
       ansible.builtin.import_role:

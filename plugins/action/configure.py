@@ -26,6 +26,7 @@ from ansible_collections.egi.secrets.plugins.module_utils.reconcile import (
     programs,
     review,
     settings,
+    users_path,
 )
 from ansible_collections.egi.secrets.plugins.module_utils.reconcile.apply import Result, Run
 from ansible_collections.egi.secrets.plugins.module_utils.reconcile.objects import Ident
@@ -85,9 +86,11 @@ class ActionModule(Operation):
                 declaration = old.applied_to(declaration)
                 limits = {name: options[name] for name in ("access_only", "lock_out_all_vos")}
                 run = Run(server, declaration, Secret(options["jwt"]), **limits)
+                known = {} if options["access_only"] else users_path.known_mounts(server)
                 result = run.run(check_mode=self.check_mode)
                 if not options["access_only"]:  # after the policy is written that allows it
                     audited = audit.enable(server, devices, check_mode=self.check_mode)
+                    result = self._guard_mounts(server, declaration, known, options["accept_mount"].strip(), result)
                 if options["find_grants"]:
                     outside = _outside(server, declaration, result.plan, options, not_compared)
         except root_token.RootTokenRevokedError as error:  # the operators' login exists, and the next step uses it
@@ -115,6 +118,15 @@ class ActionModule(Operation):
             notes += [f"The rights of {each} are accepted, and not shown." for each in options["accepted_grants"]]
             outcome["markdown"] = review.markdown(declaration, result.plan, outside["grants"], notes)
         return outcome
+
+    def _guard_mounts(
+        self, server: Server, declaration: declare.Declaration, known: dict[str, str], accessor: str, result: Result
+    ) -> Result:
+        """Store what the nodes check. Return the result with a note for each mount that is lost, or was accepted."""
+        lost, accepted = users_path.record(server, declaration, known, accessor, check_mode=self.check_mode)
+        notes = [f"CRITICAL: {users_path.lost_mount(*each)} See docs/runbooks/lost-mount.md." for each in lost.items()]
+        notes += [f"The new mount {path}/ is accepted in place of the deleted one." for path in accepted]
+        return replace(result, changed=result.changed or bool(accepted), notes=[*notes, *result.notes])
 
 
 def _outside(

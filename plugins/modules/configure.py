@@ -49,6 +49,10 @@ options:
     description: Allow a plan that removes a login of each VO. C(vault_config_lock_out_all_vos) changes the default.
     type: bool
     default: false
+  accept_mount:
+    description: Accessor of a new mount that replaces a deleted one. C(vault_config_accept_mount) changes the default.
+    type: str
+    default: ""
   find_grants:
     description: Also search entities, groups, aliases, token roles and logins for rights that are not declared.
     type: bool

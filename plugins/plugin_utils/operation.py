@@ -44,6 +44,7 @@ VARIABLES = {
     "join_timeout": "vault_cluster_join_timeout",
     "voter_timeout": "vault_cluster_voter_timeout",
     "tolerance": "vault_cluster_tolerance",
+    "accept_mount": "vault_config_accept_mount",
     "lock_out_all_vos": "vault_config_lock_out_all_vos",
     "generic_names": "endpoint_failover_names",
     "dns_servers": "endpoint_failover_dns_servers",

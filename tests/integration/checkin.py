@@ -5,6 +5,8 @@ from __future__ import annotations
 import http.server
 import json
 import secrets
+import ssl
+import threading
 import time
 from collections.abc import Iterator
 from contextlib import contextmanager
@@ -39,6 +41,28 @@ class Checkin(Provider):
         self.devices: dict[str, dict[str, Any]] = {}  # by code; empty until somebody confirms it
         self.userinfo: dict[str, dict[str, Any]] = {}  # by access token
         self.refusals: dict[str, dict[str, str]] = {}  # by path; sent in the place of the answer
+        self.client_secret = ""  # that a device login needs; empty: any
+        self.tls: ssl.SSLContext | None = None  # while it is served
+        self.is_away = False
+        self.hanging: dict[str, tuple[threading.Event, threading.Event]] = {}  # by path: the request has come; it may end
+
+    @contextmanager
+    def away(self) -> Iterator[None]:
+        """Close each connection without an answer."""
+        self.is_away = True
+        try:
+            yield
+        finally:
+            self.is_away = False
+
+    @contextmanager
+    def unanswered(self, path: str) -> Iterator[threading.Event]:
+        """Leave the server's next request for a path unanswered. The event is set when it has come."""
+        arrived, ended = self.hanging[path] = threading.Event(), threading.Event()
+        try:
+            yield arrived
+        finally:
+            ended.set()
 
     def token(self, subject: str, *, key: rsa.RSAPrivateKey | None = None, **claims: Any) -> str:
         """Return a token, signed with another key if `key` is set. Claims that are None are omitted."""
@@ -104,8 +128,18 @@ def checkin(authority: Authority, port: int) -> Iterator[Checkin]:
         def do_GET(self) -> None:
             form = self.rfile.read(int(self.headers.get("Content-Length") or 0)).decode()
             bearer = self.headers.get("Authorization", "").removeprefix("Bearer ")
-            body = json.dumps(made.refusals.get(self.path) or made.answer(self.path, form, bearer)).encode()
-            self.send_response(400 if self.path in made.refusals else 200)
+            if self.path in made.hanging and self.headers["User-Agent"].startswith("Go-"):
+                arrived, ended = made.hanging.pop(self.path)
+                arrived.set()
+                ended.wait()
+                return
+            if made.is_away:
+                return
+            refusal = made.refusals.get(self.path)
+            if self.path == "/device" and made.client_secret not in ("", *parse_qs(form).get("client_secret", [])):
+                refusal = {"error": "unauthorized_client"}
+            body = json.dumps(refusal or made.answer(self.path, form, bearer)).encode()
+            self.send_response(400 if refusal else 200)
             self.send_header("Content-Type", "application/json")
             self.send_header("Content-Length", str(len(body)))
             self.end_headers()
@@ -115,6 +149,7 @@ def checkin(authority: Authority, port: int) -> Iterator[Checkin]:
             pass
 
     service = http.server.ThreadingHTTPServer(("127.0.0.1", port), Handler)
-    service.socket = context_of(authority, "localhost").wrap_socket(service.socket, server_side=True)
+    made.tls = context_of(authority, "localhost")
+    service.socket = made.tls.wrap_socket(service.socket, server_side=True)
     with serving(service):
         yield made

@@ -16,6 +16,8 @@ from .transport import Secret
 CLIENT_CLAIMS = ("azp", "client_id")  # the choices of vault_config_client_claim
 OPERATORS_AUTH = "jwt"  # path of the auth method that operators log in at
 REVIEW = "egi_secrets_review"  # the auth method and the role of the job that reviews changes
+_RUNBOOK = "docs/runbooks/logins-fail.md"
+_PROVIDER_ERRORS = ("error configuring token validator", "fetching keys")  # the server's words; the status is always 400
 _PAUSE = 0.2
 _TEMPORARY = "30m"
 
@@ -67,9 +69,14 @@ def log_in(server: Server, jwt: Secret, path: str, role: str) -> tuple[Secret, i
 
     Raises:
         RefusedError: the login was refused.
+        UnreachableError: it got no answer.
         ReconcileError: the answer contains no token.
     """
-    answer = server.request("POST", f"auth/{path}/login", {"jwt": jwt.reveal(), "role": role}) or {}
+    try:
+        answer = server.request("POST", f"auth/{path}/login", {"jwt": jwt.reveal(), "role": role}) or {}
+    except UnreachableError as error:
+        hint = f"If only logins hang, the server is waiting for the identity provider: see {_RUNBOOK}."
+        raise UnreachableError(error.node, f"{error} {hint}") from None
     auth = answer.get("auth") or {}
     if not auth.get("client_token"):
         raise ReconcileError(f"{server.node.name} returned no token for the login at auth/{path}. Run this again.")
@@ -120,12 +127,23 @@ def is_about_the_client(error: RefusedError) -> bool:
     return any(f'"{claim}"' in reason for claim in CLIENT_CLAIMS for reason in error.reasons)
 
 
+def _blame_provider(error: RefusedError) -> None:
+    """Raise ReconcileError if the server could not check a token at all."""
+    reasons = "; ".join(error.reasons)
+    if any(words in reasons for words in _PROVIDER_ERRORS):
+        raise ReconcileError(
+            f"{error.node} cannot get the keys of the identity provider, so a new token will not help: {reasons}. "
+            f"See {_RUNBOOK}."
+        ) from None
+
+
 def _log_in(server: Server, credentials: Credentials) -> Secret:
     try:
         token, _ = log_in(server, credentials.jwt, OPERATORS_AUTH, credentials.login_role)
     except RefusedError as error:
         if error.redirected:
             raise
+        _blame_provider(error)
         if error.status == HTTPStatus.FORBIDDEN and _login_is_missing(server):
             raise NoLoginYetError(
                 f"The operators' login auth/{OPERATORS_AUTH} does not exist. The operator with the first root token creates "
@@ -144,6 +162,7 @@ def _log_in_job(server: Server, id_token: Secret) -> Secret:
     try:
         return log_in(server, id_token, REVIEW, REVIEW)[0]
     except RefusedError as error:
+        _blame_provider(error)
         raise ReconcileError(
             f"The job's login was refused: HTTP {error.status}, {'; '.join(error.reasons) or 'without a reason'}. An "
             "operator must set vault_config_review_repository_id, and apply that: docs/runbooks/pull-request.md."

@@ -19,15 +19,15 @@ from .declare import Declaration
 from .objects import DeclaredObject, Ident
 
 NEW = ".new"
-_USERS_POLICIES = ("policy:personal", "policy:web", "policy:personal-vo")
-_USERS_LOGINS = ("jwt", "oidc", "vo")
-_USERS_ROLES = tuple(f"role:{path}/" for path in _USERS_LOGINS)
+USERS_POLICIES = ("policy:personal", "policy:web", "policy:personal-vo")
+USERS_LOGINS = ("jwt", "oidc", "vo")
+_USERS_ROLES = tuple(f"role:{path}/" for path in USERS_LOGINS)
 
 
 def keeps_its_name(ident: str) -> bool:
     """Return whether an old object with this id stays as it is, although the inventory declares the same id."""
     of_operators = ident in (f"role:{OPERATORS_AUTH}/{name}" for name in OPERATORS_ROLES)
-    return ident in _USERS_POLICIES or (ident.startswith(_USERS_ROLES) and not of_operators)
+    return ident in USERS_POLICIES or (ident.startswith(_USERS_ROLES) and not of_operators)
 
 
 @dataclass(frozen=True)
@@ -77,7 +77,7 @@ def read(server: Server) -> Postponed:
     if "moved" not in record:  # no move, or one of format 1
         return Postponed()
     managed = ledger.read(server)
-    present = live.read(server, [], {*_USERS_LOGINS, *record["default_roles"]}).present
+    present = live.read(server, [], {*USERS_LOGINS, *record["default_roles"]}).present
     old = {str(each) for each in present if not managed.has(each)} & record["objects"].keys()
     return Postponed(
         record["moved"],

@@ -81,6 +81,13 @@
     apply: { delegate_to: "{{ membership_former }}", run_once: true }
   when: __membership_reached
 
+- name: Remove its check of the users' path
+  ansible.builtin.include_role:
+    name: monitoring
+    tasks_from: remove-users-path
+    apply: { delegate_to: "{{ membership_former }}", run_once: true }
+  when: __membership_reached
+
 - name: Remove the watch of the teams' secrets
   ansible.builtin.include_role:
     name: team_secrets

@@ -2,6 +2,7 @@
 monitoring_clients: >-
   {{ groups['monitoring'] | default([]) | map('extract', hostvars, 'ansible_host') | map('egi.secrets.addresses_of') | flatten }}
 monitoring_interval: 15  # seconds between two updates of the metrics
+monitoring_login_probe_interval: 300  # seconds between two probes of the logins, by all nodes together
 
 # Node → the URL that it calls while it sees no problem, such as a check of Healthchecks or a push monitor of Uptime Kuma.
 monitoring_heartbeat_urls: {}

@@ -30,6 +30,15 @@ argument_specs:
           credentials, so encrypt them with C(ansible-vault).
       monitoring_heartbeat_interval: {type: int, default: 60, description: Seconds between two calls.}
 
+  users-path:
+    short_description: Lets a node check the logins, mounts and policies of users
+    description: The status, the heartbeat and the metrics show the result. See docs/runbooks/logins-fail.md.
+    options:
+      monitoring_login_probe_interval:
+        type: int
+        default: 300
+        description: Seconds between two probes of the logins, by all nodes together. Each probe sends a few requests to Check-in.
+
   preflight:
     short_description: Validates the host and the settings of the monitoring, and changes nothing
     options: {}

@@ -23,6 +23,8 @@
           if __monitoring_urls | unique | length < __monitoring_urls | length else '',
         "monitoring_heartbeat_interval is '%s', but must be 5 to 3600 seconds." % monitoring_heartbeat_interval
           if not 5 <= monitoring_heartbeat_interval | egi.secrets.integer <= 3600 else '',
+        "monitoring_login_probe_interval is '%s', but must be 5 to 3600 seconds." % monitoring_login_probe_interval
+          if not 5 <= monitoring_login_probe_interval | egi.secrets.integer <= 3600 else '',
         "monitoring_audit_port is '%s', but must be a port." % monitoring_audit_port
           if not 0 < monitoring_audit_port | egi.secrets.integer < 65536 else '',
         "monitoring_audit_ca, monitoring_audit_certificate and monitoring_audit_key must be absolute paths on the node."

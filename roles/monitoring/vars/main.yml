@@ -31,6 +31,13 @@ __monitoring_heartbeat_program:
   paths: [/var/lib/secrets-heartbeat, /etc/secrets-heartbeat]
   marker: /etc/secrets-heartbeat
 
+__monitoring_users_path_program:
+  command: /usr/local/sbin/secrets-users-path
+  package: users_path
+  packages: [ca-certificates, iproute2]
+  units: [secrets-users-path.timer, secrets-users-path.service]
+  paths: [/var/lib/secrets-users-path]
+
 # Files that each service reads at its start. The role restarts a service only after a change of these.
 __monitoring_service_files: "{{ __monitoring_exporter_files | combine(__monitoring_node_files if __monitoring_is_node else {}) }}"
 __monitoring_exporter_files:

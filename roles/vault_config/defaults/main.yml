@@ -42,6 +42,7 @@ vault_config_roles: []
 vault_config_quotas: []
 vault_config_remove: []  # objects with users' data or logins to remove for good: mount:<path>, auth:<path>, vo:<name>
 vault_config_accepted_grants: []  # rights outside the inventory that show_drift does not report, such as entity:<id>
+vault_config_accept_mount: ""  # with -e: accessor of a new mount that replaces a deleted one (docs/runbooks/lost-mount.md)
 vault_config_lock_out_all_vos: false  # true for one run, with -e: allow a plan that removes a login of each VO
 
 # Lifetimes and limits.

@@ -248,6 +248,10 @@ argument_specs:
         description: >-
           Objects with users' data or logins to remove for good, as mount:<path>, auth:<path> or vo:<name>. They are never removed
           only because the other lists do not contain them.
+      vault_config_accept_mount:
+        type: str
+        default: ""
+        description: Accessor of a new mount that replaces a deleted one, as the status prints it. Ends the alarm. For one run, with -e.
       vault_config_lock_out_all_vos:
         type: bool
         default: false

@@ -1,0 +1,1 @@
+"""Checks that users can log in, and that their secrets are still there. The role `monitoring` installs it."""

@@ -1,0 +1,66 @@
+"""The API of this node, with the settings and the AppRole of the backups. That role can read no user's secret."""
+
+from __future__ import annotations
+
+import json
+from collections.abc import Mapping
+from functools import cached_property, partial
+from http import HTTPStatus
+from typing import Any
+
+from ..backup import cluster
+from ..backup.errors import BackupError
+from ..backup.settings import Settings
+from ..common import approle, http_client
+
+EXPECTED = "operations/data/ledger/users-path"  # what to check; reconcile/users_path.py writes it
+RESULT = "operations/data/health/users-path"  # what the active node has found
+
+
+class Api:
+    """It logs in with the first request that needs a token. Each method can raise BackupError."""
+
+    def __init__(self, settings: Settings) -> None:
+        member = next((each for each in settings.members if each.host == settings.host), None)
+        if member is None:
+            raise BackupError(f"{settings.host} is not a member in the settings of the backups")
+        self._settings, self._member, self.node = settings, member, member.name
+
+    def active_since(self) -> str | None:
+        """Return when this node became active; None if it is not active."""
+        _, leader = self.anonymous("GET", "sys/leader")
+        return str(leader.get("active_time")) if leader.get("is_self") else None
+
+    def anonymous(self, method: str, path: str, body: Mapping[str, str] | None = None) -> tuple[int, dict[str, Any]]:
+        """Send a request without a token. Return the status and the content of any answer."""
+        with cluster.request(self._settings, self._member, method, path, body, accept=range(600)) as answer:
+            return answer.status, http_client.json_object(answer.read())
+
+    def read(self, path: str) -> dict[str, Any]:
+        """Return the `data` of an object; empty if it does not exist."""
+        accept = (HTTPStatus.OK, HTTPStatus.NOT_FOUND)
+        with cluster.request(self._settings, self._member, "GET", path, token=self._token, accept=accept) as answer:
+            return http_client.json_object(answer.read()).get("data") or {}
+
+    def record(self, path: str) -> dict[str, Any]:
+        """Return `EXPECTED` or `RESULT`; empty if it does not exist."""
+        return unpacked(self.read(path))
+
+    def store(self, path: str, record: Mapping[str, Any]) -> None:
+        """Store a record for all nodes."""
+        with cluster.request(self._settings, self._member, "POST", path, packed(record), token=self._token):
+            pass
+
+    @cached_property
+    def _token(self) -> str:
+        return approle.log_in(partial(cluster.ask, self._settings, self._member), cluster.credentials(self._settings))
+
+
+def packed(record: Mapping[str, Any]) -> dict[str, Any]:
+    """Return the body that stores a record. It has one string, because the audit log keeps a hash of each."""
+    return {"data": {"record": json.dumps(record)}}
+
+
+def unpacked(data: Mapping[str, Any]) -> dict[str, Any]:
+    """Return the record in the `data` of an answer; empty if there is none."""
+    return dict(json.loads((data.get("data") or {}).get("record") or "{}"))

@@ -1,0 +1,103 @@
+"""Check that users can log in, and that the mounts and policies of their secrets exist.
+
+The active node checks, and stores the result in the cluster. Each node copies that result into its report.
+"""
+
+from __future__ import annotations
+
+import argparse
+import json
+import sys
+import time
+from collections.abc import Callable, Mapping
+from pathlib import Path
+from typing import Any
+
+from ..backup import settings
+from ..backup.errors import BackupError
+from ..common import files
+from . import logins
+from .api import EXPECTED, RESULT, Api
+from .background import start
+
+REPORT = Path("/var/lib/secrets-users-path/report.json")
+_SECONDS = 180.0  # for a run; less than the time limit of its unit
+_GAP = 600.0  # s by which a probe may be late, and still follow the one before. A restored result is usually older
+
+
+def check(api: Api, interval: float) -> dict[str, Any]:
+    """Return the newest result; empty if there is none yet.
+
+    A result has the `time` and the `node` of the check, `lost_mounts` (path → accessor of the mount in its place, or empty),
+    `intact` (when no mount was lost; None if never), `missing_policies`, and `logins`. That is the result of `logins.probe`,
+    with its `time`, its `node`, and the number of probes that have `failed` in a row.
+
+    Args:
+        api: of this node.
+        interval: seconds between two probes of the logins.
+
+    Raises:
+        BackupError: the cluster cannot be asked, or the active node has changed meanwhile.
+    """
+    active_since, last = api.active_since(), api.record(RESULT)
+    if active_since is None:
+        return last
+    if not (expected := api.record(EXPECTED)):
+        raise BackupError("the cluster does not list what to check")
+    now, mounts = time.time(), api.read("sys/mounts")
+    present = {path: mounts.get(f"{path}/", {}).get("accessor", "") for path in expected["mounts"]}
+    lost = {path: accessor for path, accessor in present.items() if accessor != expected["mounts"][path]}
+    result = {
+        "time": now,
+        "node": api.node,
+        "lost_mounts": lost,
+        "intact": last.get("intact") if lost else now,
+        "missing_policies": [name for name in expected["policies"] if not api.read(f"sys/policies/acl/{name}")],
+        "logins": _logins(api, expected, last.get("logins") or {"time": 0, "failed": 0}, interval),
+    }
+    if api.active_since() != active_since:  # a probe that an election interrupts is no failure
+        raise BackupError(f"{api.node} is no longer active")
+    api.store(RESULT, result)
+    return result
+
+
+def _logins(api: Api, expected: Mapping[str, Any], last: Mapping[str, Any], interval: float) -> Mapping[str, Any]:
+    now = time.time()
+    if 0 <= now - last["time"] < interval and last["failed"] != 1:  # the next run confirms a first failure
+        return last
+    found = logins.probe(api, expected["logins"])
+    before = last["failed"] if now - last["time"] < interval + _GAP else 0
+    return found | {"time": now, "node": api.node, "failed": before + 1 if found["failures"] else 0}
+
+
+def report(look: Callable[[], dict[str, Any]], file: Path) -> dict[str, Any]:
+    """Write and return the report: the last `result`, and the `error` of this run with the number of `errors` in a row."""
+    last = files.read_or_empty(file)
+    try:
+        found = {"result": start(look).result(_SECONDS), "error": "", "errors": 0}
+    except (BackupError, TimeoutError) as error:
+        found = {"result": last.get("result", {}), "error": str(error) or "timed out", "errors": last.get("errors", 0) + 1}
+    files.write(file, json.dumps(found), durable=False)
+    return found
+
+
+def main() -> int:
+    """Run the check. What it finds does not fail the unit, because that would fail site.yml."""
+    parser = argparse.ArgumentParser(prog="secrets-users-path", description=__doc__)
+    parser.add_argument(
+        "--interval", type=int, default=0, help="seconds between two probes of the logins; default: probe now"
+    )
+    parser.add_argument("--quiet", action="store_true", help="do not print the report")
+    given = parser.parse_args()
+    try:
+        found = report(lambda: check(Api(settings.load()), given.interval), REPORT)
+    except OSError as error:
+        print(error, file=sys.stderr)
+        return 1
+    if not given.quiet:
+        print(json.dumps(found, indent=2))
+    return 0
+
+
+if __name__ == "__main__":
+    sys.exit(main())

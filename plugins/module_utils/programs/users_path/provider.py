@@ -1,0 +1,89 @@
+"""Asks the identity provider, such as EGI Check-in, from this node and without the server.
+
+Protocol: https://openid.net/specs/openid-connect-discovery-1_0.html
+"""
+
+from __future__ import annotations
+
+import ssl
+from collections.abc import Iterable, Mapping
+from contextlib import suppress
+from typing import Any
+from urllib.error import HTTPError, URLError
+from urllib.parse import urlsplit
+from urllib.request import Request, urlopen
+
+from ..common import commands, http_client
+from .background import start
+
+DEVICE_ENDPOINT = "device_authorization_endpoint"
+_STEP_SECONDS, _SECONDS = 10.0, 40.0  # for one address or one read, and for a whole request
+_LARGEST = 1 << 20  # bytes
+
+
+class ProbeError(Exception):
+    """A probe has failed. `cause` is one of the keys of `ADVICE` in health/users_path.py."""
+
+    def __init__(self, cause: str, detail: str) -> None:
+        super().__init__(" ".join(detail.split())[:300].rstrip("."))
+        self.cause = cause
+
+
+def discover(issuer: str, ca: str) -> dict[str, Any]:
+    """Return the discovery document, if the provider also serves its keys.
+
+    Args:
+        issuer: its URL.
+        ca: the CAs that the server trusts for it, as PEM; empty: those of the operating system.
+
+    Raises:
+        ProbeError: the server could not use the provider now.
+    """
+    trusted = ssl.create_default_context(cadata=ca.encode("ascii", "ignore").decode() or None)
+    trusted.verify_flags = ssl.VERIFY_X509_PARTIAL_CHAIN  # as the server, which also trusts an intermediate CA alone
+    document = _get(f"{issuer.rstrip('/')}/.well-known/openid-configuration", trusted)
+    if document.get("issuer") != issuer:
+        raise ProbeError("unreachable", f"the discovery document of {issuer} has the issuer {document.get('issuer')}")
+    if not _get(str(document.get("jwks_uri")), trusted).get("keys"):
+        raise ProbeError("unreachable", f"{issuer} publishes no keys")
+    return document
+
+
+def disconnect(document: Mapping[str, Any]) -> None:
+    """Close this host's TCP connections to the provider of a discovery document. It needs CAP_NET_ADMIN.
+
+    Nothing else ends a request of the server that the provider leaves unanswered. If this fails, the next probe hangs too.
+    """
+    for endpoint in _endpoints(str(document[key]) for key in ("issuer", "jwks_uri", DEVICE_ENDPOINT) if key in document):
+        with suppress(OSError):
+            commands.run(["ss", "--kill", "--tcp", "--numeric", "dst", endpoint], _STEP_SECONDS)
+
+
+def _endpoints(urls: Iterable[str]) -> set[str]:
+    found = set()
+    for url in urls:
+        with suppress(OSError, ValueError):
+            parts = urlsplit(url)
+            port = parts.port or (443 if parts.scheme == "https" else 80)
+            found |= {f"[{address}]:{port}" for address in http_client.addresses(parts.hostname or "", "")}
+    return found
+
+
+def _get(url: str, trusted: ssl.SSLContext) -> dict[str, Any]:
+    def read() -> dict[str, Any]:  # with urllib, which follows redirects and uses a proxy as the server does
+        if urlsplit(url).scheme not in ("https", "http"):
+            raise ValueError("not an HTTP URL")
+        request = Request(url, headers={"User-Agent": "egi-secrets-probe"})  # noqa: S310 - checked above
+        with urlopen(request, timeout=_STEP_SECONDS, context=trusted) as answer:  # noqa: S310 - checked above
+            return http_client.json_object(answer.read(_LARGEST))
+
+    try:
+        return start(read).result(_SECONDS)
+    except HTTPError as error:
+        error.close()
+        raise ProbeError("unreachable", f"{url} answers with HTTP {error.code}") from None
+    except http_client.FAILURES as error:
+        reason = error.reason if isinstance(error, URLError) else error
+        if isinstance(reason, ssl.SSLCertVerificationError):
+            raise ProbeError("untrusted", f"the certificate of {url} is not trusted: {reason.verify_message}") from None
+        raise ProbeError("unreachable", f"{url} cannot be read: {str(reason) or 'timed out'}") from None

@@ -1,0 +1,93 @@
+"""Stores what programs/users_path checks: the logins and policies of users, and the accessor of each mount.
+
+A mount that is deleted and created again has another accessor. The record is in the cluster, so a restore brings back both
+the mounts and the record that fits them.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Iterator, Mapping
+
+from ..client.server import Server
+from ..programs.users_path.api import EXPECTED, packed, unpacked
+from . import budgets, ledger
+from .declare import Declaration
+from .objects import Ident
+from .postponed import NEW, USERS_LOGINS, USERS_POLICIES
+
+
+def known_mounts(server: Server) -> dict[str, str]:
+    """Return the accessor that each mount should have. Call it before a run creates missing mounts."""
+    if stored := unpacked(server.read(EXPECTED) or {}):
+        return dict(stored["mounts"])
+    # Release 1.2.0 kept no record. But an installation creates its mounts before its policies.
+    is_lost = "secrets" not in _accessors(server) and server.read(f"sys/policies/acl/{budgets.JOB}")
+    return {"secrets": "unknown"} if is_lost else {}
+
+
+def record(
+    server: Server, declaration: Declaration, known: Mapping[str, str], accepted: str, *, check_mode: bool
+) -> tuple[dict[str, str], list[str]]:
+    """Store what to check, after a run.
+
+    Args:
+        server: the API, with a token that may write the ledger.
+        declaration: the declared configuration.
+        known: result of `known_mounts`.
+        accepted: accessor of a mount that may take the place of a lost one; or empty.
+        check_mode: store nothing.
+
+    Returns:
+        The lost mounts (path → accessor of the mount in its place, or empty), and the paths of those that were accepted.
+    """
+    accessors = _accessors(server)
+    paths = [each.ident.name for each in declaration.objects if each.ident.kind == "mount"]
+    present = {path: accessors.get(path, "") for path in paths if path != ledger.MOUNT}
+    changed = {path: accessor for path, accessor in present.items() if known.get(path, accessor) != accessor}
+    lost = {path: accessor for path, accessor in changed.items() if not accessor or accessor != accepted}
+    expected = {
+        "mounts": present | {path: known[path] for path in lost},
+        "policies": [
+            each.name for each in declaration.policies if f"policy:{each.name.removesuffix(NEW)}" in USERS_POLICIES
+        ],
+        "logins": list(_logins(declaration)),
+    }
+    if not check_mode and unpacked(server.read(EXPECTED) or {}) != expected:
+        server.write(EXPECTED, packed(expected))
+    return lost, sorted(changed.keys() - lost.keys())
+
+
+def _accessors(server: Server) -> dict[str, str]:
+    return {path.rstrip("/"): each["accessor"] for path, each in (server.read("sys/mounts") or {}).items()}
+
+
+def _logins(declaration: Declaration) -> Iterator[dict[str, str]]:
+    """Yield how to probe each login method of users: with its role `personal`, or else with its first role."""
+    objects = {each.ident: each.content for each in declaration.objects}
+    for path in USERS_LOGINS:
+        config = objects.get(Ident("config", path), {})
+        roles = [each for each in objects if each.kind == "role" and each.name.rpartition("/")[0] == path]
+        if not (roles and config.get("oidc_discovery_url")):
+            continue
+        ident = next((each for each in roles if each.name.removesuffix(NEW) == f"{path}/personal"), roles[0])
+        role = objects[ident]
+        oidc_kind = "device" if role.get("callback_mode") == "device" else "browser"
+        yield {
+            "path": path,
+            "kind": "token" if role.get("role_type") == "jwt" else oidc_kind,
+            "role": ident.name.rpartition("/")[2],
+            "redirect_uri": next(iter(role.get("allowed_redirect_uris") or ()), ""),
+            "issuer": config["oidc_discovery_url"],
+            "ca": config.get("oidc_discovery_ca_pem") or "",
+        }
+
+
+def lost_mount(path: str, accessor: str) -> str:
+    """Return the message about a deleted mount. `accessor` is that of the mount in its place, or empty."""
+    restore = "Restore a backup from before the deletion with egi.secrets.operate.restore_cluster."
+    if not accessor:
+        return f"The mount {path}/ was deleted with all its secrets. {restore} A new, empty mount does not repair this."
+    return (
+        f"The mount {path}/ was deleted with all its secrets, and a new one is in its place. {restore} To keep the new "
+        f"mount instead, run egi.secrets.deploy.config -e vault_config_accept_mount={accessor}."
+    )

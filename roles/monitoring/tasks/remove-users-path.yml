@@ -1,0 +1,7 @@
+# For a node that leaves the cluster.
+- name: Remove the check of the users' path
+  ansible.builtin.import_role:
+    name: host_program
+    tasks_from: remove
+  vars:
+    __host_program_spec: "{{ __monitoring_users_path_program }}"

@@ -1,0 +1,265 @@
+"""The check of the users' path, on a server with the lab's configuration."""
+
+from __future__ import annotations
+
+import os
+import subprocess
+from concurrent.futures import ThreadPoolExecutor
+from contextlib import contextmanager
+from dataclasses import dataclass
+from io import BytesIO
+from pathlib import Path
+
+import pytest
+
+from ansible_collections.egi.secrets.plugins.module_utils.errors import RefusedError
+from ansible_collections.egi.secrets.plugins.module_utils.programs.backup import cluster
+from ansible_collections.egi.secrets.plugins.module_utils.programs.backup.errors import BackupError
+from ansible_collections.egi.secrets.plugins.module_utils.programs.backup.settings import Member, Settings
+from ansible_collections.egi.secrets.plugins.module_utils.programs.users_path import logins, main, provider
+from ansible_collections.egi.secrets.plugins.module_utils.programs.users_path.api import EXPECTED, RESULT, Api
+from tests.integration.plugins import REPOSITORY
+from tests.integration.servers import Authority, wait_for
+from tests.integration.test_access import Service, running
+from tests.tls_services import context_of
+
+pytestmark = pytest.mark.long
+
+DISCOVERY, SECRET = "/.well-known/openid-configuration", "secrets/users/ada@egi.eu/db"
+NO_VAULT = pytest.mark.skipif(not (REPOSITORY / ".cache/vault/bin/vault").exists(), reason="needs HashiCorp Vault")
+ROOT = pytest.mark.skipif(os.geteuid() != 0, reason="only root can close the connection of another process")
+
+
+@dataclass
+class Node:
+    service: Service
+    known: Settings
+    file: Path
+
+    @property
+    def root(self):
+        return self.service.server.client()
+
+    def check(self, interval=0):
+        """Run the job, and return its result."""
+        found = main.report(lambda: main.check(Api(self.known), interval), self.file)
+        assert not found["error"]
+        return found["result"]
+
+    def causes(self):
+        return {each["cause"]: each["paths"] for each in self.check()["logins"]["failures"]}
+
+    def configure(self, **options):
+        return self.service.server.run(self.service.declared, **options)
+
+    def wait_until_active(self):
+        wait_for(lambda: self.service.server.is_active(self.root), 60)
+
+    def restart(self):
+        """Make the server forget what it has fetched from the provider, as a change of the active node does."""
+        self.service.server.cluster.servers[0].restart()
+        self.root.write("sys/unseal", {"key": self.service.server.share})
+        self.wait_until_active()
+
+
+@contextmanager
+def started(home, product="openbao", **variables):
+    with running(home, product, **variables) as service, pytest.MonkeyPatch.context() as patch:
+        patch.setenv("no_proxy", "*")
+        server, root, role = service.server.cluster.servers[0], service.server.client(), "auth/approle/role/backup"
+        (home / "approle").mkdir()
+        (home / "approle/role-id").write_text(root.read(f"{role}/role-id")["role_id"])
+        (home / "approle/secret-id").write_text(root.write(f"{role}/secret-id", {})["data"]["secret_id"])
+        (home / "ca.crt").write_text(server.ca_file.read_text())
+        members = (Member("one", server.url, "127.0.0.1", host="one"),)
+        yield Node(service, Settings("one", home, home, home, 1, 1, 1, 1, 1, members, directory=home), home / "report.json")
+
+
+@pytest.fixture(scope="module")
+def shared_node(tmp_path_factory):
+    with started(tmp_path_factory.mktemp("path")) as made:
+        yield made
+
+
+@pytest.fixture
+def node(shared_node):
+    shared_node.root.delete(RESULT)
+    yield shared_node
+    shared_node.service.checkin.refusals.clear()
+
+
+def test_a_new_installation_is_healthy_and_the_check_can_read_no_secret(node):
+    node.root.write(SECRET, {"password": "1"})
+    found = node.check()
+
+    assert (found["lost_mounts"], found["missing_policies"]) == ({}, [])
+    assert (found["logins"]["failures"], found["logins"]["not_checked"]) == ([], [])
+    for forbidden in (lambda api: api.read(SECRET), lambda api: api.store(EXPECTED, {})):
+        with pytest.raises(BackupError, match="403"):
+            forbidden(Api(node.known))
+
+
+def test_the_provider_is_probed_once_in_an_interval_and_only_by_the_active_node(node, monkeypatch):
+    devices = node.service.checkin.devices
+    devices.clear()
+    node.check(300)
+    node.file.unlink()  # as on another node that becomes active
+    last = node.check(300)
+    monkeypatch.setattr(Api, "active_since", lambda _: None)
+
+    assert (node.check(0), len(devices)) == (last, 1)
+
+
+def test_the_next_run_confirms_a_failure_and_a_success_ends_it(node):
+    node.service.checkin.refusals["/certs"] = {"error": "down"}
+    assert [node.check(300)["logins"]["failed"] for _ in range(3)] == [1, 2, 2]
+    node.service.checkin.refusals.clear()
+    assert node.check()["logins"]["failed"] == 0
+
+
+def test_an_outage_is_one_cause_and_its_probe_leaves_nothing_in_the_server(node):
+    node.restart()
+    with node.service.checkin.away():
+        assert node.causes() == {"unreachable": ["jwt", "oidc", "vo"]}
+        refusal = node.configure(jwt=node.service.server.operator_token).refused()
+    assert "logins-fail.md" in refusal
+    assert "Set OIDC_ACCESS_TOKEN" not in refusal
+    assert node.causes() == {}
+
+
+def test_a_failed_discovery_that_the_server_has_cached_is_found_and_the_runbook_clears_it(node):
+    node.restart()
+    with node.service.checkin.away(), pytest.raises(RefusedError):
+        node.service.device("ada@egi.eu", "personal", [])
+    assert node.causes() == {"cached": ["vo"]}
+
+    before = Api(node.known).active_since()
+    node.service.server.client(node.service.login("alice", "operator")).write("sys/step-down", {})
+    wait_for(lambda: Api(node.known).active_since() not in (None, before), 60)
+    assert node.causes() == {}
+
+
+def test_an_untrusted_certificate_is_named(node, tmp_path, monkeypatch):
+    other = context_of(Authority(tmp_path, "other CA"), "localhost")
+    monkeypatch.setattr(node.service.checkin.tls, "sni_callback", lambda link, *_: setattr(link, "context", other))
+    assert node.causes() == {"untrusted": ["jwt", "oidc", "vo"]}
+
+
+def test_a_wrong_client_secret_is_named_and_not_stored(node, monkeypatch):
+    monkeypatch.setattr(node.service.checkin, "client_secret", "another")
+    assert node.causes() == {"secret": ["vo"]}
+    assert "horse" not in node.file.read_text()
+
+
+def test_without_the_device_grant_the_secret_is_not_checked(node):
+    node.service.checkin.refusals["/device"] = {"error": "invalid_grant"}
+    found = node.check()["logins"]
+    assert (found["failures"], found["not_checked"]) == ([], ["client secret"])
+
+
+@pytest.mark.parametrize(
+    ("product", "variables", "not_checked"),
+    [("openbao", {"vault_config_web_client_id": ""}, []), pytest.param("vault", {}, ["client secret"], marks=NO_VAULT)],
+)
+def test_a_login_that_is_not_offered_is_no_failure(tmp_path, product, variables, not_checked):
+    with started(tmp_path, product, **variables) as other:
+        found = other.check()
+    assert (found["logins"]["failures"], found["logins"]["not_checked"], found["missing_policies"]) == ([], not_checked, [])
+
+
+def test_deleted_roles_and_policies_are_found_and_a_run_repairs_them(node):
+    for path in ("auth/jwt/role/personal", "auth/oidc/role/personal", "sys/policies/acl/personal"):
+        node.root.delete(path)
+    assert (node.causes(), node.check()["missing_policies"]) == ({"refused": ["jwt", "oidc"]}, ["personal"])
+    node.configure().succeeded()
+    assert (node.causes(), node.check()["missing_policies"]) == ({}, [])
+
+
+@ROOT
+@pytest.mark.parametrize("path", [DISCOVERY, "/certs"])
+@pytest.mark.parametrize("by", ["probe", "runbook"])
+def test_logins_that_hang_are_found_and_recover_without_a_login(node, path, by, monkeypatch):
+    monkeypatch.setattr(logins, "ANSWER_SECONDS", 3)
+    if by == "runbook":
+        monkeypatch.setattr(provider, "disconnect", lambda _: None)
+    node.restart()
+    with node.service.checkin.unanswered(path):
+        assert "logins-fail.md" in node.configure(jwt=node.service.server.operator_token, timeout=2).refused()
+        assert node.causes() == {"hangs": ["jwt"]}
+        if by == "runbook":
+            page = (REPOSITORY / "docs/runbooks/logins-fail.md").read_text().splitlines()
+            *command, _ = next(line for line in page if "ss --kill" in line).split()[1:]
+            subprocess.run([*command, node.service.checkin.issuer.removeprefix("https://")], check=True)
+        wait_for(lambda: node.causes() == {}, 60)
+        assert node.service.login("ada")
+
+
+@ROOT
+@pytest.mark.parametrize("path", [DISCOVERY, "/certs", "/device"])
+def test_a_probe_that_hangs_does_not_block_a_step_down_and_is_no_failure(node, path, monkeypatch):
+    monkeypatch.setattr(logins, "ANSWER_SECONDS", 600)  # so that only the step-down can end the probe
+    monkeypatch.setattr(cluster, "_TIMEOUT", 600)
+    node.root.write(SECRET, {"password": "1"})
+    node.restart()
+    with ThreadPoolExecutor() as pool, node.service.checkin.unanswered(path) as hangs:
+        probe = pool.submit(main.check, Api(node.known), 0)
+        assert hangs.wait(60)
+
+        node.root.write("sys/step-down", {})
+
+        assert "no longer active" in str(probe.exception(60))
+        node.wait_until_active()
+        assert node.root.read(SECRET) == {"password": "1"}
+        assert node.causes() == {}
+
+
+def test_a_deleted_mount_stays_lost_until_it_is_restored(node):
+    node.root.write(SECRET, {"password": "1"})
+    intact, backup = node.check()["time"], BytesIO()
+    node.root.download("sys/storage/raft/snapshot", backup)
+    node.service.server.client(node.service.login("alice", "configurator")).delete("sys/mounts/secrets")
+    assert node.check()["lost_mounts"] == {"secrets": ""}
+
+    for check_mode in (True, False, False):
+        assert "restore_cluster" in " ".join(node.configure(check_mode=check_mode).succeeded()["notes"])
+    found = node.check()
+    assert (list(found["lost_mounts"]), found["intact"]) == (["secrets"], intact)
+
+    restore = ("POST", "sys/storage/raft/snapshot", backup.getvalue())
+    with cluster.request(node.known, node.known.members[0], *restore, token=node.service.server.root):
+        pass
+    wait_for(lambda: node.root.read(SECRET) is not None, 60)
+    assert node.service.server.client(node.service.login("ada")).read(SECRET) == {"password": "1"}
+    assert (node.check()["lost_mounts"], node.configure().succeeded()["notes"]) == ({}, [])
+
+
+@pytest.mark.parametrize("has_record", [True, False])
+def test_the_option_accepts_one_new_mount_and_no_later_one(node, has_record):
+    if not has_record:  # as under release 1.2.0
+        node.root.delete(EXPECTED)
+    accepted = ""
+    for _ in range(2):
+        node.root.delete("sys/mounts/secrets")
+        (note,) = node.configure(accept_mount=accepted).succeeded()["notes"]
+        accepted = node.check()["lost_mounts"]["secrets"]
+        assert f"-e vault_config_accept_mount={accepted}" in note
+
+        assert node.configure(accept_mount=accepted).succeeded()["changed"]
+        assert node.check()["lost_mounts"] == {}
+
+
+def test_an_upgrade_and_the_removal_of_a_mount_by_name_raise_no_alarm(node):
+    node.root.delete(EXPECTED)
+    declared = node.service.declared
+    node.service.server.run(declared | {"mounts": [*declared["mounts"], {"path": "more", "type": "kv"}]}).succeeded()
+    assert node.check()["lost_mounts"] == {}
+    node.configure(remove=["mount:more"]).succeeded()
+    assert node.check()["lost_mounts"] == {}
+
+
+def test_a_run_that_cannot_check_keeps_the_last_result(node):
+    last = node.check()
+    node.root.delete(EXPECTED)
+    found = main.report(lambda: main.check(Api(node.known), 0), node.file)
+    node.configure().succeeded()
+    assert (found["result"], found["errors"]) == (last, 1)
