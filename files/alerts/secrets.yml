@@ -1,505 +1,937 @@
-# Alerts for Prometheus. They need the metrics of the role `monitoring`, with the labels `instance` (the node) and `site`, and the job names
-# `secrets`, `secrets-https`, `secrets-backup` and `secrets-user-dns`: docs/monitoring.md. `runbook` is the page that says what to do.
+# Alerts for Prometheus. `make docs` generates this file from plugins/module_utils/health/checks/.
+# They need the metrics of the role `monitoring`, with the job names and labels of docs/monitoring.md.
 groups:
   - name: secrets
     rules:
-      # Servers
-      - alert: SecretsNoActiveNode
-        expr: absent(vault_core_active == 1)
-        for: 1m
-        labels: { severity: critical }
+      - alert: SecretsAuditFails
+        expr: increase(vault_audit_log_request_failure{job="secrets"}[1m]) > 0
+          unless increase(vault_audit_log_request_failure{job="secrets"}[1m])
+          < increase(vault_audit_log_request_count{job="secrets"}[1m]) / 4 or
+          increase(vault_audit_log_response_failure{job="secrets"}[1m]) > 0 unless
+          increase(vault_audit_log_response_failure{job="secrets"}[1m]) < increase(vault_audit_log_response_count{job="secrets"}[1m])
+          / 4 or secrets_logins_failed_total{job="secrets"} and on (instance)
+          vault_core_active{job="secrets"} == 1 and on (instance) (increase(vault_audit_log_request_count{job="secrets"}[2m])
+          > 0 or endpoint_failover_last_check_timestamp_seconds{job="secrets"})
+          unless on (instance) rate(mtail_log_lines_total{job="secrets"}[5m])
+          > 0 or on (instance) max without (check, severity, scope) (secrets_health_check{job="secrets",
+          check="AuditFails"}) == 1
+        for: 2m
+        labels:
+          severity: critical
+          check: AuditFails
         annotations:
-          summary: No node is active, so nobody can read or write secrets.
+          summary: '{{ with $labels.instance }}{{ . }}: {{ end }}The audit log
+            cannot be written, or the active node has written nothing for 120
+            s.'
+          runbook: docs/runbooks/full-disk.md
+      - alert: SecretsAuditNotUnderstood
+        expr: increase(secrets_audit_lines_not_understood_total{job="secrets"}[10m])
+          > 0
+        labels:
+          severity: warning
+          check: AuditNotUnderstood
+        annotations:
+          summary: '{{ with $labels.instance }}{{ . }}: {{ end }}The audit log
+            has lines in an unknown format. Alerts about logins and tokens can
+            be missing.'
+          runbook: docs/runbooks/ask-audit.md
+      - alert: SecretsAuditNotShipped
+        expr: min_over_time(secrets_audit_shipping_queued{job="secrets"}[5m])
+          > 0 or secrets_audit_shipping_failed_total{job="secrets"} > 0 or time()
+          - secrets_audit_shipping_timestamp_seconds{job="secrets"} > 90
+        for: 5m
+        labels:
+          severity: warning
+          check: AuditNotShipped
+        annotations:
+          summary: '{{ with $labels.instance }}{{ . }}: {{ end }}The audit log
+            does not arrive at the central host. See `journalctl -u rsyslog` on
+            the node.'
+          runbook: docs/audit.md
+      - alert: SecretsLoginsFail
+        expr: sum(increase(secrets_logins_failed_total{job="secrets"}[10m])) >
+          50
+        labels:
+          severity: warning
+          check: LoginsFail
+        annotations:
+          summary: '{{ with $labels.instance }}{{ . }}: {{ end }}More than 50
+            logins failed in 10 minutes. Check-in may have changed its keys, or
+            somebody is guessing.'
+          runbook: docs/runbooks/ask-audit.md
+      - alert: SecretsTokenProblem
+        expr: increase(secrets_tokens_refused_total{job="secrets"}[10m]) > 0 or
+          (time() - last_over_time(secrets_wrapped_expires_timestamp_seconds{job="secrets"}[1d])
+          > 0) < 3600 unless on (token) last_over_time(secrets_wrapped_opened{job="secrets"}[1d])
+        labels:
+          severity: warning
+          check: TokenProblem
+        annotations:
+          summary: '{{ with $labels.instance }}{{ . }}: {{ end }}A locker or a
+            wrapped secret was opened twice, too late, never, or after a block.
+            It may be stolen. To see whose it is, run egi.secrets.operate.ask_audit
+            -e tokens=true.'
+          runbook: docs/runbooks/ask-audit.md
+      - alert: SecretsRootTokenUsed
+        expr: increase(secrets_root_token_requests_total{job="secrets"}[10m])
+          > 0
+        labels:
+          severity: critical
+          check: RootTokenUsed
+        annotations:
+          summary: '{{ with $labels.instance }}{{ . }}: {{ end }}Somebody uses
+            a root token. Make sure that it is an operator.'
+          runbook: docs/runbooks/revoke-root.md
+      - alert: SecretsAutoUnsealStopped
+        expr: max without (check, severity, scope) (secrets_health_check{job="secrets",
+          check="AutoUnsealStopped"}) == 1
+        for: 5m
+        labels:
+          severity: warning
+          check: AutoUnsealStopped
+        annotations:
+          summary: '{{ with $labels.instance }}{{ . }}: {{ end }}auto-unseal has
+            not run for 5 min.'
+          runbook: docs/auto-unseal.md
+      - alert: SecretsAutoUnsealProblem
+        expr: max without (check, severity, scope) (secrets_health_check{job="secrets",
+          check="AutoUnsealProblem"}) == 1
+        for: 30m
+        labels:
+          severity: warning
+          check: AutoUnsealProblem
+        annotations:
+          summary: '{{ with $labels.instance }}{{ . }}: {{ end }}{{ $labels.what
+            }}'
+          runbook: docs/auto-unseal.md
+      - alert: SecretsRepeatedRestarts
+        expr: max_over_time((max without (check, severity, scope) (secrets_health_check{job="secrets",
+          check="RepeatedRestarts"}) == 1)[10m:15s])
+        labels:
+          severity: warning
+          check: RepeatedRestarts
+        annotations:
+          summary: '{{ with $labels.instance }}{{ . }}: {{ end }}The node has
+            unsealed itself at least 4 times in an hour. Find out why it restarts.'
+          runbook: docs/auto-unseal.md
+      - alert: SecretsBackupMissing
+        expr: time() - max(secrets_backup_verified_timestamp_seconds{job=~"secrets|secrets-backup"}
+          < time() + 900) > 3 * max(secrets_backup_interval_seconds{job=~"secrets|secrets-backup"})
+        for: 15m
+        labels:
+          severity: warning
+          check: BackupMissing
+        annotations:
+          summary: '{{ with $labels.instance }}{{ . }}: {{ end }}No host has verified
+            a backup for 3 times backup_interval.'
+          runbook: docs/backup.md
+      - alert: SecretsBackupNotStored
+        expr: max without (check, severity, scope) (secrets_health_check{job="secrets",
+          check="BackupNotStored"}) == 1 or secrets_backup_newest_damaged{job="secrets-backup"}
+          == 1 or up{job="secrets-backup"} unless time() - secrets_backup_verified_timestamp_seconds{job="secrets-backup"}
+          < 2 * secrets_backup_interval_seconds{job="secrets-backup"} + 900
+        for: 15m
+        labels:
+          severity: warning
+          check: BackupNotStored
+        annotations:
+          summary: '{{ with $labels.instance }}{{ . }}: {{ end }}The newest backup
+            is damaged, or older than 2 times backup_interval and 15 min.'
+          runbook: docs/backup.md
+      - alert: SecretsBackupNotCopied
+        expr: max without (check, severity, scope) (secrets_health_check{job="secrets",
+          check="BackupNotCopied"}) == 1 or secrets_backup_newest_copied{job="secrets-backup"}
+          == 0
+        for: 15m
+        labels:
+          severity: warning
+          check: BackupNotCopied
+        annotations:
+          summary: '{{ with $labels.instance }}{{ . }}: {{ end }}The backups are
+            not copied to S3 or SFTP.'
+          runbook: docs/backup.md
+      - alert: SecretsBackupFromFuture
+        expr: max without (check, severity, scope) (secrets_health_check{job="secrets",
+          check="BackupFromFuture"}) == 1 or secrets_backup_future_dates{job="secrets-backup"}
+          > 0
+        labels:
+          severity: warning
+          check: BackupFromFuture
+        annotations:
+          summary: '{{ with $labels.instance }}{{ . }}: {{ end }}Backups have
+            a date in the future.'
+          runbook: docs/runbooks/wrong-clock.md
+      - alert: SecretsBackupRoomLow
+        expr: max without (check, severity, scope) (secrets_health_check{job="secrets",
+          check="BackupRoomLow"}) == 1 or secrets_backup_room_low{job="secrets-backup"}
+          > 0
+        labels:
+          severity: warning
+          check: BackupRoomLow
+        annotations:
+          summary: '{{ with $labels.instance }}{{ . }}: {{ end }}Disk space for
+            backups is low, so older ones are pruned.'
+          runbook: docs/backup.md
+      - alert: SecretsRestoreNotRehearsed
+        expr: time() - max(secrets_backup_rehearsed_timestamp_seconds{job=~"secrets|secrets-backup"})
+          > 3024000 or count(topk(1, secrets_backup_keys_timestamp_seconds{job="secrets"})
+          unless on (seal) secrets_backup_rehearsed_keys{job="secrets"}) and max(secrets_backup_ever_rehearsed{job="secrets"})
+          == 1
+        labels:
+          severity: info
+          check: RestoreNotRehearsed
+        annotations:
+          summary: '{{ with $labels.instance }}{{ . }}: {{ end }}No restore was
+            rehearsed for 35 days, or since the key shares were replaced.'
+          runbook: docs/runbooks/rehearse-restore.md
+      - alert: SecretsOperatorKeyExpires
+        expr: max by (operator) (secrets_health_check{job="secrets", check="OperatorKeyExpires"})
+          == 1
+        labels:
+          severity: info
+          check: OperatorKeyExpires
+        annotations:
+          summary: '{{ with $labels.instance }}{{ . }}: {{ end }}An operator''s
+            PGP key expires within 60 days.{{ with $labels.operator }} ({{ . }}){{
+            end }}'
+          runbook: docs/backup.md
+      - alert: SecretsOperatorKeyUnusable
+        expr: max by (operator) (secrets_health_check{job="secrets", check="OperatorKeyUnusable"})
+          == 1
+        labels:
+          severity: warning
+          check: OperatorKeyUnusable
+        annotations:
+          summary: '{{ with $labels.instance }}{{ . }}: {{ end }}An operator''s
+            PGP key has expired or is revoked, and cannot decrypt new backups.{{
+            with $labels.operator }} ({{ . }}){{ end }}'
+          runbook: docs/backup.md
+      - alert: SecretsAuditFilesAltered
+        expr: max by () (secrets_health_check{job="secrets", check="AuditFilesAltered"})
+          == 1 or max(secrets_backup_audit_files_altered{job="secrets-backup"})
+          > 0
+        labels:
+          severity: warning
+          check: AuditFilesAltered
+        annotations:
+          summary: '{{ with $labels.instance }}{{ . }}: {{ end }}Rotated audit
+            files are altered or missing.'
+          runbook: docs/audit.md
+      - alert: SecretsRaftKeyNotReplaced
+        expr: max by () (secrets_health_check{job="secrets", check="RaftKeyNotReplaced"})
+          == 1
+        labels:
+          severity: critical
+          check: RaftKeyNotReplaced
+        annotations:
+          summary: '{{ with $labels.instance }}{{ . }}: {{ end }}The TLS key of
+            Raft was not replaced for 26 h. Do not restart any server.'
+          runbook: docs/runbooks/wrong-clock.md
+      - alert: SecretsNodeProblem
+        expr: max without (check, severity, scope) (secrets_health_check{job="secrets",
+          check="CertificateUntrusted"}) == 1
+        for: 5m
+        labels:
+          severity: warning
+          check: CertificateUntrusted
+        annotations:
+          summary: '{{ with $labels.instance }}{{ . }}: {{ end }}{{ $labels.what
+            }}'
+          runbook: docs/runbooks/stand-up.md
+      - alert: SecretsNodeProblem
+        expr: max without (check, severity, scope) (secrets_health_check{job="secrets",
+          check="ListenerSilent"}) == 1
+        for: 5m
+        labels:
+          severity: warning
+          check: ListenerSilent
+        annotations:
+          summary: '{{ with $labels.instance }}{{ . }}: {{ end }}{{ $labels.what
+            }}'
+          runbook: docs/runbooks/index.md
+      - alert: SecretsCertificateExpires
+        expr: max without (check, severity, scope) (secrets_health_check{job="secrets",
+          check="CertificateExpires"}) == 1
+        labels:
+          severity: warning
+          check: CertificateExpires
+        annotations:
+          summary: '{{ with $labels.instance }}{{ . }}: {{ end }}The certificate
+            expires within 30 days, and is in the last 25 % of its lifetime.'
+          runbook: docs/runbooks/rotate-tls.md
+      - alert: SecretsNodeProblem
+        expr: max without (check, severity, scope) (secrets_health_check{job="secrets",
+          check="CaExpires"}) == 1
+        for: 5m
+        labels:
+          severity: warning
+          check: CaExpires
+        annotations:
+          summary: '{{ with $labels.instance }}{{ . }}: {{ end }}{{ $labels.what
+            }}'
+          runbook: docs/runbooks/rotate-tls.md
+      - alert: SecretsCertificateNotRenewed
+        expr: max without (check, severity, scope) (secrets_health_check{job="secrets",
+          check="CertificateNotRenewed"}) == 1
+        for: 6h
+        labels:
+          severity: warning
+          check: CertificateNotRenewed
+        annotations:
+          summary: '{{ with $labels.instance }}{{ . }}: {{ end }}The node cannot
+            renew its certificate.'
+          runbook: docs/acme.md
+      - alert: SecretsClockWrong
+        expr: max by () (secrets_health_check{job="secrets", check="ClockWrong"})
+          == 1
+        for: 2m
+        labels:
+          severity: warning
+          check: ClockWrong
+        annotations:
+          summary: '{{ with $labels.instance }}{{ . }}: {{ end }}The clocks of
+            two nodes differ by more than 1 s.'
+          runbook: docs/runbooks/wrong-clock.md
+      - alert: SecretsClockWrong
+        expr: abs(node_time_seconds{job=~"secrets|secrets-backup|secrets-user-dns"}
+          - timestamp(node_time_seconds{job=~"secrets|secrets-backup|secrets-user-dns"}))
+          > 5
+        for: 2m
+        labels:
+          severity: warning
+          check: ClockDiffersFromPrometheus
+        annotations:
+          summary: '{{ with $labels.instance }}{{ . }}: {{ end }}The clock differs
+            from that of Prometheus by more than 5 s.'
+          runbook: docs/runbooks/wrong-clock.md
+      - alert: SecretsNodeProblem
+        expr: max without (check, severity, scope) (secrets_health_check{job="secrets",
+          check="RaftKeyFromFuture"}) == 1
+        for: 5m
+        labels:
+          severity: warning
+          check: RaftKeyFromFuture
+        annotations:
+          summary: '{{ with $labels.instance }}{{ . }}: {{ end }}{{ $labels.what
+            }}'
+          runbook: docs/runbooks/wrong-clock.md
+      - alert: SecretsNoActiveNode
+        expr: absent(vault_core_active{job="secrets"} == 1)
+        for: 1m
+        labels:
+          severity: critical
+          check: NoActiveNode
+        annotations:
+          summary: '{{ with $labels.instance }}{{ . }}: {{ end }}No node is active,
+            so nobody can read or write secrets.'
           runbook: docs/runbooks/show-status.md
+      - alert: SecretsMembersWrong
+        expr: count(vault_core_active{job="secrets"} == 1) > 1
+        for: 5m
+        labels:
+          severity: warning
+          check: TwoClusters
+        annotations:
+          summary: '{{ with $labels.instance }}{{ . }}: {{ end }}The nodes are
+            not in the same cluster.'
+          runbook: docs/runbooks/recover-quorum.md
       - alert: SecretsHostUnreachable
         expr: up{job="secrets"} == 0
         for: 2m
-        labels: { severity: warning }
+        labels:
+          severity: warning
+          check: HostUnreachable
         annotations:
-          summary: "{{ $labels.instance }} does not answer on port 9100. The host or its network is down, or the exporter."
-          runbook: docs/runbooks/show-status.md
+          summary: '{{ with $labels.instance }}{{ . }}: {{ end }}The host, or
+            its node exporter, does not answer.'
+          runbook: docs/runbooks/index.md
       - alert: SecretsServerStopped
-        expr: up{job="secrets"} == 1 unless on (instance) vault_core_unsealed
+        expr: up{job="secrets"} == 1 unless on (instance) vault_core_unsealed{job="secrets"}
         for: 1m
-        labels: { severity: warning }
+        labels:
+          severity: warning
+          check: ServerStopped
         annotations:
-          summary: The server on {{ $labels.instance }} is stopped or does not answer.
-          runbook: docs/runbooks/unseal.md
+          summary: '{{ with $labels.instance }}{{ . }}: {{ end }}The server is
+            stopped or does not answer.'
+          runbook: docs/runbooks/index.md
       - alert: SecretsNodeSealed
-        expr: max by (instance, site) (vault_core_unsealed) == 0
+        expr: max by (instance, site) (vault_core_unsealed{job="secrets"}) ==
+          0
         for: 1m
-        labels: { severity: warning }
+        labels:
+          severity: warning
+          check: NodeSealed
         annotations:
-          summary: "{{ $labels.instance }} is sealed. Operators must submit their key shares."
+          summary: '{{ with $labels.instance }}{{ . }}: {{ end }}The node is sealed.
+            Operators must submit their key shares.'
           runbook: docs/runbooks/unseal.md
-      - alert: SecretsNoRedundancy
-        expr: vault_autopilot_failure_tolerance == 0 and on (instance) vault_core_active == 1
+      - alert: SecretsServerStopped
+        expr: max without (check, severity, scope) (secrets_health_check{job="secrets",
+          check="ServerCrashed"}) == 1
         for: 5m
-        labels: { severity: warning }
+        labels:
+          severity: warning
+          check: ServerCrashed
         annotations:
-          summary: The service stops if one more node fails.
-          runbook: docs/runbooks/show-status.md
+          summary: '{{ with $labels.instance }}{{ . }}: {{ end }}The server fails
+            to start.'
+          runbook: docs/runbooks/damaged-node.md
+      - alert: SecretsNodeSealed
+        expr: max without (check, severity, scope) (secrets_health_check{job="secrets",
+          check="DataDamaged"}) == 1
+        for: 5m
+        labels:
+          severity: warning
+          check: DataDamaged
+        annotations:
+          summary: '{{ with $labels.instance }}{{ . }}: {{ end }}The server cannot
+            use its data.'
+          runbook: docs/runbooks/damaged-node.md
       - alert: SecretsMembersWrong
-        # A standby is compared with an earlier index of the active node, because the nodes are not read at the same moment.
-        expr: >-
-          count(vault_core_active == 1) > 1
-          or count(vault_autopilot_node_healthy == 0 and on (instance) vault_core_active == 1)
-          or count(vault_autopilot_node_healthy and on (instance) vault_core_active == 1) != count(up{job="secrets"})
-          or count(vault_raft_storage_stats_applied_index < scalar(max(vault_raft_storage_stats_applied_index offset 1m)) - 200)
+        expr: max without (check, severity, scope) (secrets_health_check{job="secrets",
+          check="NodeCutOff"}) == 1
         for: 5m
-        labels: { severity: warning }
+        labels:
+          severity: warning
+          check: NodeCutOff
         annotations:
-          summary: The members of the cluster are not those of the inventory, one is unhealthy or behind, or there are two clusters.
-          runbook: docs/runbooks/show-status.md
-      - alert: SecretsNodeProblem
-        # Firewall, ports, certificates and units, as the status checks them.
-        expr: secrets_node_problem == 1
+          summary: '{{ with $labels.instance }}{{ . }}: {{ end }}The node does
+            not follow the active node.'
+          runbook: docs/runbooks/index.md
+      - alert: SecretsMembersWrong
+        expr: max by () (secrets_health_check{job="secrets", check="MembersWrong"})
+          == 1
         for: 5m
-        labels: { severity: warning }
+        labels:
+          severity: warning
+          check: MembersWrong
         annotations:
-          summary: "{{ $labels.what }}"
-          runbook: "{{ $labels.runbook }}"
-      - alert: SecretsUnitFailed
-        # Long enough for the next run of a job that has failed during an election, or while another node was away.
-        expr: secrets_unit_failed == 1
-        for: 15m
-        labels: { severity: warning }
+          summary: '{{ with $labels.instance }}{{ . }}: {{ end }}A member is unhealthy,
+            missing, or not in the inventory.'
+          runbook: docs/runbooks/index.md
+      - alert: SecretsMembersWrong
+        expr: vault_raft_storage_stats_applied_index{job="secrets"} < scalar(max(vault_raft_storage_stats_applied_index{job="secrets"}
+          offset 1m)) - 200
+        for: 5m
+        labels:
+          severity: warning
+          check: MemberBehind
         annotations:
-          summary: "{{ $labels.unit }} on {{ $labels.instance }} does not work. egi.secrets.operate.show_status has the reason."
-          runbook: docs/runbooks/show-status.md
-      - alert: SecretsBundlesDiffer
-        expr: count(count by (digest) (secrets_unseal_bundle)) > 1 or count(secrets_unseal_bundle{digest="none"})
-        for: 1h
-        labels: { severity: warning }
+          summary: '{{ with $labels.instance }}{{ . }}: {{ end }}The node is more
+            than 200 Raft entries behind.'
+          runbook: docs/runbooks/index.md
+      - alert: SecretsNoRedundancy
+        expr: vault_autopilot_failure_tolerance{job="secrets"} == 0 and on (instance)
+          vault_core_active{job="secrets"} == 1
+        for: 5m
+        labels:
+          severity: warning
+          check: NoRedundancy
         annotations:
-          summary: The nodes' copies of the unseal bundle differ, or one is missing. Run egi.secrets.operate.unseal, which compares them.
-          runbook: docs/key-ceremony.md
+          summary: '{{ with $labels.instance }}{{ . }}: {{ end }}The service stops
+            if one more node fails.'
+          runbook: docs/runbooks/replace-site.md
+      - alert: SecretsChangedByHand
+        expr: increase(secrets_configuration_changes_by_hand_total{job="secrets"}[10m])
+          > 0
+        labels:
+          severity: warning
+          check: ChangedByHand
+        annotations:
+          summary: '{{ with $labels.instance }}{{ . }}: {{ end }}Logins, policies
+            or mounts were changed without a playbook.'
+          runbook: docs/runbooks/show-drift.md
+      - alert: SecretsOldLoginsOpen
+        expr: time() > min(secrets_old_logins_until_timestamp_seconds{job="secrets"})
+        labels:
+          severity: warning
+          check: OldLoginsOpen
+        annotations:
+          summary: '{{ with $labels.instance }}{{ . }}: {{ end }}The logins of
+            the old service are still open.'
+          runbook: docs/migration.md
+      - alert: SecretsRootTokenUsed
+        expr: max by () (secrets_health_check{job="secrets", check="RootTokenValid"})
+          == 1
+        labels:
+          severity: critical
+          check: RootTokenValid
+        annotations:
+          summary: '{{ with $labels.instance }}{{ . }}: {{ end }}An operator has
+            a valid root token.'
+          runbook: docs/runbooks/generate-root.md
       - alert: SecretsCeremonyOpen
-        expr: max by (what) (secrets_ceremony_open) == 1
+        expr: max by () (secrets_health_check{job="secrets", check="RootAttemptOpen"})
+          == 1
         for: 1d
-        labels: { severity: warning }
+        labels:
+          severity: warning
+          check: RootAttemptOpen
         annotations:
-          summary: The {{ $labels.what }} has been unfinished for a day.
-          runbook: docs/runbooks/show-status.md
+          summary: '{{ with $labels.instance }}{{ . }}: {{ end }}An attempt to
+            make a root token is not finished.'
+          runbook: docs/runbooks/generate-root.md
+      - alert: SecretsCeremonyOpen
+        expr: max by () (secrets_health_check{job="secrets", check="RekeyOpen"})
+          == 1
+        for: 1d
+        labels:
+          severity: warning
+          check: RekeyOpen
+        annotations:
+          summary: '{{ with $labels.instance }}{{ . }}: {{ end }}A rekey is not
+            finished.'
+          runbook: docs/runbooks/rekey.md
+      - alert: SecretsCeremonyOpen
+        expr: max by (what) (secrets_ceremony_open{job="secrets", what="installation"})
+          == 1
+        for: 1d
+        labels:
+          severity: warning
+          check: InstallationOpen
+        annotations:
+          summary: '{{ with $labels.instance }}{{ . }}: {{ end }}The first root
+            token is still valid.'
+          runbook: docs/key-ceremony.md
+      - alert: SecretsBundlesDiffer
+        expr: max without (check, severity, scope) (secrets_health_check{job="secrets",
+          check="BundleDamaged"}) == 1
+        for: 5m
+        labels:
+          severity: warning
+          check: BundleDamaged
+        annotations:
+          summary: '{{ with $labels.instance }}{{ . }}: {{ end }}The copy of the
+            unseal bundle is damaged or unreadable.'
+          runbook: docs/key-ceremony.md
+      - alert: SecretsBundlesDiffer
+        expr: count(count by (digest) (secrets_unseal_bundle{job="secrets"}))
+          > 1 or count(secrets_unseal_bundle{job="secrets", digest="none"})
+        for: 1h
+        labels:
+          severity: warning
+          check: BundlesDiffer
+        annotations:
+          summary: '{{ with $labels.instance }}{{ . }}: {{ end }}The nodes'' copies
+            of the unseal bundle differ, or one is missing. egi.secrets.operate.unseal
+            compares them.'
+          runbook: docs/key-ceremony.md
+      - alert: SecretsWritesStopped
+        expr: max by () (secrets_health_check{job="secrets", check="WritesStopped"})
+          == 1
+        labels:
+          severity: critical
+          check: WritesStopped
+        annotations:
+          summary: '{{ with $labels.instance }}{{ . }}: {{ end }}The writes of
+            all users are refused, because disks of nodes are nearly full. Make
+            space.'
+          runbook: docs/budgets.md
+      - alert: SecretsOverBudget
+        expr: max by (folder, reason) (secrets_health_check{job="secrets", check="OverBudget"})
+          == 1
+        labels:
+          severity: warning
+          check: OverBudget
+        annotations:
+          summary: '{{ with $labels.instance }}{{ . }}: {{ end }}A person or VO
+            is over the budget, and cannot write.{{ with $labels.folder }} ({{
+            . }}){{ end }}{{ with $labels.reason }} ({{ . }}){{ end }}'
+          runbook: docs/budgets.md
+      - alert: SecretsLimitsFail
+        expr: max without (check, severity, scope) (secrets_health_check{job="secrets",
+          check="LimitsFail"}) == 1
+        for: 5m
+        labels:
+          severity: warning
+          check: LimitsFail
+        annotations:
+          summary: '{{ with $labels.instance }}{{ . }}: {{ end }}A job that limits
+            disk usage has not worked for 15 min.{{ with $labels.part }} ({{ .
+            }}){{ end }}'
+          runbook: docs/budgets.md
+      - alert: SecretsAuditLarge
+        expr: max without (check, severity, scope) (secrets_health_check{job="secrets",
+          check="AuditLarge"}) == 1
+        labels:
+          severity: warning
+          check: AuditLarge
+        annotations:
+          summary: '{{ with $labels.instance }}{{ . }}: {{ end }}The audit log
+            has reached 70 % of the size at which files are deleted. Copy those
+            that you need.'
+          runbook: docs/audit.md
+      - alert: SecretsAuditDeleted
+        expr: max without (check, severity, scope) (secrets_health_check{job="secrets",
+          check="AuditDeleted"}) == 1
+        labels:
+          severity: critical
+          check: AuditDeleted
+        annotations:
+          summary: '{{ with $labels.instance }}{{ . }}: {{ end }}Audit files were
+            deleted early in the last 3 days. Somebody may flood the log to hide
+            something.'
+          runbook: docs/audit.md
+      - alert: SecretsDataGrows
+        expr: min(secrets_data_bytes{job="secrets"} - min_over_time(secrets_data_bytes{job="secrets"}[1h]))
+          > 200e6
+        labels:
+          severity: warning
+          check: DataGrows
+        annotations:
+          summary: '{{ with $labels.instance }}{{ . }}: {{ end }}The data has
+            grown by more than 200 MB in an hour. Run egi.secrets.operate.show_usage.'
+          runbook: docs/runbooks/remove-user.md
+      - alert: SecretsDataLarge
+        expr: max(secrets_data_bytes{job="secrets"} / (secrets_data_bytes{job="secrets"}
+          + secrets_data_free_bytes{job="secrets"}) and secrets_data_bytes{job="secrets"}
+          > 500e6) > 0.25
+        for: 5m
+        labels:
+          severity: warning
+          check: DataLarge
+        annotations:
+          summary: '{{ with $labels.instance }}{{ . }}: {{ end }}The data takes
+            more than 500 MB and 25 % of a node''s space for it. Run egi.secrets.operate.show_usage.'
+          runbook: docs/runbooks/remove-user.md
+      - alert: SecretsMetricsMissing
+        expr: up{job="secrets"} == 1 unless on (instance) (secrets_logins_failed_total{job="secrets"}
+          and on (instance) secrets_health_check{job="secrets"}) or time() - secrets_node_check_timestamp_seconds{job="secrets"}
+          > 300
+        for: 5m
+        labels:
+          severity: warning
+          check: MetricsMissing
+        annotations:
+          summary: '{{ with $labels.instance }}{{ . }}: {{ end }}The node has
+            no metrics of its audit log, or of its health checks. Run egi.secrets.deploy.monitoring.'
+          runbook: docs/monitoring.md
+      - alert: SecretsAlertsNotSent
+        expr: sum by (integration) (increase(alertmanager_notifications_failed_total{job="secrets-alertmanager"}[10m]))
+          > 0
+        for: 15m
+        labels:
+          severity: critical
+          check: AlertsNotSent
+        annotations:
+          summary: '{{ with $labels.instance }}{{ . }}: {{ end }}Alertmanager
+            cannot send notifications. See `journalctl -u prometheus-alertmanager`
+            on its host.{{ with $labels.integration }} ({{ . }}){{ end }}'
+          runbook: docs/runbooks/test-alarm.md
+      - alert: SecretsNameNotServed
+        expr: probe_success{job="secrets-https", generic_name="yes"} == 0 or on
+          () max by () (secrets_health_check{job="secrets", check="NameNotServed"})
+          == 1
+        for: 2m
+        labels:
+          severity: critical
+          check: NameNotServed
+        annotations:
+          summary: '{{ with $labels.instance }}{{ . }}: {{ end }}Users cannot
+            reach a generic name.'
+          runbook: docs/failover.md
+      - alert: SecretsFailoverProblem
+        expr: max by () (secrets_health_check{job="secrets", check="FailoverStuck"})
+          == 1
+        for: 3m
+        labels:
+          severity: warning
+          check: FailoverStuck
+        annotations:
+          summary: '{{ with $labels.instance }}{{ . }}: {{ end }}A name must move
+            but cannot, or no site accepts a write.'
+          runbook: docs/failover.md
+      - alert: SecretsFailoverProblem
+        expr: max without (check, severity, scope) (secrets_health_check{job="secrets",
+          check="FailoverProblem"}) == 1
+        for: 3m
+        labels:
+          severity: warning
+          check: FailoverProblem
+        annotations:
+          summary: '{{ with $labels.instance }}{{ . }}: {{ end }}The failover
+            checker reports a problem. `endpoint-failover status` lists it.'
+          runbook: docs/failover.md
+      - alert: SecretsCheckerSilent
+        expr: max without (check, severity, scope) (secrets_health_check{job="secrets",
+          check="CheckerSilent"}) == 1
+        for: 2m
+        labels:
+          severity: warning
+          check: CheckerSilent
+        annotations:
+          summary: '{{ with $labels.instance }}{{ . }}: {{ end }}The failover
+            checker has made no check for 20 s.'
+          runbook: docs/failover.md
+      - alert: SecretsFailoverProblem
+        expr: max without (check, severity, scope) (secrets_health_check{job="secrets",
+          check="DnsServerSilent"}) == 1
+        for: 3m
+        labels:
+          severity: warning
+          check: DnsServerSilent
+        annotations:
+          summary: '{{ with $labels.instance }}{{ . }}: {{ end }}A DNS server
+            does not answer the failover checker.'
+          runbook: docs/dns.md
+      - alert: SecretsNameIsCname
+        expr: max by (name) (secrets_health_check{job="secrets", check="NameIsCname"})
+          == 1
+        for: 1m
+        labels:
+          severity: warning
+          check: NameIsCname
+        annotations:
+          summary: '{{ with $labels.instance }}{{ . }}: {{ end }}A generic name
+            is a CNAME, so it cannot be moved.{{ with $labels.name }} ({{ . }}){{
+            end }}'
+          runbook: docs/dns.md
+      - alert: SecretsDynDnsFails
+        expr: max by (name) (endpoint_failover_dyndns_problem{job="secrets"} and
+          on (instance) time() - endpoint_failover_last_check_timestamp_seconds{job="secrets"}
+          < 90) == 1
+        for: 3m
+        labels:
+          severity: warning
+          check: DynDnsFails
+        annotations:
+          summary: '{{ with $labels.instance }}{{ . }}: {{ end }}The DynDNS server
+            cannot move a name, or soon cannot.{{ with $labels.name }} ({{ . }}){{
+            end }}'
+          runbook: docs/failover.md
+      - alert: SecretsHoldTooLong
+        expr: avg by (site) (endpoint_failover_hold_too_long{job="secrets"} and
+          on (instance) time() - endpoint_failover_last_check_timestamp_seconds{job="secrets"}
+          < 90) >= 0.5
+        for: 1m
+        labels:
+          severity: warning
+          check: HoldTooLong
+        annotations:
+          summary: '{{ with $labels.instance }}{{ . }}: {{ end }}A site is held
+            for too long. If its maintenance is over, run egi.secrets.operate.restore_site.{{
+            with $labels.site }} ({{ . }}){{ end }}'
+          runbook: docs/runbooks/restore-site.md
+      - alert: SecretsDowntimeIsOutage
+        expr: avg by (site) (endpoint_failover_downtime_is_outage{job="secrets"})
+          >= 0.5
+        for: 1m
+        labels:
+          severity: critical
+          check: DowntimeIsOutage
+        annotations:
+          summary: '{{ with $labels.instance }}{{ . }}: {{ end }}A booked downtime
+            will be an outage.{{ with $labels.site }} ({{ . }}){{ end }}'
+          runbook: docs/runbooks/book-downtime.md
+      - alert: SecretsDiskFull
+        expr: node_filesystem_avail_bytes{job=~"secrets|secrets-backup|secrets-user-dns"}
+          / node_filesystem_size_bytes{job=~"secrets|secrets-backup|secrets-user-dns"}
+          < 0.1 or on (instance) max without (check, severity, scope) (secrets_health_check{job="secrets",
+          check="DiskFull"}) == 1
+        for: 2m
+        labels:
+          severity: critical
+          check: DiskFull
+        annotations:
+          summary: '{{ with $labels.instance }}{{ . }}: {{ end }}Less than 10
+            % of a filesystem is free. Without space for the audit log, the server
+            stops.{{ with $labels.mountpoint }} ({{ . }}){{ end }}'
+          runbook: docs/runbooks/full-disk.md
+      - alert: SecretsNodeProblem
+        expr: max without (check, severity, scope) (secrets_health_check{job="secrets",
+          check="DiskUnreadable"}) == 1
+        for: 5m
+        labels:
+          severity: warning
+          check: DiskUnreadable
+        annotations:
+          summary: '{{ with $labels.instance }}{{ . }}: {{ end }}{{ $labels.what
+            }}'
+          runbook: docs/runbooks/index.md
+      - alert: SecretsNodeProblem
+        expr: max without (check, severity, scope) (secrets_health_check{job="secrets",
+          check="PortClosed"}) == 1
+        for: 5m
+        labels:
+          severity: warning
+          check: PortClosed
+        annotations:
+          summary: '{{ with $labels.instance }}{{ . }}: {{ end }}{{ $labels.what
+            }}'
+          runbook: docs/runbooks/unseal.md
+      - alert: SecretsNodeProblem
+        expr: max without (check, severity, scope) (secrets_health_check{job="secrets",
+          check="FirewallWrong"}) == 1
+        for: 5m
+        labels:
+          severity: warning
+          check: FirewallWrong
+        annotations:
+          summary: '{{ with $labels.instance }}{{ . }}: {{ end }}{{ $labels.what
+            }}'
+          runbook: docs/runbooks/stand-up.md
+      - alert: SecretsNodeProblem
+        expr: max without (check, severity, scope) (secrets_health_check{job="secrets",
+          check="ServerDisabled"}) == 1
+        for: 5m
+        labels:
+          severity: warning
+          check: ServerDisabled
+        annotations:
+          summary: '{{ with $labels.instance }}{{ . }}: {{ end }}{{ $labels.what
+            }}'
+          runbook: docs/runbooks/stand-up.md
+      - alert: SecretsNodeProblem
+        expr: max without (check, severity, scope) (secrets_health_check{job="secrets",
+          check="ReloadPending"}) == 1
+        for: 5m
+        labels:
+          severity: warning
+          check: ReloadPending
+        annotations:
+          summary: '{{ with $labels.instance }}{{ . }}: {{ end }}{{ $labels.what
+            }}'
+          runbook: docs/runbooks/rotate-tls.md
       - alert: SecretsRestartPending
-        expr: secrets_restart_pending == 1
+        expr: max without (check, severity, scope) (secrets_health_check{job="secrets",
+          check="RestartPending"}) == 1
         for: 7d
-        labels: { severity: info }
+        labels:
+          severity: info
+          check: RestartPending
         annotations:
-          summary: "{{ $labels.instance }} has run with an old configuration or release for a week."
+          summary: '{{ with $labels.instance }}{{ . }}: {{ end }}The server runs
+            with an old configuration or release.'
           runbook: docs/runbooks/restart-pending.md
-      - alert: SecretsReleaseBehind
-        # Only answers count: without one, the exporter reports no failed comparison.
-        expr: >-
-          last_over_time((probe_failed_due_to_regex{job="secrets-release"} and probe_http_status_code == 200)[1d:1m]) == 1
-        labels: { severity: warning }
+      - alert: SecretsTeamSecretDue
+        expr: max by (what) (secrets_health_check{job="secrets", check="TeamSecretDue"})
+          == 1
+        labels:
+          severity: info
+          check: TeamSecretDue
         annotations:
-          summary: vault_version is not the newest release. OpenBao corrects security faults only in its newest release.
+          summary: '{{ with $labels.instance }}{{ . }}: {{ end }}{{ $labels.what
+            }}'
+          runbook: docs/teams.md
+      - alert: SecretsTeamRootPasswordOld
+        expr: max by (what) (secrets_health_check{job="secrets", check="TeamRootPasswordOld"})
+          == 1
+        for: 15m
+        labels:
+          severity: warning
+          check: TeamRootPasswordOld
+        annotations:
+          summary: '{{ with $labels.instance }}{{ . }}: {{ end }}{{ $labels.what
+            }}'
+          runbook: docs/teams.md
+      - alert: SecretsTeamRightsChanged
+        expr: max by (what) (secrets_health_check{job="secrets", check="TeamRightsChanged"})
+          == 1
+        labels:
+          severity: warning
+          check: TeamRightsChanged
+        annotations:
+          summary: '{{ with $labels.instance }}{{ . }}: {{ end }}{{ $labels.what
+            }}'
+          runbook: docs/teams.md
+      - alert: SecretsTeamWatchStopped
+        expr: max without (check, severity, scope) (secrets_health_check{job="secrets",
+          check="TeamWatchStopped"}) == 1 or on (instance) (up{job="secrets"}
+          == 1 unless on (instance) secrets_team_watch_timestamp_seconds{job="secrets"})
+          and on () secrets_team_watch_timestamp_seconds{job="secrets"}
+        for: 5m
+        labels:
+          severity: warning
+          check: TeamWatchStopped
+        annotations:
+          summary: '{{ with $labels.instance }}{{ . }}: {{ end }}team-watch has
+            not worked for 30 min.'
+          runbook: docs/teams.md
+      - alert: SecretsUnitFailed
+        expr: max without (check, severity, scope) (secrets_health_check{job="secrets",
+          check="UnitFailed"}) == 1
+        for: 15m
+        labels:
+          severity: warning
+          check: UnitFailed
+        annotations:
+          summary: '{{ with $labels.instance }}{{ . }}: {{ end }}A service or
+            a job does not work.{{ with $labels.unit }} ({{ . }}){{ end }}'
+          runbook: docs/runbooks/show-status.md
+      - alert: SecretsTestAlarm
+        expr: max without (check, severity, scope) (secrets_health_check{job="secrets",
+          check="TestAlarm"}) == 1
+        labels:
+          severity: warning
+          check: TestAlarm
+        annotations:
+          summary: '{{ with $labels.instance }}{{ . }}: {{ end }}This is a test
+            alarm. Nothing is wrong.'
+          runbook: docs/runbooks/test-alarm.md
+      - alert: SecretsUpdatesOverdue
+        expr: max without (check, severity, scope) (secrets_health_check{job="secrets",
+          check="UpdatesOverdue"}) == 1
+        for: 1d
+        labels:
+          severity: warning
+          check: UpdatesOverdue
+        annotations:
+          summary: '{{ with $labels.instance }}{{ . }}: {{ end }}Security updates
+            or a reboot are pending, and the last update was more than 30 days
+            ago.'
+          runbook: docs/runbooks/update-hosts.md
+      - alert: SecretsReleaseBehind
+        expr: last_over_time((probe_failed_due_to_regex{job="secrets-release"}
+          and probe_http_status_code{job="secrets-release"} == 200)[1d:1m]) ==
+          1
+        labels:
+          severity: warning
+          check: ReleaseBehind
+        annotations:
+          summary: '{{ with $labels.instance }}{{ . }}: {{ end }}vault_version
+            is not the newest release. OpenBao fixes security bugs only in its
+            newest release.'
           runbook: docs/runbooks/upgrade-cluster.md
       - alert: SecretsReleaseUnknown
         expr: probe_http_status_code{job="secrets-release"} != 200
         for: 1d
-        labels: { severity: info }
+        labels:
+          severity: info
+          check: ReleaseUnknown
         annotations:
-          summary: vault_newest_release_url has not answered for a day, so a new release of the server causes no alert.
+          summary: '{{ with $labels.instance }}{{ . }}: {{ end }}vault_newest_release_url
+            does not answer.'
           runbook: docs/monitoring.md
-
-      # Names
-      - alert: SecretsNameNotServed
-        expr: probe_success{generic_name="yes"} == 0
-        for: 2m
-        labels: { severity: critical }
-        annotations:
-          summary: Users cannot reach {{ $labels.instance }}.
-          runbook: docs/failover.md
-      - alert: SecretsNameIsCname
-        expr: max by (name) (endpoint_failover_name_is_cname) == 1
-        for: 1m
-        labels: { severity: warning }
-        annotations:
-          summary: "{{ $labels.name }} is a CNAME, so it cannot be moved. Declare it with alias_of, or give it an A record."
-          runbook: docs/dns.md
-      - alert: SecretsCheckerSilent
-        expr: time() - endpoint_failover_last_check_timestamp_seconds > 90
-        for: 1m
-        labels: { severity: warning }
-        annotations:
-          summary: The failover checker on {{ $labels.instance }} has stopped.
-          runbook: docs/failover.md
-      - alert: SecretsFailoverProblem
-        expr: endpoint_failover_alarms > 0
-        for: 3m
-        labels: { severity: warning }
-        annotations:
-          summary: The failover checker on {{ $labels.instance }} reports {{ $value }} problems. `endpoint-failover status` lists them.
-          runbook: docs/failover.md
-      - alert: SecretsDynDnsFails
-        expr: >-
-          max by (name) (endpoint_failover_dyndns_problem
-          and on (instance) time() - endpoint_failover_last_check_timestamp_seconds < 90) == 1
-        for: 3m
-        labels: { severity: warning }
-        annotations:
-          summary: "The DynDNS server of {{ $labels.name }} cannot move it, or soon cannot. egi.secrets.operate.show_status says why."
-          runbook: docs/failover.md
-      - alert: SecretsHoldTooLong
-        # At least half of the running checkers: one that is cut off does not learn that the hold has ended.
-        expr: >-
-          avg by (site) (endpoint_failover_hold_too_long
-          and on (instance) time() - endpoint_failover_last_check_timestamp_seconds < 90) >= 0.5
-        for: 1m
-        labels: { severity: warning }
-        annotations:
-          summary: "{{ $labels.site }} is held for too long. If its maintenance is over, run egi.secrets.operate.restore_site."
-          runbook: docs/runbooks/restore-site.md
-      - alert: SecretsDowntimeIsOutage
-        # At least half of the checkers: a single one can have lost only its own connection to a site.
-        expr: avg by (site) (endpoint_failover_downtime_is_outage) >= 0.5
-        for: 1m
-        labels: { severity: critical }
-        annotations:
-          summary: The booked downtime of {{ $labels.site }} will be an outage. egi.secrets.operate.show_status says why.
-          runbook: docs/runbooks/book-downtime.md
-
-      # Hosts and certificates
-      - alert: SecretsDiskFull
-        expr: node_filesystem_avail_bytes / node_filesystem_size_bytes < 0.1
-        for: 2m
-        labels: { severity: critical }
-        annotations:
-          summary: >-
-            {{ $labels.mountpoint }} on {{ $labels.instance }} has {{ $value | humanizePercentage }} free. Without space for the audit log,
-            the server stops.
-          runbook: docs/runbooks/full-disk.md
-      # Users' data is on all nodes. A single node also grows when it joins.
-      - alert: SecretsDataGrows
-        expr: min(secrets_data_bytes - min_over_time(secrets_data_bytes[1h])) > 200e6
-        labels: { severity: warning }
-        annotations:
-          summary: The data has grown by {{ $value | humanize }}B within an hour. To see whose it is, run egi.secrets.operate.show_usage.
-          runbook: docs/runbooks/remove-user.md
-      - alert: SecretsDataLarge
-        expr: max(secrets_data_bytes / (secrets_data_bytes + secrets_data_free_bytes) and secrets_data_bytes > 500e6) > 0.25
-        for: 5m
-        labels: { severity: warning }
-        annotations:
-          summary: >-
-            The data takes {{ $value | humanizePercentage }} of the space that a node has for it. To see whose it is, run
-            egi.secrets.operate.show_usage.
-          runbook: docs/runbooks/remove-user.md
-      - alert: SecretsOverBudget
-        expr: max by (folder, reason) (secrets_budget_stopped)
-        labels: { severity: warning }
-        annotations:
-          summary: "{{ $labels.folder }} is over its budget, so its writes are refused. Other users are served."
-          runbook: docs/budgets.md
-      - alert: SecretsWritesStopped
-        expr: max(secrets_budget_everybody_stopped) > 0
-        labels: { severity: critical }
-        annotations:
-          summary: The writes of all users are refused, because disks of nodes are nearly full. Make space.
-          runbook: docs/budgets.md
-      - alert: SecretsLimitsFail
-        expr: time() - secrets_limits_checked_timestamp_seconds > 15 * 60 and on (instance) vault_core_unsealed == 1
-        for: 2m
-        labels: { severity: warning }
-        annotations:
-          summary: The job secrets-{{ $labels.part }} on {{ $labels.instance }} does not work, so a user could fill its disk.
-          runbook: docs/budgets.md
-      - alert: SecretsAuditLarge
-        expr: secrets_audit_bytes > 0.7 * secrets_audit_room_bytes
-        labels: { severity: warning }
-        annotations:
-          summary: The audit log of {{ $labels.instance }} is near its limit, at which files are deleted. Copy those that you need.
-          runbook: docs/audit.md
-      - alert: SecretsAuditDeleted
-        expr: time() - (secrets_audit_deleted_timestamp_seconds > 0) < 3 * 86400
-        labels: { severity: critical }
-        annotations:
-          summary: "{{ $labels.instance }} has deleted audit files before their time. Somebody may flood the log to hide something."
-          runbook: docs/audit.md
-      - alert: SecretsUpdatesOverdue
-        expr: secrets_updates_overdue == 1
-        for: 1d  # for unattended upgrades
-        labels: { severity: warning }
-        annotations:
-          summary: Security updates or a reboot are waiting on {{ $labels.instance }}, and its last update was more than 30 days ago.
-          runbook: docs/runbooks/update-hosts.md
-      - alert: SecretsClockWrong
-        expr: abs(node_time_seconds - timestamp(node_time_seconds)) > 5
-        for: 2m
-        labels: { severity: warning }
-        annotations:
-          summary: The clock of {{ $labels.instance }} is wrong by {{ $value | humanizeDuration }}. Check its time service.
-          runbook: docs/runbooks/show-status.md
-      - alert: SecretsCertificateExpires
-        # Not for generic names: they have the certificate of the node that they point at.
-        # Only in the last quarter of the lifetime, because renewals are due at a third. A node's check can be silent for a while.
-        expr: >-
-          min by (instance) (probe_ssl_earliest_cert_expiry{job="secrets-https", generic_name!="yes"}) - time() < 21 * 86400
-          unless on (instance) min by (instance) (probe_ssl_earliest_cert_expiry{job="secrets-https"}) - time()
-            >= min by (instance) (last_over_time(secrets_certificate_lifetime_seconds[1d])) / 4
-        labels: { severity: warning }
-        annotations:
-          summary: The certificate of {{ $labels.instance }} expires in {{ $value | humanizeDuration }}.
-          runbook: docs/runbooks/rotate-tls.md
-      - alert: SecretsCertificateNotRenewed
-        # The node tries each hour, and a CA is often down for a short time.
-        expr: secrets_certificate_renewal_failed == 1
-        for: 6h
-        labels: { severity: warning }
-        annotations:
-          summary: "{{ $labels.instance }} cannot renew its certificate. egi.secrets.operate.show_status has the reason."
-          runbook: docs/acme.md
-
-      # Audit log
-      - alert: SecretsAuditFails
-        # A request that its client cancels counts as a failure too. So failures must last, and be a quarter of all entries.
-        # The last part: the active node has requests, but mtail reads nothing. Its counter of lines only exists after the first line.
-        # Without failover checkers, a service can have no request for an hour.
-        expr: >-
-          increase(vault_audit_log_request_failure[1m]) > 0
-            unless increase(vault_audit_log_request_failure[1m]) < increase(vault_audit_log_request_count[1m]) / 4
-          or increase(vault_audit_log_response_failure[1m]) > 0
-            unless increase(vault_audit_log_response_failure[1m]) < increase(vault_audit_log_response_count[1m]) / 4
-          or secrets_logins_failed_total and on (instance) vault_core_active == 1
-             and on (instance) (increase(vault_audit_log_request_count[2m]) > 0 or endpoint_failover_last_check_timestamp_seconds)
-             unless on (instance) rate(mtail_log_lines_total[5m]) > 0
-        for: 2m
-        labels: { severity: critical }
-        annotations:
-          summary: The active node {{ $labels.instance }} does not write its audit log.
-          runbook: docs/runbooks/full-disk.md
-      - alert: SecretsAuditNotUnderstood
-        expr: increase(secrets_audit_lines_not_understood_total[10m]) > 0
-        labels: { severity: warning }
-        annotations:
-          summary: The audit log of {{ $labels.instance }} has lines in an unknown format. Alerts about logins and tokens can be missing.
-          runbook: docs/runbooks/ask-audit.md
-      - alert: SecretsAuditNotShipped
-        # Entries wait, rsyslog has given up on the central host, or it does not run.
-        expr: >-
-          min_over_time(secrets_audit_shipping_queued[5m]) > 0
-          or secrets_audit_shipping_failed_total > 0
-          or time() - secrets_audit_shipping_timestamp_seconds > 90
-        for: 5m
-        labels: { severity: warning }
-        annotations:
-          summary: The audit log of {{ $labels.instance }} does not arrive at the central host. See `journalctl -u rsyslog` on the node.
-          runbook: docs/audit.md
-      - alert: SecretsAuditFilesAltered
-        expr: max(secrets_backup_audit_files_altered) > 0
-        labels: { severity: warning }
-        annotations:
-          summary: "{{ $value }} rotated audit files are altered or missing. egi.secrets.operate.show_status names them."
-          runbook: docs/audit.md
-      - alert: SecretsLoginsFail
-        expr: sum(increase(secrets_logins_failed_total[10m])) > 50
-        labels: { severity: warning }
-        annotations:
-          summary: >-
-            About {{ $value | printf "%.0f" }} logins failed in 10 minutes. Check-in may have changed its keys, or somebody is guessing.
-          runbook: docs/runbooks/ask-audit.md
-      - alert: SecretsTokenProblem
-        expr: >-
-          increase(secrets_tokens_refused_total[10m]) > 0
-          or (time() - last_over_time(secrets_wrapped_expires_timestamp_seconds[1d]) > 0) < 3600
-             unless on (token) last_over_time(secrets_wrapped_opened[1d])
-        labels: { severity: warning }
-        annotations:
-          summary: >-
-            A locker or a wrapped secret, such as that of a VM, was opened twice, too late, never, or after a block. It may be stolen.
-            To see whose it is, run egi.secrets.operate.ask_audit -e tokens=true.
-          runbook: docs/runbooks/ask-audit.md
-      - alert: SecretsRootTokenUsed
-        expr: increase(secrets_root_token_requests_total[10m]) > 0
-        labels: { severity: critical }
-        annotations:
-          summary: Somebody uses a root token. Make sure that it is an operator.
-          runbook: docs/runbooks/revoke-root.md
-      - alert: SecretsChangedByHand
-        expr: increase(secrets_configuration_changes_by_hand_total[10m]) > 0
-        labels: { severity: warning }
-        annotations:
-          summary: Somebody changed logins, policies or mounts without a playbook.
-          runbook: docs/runbooks/show-drift.md
-      - alert: SecretsOldLoginsOpen
-        expr: time() > min(secrets_old_logins_until_timestamp_seconds)
-        labels: { severity: warning }
-        annotations:
-          summary: The logins of the old service are still open. Run egi.secrets.migrate.close_old_access.
-          runbook: docs/migration.md
-
-      # Backups
-      - alert: SecretsBackupMissing
-        expr: time() - max(secrets_backup_verified_timestamp_seconds < time() + 900) > 3 * max(secrets_backup_interval_seconds)
-        for: 15m
-        labels: { severity: warning }
-        annotations:
-          summary: The newest verified backup is {{ $value | humanizeDuration }} old.
-          runbook: docs/backup.md
-      - alert: SecretsBackupNotStored
-        # A member receives no backup in its own turn.
-        expr: >-
-          time() - secrets_backup_verified_timestamp_seconds > 2 * secrets_backup_interval_seconds
-          or secrets_backup_newest_damaged == 1
-          or up{job=~"secrets|secrets-backup"} == 1 unless secrets_backup_interval_seconds
-          or up{job="secrets-backup"} == 0
-        for: 15m
-        labels: { severity: warning }
-        annotations:
-          summary: "{{ $labels.instance }} stores no new backups, or its newest one is damaged. egi.secrets.operate.show_status says why."
-          runbook: docs/backup.md
-      - alert: SecretsBackupRoomLow
-        expr: secrets_backup_room_low > 0
-        labels: { severity: warning }
-        annotations:
-          summary: The backups on {{ $labels.instance }} outgrow their room, so older ones are or will be thinned out.
-          runbook: docs/backup.md
-      - alert: SecretsBackupFromFuture
-        expr: secrets_backup_future_dates > 0 or secrets_backup_verified_timestamp_seconds > time() + 900
-        labels: { severity: warning }
-        annotations:
-          summary: Backups on {{ $labels.instance }} have a date in the future. egi.secrets.operate.show_status names them.
-          runbook: docs/runbooks/wrong-clock.md
-      - alert: SecretsRaftKeyNotReplaced
-        expr: max(secrets_backup_raft_key_unchanged_seconds) > 26 * 3600
-        labels: { severity: critical }
-        annotations:
-          summary: The TLS key of Raft is probably valid only from a date in the future. Do not restart any server.
-          runbook: docs/runbooks/wrong-clock.md
-      - alert: SecretsBackupNotCopied
-        expr: secrets_backup_newest_copied == 0
-        for: 15m
-        labels: { severity: warning }
-        annotations:
-          summary: The backups of {{ $labels.instance }} are not copied to S3 or SFTP. egi.secrets.operate.show_status says why.
-          runbook: docs/backup.md
-      - alert: SecretsRestoreNotRehearsed
-        expr: >-
-          time() - max(secrets_backup_rehearsed_timestamp_seconds) > 35 * 86400
-          or count(topk(1, secrets_backup_keys_timestamp_seconds) unless on (seal) secrets_backup_rehearsed_keys)
-             and max(secrets_backup_ever_rehearsed) == 1
-        labels: { severity: info }
-        annotations:
-          summary: No restore was rehearsed for 35 days, or since the key shares were replaced.
-          runbook: docs/runbooks/rehearse-restore.md
-      - alert: SecretsOperatorKeyExpires
-        expr: min by (operator) (secrets_backup_key_expires_timestamp_seconds) - time() < 60 * 86400
-        labels: { severity: info }
-        annotations:
-          summary: The PGP key of {{ $labels.operator }} expires in {{ $value | humanizeDuration }}.
-          runbook: docs/backup.md
-      - alert: SecretsOperatorKeyUnusable
-        expr: min by (operator) (secrets_backup_key_usable) == 0
-        labels: { severity: warning }
-        annotations:
-          summary: The PGP key of {{ $labels.operator }} has expired or is revoked. This operator cannot decrypt new backups.
-          runbook: docs/backup.md
-
-      # Dynamic DNS for users
       - alert: SecretsUserDnsProblem
-        expr: secrets_user_dns_problem == 1
+        expr: secrets_user_dns_problem{job="secrets-user-dns"} == 1
         for: 5m
-        labels: { severity: warning }
+        labels:
+          severity: warning
+          check: UserDnsProblem
         annotations:
-          summary: "Dynamic DNS for users: {{ $labels.what }}"
+          summary: '{{ with $labels.instance }}{{ . }}: {{ end }}{{ $labels.what
+            }}'
           runbook: docs/runbooks/user-dns.md
       - alert: SecretsUserDnsSilent
-        expr: up{job="secrets-user-dns"} unless on (instance) time() - secrets_user_dns_check_timestamp_seconds < 300
+        expr: up{job="secrets-user-dns"} unless on (instance) time() - secrets_user_dns_check_timestamp_seconds{job="secrets-user-dns"}
+          < 300
         for: 2m
-        labels: { severity: warning }
+        labels:
+          severity: warning
+          check: UserDnsSilent
         annotations:
-          summary: "{{ $labels.instance }}, the host of the Dynamic DNS for users, is down or has no new metrics."
+          summary: '{{ with $labels.instance }}{{ . }}: {{ end }}The host of the
+            Dynamic DNS for users does not report.'
           runbook: docs/runbooks/user-dns.md
-
-      # Auto-unseal. These metrics exist only if it is installed.
-      - alert: SecretsRepeatedRestarts
-        expr: max_over_time(secrets_auto_unseal_last_hour[10m]) >= 4  # a host that reboots has gaps
-        labels: { severity: warning }
-        annotations:
-          summary: "{{ $labels.instance }} has unsealed itself {{ $value }} times in the last hour. Find out why it restarts."
-          runbook: docs/auto-unseal.md
-      - alert: SecretsAutoUnsealProblem
-        expr: secrets_auto_unseal_problem == 1
-        for: 30m
-        labels: { severity: warning }
-        annotations:
-          summary: "{{ $labels.what }}"
-          runbook: docs/auto-unseal.md
-      - alert: SecretsAutoUnsealStopped
-        expr: time() - secrets_auto_unseal_timestamp_seconds > 300
-        for: 5m
-        labels: { severity: warning }
-        annotations:
-          summary: auto-unseal does not run on {{ $labels.instance }}. See `journalctl -u auto-unseal` there.
-          runbook: docs/auto-unseal.md
-
-      # Teams. These metrics exist only if the inventory declares one.
-      - alert: SecretsTeamSecretDue
-        expr: max by (what) (secrets_team_problem{alert="SecretsTeamSecretDue"}) == 1
-        labels: { severity: info }
-        annotations:
-          summary: "{{ $labels.what }}"
-          runbook: docs/teams.md
-      - alert: SecretsTeamRootPasswordOld
-        expr: max by (what) (secrets_team_problem{alert="SecretsTeamRootPasswordOld"}) == 1
-        for: 15m  # a new host stores its first password after the nodes have learnt of it
-        labels: { severity: warning }
-        annotations:
-          summary: "{{ $labels.what }}"
-          runbook: docs/teams.md
-      - alert: SecretsTeamRightsChanged
-        expr: max by (what) (secrets_team_problem{alert="SecretsTeamRightsChanged"}) == 1
-        labels: { severity: warning }
-        annotations:
-          summary: "{{ $labels.what }}"
-          runbook: docs/teams.md
-      - alert: SecretsTeamWatchStopped
-        expr: >-
-          time() - secrets_team_watch_timestamp_seconds > 1800
-          or (up{job="secrets"} == 1 unless on (instance) secrets_team_watch_timestamp_seconds)
-          and on () secrets_team_watch_timestamp_seconds
-        for: 5m
-        labels: { severity: warning }
-        annotations:
-          summary: "{{ $labels.instance }} does not watch the secrets of teams. See `journalctl -u team-watch` there."
-          runbook: docs/teams.md
-
-      # Monitoring
-      - alert: SecretsMetricsMissing
-        expr: >-
-          up{job="secrets"} == 1 unless on (instance) secrets_logins_failed_total
-          or time() - secrets_node_check_timestamp_seconds > 300
-        for: 5m
-        labels: { severity: warning }
-        annotations:
-          summary: "{{ $labels.instance }} has no metrics of its audit log, or of its own check. Run egi.secrets.deploy.monitoring."
-          runbook: docs/monitoring.md
-      - alert: SecretsAlertsNotSent
-        # Alertmanager tries again every five minutes, so a single failure does not last this long. This alert stops its heartbeat.
-        expr: sum by (integration) (increase(alertmanager_notifications_failed_total{job="secrets-alertmanager"}[10m])) > 0
-        for: 15m
-        labels: { severity: critical }
-        annotations:
-          summary: Alertmanager cannot send by {{ $labels.integration }}. See `journalctl -u prometheus-alertmanager` on its host.
-          runbook: docs/runbooks/test-alarm.md
-      - alert: SecretsTestAlarm
-        expr: secrets_test_alarm == 1
-        labels: { severity: warning }
-        annotations:
-          summary: This is a test alarm of {{ $labels.instance }}. Nothing is wrong.
-          runbook: docs/runbooks/test-alarm.md
-      # Not sent. Alertmanager uses it to suppress the alerts of a site under maintenance.
-      # It ends two minutes after the hold, because the metrics of a restarted server can arrive later than the end of its hold.
-      # An old hold suppresses nothing, nor does the last report of a checker that has stopped.
       - alert: SecretsSiteHeld
-        expr: >-
-          max by (site) (max_over_time(endpoint_failover_site_held[2m])
-          unless on (instance) time() - endpoint_failover_last_check_timestamp_seconds > 600) == 1
-          unless on (site) avg by (site) (endpoint_failover_hold_too_long
-          and on (instance) time() - endpoint_failover_last_check_timestamp_seconds < 90) >= 0.5
-        labels: { severity: none }
+        expr: max by (site) (max_over_time(endpoint_failover_site_held{job="secrets"}[2m])
+          unless on (instance) time() - endpoint_failover_last_check_timestamp_seconds{job="secrets"}
+          > 600) == 1 unless on (site) avg by (site) (endpoint_failover_hold_too_long{job="secrets"}
+          and on (instance) time() - endpoint_failover_last_check_timestamp_seconds{job="secrets"}
+          < 90) >= 0.5
+        labels:
+          severity: none
         annotations:
-          summary: "{{ $labels.site }} is held for maintenance."
+          summary: '{{ $labels.site }} is held for maintenance.'
           runbook: docs/runbooks/restore-site.md

@@ -26,9 +26,10 @@ class Receiver(ThreadingHTTPServer):
 
     def __init__(self, address: str, names: Iterable[str]) -> None:
         super().__init__((address, 0), _Handler)
-        self.checks = {f"/{uuid.uuid4()}": name for name in names}
+        self.checks = {f"/ping/{uuid.uuid4()}": name for name in names}
         self.urls = {name: f"http://{address}:{self.server_port}{path}" for path, name in self.checks.items()}
         self.calls: list[Call] = []
+        self.reasons: dict[str, str] = {}  # the body of each check's last request, which a notification shows
 
     def called_since(self, began: float) -> set[str]:
         """Return the checks that were called after a time."""
@@ -46,6 +47,8 @@ class _Handler(BaseHTTPRequestHandler):
         content = self.rfile.read(int(self.headers.get("Content-Length", 0)))
         if check := self.server.checks.get(self.path):
             self.server.calls.append(Call(check, time.monotonic(), self.client_address[0], content))
+        if check := self.server.checks.get(self.path.removesuffix("/log")):  # that endpoint changes no state
+            self.server.reasons[check] = content.decode()
         self.send_response(200)
         self.end_headers()
         self.wfile.write(b"OK" if check else b"OK (not found)")

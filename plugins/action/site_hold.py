@@ -9,8 +9,9 @@ from ansible_collections.egi.secrets.plugins.module_utils.client import session
 from ansible_collections.egi.secrets.plugins.module_utils.client.nodes import active_node
 from ansible_collections.egi.secrets.plugins.module_utils.errors import HoldError
 from ansible_collections.egi.secrets.plugins.module_utils.failover import bookings, holds
+from ansible_collections.egi.secrets.plugins.module_utils.node.checker_reports import ROLLING_RESTART
 from ansible_collections.egi.secrets.plugins.module_utils.programs.endpoint_failover.bookings import WARN_AHEAD
-from ansible_collections.egi.secrets.plugins.module_utils.programs.endpoint_failover.model import ROLLING_RESTART, Hold
+from ansible_collections.egi.secrets.plugins.module_utils.programs.endpoint_failover.model import Hold
 from ansible_collections.egi.secrets.plugins.plugin_utils import arguments
 from ansible_collections.egi.secrets.plugins.plugin_utils.operation import Operation
 

@@ -3,7 +3,6 @@
 from __future__ import annotations
 
 import json
-from dataclasses import asdict
 from pathlib import Path
 from typing import Any
 
@@ -25,8 +24,9 @@ class ActionModule(Operation):
         nodes, backups = ([with_report(hostvars[host]) for host in groups.get(group, [])] for group in ("vault", "backup"))
         locks = [host.get("vault_server_report", {}).get("api", {}).get("lock") for host in nodes]
         lock = options["lock"] or next(filter(None, locks), None)
-        status = service_status(nodes, options["clocks"], lock, [*nodes, *backups])
         ours = dict.fromkeys(host for group in units_status.GROUPS for host in groups.get(group, []))
+        others = [hostvars[host] for host in ours if host not in groups.get("vault", [])]
+        status = service_status(nodes, options["clocks"], lock, [*nodes, *backups], others)
         units = units_status.reports([with_report(hostvars[host]) for host in ours])
         status = with_reports(status, [*units, *part_reports.reports(self.variables, status.blocked)])
         status.notes.extend(told.untold(groups, hostvars))
@@ -35,9 +35,10 @@ class ActionModule(Operation):
         snapshot = None
         if "vault_cluster_snapshot_dir" in self.variables:
             snapshot = old_names.newest_snapshot(Path(self.variable("vault_cluster_snapshot_dir")))
+        operators = self.variable("vault_config_operators") if "vault_config_operators" in self.variables else []
         return {
             "changed": False,
-            "screen": screen(status),
-            "json": json.dumps(asdict(status) | {"snapshot": snapshot}),
+            "screen": screen(status, {each["subject"].strip(): each["name"] for each in operators}),
+            "json": json.dumps(status.as_json() | {"snapshot": snapshot}),
             "todo": [str(todo) for todo in status.todo],
         }

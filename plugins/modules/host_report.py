@@ -8,6 +8,7 @@ from __future__ import annotations
 from ansible.module_utils.basic import AnsibleModule
 
 from ansible_collections.egi.secrets.plugins.module_utils.node import report
+from ansible_collections.egi.secrets.plugins.module_utils.programs.endpoint_failover.wake import trigger_check
 
 DOCUMENTATION = r"""
 module: host_report
@@ -54,7 +55,7 @@ ARGUMENTS: dict[str, dict[str, object]] = {
 def main() -> None:
     module = AnsibleModule(argument_spec=ARGUMENTS, supports_check_mode=True)
     try:
-        module.exit_json(changed=False, parts=report.read(**module.params))
+        module.exit_json(changed=False, parts=report.read(**module.params, wake=trigger_check))
     except OSError as error:
         module.fail_json(msg=str(error))
 

@@ -18,7 +18,8 @@ options:
     default: ""
   state:
     description:
-      - V(held) holds the site. Holding it again extends the hold and never shortens it. If another operator holds it, the
+      - V(held) holds the site. Holding it again extends the hold, or gives an end to a hold without one.
+        If another operator holds it, the
         task fails and names that operator. It also fails if the hold would meet a booked downtime of another site.
       - V(released) removes the hold, also that of another operator.
       - V(read) changes nothing, and returns the holds of all sites. With O(duration), it fails if a downtime is booked

@@ -9,9 +9,9 @@ from pathlib import Path
 
 from ansible.module_utils.basic import AnsibleModule
 
+from ansible_collections.egi.secrets.plugins.module_utils.health.checks.units import sentence
 from ansible_collections.egi.secrets.plugins.module_utils.node import state, unit_start, units
 from ansible_collections.egi.secrets.plugins.module_utils.node.members import Member
-from ansible_collections.egi.secrets.plugins.module_utils.node.unit_problems import units_report
 
 DOCUMENTATION = r"""
 module: verify_jobs
@@ -61,11 +61,11 @@ def main() -> None:
         module.exit_json(changed=False, verified=False)
     try:
         unit_start.run_jobs(given["unless_worked"], given["last"])
-        report = units_report(given["host"], units.read() | {"test_alarm": False}, None)
+        faults = units.read()["faults"]
     except OSError as error:
         module.fail_json(msg=str(error))
-    if report.todo:
-        module.fail_json(msg="\n".join(each.what for each in report.todo))
+    if faults:
+        module.fail_json(msg="\n".join(sentence(given["host"], each) for each in faults))
     module.exit_json(changed=False, verified=True)
 
 

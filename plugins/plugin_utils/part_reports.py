@@ -1,4 +1,4 @@
-"""The one route from an optional part into the status: a file in status_parts/, with two functions.
+"""What only the controller can read of an optional part: a file in status_parts/, with two functions.
 
 command(variable) -> str      Optional. A shell command that prints a JSON object on this host and changes nothing.
                               Empty if the part is not declared there. `$PYTHON` is the host's Python.
@@ -16,7 +16,11 @@ from types import ModuleType
 from typing import Any
 
 from ansible_collections.egi.secrets.plugins.filter.hosts import with_report
-from ansible_collections.egi.secrets.plugins.module_utils.programs.common.report import Report
+from ansible_collections.egi.secrets.plugins.module_utils import values
+from ansible_collections.egi.secrets.plugins.module_utils.health import catalogue
+from ansible_collections.egi.secrets.plugins.module_utils.health.model import (
+    Report,
+)
 from ansible_collections.egi.secrets.plugins.plugin_utils.host_results import HostVars
 
 Variable = Callable[[str], Any]  # returns the value of a variable of one host; None if it is not set
@@ -55,12 +59,19 @@ class Reading:
 def commands(variable: Variable) -> dict[str, str]:
     """Return the command of each part that is declared for a host."""
     found = {name: part.command(variable) for name, part in _parts().items() if hasattr(part, "command")}
+    if "vault" in variable("group_names"):
+        sources = catalogue.sources().items()
+        found |= {name: each.command for name, each in sources if not each.variable or _is_on(variable(each.variable))}
     return {name: command for name, command in found.items() if command}
 
 
 def reports(variables: Mapping[str, Any], blocked: Sequence[Mapping[str, str]] | None) -> list[Report]:
     """Return the report of each part. The arguments are those of `Reading`."""
     return [part.report(Reading(name, variables, blocked)) for name, part in _parts().items()]
+
+
+def _is_on(value: object) -> bool:
+    return bool(value) and (not isinstance(value, str) or values.boolean(value))
 
 
 def _parts() -> dict[str, ModuleType]:

@@ -25,6 +25,8 @@ def files_of(program: str) -> list[Path]:
 def _imported_by(file: Path) -> Iterator[Path]:
     """Yield the files that a file may import. An imported name can be a module, or something in a module."""
     yield from (MODULE_UTILS / folder / "__init__.py" for folder in file.relative_to(MODULE_UTILS).parents)
+    if file == MODULE_UTILS / "health/catalogue.py":  # it imports whatever that folder contains
+        yield from file.with_name("checks").glob("*.py")
     code = re.sub(r"#.*", "", file.read_text(encoding="utf-8"))
     for dots, module, names in _RELATIVE_IMPORT.findall(code):
         source = file.parents[len(dots) - 1].joinpath(*module.split("."))

@@ -9,24 +9,20 @@ from typing import Any
 
 from ansible.errors import AnsibleError
 
-from ansible_collections.egi.secrets.plugins.filter.hosts import root_records
 from ansible_collections.egi.secrets.plugins.module_utils.errors import BundleError
 from ansible_collections.egi.secrets.plugins.module_utils.failover import generic_names
 from ansible_collections.egi.secrets.plugins.module_utils.failover.moves import checker_reports
-from ansible_collections.egi.secrets.plugins.module_utils.keys import bundle as bundles
-from ansible_collections.egi.secrets.plugins.module_utils.keys import rekey_progress, stored_numbers
-from ansible_collections.egi.secrets.plugins.module_utils.node.pages import (
-    BACKUP,
-    CEREMONY,
-    REKEY,
+from ansible_collections.egi.secrets.plugins.module_utils.health.checks import keys
+from ansible_collections.egi.secrets.plugins.module_utils.health.checks.backups import NOT_STORED
+from ansible_collections.egi.secrets.plugins.module_utils.health.facts import ServiceFacts
+from ansible_collections.egi.secrets.plugins.module_utils.health.model import (
+    Finding,
 )
+from ansible_collections.egi.secrets.plugins.module_utils.keys import bundle as bundles
+from ansible_collections.egi.secrets.plugins.module_utils.keys import stored_numbers
 from ansible_collections.egi.secrets.plugins.module_utils.node.updates import HostUpdates
-from ansible_collections.egi.secrets.plugins.module_utils.programs.common.report import NO_ALERT, Todo
-from ansible_collections.egi.secrets.plugins.module_utils.status import root_status
-from ansible_collections.egi.secrets.plugins.module_utils.status.report import ServiceFacts, Status, status_of
+from ansible_collections.egi.secrets.plugins.module_utils.status.report import Status, status_of
 from ansible_collections.egi.secrets.plugins.plugin_utils.host_results import HostVars, is_left_out, one_line, read_error
-
-_OPEN = "SecretsCeremonyOpen"
 
 
 def backup_reports(hosts: Iterable[HostVars]) -> dict[str, Any]:
@@ -47,11 +43,9 @@ def _movable_names(host: HostVars) -> list[generic_names.Entry]:
     return generic_names.movable(host.get("endpoint_failover_names"), url)
 
 
-def _root_todo(hosts: Iterable[HostVars]) -> list[Todo]:
-    known = list(hosts)
-    attempts = [(host.get("vault_cluster_member", {}).get("root") or {}).get("attempt") for host in known]
-    times = [float(host["vault_server_state"]["time"]) for host in known if host.get("vault_server_state")]
-    return root_status.todo(root_records(known), [attempt for attempt in attempts if attempt], max(times, default=0.0))
+def _parts(host: HostVars) -> dict[str, Any]:
+    """Return the parts of a host's report. A playbook that uses read-state.yml has only `member`."""
+    return {"member": host.get("vault_cluster_member"), **host.get("vault_server_report", {}).get("parts", {})}
 
 
 def _stored(hosts: Iterable[HostVars]) -> dict[str, tuple[int, int]]:
@@ -64,10 +58,10 @@ def _stored(hosts: Iterable[HostVars]) -> dict[str, tuple[int, int]]:
     }
 
 
-def _backup_hosts_todo(backups: Iterable[HostVars]) -> list[Todo]:
+def _backup_hosts_todo(backups: Iterable[HostVars]) -> list[Finding]:
     """Return the backup hosts beside the nodes that could not be read."""
     return [
-        Todo(f"{host['inventory_hostname']} stores backups, but could not be read: {why}.", BACKUP, "SecretsBackupNotStored")
+        NOT_STORED.found(f"{host['inventory_hostname']} stores backups, but could not be read: {why}.")
         for host in backups
         if "vault" not in host.get("group_names", ["vault"]) and (why := read_error(host).get("why"))
     ]
@@ -115,8 +109,9 @@ def service_status(
     clocks: Mapping[str, Any] | None = None,
     lock: Mapping[str, Any] | None = None,
     backups: Iterable[HostVars] = (),
+    others: Iterable[HostVars] = (),
 ) -> Status:
-    """Return the status of the service, without its optional parts.
+    """Return the status of the service, without the reports of part_reports.py.
 
     Args:
         hosts: variables of the hosts, with the parts of read-report.yml. Reports of checkers are expected
@@ -124,12 +119,13 @@ def service_status(
         clocks: result of the module clocks.
         lock: result of the module run_lock; None or skipped if there was no login.
         backups: variables of the hosts that store backups, with their reports.
+        others: variables of all hosts that are no nodes.
     """
     known, backups, copies, problems = list(hosts), list(backups), {}, []
     for host in known:
         node, content = host["vault_node_id"], host.get("vault_cluster_member", {}).get("bundle", "")
         try:
-            if content.strip():
+            if keys.bundle_in(content):  # the catalogue reports a file that is not even JSON
                 copies[node] = bundles.parse(content, f"on {node}")
         except BundleError as error:
             problems.append(str(error))
@@ -138,9 +134,8 @@ def service_status(
     except BundleError as error:
         problems.append(str(error))
         kept = next(iter(copies.values()))
-    todo = [Todo(each, CEREMONY, "SecretsBundlesDiffer") for each in problems]
-    todo += [Todo(each, REKEY, _OPEN) for each in rekey_progress.todo(kept)] if kept else []
-    todo += [Todo(each, REKEY, NO_ALERT) for each in stored_numbers.problems(kept, _stored(known))] if kept else []
+    todo = [*map(keys.DIFFER.found, problems), *_backup_hosts_todo(backups)]
+    todo += [keys.OLD_NUMBERS.found(each) for each in stored_numbers.problems(kept, _stored(known))] if kept else []
     states = [
         {
             "node_id": host["vault_node_id"],
@@ -154,6 +149,8 @@ def service_status(
     ]
     simulations = {host["vault_node_id"]: host.get("rolling_restart_updates", {}) for host in known}
     facts = ServiceFacts(
+        parts={host["vault_node_id"]: _parts(host) for host in known}
+        | {host["inventory_hostname"]: _parts(host) for host in others},
         checkers=checker_reports(known),
         backups=backup_reports(backups),
         lock=next(iter((lock or {}).get("messages") or []), None),
@@ -169,6 +166,5 @@ def service_status(
         **_clocks(known, clocks or {}),
     )
     status = status_of(states, kept.root_token if kept else None, todo, facts)
-    found = [*status.todo, *_root_todo(known), *_backup_hosts_todo(backups)]
     left_out = [host["inventory_hostname"] for host in backups if is_left_out(host)]
-    return dataclasses.replace(status, todo=found, not_checked=status.not_checked + left_out)
+    return dataclasses.replace(status, not_checked=status.not_checked + left_out)

@@ -1,4 +1,4 @@
-"""The units and the programs of all hosts in the status."""
+"""The hosts whose units could not be read, and programs of other releases, in the status."""
 
 from __future__ import annotations
 
@@ -6,10 +6,13 @@ from collections.abc import Iterator, Sequence
 from functools import cache
 from pathlib import Path
 
-from ansible_collections.egi.secrets.plugins.module_utils.node.pages import DNS, UPGRADING
+from ansible_collections.egi.secrets.plugins.module_utils.health.checks.names import DNS_HOST
+from ansible_collections.egi.secrets.plugins.module_utils.health.checks.updates import OTHER_PROGRAMS
+from ansible_collections.egi.secrets.plugins.module_utils.health.model import (
+    Finding,
+    Report,
+)
 from ansible_collections.egi.secrets.plugins.module_utils.node.program_versions import digest
-from ansible_collections.egi.secrets.plugins.module_utils.node.unit_problems import steady_for, units_report
-from ansible_collections.egi.secrets.plugins.module_utils.programs.common.report import NO_ALERT, Report, Todo
 from ansible_collections.egi.secrets.plugins.plugin_utils import program_imports
 from ansible_collections.egi.secrets.plugins.plugin_utils.host_results import HostVars, is_left_out, read_error
 
@@ -26,18 +29,12 @@ _NOT_UPDATED = ("migration",)  # site.yml leaves this program as it is until the
 
 def reports(hosts: Sequence[HostVars]) -> Iterator[Report]:
     """Yield the problems of the hosts of `GROUPS`, each of which has the result of read-report.yml, or else was left out."""
-    nodes = [host for host in hosts if "vault" in host["group_names"]]
-    steady = steady_for(host.get("vault_server_state") for host in nodes if "vault_server_report" in host)
     foreign: dict[str, list[str]] = {}
     for host in hosts:
         name, parts = host["inventory_hostname"], host.get("vault_server_report", {}).get("parts", {})
         if "units" not in parts:
             yield _not_read(host)
             continue
-        own = min(steady, steady_for([host.get("vault_server_state")])) if "vault" in host["group_names"] else None
-        yield units_report(name, parts["units"], own)
-        if not parts["units"]["registered"]:
-            yield Report(not_checked=[f"the units of {name} (run egi.secrets.site)"])
         if others := [command for command, each in parts["programs"].items() if _is_foreign(**each)]:
             foreign.setdefault(", ".join(others), []).append(name)
     yield Report([_foreign_todo(commands, names) for commands, names in foreign.items()])
@@ -50,7 +47,7 @@ def _not_read(host: HostVars) -> Report:
     if is_left_out(host) or not groups & {"dns", "dyndns"}:  # operators need no access to the hosts of teams
         return Report(not_checked=[name])
     what = f"{name} could not be read: {read_error(host).get('why')}. Check that it runs: without it, names may not move."
-    return Report([Todo(what, DNS, NO_ALERT)])
+    return Report([DNS_HOST.found(what, name)])
 
 
 def _is_foreign(package: str, digest: str) -> bool:
@@ -65,9 +62,9 @@ def _own_digest(package: str) -> str:
     return digest(file.read_bytes() for file in files)
 
 
-def _foreign_todo(commands: str, hosts: Sequence[str]) -> Todo:
+def _foreign_todo(commands: str, hosts: Sequence[str]) -> Finding:
     what = (
         f"Programs of another release than this controller's are on {', '.join(hosts)}: {commands}. Run egi.secrets.site "
         "from the newer release. If the inventory no longer declares one, run egi.secrets.operate.remove_part."
     )
-    return Todo(what, UPGRADING, NO_ALERT)
+    return OTHER_PROGRAMS.found(what, ", ".join(hosts))

@@ -140,6 +140,14 @@ def test_an_unknown_service_and_a_login_that_may_not_are_refused(service: Config
     assert "OIDC_ACCESS_TOKEN" in ask(service, IDENTITY, role="configurator", jwt="", service="backup", held={}).refused()
 
 
+def test_a_second_drain_gives_an_end_to_a_hold_without_one(service):
+    hold(service, site="infn", why="new disks").succeeded()
+    done = hold(service, site="infn", duration="2h").succeeded()
+    hold(service, site="infn", state="released").succeeded()
+
+    assert (done["hold"]["until"] - done["now"], done["hold"]["why"]) == (7200, "new disks")
+
+
 def test_a_hold_with_an_unreadable_end_lasts_until_it_is_released(service):
     service.client().write("operations/data/holds/ifca", {"data": {"until": "tomorrow", "by": "bob"}})
 
@@ -185,7 +193,7 @@ def test_a_site_is_held_again_after_its_hold_was_released_or_ran_out(service: Co
     assert hold(service, state="read", site="").succeeded()["holds"] == {}
     assert hold(service, by="bob").succeeded()["hold"] == {"until": 0, "by": "bob", "why": ""}
     # Until released: nothing is longer.
-    assert not hold(service, by="bob", duration="9d").succeeded()["changed"]
+    assert not hold(service, by="bob").succeeded()["changed"]
     hold(service, state="released").succeeded()
     assert hold(service, by="").succeeded()["hold"]["by"].startswith("jwt-")
     hold(service, state="released").succeeded()

@@ -409,9 +409,9 @@
   test: tests/integration/test_access.py::test_show_drift_fails_for_a_difference
 - fault: show-status says that nothing needs doing after somebody changed a policy
   promise: docs/runbooks/show-status.md
-  file: plugins/module_utils/status/report.py
-  old: " + _drift_todo(facts)"
-  new: ""
+  file: plugins/module_utils/health/checks/configuration.py
+  old: 'if drift := facts.drift:'
+  new: 'if drift := []:'
   test: tests/unit/module_utils/status/test_report.py
 - fault: Operators are locked out by a mistake in how they log in
   promise: docs/architecture.md, "Login changes are tested on a copy"

@@ -766,7 +766,7 @@
 
 - fault: An earlier attempt of a playbook is reported as unknown.
   promise: docs/runbooks/generate-root.md, what it refuses
-  file: plugins/module_utils/status/root_status.py
+  file: plugins/module_utils/health/checks/keys.py
   old: "{record.nonce, *record.earlier}"
   new: "{record.nonce}"
   test: tests/unit/module_utils/keys/test_generate_root.py::test_show_status_reports_attempts_and_tokens
@@ -1079,14 +1079,14 @@
 
 - fault: A backup that was not verified is shown as the newest one.
   promise: show-status shows the age of the newest verified backup
-  file: plugins/module_utils/status/backups.py
-  old: '_dated(report, report["now"]) if each["verified"]]'
-  new: '_dated(report, report["now"])]'
+  file: plugins/module_utils/health/checks/backups.py
+  old: 'dated(report, report["now"]) if each["verified"]]'
+  new: 'dated(report, report["now"])]'
   test: tests/unit/module_utils/status/test_backups.py::test_a_backup_that_was_not_verified_does_not_count
 
 - fault: The status hides a backup that cannot be restored.
   promise: show-status tells a damaged or old backup
-  file: plugins/module_utils/status/backups.py
+  file: plugins/module_utils/health/checks/backups.py
   old: if failed and not failed["verified"]
   new: if failed is None
   test: tests/unit/module_utils/status/test_backups.py::test_a_backup_that_cannot_be_restored_is_told_at_once
@@ -1202,63 +1202,63 @@
 
 - fault: show-status says that nothing needs doing after somebody has changed a policy.
   promise: docs/runbooks/show-status.md
-  file: plugins/module_utils/status/report.py
-  old: clock_todo(facts.clocks) + _drift_todo(facts)
-  new: clock_todo(facts.clocks)
+  file: plugins/module_utils/health/checks/configuration.py
+  old: 'if drift := facts.drift:'
+  new: 'if drift := []:'
   test: tests/unit/module_utils/status/test_report.py::test_a_changed_policy_is_a_problem
 
 - fault: One sealed node is reported as several problems.
   promise: docs/runbooks/show-status.md
-  file: plugins/module_utils/status/report.py
-  old: reported = {*not_members, *(node.node for node in down), *lagging}
-  new: reported = set(not_members)
+  file: plugins/module_utils/health/checks/cluster.py
+  old: '*(node.node for node in down), *lagging, '
+  new: ''
   test: tests/unit/module_utils/status/test_report.py::test_a_sealed_node
 
 - fault: show-status says to unseal a member with an empty disk.
   promise: docs/runbooks/show-status.md
-  file: plugins/module_utils/status/report.py
+  file: plugins/module_utils/health/checks/cluster.py
   old: for name in members_without_data(members, empty)
   new: for name in members_without_data(members, full)
   test: tests/unit/module_utils/status/test_report.py::test_a_member_with_an_empty_disk_is_replaced_not_unsealed
 
 - fault: show-status says to start or unseal a host that has never joined.
   promise: docs/runbooks/show-status.md
-  file: plugins/module_utils/status/report.py
+  file: plugins/module_utils/health/checks/cluster.py
   old: "        if has_leader:"
   new: "        if has_leader and name not in found and running[name] is None:"
   test: tests/unit/module_utils/status/test_report.py::test_a_new_host_is_added_not_started_or_unsealed
 
 - fault: show-status says to unseal a node that was removed from Raft.
   promise: docs/runbooks/show-status.md
-  file: plugins/module_utils/status/report.py
+  file: plugins/module_utils/health/checks/cluster.py
   old: for name in removed_members(members, full)
   new: for name in removed_members(members, [])
   test: tests/unit/module_utils/status/test_report.py::test_a_removed_member_with_old_data_is_wiped_not_unsealed
 
 - fault: show-status does not report a cluster port that is open to other hosts.
   promise: docs/runbooks/show-status.md
-  file: plugins/module_utils/node/problems.py
-  old: if state["firewall_correct"] is False
-  new: if state["firewall_correct"] is ...
+  file: plugins/module_utils/health/checks/node.py
+  old: 'state["firewall_correct"] is False'
+  new: 'False'
   test: tests/unit/module_utils/status/test_report.py::test_a_wrong_firewall_and_a_disabled_unit_are_reported
 
 - fault: show-status does not report another process on the cluster port.
   promise: docs/runbooks/show-status.md
-  file: plugins/module_utils/node/problems.py
-  old: + _ports_todo(name, state, unsealed=unsealed)
-  new: ""
+  file: plugins/module_utils/health/checks/node.py
+  old: 'yield PORT.found(what, name)'
+  new: 'yield from ()'
   test: tests/unit/module_utils/status/test_report.py::test_ports_on_which_the_server_does_not_listen
 
 - fault: show-status does not report an audit file that the active node does not write.
   promise: docs/runbooks/show-status.md
-  file: plugins/module_utils/node/problems.py
-  old: if unsealed and member.active else
-  new: if False else
+  file: plugins/module_utils/health/checks/audit.py
+  old: 'if facts.members[name].active:'
+  new: 'if False:'
   test: tests/unit/module_utils/status/test_report.py::test_an_audit_file_that_the_active_node_does_not_write
 
 - fault: A clock with a large measuring error hides two clocks that certainly differ.
   promise: docs/runbooks/show-status.md
-  file: plugins/module_utils/status/clocks.py
+  file: plugins/module_utils/health/checks/clocks.py
   old: max(certain, key=certain.__getitem__, default=("", ""))
   new: 'max(certain, key=lambda pair: clocks[pair[1]][0] - clocks[pair[0]][0], default=("", ""))'
   test: tests/unit/module_utils/status/test_report.py::test_clocks_are_reported_only_if_the_difference_is_certain
@@ -1279,21 +1279,21 @@
 
 - fault: show-status does not report generic names without any working checker.
   promise: docs/runbooks/show-status.md
-  file: plugins/module_utils/status/names.py
+  file: plugins/module_utils/health/checks/names.py
   old: expected = (names or any(reports)) and
   new: expected = any(reports) and
   test: tests/unit/module_utils/status/test_report.py::test_names_without_any_checker_report_are_a_problem
 
 - fault: An alarm of a single checker is not shown.
   promise: docs/runbooks/show-status.md
-  file: plugins/module_utils/status/names.py
+  file: plugins/module_utils/health/checks/names.py
   old: return todo + _alarms(current, known)
   new: return todo + _alarms([best], known)
   test: tests/unit/module_utils/status/test_report.py::test_equal_alarms_are_shown_once_with_their_checkers
 
 - fault: The status for scripts is not JSON.
   promise: docs/runbooks/show-status.md, for scripts
-  file: plugins/action/status.py
+  file: plugins/module_utils/programs/endpoint_failover/cluster.py
   old: 'json.dumps(asdict'
   new: 'str(asdict'
   test: tests/integration/status/test_show_status.py::test_json_is_written_to_the_given_file
@@ -1455,14 +1455,14 @@
 
 - fault: Nobody is told that a restore was not rehearsed since a rekey.
   promise: docs/backup.md, show-status asks for a rehearsal after a rekey
-  file: plugins/module_utils/status/backups.py
+  file: plugins/module_utils/health/checks/backups.py
   old: 'if last and newest and newest["seal"] != last["seal"]:'
   new: "if not known:"
   test: tests/unit/module_utils/status/test_backups.py::test_a_restore_is_rehearsed_monthly_and_after_a_rekey
 
 - fault: The status hides that backups are not copied to S3.
   promise: docs/backup.md
-  file: plugins/module_utils/status/backups.py
+  file: plugins/module_utils/health/checks/backups.py
   old: "due[-1][\"copied_to\"] =="
   new: "due[-1][\"copied_to\"] !="
   test: tests/unit/module_utils/status/test_backups.py::test_backups_that_are_not_copied_to_the_remote_are_told
@@ -1504,7 +1504,7 @@
 
 - fault: The status does not name hosts with security updates.
   promise: docs/runbooks/show-status.md, what it checks
-  file: plugins/module_utils/status/report.py
+  file: plugins/module_utils/health/checks/updates.py
   old: "if each and each.security"
   new: "if each and each.reboot"
   test: tests/unit/module_utils/status/test_report.py::test_hosts_that_wait_for_updates_or_a_reboot_are_noted
@@ -1532,14 +1532,14 @@
 
 - fault: A forgotten hold keeps the heartbeat of a dead node alive.
   promise: docs/monitoring.md, heartbeats
-  file: plugins/module_utils/status/heartbeat.py
-  old: if held.get(site, {}).get("until")]
-  new: if site in held]
-  test: tests/unit/module_utils/status/test_heartbeat.py::test_a_dead_peer_is_silent_unless_its_hold_has_an_end
+  file: plugins/module_utils/health/facts.py
+  old: 'if node.site in current}'
+  new: 'if node.site in holds}'
+  test: tests/unit/module_utils/health/test_heartbeat.py::test_a_hold_without_an_end_excuses_a_node_everywhere_until_it_is_too_long
 
 - fault: One user's budget stops the heartbeat.
   promise: docs/monitoring.md, heartbeats
-  file: plugins/module_utils/status/heartbeat.py
-  old: '"SecretsOverBudget", '
-  new: ""
-  test: tests/unit/module_utils/status/test_heartbeat.py::test_a_budget_silences_nothing
+  file: plugins/module_utils/health/checks/limits.py
+  old: 'routine=True'
+  new: 'routine=False'
+  test: tests/unit/module_utils/health/test_heartbeat.py::test_a_budget_stops_no_url_of_a_node

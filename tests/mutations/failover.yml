@@ -620,7 +620,7 @@
 - fault: A second run of drain-site.yml with a shorter time cuts the hold short.
   promise: docs/runbooks/drain-site.md, If a run is interrupted
   file: plugins/module_utils/failover/holds.py
-  old: (before.until == 0 or 0 < hold.until <= before.until)
+  old: (before.until == hold.until or 0 < hold.until <= before.until)
   new: 'False'
   test: tests/integration/test_operate.py::test_a_hold_lasts_and_is_not_cut_short
 - fault: An operator replaces another operator's hold without noticing.
@@ -788,7 +788,7 @@
 
 - fault: A slow restart causes an alert at the moment when its site is released.
   promise: docs/monitoring.md
-  file: files/alerts/secrets.yml
+  file: plugins/module_utils/health/alerts.py
   old: max_over_time(endpoint_failover_site_held[2m])
   new: endpoint_failover_site_held
   test: tests/integration/test_monitoring.py::test_alerts_fire_when_they_should

@@ -1,8 +1,8 @@
 - fault: No alert comes when no node is active.
   promise: docs/monitoring.md, alerts
   file: files/alerts/secrets.yml
-  old: "expr: absent(vault_core_active == 1)"
-  new: "expr: absent(vault_core_active)"
+  old: 'absent(vault_core_active{job="secrets"} == 1)'
+  new: 'absent(vault_core_active{job="secrets"})'
   test: tests/integration/test_monitoring.py::test_alerts_fire_when_they_should
 
 - fault: A stopped server causes no alert.

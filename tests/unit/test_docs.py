@@ -94,7 +94,7 @@ def test_every_alert_has_its_row() -> None:
         "SecretsSiteHeld"
     }  # not sent
 
-    assert set(re.findall(r"`(Secrets\w+)`", (ROOT / "docs/monitoring.md").read_text())) == alerts
+    assert set(re.findall(r"`(Secrets\w+)`", (ROOT / "docs/health-checks.md").read_text())) == alerts
 
 
 def test_pages_and_anchors_in_messages_exist() -> None:

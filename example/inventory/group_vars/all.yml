@@ -30,6 +30,7 @@ vault_config_vos: []
 # Who is told of a problem: docs/monitoring.md. Give each node its own URL at a service such as Healthchecks or Uptime Kuma, which
 # alarms you when the calls stop. Or put a host into the group monitoring of hosts.yml.
 monitoring_heartbeat_urls: {}
+# Recommended too: monitoring_heartbeat_service_url and monitoring_heartbeat_warning_url.
 #  vault-iisas: !vault |  # ansible-vault encrypt_string --stdin-name vault-iisas
 #    $ANSIBLE_VAULT;1.1;AES256 …
 

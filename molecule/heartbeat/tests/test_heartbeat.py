@@ -7,6 +7,8 @@ import time
 from collections.abc import Iterator
 from contextlib import ExitStack
 from dataclasses import dataclass
+from functools import cached_property
+from itertools import pairwise
 
 import pytest
 
@@ -44,6 +46,16 @@ class Service:
             for node in self.lab.nodes:
                 print(node, self.lab.ssh(node, "cat /var/lib/secrets-heartbeat/report.json", check=False))
 
+    @cached_property
+    def order(self) -> list[str]:
+        """The nodes in the order of the inventory."""
+        settings = json.loads(self.lab.ssh(self.lab.active(), "cat /etc/secrets-heartbeat/settings.json"))
+        return [each["node"] for each in settings["members"]]
+
+    def keyrings(self) -> list[str]:
+        homes = [str(self.lab.state / "gpg" / name) for name in ("alice", "bob")]
+        return ["-e", json.dumps({"vault_cluster_gnupg_homes": homes})]
+
     def standbys(self) -> list[str]:
         active = self.lab.active()
         return [node for node in self.lab.nodes if node != active]
@@ -63,6 +75,7 @@ def service(lab: Lab, tmp_path_factory: pytest.TempPathFactory) -> Iterator[Serv
                 ],
                 endpoint_secrets={NAME: controller.encrypt(lab.secret(f"dyndns/{NAME}.secret").strip())},
                 monitoring_heartbeat_interval=10,
+                monitoring_login_probe_interval=10,
                 storage_limits_interval=30,
             )
             made = Service(lab, controller, receiver, controller.play("site", password=True))
@@ -110,9 +123,9 @@ def test_two_nodes_with_one_url_are_refused(lab: Lab, service: Service) -> None:
 
 
 def test_backups_that_fail_and_a_test_alarm(lab: Lab, service: Service, undo: ExitStack) -> None:
-    sender, tested, _ = lab.nodes
+    sender, tested, _ = service.order
     undo.callback(lab.ssh, sender, "systemctl start secrets-backup")
-    for node in lab.nodes[1:]:
+    for node in service.order[1:]:
         undo.callback(lab.ssh, node, f"mv {KEYS}.on {KEYS}")
         lab.ssh(node, f"cp -p {KEYS} {KEYS}.on; sed -i '/receive {sender}/d' {KEYS}; ! cmp {KEYS} {KEYS}.on")
     lab.ssh(sender, backups.REQUEST, check=False)
@@ -123,7 +136,9 @@ def test_backups_that_fail_and_a_test_alarm(lab: Lab, service: Service, undo: Ex
     for run in (status, verified):
         assert run.returncode == 2
         assert "Permission denied" in run.text.partition(f"secrets-backup.service on {sender} has failed")[2], run.output
-    service.expect_silence_of(sender, tested)
+    service.expect_silence_of(tested, service.order[-1])
+    assert service.receiver.reasons[tested] == f"TestAlarm on {tested}"
+    assert f"UnitFailed on {sender}" in service.receiver.reasons[service.order[-1]]
 
 
 def test_the_program_of_an_older_release_is_named_and_replaced(lab: Lab, service: Service, undo: ExitStack) -> None:
@@ -148,8 +163,8 @@ def test_a_wrong_certificate_of_the_dyndns_server(lab: Lab, service: Service, un
     for node in lab.nodes:
         lab.ssh(node, TRY_DYNDNS, check=False)  # the checkers do this once a day
 
-    service.expect_silence_of(*lab.nodes)
-    assert "certificate" in lab.ssh("vault-infn", "journalctl --no-pager --lines=3 --unit=secrets-heartbeat")
+    service.expect_silence_of(service.order[-1])
+    assert "certificate" in lab.ssh(service.order[-1], "journalctl --no-pager --lines=3 --unit=secrets-heartbeat")
 
 
 def test_budgets_and_backups_work_on_an_active_node_that_cannot_reach_its_own_address(
@@ -171,6 +186,64 @@ def test_budgets_and_backups_work_on_an_active_node_that_cannot_reach_its_own_ad
     assert json.loads(lab.ssh(node, "cat /var/lib/secrets-limits/budgets/report.json"))["stopped"] == {}
     wait_for(lambda: node in service.receiver.called_since(began + GRACE), 240, "a heartbeat of that node")
     assert lab.active() == node
+
+
+def start_warning(lab: Lab, node: str, undo: ExitStack) -> None:
+    """Cause a warning that only one node sees."""
+    undo.callback(lab.ssh, node, "systemctl enable cron")
+    lab.ssh(node, "systemctl disable cron")
+
+
+def test_a_warning_hides_neither_the_loss_of_checkin_nor_a_death(lab: Lab, service: Service, undo: ExitStack) -> None:
+    """The worst case: the node dies whose URL is already silent, for a warning that no other node sees."""
+    first, second, last = service.order
+    start_warning(lab, last, undo)
+    service.expect_silence_of(last)
+
+    rule = f"chain out {{ type filter hook output priority 0; ip daddr {lab.addresses['checkin']} reject; }}"
+    for node in lab.nodes:
+        undo.callback(lab.ssh, node, "nft delete table inet no_checkin", check=False)
+        lab.ssh(node, "nft --file -", stdin=f"table inet no_checkin {{\n{rule}\n}}\n")
+    service.expect_silence_of(first, last)
+    assert "Login" in service.receiver.reasons[first]
+
+    undo.callback(service.controller.play, "operate.unseal", *service.keyrings())
+    undo.callback(wait_for, lambda: lab.api(last, "GET", "sys/health").status == 503, 180, "the sealed server")
+    undo.callback(lab.podman, "start", f"{lab.resource}-{last}")
+    lab.podman("kill", f"{lab.resource}-{last}")
+    service.expect_silence_of(first, second, last)
+
+
+def test_with_five_urls_a_warning_stops_its_own_and_a_rolling_restart_none(
+    lab: Lab, service: Service, undo: ExitStack
+) -> None:
+    shared = undo.enter_context(receiving(f"{lab.subnet}.1", ["service", "warning"]))
+    undo.callback(service.play, "deploy.monitoring")
+    urls = {f"monitoring_heartbeat_{kind}_url": url for kind, url in shared.urls.items()}
+    checks, shared.checks = shared.checks, {}
+    assert (
+        "WARNING: The heartbeat of the service was not accepted"
+        in service.play("deploy.monitoring", "-e", json.dumps(urls)).text
+    )
+    shared.checks = checks
+    wait_for(lambda: not shared.silent(GRACE), 240, "calls of both URLs")
+
+    began = time.monotonic()
+    for node in lab.nodes:
+        lab.ssh(node, "echo '# changed' >> /run/openbao-started/openbao.hcl")  # as if it ran with another configuration
+    assert "3 of 3 nodes were restarted" in service.play("operate.upgrade_cluster", *service.keyrings()).text
+    for receiver in (service.receiver, shared):
+        for check in receiver.urls:
+            times = [
+                began,
+                *(each.at for each in receiver.calls if each.check == check and each.at > began),
+                time.monotonic(),
+            ]
+            assert max(later - earlier for earlier, later in pairwise(times)) < 2 * GRACE, (check, receiver.reasons)
+
+    start_warning(lab, service.order[-1], undo)
+    wait_for(lambda: shared.silent(GRACE) == {"warning"}, 420, "the silence of the warning URL")
+    service.expect_silence_of()
 
 
 def test_a_drain_with_an_end_goes_unnoticed_and_a_dead_node_does_not(lab: Lab, service: Service) -> None:

@@ -10,6 +10,7 @@ from dataclasses import dataclass
 from pathlib import Path
 
 import pytest
+import yaml
 
 from shared import central_log
 from shared.alerts import Alerts
@@ -20,13 +21,14 @@ from shared.lab import PROJECT, Lab, Run, wait_for
 COPIES = "/var/backups/secrets/copies"
 # These follow from other alerts, which must fire first to suppress them.
 CONSEQUENCES = ("SecretsNoRedundancy", "SecretsFailoverProblem", "SecretsMembersWrong", "SecretsNameNotServed")
-TIMES = {"[10m]": "[45s]", "[1h]": "[45s]", "[5m]": "[20s]", "[2m]": "[20s]", "[1m]": "[12s]", "> 90": "> 30"}
+TIMES = {"[10m]": "[45s]", "[1h]": "[45s]", "[5m]": "[20s]", "[2m]": "[20s]", "[1m]": "[12s]", "} > 90": "} > 30"}
 TIMES |= {"site_held[20s]": "site_held[75s]"}  # checkers read each other's reports every 30 s
 TIMES |= {"[1d:1m]": "[15m:3s]"}
 
 
 def shortened(rules: str) -> str:
     """Return the alert rules with short times."""
+    rules = yaml.safe_dump(yaml.safe_load(rules), sort_keys=False, width=10_000)  # each expression on one line
     for minutes, seconds in TIMES.items():
         assert minutes in rules
         rules = rules.replace(minutes, seconds)
@@ -36,7 +38,11 @@ def shortened(rules: str) -> str:
 
 def seconds_for(rule: str) -> int:
     """A job stays failed until its next run, which takes minutes. So one test shortens that alert for itself."""
-    return 900 if "SecretsUnitFailed" in rule else 30 if any(map(rule.__contains__, CONSEQUENCES)) else 15
+    if "SecretsUnitFailed" in rule:
+        return 900
+    if 'check="' in rule:  # longer than one result of a node's check stands
+        return 75 if any(map(rule.__contains__, CONSEQUENCES)) else 50
+    return 30 if any(map(rule.__contains__, CONSEQUENCES)) else 15
 
 
 @dataclass
@@ -66,7 +72,7 @@ class Service:
         return self.lab.play(playbook, *arguments, *self.options(**more), jwt=Checkin(self.lab).token("alice"))
 
     def expect(self, *alerts: str) -> None:
-        self.alerts.expect(*alerts, within=240, lasting=6)
+        self.alerts.expect(*alerts, within=360, lasting=6)
 
     def use_rules(self, text: str) -> None:
         self.lab.ssh("monitor", "cat > /etc/prometheus/secrets-alerts.yml && systemctl reload prometheus", stdin=text)

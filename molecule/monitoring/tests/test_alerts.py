@@ -141,11 +141,13 @@ def test_what_only_the_audit_log_shows_and_what_fills_disks(lab: Lab, quiet, und
         assert [lab.api(active, "POST", "sys/wrapping/unwrap", token=wrapped).status for _ in range(2)] == [200, 400]
         lab.api(active, "DELETE", policy, token=token)
         lab.play("operate/generate-root.yml", "-e", "operator=alice", operator="bob")
-        wait_for(lambda: "SecretsCeremonyOpen" in sent, 180, "the alert for the attempt that lacks a share")
+        wait_for(lambda: "SecretsCeremonyOpen" in sent, 300, "the alert for the attempt that lacks a share")
         lab.play("operate/generate-root.yml", "-e", "operator=alice")
+        wait_for(lambda: "SecretsRootTokenUsed" in sent, 180, "the alert for the token that is valid")
         quiet.play("operate/discard-root.yml")
         expected = {
             "SecretsCeremonyOpen",
+            "SecretsRootTokenUsed",
             "SecretsLoginsFail",
             "SecretsDataGrows",
             *(f"{name} {active}" for name in ("SecretsChangedByHand", "SecretsTokenProblem", "SecretsRootTokenUsed")),
@@ -183,8 +185,8 @@ def test_what_takes_days_and_what_stops_beside_the_server(lab: Lab, quiet, undo)
     cause(other, ANOTHER_TIME, OWN_TIME)
     cause("monitor", "systemctl stop unbound", "systemctl start unbound")
 
-    # `other` refuses backups, and `one` cannot copy them. Backups from before now count as old.
-    keys, copies, began = "/etc/secrets-backup/.ssh/authorized_keys", "/var/backups/secrets/copies", time.time()
+    # `other` refuses backups, and `one` cannot copy them.
+    keys, copies = "/etc/secrets-backup/.ssh/authorized_keys", "/var/backups/secrets/copies"
     cause(other, f"mv {keys} {keys}.off", f"mv {keys}.off {keys}")
     cause(one, f"mkdir -p {copies}; chmod 0 {copies}", f"chmod 777 {copies}; systemctl start secrets-backup")
     for sender, receiver in ((one, active), (active, one)):
@@ -192,8 +194,15 @@ def test_what_takes_days_and_what_stops_beside_the_server(lab: Lab, quiet, undo)
         lab.ssh(receiver, "systemctl start secrets-backup", check=False)
     rules = quiet.rules.read_text()
     undo.callback(quiet.use_rules, rules)
-    hurried = rules.replace("2 * secrets_backup_interval_seconds", f"time() - {began:.0f}").replace("35 * 86400", "60")
-    quiet.use_rules(hurried.replace("[1d])) / 4", "[1d])) * 2"))  # the certificate is new, with all its lifetime left
+    quiet.use_rules(rules.replace(str(35 * 86400), "60"))
+    # The nodes' thresholds are shortened too. The certificate is new, with all its lifetime left.
+    for node, file, edit in (
+        (one, "node/certificates.py", "s/^WARNING_SHARE = .*/WARNING_SHARE = 2/"),
+        (one, "health/checks/backups.py", "s/^GRACE = .*/GRACE = 0/"),
+        (other, "health/checks/backups.py", "s/^GRACE = .*/GRACE = 60/; s/^MISSED = .*/MISSED = 0/"),
+    ):
+        path = f"/usr/local/lib/secrets-node-check/secrets_node/{file}"
+        cause(node, f"sed --in-place=.real '{edit}' {path}", f"mv {path}.real {path}")
 
     undo.callback(lab.ssh, "monitor", "systemctl start rsyslog")
     lab.ssh("monitor", "systemctl stop syslog.socket rsyslog")

@@ -87,6 +87,16 @@ def test_a_user_who_fills_the_disks(lab: Lab, personas: Personas, operate: Opera
     assert lab.api(node, "GET", f"secrets/users/{dan}/19", token=personas.login("dan")).status == 200
 
 
+def test_a_node_whose_ssh_hangs_still_works(lab: Lab, operate: Operate) -> None:
+    signal = ("exec", f"{lab.resource}-vault-ifca", "systemctl", "kill", "--kill-whom=main", "ssh", "--signal")
+    lab.podman(*signal, "STOP")
+    try:
+        status = operate("show_status", code=2).text
+    finally:
+        lab.podman(*signal, "CONT")
+    assert ("all healthy" in status, "Repair SSH" in status, "unseal it" in status) == (True, True, False), status
+
+
 def test_a_power_cut_at_one_site(lab: Lab, operate: Operate) -> None:
     lab.podman("kill", f"{lab.resource}-vault-ifca")
     try:
@@ -95,7 +105,9 @@ def test_a_power_cut_at_one_site(lab: Lab, operate: Operate) -> None:
         assert "2 of 3 members work. The cluster cannot lose another member." in status
         assert status.count("vault-ifca cannot be reached by SSH") == 1
         assert "ifca is drained" in operate("drain_site", "site=ifca").text
-        assert "vault-ifca is under maintenance" in operate("show_status", code=None).text
+        status = operate("show_status", code=None).text
+        assert "vault-ifca is under maintenance" in status
+        assert "ifca is held until it is released by alice" in status
     finally:
         lab.podman("start", f"{lab.resource}-vault-ifca")
     wait_for(lambda: lab.api("vault-ifca", "GET", "sys/health").status == 503, 180, "the sealed server")

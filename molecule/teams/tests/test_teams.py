@@ -207,7 +207,7 @@ def test_a_pass_store_is_imported_and_status_and_alert_remind_of_its_date(lab: L
         True,
         False,
     ), status
-    wait_for(lambda: "SecretsTeamSecretDue" in Alerts(lab).sent(), 120, "the alert")
+    wait_for(lambda: "SecretsTeamSecretDue" in Alerts(lab).sent(), 240, "the alert")
 
 
 def test_two_operators_restore_a_secret_that_was_deleted_with_all_its_versions(lab: Lab) -> None:

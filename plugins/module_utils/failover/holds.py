@@ -10,7 +10,7 @@ from __future__ import annotations
 
 import math
 from collections.abc import Mapping
-from dataclasses import asdict
+from dataclasses import asdict, replace
 from datetime import datetime
 from typing import Any
 
@@ -66,7 +66,7 @@ def place(server: Server, site: str, hold: Hold, now: int, *, check_mode: bool =
     Args:
         server: the API, with an operator's login.
         site: the site.
-        hold: the new hold. It never shortens a hold of the same operator.
+        hold: the new hold. It can give an end to the same operator's hold that has none, but never moves an end forward.
         now: the cluster's clock, s since the epoch.
         check_mode: change nothing.
 
@@ -82,8 +82,10 @@ def place(server: Server, site: str, hold: Hold, now: int, *, check_mode: bool =
             f"{site} is already held by {before.by or 'an unknown operator'} ({before.why or 'no reason given'}). Ask this "
             f"operator. Any operator can release it: egi.secrets.operate.restore_site -e site={site}."
         )
-    if before and before.is_active(now) and (before.until == 0 or 0 < hold.until <= before.until):
+    if before and before.is_active(now) and (before.until == hold.until or 0 < hold.until <= before.until):
         return before, before  # it ends no sooner than the new hold, so it stays as it is, with its reason
+    if before and before.is_active(now) and not hold.why:
+        hold = replace(hold, why=before.why)
     if not check_mode:
         try:
             server.write(f"{MOUNT}/data/holds/{site}", {"options": {"cas": version}, "data": asdict(hold)})

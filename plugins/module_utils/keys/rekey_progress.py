@@ -8,6 +8,7 @@ from dataclasses import replace
 
 from ..client.api import Api, in_parallel
 from ..errors import SecretsError
+from ..health.checks.keys import bundle_in, open_rekey
 from .bundle import Bundle
 
 TIMEOUT = 5.0  # s; standbys follow within moments, and each later run checks the others again
@@ -73,17 +74,7 @@ def check(
 
 def todo(bundle: Bundle) -> list[str]:
     """Return what operators still have to do for a rekey, as sentences. Pure function."""
-    if bundle.pending is not None:
-        return [
-            f"A rekey is in progress since {bundle.pending.started}. Continue it with egi.secrets.operate.rekey, or "
-            "cancel it: docs/runbooks/rekey.md."
-        ]
-    if bundle.previous is not None:
-        return [
-            f"{', '.join(bundle.previous.unproven)} may still need the keys from before the rekey at the next start, so the "
-            "bundle keeps them. Unseal it with egi.secrets.operate.unseal, and run that again once it has caught up."
-        ]
-    return []
+    return open_rekey(bundle_in(bundle.render()))
 
 
 def _applied_index(api: Api) -> int:

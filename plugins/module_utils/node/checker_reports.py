@@ -10,6 +10,7 @@ Report = Mapping[str, Any]
 
 # s. A checker makes a check every few seconds. Older reports do not show the current state.
 FRESH = 20.0
+ROLLING_RESTART = "the rolling restart"  # holds sites by this name, and needs an operator if it has stopped
 
 
 def report_in(result: Mapping[str, Any]) -> Report | None:

@@ -2,21 +2,16 @@
 
 The active node replaces that key daily, and dates it by its own clock (vault/raft.go of OpenBao). A key from the future
 breaks nothing while the members' connections stay open. After a restart, none can be opened until that date. No API shows
-the key, but the server logs when it writes one. The journal forgets, so the backups watch the key too: status/backups.py.
+the key, but the server logs when it writes one. The journal forgets, so the backups watch the key too.
 """
 
 from __future__ import annotations
 
 import datetime as dt
-from collections.abc import Callable, Mapping, Sequence
-from typing import Any
-
-from ..programs.common.report import NODE_PROBLEM, Todo
-from .pages import CLOCK
+from collections.abc import Callable, Sequence
 
 _WRITTEN = "wrote new raft TLS config"
 _EMPTY = "security barrier not initialized"  # the server has no data, so it no longer has an earlier key
-_EARLY = 300.0  # seconds. A key that is so little ahead becomes valid before anybody can act
 
 
 def written(unit: str, runner: Callable[[Sequence[str]], str]) -> float | None:
@@ -29,16 +24,3 @@ def written(unit: str, runner: Callable[[Sequence[str]], str]) -> float | None:
         return dt.datetime.fromisoformat(line.split()[0]).timestamp() if _WRITTEN in line else None
     except ValueError:
         return None
-
-
-def raft_key_todo(name: str, state: Mapping[str, Any]) -> list[Todo]:
-    """Return the problem of a node, by its Raft node id and the result of the module node_state."""
-    date = state.get("raft_key_written")
-    if not date or date < state["time"] + _EARLY:
-        return []
-    valid = dt.datetime.fromtimestamp(date, dt.UTC)
-    what = (
-        f"{name} has written a TLS key for Raft that is valid only from {valid:%Y-%m-%d %H:%M} UTC: its clock was wrong "
-        "then, or is wrong now. Do not restart any server: it could not join the others again."
-    )
-    return [Todo(what, CLOCK, NODE_PROBLEM)]

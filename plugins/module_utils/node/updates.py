@@ -5,9 +5,6 @@ from __future__ import annotations
 from collections.abc import Sequence
 from dataclasses import dataclass
 
-from ..programs.common.report import Todo
-from .pages import UPDATE
-
 OVERDUE_DAYS = 30
 # As read-updates.yml of the role rolling_restart. apt takes a second, so its answer stays in the file $kept until the
 # packages change.
@@ -49,12 +46,3 @@ class HostUpdates:
         reboot = any(line.startswith(("/boot/", "/run/reboot-required")) for line in lines)
         overdue = "Old reboot" in lines or (bool(security) and "Old packages" in lines)
         return cls(len(packages), len(security), reboot, overdue)
-
-
-def overdue_todo(hosts: Sequence[str]) -> list[Todo]:
-    """Return one problem for all hosts whose updates are overdue."""
-    what = (
-        f"Security updates or a reboot are waiting on {', '.join(hosts)}, and the last update was more than {OVERDUE_DAYS} "
-        "days ago. Run egi.secrets.operate.update_hosts."
-    )
-    return [Todo(what, UPDATE, "SecretsUpdatesOverdue")] if hosts else []

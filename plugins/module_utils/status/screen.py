@@ -1,15 +1,20 @@
-"""Formats the status for a terminal of `WIDTH` columns: a line for each node, where the names are, and the problems."""
+"""Formats the status for a terminal of `WIDTH` columns: the verdict, the problems, the nodes, and other facts."""
 
 from __future__ import annotations
 
+import re
 import textwrap
 import time
 from collections.abc import Callable, Iterator, Mapping
 from typing import Any
 
+from ..health.model import CRITICAL, SERVICE, WARNING
+from ..health.nodes import NodeStatus
+from ..node.root_record import format_time
 from ..node.version import VERSION
 from ..programs.endpoint_failover.bookings import Booking
-from .report import NodeStatus, Status
+from ..programs.endpoint_failover.model import MAX_TIME
+from .report import Status
 
 WIDTH = 110
 HEADINGS = ("NODE", "SITE", "STATE", "VERSION", "UP", "VOTER", "LAG", "CLOCK", "TLS", "DISK", "AUDIT", "RESTART")
@@ -17,15 +22,35 @@ _BLOCKED_SHOWN = 3
 _DAY, _HOUR, _MINUTE = 86_400.0, 3_600.0, 60.0
 
 
-def screen(status: Status) -> str:
-    """Return the status as text."""
+def screen(status: Status, operators: Mapping[str, str] | None = None) -> str:
+    """Return the status as text. `operators` has the name for each subject, which is all that a hold knows of its author."""
+
+    def lines(*sentences: str) -> list[str]:
+        return [line for each in sentences for line in _wrapped(_named(each, operators or {})) or [""]]
+
     table = [list(HEADINGS), *(_row(node) for node in status.nodes)]
     widths = [max(len(row[column]) for row in table) for column in range(len(HEADINGS))]
-    lines = ["  ".join(cell.ljust(width) for cell, width in zip(row, widths, strict=True)).rstrip() for row in table]
-    lines += ["", *_wrapped(status.cluster), *_wrapped(status.configuration), *_facts(status), ""]
-    lines += [line for todo in status.todo for line in _wrapped(f"To do: {todo}")] or _wrapped(_no_problem(status))
-    lines += [line for note in status.notes for line in _wrapped(f"Note: {note}")]
-    return "\n".join(lines)
+    rows = ["  ".join(cell.ljust(width) for cell, width in zip(row, widths, strict=True)).rstrip() for row in table]
+    facts = lines("", status.cluster, status.configuration, *_facts(status), *(f"Note: {each}" for each in status.notes))
+    return "\n".join([*lines(*_problems(status), ""), *rows, *facts])
+
+
+def _named(text: str, operators: Mapping[str, str]) -> str:
+    for subject, name in operators.items():
+        text = name.join(re.split(rf"\b(?:jwt|oidc)-{re.escape(subject)}(?![\w@-])", text))
+    return text
+
+
+def _problems(status: Status) -> Iterator[str]:
+    if not status.todo:
+        yield _no_problem(status)
+        return
+    critical, warnings = ([each for each in status.todo if each.check.severity == kind] for kind in (CRITICAL, WARNING))
+    counts = {"critical problem": len(critical), "warning": len(warnings)}
+    listed = " and ".join(f"{count} {word}{'s' * (count > 1)}" for word, count in counts.items() if count)
+    left_out = f" Not checked: {', '.join(status.not_checked)}." if status.not_checked else ""
+    yield f"{status.verdict.upper()}: The service has {listed}.{left_out}"
+    yield from (f"To do: {each} [{each.check.severity}: {each.check.name}]" for each in (*critical, *warnings))
 
 
 def _no_problem(status: Status) -> str:
@@ -40,48 +65,61 @@ def _facts(status: Status) -> Iterator[str]:
     if deployed := {node.deployed_with for node in status.nodes if node.deployed_with is not None}:
         versions = " and ".join(each or "before 1.1.0" for each in sorted(deployed))
         advice = "" if deployed == {VERSION} else " See docs/upgrading.md."
-        yield from _wrapped(f"The nodes were deployed with egi.secrets {versions}. This controller has {VERSION}.{advice}")
-    if status.served is not None:
-        yield "Users are served." if status.served else "A generic name is NOT served, or that is not known yet."
-    for name, servers in status.names.items():
-        locations = set(servers.values())
-        where = f"at {locations.pop()}" if len(locations) == 1 else "at different places"
-        answers = "; ".join(f"{server}: {at}" for server, at in servers.items())
-        yield from _wrapped(f"{name} is {where} (DNS server {answers}).")
-        if accepted := status.dyndns_accepted.get(name):
-            yield f"  The DynDNS server last accepted an update of it on {time.strftime('%Y-%m-%d', time.gmtime(accepted))}."
-    for alias, name in status.aliases.items():
-        yield from _wrapped(f"{alias} is an alias of {name}.")
+        yield f"The nodes were deployed with egi.secrets {versions}. This controller has {VERSION}.{advice}"
+    if status.served is False:
+        yield "A generic name is NOT served, or that is not known yet."
+    elif status.served and not any((each.check.severity, each.check.scope) == (CRITICAL, SERVICE) for each in status.todo):
+        yield "Users are served."
+    yield from _names(status)
     for site, hold in status.holds.items():
-        yield from _wrapped(f"{site} is held {_hold(hold)}.")
+        yield f"{site} is held {_hold(hold)}."
     for booking in status.bookings:
-        yield from _wrapped(f"{Booking(**booking)}.")
+        yield f"{Booking(**booking)}."
     blocked = sorted(status.blocked or (), key=lambda each: each["since"], reverse=True)
     for each in blocked[:_BLOCKED_SHOWN]:
         reason = f" since {each['since']} by {each['by']} ({each['why']})" if each["since"] else ""
-        yield from _wrapped(f"Blocked: {each['subject']}{reason}.")
+        yield f"Blocked: {each['subject']}{reason}."
     if more := len(blocked[_BLOCKED_SHOWN:]):
         yield f"{more} more people are blocked. -e output=json lists all."
     if status.lock is not None:
-        yield from _wrapped(status.lock or "Nobody is changing the service.")
+        yield status.lock or "Nobody is changing the service."
     backup = status.backup
-    yield from _wrapped(
+    yield (
         f"The newest verified backup is {duration(backup.age)} old, at {', '.join(backup.hosts)}."
         if backup
         else "There is no verified backup yet."
     )
     if backup:
-        yield from _wrapped(
+        yield (
             "No restore was rehearsed yet."
             if backup.rehearsed is None
             else f"Operators last opened a backup {duration(backup.rehearsed)} ago, in a rehearsal or to restore secrets."
         )
 
 
+def _names(status: Status) -> Iterator[str]:
+    for name, servers in status.names.items():
+        locations = set(servers.values())
+        where = f"at {locations.pop()}" if len(locations) == 1 else "at different places"
+        answers = "; ".join(f"{server}: {at}" for server, at in servers.items())
+        yield f"{name} is {where} (DNS server {answers})."
+        if move := status.moves.get(name):
+            verb = {"done": "last moved", "moving": "began to move"}.get(move["phase"], "failed to move")
+            yield f"  It {verb} from {move['source']} to {move['target']} at {_time(move['at'])}: {move['why']}."
+        if accepted := status.dyndns_accepted.get(name):
+            yield f"  The DynDNS server last accepted an update of it on {time.strftime('%Y-%m-%d', time.gmtime(accepted))}."
+    for alias, name in status.aliases.items():
+        yield f"{alias} is an alias of {name}."
+
+
 def _hold(hold: Mapping[str, Any]) -> str:
     until = int(hold.get("until") or 0)
-    limit = f"until {time.strftime('%Y-%m-%d %H:%M:%S UTC', time.gmtime(until))}" if until else "until it is released"
+    limit = f"until {_time(until)}" if until else "until it is released"
     return f"{limit} by {hold.get('by') or 'somebody'} ({hold.get('why') or 'no reason given'})"
+
+
+def _time(seconds: float) -> str:
+    return format_time(seconds) if 0 <= seconds < MAX_TIME else "an unknown time"
 
 
 def _wrapped(text: str) -> list[str]:

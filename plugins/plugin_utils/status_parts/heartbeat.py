@@ -4,8 +4,10 @@ from __future__ import annotations
 
 from ansible.errors import AnsibleError
 
-from ansible_collections.egi.secrets.plugins.module_utils.node.pages import MONITORING
-from ansible_collections.egi.secrets.plugins.module_utils.programs.common.report import NO_ALERT, Report, Todo
+from ansible_collections.egi.secrets.plugins.module_utils.health.checks.monitoring import NO_HEARTBEAT
+from ansible_collections.egi.secrets.plugins.module_utils.health.model import (
+    Report,
+)
 from ansible_collections.egi.secrets.plugins.plugin_utils import told
 from ansible_collections.egi.secrets.plugins.plugin_utils.part_reports import Reading, Variable
 
@@ -30,7 +32,9 @@ def report(reading: Reading) -> Report:
             what = (
                 f"{name} sends no heartbeat. Add it to monitoring_heartbeat_urls if it is missing, and run egi.secrets.site."
             )
-            todo.append(Todo(what, MONITORING, NO_ALERT))
+            todo.append(NO_HEARTBEAT.found(what, name))
         elif found["problems"]:
             notes.append(f"The heartbeat of {name} is silent: {found['problems'][0]}")
+        if found.get("not_shared"):
+            notes.append(f"The heartbeat of {name} cannot share its results with the other nodes: {found['not_shared']}.")
     return Report(todo, notes)

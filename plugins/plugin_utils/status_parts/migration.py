@@ -2,13 +2,14 @@
 
 from __future__ import annotations
 
-from ansible_collections.egi.secrets.plugins.module_utils.programs.common.report import Report, Todo
+from ansible_collections.egi.secrets.plugins.module_utils.health.checks.configuration import OLD_LOGINS
+from ansible_collections.egi.secrets.plugins.module_utils.health.model import (
+    Report,
+)
 from ansible_collections.egi.secrets.plugins.plugin_utils.part_reports import Reading
-
-PAGE = "docs/migration.md"
 
 
 def report(reading: Reading) -> Report:
     """Return what read-old-access.yml of the role migration has found. That needs a login, so it is no command."""
     found = reading.variables.get("migration_old_access") or {}
-    return Report([Todo(each, PAGE, "SecretsOldLoginsOpen") for each in found.get("todo", [])], list(found.get("notes", [])))
+    return Report([OLD_LOGINS.found(each) for each in found.get("todo", [])], list(found.get("notes", [])))

@@ -3,11 +3,12 @@
 from __future__ import annotations
 
 from ansible_collections.egi.secrets.plugins.module_utils.cluster import newest_release
+from ansible_collections.egi.secrets.plugins.module_utils.health.checks.updates import RELEASE_BEHIND
+from ansible_collections.egi.secrets.plugins.module_utils.health.model import (
+    Report,
+)
 from ansible_collections.egi.secrets.plugins.module_utils.node.version import numbers
-from ansible_collections.egi.secrets.plugins.module_utils.programs.common.report import Report, Todo
 from ansible_collections.egi.secrets.plugins.plugin_utils.part_reports import Reading
-
-_PAGE = "docs/runbooks/upgrade-cluster.md"
 
 
 def report(reading: Reading) -> Report:
@@ -16,7 +17,7 @@ def report(reading: Reading) -> Report:
     if any(node.get("vault_server_source", "pypi") == "pypi" for node in nodes):
         found.notes.append(
             "The server is a third party's wheel from PyPI. In production, set vault_server_source to upstream with the "
-            f"next upgrade: {_PAGE}."
+            f"next upgrade: {RELEASE_BEHIND.runbook}."
         )
     if not (url := nodes and nodes[0].get("vault_newest_release_url")):
         return found
@@ -32,5 +33,5 @@ def report(reading: Reading) -> Report:
             f"The servers run {', '.join(older)}, but {newest} is released. OpenBao corrects security faults "
             "only in its newest release. Set vault_version, and run egi.secrets.operate.upgrade_cluster."
         )
-        found.todo.append(Todo(what, _PAGE, "SecretsReleaseBehind"))
+        found.todo.append(RELEASE_BEHIND.found(what))
     return found

@@ -2,13 +2,15 @@
 
 from __future__ import annotations
 
-from ansible_collections.egi.secrets.plugins.module_utils.node.pages import BLOCK
-from ansible_collections.egi.secrets.plugins.module_utils.programs.common.report import NO_ALERT, Report, Todo
+from ansible_collections.egi.secrets.plugins.module_utils.health.checks.configuration import OPEN_BLOCK
+from ansible_collections.egi.secrets.plugins.module_utils.health.checks.user_dns import PROBLEM, SILENT
+from ansible_collections.egi.secrets.plugins.module_utils.health.model import (
+    Report,
+)
 from ansible_collections.egi.secrets.plugins.module_utils.users.blocks import REMOVAL
 from ansible_collections.egi.secrets.plugins.plugin_utils.host_results import is_left_out, read_error
 from ansible_collections.egi.secrets.plugins.plugin_utils.part_reports import Reading, Variable
 
-PAGE = "docs/runbooks/user-dns.md"
 _COPY = "Run egi.secrets.deploy.user_dns with an operator's access token."
 
 
@@ -28,14 +30,14 @@ def report(reading: Reading) -> Report:
             continue
         if not found:
             why = read_error(host).get("why") or "it is not installed. Run egi.secrets.deploy.user_dns"
-            todo.append(Todo(f"{name} could not be read: {why}.", PAGE, "SecretsUserDnsSilent"))
+            todo.append(SILENT.found(f"{name} could not be read: {why}.", host["inventory_hostname"]))
             continue
-        todo += [Todo(f"Dynamic DNS for users: {each}", PAGE, "SecretsUserDnsProblem") for each in found["problems"]]
+        todo += [PROBLEM.found(f"Dynamic DNS for users: {each}", host["inventory_hostname"]) for each in found["problems"]]
         if found["hosts"] is None:  # it does not answer, which is one of these problems
             continue
         notes.append(f"Hosts in the Dynamic DNS for users: {found['hosts']}.")
         if missing := [each for each in subjects if each.lower() not in found.get("blocked", ())]:
-            todo.append(Todo(f"{name} is open to blocked people: {', '.join(missing)}. {_COPY}", BLOCK, NO_ALERT))
+            todo.append(OPEN_BLOCK.found(f"{name} is open to blocked people: {', '.join(missing)}. {_COPY}"))
         elif reading.blocked is None and not found.get("blocks_copied"):
             notes.append(f"WARNING: {name} has never got the blocks of the cluster. {_COPY}")
     return Report(todo, notes, left_out)

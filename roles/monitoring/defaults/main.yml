@@ -6,6 +6,10 @@ monitoring_login_probe_interval: 300  # seconds between two probes of the logins
 
 # Node → the URL that it calls while it sees no problem, such as a check of Healthchecks or a push monitor of Uptime Kuma.
 monitoring_heartbeat_urls: {}
+# Optional. Without them, such a problem stops the URL of one healthy node.
+monitoring_heartbeat_service_url: ""  # called while the service has no critical problem
+monitoring_heartbeat_warning_url: ""  # called while there is no warning
+monitoring_heartbeat_proxy: ""  # such as http://proxy.example.org:3128
 monitoring_heartbeat_interval: 60  # seconds between two calls
 
 # A central host for the audit log, which receives it with RELP over TLS. If empty, the log stays on the nodes.

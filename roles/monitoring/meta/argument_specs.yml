@@ -28,6 +28,21 @@ argument_specs:
         description: >-
           Name of a node in the inventory → its own URL at a service such as Healthchecks or Uptime Kuma. The URLs are
           credentials, so encrypt them with C(ansible-vault).
+      monitoring_heartbeat_service_url:
+        type: str
+        default: ""
+        no_log: true
+        description: Called while the service has no critical problem. If empty, such a problem stops the first healthy node's URL.
+      monitoring_heartbeat_warning_url:
+        type: str
+        default: ""
+        no_log: true
+        description: Called while there is no warning. If empty, a warning stops the last healthy node's URL.
+      monitoring_heartbeat_proxy:
+        type: str
+        default: ""
+        no_log: true
+        description: HTTP proxy for the calls of this node, such as C(http://proxy.example.org:3128). It can have a user and a password.
       monitoring_heartbeat_interval: {type: int, default: 60, description: Seconds between two calls.}
 
   users-path:

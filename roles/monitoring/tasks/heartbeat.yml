@@ -13,10 +13,26 @@
       - { path: /var/lib/secrets-heartbeat, state: directory, mode: "0700" }
       - { path: /etc/secrets-heartbeat, state: directory, mode: "0700" }
       - path: /etc/secrets-heartbeat/settings.json
-        secret_content: "{{ lookup('ansible.builtin.template', 'heartbeat.json.j2') }}"
+        secret_content: "{{ lookup('ansible.builtin.template', 'settings.json.j2', template_vars={'with_urls': true}) }}"
         mode: "0600"
 
-# site.yml runs it at its end, when all that it checks is there.
 - name: Start the timer of the heartbeat
   egi.secrets.units:
     units: [{ name: secrets-heartbeat.timer }]
+
+# site.yml does this at its end, when all that the heartbeat checks is there.
+- name: Test the heartbeat
+  when: not ansible_check_mode and not __site_checked | default(false)
+  block:
+    # The first start may join a run that has the old settings.
+    - name: Send a heartbeat, and read its report  # noqa: command-instead-of-module - a failure of the job is only a warning
+      ansible.builtin.shell: |
+        systemctl start secrets-heartbeat.service
+        systemctl start secrets-heartbeat.service
+        cat /var/lib/secrets-heartbeat/report.json
+      register: __monitoring_heartbeat_report
+      changed_when: false
+
+    - name: Warn if the receiver has refused it
+      egi.secrets.show:
+        msg: "{{ (__monitoring_heartbeat_report.stdout | from_json).refused | default([]) | map('regex_replace', '^', 'WARNING: ') }}"

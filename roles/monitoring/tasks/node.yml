@@ -12,7 +12,8 @@
       - { path: /var/lib/secrets-metrics, state: directory }  # one subdirectory for each service that writes metrics
       - { path: /var/lib/secrets-metrics/server, state: directory }
       - { path: /var/lib/secrets-metrics/node, state: directory }
-      - { path: "{{ __monitoring_library }}/settings.json", content: "{{ vault_server_check_settings | to_json }}" }
+      - path: "{{ __monitoring_library }}/settings.json"
+        content: "{{ lookup('ansible.builtin.template', 'settings.json.j2', template_vars={'with_urls': false}) }}"
       - { path: "{{ __monitoring_library }}/repeat", content: "{{ lookup('ansible.builtin.file', 'repeat', rstrip=false) }}", mode: "0755" }
       - path: /etc/mtail/audit.mtail  # counts entries of the audit log
         content: "{{ lookup('ansible.builtin.file', 'audit.mtail', rstrip=false) }}"

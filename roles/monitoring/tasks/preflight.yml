@@ -9,6 +9,7 @@
     __monitoring_url: 'https?://([\w.-]+|\[[0-9a-fA-F:]+\])(:[0-9]{1,5})?(/[!-~]*)?$'
     __monitoring_urls: >-
       {{ monitoring_heartbeat_urls.values() | map('string') | map('trim') if monitoring_heartbeat_urls is mapping else [] }}
+    __monitoring_shared_urls: "{{ [monitoring_heartbeat_service_url, monitoring_heartbeat_warning_url] | map('trim') | select | list }}"
     __monitoring_problems: >-
       {{ [
         "monitoring_clients is %s, but must be a list of IP addresses or networks." % (monitoring_clients | to_json)
@@ -21,6 +22,13 @@
           if monitoring_heartbeat_urls is not mapping or __monitoring_urls | reject('match', __monitoring_url) | list else '',
         "Two nodes have the same URL in monitoring_heartbeat_urls, so one would hide the other's failure."
           if __monitoring_urls | unique | length < __monitoring_urls | length else '',
+        "monitoring_heartbeat_service_url and monitoring_heartbeat_warning_url must be URLs that differ from all other heartbeat URLs."
+          if __monitoring_shared_urls | select('match', __monitoring_url) | difference(__monitoring_urls) | length
+             < __monitoring_shared_urls | length else '',
+        "monitoring_heartbeat_service_url and monitoring_heartbeat_warning_url also need monitoring_heartbeat_urls."
+          if __monitoring_shared_urls and not __monitoring_urls else '',
+        "monitoring_heartbeat_proxy must be a URL with a port, such as http://proxy.example.org:3128."
+          if monitoring_heartbeat_proxy | trim is not match('(http://[^/ ]+:[0-9]{1,5}/?)?$') else '',
         "monitoring_heartbeat_interval is '%s', but must be 5 to 3600 seconds." % monitoring_heartbeat_interval
           if not 5 <= monitoring_heartbeat_interval | egi.secrets.integer <= 3600 else '',
         "monitoring_login_probe_interval is '%s', but must be 5 to 3600 seconds." % monitoring_login_probe_interval

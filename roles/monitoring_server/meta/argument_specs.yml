@@ -37,6 +37,11 @@ argument_specs:
         description: >-
           URL at a service such as Healthchecks or Uptime Kuma. Alertmanager posts to it each minute while it and Prometheus work, and
           alerts can be sent. Encrypt it with C(ansible-vault).
+      monitoring_server_heartbeat_proxy:
+        type: str
+        default: ""
+        no_log: true
+        description: HTTP proxy for O(monitoring_server_heartbeat_url), such as C(http://proxy.example.org:3128).
       monitoring_server_retention:
         type: str
         default: 90d

@@ -14,8 +14,12 @@
 
 - name: Validate the URLs of the webhook and the heartbeat
   ansible.builtin.assert:
-    that: "[monitoring_server_webhook, monitoring_server_heartbeat_url] | reject('match', '$|https?://[^/]') | length == 0"
-    fail_msg: monitoring_server_webhook and monitoring_server_heartbeat_url must begin with https:// or http://. Nothing was changed.
+    that: >-
+      [monitoring_server_webhook, monitoring_server_heartbeat_url, monitoring_server_heartbeat_proxy]
+      | reject('match', '$|https?://[^/]') | length == 0
+    fail_msg: >-
+      monitoring_server_heartbeat_proxy, monitoring_server_webhook and monitoring_server_heartbeat_url must begin with https:// or http://.
+      Nothing was changed.
     quiet: true
 
 - name: Check that the CA of the service can be read

@@ -1,4 +1,4 @@
-# Gives the settings of plugins/module_utils/programs/node_check/main.py to the role monitoring. Contacts no host.
+# Gives the settings of plugins/module_utils/health/local.py to the role monitoring. Contacts no host.
 - name: Set the settings of the node's own check
   ansible.builtin.set_fact:
     vault_server_check_settings:

@@ -24,11 +24,11 @@ import pytest
 
 from ansible_collections.egi.secrets.plugins.module_utils.client.transport import Secret
 from ansible_collections.egi.secrets.plugins.module_utils.errors import CeremonyError, SecretsError
+from ansible_collections.egi.secrets.plugins.module_utils.health.checks.keys import root_todo
 from ansible_collections.egi.secrets.plugins.module_utils.keys import root_shares
 from ansible_collections.egi.secrets.plugins.module_utils.keys.pgp import encrypt, load_public_key
 from ansible_collections.egi.secrets.plugins.module_utils.node import root_record
 from ansible_collections.egi.secrets.plugins.module_utils.products import OPENBAO
-from ansible_collections.egi.secrets.plugins.module_utils.status import root_status
 from ansible_collections.egi.secrets.plugins.plugin_utils import arguments
 from tests.integration.ceremony import OPERATORS, Ceremony
 from tests.integration.interrupt import interrupted
@@ -368,7 +368,7 @@ def test_a_node_that_is_active_again_still_has_its_attempt(turns: Turns) -> None
     assert any("another node became active" in message for message in turns.turn()["messages"])
     while turns.active is not before:
         turns.step_down()
-    todo = root_status.todo([turns.record], [{"started": True, "nonce": nonce}], time.time())
+    todo = root_todo([turns.record], [{"started": True, "nonce": nonce}], time.time())
     assert "unknown attempt" not in str(todo)
     told = turns.turn("bob", "alice")
     assert [message for message in told["messages"] if "still had an earlier attempt" in message]

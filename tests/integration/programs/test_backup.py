@@ -29,6 +29,7 @@ import pytest
 
 from ansible_collections.egi.secrets.plugins.module_utils.client.transport import Secret
 from ansible_collections.egi.secrets.plugins.module_utils.errors import CeremonyError, RefusedError
+from ansible_collections.egi.secrets.plugins.module_utils.health.checks.backups import backups_todo
 from ansible_collections.egi.secrets.plugins.module_utils.keys import unseal
 from ansible_collections.egi.secrets.plugins.module_utils.keys.bundle import Bundle
 from ansible_collections.egi.secrets.plugins.module_utils.keys.initialise import Plan, make_bundle
@@ -51,7 +52,7 @@ from ansible_collections.egi.secrets.plugins.module_utils.programs.backup import
 from ansible_collections.egi.secrets.plugins.module_utils.programs.backup.errors import BackupError
 from ansible_collections.egi.secrets.plugins.module_utils.programs.backup.settings import SSH_KEY, Member, Settings, load
 from ansible_collections.egi.secrets.plugins.module_utils.recovery import lost_secrets
-from ansible_collections.egi.secrets.plugins.module_utils.status.backups import backups_todo, to_open
+from ansible_collections.egi.secrets.plugins.module_utils.status.backups import to_open
 from ansible_collections.egi.secrets.plugins.plugin_utils.operation import Operation
 from shared.history import unpack
 from tests.integration import secrets

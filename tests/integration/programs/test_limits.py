@@ -12,6 +12,7 @@ import pytest
 import requests
 
 from ansible_collections.egi.secrets.plugins.module_utils.errors import RefusedError
+from ansible_collections.egi.secrets.plugins.module_utils.health.checks.limits import limits_todo
 from ansible_collections.egi.secrets.plugins.module_utils.programs.backup.limits import audit_log, budgets, settings, tally
 from ansible_collections.egi.secrets.plugins.module_utils.programs.backup.limits.api import Api
 from ansible_collections.egi.secrets.plugins.module_utils.programs.backup.limits.settings import MB, Limits
@@ -19,7 +20,6 @@ from ansible_collections.egi.secrets.plugins.module_utils.programs.backup.limits
 from ansible_collections.egi.secrets.plugins.module_utils.programs.backup.settings import Member, Settings
 from ansible_collections.egi.secrets.plugins.module_utils.programs.common import audit_files
 from ansible_collections.egi.secrets.plugins.module_utils.reconcile.budgets import POLICIES
-from ansible_collections.egi.secrets.plugins.module_utils.status.limits import limits_todo
 from tests.integration.checkin import WITH_ENTITLEMENTS
 from tests.integration.configured import OPERATOR
 from tests.integration.plugins import REPOSITORY

@@ -15,6 +15,7 @@ from typing import Any
 
 import pytest
 
+from ansible_collections.egi.secrets.plugins.module_utils.health import local
 from ansible_collections.egi.secrets.plugins.module_utils.node import renewal_record
 from ansible_collections.egi.secrets.plugins.module_utils.programs.node_check import main as node_check
 from tests.integration.renewal.sites import GENERIC, Pebble, Site
@@ -203,7 +204,8 @@ def test_the_nodes_check_gives_the_lifetime_and_a_failure_to_the_alerts(site: Si
     options |= {"name": site.server.fqdn, "ca": site.trust, "cluster_port": site.server.cluster_port}
 
     def metrics() -> dict[str, str]:
-        lines = node_check.metrics({"node": "n0", "options": options, "member": options, "firewall_file": missing})
+        settings = {"node": "n0", "options": options, "member": options, "firewall_file": missing}
+        lines = node_check.metrics(local.read(settings | {"members": [{"node": "n0", "site": "a"}]}, site.home / "apt"))
         return {name: value for name, _, value in (line.rpartition(" ") for line in lines)}
 
     site.renew()

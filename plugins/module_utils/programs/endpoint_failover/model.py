@@ -21,7 +21,6 @@ MAX_TIME = 253_402_300_000.0
 T = TypeVar("T")
 
 NEVER = float("-inf")
-ROLLING_RESTART = "the rolling restart"  # holds sites by this name, and needs an operator if it has stopped
 
 
 class ProbeStatus(enum.StrEnum):

@@ -1,56 +1,54 @@
-"""The requests of a heartbeat: to its receiver, and to the other nodes."""
+"""The requests to the receiver of the heartbeats.
+
+Sources: https://healthchecks.io/docs/http_api/, and server/routers/api-router.js of Uptime Kuma.
+"""
 
 from __future__ import annotations
 
-import ssl
-import time
-from collections.abc import Mapping
-from http.client import HTTPConnection, HTTPSConnection
-from urllib.parse import urlsplit
+import re
+import urllib.request
+from urllib.parse import parse_qsl, urlencode, urlsplit
 
-from ...status.heartbeat import Peer
 from ..common import http_client
 
+KUMA_PATIENCE = 600  # s. Uptime Kuma takes a reason only with `down`, which it reports at once: a reboot must fit in
 _TIMEOUT = 10.0  # s
-_PEER_TIMEOUT = 3.0
 _ACCEPTED = range(200, 300)
-_UNKNOWN_CHECK = b"OK (not found)"  # with status 200: https://healthchecks.io/docs/http_api/
+_UNKNOWN_CHECK = b"OK (not found)"  # Healthchecks sends this with status 200
+_HEALTHCHECKS = re.compile(r"(hc-ping\.com|.*/ping)/([0-9a-f-]{36}|[\w-]{22}/[\w-]+)/?")
 
 
-def call(url: str) -> str:
-    """Call a heartbeat URL. Return why it was not accepted, without the secret part of the URL; empty if it was.
+def call(url: str, proxy: str = "", body: bytes | None = None) -> str:
+    """Call a URL. Return why it was not accepted, without the secret part of the URL; empty if it was.
 
-    The request has no content, so nothing about users leaves the service. A redirect could lead to a login page, and counts
-    as a refusal.
+    A redirect could lead to a login page, and counts as a refusal.
     """
-    parts = urlsplit(url)
-    connection = (HTTPSConnection if parts.scheme == "https" else HTTPConnection)(parts.netloc, timeout=_TIMEOUT)
+    host, opener = urlsplit(url).hostname, urllib.request.OpenerDirector()
+    opener.add_handler(urllib.request.ProxyHandler({"http": proxy, "https": proxy} if proxy else {}))
+    opener.add_handler(urllib.request.HTTPHandler())
+    opener.add_handler(urllib.request.HTTPSHandler())
+    opener.addheaders = [("User-Agent", "secrets-heartbeat")]
     try:
-        with http_client.request(
-            connection, "GET", (parts.path or "/") + (f"?{parts.query}" if parts.query else "")
-        ) as answer:
+        with opener.open(url, body, _TIMEOUT) as answer:
             status, start = answer.status, answer.read(len(_UNKNOWN_CHECK))
     except OSError as error:
-        return f"{parts.hostname} does not answer: {error}"
+        return f"{host} does not answer{' through the proxy' if proxy else ''}: {getattr(error, 'reason', error)}"
     except http_client.FAILURES as error:  # their messages can have the URL
-        return f"the request to {parts.hostname} has failed: {type(error).__name__}"
+        return f"the request to {host} has failed: {type(error).__name__}"
     if status not in _ACCEPTED:
-        return f"{parts.hostname} answers with HTTP {status}"
-    return f"{parts.hostname} does not know this URL" if start == _UNKNOWN_CHECK else ""
+        return f"{host} answers with HTTP {status}"
+    return f"{host} does not know this URL" if start == _UNKNOWN_CHECK else ""
 
 
-def ask(member: Mapping[str, str], ca_file: str) -> Peer:
-    """Ask another node, which has `api` (a URL) and `address`, for its state and its time."""
-    url, sent = urlsplit(member["api"]), time.time()
-    try:
-        trusted = ssl.create_default_context(cafile=ca_file)
-        connection = http_client.TlsConnection(
-            url.hostname or "", url.port, trusted, _PEER_TIMEOUT, address=member["address"]
-        )
-        with http_client.request(connection, "GET", "/v1/sys/health") as answer:
-            health = http_client.json_object(answer.read())
-        # The server tells whole seconds.
-        least, most = health["server_time_utc"] - time.time(), health["server_time_utc"] + 1 - sent
-    except (*http_client.FAILURES, KeyError, TypeError):
-        return Peer()
-    return Peer(bool(health.get("sealed")), ((least + most) / 2, (most - least) / 2))
+def explain(url: str, reason: str, silent_for: float, proxy: str = "") -> None:
+    """Tell the receiver why a URL has been silent for so many seconds. If that fails, the silence still raises the alarm.
+
+    An unknown receiver gets nothing, because it could take any request for a heartbeat.
+    """
+    parts = urlsplit(url)
+    query = dict(parse_qsl(parts.query))
+    if _HEALTHCHECKS.fullmatch(parts.netloc + parts.path):
+        # Unlike /fail, this keeps the operator's grace time. The notification shows the body of the last request.
+        call(parts._replace(path=f"{parts.path.rstrip('/')}/log").geturl(), proxy, reason.encode())
+    elif "/api/push/" in parts.path and query.get("status") == "up" and silent_for >= KUMA_PATIENCE:
+        call(parts._replace(query=urlencode(query | {"status": "down", "msg": reason})).geturl(), proxy)

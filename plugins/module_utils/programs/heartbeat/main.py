@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import hashlib
 import json
 import sys
 import time
@@ -9,52 +10,79 @@ from collections.abc import Mapping
 from pathlib import Path
 from typing import Any
 
-from ...node import report, state
-from ...status import heartbeat
+from ...health import local
+from ...health.facts import Facts
+from ...health.model import NODE, Finding
 from ..common import files
-from . import calls
+from . import calls, routing, sharing
 
 SETTINGS = Path("/etc/secrets-heartbeat/settings.json")
 REPORT = Path("/var/lib/secrets-heartbeat/report.json")
-_CHECKER = Path("/etc/endpoint-failover")
+_OWN_JOB = ("unit", "secrets-heartbeat.service")
 
 
-def look(settings: Mapping[str, Any]) -> heartbeat.View:
-    """Read this node as the status does, and ask the others.
+def beat(facts: Facts, settings: Mapping[str, Any], report_file: Path) -> int:
+    """Call the URLs that are due, and write the report. Return 1 if the receiver does not watch this node.
 
     Args:
-        settings: those of the program node_check, and `members`, each with `node`, `site`, `api`, `address` and `url`.
+        facts: of this node.
+        settings: `node`, `members` (each with `node` and `url`), `service_url`, `warning_url`, `proxy` and `interval` (s).
+        report_file: also keeps what the next run needs.
     """
-    node, members = settings["node"], settings["members"]
-    options = settings["options"] | {"firewall_definition": state.text_of(Path(settings["firewall_file"]))}
-    return heartbeat.View(
-        node=node,
-        sites={each["node"]: each["site"] for each in members},
-        parts=report.read(["vault"], options, settings["member"], {}),
-        peers={each["node"]: calls.ask(each, options["ca"]) for each in members if each["node"] != node},
-        has_checker=_CHECKER.exists(),
-    )
-
-
-def beat(view: heartbeat.View, urls: Mapping[str, str], report_file: Path) -> int:
-    """Call the URLs that are due, and write the report. Return 1 if the receiver does not watch this node."""
-    held, called = heartbeat.in_maintenance(view), files.read_or_empty(report_file).get("called")
-    problems = [] if view.node in held else [each.what for each in heartbeat.problems(view)]
-    due = [node for node, url in urls.items() if url and (node in held or (node == view.node and not problems))]
-    errors = {node: calls.call(urls[node]) for node in due}
-    if errors.get(view.node) == "":
-        called = time.time()
-    files.write(report_file, json.dumps({"time": time.time(), "called": called, "problems": problems}), durable=False)
-    for problem in problems:
-        print(f"Silent: {problem}")
-    for node, error in errors.items():
-        if error:
-            print(f"The heartbeat of {node} was not accepted: {error}. Check monitoring_heartbeat_urls.")
-    if problems and not called:
+    node, now, proxy = settings["node"], time.time(), settings["proxy"]
+    of_nodes = {each["node"]: each["url"] for each in settings["members"] if each["url"]}
+    urls = routing.Urls(of_nodes, settings["service_url"], settings["warning_url"])
+    names = {url: name for name, url in (*of_nodes.items(), ("the service", urls.service), ("the warnings", urls.warning))}
+    kept: dict[str, Any] = {"called": None, "calls": {}} | files.read_or_empty(report_file) | {"time": now, "refused": []}
+    findings = [each for each in local.findings(facts) if _OWN_JOB not in each.labels]
+    kept["record"] = routing.record_of(node, findings, kept.get("record"), now)
+    due = _due(facts, settings, urls, kept)
+    is_well = facts.has_leader and not any(each.check.channel == NODE for each in findings)
+    for url, reasons in due.items():
+        key = hashlib.sha256(url.encode()).hexdigest()[:16]
+        # A receiver raises no alarm before the first call.
+        is_new = key not in kept["calls"] and is_well and (url == of_nodes[node] or url not in of_nodes.values())
+        if reasons and not is_new:
+            print(f"The heartbeat of {names[url]} is silent: {'; '.join(reasons)}.")
+            calls.explain(url, "; ".join(reasons), now - kept["calls"].get(key, now), proxy)
+        elif error := calls.call(url, proxy):
+            kept["refused"].append(f"The heartbeat of {names[url]} was not accepted: {error}. Check its URL, and the proxy.")
+        else:
+            kept["calls"][key] = now
+            kept["called"] = now if url == of_nodes[node] else kept["called"]
+    kept["problems"] = _messages(due.get(of_nodes[node], []), findings)
+    files.write(report_file, json.dumps(kept), durable=False)
+    for line in (*(f"Silent: {each}" for each in kept["problems"]), *kept["refused"]):
+        print(line)
+    if kept["problems"] and not kept["called"]:
         print("No heartbeat was ever sent, and a receiver waits for the first one before it raises alarms.")
-    return int(any(errors.values()) or not called)
+    return int(bool(kept["refused"]) or not kept["called"])
+
+
+def _due(facts: Facts, settings: Mapping[str, Any], urls: routing.Urls, kept: dict[str, Any]) -> dict[str, list[str]]:
+    """Share this node's record, and return URL → reasons not to call it. The others' records are updated in `kept`."""
+    node, record, held, interval = settings["node"], kept["record"], facts.maintenance, settings["interval"]
+    if not facts.has_leader:  # the other nodes call for one that is under maintenance
+        own = [reason for reason, each in record["alarms"].items() if each["channel"] == NODE]
+        return {} if node in held else {urls.nodes[node]: own or [f"{node} does not serve"]}
+    try:
+        others = sharing.exchange(node, record, [name for name in urls.nodes if name != node])
+        kept.update(others=others, shared=record["time"], not_shared="")
+    except OSError as error:
+        if not routing.is_fresh(kept.get("shared", 0), record["time"], interval):  # an election takes less time
+            kept["not_shared"] = str(error).rstrip(".")
+            return routing.due_alone(node, record, held, urls)
+    return routing.due(node, kept["others"] | {node: record}, held, urls, interval)
+
+
+def _messages(reasons: list[str], findings: list[Finding]) -> list[str]:
+    """Return this node's full messages for these reasons. Of another node's problem, only the reason is known."""
+    found = []
+    for reason in reasons:
+        found += [each.what for each in findings if each.check.name == reason.split()[0]] or [f"{reason}."]
+    return list(dict.fromkeys(found))
 
 
 if __name__ == "__main__":
     given = json.loads(SETTINGS.read_text(encoding="utf-8"))
-    sys.exit(beat(look(given), {each["node"]: each["url"] for each in given["members"]}, REPORT))
+    sys.exit(beat(local.read(given), given, REPORT))

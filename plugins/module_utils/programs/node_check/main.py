@@ -12,85 +12,53 @@ from collections.abc import Iterator, Mapping
 from pathlib import Path
 from typing import Any
 
-from ...node import member_state, renewal_record, state, units, updates
-from ...node.problems import node_todo
-from ...node.tls_problems import served_by, soonest
-from ...node.unit_problems import is_excused, steady_for
-from ..common import commands
+from ...health import catalogue, local
+from ...health.checks import certificates, keys, units, updates
+from ...health.facts import Facts
+from ...health.model import METRIC, Finding
+from ...node import renewal_record
+from ...node.certificates import served_by, soonest
 from ..common.metrics import line
-from ..common.report import NODE_PROBLEM
 
-_UPDATES = Path("/var/lib/secrets-metrics/node/updates")
-_APT_SECONDS = 60.0
+_APT_CACHE = Path("/var/lib/secrets-metrics/node/updates")
 
 
-def metrics(settings: Mapping[str, Any]) -> Iterator[str]:
-    """Yield the lines of the metrics.
+def metrics(facts: Facts) -> Iterator[str]:
+    """Yield the lines of the metrics of a node: 0 for each check that passes, and 1 for each finding."""
+    findings = local.findings(facts)
+    for check in catalogue.checks().values():
+        if not check.unseen:
+            found = dict.fromkeys(each.labels for each in findings if each.check == check)
+            for labels in found or [()]:
+                yield line(
+                    METRIC, int(bool(found)), check=check.name, severity=check.severity, scope=check.scope, **dict(labels)
+                )
+    (parts,) = facts.parts.values()
+    yield from dict.fromkeys(_single_metrics(findings, parts["state"], parts["member"]))
 
-    Args:
-        settings: `node` (Raft node id), `options` (of the module node_state), `member` (options of the module member_state),
-            and `firewall_file`. The firewall is compared with that file, because the members can change without this role.
-    """
-    firewall = {"firewall_definition": state.text_of(Path(settings["firewall_file"]))}
-    node, member = state.Node.from_options(settings["options"] | firewall), settings["member"]
-    found = state.read_state(node, with_binary=False)
-    found["restart_pending"] = []  # it has an alert of its own, and the version in the settings can be old
-    for todo in dict.fromkeys(node_todo(settings["node"], found, has_checkers=False)):
-        if todo.alert == NODE_PROBLEM:
-            yield line("secrets_node_problem", 1, what=" ".join(todo.what.split()), runbook=todo.runbook)
-    if certificate := soonest(served_by(found)) or found["tls"]["file"]:
+
+def _single_metrics(findings: list[Finding], state: Mapping[str, Any], member: Mapping[str, Any]) -> Iterator[str]:
+    """Yield the metrics that Prometheus compares between nodes, and those that the rules of release 1.2.0 read."""
+    failing, bundle = {each.check for each in findings}, member["bundle"]
+    for each in findings:
+        if each.alert == "SecretsNodeProblem":
+            yield line("secrets_node_problem", 1, **dict(each.labels), runbook=each.runbook)
+    yield from (line("secrets_unit_failed", 1, **dict(each.labels)) for each in findings if each.check == units.FAILED)
+    yield line("secrets_test_alarm", int(units.TEST in failing))
+    yield line("secrets_updates_overdue", int(updates.OVERDUE in failing))
+    if certificate := soonest(served_by(state)) or state["tls"]["file"]:
         yield line("secrets_certificate_lifetime_seconds", round(certificate["lifetime_seconds"]))
-    if renewal_record.renews(found):
-        yield line("secrets_certificate_renewal_failed", int(bool(renewal_record.problem(found))))
-    bundle = state.text_of(Path(member["bundle"]))
+    if renewal_record.renews(state):
+        yield line("secrets_certificate_renewal_failed", int(certificates.NOT_RENEWED in failing))
     yield line("secrets_unseal_bundle", 1, digest=hashlib.sha256(bundle.encode()).hexdigest()[:12] if bundle else "none")
-    root = member_state.root_attempt(node.socket, member["attempt_path"], member["root_record"])
-    for what, is_open in open_ceremonies(_object(bundle), _object(root["record"]), root["attempt"] or {}).items():
-        yield line("secrets_ceremony_open", int(is_open), what=what)
-    if units.registered():
-        yield from host_metrics(found, _UPDATES)
-    yield line("secrets_node_check_timestamp_seconds", round(found["time"]))
-
-
-def host_metrics(found: Mapping[str, Any], kept: Path) -> Iterator[str]:
-    """Yield the metrics of the units and of Debian's updates.
-
-    Args:
-        found: the state of the node.
-        kept: file for the answer of apt.
-    """
-    read, steady = units.read(), steady_for([found])
-    for fault in read["faults"]:
-        if not is_excused(fault, steady):  # the reason is no label: it changes, and can name a user
-            yield line("secrets_unit_failed", 1, unit=fault["unit"])
-    yield line("secrets_test_alarm", int(read["test_alarm"]))
-    printed = commands.run(["env", f"kept={kept}", "sh", "-c", updates.SCRIPT], _APT_SECONDS).stdout.splitlines()
-    yield line("secrets_updates_overdue", int(updates.HostUpdates.from_simulation(printed).overdue))
-
-
-def open_ceremonies(bundle: Mapping[str, Any], record: Mapping[str, Any], attempt: Mapping[str, Any]) -> dict[str, bool]:
-    """Return whether the operators have left each ceremony unfinished.
-
-    Args:
-        bundle: the node's unseal bundle.
-        record: its record of generate_root.
-        attempt: the server's attempt to make a root token.
-    """
-    being_made = attempt.get("started") or record.get("message") or (record.get("nonce") and not record.get("accessor"))
-    return {
-        "installation": bool(bundle) and not bundle.get("root_token", {}).get("revoked_at"),
-        "rekey": bool(bundle.get("pending") or bundle.get("previous")),
-        "attempt to make a root token": bool(being_made),
-    }
-
-
-def _object(text: str) -> dict[str, Any]:
-    try:
-        content = json.loads(text)
-    except ValueError:
-        return {}
-    return content if isinstance(content, dict) else {}
+    first_token = keys.bundle_in(bundle).get("root_token")
+    yield line(
+        "secrets_ceremony_open", int(first_token is not None and not first_token.get("revoked_at")), what="installation"
+    )
+    yield line("secrets_ceremony_open", int(keys.REKEY in failing), what="rekey")
+    yield line("secrets_ceremony_open", int(keys.ROOT_ATTEMPT in failing), what="attempt to make a root token")
+    yield line("secrets_node_check_timestamp_seconds", round(state["time"]))
 
 
 if __name__ == "__main__":
-    print("\n".join(metrics(json.loads(Path(sys.argv[1]).read_text()))))
+    print("\n".join(metrics(local.read(json.loads(Path(sys.argv[1]).read_text()), _APT_CACHE))))

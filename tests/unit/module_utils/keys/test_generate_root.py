@@ -16,6 +16,7 @@ from hypothesis import strategies as st
 from ansible_collections.egi.secrets.plugins.module_utils.client import nodes
 from ansible_collections.egi.secrets.plugins.module_utils.client.transport import Secret
 from ansible_collections.egi.secrets.plugins.module_utils.errors import CeremonyError, NodeError, RefusedError
+from ansible_collections.egi.secrets.plugins.module_utils.health.checks.keys import root_todo
 from ansible_collections.egi.secrets.plugins.module_utils.keys import root_grant, root_shares
 from ansible_collections.egi.secrets.plugins.module_utils.keys.root_grant import (
     TokenResult,
@@ -38,7 +39,6 @@ from ansible_collections.egi.secrets.plugins.module_utils.node.root_attempt impo
 )
 from ansible_collections.egi.secrets.plugins.module_utils.node.root_record import Record
 from ansible_collections.egi.secrets.plugins.module_utils.products import AUDIT_LOG
-from ansible_collections.egi.secrets.plugins.module_utils.status import root_status
 
 OURS, THEIRS = "A" * 40, "B" * 40
 RECORD = Record("alice", OURS, "b" * 64, since=100.0, written=100.0)
@@ -456,7 +456,7 @@ def test_a_failed_search_is_recorded_when_the_token_is_discarded(made: Record, t
 def test_show_status_reports_attempts_and_tokens(
     record: Record | None, attempts: list[dict[str, object]], expected: list[str]
 ) -> None:
-    told = root_status.todo([record.render()] if record else [], attempts, 400.0)
+    told = root_todo([record.render()] if record else [], attempts, 400.0)
     assert len(told) == len(expected)
     assert all(words in each.what for words, each in zip(expected, told, strict=True))
     assert all((each.alert == "SecretsRootTokenUsed") == ("has a root token" in each.what) for each in told)

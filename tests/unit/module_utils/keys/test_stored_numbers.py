@@ -73,7 +73,7 @@ def test_the_status_says_what_to_do(monkeypatch, role, threshold, unproven, advi
     nothing = SimpleNamespace(notes=[], todo=[], not_checked=[])
     monkeypatch.setattr(service_status, "dataclasses", SimpleNamespace(replace=lambda status, **_: status))
 
-    service_status.service_status([host | {"vault_cluster_member": {"bundle": "any"}}])
+    service_status.service_status([host | {"vault_cluster_member": {"bundle": bundle.render()}}])
 
     assert [advice in each.what for each in found if "cluster stores" in each.what] == ([True] if advice else [])
 

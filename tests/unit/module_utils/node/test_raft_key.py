@@ -4,7 +4,8 @@ from __future__ import annotations
 
 import pytest
 
-from ansible_collections.egi.secrets.plugins.module_utils.node.raft_key import raft_key_todo, written
+from ansible_collections.egi.secrets.plugins.module_utils.health.checks.clocks import raft_key_todo
+from ansible_collections.egi.secrets.plugins.module_utils.node.raft_key import written
 
 NOW = 1_800_000_000  # 2027-01-15 08:00 UTC
 

@@ -10,7 +10,6 @@ from pathlib import Path
 import pytest
 import yaml
 
-from ansible_collections.egi.secrets.plugins.module_utils.programs.node_check.main import open_ceremonies
 from ansible_collections.egi.secrets.plugins.module_utils.status.report import status_of
 from ansible_collections.egi.secrets.plugins.module_utils.status.screen import screen
 from tests.unit.module_utils.status.test_report import HEALTHY, REPORTS, REVOKED, SEALED, STOPPED, beside, hosts
@@ -93,22 +92,7 @@ def test_each_alert_that_the_status_names_exists():
     assert named - {rule["alert"] for rule in RULES} == set()
 
 
-def test_each_alert_is_in_the_documentation():
-    page = (ROOT / "docs/monitoring.md").read_text()
-    assert [rule["alert"] for rule in RULES if rule["labels"]["severity"] != "none" and rule["alert"] not in page] == []
-
-
-@pytest.mark.parametrize(
-    ("bundle", "record", "attempt", "expected"),
-    [
-        ({}, {}, {}, []),
-        ({"root_token": {"revoked_at": None}}, {}, {}, ["installation"]),
-        ({"pending": {"started": "today"}}, {}, {}, ["rekey"]),
-        ({}, {"nonce": "n"}, {}, ["attempt to make a root token"]),
-        ({}, {"nonce": "n", "accessor": "a"}, {}, []),
-        ({}, {}, {"started": True}, ["attempt to make a root token"]),
-    ],
-)
-def test_unfinished_ceremonies_reach_monitoring(bundle, record, attempt, expected):
-    found = open_ceremonies({"root_token": {"revoked_at": "2026-12-01"}} | bundle, record, attempt)
-    assert [name for name, is_open in found.items() if is_open] == expected
+def test_a_node_that_is_too_slow_for_the_controller_works_if_the_checkers_can_use_it():
+    status = with_ifca(UNREACHABLE | {"why": "Connection timed out during banner exchange"})
+    assert ("all healthy" in status.cluster, status.verdict) == (True, "warning")
+    assert "unseal" not in status.todo[0].what

@@ -21,7 +21,8 @@ def test_the_alarm_is_one_problem_also_during_maintenance(key: str, alert: str) 
     for report in reports:
         report["sites"]["ifca"]["hold"] = {"by": "alice", "until": 0, "why": "new disks"}
         report["alarms"] = [{"key": key, "text": "It is wrong.", "told": True}]
-    [todo] = status_of(those, REVOKED, (), replace(HEALTHY, checkers=reports)).todo
+    *others, todo = status_of(those, REVOKED, (), replace(HEALTHY, checkers=reports)).todo
+    assert [each.check.name for each in others] == ["ServerStopped"] * (key == "hold ifca"), "an old hold excuses nothing"
     assert (todo.alert, todo.what.partition(": ")[2]) == (alert, "It is wrong.")
 
 

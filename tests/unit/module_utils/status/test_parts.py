@@ -8,8 +8,9 @@ from http.server import BaseHTTPRequestHandler, HTTPServer
 
 import pytest
 
+from ansible_collections.egi.secrets.plugins.module_utils.health.checks.cluster import SEALED
+from ansible_collections.egi.secrets.plugins.module_utils.health.model import Report
 from ansible_collections.egi.secrets.plugins.module_utils.node import report
-from ansible_collections.egi.secrets.plugins.module_utils.programs.common.report import Report, Todo
 from ansible_collections.egi.secrets.plugins.plugin_utils import part_reports
 from tests.status_parts import status_with
 
@@ -32,7 +33,9 @@ def alert(name, severity="warning"):
     ],
 )
 def test_a_part_is_asked_only_where_it_is_declared(group, variables, asked):
-    assert list(part_reports.commands({"group_names": [group], **variables}.get)) == asked
+    assert [
+        each for each in part_reports.commands({"group_names": [group], **variables}.get) if each != "users_path"
+    ] == asked
 
 
 @pytest.mark.parametrize("printed", ["", "{", "[]"])
@@ -62,7 +65,7 @@ def test_a_host_outside_the_limit_is_not_checked(group):
 
 def test_an_alert_about_a_problem_that_is_listed_is_not_repeated():
     sent = {"a": {"alerts": [alert("SecretsNodeSealed"), alert("SecretsOldLoginsOpen")]}}
-    sealed, old = Todo("Sealed.", "page", "SecretsNodeSealed"), {"todo": ["Open."]}
+    sealed, old = SEALED.found("Sealed."), {"todo": ["Open."]}
     status = status_with("monitoring", "monitoring", sent, found=[sealed], migration_old_access=old)
     assert [each.what for each in status.todo] == ["Sealed.", "Open."]
     assert "still fires" in status_with("monitoring", "monitoring", sent).todo[0].what

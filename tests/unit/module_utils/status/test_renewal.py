@@ -7,15 +7,15 @@ from pathlib import Path
 
 import pytest
 
+from ansible_collections.egi.secrets.plugins.module_utils.health.checks.certificates import tls_todo
+from ansible_collections.egi.secrets.plugins.module_utils.health.model import Finding
 from ansible_collections.egi.secrets.plugins.module_utils.node import renewal_record
-from ansible_collections.egi.secrets.plugins.module_utils.node.tls_problems import tls_todo
-from ansible_collections.egi.secrets.plugins.module_utils.programs.common.report import Todo
-from tests.status_parts import status_with
+from tests.unit.module_utils.status.test_report import NOW, changed, tls
 
 DAY, HOUR = 86_400, 3600
 
 
-def problems(left: float, lifetime: float) -> list[Todo]:
+def problems(left: float, lifetime: float) -> list[Finding]:
     file = {"sha256": "a", "not_after": "then", "not_after_seconds": left * DAY, "lifetime_seconds": lifetime * DAY}
     tls = {"file": file, "listeners": [], "trust": [], "authorities": []}
     return tls_todo("n1", {"running": False, "time": 0, "tls": tls})
@@ -33,7 +33,7 @@ def test_the_warning_begins_in_the_last_quarter_and_the_last_30_days(left: int, 
     ("source", "error", "hours_later", "says"),
     [
         ("acme", "", 2, ""),
-        ("acme", "The CA is down.", 0, "n1 cannot renew its certificate. The CA is down."),
+        ("acme", "The CA is down.", 0, "vault-infn cannot renew its certificate. The CA is down."),
         ("node", "", 3, "No run has ended for 3.0 h"),
         ("acme", None, 3, "No run has ended for 3.0 h"),
         ("files", None, 3, ""),  # it only answers challenges of the others
@@ -48,5 +48,5 @@ def test_a_renewal_that_fails_or_does_not_run(
     renewal = renewal_record.read(tmp_path)
     assert renewal
 
-    found = status_with("renewal", "vault", {"n1": ""}, renewal=renewal, now=renewal["time"] + hours_later * HOUR).todo
+    found = changed(tls=tls(100) | {"renewal": renewal | {"time": NOW - hours_later * HOUR}}).todo
     assert [(each.alert, says in each.what) for each in found] == [("SecretsCertificateNotRenewed", True)] * bool(says)

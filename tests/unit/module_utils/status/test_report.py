@@ -8,11 +8,12 @@ from typing import Any
 
 import pytest
 
+from ansible_collections.egi.secrets.plugins.module_utils.health.checks.certificates import tls_todo
+from ansible_collections.egi.secrets.plugins.module_utils.health.checks.keys import DAMAGED
+from ansible_collections.egi.secrets.plugins.module_utils.health.model import Finding
 from ansible_collections.egi.secrets.plugins.module_utils.keys.bundle import RootToken
-from ansible_collections.egi.secrets.plugins.module_utils.node.pages import CEREMONY, UNSEAL
-from ansible_collections.egi.secrets.plugins.module_utils.node.tls_problems import tls_todo
+from ansible_collections.egi.secrets.plugins.module_utils.node.pages import UNSEAL
 from ansible_collections.egi.secrets.plugins.module_utils.node.updates import HostUpdates
-from ansible_collections.egi.secrets.plugins.module_utils.programs.common.report import Todo
 from ansible_collections.egi.secrets.plugins.module_utils.status.report import ServiceFacts, Status, status_of
 from ansible_collections.egi.secrets.plugins.module_utils.status.screen import WIDTH, clock, duration, screen
 from ansible_collections.egi.secrets.plugins.plugin_utils.service_status import service_status
@@ -271,9 +272,9 @@ def test_a_healthy_service_has_no_problems() -> None:
     assert status.todo == []
     assert status.notes == []
     lines = screen(status).splitlines()
-    assert "Nothing needs doing." in lines
-    assert lines[1].split("  ")[0] == "vault-iisas"
-    assert " ".join(lines[1].split()) == "vault-iisas iisas active 2.7.2 2 h yes 0 <10 ms 100 d 60 % 3 s -"
+    assert lines[0] == "Nothing needs doing."
+    assert lines[3].split("  ")[0] == "vault-iisas"
+    assert " ".join(lines[3].split()) == "vault-iisas iisas active 2.7.2 2 h yes 0 <10 ms 100 d 60 % 3 s -"
     assert "vault.example is at infn (DNS server 192.0.2.1: infn; 192.0.2.2: infn)." in lines
     assert "The newest verified backup is 25 min old, at vault-ifca." in lines
 
@@ -573,9 +574,9 @@ def test_every_line_fits_the_screen() -> None:
     those = hosts()
     those[1]["state"] = None
     those[0]["state"] |= {"restart_pending": ["a reason that is rather long " * 9]}
-    status = status_of(those, None, [Todo("The unseal bundle on vault-infn is damaged.", CEREMONY, "")], HEALTHY)
+    status = status_of(those, None, [DAMAGED.found("The unseal bundle on vault-infn is damaged.")], HEALTHY)
     assert max(map(len, screen(status).splitlines())) <= WIDTH
-    assert all(isinstance(todo, Todo) and todo.runbook.startswith("docs/") for todo in status.todo)
+    assert all(isinstance(todo, Finding) and todo.runbook.startswith("docs/") for todo in status.todo)
 
 
 def test_the_first_root_token_is_a_note_until_it_is_revoked() -> None:
@@ -591,9 +592,7 @@ def test_a_lost_bundle_is_a_note() -> None:
 
 
 def test_a_damaged_copy_of_the_bundle_is_a_problem() -> None:
-    assert "damaged" in screen(
-        status_of(hosts(), REVOKED, [Todo("The unseal bundle on vault-infn is damaged.", CEREMONY, "")])
-    )
+    assert "damaged" in screen(status_of(hosts(), REVOKED, [DAMAGED.found("The unseal bundle on vault-infn is damaged.")]))
 
 
 def test_durations() -> None:

@@ -10,6 +10,9 @@ from ansible.parsing.vault import EncryptedString
 
 from ansible_collections.egi.secrets.plugins.filter.files import program_files
 from ansible_collections.egi.secrets.plugins.filter.hosts import with_report
+from ansible_collections.egi.secrets.plugins.module_utils.health.checks import units
+from ansible_collections.egi.secrets.plugins.module_utils.health.facts import Facts
+from ansible_collections.egi.secrets.plugins.module_utils.health.model import Report
 from ansible_collections.egi.secrets.plugins.module_utils.node import program_versions, unit_start
 from ansible_collections.egi.secrets.plugins.module_utils.node.updates import HostUpdates
 from ansible_collections.egi.secrets.plugins.module_utils.products import PRODUCTS
@@ -31,7 +34,10 @@ def host(name, group="vault", *, faults=(), programs=(), report=None, **node):
 
 
 def status(*hosts):
-    return with_reports(Status([], "", ""), list(units_status.reports(hosts)))
+    parts = {each["inventory_hostname"]: each["vault_server_report"].get("parts", {}) for each in hosts}
+    nodes = [each["inventory_hostname"] for each in hosts if "vault" in each["group_names"]]
+    facts = Facts(hosts=[{"node_id": name, "state": parts[name].get("state")} for name in nodes], parts=parts)
+    return with_reports(Status([], "", ""), [Report.of(units.findings(facts)), *units_status.reports(hosts)])
 
 
 def elected(seconds_ago):

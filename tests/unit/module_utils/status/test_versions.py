@@ -5,8 +5,8 @@ from pathlib import Path
 import pytest
 import yaml
 
+from ansible_collections.egi.secrets.plugins.module_utils.health.model import Report
 from ansible_collections.egi.secrets.plugins.module_utils.node import version
-from ansible_collections.egi.secrets.plugins.module_utils.programs.common.report import Report
 from ansible_collections.egi.secrets.plugins.plugin_utils import older_controller
 from ansible_collections.egi.secrets.plugins.plugin_utils.part_reports import Reading
 from ansible_collections.egi.secrets.plugins.plugin_utils.status_parts import server_release

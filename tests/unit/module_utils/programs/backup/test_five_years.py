@@ -11,6 +11,7 @@ from pathlib import Path
 
 import pytest
 
+from ansible_collections.egi.secrets.plugins.module_utils.health.checks.limits import limits_todo
 from ansible_collections.egi.secrets.plugins.module_utils.programs.backup import send
 from ansible_collections.egi.secrets.plugins.module_utils.programs.backup.clocks import DAY, HOUR, Elapsed
 from ansible_collections.egi.secrets.plugins.module_utils.programs.backup.history import low_rooms
@@ -19,7 +20,6 @@ from ansible_collections.egi.secrets.plugins.module_utils.programs.backup.limits
 from ansible_collections.egi.secrets.plugins.module_utils.programs.backup.storage import Stored
 from ansible_collections.egi.secrets.plugins.module_utils.programs.endpoint_failover.model import Hold
 from ansible_collections.egi.secrets.plugins.module_utils.status.backups import to_open
-from ansible_collections.egi.secrets.plugins.module_utils.status.limits import limits_todo
 from tests.unit.module_utils.programs.backup.receiver import BEGIN, GB, MB, MEMBERS, YEAR, Host, settings_of
 
 pytestmark = pytest.mark.long

@@ -9,6 +9,7 @@ from pathlib import Path
 import pytest
 
 from ansible_collections.egi.secrets.plugins.module_utils.failover import moves
+from ansible_collections.egi.secrets.plugins.module_utils.health.checks import names as status_names
 from ansible_collections.egi.secrets.plugins.module_utils.node.checker_reports import Report
 from ansible_collections.egi.secrets.plugins.module_utils.programs.endpoint_failover import metrics, status
 from ansible_collections.egi.secrets.plugins.module_utils.programs.endpoint_failover.cycle import (
@@ -34,7 +35,6 @@ from ansible_collections.egi.secrets.plugins.module_utils.programs.endpoint_fail
 )
 from ansible_collections.egi.secrets.plugins.module_utils.programs.endpoint_failover.simulated_faults import SITES
 from ansible_collections.egi.secrets.plugins.module_utils.programs.endpoint_failover.state import StateFile
-from ansible_collections.egi.secrets.plugins.module_utils.status import names as status_names
 from tests.unit.module_utils.programs.endpoint_failover.test_cycle import DEAD, GOOD, NAME, FakeEnvironment, only, reported
 
 ALIAS = Alias("alias.test", 443, NAME)

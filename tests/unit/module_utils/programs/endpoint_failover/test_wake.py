@@ -3,16 +3,15 @@ from __future__ import annotations
 import os
 from pathlib import Path
 
-from ansible_collections.egi.secrets.plugins.module_utils.node import report
+from ansible_collections.egi.secrets.plugins.module_utils.programs.endpoint_failover import wake
 from ansible_collections.egi.secrets.plugins.module_utils.programs.endpoint_failover.lock import Holder, Lock
 from tests.unit.module_utils.programs.endpoint_failover.between_runs import between_runs
 
 
 def test_between_two_runs_the_status_asks_the_next_one_for_a_check(tmp_path, monkeypatch):
-    monkeypatch.setattr(report, "_CHECKER_STATE", tmp_path)
-    monkeypatch.setattr(report, "_CHECKER", "echo the report")
+    monkeypatch.setattr(wake, "_CHECKER_STATE", tmp_path)
     with between_runs(tmp_path) as asked:
-        assert report._checker()["stdout"] == "the report\n"
+        wake.trigger_check()
         assert asked.readline() == "True\n"
 
 
@@ -23,12 +22,11 @@ def test_the_status_sends_no_signal_to_a_process_of_another_user(tmp_path, monke
         theirs.mkdir()
         os.chown(theirs, 65534, 65534)
     sent = []
-    monkeypatch.setattr(report, "_CHECKER_STATE", theirs)
-    monkeypatch.setattr(report, "_CHECKER", "echo the report")
+    monkeypatch.setattr(wake, "_CHECKER_STATE", theirs)
     # As if the other user had made the lock a link to ours.
-    monkeypatch.setattr(report, "Lock", lambda _: Lock(tmp_path))
+    monkeypatch.setattr(wake, "Lock", lambda _: Lock(tmp_path))
     monkeypatch.setattr(Holder, "signal", lambda _, number: sent.append(number))
     with between_runs(tmp_path):
         assert Lock(tmp_path).runs()
-        assert report._checker()["stdout"] == "the report\n"
+        wake.trigger_check()
     assert sent == []

@@ -1,0 +1,77 @@
+"""The audit log, and the events in it."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator, Mapping
+from typing import Any
+
+from ...node import pages
+from ..facts import Facts
+from ..model import (
+    CRITICAL,
+    FOUND,
+    HISTORY,
+    HOST,
+    SERVICE,
+    WARNING,
+    Check,
+    Finding,
+)
+
+AUDIT_SECONDS = 120.0  # age of the active node's last audit entry: checkers write every few seconds
+FAILED_LOGINS = 50  # in ten minutes
+
+# fmt: off
+# A request that its client cancels counts as a failure too. So failures must last, and be a quarter of all entries.
+# The third part: the active node has requests, but mtail reads nothing. Its counter exists only after the first line.
+FAILS = Check("AuditFails", CRITICAL, HOST, pages.FULL_DISK,
+    f"The audit log cannot be written, or the active node has written nothing for {AUDIT_SECONDS:g} s.", delay="2m",
+    promql=f"""increase(vault_audit_log_request_failure[1m]) > 0
+        unless increase(vault_audit_log_request_failure[1m]) < increase(vault_audit_log_request_count[1m]) / 4
+    or increase(vault_audit_log_response_failure[1m]) > 0
+        unless increase(vault_audit_log_response_failure[1m]) < increase(vault_audit_log_response_count[1m]) / 4
+    or secrets_logins_failed_total and on (instance) vault_core_active == 1
+        and on (instance) (increase(vault_audit_log_request_count[2m]) > 0 or endpoint_failover_last_check_timestamp_seconds)
+        unless on (instance) rate(mtail_log_lines_total[5m]) > 0
+    or on (instance) {FOUND}""")
+NOT_UNDERSTOOD = Check("AuditNotUnderstood", WARNING, HOST, pages.ASK_AUDIT,
+    "The audit log has lines in an unknown format. Alerts about logins and tokens can be missing.",
+    unseen=HISTORY, promql="increase(secrets_audit_lines_not_understood_total[10m]) > 0")
+# Entries wait, rsyslog has given up on the central host, or it does not run.
+NOT_SHIPPED = Check("AuditNotShipped", WARNING, HOST, pages.AUDIT,
+    "The audit log does not arrive at the central host. See `journalctl -u rsyslog` on the node.", delay="5m",
+    unseen=HISTORY, promql="""min_over_time(secrets_audit_shipping_queued[5m]) > 0
+    or secrets_audit_shipping_failed_total > 0 or time() - secrets_audit_shipping_timestamp_seconds > 90""")
+LOGINS = Check("LoginsFail", WARNING, SERVICE, pages.ASK_AUDIT,
+    f"More than {FAILED_LOGINS} logins failed in 10 minutes. Check-in may have changed its keys, or somebody is guessing.",
+    unseen=HISTORY, promql=f"sum(increase(secrets_logins_failed_total[10m])) > {FAILED_LOGINS}")
+TOKEN = Check("TokenProblem", WARNING, SERVICE, pages.ASK_AUDIT,
+    "A locker or a wrapped secret was opened twice, too late, never, or after a block. It may be stolen. To see whose it "
+    "is, run egi.secrets.operate.ask_audit -e tokens=true.",
+    unseen=HISTORY, promql="""increase(secrets_tokens_refused_total[10m]) > 0
+    or (time() - last_over_time(secrets_wrapped_expires_timestamp_seconds[1d]) > 0) < 3600
+        unless on (token) last_over_time(secrets_wrapped_opened[1d])""")
+ROOT_USED = Check("RootTokenUsed", CRITICAL, SERVICE, pages.REVOKE_ROOT,
+    "Somebody uses a root token. Make sure that it is an operator.",
+    unseen=HISTORY, promql="increase(secrets_root_token_requests_total[10m]) > 0")
+# fmt: on
+
+
+def findings(facts: Facts) -> Iterator[Finding]:
+    """Yield the problems of the active node's audit files. Standbys forward requests and write little."""
+    for name, state in facts.states.items():
+        if facts.members[name].active:
+            yield from _audit_todo(name, state, has_checkers=bool(facts.names) or facts.checker is not None)
+
+
+def _audit_todo(name: str, state: Mapping[str, Any], *, has_checkers: bool) -> list[Finding]:
+    found = []
+    for path, audit in state["audit"].items():
+        if audit is None:
+            found.append(f"The audit file {path} of the active node {name} does not exist.")
+        elif audit.get("open") is False:
+            what = f"The audit file {path} on {name} was replaced, and the server still writes to the old one."
+            found.append(f"{what} Reload it (systemctl reload on that host).")
+        elif has_checkers and (age := state["time"] - audit["modified"]) > AUDIT_SECONDS:
+            found.append(f"The active node {name} has written nothing to {path} for {age:.0f} s.")
+    return [FAILS.found(each, name) for each in found]

@@ -1,0 +1,243 @@
+"""Backups, and the operators' keys for them."""
+
+from __future__ import annotations
+
+import datetime as dt
+import statistics
+from collections.abc import Mapping
+from typing import Any
+
+from ...node import pages
+from ...node.backup_dates import TOLERANCE, dates, is_future
+from ..facts import Facts
+from ..model import (
+    COMPARISON,
+    FOUND,
+    HOST,
+    SERVICE,
+    WARNING,
+    Check,
+    Finding,
+)
+
+MISSED = 2  # backups in a row that a host may miss
+GRACE = 900.0  # seconds beside that, to send and verify one
+_DEPLOY = "Run egi.secrets.deploy.backup."
+_HOUR = 3600.0
+_DAY = 24 * _HOUR
+_REHEARSE = "egi.secrets.operate.rehearse_restore"
+REHEARSAL = 35 * _DAY  # seconds between two rehearsals of a restore: a month, and some days for the operators to meet
+KEY_WARNING = 60 * _DAY  # seconds before an operator's PGP key expires
+RAFT_KEY = 26 * _HOUR  # seconds after which the active node must have replaced the TLS key of Raft; it does so daily
+
+Reports = Mapping[str, Mapping[str, Any] | None]
+
+# A host that only stores backups runs no checks, so Prometheus reads the metrics of its backup job.
+_STORE, _ANY = '{job="secrets-backup"}', '{job=~"secrets|secrets-backup"}'
+
+# fmt: off
+MISSING = Check("BackupMissing", WARNING, SERVICE, pages.BACKUP,
+    f"No host has verified a backup for {MISSED + 1} times backup_interval.", delay="15m", unseen=COMPARISON,
+    promql=f"""time() - max(secrets_backup_verified_timestamp_seconds{_ANY} < time() + {TOLERANCE:g})
+    > {MISSED + 1} * max(secrets_backup_interval_seconds{_ANY})""")
+NOT_STORED = Check("BackupNotStored", WARNING, HOST, pages.BACKUP,
+    f"The newest backup is damaged, or older than {MISSED} times backup_interval and {GRACE / 60:g} min.", delay="15m",
+    promql=f"""{FOUND} or secrets_backup_newest_damaged{_STORE} == 1 or up{_STORE} unless
+    time() - secrets_backup_verified_timestamp_seconds{_STORE}
+    < {MISSED} * secrets_backup_interval_seconds{_STORE} + {GRACE:g}""")
+NOT_COPIED = Check("BackupNotCopied", WARNING, HOST, pages.BACKUP, "The backups are not copied to S3 or SFTP.",
+    delay="15m", promql=f"{FOUND} or secrets_backup_newest_copied{_STORE} == 0")
+FUTURE = Check("BackupFromFuture", WARNING, HOST, pages.CLOCK, "Backups have a date in the future.",
+    promql=f"{FOUND} or secrets_backup_future_dates{_STORE} > 0")
+ROOM_LOW = Check("BackupRoomLow", WARNING, HOST, pages.BACKUP, "Disk space for backups is low, so older ones are pruned.",
+    routine=True, promql=f"{FOUND} or secrets_backup_room_low{_STORE} > 0")
+NOT_REHEARSED = Check("RestoreNotRehearsed", WARNING, SERVICE, pages.REHEARSE,
+    f"No restore was rehearsed for {REHEARSAL / _DAY:g} days, or since the key shares were replaced.", unseen=COMPARISON,
+    promql=f"""time() - max(secrets_backup_rehearsed_timestamp_seconds{_ANY}) > {REHEARSAL:.0f}
+    or count(topk(1, secrets_backup_keys_timestamp_seconds) unless on (seal) secrets_backup_rehearsed_keys)
+        and max(secrets_backup_ever_rehearsed) == 1""")
+KEY_EXPIRES = Check("OperatorKeyExpires", WARNING, SERVICE, pages.BACKUP,
+    f"An operator's PGP key expires within {KEY_WARNING / _DAY:g} days.", labels=("operator",))
+KEY_UNUSABLE = Check("OperatorKeyUnusable", WARNING, SERVICE, pages.BACKUP,
+    "An operator's PGP key has expired or is revoked, and cannot decrypt new backups.", labels=("operator",))
+AUDIT_ALTERED = Check("AuditFilesAltered", WARNING, SERVICE, pages.AUDIT, "Rotated audit files are altered or missing.",
+    promql=f"{FOUND} or max(secrets_backup_audit_files_altered{_STORE}) > 0")
+RAFT_KEY_OLD = Check("RaftKeyNotReplaced", WARNING, SERVICE, pages.CLOCK,
+    f"The TLS key of Raft was not replaced for {RAFT_KEY / _HOUR:g} h. Do not restart any server.")
+# fmt: on
+
+
+def findings(facts: Facts) -> list[Finding]:
+    """Return the problems in what `secrets-backup status` prints on each host."""
+    return backups_todo(facts.backups, has_leader=facts.has_leader)
+
+
+def backups_todo(reports: Reports, *, has_leader: bool) -> list[Finding]:
+    """Return the problems with the backups, one for all hosts with the same cause.
+
+    Args:
+        reports: host that was reached → what `secrets-backup status` prints there; None if it prints nothing.
+        has_leader: without an active node, missing backups are no problem of their own.
+    """
+    without = ", ".join(host for host, report in reports.items() if report is None)
+    todo = [NOT_STORED.found(f"{without} cannot take or store backups. {_DEPLOY}", without)] if without else []
+    problems: dict[tuple[str, Check], list[str]] = {}
+    for host, report in reports.items():
+        if report:
+            problems.setdefault((_problem(host, report, reports, has_leader=has_leader), NOT_STORED), []).append(host)
+            problems.setdefault((_copy_problem(report), NOT_COPIED), []).append(host)
+            problems.setdefault((_date_problem(report), FUTURE), []).append(host)
+            problems.setdefault((_room_problem(report), ROOM_LOW), []).append(host)
+    todo += _key_todo(reports) + _rehearsal_todo(reports) + _audit_todo(reports) + _raft_key_todo(reports)
+    return todo + [
+        check.found(problem.replace("{}", ", ".join(hosts), 1), ", ".join(hosts))
+        for (problem, check), hosts in problems.items()
+        if problem
+    ]
+
+
+def _key_todo(reports: Reports) -> list[Finding]:
+    """Return the operators' PGP keys that cannot be used, or expire soon."""
+    found = []
+    for report in filter(None, reports.values()):
+        for key in report.get("operator_keys", []):  # older releases do not report them
+            name = key["operator"]
+            if key["problem"]:
+                what = f"{key['problem']}, so {name} cannot decrypt new backups"
+            elif key["expires"] and key["expires"] - report["now"] < KEY_WARNING:
+                what = f"expires on {dt.datetime.fromtimestamp(key['expires'], dt.UTC):%Y-%m-%d}"
+            else:
+                continue
+            what = f"The PGP key of {name} {what}. Put an extended or new key into pgp_key_file. {_DEPLOY}"
+            found.append((KEY_UNUSABLE if key["problem"] else KEY_EXPIRES).found(what, operator=name))
+    return list(dict.fromkeys(found))
+
+
+def _rehearsal_todo(reports: Reports) -> list[Finding]:
+    """Return whether the operators must open a backup with their shares again."""
+    known = [report for report in reports.values() if report]
+    if not known:
+        return []
+    last = last_rehearsal(reports)
+    since = last["time"] if last else min(report["installed"] for report in known)
+    backups = [each for report in known for each in dated(report, median_time(reports)) if each["verified"]]
+    newest = max(backups, key=arrival, default=None)
+    if last and newest and newest["seal"] != last["seal"]:
+        why = "The key shares were replaced since a restore was last rehearsed"
+    elif is_future(since, median_time(reports)):
+        why = "No restore was rehearsed since the installation, whose date is in the future"
+    elif median_time(reports) - since > REHEARSAL:
+        why = f"No restore was rehearsed for {(median_time(reports) - since) / _DAY:.0f} days"
+    else:
+        return []
+    return [NOT_REHEARSED.found(f"{why}. A threshold of operators runs {_REHEARSE}, one after the other.")]
+
+
+def _audit_todo(reports: Reports) -> list[Finding]:
+    """Return the rotated audit files that differ from what other hosts remember."""
+    found: dict[tuple[str, str], set[str]] = {}
+    for report in reports.values():
+        for sender, problems in (report or {}).get("audit", {}).items():
+            for problem, files in problems.items():
+                found.setdefault((sender, problem), set()).update(files)
+    return [
+        AUDIT_ALTERED.found(f"Rotated audit files of {sender} are {problem}: {len(files)}. The newest is {max(files)}.")
+        for (sender, problem), files in found.items()
+        if files
+    ]
+
+
+def _raft_key_todo(reports: Reports) -> list[Finding]:
+    """Return whether the backups show that Raft's TLS key is not replaced any more. node/raft_key.py says why."""
+    age = max((report.get("raft_key_unchanged", 0) for report in reports.values() if report), default=0)
+    what = (
+        f"The TLS key of Raft was not replaced for {age / _HOUR:.0f} h, so it is probably valid only from a date in the "
+        "future. Do not restart any server: it could not join the others again."
+    )
+    return [RAFT_KEY_OLD.found(what)] if age > RAFT_KEY else []
+
+
+def last_rehearsal(reports: Reports) -> Mapping[str, Any] | None:
+    """Return the record of the last rehearsal on any host."""
+    found = [report["rehearsed"] for report in reports.values() if report and report.get("rehearsed")]
+    past = [each for each in found if not is_future(each["time"], median_time(reports))]
+    return max(past, key=lambda each: each["time"], default=None)
+
+
+def median_time(reports: Reports) -> float:
+    """Return the time, also if the clock of one of three hosts is wrong."""
+    return float(statistics.median_high(report["now"] for report in reports.values() if report))
+
+
+def dated(report: Mapping[str, Any], now: float) -> list[Mapping[str, Any]]:
+    """Return the backups of a host in the order of their arrival, without those whose date is in the future."""
+    return [each for each in report["backups"] if not is_future(each["received"], now)]
+
+
+def arrival(backup: Mapping[str, Any]) -> tuple[float, float]:
+    """Return the earliest and the latest time at which a backup may have arrived."""
+    return dates(backup["received"], backup.get("taken", 0))
+
+
+def _problem(host: str, report: Mapping[str, Any], reports: Reports, *, has_leader: bool) -> str:
+    """Return what is wrong with the backups that a host receives, with `{}` for its name; empty if nothing is."""
+    failed = next((each for each in reversed(dated(report, report["now"])) if each["verified"] is not None), None)
+    if failed and not failed["verified"]:
+        return f"The newest backup from {failed['sender']} at {{}} cannot be restored: {_sentence(failed['problem'])}"
+    unreached = {sender: why for sender, each in reports.items() if each and (why := each.get("unreached", {}).get(host))}
+    if unreached:
+        causes = _sentence("; ".join(sorted(set(unreached.values()))))
+        return f"{', '.join(unreached)} cannot send backups to {{}}: {causes} Check its backup_ssh_port, firewall and sshd."
+    age = newest_age(report)
+    since = abs(report["now"] - report["installed"]) if age is None else age
+    if since < MISSED * report["interval"] + GRACE or not has_leader:
+        return ""
+    reasons = {
+        sent["problem"].removeprefix(f"{host}: ")
+        for each in reports.values()
+        if each and (sent := each["sent"].get(host)) and sent["problem"]
+    }
+    why = "; ".join(sorted(reasons)) or "no host has tried to send one"
+    what = "No verified backup" if age is None else f"No new verified backup for {age / _HOUR:.0f} h"
+    return what + " at {}: " + _sentence(why)
+
+
+def _copy_problem(report: Mapping[str, Any]) -> str:
+    """Return why the newest verified backup is not at the remote, after some attempts."""
+    due = [each for each in report["backups"] if each["verified"] and each["received"] < report["now"] - GRACE]
+    if not report.get("copy_to") or not due or due[-1]["copied_to"] == report["copy_to"]:
+        return ""
+    return f"The backups of {{}} are not copied to {report['copy_to']}: {_sentence(due[-1]['problem'] or 'no attempt yet')}"
+
+
+def _date_problem(report: Mapping[str, Any]) -> str:
+    future = [each["name"] for each in report["backups"] if is_future(each["received"], report["now"])]
+    if not future:
+        return ""
+    return (
+        f"Backups at {{}} have a date in the future: {len(future)}, such as {future[-1]}. They do not count as new. Check "
+        "the host's clock. If it is right now, delete these files, or wait until they expire."
+    )
+
+
+def _room_problem(report: Mapping[str, Any]) -> str:
+    rooms = report.get("low_room", {}).values()  # older releases do not report it
+    if not rooms:
+        return ""
+    needed, size = max(each["needed"] for each in rooms) / 1e9, min(each["size"] for each in rooms) / 1e9
+    thinned = any(each["thinned"] is not None for each in rooms)
+    return (
+        f"The backups of a sender need {needed:.1f} GB at {{}}, and have room for {size:.1f} GB. "
+        f"{'Older ones are thinned out' if thinned else 'Near that size, older ones will be thinned out'}. Raise "
+        "backup_limit, make space on the disk, or keep fewer."
+    )
+
+
+def _sentence(text: str) -> str:
+    return f"{text.rstrip('.')}."
+
+
+def newest_age(report: Mapping[str, Any]) -> float | None:
+    """Return the age of a host's newest verified backup in seconds; None if it has none."""
+    received = [arrival(each)[0] for each in dated(report, report["now"]) if each["verified"]]
+    return report["now"] - max(received) if received else None

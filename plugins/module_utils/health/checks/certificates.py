@@ -1,0 +1,102 @@
+"""The certificates of the nodes, and their CA."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator, Mapping, Sequence
+from typing import Any
+
+from ...node import pages, renewal_record
+from ...node.certificates import WARNING_SHARE, days_left, served_by, soonest
+from ..facts import Facts
+from ..model import (
+    CRITICAL,
+    HOST,
+    WARNING,
+    Check,
+    Finding,
+    Note,
+    node_problem,
+)
+
+TLS_DAYS = 30  # a certificate that expires sooner is a problem, but only in the last part of its lifetime
+CA_DAYS = 120  # more for a CA: a new one takes three runs, with time for users between them
+_DAY = 86_400.0
+
+# fmt: off
+UNTRUSTED = node_problem("CertificateUntrusted", CRITICAL, pages.STAND_UP, "Clients do not trust the certificate.")
+LISTENER = node_problem("ListenerSilent", CRITICAL, pages.INDEX, "The server runs, but does not answer on a port.")
+EXPIRES = Check("CertificateExpires", WARNING, HOST, pages.ROTATE,
+    f"The certificate expires within {TLS_DAYS} days, and is in the last {100 * WARNING_SHARE:g} % of its lifetime.")
+CA_EXPIRES = node_problem("CaExpires", WARNING, pages.ROTATE, f"The CA of the certificate expires within {CA_DAYS} days.")
+# The node tries each hour, and a CA is often down for a short time.
+NOT_RENEWED = Check("CertificateNotRenewed", WARNING, HOST, pages.ACME, "The node cannot renew its certificate.",
+    delay="6h", routine=True)
+# fmt: on
+
+
+def findings(facts: Facts) -> Iterator[Finding | Note]:
+    """Yield the problems of each node that was read. A CA that expires is one problem for all its nodes."""
+    expiring: dict[tuple[str, str], list[str]] = {}
+    for name, state in facts.states.items():
+        yield from tls_todo(name, state)
+        if why := renewal_record.problem(state):
+            yield NOT_RENEWED.found(f"{name} cannot renew its certificate. {why}", name)
+        # A CA may expire if the certificate is also valid under another trusted one.
+        issuers = [each for each in state["tls"]["trust"] if each["sha256"] in state["tls"]["authorities"]]
+        last = max(issuers, key=lambda each: float(each["not_after_seconds"]), default=None)
+        if last and days_left(last, state["time"]) < CA_DAYS:
+            expiring.setdefault((last["subject"], last["not_after"]), []).append(name)
+    for (subject, end), names in expiring.items():
+        what = f"The CA {subject} of the certificate of {', '.join(names)} expires on {end}."
+        yield CA_EXPIRES.found(f"{what} Change to another CA, which takes three runs.", ", ".join(names))
+    yield from map(Note, unused_authorities(facts.hosts))
+
+
+def tls_todo(name: str, state: Mapping[str, Any]) -> list[Finding]:
+    """Return the problems with a node's certificates.
+
+    Args:
+        name: Raft node id of the node.
+        state: result of the module node_state.
+    """
+    # If the server does not answer on its Unix socket either, that is reported instead.
+    todo = _listeners_todo(name, state["tls"]["listeners"]) if state["running"] and state.get("server") else []
+    # If no listener answers, the certificate on disk counts, which will be served.
+    first = soonest(served_by(state)) or state["tls"]["file"]
+    if first and days_left(first, state["time"]) < min(TLS_DAYS, first["lifetime_seconds"] * WARNING_SHARE / _DAY):
+        what = f"The certificate of {name} expires on {first['not_after']}."
+        advice = "Get a new one and run egi.secrets.operate.rotate_tls, or egi.secrets.site if it has expired already."
+        if renewal_record.renews(state):
+            advice = f"The node has not renewed it in time: {pages.ACME}."
+        todo.append(EXPIRES.found(f"{what} {advice}", name))
+    return todo
+
+
+def _listeners_todo(name: str, listeners: Sequence[Mapping[str, Any]]) -> list[Finding]:
+    """Return the ports of a running server that do not answer or are not trusted, with one problem for each cause."""
+    ports: dict[tuple[bool, str], list[str]] = {}
+    for listener in listeners:
+        for server_name, why in listener["errors"].items():
+            ports.setdefault((bool(server_name), why), []).append(str(listener["port"]))
+    todo = []
+    for (answered, why), numbers in ports.items():
+        where = f"port{'s' if numbers[1:] else ''} {', '.join(numbers)}"
+        if answered:
+            what = f"Clients do not trust the certificate of {name} on {where}: {why}. Correct it and run egi.secrets.site."
+            todo.append(UNTRUSTED.found(what, name))
+        else:
+            what = f"The server on {name} is running but does not answer on {where}: {why}. Check its journal."
+            todo.append(LISTENER.found(what, name))
+    return todo
+
+
+def unused_authorities(hosts: Sequence[Mapping[str, Any]]) -> list[str]:
+    """Return a note for each CA that nodes trust but no listener uses. Ignores nodes on which no listener answers."""
+    tls = [host["state"]["tls"] for host in hosts if host["state"] and served_by(host["state"])]
+    trusted = {each["sha256"]: each["subject"] for one in tls for each in one["trust"]}
+    unused = sorted(name for sha, name in trusted.items() if not any(sha in one["authorities"] for one in tls))
+    return [
+        f"The nodes trust the CA {name}, but no listener has a certificate of it. A change of the CA is in progress: see "
+        f"{pages.ROTATE}."
+        for name in unused
+    ]

@@ -1,0 +1,70 @@
+"""Clocks, and the damage that a wrong one leaves."""
+
+from __future__ import annotations
+
+import datetime as dt
+from collections.abc import Iterator, Mapping
+from itertools import permutations
+from typing import Any
+
+from ...node import pages
+from ..facts import Facts
+from ..model import (
+    ALL_HOSTS,
+    ELSEWHERE,
+    HOST,
+    SERVICE,
+    WARNING,
+    Check,
+    Finding,
+    node_problem,
+)
+
+CLOCK_SECONDS = 1.0  # a larger certain difference between the clocks of two nodes is a problem
+OUTSIDE_SECONDS = 5.0  # the same between a host and Prometheus, whose measurement includes the time of its request
+_EARLY = 300.0  # seconds. A Raft key that is so little ahead becomes valid before anybody can act
+
+# fmt: off
+DIFFER = Check("ClockWrong", WARNING, SERVICE, pages.CLOCK,
+    f"The clocks of two nodes differ by more than {CLOCK_SECONDS:g} s.", delay="2m")
+OUTSIDE = Check("ClockDiffersFromPrometheus", WARNING, HOST, pages.CLOCK,
+    f"The clock differs from that of Prometheus by more than {OUTSIDE_SECONDS:g} s.",
+    delay="2m", alert_name="SecretsClockWrong", unseen=ELSEWHERE,
+    promql=f"abs(node_time_seconds{{{ALL_HOSTS}}} - timestamp(node_time_seconds{{{ALL_HOSTS}}})) > {OUTSIDE_SECONDS:g}")
+RAFT_KEY = node_problem("RaftKeyFromFuture", WARNING, pages.CLOCK, "The node has written a Raft key with a future date.")
+# fmt: on
+
+
+def findings(facts: Facts) -> Iterator[Finding]:
+    """Yield the problems of the clocks."""
+    yield from clock_todo(facts.clocks)
+    for name, state in facts.states.items():
+        yield from raft_key_todo(name, state)
+
+
+def clock_todo(clocks: Mapping[str, tuple[float, float]]) -> list[Finding]:
+    """Return the largest difference. `clocks` has the offset of each node and its possible error, in seconds."""
+    # The pair with the largest measured difference may be the one with the largest error.
+    certain = {
+        (behind, ahead): clocks[ahead][0] - clocks[ahead][1] - clocks[behind][0] - clocks[behind][1]
+        for behind, ahead in permutations(clocks, 2)
+    }
+    behind, ahead = max(certain, key=certain.__getitem__, default=("", ""))
+    if certain.get((behind, ahead), 0.0) <= CLOCK_SECONDS:
+        return []
+    difference = clocks[ahead][0] - clocks[behind][0]
+    what = f"The clock of {ahead} is {difference:.1f} s ahead of that of {behind}. Start time synchronisation on both."
+    return [DIFFER.found(what)]
+
+
+def raft_key_todo(name: str, state: Mapping[str, Any]) -> list[Finding]:
+    """Return the problem of a node, by its Raft node id and the result of the module node_state."""
+    date = state.get("raft_key_written")
+    if not date or date < state["time"] + _EARLY:
+        return []
+    valid = dt.datetime.fromtimestamp(date, dt.UTC)
+    what = (
+        f"{name} has written a TLS key for Raft that is valid only from {valid:%Y-%m-%d %H:%M} UTC: its clock was wrong "
+        "then, or is wrong now. Do not restart any server: it could not join the others again."
+    )
+    return [RAFT_KEY.found(what, name)]

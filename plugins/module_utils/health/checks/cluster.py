@@ -1,0 +1,205 @@
+"""The servers and their cluster."""
+
+from __future__ import annotations
+
+from collections.abc import Collection, Iterator, Mapping, Sequence
+from typing import Any
+
+from ...node import damage, pages, recoveries
+from ...node.checker_reports import ROLLING_RESTART
+from ...node.members import Member, cluster_problems, members_without_data, removed_members, standby_problems
+from ...raft import BEHIND
+from ..facts import Facts
+from ..model import (
+    COMPARISON,
+    CONTROLLER,
+    CRITICAL,
+    HOST,
+    SERVICE,
+    SILENCE,
+    WARNING,
+    Check,
+    Finding,
+    Note,
+)
+from ..nodes import UNSEALED, NodeStatus, active_index
+
+MIN_MEMBERS = 3  # fewer cannot lose one
+
+# fmt: off
+NO_ACTIVE = Check("NoActiveNode", CRITICAL, SERVICE, pages.STATUS, "No node is active, so nobody can read or write secrets.",
+    delay="1m", unseen=SILENCE, promql="absent(vault_core_active == 1)")
+NO_QUORUM = Check("NoQuorum", CRITICAL, SERVICE, pages.RECOVER, "Most nodes cannot be reached.",
+    alert_name="SecretsNoActiveNode", unseen=SILENCE)
+NOT_INSTALLED = Check("NotInstalled", CRITICAL, SERVICE, pages.STAND_UP, "No node has Raft data.",
+    alert_name="SecretsNoActiveNode", unseen=SILENCE)
+TWO_CLUSTERS = Check("TwoClusters", CRITICAL, SERVICE, pages.RECOVER, "The nodes are not in the same cluster.",
+    delay="5m", alert_name="SecretsMembersWrong", unseen=COMPARISON, promql="count(vault_core_active == 1) > 1")
+UNREACHABLE = Check("HostUnreachable", CRITICAL, HOST, pages.INDEX, "The host, or its node exporter, does not answer.",
+    delay="2m", unseen=SILENCE, promql='up{job="secrets"} == 0')
+# The server's own metrics are newer than the node's check, so a short restart causes neither of the next two alerts.
+STOPPED = Check("ServerStopped", CRITICAL, HOST, pages.INDEX, "The server is stopped or does not answer.",
+    delay="1m", promql='up{job="secrets"} == 1 unless on (instance) vault_core_unsealed')
+SEALED = Check("NodeSealed", CRITICAL, HOST, pages.UNSEAL, "The node is sealed. Operators must submit their key shares.",
+    delay="1m", promql="max by (instance, site) (vault_core_unsealed) == 0")
+CRASHED = Check("ServerCrashed", CRITICAL, HOST, pages.DAMAGED_NODE, "The server fails to start.",
+    delay="5m", alert_name="SecretsServerStopped")
+DAMAGED = Check("DataDamaged", CRITICAL, HOST, pages.DAMAGED_NODE, "The server cannot use its data.",
+    delay="5m", alert_name="SecretsNodeSealed")
+CUT_OFF = Check("NodeCutOff", CRITICAL, HOST, pages.INDEX, "The node does not follow the active node.",
+    delay="5m", alert_name="SecretsMembersWrong")
+NO_MEMBER = Check("NodeNotMember", CRITICAL, HOST, pages.REPLACE, "The node has not joined, was removed, or lost its data.",
+    alert_name="SecretsMembersWrong", unseen=SILENCE)
+MEMBERS = Check("MembersWrong", WARNING, SERVICE, pages.INDEX, "A member is unhealthy, missing, or not in the inventory.",
+    delay="5m")
+# A standby is compared with an earlier index of the active node, because the nodes are not read at the same moment.
+LAG = Check("MemberBehind", WARNING, HOST, pages.INDEX, f"The node is more than {BEHIND} Raft entries behind.",
+    delay="5m", alert_name="SecretsMembersWrong", unseen=COMPARISON, promql="vault_raft_storage_stats_applied_index"
+    f" < scalar(max(vault_raft_storage_stats_applied_index offset 1m)) - {BEHIND}")
+NO_REDUNDANCY = Check("NoRedundancy", WARNING, SERVICE, pages.REPLACE, "The service stops if one more node fails.",
+    delay="5m", routine=True, promql="vault_autopilot_failure_tolerance == 0 and on (instance) vault_core_active == 1")
+NOT_READ = Check("NodeNotRead", WARNING, HOST, pages.INDEX, "The controller cannot read the state of the node.",
+    unseen=CONTROLLER)
+# fmt: on
+
+_BY_STATE = {"unreachable": UNREACHABLE, "failed": NOT_READ, "stopped": STOPPED, "no answer": STOPPED}
+_BY_STATE |= {damage.CRASHED: CRASHED, damage.DAMAGED: DAMAGED, "not joined": SEALED}
+
+
+def findings(facts: Facts) -> Iterator[Finding | Note]:
+    """Yield the nodes that do not serve, and the problems of the cluster that do not follow from that."""
+    outside = not_members(facts)
+    down = [node for node in facts.down if node.node not in outside]
+    planned = [node for node in down if _is_planned(node, facts)]
+    yield from outside.values()
+    yield from _down_todo([node for node in down if node not in planned], len(facts.nodes))
+    yield from (_maintenance_note(node, facts.maintenance[node.node]) for node in planned)
+    lagging = [node.node for node in facts.nodes if (node.behind or 0) > BEHIND and node.voter is not False]
+    yield from _members_todo(facts, {*outside, *(node.node for node in down), *lagging, *facts.away})
+    yield from _lag_todo(facts)
+
+
+def not_members(facts: Facts) -> dict[str, Finding]:
+    """Return node → problem, for the nodes that unsealing would not bring back into the cluster."""
+    states = {name: facts.states.get(name, {}) for name in facts.members}
+    disks = _new_hosts_todo(states, facts.members) | _disks_todo(states, list(facts.members.values()))
+    damaged = [node.node for node in facts.nodes if node.state == damage.DAMAGED]  # their files must be moved away first
+    return {name: each for name, each in disks.items() if name not in damaged} | _old_todo(states, facts.nodes)
+
+
+def _members_todo(facts: Facts, reported: Collection[str]) -> Iterator[Finding]:
+    unsealed, size = [facts.members[node.node] for node in facts.nodes if node.state in UNSEALED], len(facts.nodes)
+    all_unsealed, active = len(unsealed) == size, sum(each.active for each in unsealed)
+    split = active > 1 or len({each.cluster_id for each in unsealed if each.cluster_id}) > 1
+    check = TWO_CLUSTERS if split else MEMBERS if active else NO_ACTIVE
+    yield from map(
+        check.found, cluster_problems(unsealed, list(facts.members), all_unsealed=all_unsealed, reported=reported)
+    )
+    if 2 * len(facts.down) < size:
+        yield from map(CUT_OFF.found, standby_problems(unsealed, all_unsealed=all_unsealed))
+    if not facts.down and size < MIN_MEMBERS:
+        members = "one member" if size == 1 else f"{size} members"
+        yield NO_REDUNDANCY.found(f"A cluster with {members} cannot lose any. Add a site.")
+
+
+def _lag_todo(facts: Facts) -> Iterator[Finding]:
+    for node in facts.nodes:
+        if node.state == "standby" and node.behind is None and active_index(facts.states, facts.members) is not None:
+            what = f"It is not known how far {node.node} is behind, because its metrics lack the Raft index."
+            yield NOT_READ.found(f"{what} Run this again.", node.node)
+        elif (node.behind or 0) > BEHIND:
+            what = f"{node.node} is {node.behind} Raft entries behind the active node."
+            yield LAG.found(f"{what} If it does not catch up in a minute, check its journal.", node.node)
+
+
+def _is_planned(node: NodeStatus, facts: Facts) -> bool:
+    """Return whether a node may be down, because an operator has drained its site and the others serve."""
+    hold, broken = facts.maintenance.get(node.node), node.state in ("failed", damage.CRASHED, damage.DAMAGED)
+    has_active = any(each.active for each in facts.members.values())
+    return hold is not None and hold["by"] != ROLLING_RESTART and has_active and not broken
+
+
+def _maintenance_note(node: NodeStatus, hold: Mapping[str, Any]) -> Note:
+    end = f" The hold has no end. To set one, run egi.secrets.operate.drain_site -e site={node.site} -e for=2h."
+    return Note(
+        f"{node.node} is under maintenance ({node.state}). Afterwards, start it and run egi.secrets.operate.unseal, then "
+        f"egi.secrets.operate.restore_site -e site={node.site}.{'' if hold['until'] else end}"
+    )
+
+
+def _down_todo(down: Sequence[NodeStatus], members: int) -> Iterator[Finding]:
+    """Yield the problems of nodes that do not serve. Sealed nodes are one problem, because one run unseals them all."""
+    lost = [node.node for node in down if node.state == "unreachable" and not node.api_role]
+    if 2 * len(lost) > members > len(lost):
+        what = f"{', '.join(lost)} cannot be reached, so the cluster may have no quorum. Start one of them, and unseal it."
+        yield NO_QUORUM.found(f"{what} If they are lost for good, run egi.secrets.operate.recover_quorum.")
+    for node in down:
+        if node.state != "sealed":
+            yield (NOT_READ if node.serves else _BY_STATE[node.state]).found(_down_sentence(node), node.node)
+    if sealed := [node.node for node in down if node.state == "sealed"]:
+        hosts, (are, them) = ", ".join(sealed), ("are", "them") if sealed[1:] else ("is", "it")
+        yield SEALED.found(f"{hosts} {are} sealed. Unseal {them} with egi.secrets.operate.unseal.", hosts)
+
+
+def _down_sentence(node: NodeStatus) -> str:
+    advice = "Check that its host is running. Then unseal it with egi.secrets.operate.unseal."
+    if node.api_role:
+        advice = f"Its API answers: it is {node.api_role}. Repair SSH. On a slow line, add -e ansible_ssh_timeout=20."
+    return {
+        "unreachable": f"{node.node} cannot be reached by SSH{f' ({node.why})' if node.why else ''}. {advice}",
+        "failed": f"The state of {node.node} could not be read: {node.why or 'no reason given'}. If this is about sudo, add "
+        "--ask-become-pass.",
+        "stopped": f"The server on {node.node} is stopped. Start it (systemctl start on that host), then unseal it.",
+        damage.CRASHED: f"The server on {node.node} {node.why}.",
+        damage.DAMAGED: f"The server on {node.node} {node.why}. Do not unseal it.",
+        "no answer": f"The server on {node.node} does not answer on its Unix socket. Check its journal.",
+        "not joined": f"{node.node} has not joined the cluster yet. It joins when another node is unsealed.",
+    }[node.state]
+
+
+def _old_todo(states: Mapping[str, Mapping[str, Any]], nodes: Sequence[NodeStatus]) -> dict[str, Finding]:
+    """Return node → problem, where a recovery of the quorum has left it behind."""
+    roles = {node.node: node.api_role or node.state for node in nodes}
+    todo = [TWO_CLUSTERS.found(each) for each in recoveries.problems(states, roles)]
+    return dict.fromkeys(recoveries.left_behind(states, roles), todo[0]) if todo else {}
+
+
+def _disks_todo(states: Mapping[str, Mapping[str, Any]], members: Sequence[Member]) -> dict[str, Finding]:
+    """Return node → problem, where its disk and Raft's members contradict each other. Unsealing would not help there."""
+    empty = [name for name, state in states.items() if state.get("has_raft_data") is False]
+    full = [name for name, state in states.items() if state.get("has_raft_data") is True]
+    run = "egi.secrets.operate.replace_site -e remove={}"
+    sentences = {
+        name: f"{name} is a member of Raft, but has no Raft data. Check that the filesystem with its data is mounted. If "
+        f"the data is lost, remove it and add it as a new member: run {run.format(name)}."
+        for name in members_without_data(members, empty)
+    }
+    serving = {member.name for member in members if member.answers and not member.sealed}
+    sentences |= {
+        name: f"{name} is not a member of Raft, but its disk has the data of a removed member. "
+        f"{'If this stays for a minute, run' if name in serving else 'Run'} "
+        f"{run.format(name)} -e wipe=true, which deletes that data and adds it as a new member."
+        for name in removed_members(members, full)
+    }
+    return {name: NO_MEMBER.found(sentence, name) for name, sentence in sentences.items()}
+
+
+def _new_hosts_todo(states: Mapping[str, Mapping[str, Any]], members: Mapping[str, Member]) -> dict[str, Finding]:
+    """Return node → problem, where a host has never joined. It cannot be started or unsealed yet."""
+    has_leader = any(member.active for member in members.values())
+    found = {}
+    for name, member in members.items():
+        running = states[name].get("running")
+        joining = running and (not member.answers or member.initialized)
+        if states[name].get("has_raft_data") is not False or joining:
+            continue
+        if has_leader:
+            what = f"{name} has not joined the cluster. Run egi.secrets.operate.replace_site, which adds it."
+            found[name] = NO_MEMBER.found(what, name)
+        elif not any(state.get("has_raft_data") for state in states.values()):
+            what = f"{name} has no Raft data, and neither has any other node that was reached. Run egi.secrets.site."
+            found[name] = NOT_INSTALLED.found(what, name)
+        elif not running:
+            what = f"{name} has not joined the cluster. When a node is active, run egi.secrets.operate.replace_site."
+            found[name] = NO_MEMBER.found(what, name)
+    return found

@@ -1,0 +1,50 @@
+"""The configuration of the server, and what else the inventory declares."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator
+
+from ...node import pages
+from ..facts import Facts
+from ..model import (
+    CONTROLLER,
+    SERVICE,
+    WARNING,
+    Check,
+    Finding,
+)
+
+_SHOWN = 5  # differences that are listed
+
+# fmt: off
+DRIFT = Check("ChangedByHand", WARNING, SERVICE, pages.DRIFT, "Logins, policies or mounts were changed without a playbook.",
+    unseen=CONTROLLER, promql="increase(secrets_configuration_changes_by_hand_total[10m]) > 0")
+NOT_COMPARED = Check("ConfigurationNotCompared", WARNING, SERVICE, pages.DRIFT, "The comparison with the inventory failed.",
+    unseen=CONTROLLER)
+OPEN_BLOCK = Check("BlockIncomplete", WARNING, SERVICE, pages.BLOCK, "A blocked person still has some access.",
+    unseen=CONTROLLER)
+ADDRESSES = Check("AddressUnknown", WARNING, SERVICE, pages.STAND_UP, "The name of a member does not resolve.",
+    unseen=CONTROLLER)
+OLD_LOGINS = Check("OldLoginsOpen", WARNING, SERVICE, pages.MIGRATION, "The logins of the old service are still open.",
+    unseen=CONTROLLER, promql="time() > min(secrets_old_logins_until_timestamp_seconds)")
+# fmt: on
+
+
+def findings(facts: Facts) -> Iterator[Finding]:
+    """Yield the differences from the inventory, and why they could not be found."""
+    for host in facts.hosts:
+        if host["state"] and (why := host.get("address_error")):
+            what = "Firewalls could not be compared with the members' addresses, so no playbook changes them"
+            yield ADDRESSES.found(f"{what}: {why}.")
+    if facts.drift_error:
+        yield NOT_COMPARED.found(f"The configuration could not be compared with the inventory: {facts.drift_error}.")
+    yield from map(OPEN_BLOCK.found, facts.open_blocks)
+    yield from map(DRIFT.found, facts.grants[:_SHOWN])
+    if more := len(facts.grants[_SHOWN:]):
+        yield DRIFT.found(f"{more} more rights are not in the inventory. Run egi.secrets.operate.show_drift.")
+    if drift := facts.drift:
+        rest = [f"{len(drift) - _SHOWN} more"] if drift[_SHOWN:] else []
+        yield DRIFT.found(
+            f"The configuration differs from the inventory: {'; '.join([*drift[:_SHOWN], *rest])}. "
+            "egi.secrets.operate.show_drift shows the difference, and egi.secrets.deploy.config corrects it."
+        )

@@ -1,0 +1,123 @@
+"""The unseal bundle, key ceremonies and root tokens."""
+
+from __future__ import annotations
+
+import json
+from collections.abc import Iterable, Iterator, Mapping, Sequence
+from typing import Any
+
+from ...node import pages
+from ...node.root_record import DISCARD, PLAYBOOK, format_time, newest
+from ..facts import Facts
+from ..model import (
+    COMPARISON,
+    HISTORY,
+    HOST,
+    SERVICE,
+    WARNING,
+    Check,
+    Finding,
+)
+
+# fmt: off
+ROOT_VALID = Check("RootTokenValid", WARNING, SERVICE, pages.GENERATE_ROOT, "An operator has a valid root token.",
+    alert_name="SecretsRootTokenUsed")
+ROOT_ATTEMPT = Check("RootAttemptOpen", WARNING, SERVICE, pages.GENERATE_ROOT,
+    "An attempt to make a root token is not finished.", delay="1d", alert_name="SecretsCeremonyOpen")
+REKEY = Check("RekeyOpen", WARNING, SERVICE, pages.REKEY, "A rekey is not finished.",
+    delay="1d", alert_name="SecretsCeremonyOpen")
+INSTALLATION = Check("InstallationOpen", WARNING, SERVICE, pages.CEREMONY, "The first root token is still valid.",
+    delay="1d", alert_name="SecretsCeremonyOpen", unseen=HISTORY,
+    promql='max by (what) (secrets_ceremony_open{what="installation"}) == 1')
+DAMAGED = Check("BundleDamaged", WARNING, HOST, pages.CEREMONY, "The copy of the unseal bundle is damaged or unreadable.",
+    delay="5m", alert_name="SecretsBundlesDiffer")
+DIFFER = Check("BundlesDiffer", WARNING, SERVICE, pages.CEREMONY,
+    "The nodes' copies of the unseal bundle differ, or one is missing. egi.secrets.operate.unseal compares them.",
+    delay="1h", unseen=COMPARISON,
+    promql='count(count by (digest) (secrets_unseal_bundle)) > 1 or count(secrets_unseal_bundle{digest="none"})')
+OLD_NUMBERS = Check("ThresholdOutdated", WARNING, SERVICE, pages.REKEY,
+    "The cluster stores the threshold or the number of shares from before a rekey.", unseen=COMPARISON)
+# fmt: on
+
+
+def findings(facts: Facts) -> Iterator[Finding]:
+    """Yield damaged bundles, unfinished ceremonies, and a root token that is still valid."""
+    for host in facts.hosts:
+        if host["state"] and host.get("why"):
+            what = f"The unseal bundle and the root token records of {host['node_id']} could not be read: {host['why']}."
+            yield DAMAGED.found(what, host["node_id"])
+    members = {node: parts["member"] for node, parts in facts.parts.items() if parts.get("member")}
+    bundles = {node: bundle_in(each["bundle"]) for node, each in members.items() if each.get("bundle", "").strip()}
+    for node in (node for node, bundle in bundles.items() if not bundle):
+        what = (
+            f"The unseal bundle on {node} is damaged. Move {members[node].get('path', 'unseal-bundle.json')} away there, "
+            "and run egi.secrets.operate.unseal, which copies an intact one."
+        )
+        yield DAMAGED.found(what, node)
+    latest = max(bundles.values(), key=lambda each: (bool(each), each.get("serial", 0)), default={})
+    yield from map(REKEY.found, open_rekey(latest))
+    roots = [each["root"] for each in members.values() if each.get("root")]
+    now = max((state["time"] for state in facts.states.values()), default=0.0)
+    yield from root_todo([each["record"] for each in roots], [each["attempt"] for each in roots if each["attempt"]], now)
+
+
+def bundle_in(text: str) -> dict[str, Any]:
+    """Return the content of a bundle file; empty if it is damaged. Only the controller also validates the shares."""
+    try:
+        content = json.loads(text)
+    except ValueError:
+        return {}
+    kinds: dict[str, Any] = {"root_token": dict, "serial": int, "pending": dict | None, "previous": dict | None}
+    fits = isinstance(content, dict) and all(isinstance(content[key], kinds[key]) for key in kinds.keys() & content.keys())
+    return content if fits else {}
+
+
+def open_rekey(bundle: Mapping[str, Any]) -> list[str]:
+    """Return what operators still have to do for a rekey, by the content of a bundle file."""
+    if pending := bundle.get("pending"):
+        return [
+            f"A rekey is in progress since {pending.get('started')}. Continue it with egi.secrets.operate.rekey, or "
+            "cancel it: docs/runbooks/rekey.md."
+        ]
+    if previous := bundle.get("previous"):
+        return [
+            f"{', '.join(previous.get('unproven', ()))} may still need the keys from before the rekey at the next start, so "
+            "the bundle keeps them. Unseal it with egi.secrets.operate.unseal, and run that again once it has caught up."
+        ]
+    return []
+
+
+def root_todo(records: Iterable[str], attempts: Sequence[Mapping[str, Any]], now: float) -> list[Finding]:
+    """Return what needs doing, one problem for each cause.
+
+    Args:
+        records: the records on the nodes, as JSON.
+        attempts: answer of each node to sys/generate-root/attempt.
+        now: present time in seconds since the epoch.
+    """
+    record = newest(records)
+    nonces = {str(attempt.get("nonce")) for attempt in attempts if attempt.get("started")}
+    tokens, unfinished = [], []
+    if record is not None and record.has_valid_token(now):
+        tokens.append(
+            f"{record.operator} has a root token until {format_time(record.expires)} (accessor {record.accessor}). When it "
+            f"is no longer needed, {record.operator} must revoke it with {DISCARD}."
+        )
+    elif record is not None and record.message:
+        unfinished.append(
+            f"A root token for {record.operator} was made, but not handed over. It never expires. {record.operator} must "
+            f"run {PLAYBOOK} to get it, or {DISCARD} to revoke it."
+        )
+    elif record is not None and record.needs_shares:
+        unfinished.append(
+            f"An attempt to make a root token for {record.operator} is in progress since {format_time(record.since)}. "
+            f"Continue it with {PLAYBOOK} -e operator={record.operator}, or cancel it with {DISCARD}."
+        )
+    if unknown := nonces - ({record.nonce, *record.earlier} if record is not None else set()):
+        unfinished.append(
+            f"An unknown attempt to make a root token is in progress ({', '.join(sorted(unknown))}). An interrupted run can "
+            "cause this, or the active node still has it from the last time that it was active. Otherwise somebody else "
+            "started it, which is harmless without a threshold of shares. Do not submit a share to it. Cancel it with "
+            f"{DISCARD}."
+        )
+    return [*map(ROOT_VALID.found, tokens), *map(ROOT_ATTEMPT.found, unfinished)]

@@ -1,0 +1,213 @@
+"""The generic names, and the checkers that move them.
+
+The best report of one checker says where the names are and which sites are held. Problems are collected from all checkers:
+a checker that is cut off from the others, or cannot log in, is often the only one that reports it.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Collection, Iterator, Mapping, Sequence
+from dataclasses import replace
+from typing import Any
+
+from ...node import pages
+from ...node.checker_reports import FRESH, Report, cname_problem, fresh, freshest, holds
+from ..facts import Facts
+from ..model import (
+    CONTROLLER,
+    CRITICAL,
+    FOUND,
+    HOST,
+    SERVICE,
+    WARNING,
+    Check,
+    Finding,
+)
+from .cluster import not_members
+
+# Prometheus lets the running checkers vote, because one that is cut off has an outdated view of the other sites.
+_RUNNING = "and on (instance) time() - endpoint_failover_last_check_timestamp_seconds < 90"
+
+# fmt: off
+NOT_SERVED = Check("NameNotServed", CRITICAL, SERVICE, pages.FAILOVER, "Users cannot reach a generic name.", delay="2m",
+    promql=f'probe_success{{job="secrets-https", generic_name="yes"}} == 0 or on () {FOUND}')
+STUCK = Check("FailoverStuck", CRITICAL, SERVICE, pages.FAILOVER, "A name must move but cannot, or no site accepts a write.",
+    delay="3m", alert_name="SecretsFailoverProblem")
+PROBLEM = Check("FailoverProblem", WARNING, HOST, pages.FAILOVER,
+    "The failover checker reports a problem. `endpoint-failover status` lists it.", delay="3m")
+SILENT = Check("CheckerSilent", WARNING, HOST, pages.FAILOVER, f"The failover checker has made no check for {FRESH:g} s.",
+    delay="2m", caused_by=("cron.service",))
+DNS_SILENT = Check("DnsServerSilent", WARNING, HOST, pages.DNS, "A DNS server does not answer the failover checker.",
+    delay="3m", alert_name="SecretsFailoverProblem", caused_by=("named.service",))
+CNAME = Check("NameIsCname", WARNING, SERVICE, pages.DNS, "A generic name is a CNAME, so it cannot be moved.",
+    delay="1m", labels=("name",))
+DYNDNS = Check("DynDnsFails", WARNING, SERVICE, pages.FAILOVER, "The DynDNS server cannot move a name, or soon cannot.",
+    delay="3m", labels=("name",), promql=f"max by (name) (endpoint_failover_dyndns_problem {_RUNNING}) == 1")
+OLD_HOLD = Check("HoldTooLong", WARNING, SERVICE, pages.RESTORE_SITE,
+    "A site is held for too long. If its maintenance is over, run egi.secrets.operate.restore_site.",
+    delay="1m", labels=("site",), promql=f"avg by (site) (endpoint_failover_hold_too_long {_RUNNING}) >= 0.5")
+OUTAGE = Check("DowntimeIsOutage", WARNING, SERVICE, pages.BOOKING, "A booked downtime will be an outage.",
+    delay="1m", labels=("site",), promql="avg by (site) (endpoint_failover_downtime_is_outage) >= 0.5")
+UNKNOWN_NAME = Check("NameNotDeployed", WARNING, SERVICE, pages.FAILOVER, "A checker does not know a name of the inventory.",
+    unseen=CONTROLLER)
+DNS_HOST = Check("DnsHostUnreachable", WARNING, HOST, pages.DNS, "The controller cannot read a DNS or DynDNS host.",
+    unseen=CONTROLLER)
+# fmt: on
+
+NO_RECORD = "no record"  # as in the checker's model.py
+_REINSTALL = "Check `journalctl -t endpoint-failover` on the {nodes}, and reinstall {them} with egi.secrets.deploy.failover."
+_NAMES = "\0"  # placeholder for the names in a sentence, so that equal sentences can be merged
+_NOT_MOVED = ("nowhere", "stuck", "cname")  # first word of the keys of alarms about a name that cannot be moved
+# First word of the key of an alarm → its check, if that is not the general one.
+_KINDS = {"outage": OUTAGE, "dyndns": DYNDNS, "hold": OLD_HOLD, "cname": CNAME}
+_KINDS |= dict.fromkeys(("nowhere", "stuck", "cluster", "stalled"), STUCK)
+_MOVE = "The checkers move it to a site that serves it. If they do not, run egi.secrets.operate.move_endpoint."
+
+
+def findings(facts: Facts) -> list[Finding]:
+    """Return the problems with the names and the checkers."""
+    absent = {*not_members(facts), *facts.away, *(node.node for node in facts.down if node.state != "failed")}
+    read = [node.site for node in facts.nodes if node.node in facts.states]
+    down = [node.site for node in facts.nodes if node.node in absent]
+    found = checkers_todo(facts.checkers, facts.names, read, down, has_leader=facts.has_leader)
+    node_at = {node.site: node.node for node in facts.nodes}  # checkers know only sites
+    return [replace(each, host=node_at.get(each.host, "")) for each in found]
+
+
+def checkers_todo(
+    reports: Sequence[Report | None],
+    names: Collection[str],
+    sites: Collection[str],
+    down: Collection[str],
+    *,
+    has_leader: bool,
+) -> list[Finding]:
+    """Return the problems that the checkers report and the problems with the checkers, without consequences of others.
+
+    Args:
+        reports: report of each checker; None if it gives none.
+        names: generic names in the inventory.
+        sites: sites whose hosts were reached.
+        down: sites whose nodes are reported elsewhere as not serving.
+        has_leader: the cluster has an active node. Without one, no site serves.
+    """
+    best, current = freshest(reports), fresh(reports)
+    if best is None:
+        problem = f"No checker made a check within {FRESH:g} s, so the generic names are not moved. "
+        expected = (names or any(reports)) and (sites or not down)  # if no host was reached, that is the reason
+        return [SILENT.found(problem + _REINSTALL.format(nodes="nodes", them="the checkers"))] if expected else []
+    raised = {str(alarm.get("key")) for report in current for alarm in _lasting_alarms(report)}
+    # Keys of alarms that are consequences of other problems. Without an active node, no site serves and no checker can read
+    # the reports of the others.
+    known = {f"observer {site}" for site in ({*sites, *down} if has_leader else best["sites"])}
+    probed = [*best["names"], *best.get("aliases", {})]
+    held = holds(best).keys() - {each["at"] for each in best["names"].values()}  # no user is sent there
+    known |= {f"site {site} {name}" for name in probed for site in ({*down, *held} if has_leader else best["sites"])}
+    if not has_leader:
+        known |= {"cluster", "login"} | {f"{kind} {name}" for kind in ("nowhere", "stuck") for name in best["names"]}
+    misplaced: dict[str, list[str]] = {}
+    todo = []
+    for name, location in best["names"].items():
+        at = f"site {location['at']} {name}"
+        if cname := location.get("cname"):
+            todo.append(CNAME.found(cname_problem(name, cname), name=name))
+            known |= {at, f"cname {name}", f"dns {name} differ"}
+        if at in known or any(f"{kind} {name}" in raised for kind in _NOT_MOVED):  # the alarm has the reason
+            continue
+        if problem := _location_problem(location, best, name):
+            misplaced.setdefault(problem, []).append(name)
+            known |= {at, f"dns {name} differ"}
+    todo += [NOT_SERVED.found(each.replace(_NAMES, ", ".join(those))) for each, those in misplaced.items()]
+    if names:
+        todo += _silent(reports, current, [each for each in sites if each not in held])
+        todo += map(UNKNOWN_NAME.found, _unknown_names(current, names))
+    return todo + _alarms(current, known)
+
+
+def _location_problem(location: Mapping[str, Any], report: Report, name: str) -> str:
+    """Return what is wrong with the location of a name, as a sentence about `_NAMES`; empty if nothing is."""
+    at, answers = location["at"], location["servers"].values()
+    if at is None:
+        if not answers:
+            return f"No checker has asked the DNS servers for {_NAMES} yet. Run this again in a few seconds."
+        # If no DNS server answers, the checkers raise an alarm.
+        return "" if all(answer["error"] for answer in answers) else f"The DNS servers have different records of {_NAMES}."
+    if at == NO_RECORD:
+        return f"DNS has no record of {_NAMES}. {_MOVE}"
+    if at not in report["sites"]:
+        return f"DNS has {_NAMES} at {at}, {'more than one address' if ', ' in at else 'which is not a site'}. {_MOVE}"
+    state = report["sites"][at]["names"][name]
+    if state["serving"] is None:
+        return f"No checker knows yet whether {at} serves {_NAMES}. Run this again in a few seconds."
+    return "" if state["serving"] else f"DNS sends users of {_NAMES} to {at}, which does not serve them ({state['why']})."
+
+
+def _silent(reports: Sequence[Report | None], current: Sequence[Report], sites: Collection[str]) -> Iterator[Finding]:
+    """Return the problems with checkers that make no checks, although their host was reached."""
+    by_site = {each["observer"]: each for each in reports if each}
+    for site in sites:
+        if site in {each["observer"] for each in current}:
+            continue
+        report = by_site.get(site)
+        if report is None:
+            problem = "gives no report"
+        elif report.get("age") is None:
+            problem = f"has made no check yet{f' ({memory})' if (memory := report.get('memory')) else ''}"
+        else:
+            problem = f"has made no check for {report['age']:.0f} s"
+        yield SILENT.found(f"The checker at {site} {problem}. {_REINSTALL.format(nodes='node', them='it')}", site)
+
+
+def _unknown_names(current: Sequence[Report], names: Collection[str]) -> Iterator[str]:
+    """Return the names of the inventory that checkers do not know."""
+    for name in names:
+        without = [each["observer"] for each in current if name not in each["names"]]
+        if without:
+            do = "do" if without[1:] else "does"
+            yield (f"{_checkers(without)} {do} not know {name}, which is in the inventory. Run egi.secrets.deploy.failover.")
+
+
+def _lasting_alarms(report: Report) -> list[Mapping[str, Any]]:
+    """Return the alarms that have lasted long enough to be reported by the checker itself (`told`)."""
+    # Checkers of older releases have no `told` and no `key`.
+    return [alarm for alarm in report["alarms"] if alarm.get("told", True)]
+
+
+def _alarms(current: Sequence[Report], known: Collection[str]) -> list[Finding]:
+    """Return the alarms of all checkers, except those with these keys.
+
+    Equal alarms of several checkers, or about several names, become one.
+    """
+    merged: dict[tuple[str, Check], tuple[list[str], list[str]]] = {}
+    for report in current:
+        dns_alarms = _dns_alarms(report)
+        for alarm in _lasting_alarms(report):
+            key = str(alarm.get("key"))
+            if key in known:
+                continue
+            name = next((name for name in report["names"] if key.startswith(("site ", "dns ")) and name in key.split()), "")
+            text = str(dns_alarms.get(key, alarm["text"]))
+            text = text.replace(name, _NAMES) if name else text
+            check = _KINDS.get(key.partition(" ")[0], DNS_SILENT if key in dns_alarms else PROBLEM)
+            names, observers = merged.setdefault((text, check), ([], []))
+            names += [] if name in names else [name]
+            observers += [] if report["observer"] in observers else [report["observer"]]
+    return [
+        check.found(f"{_checkers(observers)} {'report' if observers[1:] else 'reports'}: "
+                    f"{text.replace(_NAMES, ', '.join(names))}")
+        for (text, check), (names, observers) in merged.items()
+    ]  # fmt: skip
+
+
+def _dns_alarms(report: Report) -> dict[str, str]:
+    """Return key of the alarm → text, for each DNS server that did not answer the checker."""
+    return {
+        f"dns {name} {server}": f"DNS server {server} does not answer for {name}: {answer['error']}."
+        for name, each in report["names"].items()
+        for server, answer in each["servers"].items()
+        if answer["error"]
+    }
+
+
+def _checkers(observers: Sequence[str]) -> str:
+    return f"The checker{'s' if observers[1:] else ''} at {', '.join(observers)}"

@@ -1,0 +1,89 @@
+"""The ports, firewall, disks and pending changes of a node."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator, Mapping
+from typing import Any
+
+from ...node import pages
+from ...node.ports import taken
+from ..facts import Facts
+from ..model import (
+    ALL_HOSTS,
+    CRITICAL,
+    FOUND,
+    HOST,
+    WARNING,
+    Check,
+    Finding,
+    node_problem,
+)
+
+DISK_PERCENT = 10.0  # less free space in a filesystem is a problem
+
+# fmt: off
+# A full disk can keep the node from writing its results. The exporter also sees other filesystems and hosts.
+DISK_FULL = Check("DiskFull", CRITICAL, HOST, pages.FULL_DISK,
+    f"Less than {DISK_PERCENT:g} % of a filesystem is free. Without space for the audit log, the server stops.",
+    delay="2m", labels=("mountpoint",), promql=f"node_filesystem_avail_bytes{{{ALL_HOSTS}}}"
+    f" / node_filesystem_size_bytes{{{ALL_HOSTS}}} < {DISK_PERCENT / 100} or on (instance) {FOUND}")
+DISK_MISSING = node_problem("DiskUnreadable", CRITICAL, pages.INDEX, "A filesystem of the server cannot be read.")
+PORT = node_problem("PortClosed", CRITICAL, pages.UNSEAL, "The server does not listen on one of its ports.")
+FIREWALL = node_problem("FirewallWrong", WARNING, pages.STAND_UP, "The firewall does not admit exactly the members.")
+DISABLED = node_problem("ServerDisabled", WARNING, pages.STAND_UP, "The server will not start at the next boot.")
+RELOAD = node_problem("ReloadPending", WARNING, pages.ROTATE, "The server has not loaded the certificate on its disk.")
+RESTART = Check("RestartPending", WARNING, HOST, pages.RESTART, "The server runs with an old configuration or release.",
+    delay="7d", routine=True)
+# fmt: on
+
+
+def findings(facts: Facts) -> Iterator[Finding]:
+    """Yield the problems of each node that was read."""
+    for name, state in facts.states.items():
+        if state["restart_pending"]:
+            yield RESTART.found(f"Restart pending on {name}: {'; '.join(state['restart_pending'])}.", name)
+        if state["reload_pending"]:
+            what = f"Reload pending on {name}: {'; '.join(state['reload_pending'])}. Run egi.secrets.operate.rotate_tls."
+            yield RELOAD.found(what, name)
+        if state["running"] and state["firewall_correct"] is False:  # None: it could not be compared
+            what = (
+                f"The firewall of {name} does not admit exactly the members to the cluster port. Run "
+                "egi.secrets.deploy.vault. After an interrupted egi.secrets.operate.replace_site, run that again instead."
+            )
+            yield FIREWALL.found(what, name)
+        if state["running"] and not state["starts_at_boot"]:
+            what = f"The server on {name} will not start at the next boot. Run egi.secrets.deploy.vault."
+            yield DISABLED.found(what, name)
+        yield from _ports_todo(name, state, unsealed=not facts.members[name].sealed)
+        yield from _filesystems_todo(name, state["filesystems"])
+
+
+def _ports_todo(name: str, state: Mapping[str, Any], *, unsealed: bool) -> Iterator[Finding]:
+    """Yield the ports on which the server does not listen. Without its cluster port it can still be unsealed and active."""
+    missing = {port: f"{process} uses it" for port, process in taken(state["ports"], state["process"]).items()}
+    if unsealed and not state["restart_pending"]:  # the restart may open a new port
+        missing |= {port: "no process does" for port, holder in state["ports"].items() if holder is None}
+    for port, why in missing.items():
+        what = (
+            f"The server on {name} does not listen on port {port}: {why}. If the port is new in the inventory, run "
+            "egi.secrets.site, then egi.secrets.operate.upgrade_cluster. Otherwise free the port, restart the server "
+            "(systemctl restart on that host) and unseal it."
+        )
+        yield PORT.found(what, name)
+
+
+def _filesystems_todo(name: str, filesystems: Mapping[str, Any]) -> list[Finding]:
+    found = []
+    for path, filesystem in filesystems.items():
+        if filesystem is None:
+            what = (
+                f"The filesystem of {path} on {name} cannot be read. Check that {path} exists and that its disk is mounted."
+            )
+            found.append(DISK_MISSING.found(what, name))
+        elif filesystem["free_percent"] < DISK_PERCENT:
+            what = (
+                f"The filesystem of {path} on {name} has only {filesystem['free_percent']} % free. If the audit log cannot "
+                "be written, the server stops responding."
+            )
+            found.append(DISK_FULL.found(what, name, mountpoint=path))
+    return found

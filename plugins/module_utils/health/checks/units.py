@@ -1,0 +1,95 @@
+"""The systemd units of all hosts."""
+
+from __future__ import annotations
+
+from collections.abc import Iterable, Iterator, Mapping
+from contextlib import suppress
+from datetime import datetime
+from typing import Any
+
+from ...node import pages
+from ...node.members import Member
+from ...node.units import TEST_ALARM
+from ..facts import Facts
+from ..model import (
+    CRITICAL,
+    HOST,
+    WARNING,
+    Check,
+    Finding,
+    NotChecked,
+    Note,
+)
+from ..nodes import NOT_ASKED
+
+# fmt: off
+# The delay is long enough for the next run of a job that has failed during an election, or while another node was away.
+FAILED = Check("UnitFailed", WARNING, HOST, pages.STATUS, "A service or a job does not work.", delay="15m", labels=("unit",))
+TEST = Check("TestAlarm", CRITICAL, HOST, pages.TEST_ALARM, "This is a test alarm. Nothing is wrong.")
+# fmt: on
+
+_SETTLING = 30.0  # s after a start or an election, in which a job that began before it can still fail
+_SENTENCES = {
+    "failed": "{unit} on {host} has failed: {reason}. Read `journalctl -u {unit}` there. After the repair, run "
+    "`systemctl restart {unit}`.",
+    "stopped": "{unit} on {host} is stopped. Run `systemctl start {unit}` there.",
+    "disabled": "{unit} on {host} will not start at the next boot. Run `systemctl enable {unit}` there.",
+    "never run": "{unit} on {host} has never worked: no run has ended yet. Run `systemctl start {unit}` there.",
+}
+
+
+def findings(facts: Facts) -> Iterator[Finding | Note | NotChecked]:
+    """Yield a problem for each unit that does not work, and a note for each job that `is_excused`."""
+    cluster = steady_for(host["state"] for host in facts.hosts if host.get("missing") != NOT_ASKED)
+    for host, parts in facts.parts.items():
+        if not (found := parts.get("units")):
+            continue
+        steady = min(cluster, steady_for([facts.states[host]])) if host in facts.states else None
+        for fault in found["faults"]:
+            if is_excused(fault, steady):
+                what = f"{fault['unit']} on {host} has failed before a restart or an election was over: {fault['reason']}."
+                yield Note(f"{what} Its timer tries again.")
+            else:
+                yield FAILED.found(sentence(host, fault), host, unit=fault["unit"])
+        if found["test_alarm"]:
+            what = f"A test alarm is on at {host}. It ends by itself, or with `systemctl stop {TEST_ALARM}` there."
+            yield TEST.found(what, host)
+        if not found["registered"]:
+            yield NotChecked(f"the units of {host} (run egi.secrets.site)")
+
+
+def sentence(host: str, fault: Mapping[str, Any]) -> str:
+    """Return the message for a fault that `units.read` has found on a host."""
+    return _SENTENCES[fault["state"]].format(host=host, **fault)
+
+
+def steady_for(states: Iterable[Mapping[str, Any] | None]) -> float:
+    """Return for how many seconds these nodes have served without a restart or an election.
+
+    A node that does not serve is left out while another one is active, because no job needs it. Otherwise the result is 0.
+
+    Args:
+        states: results of the module node_state; None for a node that is away.
+    """
+    ages, all_serve, one_is_active = [], True, False
+    for state in states:
+        member = Member.from_node_state("", state)
+        if not state or not state["process"] or member.sealed or not member.leader:
+            all_serve = False
+            continue
+        one_is_active |= member.active
+        ages.append(state["time"] - state["process"]["started"])
+        with suppress(KeyError, ValueError):  # a standby has no such time
+            elected = datetime.fromisoformat(state["server"]["leader"]["active_time"])
+            ages += [state["time"] - elected.timestamp()] if member.active else []
+    return max(0.0, min(ages, default=0.0)) if all_serve or one_is_active else 0.0
+
+
+def is_excused(fault: Mapping[str, Any], steady: float | None) -> bool:
+    """Return whether a job has failed before a restart or an election was over. Its next run shows whether it works.
+
+    Args:
+        fault: as `units.read` gives it.
+        steady: result of `steady_for`; None for a host that is no node.
+    """
+    return steady is not None and "ago" in fault and fault["ago"] > steady - _SETTLING

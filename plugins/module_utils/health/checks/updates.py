@@ -1,0 +1,52 @@
+"""Updates and releases."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator, Mapping
+
+from ...node import pages
+from ...node.updates import OVERDUE_DAYS, HostUpdates
+from ..facts import Facts
+from ..model import (
+    CONTROLLER,
+    ELSEWHERE,
+    HOST,
+    SERVICE,
+    WARNING,
+    Check,
+    Finding,
+    Note,
+)
+
+# fmt: off
+OVERDUE = Check("UpdatesOverdue", WARNING, HOST, pages.UPDATE,
+    f"Security updates or a reboot are pending, and the last update was more than {OVERDUE_DAYS} days ago.", delay="1d")
+# Only answers count: without one, the exporter reports no failed comparison.
+RELEASE_BEHIND = Check("ReleaseBehind", WARNING, SERVICE, pages.UPGRADE,
+    "vault_version is not the newest release. OpenBao fixes security bugs only in its newest release.", unseen=ELSEWHERE,
+    promql='last_over_time((probe_failed_due_to_regex{job="secrets-release"}'
+    ' and probe_http_status_code{job="secrets-release"} == 200)[1d:1m]) == 1')
+RELEASE_UNKNOWN = Check("ReleaseUnknown", WARNING, SERVICE, pages.MONITORING, "vault_newest_release_url does not answer.",
+    delay="1d", unseen=ELSEWHERE, promql='probe_http_status_code{job="secrets-release"} != 200')
+OTHER_PROGRAMS = Check("ProgramsDiffer", WARNING, HOST, pages.UPGRADING, "The host has programs of another release.",
+    unseen=CONTROLLER)
+# fmt: on
+
+
+def findings(facts: Facts) -> Iterator[Finding | Note]:
+    """Yield one problem for all hosts whose updates are overdue, and notes on other updates."""
+    if hosts := ", ".join(host for host, each in facts.updates.items() if each and each.overdue):
+        what = f"Security updates or a reboot are waiting on {hosts}, and the last update was more than {OVERDUE_DAYS} days"
+        yield OVERDUE.found(f"{what} ago. Run egi.secrets.operate.update_hosts.", hosts)
+    yield from map(Note, _updates_note(facts.updates))
+
+
+def _updates_note(updates: Mapping[str, HostUpdates | None]) -> list[str]:
+    unknown = [host for host, each in updates.items() if each is None]
+    security = [host for host, each in updates.items() if each and each.security and not each.overdue]
+    reboot = [host for host, each in updates.items() if each and each.reboot and not each.overdue]
+    found = [f"Security updates are available on {', '.join(security)}."] if security else []
+    found += [f"A reboot is needed on {', '.join(reboot)}."] if reboot else []
+    notes = [" ".join([*found, "Run egi.secrets.operate.update_hosts."])] if found else []
+    why = "Run `apt-get --simulate dist-upgrade` there to see why."
+    return notes + ([f"apt-get fails on {', '.join(unknown)}, so updates are not known. {why}"] if unknown else [])

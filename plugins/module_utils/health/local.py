@@ -1,0 +1,76 @@
+"""The evaluation that a node makes by itself, for its heartbeat and its metrics."""
+
+from __future__ import annotations
+
+from collections.abc import Mapping
+from pathlib import Path
+from typing import Any
+
+from ..node import peers, report, state, units
+from ..node.checker_reports import report_in
+from ..node.updates import HostUpdates
+from . import catalogue
+from .checks.clocks import CLOCK_SECONDS
+from .facts import Facts
+from .model import Finding
+from .nodes import NOT_ASKED
+
+
+def read(settings: Mapping[str, Any], apt_cache: Path | None = None) -> Facts:
+    """Read this node as the status does, and ask the others.
+
+    Args:
+        settings: `node` (Raft node id), `options` (of the module node_state), `member` (options of the module member_state),
+            `firewall_file`, and `members`, each with `node`, `site`, `api` and `address`.
+        apt_cache: see `report.read`.
+    """
+    node, members, options = settings["node"], settings["members"], dict(settings["options"])
+    # Both can change without a new deployment of these settings.
+    options["firewall_definition"] = state.text_of(Path(settings["firewall_file"]))
+    options["version"] = Path(options["install_dir"], "current").resolve().name
+    installed = ("", *units.registered())
+    commands = {name: each.command for name, each in catalogue.sources().items() if each.unit in installed}
+    parts = report.read(["vault"], options, settings["member"], commands, apt_cache=apt_cache)
+    others = {each["node"]: peers.ask(each, options["ca"], CLOCK_SECONDS) for each in members if each["node"] != node}
+    return facts_of(node, {each["node"]: each["site"] for each in members}, parts, others)
+
+
+def facts_of(node: str, sites: Mapping[str, str], parts: Mapping[str, Any], others: Mapping[str, peers.Peer]) -> Facts:
+    """Return the facts of one node.
+
+    Args:
+        node: its Raft node id.
+        sites: Raft node id → site, of all members.
+        parts: result of `report.read`.
+        others: the answers of the other members.
+    """
+    own = {"state": parts["state"], "why": parts["member"].get("error", "")}
+    hosts = [
+        {"node_id": name, "site": site} | (own if name == node else {"state": None, "missing": NOT_ASKED})
+        for name, site in sites.items()
+    ]
+    checker = report_in(parts["checker"])
+    if checker is None and parts["checker"]["rc"] != report.NOT_INSTALLED:
+        checker = {"observer": sites[node], "age": None, "names": {}}  # it cannot start
+    held, observers = Facts(hosts=hosts, checkers=[checker]).maintenance, (checker or {}).get("observers", {})
+
+    def is_down(name: str, peer: peers.Peer) -> bool:
+        """A peer whose checker still reports may only be cut off from users. It cannot see that, so this node reports it."""
+        return bool(peer.sealed) or (peer.sealed is None and not observers.get(sites[name], {}).get("fresh"))
+
+    away = [name for name, peer in others.items() if name in held or is_down(name, peer)]
+    return Facts(
+        hosts=hosts,
+        parts={node: parts},
+        away=away,
+        clocks={name: peer.clock for name, peer in others.items() if peer.clock and name not in away} | {node: (0.0, 0.0)},
+        checkers=[checker],
+        names=list(checker["names"]) if checker else [],
+        backups={node: report_in(parts["backups"])},
+        updates={node: HostUpdates.from_simulation(parts["updates"]["stdout_lines"])},
+    )
+
+
+def findings(facts: Facts) -> list[Finding]:
+    """Return the findings of the checks that one node can evaluate."""
+    return [each for each in catalogue.evaluate(facts).todo if not each.check.unseen]

@@ -1,0 +1,170 @@
+"""The definition of a health check, and its results. The design follows the health checks of Ceph."""
+
+from __future__ import annotations
+
+from collections.abc import Iterable
+from dataclasses import KW_ONLY, dataclass, field
+from typing import Final, Literal
+
+CRITICAL: Final = "critical"  # users are affected, or a node does not serve
+WARNING: Final = "warning"
+HOST: Final = "host"
+SERVICE: Final = "service"
+NODE, ROUTINE = "node", "routine"  # with SERVICE and WARNING, the values of `Check.channel`
+
+METRIC = "secrets_health_check"
+FOUND = "$found"  # in `Check.promql`: the results that the nodes publish in METRIC
+ALL_HOSTS = 'job=~"secrets|secrets-backup|secrets-user-dns"'  # in `Check.promql`: not only the nodes
+
+# Values of `Check.unseen`.
+SILENCE = "the heartbeat stops by itself"
+CONTROLLER = "needs the inventory, SSH or an operator's login"
+COMPARISON = "compares several hosts"
+HISTORY = "needs the history of a metric"
+ELSEWHERE = "concerns another host or service"
+
+
+@dataclass(frozen=True)
+class Check:
+    """A health check.
+
+    Attributes:
+        name: stays the same in later releases.
+        severity: how urgent it is.
+        scope: whether it concerns one host or the whole service.
+        runbook: the page that says what to do.
+        summary: what is wrong, with the thresholds. The alert and the manual show it.
+        delay: how long it must last before its alert fires, such as `5m`.
+        alert_name: its alert, if several checks share one. Default: `Secrets` and its name.
+        labels: labels of its metric and its alert. `what` is the message, which then must not change while it lasts.
+        unseen: why a node cannot evaluate it. Empty: the heartbeat and the metrics have its results.
+        promql: the expression of its alert, if that is not only FOUND. Metrics without a job get `job="secrets"`.
+        routine: it can last for days in a healthy service, so it never stops a node's heartbeat.
+        caused_by: systemd units. While one of them does not work, the status lists only that unit.
+    """
+
+    name: str
+    severity: Literal["critical", "warning"]
+    scope: Literal["host", "service"]
+    runbook: str
+    summary: str
+    _: KW_ONLY
+    delay: str = "0m"
+    alert_name: str = ""
+    labels: tuple[str, ...] = ()
+    unseen: str = ""
+    promql: str = ""
+    routine: bool = False
+    caused_by: tuple[str, ...] = ()
+
+    @property
+    def expression(self) -> str:
+        """The expression of its alert rule; empty if it has none."""
+        return self.promql or ("" if self.unseen else FOUND)
+
+    @property
+    def alert(self) -> str:
+        """The name of its alert; empty if only the status reports it."""
+        return self.alert_name or (f"Secrets{self.name}" if self.expression else "")
+
+    @property
+    def channel(self) -> str:
+        """The kind of heartbeat that it stops."""
+        if self.severity == CRITICAL:
+            return NODE if self.scope == HOST else SERVICE
+        return ROUTINE if self.routine else WARNING
+
+    def found(self, what: str, host: str = "", **labels: str) -> Finding:
+        """Return a finding of this check. See `Finding` for the arguments."""
+        text = {"what": " ".join(what.split())} if "what" in self.labels else {}
+        return Finding(self, what, host, tuple((text | labels).items()))
+
+
+def node_problem(name: str, severity: Literal["critical", "warning"], runbook: str, summary: str) -> Check:
+    """Return one of the checks that share the alert SecretsNodeProblem."""
+    return Check(name, severity, HOST, runbook, summary, delay="5m", alert_name="SecretsNodeProblem", labels=("what",))
+
+
+@dataclass(frozen=True)
+class Finding:
+    """A problem that a check has found.
+
+    Attributes:
+        check: that check.
+        what: what is wrong, and the smallest command that repairs it. It can name users, so no heartbeat sends it.
+        host: the affected hosts, separated by commas; empty if there is no particular one.
+        labels: name and value of each label of the check.
+    """
+
+    check: Check
+    what: str
+    host: str = ""
+    labels: tuple[tuple[str, str], ...] = ()
+
+    @property
+    def runbook(self) -> str:
+        """The runbook of its check."""
+        return self.check.runbook
+
+    @property
+    def alert(self) -> str:
+        """The alert of its check."""
+        return self.check.alert
+
+    def as_json(self) -> dict[str, str]:
+        """Return it as an item of `todo` in the JSON of the status."""
+        check = {"check": self.check.name, "severity": self.check.severity, "scope": self.check.scope}
+        return {"what": self.what, "runbook": self.runbook, "alert": self.alert, **check, "host": self.host}
+
+    def __str__(self) -> str:
+        return f"{self.what} See {self.runbook}."
+
+
+class Note(str):
+    """A sentence for the status that is not a problem."""
+
+
+class NotChecked(str):
+    """A part of the service that could not be checked, such as `the configuration`."""
+
+
+@dataclass(frozen=True)
+class Source:
+    """Where the facts of a subject come from, if a program on each node collects them.
+
+    Attributes:
+        command: a shell command that prints a JSON object and changes nothing.
+        variable: for an optional part, the variable that declares it in the inventory.
+        unit: for an optional part, the systemd unit by which a node knows that it is installed.
+    """
+
+    command: str
+    variable: str = ""
+    unit: str = ""
+
+
+@dataclass(frozen=True)
+class Report:
+    """The results of some checks.
+
+    Attributes:
+        todo: problems.
+        notes: facts that are not problems.
+        not_checked: what was left out.
+        symptoms: problems that are listed only if no other problem has the same alert.
+    """
+
+    todo: list[Finding] = field(default_factory=list)
+    notes: list[str] = field(default_factory=list)
+    not_checked: list[str] = field(default_factory=list)
+    symptoms: list[Finding] = field(default_factory=list)
+
+    @classmethod
+    def of(cls, results: Iterable[Finding | Note | NotChecked]) -> Report:
+        """Sort results by their kind. Equal ones are kept once."""
+        unique = dict.fromkeys(results)
+        return cls(
+            [each for each in unique if isinstance(each, Finding)],
+            [str(each) for each in unique if isinstance(each, Note)],
+            [str(each) for each in unique if isinstance(each, NotChecked)],
+        )

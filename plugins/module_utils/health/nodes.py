@@ -1,0 +1,129 @@
+"""The state of each node in one word and a few numbers: a row of the status."""
+
+from __future__ import annotations
+
+from collections.abc import Mapping, Sequence
+from dataclasses import dataclass
+from typing import Any
+
+from ..node.certificates import days_left, served_by, soonest
+from ..node.members import Member, voter_problems
+
+UNSEALED = ("active", "standby")
+NOT_ASKED = "not asked"
+
+
+@dataclass(frozen=True)
+class NodeStatus:
+    """The state of a node. None means unknown.
+
+    Attributes:
+        node: Raft node id.
+        site: name of its site.
+        state: active, standby, sealed, not joined, stopped, crashed, damaged, no answer, unreachable, failed or not asked.
+        why: reason if it is crashed, damaged, unreachable or failed; otherwise empty.
+        version: version of the running server.
+        up: seconds since the server started.
+        voter: it is a voter of Raft.
+        behind: number of Raft entries that it is behind the active node.
+        clock: seconds that its clock is ahead of the controller's, and the possible error in seconds.
+        tls_days: days until the served certificate expires; None if no listener answers.
+        disk_free: free space in percent, in the fuller of the filesystems of the data and the audit log.
+        audit_age: seconds since the last entry in the audit file.
+        restart_pending: reasons for a pending restart.
+        api_role: what its API tells the controller: active, standby, sealed or uninitialised; empty without an answer.
+        deployed_with: version of this collection that deployed it; empty if that was before 1.1.0.
+    """
+
+    node: str
+    site: str
+    state: str
+    why: str = ""
+    version: str | None = None
+    up: float | None = None
+    voter: bool | None = None
+    behind: int | None = None
+    clock: tuple[float, float] | None = None
+    tls_days: float | None = None
+    disk_free: float | None = None
+    audit_age: float | None = None
+    restart_pending: tuple[str, ...] = ()
+    api_role: str = ""
+    deployed_with: str | None = None
+
+    @property
+    def serves(self) -> bool:
+        """Whether it is known to be unsealed. If SSH fails, only its API tells that."""
+        return self.state in UNSEALED or (self.state in ("unreachable", "failed") and self.api_role in UNSEALED)
+
+
+def active_index(states: Mapping[str, Mapping[str, Any]], members: Mapping[str, Member]) -> int | None:
+    """Return the Raft index of the active node; None if there is not exactly one."""
+    found = [_applied_index(states[name]) for name, member in members.items() if member.active]
+    return found[0] if len(found) == 1 else None
+
+
+def _applied_index(state: Mapping[str, Any]) -> int | None:
+    index = (state.get("server") or {}).get("applied_index")
+    return int(index) if index is not None else None
+
+
+def node_status(
+    host: Mapping[str, Any],
+    members: Mapping[str, Member],
+    expected: Sequence[str],
+    newest: int | None,
+    clocks: Mapping[str, tuple[float, float]],
+) -> NodeStatus:
+    """Return the state of an item of `Facts.hosts`. `newest` is the result of `active_index`."""
+    name, site, state, api_role = str(host["node_id"]), str(host["site"]), host["state"], str(host.get("api_role", ""))
+    if not state:
+        word, why = str(host.get("missing") or "unreachable"), str(host.get("why") or "")
+        return NodeStatus(name, site, word, why, voter=_is_voter(name, members, expected), api_role=api_role)
+    process = state["process"]
+    served = soonest(served_by(state))
+    free = [filesystem["free_percent"] for filesystem in state["filesystems"].values() if filesystem]
+    written = [audit["modified"] for audit in state["audit"].values() if audit]
+    index, word = _applied_index(state), _state_word(members[name], running=bool(state["running"]))
+    broken = state.get("damage") or {}
+    return NodeStatus(
+        node=name,
+        site=site,
+        state=broken.get("kind", word),
+        why=broken.get("why", ""),
+        version=state["versions"]["running"],
+        up=state["time"] - process["started"] if process else None,
+        voter=_is_voter(name, members, expected),
+        # A node that was read after the active one may seem to be ahead of it.
+        behind=None if index is None or newest is None or word not in UNSEALED else max(0, newest - index),
+        clock=clocks.get(name),
+        tls_days=round(days_left(served, state["time"]), 1) if served else None,
+        disk_free=min(free, default=None),
+        audit_age=round(state["time"] - max(written), 1) if written else None,
+        restart_pending=tuple(state["restart_pending"]),
+        api_role=api_role,
+        deployed_with=state.get("deployed_with"),
+    )
+
+
+def _is_voter(name: str, members: Mapping[str, Member], expected: Sequence[str]) -> bool | None:
+    """Return whether a node votes. Without a token this is known only if all members vote, see members.voter_problems."""
+    autopilot = next((member.autopilot for member in members.values() if member.active and member.autopilot), None)
+    if autopilot is None:
+        return None
+    if name not in autopilot.nodes:
+        return False
+    complete = len(autopilot.nodes) == len(expected) and not voter_problems(autopilot, expected)
+    return True if complete or autopilot.failure_tolerance == (len(autopilot.nodes) - 1) // 2 else None
+
+
+def _state_word(member: Member, *, running: bool) -> str:
+    if not running:
+        return "stopped"
+    if not member.answers:
+        return "no answer"
+    if not member.initialized:
+        return "not joined"
+    if member.sealed:
+        return "sealed"
+    return "active" if member.active else "standby"

@@ -1,0 +1,58 @@
+"""Asks the API of another node for its state and its time."""
+
+from __future__ import annotations
+
+import math
+import ssl
+import time
+from collections.abc import Mapping
+from dataclasses import dataclass
+from typing import Any
+from urllib.parse import urlsplit
+
+from ..programs.common import http_client
+
+_TIMEOUT = 3.0  # s
+_REQUESTS, _PAUSE = 10, 0.1  # together a second, in which the server's time changes
+
+
+@dataclass(frozen=True)
+class Peer:
+    """What the API of another node answers.
+
+    Attributes:
+        sealed: None if it does not answer.
+        clock: seconds that its clock is ahead of this node's, and the possible error in seconds.
+    """
+
+    sealed: bool | None = None
+    clock: tuple[float, float] | None = None
+
+
+def ask(member: Mapping[str, str], ca_file: str, limit: float) -> Peer:
+    """Ask a node. The server tells whole seconds, so ask again until it is clear whether its clock is within the limit.
+
+    Args:
+        member: has its `api` (a URL) and its `address`.
+        ca_file: the CA of its certificate.
+        limit: accepted difference of the clocks, in seconds.
+    """
+    least, most = -math.inf, math.inf
+    try:
+        for _ in range(_REQUESTS):
+            sent, health = time.time(), _health(member, ca_file)
+            second = health["server_time_utc"]
+            least, most = max(least, second - time.time()), min(most, second + 1 - sent)
+            if not (least < limit < most or least < -limit < most):
+                break
+            time.sleep(_PAUSE)
+    except (*http_client.FAILURES, KeyError, TypeError):
+        return Peer()
+    return Peer(bool(health.get("sealed")), ((least + most) / 2, abs(most - least) / 2))
+
+
+def _health(member: Mapping[str, str], ca_file: str) -> dict[str, Any]:
+    url, trusted = urlsplit(member["api"]), ssl.create_default_context(cafile=ca_file)
+    connection = http_client.TlsConnection(url.hostname or "", url.port, trusted, _TIMEOUT, address=member["address"])
+    with http_client.request(connection, "GET", "/v1/sys/health") as answer:
+        return http_client.json_object(answer.read())

@@ -1,0 +1,27 @@
+"""Asks the running checker for a check, so that the status shows a report of this moment."""
+
+from __future__ import annotations
+
+import signal
+import time
+from contextlib import suppress
+from pathlib import Path
+
+from .lock import Lock
+
+_CHECKER_STATE = Path("/var/lib/endpoint-failover")
+_CHECK = 0.7  # s, enough for a check of sites that answer
+
+
+def trigger_check() -> None:
+    """Trigger a check, and wait briefly. `status --now` would wait for a site that is down, which is tested anyway."""
+    asked, woken = time.time(), False
+    for run in Lock(_CHECKER_STATE).runs():
+        with suppress(OSError):
+            # The checker's user could make its lock a link to that of another program.
+            if Path(f"/proc/{run.pid}").stat().st_uid == _CHECKER_STATE.stat().st_uid:
+                run.signal(signal.SIGUSR1)
+                woken = True
+    with suppress(OSError):
+        while woken and time.time() < asked + _CHECK and (_CHECKER_STATE / "memory.json").stat().st_mtime < asked:
+            time.sleep(0.02)

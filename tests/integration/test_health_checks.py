@@ -1,0 +1,87 @@
+"""Each health check raises its alert: the metrics of a node, the generated rules, and promtool."""
+
+from __future__ import annotations
+
+import re
+
+import yaml
+
+from ansible_collections.egi.secrets.plugins.module_utils.health import catalogue
+from ansible_collections.egi.secrets.plugins.module_utils.programs.node_check.main import metrics
+from tests.integration.test_monitoring import run
+from tests.inventories import ROOT
+from tests.unit.module_utils.health import service
+from tests.unit.module_utils.health.cases import CASES, on_node
+from tests.unit.module_utils.health.service import FIRST, NODES
+
+RULES, RELEASED = ROOT / "files/alerts/secrets.yml", ROOT / "tests/samples/cd0d1bbc/alerts.yml"
+ACTIVE = {'vault_core_active{job="secrets"}': "1x5"}
+BUNDLE = {"member": {"bundle": '{"root_token": {"revoked_at": "today"}}'}}
+
+
+def scraped(node, changes):
+    lines = (re.fullmatch(r"(\w+)(?:\{(.*)\})? (\S+)", each) for each in metrics(service.facts(node, **BUNDLE | changes)))
+    return {f'{each[1]}{{job="secrets",instance="{node}",{each[2] or ""}}}': f"{each[3]}x5" for each in lines}
+
+
+def series_of(name):
+    return scraped(*on_node(name)) | CASES[name].get("series", {})
+
+
+def expect(tmp_path, rules, cases):
+    """Each case has the series, a selector of ALERTS, and the names of the alerts that it must find."""
+    tests = [
+        {
+            "interval": "1m",
+            "input_series": [{"series": name, "values": values} for name, values in series.items()],
+            "promql_expr_test": [
+                {
+                    "expr": f"count by (alertname) (ALERTS{{{selector}}})",
+                    "eval_time": "2m",
+                    "exp_samples": [{"labels": f'{{alertname="{each}"}}', "value": 1} for each in alerts],
+                }
+            ],
+        }
+        for series, selector, alerts in cases
+    ]
+    (tmp_path / "test.yml").write_text(yaml.dump({"rule_files": [str(rules)], "evaluation_interval": "2m", "tests": tests}))
+    run("promtool", "test", "rules", tmp_path / "test.yml")
+
+
+def test_each_check_raises_its_alert(tmp_path):
+    checks = [each for each in catalogue.checks().values() if each.expression]
+    expect(tmp_path, RULES, [(series_of(each.name), f'check="{each.name}"', [each.alert]) for each in checks])
+
+
+def test_a_problem_of_the_service_is_one_alert_although_all_nodes_report_it(tmp_path):
+    series = {key: each for node in NODES for key, each in scraped(node, CASES["OperatorKeyExpires"]).items()}
+    expect(tmp_path, RULES, [(series, 'operator="alice"', ["SecretsOperatorKeyExpires"])])
+
+
+def test_the_series_of_other_services_change_nothing(tmp_path):
+    foreign = {
+        re.sub(r'job="[\w-]+"', f'job="other-{name}"', key): values
+        for name in CASES
+        for key, values in series_of(name).items()
+        if not (key.startswith("secrets_health_check") and values == "0x5")
+    }
+    foreign |= {'node_filesystem_avail_bytes{job="node"}': "1x5", 'node_filesystem_size_bytes{job="node"}': "100x5"}
+    ours = scraped(FIRST, {})
+    expect(tmp_path, RULES, [(ours | ACTIVE | foreign, "", []), (ours | foreign, "", ["SecretsNoActiveNode"])])
+
+
+def test_a_copy_of_the_released_rules_works_with_the_metrics_of_the_nodes_check(tmp_path):
+    alerts = ("NodeProblem", "UnitFailed", "TestAlarm", "UpdatesOverdue", "CertificateNotRenewed", "CeremonyOpen")
+    checks = [each for each in catalogue.checks().values() if each.alert.removeprefix("Secrets") in alerts]
+    cases = [(series_of(each.name), f'alertname="{each.alert}"', [each.alert]) for each in checks]
+    installing = scraped(FIRST, {"member": {"bundle": '{"root_token": {"revoked_at": null}}'}})
+    cases += [(scraped(FIRST, {}) | ACTIVE, "", []), (installing | ACTIVE, "", ["SecretsCeremonyOpen"])]
+    expect(tmp_path, RELEASED, cases)
+
+
+def test_released_alerts_keep_their_names_and_severities():
+    old, new = (
+        {(each["alert"], each["labels"]["severity"]) for each in yaml.safe_load(file.read_text())["groups"][0]["rules"]}
+        for file in (RELEASED, RULES)
+    )
+    assert {each for each in new if each[0] in dict(old)} == old

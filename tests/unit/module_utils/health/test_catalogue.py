@@ -1,0 +1,88 @@
+"""Each check reaches the status and a heartbeat. tests/integration/test_health_checks.py does the same for Prometheus."""
+
+from __future__ import annotations
+
+import re
+import subprocess
+import sys
+
+import pytest
+
+from ansible_collections.egi.secrets.plugins.module_utils.health import catalogue
+from ansible_collections.egi.secrets.plugins.module_utils.status.screen import screen
+from ansible_collections.egi.secrets.plugins.plugin_utils import program_imports
+from shared.heartbeats import receiving
+from tests.inventories import ROOT
+from tests.unit.module_utils.health import service
+from tests.unit.module_utils.health.cases import CASES, on_node
+from tests.unit.module_utils.health.service import FIRST, LAST, NODES, NOW, SECOND, Heartbeats
+
+CHECKS = catalogue.checks()
+ON_NODES = [name for name, check in CHECKS.items() if not check.unseen]
+
+
+def test_each_check_has_an_example_or_says_why_only_the_controller_sees_it():
+    assert set(CASES) == {name for name, check in CHECKS.items() if check.expression}
+    assert all(check.unseen for name, check in CHECKS.items() if name not in CASES)
+
+
+def test_each_check_has_a_name_of_its_own_and_a_runbook():
+    assert len({each for subject in catalogue.subjects().values() for each in catalogue.checks_of(subject)}) == len(CHECKS)
+    assert [each.name for each in CHECKS.values() if not (ROOT / each.runbook.partition("#")[0]).is_file()] == []
+
+
+def test_the_rules_and_the_table_are_those_of_the_catalogue():
+    assert subprocess.run([sys.executable, ROOT / "docs/make_health.py", "--check"], check=False).returncode == 0
+
+
+@pytest.mark.parametrize("program", ["heartbeat", "node_check"])
+def test_a_node_gets_all_checks(program):
+    assert set(catalogue.subjects()) < {each.stem for each in program_imports.files_of(program) if "checks" in each.parts}
+
+
+@pytest.mark.parametrize("name", ON_NODES)
+def test_a_check_reaches_the_status(name):
+    node, changes = on_node(name)
+    around = {key: changes.pop(key) for key in ("nodes", "peers") if key in changes}
+    assert CHECKS[name] in [each.check for each in service.status({node: changes}, **around).todo]
+
+
+@pytest.mark.parametrize("name", ON_NODES)
+def test_a_check_stops_one_heartbeat_with_its_name_and_nothing_about_users(name, tmp_path, monkeypatch):
+    node, changes = on_node(name)
+    url = {"node": node, "service": "service"}.get(CHECKS[name].channel, "warning")
+    with receiving("127.0.0.1", [*NODES, "service", "warning"]) as receiver:
+        nodes = Heartbeats(receiver, tmp_path, monkeypatch)
+        assert nodes.silent(1) == set()
+        nodes.changes[node] = changes
+        nodes.beat(node)
+        nodes.now += 7 * 86_400 * CHECKS[name].routine
+        assert nodes.silent(1) == {url}
+    assert re.fullmatch(f"{name} (on|seen by) {node}", receiver.reasons[url])
+
+
+def test_the_status_begins_with_its_verdict_and_the_critical_problems():
+    status = service.status({FIRST: CASES["CaExpires"], SECOND: CASES["CaExpires"], LAST: CASES["WritesStopped"]})
+    text = screen(status)
+    assert text.startswith("CRITICAL: The service has 1 critical problem and 1 warning.")
+    assert text.index("WritesStopped]") < text.index("CaExpires]") < text.index("NODE")
+    assert "Users are served" not in text
+    assert status.as_json()["verdict"] == "critical"
+    assert {"what", "runbook", "alert", "check", "severity", "scope", "host"} == set(status.as_json()["todo"][0])
+
+
+def test_a_stopped_unit_is_listed_without_its_consequence():
+    stopped = {"units": {"faults": [{"unit": "cron.service", "state": "stopped", "reason": ""}]}}
+    todo = service.status({SECOND: stopped | CASES["CheckerSilent"], LAST: CASES["CheckerSilent"]}).todo
+    assert [(each.check.name, each.host) for each in todo] == [("CheckerSilent", LAST), ("UnitFailed", SECOND)]
+    assert "`systemctl start cron.service`" in todo[1].what
+
+
+def test_the_status_names_operators_and_the_last_move():
+    move = {"at": NOW, "source": "ifca", "target": "infn", "why": "ifca does not serve", "phase": "done"}
+    names = {"vault.example": service.healthy.REPORT["names"]["vault.example"] | {"last_change": move}}
+    status = service.status({LAST: {"checker": {"names": names}}})
+    status.holds["ifca"] = {"by": "jwt-12ab@egi.eu", "until": 0, "why": "new disks"}
+    text = screen(status, {"12": "bob", "12ab@egi.eu": "alice"})
+    assert "ifca is held until it is released by alice (new disks)." in text
+    assert "It last moved from ifca to infn at 2027-01-15 08:00:00 UTC: ifca does not serve." in text

@@ -1,0 +1,179 @@
+"""Which URLs go silent, with a receiver that answers as Healthchecks does."""
+
+from __future__ import annotations
+
+import json
+import threading
+from http.server import BaseHTTPRequestHandler, HTTPServer
+
+import pytest
+
+from ansible_collections.egi.secrets.plugins.module_utils.node.peers import Peer
+from ansible_collections.egi.secrets.plugins.module_utils.programs.heartbeat import calls
+from shared.heartbeats import receiving
+from tests.unit.module_utils.health import service
+from tests.unit.module_utils.health.cases import CASES, on_node
+from tests.unit.module_utils.health.service import FIRST, LAST, NODES, NOW, SECOND, Heartbeats
+
+WARNING, OF_SERVICE, STOPPED = CASES["UpdatesOverdue"], CASES["WritesStopped"], on_node("ServerStopped")[1]
+MISSED = [{"key": "site ifca vault.example", "text": "ifca does not serve."}, {"key": "observer ifca", "text": "Silent."}]
+
+
+@pytest.fixture(params=[(), ("service", "warning")], ids=["three URLs", "five URLs"])
+def new(request, tmp_path, monkeypatch):
+    with receiving("127.0.0.1", [*NODES, *request.param]) as receiver:
+        yield Heartbeats(receiver, tmp_path, monkeypatch)
+
+
+@pytest.fixture
+def nodes(new):
+    assert new.silent(2) == set()
+    return new
+
+
+def url_of(kind, nodes):
+    return kind if kind in nodes.receiver.urls else {"service": FIRST, "warning": LAST}[kind]
+
+
+@pytest.mark.parametrize("seer", NODES)
+@pytest.mark.parametrize("victim", NODES)
+def test_a_warning_then_a_problem_of_the_service_then_a_death_each_raise_a_new_alarm(nodes, seer, victim):
+    nodes.changes[seer] = WARNING
+    assert nodes.silent(2) == {url_of("warning", nodes)}
+    nodes.changes[seer] = WARNING | OF_SERVICE
+    before = nodes.silent(3)
+    assert before == {url_of("warning", nodes), url_of("service", nodes)}
+    nodes.dead.add(victim)
+    assert nodes.silent() == before | {SECOND if victim in before else victim}
+
+
+@pytest.mark.parametrize("name", ["OperatorKeyExpires", "UpdatesOverdue", "DnsServerSilent", "CheckerSilent"])
+def test_a_warning_that_all_nodes_see_does_not_hide_a_crash(nodes, name):
+    nodes.everywhere = CASES[name]
+    assert nodes.silent(2) == {url_of("warning", nodes)}
+    nodes.changes[FIRST] = STOPPED
+    assert nodes.silent() == {url_of("warning", nodes), FIRST}
+
+
+def test_the_alarms_of_a_dead_node_end_after_an_hour(nodes):
+    nodes.changes[LAST] = OF_SERVICE
+    nodes.silent(3)
+    nodes.dead.add(LAST)
+    nodes.now += 3600
+    assert nodes.silent(2) == {LAST}
+
+
+def test_a_budget_stops_no_url_of_a_node(nodes):
+    nodes.everywhere = CASES["OverBudget"]
+    assert nodes.silent(2) == {"warning"} & set(nodes.receiver.urls)
+
+
+@pytest.mark.parametrize("standing", [{}, WARNING])
+def test_a_slow_rolling_restart_changes_nothing(nodes, standing):
+    nodes.changes[LAST] = standing
+    before = nodes.silent(3)
+    for node in NODES:
+        nodes.everywhere, nodes.dead = CASES["RestartPending"] | {"hold": {node: NOW + 3600}}, {node}
+        assert [nodes.silent(1) for _ in range(5)] == [before] * 5
+        nodes.dead = set()
+        assert nodes.silent(1) == before
+
+
+@pytest.mark.parametrize("forgotten", [False, True])
+def test_a_hold_without_an_end_excuses_a_node_everywhere_until_it_is_too_long(nodes, forgotten):
+    alarms = MISSED + [{"key": "hold ifca", "text": "Too long."}] * forgotten
+    nodes.everywhere, nodes.dead = {"hold": {LAST: 0}, "checker": {"alarms": alarms}}, {LAST}
+    status = service.status(dict.fromkeys(NODES, nodes.everywhere) | {LAST: nodes.everywhere | STOPPED})
+    silent = nodes.silent()
+    assert (LAST in silent, bool(silent), status.verdict) == (forgotten, forgotten, "critical" if forgotten else "ok")
+    assert forgotten or "drain_site -e site=ifca -e for=2h" in status.notes[0]
+
+
+def test_a_node_that_only_users_cannot_reach_is_reported_by_the_others(nodes):
+    nodes.changes[FIRST] = {"peers": {LAST: Peer()}, "checker": {"alarms": MISSED, "observers": {"ifca": {"fresh": True}}}}
+    assert nodes.silent(2) == {url_of("warning", nodes)}
+
+
+def test_a_node_that_cannot_share_reports_on_its_own_url_but_not_for_an_election(nodes):
+    nodes.refused, nodes.changes[SECOND] = {SECOND}, WARNING
+    assert nodes.silent(1) == set()
+    assert nodes.silent() == {SECOND}
+    assert json.loads((nodes.home / SECOND).read_text())["not_shared"] == "HTTP 403"
+
+
+def test_its_own_last_failure_does_not_silence_it_for_ever(nodes):
+    nodes.everywhere = {"units": {"faults": [{"unit": "secrets-heartbeat.service", "state": "failed", "reason": ""}]}}
+    assert nodes.silent(2) == set()
+
+
+def test_a_problem_of_the_service_fails_no_installation_and_the_receiver_starts_to_watch(new):
+    new.everywhere = OF_SERVICE
+    assert [new.beat(node) for node in NODES] == [0, 0, 0]
+    assert new.receiver.called_since(0) == set(new.receiver.urls)
+    assert new.silent(1) == {url_of("service", new)}
+
+
+def test_a_broken_node_that_has_never_called_fails_because_nobody_watches_it(new):
+    for changes, code in ((CASES["DiskFull"], 1), ({}, 0), (CASES["DiskFull"], 0)):
+        new.everywhere = changes
+        assert new.beat(FIRST) == code
+
+
+def test_a_url_that_the_receiver_does_not_know_fails_and_is_not_printed(new, capsys):
+    new.receiver.urls[FIRST] += "-secret"
+    assert new.beat(FIRST) == 1
+    for text in (capsys.readouterr().out, (new.home / FIRST).read_text()):
+        assert ("127.0.0.1 does not know this URL" in text, "-secret" in text) == (True, False)
+
+
+class Recorder(BaseHTTPRequestHandler):
+    def do_GET(self):
+        self.server.asked.append(self.path)
+        self.server.login = self.headers["Proxy-Authorization"]
+        self.send_response(self.server.status)
+        self.send_header("Location", "/login")
+        self.end_headers()
+
+    do_POST = do_CONNECT = do_GET  # noqa: N815
+
+
+@pytest.fixture
+def server():
+    with HTTPServer(("127.0.0.1", 0), Recorder) as made:
+        made.asked, made.status, made.url = [], 200, f"http://127.0.0.1:{made.server_port}"
+        threading.Thread(target=made.serve_forever, args=[0.01], daemon=True).start()
+        yield made
+        made.shutdown()
+
+
+KUMA = "/api/push/secret?status=up&msg=OK&ping="
+
+
+@pytest.mark.parametrize(("status", "problem"), [(200, ""), (302, "HTTP 302"), (404, "HTTP 404")])
+def test_the_query_of_uptime_kuma_is_sent_and_only_a_success_counts(server, status, problem):
+    server.status = status
+    assert (calls.call(server.url + KUMA), server.asked) == (problem and f"127.0.0.1 answers with {problem}", [KUMA])
+
+
+@pytest.mark.parametrize(
+    ("path", "seconds", "asked"),
+    [
+        (KUMA, 599, []),
+        (KUMA, 600, ["/api/push/secret?status=down&msg=DiskFull+on+a"]),
+        (f"/ping/{'k' * 22}/a?create=1", 0, [f"/ping/{'k' * 22}/a/log?create=1"]),
+        (f"/hook/{'0' * 36}", 600, []),
+    ],
+)
+def test_only_a_known_receiver_gets_a_reason(server, path, seconds, asked):
+    calls.explain(server.url + path, "DiskFull on a", seconds)
+    assert server.asked == asked
+
+
+def test_a_proxy_gets_its_password_but_not_the_path_of_an_https_url(server, monkeypatch):
+    monkeypatch.setenv("no_proxy", "")
+    proxy = server.url.replace("//", "//me:hidden@")
+    assert calls.call("http://receiver.invalid/secret", proxy) == ""
+    server.status = 403
+    error = calls.call("https://receiver.invalid/secret", proxy)
+    assert (server.asked, server.login) == (["http://receiver.invalid/secret", "receiver.invalid:443"], "Basic bWU6aGlkZGVu")
+    assert error == "receiver.invalid does not answer through the proxy: Tunnel connection failed: 403 Forbidden"
