@@ -462,8 +462,8 @@ groups:
             a valid root token.'
           runbook: docs/runbooks/generate-root.md
       - alert: SecretsCeremonyOpen
-        expr: max by () (secrets_health_check{job="secrets", check="RootAttemptOpen"})
-          == 1
+        expr: max by (what) (secrets_ceremony_open{job="secrets", what="attempt
+          to make a root token"}) == 1
         for: 1d
         labels:
           severity: warning
@@ -473,7 +473,7 @@ groups:
             make a root token is not finished.'
           runbook: docs/runbooks/generate-root.md
       - alert: SecretsCeremonyOpen
-        expr: max by () (secrets_health_check{job="secrets", check="RekeyOpen"})
+        expr: max by (what) (secrets_ceremony_open{job="secrets", what="rekey"})
           == 1
         for: 1d
         labels:

@@ -192,7 +192,6 @@ def test_a_site_is_held_again_after_its_hold_was_released_or_ran_out(service: Co
     time.sleep(2.1)
     assert hold(service, state="read", site="").succeeded()["holds"] == {}
     assert hold(service, by="bob").succeeded()["hold"] == {"until": 0, "by": "bob", "why": ""}
-    # Until released: nothing is longer.
     assert not hold(service, by="bob").succeeded()["changed"]
     hold(service, state="released").succeeded()
     assert hold(service, by="").succeeded()["hold"]["by"].startswith("jwt-")

@@ -22,7 +22,7 @@ COPIES = "/var/backups/secrets/copies"
 # These follow from other alerts, which must fire first to suppress them.
 CONSEQUENCES = ("SecretsNoRedundancy", "SecretsFailoverProblem", "SecretsMembersWrong", "SecretsNameNotServed")
 TIMES = {"[10m]": "[45s]", "[1h]": "[45s]", "[5m]": "[20s]", "[2m]": "[20s]", "[1m]": "[12s]", "} > 90": "} > 30"}
-TIMES |= {"site_held[20s]": "site_held[75s]"}  # checkers read each other's reports every 30 s
+TIMES |= {'held{job="secrets"}[20s]': 'held{job="secrets"}[75s]'}  # checkers read each other's reports every 30 s
 TIMES |= {"[1d:1m]": "[15m:3s]"}
 
 

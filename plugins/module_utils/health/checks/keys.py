@@ -19,16 +19,19 @@ from ..model import (
     Finding,
 )
 
+# The node's check also publishes these results with the label `what`, which the alert was released with.
+_OPEN = 'max by (what) (secrets_ceremony_open{{what="{}"}}) == 1'
+
 # fmt: off
 ROOT_VALID = Check("RootTokenValid", WARNING, SERVICE, pages.GENERATE_ROOT, "An operator has a valid root token.",
     alert_name="SecretsRootTokenUsed")
 ROOT_ATTEMPT = Check("RootAttemptOpen", WARNING, SERVICE, pages.GENERATE_ROOT,
-    "An attempt to make a root token is not finished.", delay="1d", alert_name="SecretsCeremonyOpen")
+    "An attempt to make a root token is not finished.", delay="1d", alert_name="SecretsCeremonyOpen",
+    promql=_OPEN.format("attempt to make a root token"))
 REKEY = Check("RekeyOpen", WARNING, SERVICE, pages.REKEY, "A rekey is not finished.",
-    delay="1d", alert_name="SecretsCeremonyOpen")
+    delay="1d", alert_name="SecretsCeremonyOpen", promql=_OPEN.format("rekey"))
 INSTALLATION = Check("InstallationOpen", WARNING, SERVICE, pages.CEREMONY, "The first root token is still valid.",
-    delay="1d", alert_name="SecretsCeremonyOpen", unseen=HISTORY,
-    promql='max by (what) (secrets_ceremony_open{what="installation"}) == 1')
+    delay="1d", alert_name="SecretsCeremonyOpen", unseen=HISTORY, promql=_OPEN.format("installation"))
 DAMAGED = Check("BundleDamaged", WARNING, HOST, pages.CEREMONY, "The copy of the unseal bundle is damaged or unreadable.",
     delay="5m", alert_name="SecretsBundlesDiffer")
 DIFFER = Check("BundlesDiffer", WARNING, SERVICE, pages.CEREMONY,

@@ -33,22 +33,26 @@ def beat(facts: Facts, settings: Mapping[str, Any], report_file: Path) -> int:
     of_nodes = {each["node"]: each["url"] for each in settings["members"] if each["url"]}
     urls = routing.Urls(of_nodes, settings["service_url"], settings["warning_url"])
     names = {url: name for name, url in (*of_nodes.items(), ("the service", urls.service), ("the warnings", urls.warning))}
-    kept: dict[str, Any] = {"called": None, "calls": {}} | files.read_or_empty(report_file) | {"time": now, "refused": []}
+    kept: dict[str, Any] = (
+        {"called": None, "known_urls": []} | files.read_or_empty(report_file) | {"time": now, "refused": []}
+    )
     findings = [each for each in local.findings(facts) if _OWN_JOB not in each.labels]
     kept["record"] = routing.record_of(node, findings, kept.get("record"), now)
     due = _due(facts, settings, urls, kept)
     is_well = facts.has_leader and not any(each.check.channel == NODE for each in findings)
+    silent_before, kept["silent_since"] = kept.get("silent_since", {}), {}
     for url, reasons in due.items():
         key = hashlib.sha256(url.encode()).hexdigest()[:16]
         # A receiver raises no alarm before the first call.
-        is_new = key not in kept["calls"] and is_well and (url == of_nodes[node] or url not in of_nodes.values())
+        is_new = key not in kept["known_urls"] and is_well and (url == of_nodes[node] or url not in of_nodes.values())
         if reasons and not is_new:
             print(f"The heartbeat of {names[url]} is silent: {'; '.join(reasons)}.")
-            calls.explain(url, "; ".join(reasons), now - kept["calls"].get(key, now), proxy)
+            since = kept["silent_since"][key] = silent_before.get(key, now)
+            calls.explain(url, "; ".join(reasons), now - since, proxy)
         elif error := calls.call(url, proxy):
             kept["refused"].append(f"The heartbeat of {names[url]} was not accepted: {error}. Check its URL, and the proxy.")
         else:
-            kept["calls"][key] = now
+            kept["known_urls"] = sorted({*kept["known_urls"], key})
             kept["called"] = now if url == of_nodes[node] else kept["called"]
     kept["problems"] = _messages(due.get(of_nodes[node], []), findings)
     files.write(report_file, json.dumps(kept), durable=False)

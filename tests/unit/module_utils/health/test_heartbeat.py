@@ -177,3 +177,14 @@ def test_a_proxy_gets_its_password_but_not_the_path_of_an_https_url(server, monk
     error = calls.call("https://receiver.invalid/secret", proxy)
     assert (server.asked, server.login) == (["http://receiver.invalid/secret", "receiver.invalid:443"], "Basic bWU6aGlkZGVu")
     assert error == "receiver.invalid does not answer through the proxy: Tunnel connection failed: 403 Forbidden"
+
+
+def test_uptime_kuma_is_told_down_only_after_a_problem_has_lasted(nodes, server):
+    nodes.receiver.urls[FIRST] = server.url + KUMA
+    nodes.beat(FIRST)
+    nodes.changes[FIRST] = STOPPED
+    for seconds, requests in ((86_400, 1), (599, 1), (1, 2)):
+        nodes.now += seconds
+        nodes.beat(FIRST)
+        assert len(server.asked) == requests
+    assert server.asked[-1].endswith(f"status=down&msg=ServerStopped+on+{FIRST}")

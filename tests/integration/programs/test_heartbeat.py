@@ -1,0 +1,44 @@
+"""What the heartbeat asks of a real server."""
+
+from __future__ import annotations
+
+import time
+from types import SimpleNamespace
+
+import pytest
+
+from ansible_collections.egi.secrets.plugins.module_utils.health.checks.clocks import CLOCK_SECONDS, clock_todo
+from ansible_collections.egi.secrets.plugins.module_utils.node import peers
+from ansible_collections.egi.secrets.plugins.module_utils.programs.heartbeat import sharing
+from tests.integration.programs.test_users_path import started
+
+pytestmark = pytest.mark.long
+
+RECORD = {"time": 5.0, "alarms": {"DiskFull on a": {"channel": "node", "since": 1.0}}}
+
+
+@pytest.fixture(scope="module")
+def node(tmp_path_factory):
+    with started(tmp_path_factory.mktemp("heartbeat")) as made:
+        yield made
+
+
+def test_nodes_read_each_others_records_and_notice_a_damaged_one(node, monkeypatch):
+    monkeypatch.setattr(sharing.settings, "load", lambda _: node.known)
+    assert sharing.exchange("a", RECORD, ["b", "c"]) == {}
+    assert sharing.exchange("b", {"time": "soon"}, ["a", "c"]) == {"a": RECORD}
+    with pytest.raises(OSError, match="damaged"):
+        sharing.exchange("a", RECORD, ["b"])
+
+
+def test_a_node_without_backups_says_what_to_deploy(tmp_path):
+    with pytest.raises(OSError, match=r"deploy\.backup"):
+        sharing.exchange("a", RECORD, [], tmp_path)
+
+
+@pytest.mark.parametrize(("offset", "problems"), [(0, 0), (0.8, 0), (-0.8, 0), (3, 1), (-3, 1)])
+def test_the_clock_of_a_peer_is_judged_as_by_the_status(node, monkeypatch, offset, problems):
+    monkeypatch.setattr(peers, "time", SimpleNamespace(time=lambda: time.time() + offset, sleep=time.sleep))
+    member = {"api": node.known.members[0].url, "address": "127.0.0.1"}
+    peer = peers.ask(member, str(node.known.directory / "ca.crt"), CLOCK_SECONDS)
+    assert len(clock_todo({"own": (0, 0), "peer": peer.clock})) == problems
