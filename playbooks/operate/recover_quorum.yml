@@ -241,6 +241,8 @@
     - name: Configure and start the server
       ansible.builtin.include_role:
         name: vault_server
+      vars:
+        vault_server_members_changing: true
 
 # Before the cluster is active, so that a repeated run does this too. The node that is left may be behind the backups.
 - name: Tell the hosts that store backups

@@ -5,11 +5,13 @@ from __future__ import annotations
 from concurrent.futures import ThreadPoolExecutor
 from contextlib import suppress
 from typing import Any
+from urllib.parse import urlsplit
 
 from ansible.errors import AnsibleError
 
 from ansible_collections.egi.secrets.plugins.module_utils import values
 from ansible_collections.egi.secrets.plugins.module_utils.cluster import inventory, rolling
+from ansible_collections.egi.secrets.plugins.module_utils.cluster import settings as server_settings
 from ansible_collections.egi.secrets.plugins.module_utils.failover import generic_names
 from ansible_collections.egi.secrets.plugins.module_utils.node import members, ports, recoveries
 from ansible_collections.egi.secrets.plugins.module_utils.node.checker_reports import cname_problem
@@ -31,6 +33,7 @@ class ActionModule(Operation):
     def operate(self, options: dict[str, Any]) -> dict[str, Any]:
         """Run the operation."""
         self.warned: list[str] = []
+        self.returned: dict[str, Any] = {}
         problems = {
             "members": self._members,
             "declared_members": self._declared_members,
@@ -39,6 +42,7 @@ class ActionModule(Operation):
             "records": lambda: _records(options["settings"]),
             "limits": self._limits,
             "ports": self._ports,
+            "settings": lambda: self._ports() or self._settings(),
             "ca": self._ca,
             "versions": self._versions,
             "restart": self._restart,
@@ -49,7 +53,7 @@ class ActionModule(Operation):
             self.warn(sentence)
         if problems:
             return {"failed": True, "msg": "\n".join([*problems, options["note"]]).strip()}
-        return {"changed": False, "warned": self.warned}
+        return {"changed": False, "warned": self.warned, **self.returned}
 
     def _members(self) -> list[str]:
         hosts = {host["inventory_hostname"]: host for host in self.hosts()}
@@ -130,6 +134,32 @@ class ActionModule(Operation):
             f"Other processes on {self.variable('inventory_hostname')} use ports of the server: {', '.join(taken)}. Stop "
             "them, or change vault_api_port, vault_cluster_port or vault_server_extra_ports. No server was changed."
         ]
+
+    def _settings(self) -> list[str]:
+        hosts = self.hosts()
+        wanted = server_settings.Wanted(
+            name=self.variable("vault_node_id"),
+            api_port=values.integer(self.variable("vault_api_port")),
+            raft_address=urlsplit(self.variable("vault_cluster_address")).netloc,
+            data_dir=self.variable("vault_server_data_dir"),
+            log_dir=self.variable("vault_server_log_dir"),
+            audit_devices=self.variable("vault_server_audit_devices"),
+            audit_in_configuration=product_named(self.variable("vault_product")).audit_in_configuration,
+        )
+        states = {host["vault_node_id"]: host.get("vault_server_state") or {} for host in hosts}
+        states.setdefault(wanted.name, self.variables["vault_server_state"])
+        if problems := server_settings.problems(wanted, states):
+            return [*problems, "No server was changed."]
+        self.warned += server_settings.warnings(wanted, states)
+        if not values.boolean(self.variable("vault_server_members_changing")):
+            declared = [address for host in hosts for address in host["vault_peer_addresses"]]
+            if kept := server_settings.addresses_to_keep(wanted.name, states, declared):
+                self.returned["kept_addresses"] = kept
+                self.warned.append(
+                    f"The cluster port stays open to {', '.join(kept)}. No host of the group vault has this address, but a "
+                    f"member of Raft may still use it. See {server_settings.RUNBOOK}#ip-address."
+                )
+        return []
 
     def _ca(self) -> list[str]:
         (host,) = self.hosts([self.variable("inventory_hostname")])

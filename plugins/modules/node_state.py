@@ -63,6 +63,10 @@ state:
       not_after, days_left), status and errors; C(audit) with modified and open, C(filesystems) with free_percent, both by
       path; C(tls_files) with sha256, owner, group, mode, in the order of the option; C(firewall_correct), whether the
       table in the kernel has the expected rules; C(recovery), the text of O(recovery_record).
+    - C(settings) has what the server runs with, or would start with. It has audit (devices by name), api_ports,
+      raft_address, other_data_dir (its data directory, if O(raft_log) is not in it), writable and writable_by_drop_ins
+      (directories in its unit), and admitted (addresses in the file of its firewall).
+    - C(cluster_peers) has the remote addresses of the open connections on the cluster port.
     - C(damage) is null, or has C(why) and C(kind). V(damaged) cannot use its data; V(crashed) crashes, or fails to start.
     - C(raft_key_written) is the date of the last TLS key of Raft that this server has written in the last days.
     - C(tls.renewal) has source, interval, and time and error of the last run, if the role C(node_certificate) is installed.

@@ -14,7 +14,8 @@ options:
   what:
     type: str
     required: true
-    choices: [members, declared_members, logins, checker, records, limits, ports, ca, versions, restart, cluster, recovery]
+    choices: [members, declared_members, logins, checker, records, limits, ports, settings, ca, versions, restart, cluster,
+              recovery]
     description:
       - "V(members): Names, addresses, ports and audit devices of the members in the inventory."
       - "V(declared_members): What of the members and candidates can be checked without DNS."
@@ -23,6 +24,7 @@ options:
       - "V(records): The same, and no name in them is a CNAME. This asks their DNS servers."
       - "V(limits): Settings of the role C(storage_limits)."
       - "V(ports): No other process uses a port of this host's server."
+      - "V(settings): The same, and this host's server can change to the paths, ports and audit devices of the inventory."
       - "V(ca): This host does not get a certificate of a CA that clients do not trust yet."
       - "V(versions): The hosts of the play can change to C(vault_version)."
       - "V(restart): The same, and they have the free disk space of C(rolling_restart_min_free)."
@@ -45,4 +47,9 @@ EXAMPLES = r"""
 
 RETURN = r"""
 warned: {description: The warnings that it has shown., type: list, elements: str, returned: success, version_added: 1.2.0}
+kept_addresses:
+  description: Addresses that are not in the inventory, and that the firewall must still admit.
+  type: list
+  elements: str
+  returned: for V(settings), if there are any
 """

@@ -15,7 +15,7 @@ import yaml
 from shared.checkin import Checkin
 from shared.lab import NODES, PROJECT, Lab, Run, happens_within, wait_for
 from shared.load import Load
-from shared.upgrades import server_pids
+from shared.upgrades import checksums, server_pids
 
 REPLACE = "operate/replace-site.yml"
 THREE = ("vault-iisas", "vault-infn", "vault-ifca")
@@ -157,8 +157,24 @@ def test_a_running_member_missing_in_the_inventory_is_not_blocked(sites: Sites, 
     assert run.returncode != 0, run.output[-3000:]
     assert f"{'https://' if active else ''}{missing}" in run.text
     assert "Live members of Raft that are not in the group vault" in run.text
+    if not active:  # a standby alone does not know the members
+        limited = sites.lab.run("deploy/vault.yml", "--limit", standby(sites, *others(missing)), jwt=jwt)
+        assert f"The cluster port stays open to {sites.lab.addresses[missing]}" in limited.text, limited.output[-3000:]
     sites.name(*THREE)
     sites.assert_members(jwt, *THREE)
+
+
+def test_settings_that_a_member_cannot_change_are_refused(lab: Lab, sites: Sites, jwt: str) -> None:
+    files = "/etc/openbao/openbao.hcl /etc/openbao/firewall.nft /etc/systemd/system/openbao.service"
+    before = checksums(lab, files)
+
+    run = lab.run("deploy/vault.yml", "-e", "vault_server_log_dir=/srv/audit vault_cluster_port=8301", jwt=jwt)
+    moved = sites.refused(jwt, "-e", "vault_server_data_dir=/srv/data")
+
+    assert "the cluster has the audit device" in run.text, run.output[-3000:]
+    assert "Raft has stored port 8201" in run.text
+    assert "is running with its data in /var/lib/openbao" in moved
+    assert checksums(lab, files) == before
 
 
 def test_a_lost_host_is_replaced_by_one_with_the_same_name(lab: Lab, sites: Sites, jwt: str) -> None:
@@ -382,6 +398,20 @@ def test_two_sites_join_and_leave_again(lab: Lab, sites: Sites, jwt: str) -> Non
         )
         assert kept == ""
         assert lab.ssh(name, "ls /var/lib/openbao /srv/openbao 2> /dev/null | grep -v :", check=False).strip() == ""
+
+
+@pytest.mark.long
+def test_the_active_node_is_replaced_by_another_site(lab: Lab, sites: Sites, jwt: str) -> None:
+    """The last test, because the members stay changed."""
+    leaving, new = sites.leader(), SPARE[0]
+    sites.name(*others(leaving), new)
+    with Load(lab, name=False, nodes=others(leaving)) as load:
+        run = sites.replaced(jwt, "-e", f"remove={leaving}")
+    load.assert_sound()
+    assert f"2. make {leaving} step down" in run.text, "it was the active node when the run began"
+    assert lab.addresses[new] in lab.ssh(leaving, "nft list table inet openbao_peers")
+    assert lab.ssh(leaving, "systemctl is-active openbao", check=False) == "inactive\n"
+    sites.assert_members(jwt, *others(leaving), new)
 
 
 def hold(sites: Sites, jwt: str, site: str) -> None:

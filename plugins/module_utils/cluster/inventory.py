@@ -8,7 +8,7 @@ from collections import Counter
 from collections.abc import Iterator, Mapping, Sequence
 from urllib.parse import urlsplit
 
-from ..products import UnknownProductError, product_named
+from ..products import PRODUCTS, UnknownProductError, product_named
 
 _LABEL = r"[a-z0-9]([a-z0-9-]{0,61}[a-z0-9])?"
 _FQDN = re.compile(rf"{_LABEL}(\.{_LABEL})+", re.IGNORECASE)
@@ -47,14 +47,20 @@ def audit_problems(members: Mapping[str, Mapping[str, object]], default: object)
         default: value for members without the variable.
     """
     devices = {host: variables.get("vault_server_audit_devices", default) for host, variables in members.items()}
-    first = next(iter(devices), "")
-    differing = [host for host, value in devices.items() if value != devices[first]]
-    if not differing:
-        return []
-    return [
-        f"vault_server_audit_devices is different on {first} and {', '.join(differing)}. Set it once, in group_vars: "
-        "with different audit devices, a standby cannot become active."
-    ]
+    usual = {name: product.paths["log_dir"] for name, product in PRODUCTS.items()}
+    log_dirs = {  # the path of the default file device contains it
+        host: variables.get("vault_server_log_dir", usual.get(str(variables.get("vault_product"))))
+        for host, variables in members.items()
+        if "vault_server_audit_devices" not in variables
+    }
+    for name, values in (("vault_server_audit_devices", devices), ("vault_server_log_dir", log_dirs)):
+        first = next(iter(values), "")
+        if differing := [host for host, value in values.items() if value != values[first]]:
+            return [
+                f"{name} is different on {first} and {', '.join(differing)}. Set it once, in group_vars: "
+                "with different audit devices, a standby cannot become active."
+            ]
+    return []
 
 
 def _of_one(host: str, variables: Mapping[str, object]) -> Iterator[str]:

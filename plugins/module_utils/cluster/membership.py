@@ -150,6 +150,7 @@ def next_step(hosts: Sequence[Host], peers: Sequence[Peer] | None, request: Requ
     planner = _Planner(hosts, peers, request)
     for rule in (
         planner.refuse_unlisted_members,
+        planner.require_a_member_that_stays,
         planner.refuse_damaged_hosts,
         planner.require_ssh,
         planner.remove_dead_members,
@@ -176,7 +177,9 @@ def _no_active_node(hosts: Sequence[Host]) -> str:
         return f"{state} Unseal a majority first: egi.secrets.operate.unseal."
     return (
         f"{state} An election is in progress, or the active node is missing in the inventory's group vault. Run this again. "
-        "If the message stays, add that node to the group: `sys/leader` of the other nodes returns its address."
+        "If the message stays, add that node to the group: `sys/leader` of the other nodes returns its address. To remove "
+        "it, put it into the group spare instead, and name it in -e remove=. If its name already leads to a new host, stop "
+        "the old server."
     )
 
 
@@ -304,6 +307,16 @@ class _Planner:
                 "removed.",
             )
         return None
+
+    def require_a_member_that_stays(self) -> Step | None:
+        """Refuse to replace all members in one run: a new host joins through a member in the group vault."""
+        if self.hosts.keys() & self.peers.keys():
+            return None
+        return Step(
+            Kind.REFUSE,
+            why="No member of Raft would stay in the group vault, so the new hosts could not join. Keep one of "
+            f"{', '.join(self.peers)} in the group, and replace it in a second run.",
+        )
 
     def refuse_damaged_hosts(self) -> Step | None:
         """Refuse at once, because waiting does not help. `add_missing_hosts` deals with a former member's data."""

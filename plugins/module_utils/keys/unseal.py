@@ -413,7 +413,8 @@ class _Run:
                 names = ", ".join(api.node.name for api in unsealed)
                 self.results[unsealed[0].node.name].failures.append(
                     f"{names} are unsealed, but elected no active node within {self.timeouts.leader:g} s. Check that the "
-                    "members can reach each other on the cluster port (8201), and read their journals."
+                    "members can reach each other on the cluster port (8201), and read their journals. If a site is being "
+                    "replaced, the member that leaves may be the active node: run egi.secrets.operate.replace_site again."
                 )
         for state in observe_nodes(self.apis):
             self.results[state.name].state = state

@@ -60,7 +60,7 @@ def has_raft_data(log: Path) -> bool:
         PermissionError: this process may not read the file.
     """
     try:
-        return _contains(log, _TERM)
+        return contains(log, _TERM)
     except PermissionError:
         raise
     except OSError:  # `data_problem` reports it. Such a disk must not count as empty
@@ -79,7 +79,7 @@ def data_problem(log: Path) -> str:
     try:
         if cut := _cut(database) or _cut(log):
             return cut
-        has_keyring, has_term = _contains(database, _KEYRING), _contains(log, _TERM)
+        has_keyring, has_term = contains(database, _KEYRING), contains(log, _TERM)
     except PermissionError:  # this reader's problem
         return ""
     except OSError as error:
@@ -125,8 +125,8 @@ def _cut(file: Path) -> str:
     return f"{file} is cut off after {size} of {needed} bytes" if magic == _MAGIC and size < needed else ""
 
 
-def _contains(file: Path, text: bytes) -> bool:
-    """Search without mmap, with which a bad sector would kill this process."""
+def contains(file: Path, text: bytes) -> bool:
+    """Return whether a file contains a text. It does not use mmap, with which a bad sector would kill this process."""
     try:
         with file.open("rb") as handle:
             end = b""

@@ -6,11 +6,11 @@ check before it writes one.
 
 from __future__ import annotations
 
-import re
 from collections.abc import Collection
 from pathlib import Path
 
 from ..products import PRODUCTS
+from . import settings
 
 
 def another_node(node_id: str, members: Collection[str], root: Path = Path("/")) -> str:
@@ -26,13 +26,8 @@ def another_node(node_id: str, members: Collection[str], root: Path = Path("/"))
     for product in PRODUCTS.values():
         file = root / product.paths["config_dir"].lstrip("/") / product.config_file
         text = file.read_text(errors="replace") if file.is_file() else ""
-        storage = text.partition('storage "raft"')[2]
-        found, data_dir = _setting(storage, "node_id"), _setting(storage, "path")
+        storage = settings.storage(text)
+        found, data_dir = storage.get("node_id", ""), storage.get("path", "")
         if found not in ("", node_id) and (found in members or (root / data_dir.lstrip("/") / "raft/raft.db").is_file()):
             return found
     return ""
-
-
-def _setting(text: str, name: str) -> str:
-    match = re.search(rf'^\s*{name}\s*=\s*"([^"]*)"', text, re.MULTILINE)
-    return match[1] if match else ""

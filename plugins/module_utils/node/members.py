@@ -10,6 +10,8 @@ from collections.abc import Collection, Mapping, Sequence
 from dataclasses import dataclass, field
 from typing import Any
 
+from .settings import Devices, changed_devices
+
 
 @dataclass(frozen=True)
 class Autopilot:
@@ -39,6 +41,7 @@ class Member:
         cluster_id: None while it is sealed.
         leader: API address of the active node that it follows; None if it knows none.
         autopilot: None unless it is the active node.
+        audit: the audit devices in its configuration; empty if they are not known.
     """
 
     name: str
@@ -49,6 +52,7 @@ class Member:
     cluster_id: str | None
     leader: str | None
     autopilot: Autopilot | None
+    audit: Devices = field(default_factory=dict)
 
     @classmethod
     def from_node_state(cls, name: str, state: Mapping[str, Any] | None) -> Member:
@@ -69,6 +73,7 @@ class Member:
             cluster_id=health.get("cluster_id") or None,
             leader=leader.get("leader_address") or None,
             autopilot=Autopilot(**autopilot) if autopilot else None,
+            audit=((state or {}).get("settings") or {}).get("audit", {}),
         )
 
 
@@ -177,7 +182,7 @@ def cluster_problems(
 
 
 def standby_problems(members: Sequence[Member], *, all_unsealed: bool) -> list[str]:
-    """Return which unsealed standbys do not follow the active node. During an election this is normal for a second.
+    """Return which unsealed standbys do not follow the active node, or could not take over from it.
 
     Args:
         members: unsealed nodes.
@@ -200,6 +205,12 @@ def standby_problems(members: Sequence[Member], *, all_unsealed: bool) -> list[s
         others = [f"{each.name} ({each.leader})" for each in standbys if each.leader not in (None, leader)]
         if others:
             problems.append(f"{active[0].name} is active, but these nodes follow another one: {', '.join(others)}. {advice}")
+        problems += [
+            f"{each.name} cannot become active, because its audit device '{changed[0]}' differs from that of the active "
+            f"node. Do not stop {active[0].name}. See docs/runbooks/change-setting.md#audit-log."
+            for each in standbys
+            if (changed := changed_devices(active[0].audit, each.audit))
+        ]
     return problems
 
 

@@ -16,7 +16,7 @@ Json = dict[str, object]
 
 PROC = Path("/proc")
 _ALL_ADDRESSES = ipaddress.IPv6Address("::")
-_TCP_LISTEN = "0A"  # TCP_LISTEN in include/net/tcp_states.h
+_TCP_ESTABLISHED, _TCP_LISTEN = "01", "0A"  # from include/net/tcp_states.h
 
 
 def listening(address: str, ports: Sequence[int], proc: Path = PROC) -> dict[str, Json | None]:
@@ -58,6 +58,14 @@ def taken(held: Mapping[str, Mapping[str, object] | None], process: Mapping[str,
     }
 
 
+def connected(port: int, proc: Path = PROC) -> list[str]:
+    """Return the remote addresses of the open TCP connections that have this port at either end."""
+    suffix = f":{port:04X}"
+    ends = (fields[1:3] for fields in _rows(proc, _TCP_ESTABLISHED))
+    remote = {there.partition(":")[0] for here, there in ends if here.endswith(suffix) or there.endswith(suffix)}
+    return sorted({str(_decoded(each)) for each in remote})
+
+
 def _address(text: str) -> Address:
     try:
         return ipaddress.ip_address(text.strip("[]"))
@@ -73,16 +81,20 @@ def _conflict(one: Address, other: Address) -> bool:
 
 
 def _sockets(proc: Path) -> Iterator[tuple[Address, int, str]]:
-    """Yield address, port and inode of each listening socket; see proc_net_tcp(5)."""
+    """Yield address, port and inode of each listening socket."""
+    for fields in _rows(proc, _TCP_LISTEN):
+        address, _, port = fields[1].partition(":")
+        yield _decoded(address), int(port, 16), fields[9]
+
+
+def _rows(proc: Path, state: str) -> Iterator[list[str]]:
+    """Yield the fields of each socket in this state; see proc_net_tcp(5)."""
     for table in ("tcp", "tcp6"):
         try:
             lines = (proc / "net" / table).read_text().splitlines()[1:]
         except OSError:  # a kernel without IPv6
             continue
-        for fields in map(str.split, lines):
-            if fields[3] == _TCP_LISTEN:
-                address, _, port = fields[1].partition(":")
-                yield _decoded(address), int(port, 16), fields[9]
+        yield from (fields for fields in map(str.split, lines) if fields[3] == state)
 
 
 def _decoded(text: str) -> Address:

@@ -25,7 +25,7 @@ from typing import Any
 
 from ..errors import PemError
 from ..programs.common import commands, http_client
-from . import certificates, damage, listeners, nft, pem, raft_key, renewal_record, version
+from . import certificates, damage, listeners, nft, pem, raft_key, renewal_record, settings, version
 from . import ports as tcp_ports
 from .listeners import Listener
 
@@ -118,6 +118,8 @@ def read_state(node: Node, *, with_binary: bool = True) -> Json:
         "reload_pending": reload_reasons(node, tls, running=process is not None),
         "server": server,
         "ports": tcp_ports.listening(node.listen_address, [*node.ports, node.cluster_port]),
+        "cluster_peers": tcp_ports.connected(node.cluster_port),
+        "settings": settings_of(node, running=process is not None),
         "tls": tls,
         "tls_files": [pem_file_of(path) for path in node.tls_files],
         "firewall_correct": firewall_correct(*node.firewall) if node.firewall else None,
@@ -224,6 +226,14 @@ def restart_reasons(node: Node, unit: Mapping[str, object], process: Json | None
 def started_files_known(node: Node) -> bool:
     """Return whether there are copies of all files that the server was started with. A rollback needs them."""
     return all(digest_of(node.started_dir / path.name) is not None for path in node.started_files)
+
+
+def settings_of(node: Node, *, running: bool) -> Json | None:
+    """Return the settings that the server has now. `started_files` begins with its configuration and ends with its unit."""
+    if not node.started_files:
+        return None
+    config, unit, data_dir = node.started_files[0], node.started_files[-1], node.raft_log.parent.parent
+    return settings.read(config, unit, node.started_dir if running else None, data_dir, node.cluster_port)
 
 
 def reload_reasons(node: Node, tls: Json, *, running: bool) -> list[str]:

@@ -5,7 +5,7 @@
     name: vault_server
   vars:
     vault_server_members_changing: true
-    vault_server_leaving_addresses: "{{ membership_leaving | map('extract', hostvars, 'vault_peer_addresses') | flatten }}"
+    vault_server_leaving_addresses: "{{ __membership_leaving_addresses }}"
     vault_server_allow_empty_disk: "{{ vault_node_id == membership_plan.next.name }}"
   when: inventory_hostname in __membership_participants
 
@@ -25,6 +25,11 @@
     name: vault_cluster
     tasks_from: lock
 
+- name: Let the members that will leave work with the new host
+  ansible.builtin.include_tasks: prepare-leaving-member.yml
+  loop: "{{ __membership_leaving_voters }}"
+  loop_control: { loop_var: membership_former }
+
 - name: Copy the newest unseal bundle to the controller and all nodes
   ansible.builtin.include_role:
     name: vault_cluster
@@ -35,7 +40,7 @@
 
 - name: Join the new host to the cluster, and submit the operator's shares
   egi.secrets.unseal:
-    members: "{{ __membership_participants }}"
+    members: "{{ __membership_participants + __membership_leaving_voters }}"
     bundle: "{{ hostvars[__membership_participants | first].vault_cluster_init.bundle }}"
   run_once: true
   register: membership_unseal
@@ -49,7 +54,7 @@
         name: vault_cluster
         tasks_from: restart-blocked
       vars:
-        vault_cluster_hosts: "{{ __membership_participants }}"
+        vault_cluster_hosts: "{{ __membership_participants + __membership_leaving_voters }}"
         vault_cluster_blocked: "{{ membership_unseal.blocked }}"
       when: inventory_hostname in __membership_participants
 

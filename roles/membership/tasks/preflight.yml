@@ -1,6 +1,13 @@
 ---
 # Needs vault_server_state of all hosts.
 
+- name: Check the ports, and the changes of settings
+  ansible.builtin.include_role:
+    name: vault_server
+    tasks_from: check-settings
+  vars:
+    vault_server_members_changing: true
+
 - name: Validate the TLS files of new hosts, before the first one joins
   ansible.builtin.include_role:
     name: vault_server

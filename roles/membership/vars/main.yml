@@ -12,6 +12,12 @@ __membership_participants: >-
   {{ ansible_play_hosts | map('extract', hostvars)
      | selectattr('vault_node_id', 'in', membership_plan.peers + [membership_plan.next.name]) | map(attribute='inventory_hostname') }}
 
+# Hosts that have left the group vault and are still members. One of them can be the active node.
+__membership_leaving_voters: >-
+  {{ membership_leaving | map('extract', hostvars) | selectattr('vault_node_id', 'in', membership_plan.peers)
+     | map(attribute='inventory_hostname') }}
+__membership_leaving_addresses: "{{ __membership_leaving_voters | map('extract', hostvars, 'vault_peer_addresses') | flatten }}"
+
 # Whether reach-former-member.yml has reached that host.
 __membership_reached: "{{ __membership_ping is not unreachable and not __vault_server_others.another_node }}"
 

@@ -9,14 +9,12 @@
 - name: Check that no node was left behind by a recovery
   ansible.builtin.import_tasks: refuse-old-members.yml
 
-- name: Check that the server's ports are free
-  egi.secrets.validate:
-    what: ports
-  any_errors_fatal: true
-
 - name: Check that all live members are in the inventory
   ansible.builtin.include_tasks: refuse-unlisted-members.yml
   when: __vault_server_unlisted_members | length > 0 and not vault_server_members_changing | egi.secrets.boolean
+
+- name: Check the ports, and the changes of settings
+  ansible.builtin.import_tasks: check-settings.yml
 
 # A new host starts with vault_version. The others keep their release until egi.secrets.operate.upgrade_cluster restarts them.
 - name: Check that a new host can join with this release

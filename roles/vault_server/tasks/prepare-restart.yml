@@ -11,14 +11,12 @@
       egi.secrets.operate.rotate_tls first. No server was restarted.
     quiet: true
 
-- name: Check that the server's ports are free
-  egi.secrets.validate:
-    what: ports
-  any_errors_fatal: true
-
 - name: Check that all live members are in the inventory
   ansible.builtin.include_tasks: refuse-unlisted-members.yml
   when: __vault_server_unlisted_members | length > 0
+
+- name: Check the ports, and the changes of settings
+  ansible.builtin.import_tasks: check-settings.yml
 
 - name: Install the release
   ansible.builtin.import_tasks: install.yml

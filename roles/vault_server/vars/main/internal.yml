@@ -54,7 +54,8 @@ __vault_server_can_back_up: "{{ vault_server_state.running and vault_server_stat
 # Members of the cluster
 __vault_server_other_members: "{{ groups['vault'] | reject('eq', inventory_hostname) | sort }}"
 __vault_server_peer_addresses: >-
-  {{ groups['vault'] | map('extract', hostvars, 'vault_peer_addresses') | flatten + vault_server_leaving_addresses }}
+  {{ groups['vault'] | map('extract', hostvars, 'vault_peer_addresses') | flatten + vault_server_leaving_addresses
+     + __vault_server_settings.kept_addresses | default([]) }}
 # Members of Raft whose disk is empty: see tasks/refuse-empty-disk.yml.
 __vault_server_empty_members: "{{ (groups['vault'] | map('extract', hostvars) | egi.secrets.raft_members).without_data }}"
 # Members of Raft that are not in the inventory.

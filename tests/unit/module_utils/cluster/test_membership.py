@@ -463,6 +463,9 @@ def test_a_plan_reaches_the_members_of_the_inventory(start: set[str], named: set
 
     steps = plan(found, raft, Request(tuple(sorted((start - named) | {dead})), False, frozenset(FIVE)))
 
+    if not (start & named) - {dead}:
+        assert (steps[-1].kind, "second run" in steps[-1].why) == (Kind.REFUSE, True)
+        return
     assert steps[-1].kind is Kind.DONE, steps
     gone = [step.name for step in steps if step.kind is Kind.REMOVE]
     assert not gone or dead not in start or gone[0] == dead
