@@ -48,6 +48,7 @@
 
 - name: End a run of the first key ceremony
   hosts: "{{ lookup('egi.secrets.hosts', 'vault') }}"
+  strategy: linear
   gather_facts: false
   tasks:
     - name: Say who does what next in the first key ceremony

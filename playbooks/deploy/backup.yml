@@ -3,6 +3,7 @@
 ---
 - name: Deploy the backups
   hosts: "{{ lookup('egi.secrets.hosts', 'vault', 'backup') }}"
+  strategy: linear
   gather_facts: false
   become: true
   vars:

@@ -4,6 +4,7 @@
 ---
 - name: Check the controller
   hosts: localhost
+  strategy: linear
   connection: local
   gather_facts: false
   tasks:
@@ -13,6 +14,7 @@
 # All groups of site.yml, so that it also runs with --limit.
 - name: Check the input
   hosts: "{{ lookup('egi.secrets.hosts', 'vault', 'backup', 'dns', 'dyndns', 'user_dns', 'monitoring', 'team_hosts') }}"
+  strategy: linear
   gather_facts: false
   tasks:
     - name: Check the options and the variables
@@ -22,6 +24,7 @@
 
 - name: Check the nodes and the settings of the service
   hosts: vault
+  strategy: linear
   gather_facts: false
   become: true
   max_fail_percentage: 0
@@ -60,6 +63,7 @@
 
 - name: Check the hosts that publish metrics
   hosts: "{{ lookup('egi.secrets.hosts', 'vault', 'backup', 'user_dns') }}"
+  strategy: linear
   gather_facts: false
   become: true
   max_fail_percentage: 0
@@ -71,6 +75,7 @@
 
 - name: Check the settings of the backups
   hosts: "{{ lookup('egi.secrets.hosts', 'vault', 'backup') }}"
+  strategy: linear
   gather_facts: false
   become: true
   max_fail_percentage: 0
@@ -82,6 +87,7 @@
 
 - name: Check the DNS servers
   hosts: "{{ lookup('egi.secrets.hosts', 'dns') }}"
+  strategy: linear
   gather_facts: false
   become: true
   max_fail_percentage: 0
@@ -93,6 +99,7 @@
 
 - name: Check the DynDNS server
   hosts: "{{ lookup('egi.secrets.hosts', 'dyndns') }}"
+  strategy: linear
   gather_facts: false
   become: true
   max_fail_percentage: 0
@@ -104,6 +111,7 @@
 
 - name: Check the Dynamic DNS for users
   hosts: "{{ lookup('egi.secrets.hosts', 'user_dns') }}"
+  strategy: linear
   gather_facts: false
   become: true
   max_fail_percentage: 0
@@ -115,6 +123,7 @@
 
 - name: Check the monitoring host
   hosts: "{{ lookup('egi.secrets.hosts', 'monitoring') }}"
+  strategy: linear
   gather_facts: false
   become: true
   max_fail_percentage: 0
@@ -126,6 +135,7 @@
 
 - name: Check the hosts of teams
   hosts: "{{ lookup('egi.secrets.hosts', 'team_hosts') }}"
+  strategy: linear
   gather_facts: false
   max_fail_percentage: 0
   tasks:

@@ -2,6 +2,7 @@
 ---
 - name: Deploy EGI's client on users' VMs
   hosts: "{{ lookup('egi.secrets.hosts', 'clients', expected=true) }}"
+  strategy: linear
   gather_facts: false
   become: true
   pre_tasks:

@@ -2,6 +2,7 @@
 ---
 - name: Configure the service
   hosts: "{{ lookup('egi.secrets.hosts', 'vault') }}"
+  strategy: linear
   gather_facts: false
   become: true
   vars:

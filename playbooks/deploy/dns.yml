@@ -3,6 +3,7 @@
 ---
 - name: Deploy the DNS servers
   hosts: "{{ lookup('egi.secrets.hosts', 'dns', expected=true) }}"
+  strategy: linear
   gather_facts: false
   become: true
   pre_tasks:

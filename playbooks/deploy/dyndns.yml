@@ -2,6 +2,7 @@
 ---
 - name: Deploy the DynDNS server
   hosts: "{{ lookup('egi.secrets.hosts', 'dyndns', expected=true) }}"
+  strategy: linear
   gather_facts: false
   become: true
   pre_tasks:

@@ -3,6 +3,7 @@
 ---
 - name: Deploy the failover checkers
   hosts: "{{ lookup('egi.secrets.hosts', 'vault') }}"
+  strategy: linear
   gather_facts: false
   become: true
   vars:

@@ -3,6 +3,7 @@
 ---
 - name: Install the watch of the teams' secrets
   hosts: "{{ 'vault' if groups['team_hosts'] | default([]) else lookup('egi.secrets.hosts', 'vault') }}"  # a team needs no members
+  strategy: linear
   gather_facts: false
   become: true
   tasks:
@@ -30,6 +31,7 @@
 
 - name: Deploy the root passwords and TLS keys of the teams' hosts
   hosts: "{{ lookup('egi.secrets.hosts', 'team_hosts') }}"
+  strategy: linear
   gather_facts: false
   become: true
   roles:

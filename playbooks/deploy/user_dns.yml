@@ -3,6 +3,7 @@
 ---
 - name: Deploy the Dynamic DNS for users
   hosts: "{{ lookup('egi.secrets.hosts', 'user_dns', expected=true) }}"
+  strategy: linear
   gather_facts: false
   become: true
   pre_tasks:

@@ -2,6 +2,7 @@
 ---
 - name: Deploy the nodes and the cluster
   hosts: "{{ lookup('egi.secrets.hosts', 'vault') }}"
+  strategy: linear
   gather_facts: false
   become: true
   vars:

@@ -9,6 +9,7 @@
 ---
 - name: Replace the lab's CA
   hosts: localhost
+  strategy: linear
   connection: local
   gather_facts: false
   vars:

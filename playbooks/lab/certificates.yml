@@ -3,6 +3,7 @@
 ---
 - name: Create new certificates
   hosts: "{{ only | default(lookup('ansible.builtin.env', 'LAB_HOSTS', default='lab')) }}"
+  strategy: linear
   connection: local
   gather_facts: false
   vars:

@@ -4,6 +4,7 @@
 ---
 - name: Install the lab's Check-in
   hosts: checkin
+  strategy: linear
   become: true
   gather_facts: false
   tasks:

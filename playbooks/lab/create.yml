@@ -5,6 +5,7 @@
 ---
 - name: Create the lab's keys, images and network
   hosts: localhost
+  strategy: linear
   connection: local
   gather_facts: false
   vars:
@@ -39,6 +40,7 @@
 
 - name: Create the lab's hosts
   hosts: "{{ lookup('ansible.builtin.env', 'LAB_HOSTS', default='lab:!spare:!left_out') }}"  # some tests need fewer or more hosts
+  strategy: linear
   connection: local
   gather_facts: false
   vars:

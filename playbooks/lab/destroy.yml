@@ -3,6 +3,7 @@
 ---
 - name: Remove the lab
   hosts: localhost
+  strategy: linear
   connection: local
   gather_facts: false
   vars:

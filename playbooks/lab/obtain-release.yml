@@ -2,6 +2,7 @@
 ---
 - name: Download the server's binary for the integration tests
   hosts: vault[0]
+  strategy: linear
   connection: local
   gather_facts: false
   vars:

@@ -3,6 +3,7 @@
 ---
 - name: Install a CA and a store for dumps
   hosts: "{{ lab_outside_hosts | default('checkin' if groups['user_dns'] | length > 0 else 'all:!all') }}"
+  strategy: linear
   become: true
   gather_facts: false
   vars:

@@ -3,6 +3,7 @@
 ---
 - name: Install a caching resolver
   hosts: "{{ lab_resolver_hosts | default('clients:monitoring') }}"
+  strategy: linear
   become: true
   gather_facts: false
   tasks:

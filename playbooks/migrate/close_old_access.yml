@@ -9,6 +9,7 @@
 ---
 - name: Close the old service's logins
   hosts: "{{ lookup('egi.secrets.hosts', 'vault') }}"
+  strategy: linear
   gather_facts: false
   become: true
   any_errors_fatal: true

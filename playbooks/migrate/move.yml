@@ -9,6 +9,7 @@
 ---
 - name: Prepare the old hosts
   hosts: "{{ lookup('egi.secrets.hosts', 'old_vault') }}"
+  strategy: linear
   gather_facts: false
   become: true
   any_errors_fatal: true
@@ -44,6 +45,7 @@
 
 - name: Move the service
   hosts: "{{ lookup('egi.secrets.hosts', 'vault') }}"
+  strategy: linear
   gather_facts: false
   become: true
   any_errors_fatal: true

@@ -7,6 +7,7 @@
 ---
 - name: Prepare the new hosts
   hosts: "{{ lookup('egi.secrets.hosts', 'vault') }}"
+  strategy: linear
   gather_facts: false
   become: true
   any_errors_fatal: true

@@ -8,6 +8,7 @@
 ---
 - name: Rehearse the move
   hosts: "{{ lookup('egi.secrets.hosts', 'vault') }}"
+  strategy: linear
   gather_facts: false
   become: true
   any_errors_fatal: true

@@ -7,6 +7,7 @@
 ---
 - name: Survey the old service
   hosts: "{{ lookup('egi.secrets.hosts', 'vault') }}"
+  strategy: linear
   gather_facts: false
   any_errors_fatal: true
   tasks:

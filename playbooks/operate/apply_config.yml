@@ -7,6 +7,7 @@
 ---
 - name: Apply the changes of the configuration
   hosts: "{{ lookup('egi.secrets.hosts', 'vault') }}"
+  strategy: linear
   gather_facts: false
   vars:
     __vault_config_login_role: configurator

@@ -15,6 +15,7 @@
 ---
 - name: Ask the audit logs
   hosts: "{{ lookup('egi.secrets.hosts', 'vault') }}"
+  strategy: linear
   gather_facts: false
   become: true
   tasks:

@@ -11,6 +11,7 @@
 ---
 - name: Block a person
   hosts: "{{ lookup('egi.secrets.hosts', 'vault') }}"
+  strategy: linear
   gather_facts: false
   tasks:
     - name: Check the options and the variables
@@ -49,6 +50,7 @@
 # One play, so that the backup is also taken if the host of the Dynamic DNS fails.
 - name: Block the person in the Dynamic DNS for users, and take a backup
   hosts: "{{ lookup('egi.secrets.hosts', 'vault', 'user_dns') }}"
+  strategy: linear
   gather_facts: false
   become: true
   tasks:

@@ -7,6 +7,7 @@
 ---
 - name: Cancel a booked downtime
   hosts: "{{ lookup('egi.secrets.hosts', 'vault') }}"
+  strategy: linear
   gather_facts: false
   become: true
   vars:

@@ -9,6 +9,7 @@
 ---
 - name: Revoke the root token
   hosts: "{{ lookup('egi.secrets.hosts', 'vault') }}"
+  strategy: linear
   gather_facts: false
   become: true
   tasks:

@@ -11,6 +11,7 @@
 ---
 - name: Drain a site
   hosts: "{{ lookup('egi.secrets.hosts', 'vault') }}"
+  strategy: linear
   gather_facts: false
   become: true
   vars:

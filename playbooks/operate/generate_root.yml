@@ -11,6 +11,7 @@
 ---
 - name: Make a root token from shares
   hosts: "{{ lookup('egi.secrets.hosts', 'vault') }}"
+  strategy: linear
   gather_facts: false
   become: true
   vars:

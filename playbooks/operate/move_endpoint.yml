@@ -9,6 +9,7 @@
 ---
 - name: Move the generic names
   hosts: "{{ lookup('egi.secrets.hosts', 'vault') }}"
+  strategy: linear
   gather_facts: false
   become: true
   vars:

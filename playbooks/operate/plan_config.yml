@@ -7,6 +7,7 @@
 ---
 - name: Plan the changes of the configuration
   hosts: "{{ lookup('egi.secrets.hosts', 'vault') }}"
+  strategy: linear
   gather_facts: false
   vars:
     __vault_config_login_role: "{{ 'egi_secrets_review' if as_job | default(false) | egi.secrets.boolean else 'operator' }}"

@@ -10,6 +10,7 @@
 # A play of its own, because the next one would end if a host is unreachable.
 - name: Look for data on the lost hosts
   hosts: "{{ lookup('egi.secrets.hosts', 'spare') }}"
+  strategy: linear
   gather_facts: false
   become: true
   vars:
@@ -25,6 +26,7 @@
 
 - name: Recover the quorum
   hosts: "{{ lookup('egi.secrets.hosts', 'vault') }}"
+  strategy: linear
   gather_facts: false
   become: true
   any_errors_fatal: true
@@ -247,6 +249,7 @@
 # Before the cluster is active, so that a repeated run does this too. The node that is left may be behind the backups.
 - name: Tell the hosts that store backups
   hosts: "{{ lookup('egi.secrets.hosts', 'vault', 'backup') }}"
+  strategy: linear
   gather_facts: false
   become: true
   tasks:
@@ -257,6 +260,7 @@
 
 - name: Unseal the cluster
   hosts: vault
+  strategy: linear
   gather_facts: false
   become: true
   any_errors_fatal: true

@@ -8,6 +8,7 @@
 ---
 - name: Rehearse a restore
   hosts: "{{ lookup('egi.secrets.hosts', 'vault') }}"
+  strategy: linear
   gather_facts: false
   become: true
   tasks:

@@ -16,6 +16,7 @@
 ---
 - name: Replace the key shares
   hosts: "{{ lookup('egi.secrets.hosts', 'vault') }}"
+  strategy: linear
   gather_facts: false
   become: true
   any_errors_fatal: true

@@ -7,6 +7,7 @@
 ---
 - name: Check the options
   hosts: localhost
+  strategy: linear
   gather_facts: false
   vars:
     part: ""
@@ -23,6 +24,7 @@
 
 - name: Remove an optional part
   hosts: "{{ lookup('egi.secrets.hosts', host | default('')) }}"
+  strategy: linear
   gather_facts: false
   become: true
   any_errors_fatal: true

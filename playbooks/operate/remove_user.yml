@@ -10,6 +10,7 @@
 ---
 - name: Remove a person
   hosts: "{{ lookup('egi.secrets.hosts', 'vault', 'backup') }}"
+  strategy: linear
   gather_facts: false
   become: true
   vars:
@@ -77,6 +78,7 @@
 # One play, so that the backup is also taken if the host of the Dynamic DNS fails.
 - name: Update the Dynamic DNS for users, and take a backup
   hosts: "{{ lookup('egi.secrets.hosts', 'vault', 'backup', 'user_dns') }}"
+  strategy: linear
   gather_facts: false
   become: true
   tasks:

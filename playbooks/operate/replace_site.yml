@@ -15,6 +15,7 @@
 # The play below ends if a host is unreachable, so this one finds the reachable hosts.
 - name: Find the hosts that can be reached
   hosts: "{{ lookup('egi.secrets.hosts', 'vault') }}"
+  strategy: linear
   gather_facts: false
   become: true
   tasks:
@@ -50,6 +51,7 @@
 
 - name: Make the Raft members match the inventory
   hosts: vault:&reached
+  strategy: linear
   gather_facts: false
   become: true
   any_errors_fatal: true

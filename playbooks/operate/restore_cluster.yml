@@ -9,6 +9,7 @@
 ---
 - name: Restore the cluster from a backup
   hosts: "{{ lookup('egi.secrets.hosts', 'vault') }}"
+  strategy: linear
   gather_facts: false
   become: true
   any_errors_fatal: true
@@ -215,6 +216,7 @@
 
 - name: Tell the hosts that store backups
   hosts: "{{ lookup('egi.secrets.hosts', 'vault', 'backup') }}"
+  strategy: linear
   gather_facts: false
   become: true
   tasks:
@@ -225,6 +227,7 @@
 
 - name: End the restore
   hosts: vault
+  strategy: linear
   gather_facts: false
   become: true
   vars:

@@ -10,6 +10,7 @@
 ---
 - name: Restore the secrets of a user or VO
   hosts: "{{ lookup('egi.secrets.hosts', 'vault') }}"
+  strategy: linear
   gather_facts: false
   become: true
   vars:

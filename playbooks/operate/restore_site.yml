@@ -8,6 +8,7 @@
 ---
 - name: Release a drained site
   hosts: "{{ lookup('egi.secrets.hosts', 'vault') }}"
+  strategy: linear
   gather_facts: false
   become: true
   vars:

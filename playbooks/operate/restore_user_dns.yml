@@ -8,6 +8,7 @@
 ---
 - name: Restore the users' hosts
   hosts: "{{ lookup('egi.secrets.hosts', 'user_dns', expected=true) }}"
+  strategy: linear
   gather_facts: false
   become: true
   tasks:

@@ -8,6 +8,7 @@
 ---
 - name: Revoke the first root token
   hosts: "{{ lookup('egi.secrets.hosts', 'vault') }}"
+  strategy: linear
   gather_facts: false
   become: true
   vars:

@@ -8,6 +8,7 @@
 ---
 - name: Rotate the encryption key
   hosts: "{{ lookup('egi.secrets.hosts', 'vault') }}"
+  strategy: linear
   gather_facts: false
   tasks:
     - name: Check the options and the variables

@@ -10,6 +10,7 @@
 ---
 - name: Read the CAs that users' VMs trust
   hosts: "{{ lookup('egi.secrets.hosts', 'clients') }}"
+  strategy: linear
   gather_facts: false
   become: true
   tasks:
@@ -20,6 +21,7 @@
 
 - name: Decide on the next step, and update the CA files of nodes and checkers
   hosts: "{{ lookup('egi.secrets.hosts', 'vault') }}"
+  strategy: linear
   gather_facts: false
   become: true
   any_errors_fatal: true
@@ -66,6 +68,7 @@
 
 - name: Update the CAs of users' VMs
   hosts: "{{ lookup('egi.secrets.hosts', 'clients') }}"
+  strategy: linear
   gather_facts: false
   become: true
   tasks:
@@ -80,6 +83,7 @@
 
 - name: Install new certificates, and check the served ones
   hosts: vault
+  strategy: linear
   gather_facts: false
   become: true
   any_errors_fatal: true

@@ -8,6 +8,7 @@
 ---
 - name: Compare the service with the inventory
   hosts: "{{ lookup('egi.secrets.hosts', 'vault') }}"
+  strategy: linear
   gather_facts: false
   tasks:
     - name: Check the options and the variables

@@ -13,6 +13,7 @@
 ---
 - name: Read all hosts at the same time
   hosts: "{{ lookup('egi.secrets.hosts', 'vault', 'backup', 'dns', 'dyndns', 'user_dns', 'monitoring', 'team_hosts') }}"
+  strategy: linear
   gather_facts: false
   become: "{{ group_names | intersect(['vault', 'backup', 'dns', 'dyndns', 'user_dns', 'team_hosts']) | length > 0 }}"
   vars: &options
@@ -30,6 +31,7 @@
 
 - name: Show the status
   hosts: vault
+  strategy: linear
   gather_facts: false
   become: true
   vars: *options

@@ -6,6 +6,7 @@
 ---
 - name: Show who stores the most
   hosts: "{{ lookup('egi.secrets.hosts', 'vault') }}"
+  strategy: linear
   gather_facts: false
   tasks:
     - name: Check the options and the variables

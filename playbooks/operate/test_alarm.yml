@@ -7,6 +7,7 @@
 ---
 - name: Cause a test alarm
   hosts: "{{ lookup('egi.secrets.hosts', 'vault') }}"
+  strategy: linear
   gather_facts: false
   become: true
   vars:

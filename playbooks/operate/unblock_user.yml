@@ -7,6 +7,7 @@
 ---
 - name: Unblock a person
   hosts: "{{ lookup('egi.secrets.hosts', 'vault') }}"
+  strategy: linear
   gather_facts: false
   tasks:
     - name: Check the options and the variables
@@ -42,6 +43,7 @@
 
 - name: Unblock the person in the Dynamic DNS for users
   hosts: "{{ lookup('egi.secrets.hosts', 'user_dns') }}"
+  strategy: linear
   gather_facts: false
   become: true
   tasks:

@@ -10,6 +10,7 @@
 ---
 - name: Unseal the nodes
   hosts: "{{ lookup('egi.secrets.hosts', 'vault') }}"
+  strategy: linear
   gather_facts: false
   become: true
   tasks:

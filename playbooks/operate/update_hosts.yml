@@ -9,6 +9,7 @@
 ---
 - name: Install Debian's updates, and reboot the hosts
   hosts: "{{ lookup('egi.secrets.hosts', 'vault') }}"
+  strategy: linear
   gather_facts: false
   become: true
   any_errors_fatal: true

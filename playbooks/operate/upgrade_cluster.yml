@@ -14,6 +14,7 @@
 ---
 - name: Restart servers until all run what the inventory asks for
   hosts: "{{ lookup('egi.secrets.hosts', 'vault') }}"
+  strategy: linear
   gather_facts: false
   become: true
   any_errors_fatal: true

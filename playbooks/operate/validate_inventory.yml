@@ -6,6 +6,7 @@
 ---
 - name: Validate the inventory
   hosts: "{{ lookup('egi.secrets.hosts', 'vault') }}"
+  strategy: linear
   gather_facts: false
   tasks:
     - name: Check the options and the variables

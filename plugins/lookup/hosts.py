@@ -20,7 +20,7 @@ short_description: The hosts of a play, in an inventory that must have members
 description:
   - Fails if the group C(vault) is empty. Ansible only warns of an inventory that it cannot read, and ends with success.
     A play for other groups does not need members if it has hosts.
-  - Fails for options of Ansible that would skip or repeat tasks, such as C(--tags). See C(docs/input.md).
+  - Fails for options of Ansible that would skip tasks, such as C(--tags). See C(docs/input.md).
   - Leaves out optional groups that the inventory does not have. Ansible would warn of each.
 options:
   _terms: {description: Names of groups., type: list, elements: str, required: true}

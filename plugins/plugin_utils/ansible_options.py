@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Collection, Iterator
 from pathlib import Path
 
-from ansible import constants, context
+from ansible import context
 
 from ansible_collections.egi.secrets.plugins.plugin_utils.typed_input import Finding
 
@@ -14,7 +14,7 @@ _PREFIX = "egi.secrets."
 
 
 def findings() -> Iterator[Finding]:
-    """Find options that skip tasks, and strategies that let hosts run ahead of each other.
+    """Find options that skip tasks.
 
     Our tasks have no tags. In a playbook that imports ours, tags select all of ours or nothing, as its author means it.
     """
@@ -32,13 +32,6 @@ def findings() -> Iterator[Finding]:
             "--start-at-task skips the checks and the lock of egi.secrets. Run the playbook without it: that is safe, "
             "also after a failure.",
             stops=named,
-        )
-    strategy = str(constants.config.get_config_value("DEFAULT_STRATEGY"))
-    if strategy.endswith(("free", "host_pinned")):
-        yield Finding(
-            f"With the strategy {strategy}, each host would repeat the steps that must run once. Set "
-            "ANSIBLE_STRATEGY=linear for this run.",
-            stops=True,
         )
 
 

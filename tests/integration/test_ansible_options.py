@@ -6,6 +6,7 @@ import re
 import sys
 
 import pytest
+import yaml
 
 from tests.integration.plugins import REPOSITORY
 from tests.integration.test_check_input import play
@@ -55,14 +56,19 @@ def test_an_option_that_skips_nothing_is_accepted(tmp_path, options):
 
 
 @pytest.mark.long
-def test_the_advice_for_the_strategy_free_works(tmp_path):
-    (tmp_path / "ansible.cfg").write_text("[defaults]\nstrategy = free\n")
+def test_a_playbook_runs_with_the_default_strategy_free(tmp_path):
+    _, output = play(tmp_path, "", *FIRST_TASK, playbook=BLOCK, ANSIBLE_STRATEGY="free")
 
-    _, output = play(tmp_path, "", *FIRST_TASK, playbook=BLOCK)
-    advice = dict(re.findall(r"Set (\w+)=(\w+) for this run", output))
+    assert "Did you mean -e person=?" in output
+    assert "free strategy" not in output, "Ansible warns of run_once with that strategy"
 
-    assert "TASK [" not in output
-    assert "Did you mean -e person=?" in play(tmp_path, "", *FIRST_TASK, playbook=BLOCK, **advice)[1]
+
+def test_no_play_depends_on_the_default_strategy():
+    files = [*PLAYBOOKS.glob("*.yml"), *PLAYBOOKS.glob("*/*.yml")]
+    plays = [each for file in files for each in yaml.load(file.read_text(), yaml.CSafeLoader) if "hosts" in each]
+
+    assert plays
+    assert [each["name"] for each in plays if each.get("strategy") != "linear"] == []
 
 
 @pytest.mark.long
