@@ -566,6 +566,27 @@ def test_an_operator_tries_a_wrong_host_secret_and_then_the_right_one(
     assert [address for address, _ in made.updates] == [SITES["infn"]] * 2
 
 
+@pytest.mark.long
+@pytest.mark.parametrize("request_", [["try-dyndns"], ["move", "--to", "ifca", "--timeout", "15"]])
+def test_after_a_refusal_each_request_of_an_operator_is_tried_once(
+    zone: tuple[Zone, Callable[[str], Settings]], tmp_path: Path, request_: list[str]
+) -> None:
+    made, settings = zone
+    made.at, made.refuses, given = "192.0.2.99", True, settings("iisas")
+    arguments = ["--settings", str(write(tmp_path, given))]
+    command = [sys.executable, "-m", "programs.endpoint_failover.main", *arguments, "check"]
+    with subprocess.Popen(command, cwd=PROGRAM, stdout=subprocess.DEVNULL) as checker:
+        try:
+            eventually(lambda: any(each.blocked for each in StateFile(given.state_dir).load()[0].names.values()))
+            assert (main([*arguments, *request_]), len(made.updates)) == (1, 2)
+
+            made.refuses = False
+            assert (main([*arguments, *request_]), len(made.updates)) == (0, 3)
+        finally:
+            checker.terminate()
+    assert made.at == SITES["ifca" if "move" in request_ else "infn"]
+
+
 def test_the_age_of_a_hold_is_read_from_the_cluster(service: Service) -> None:
     hold(service, "ifca", state="held", why="a new disk")
     assert service.checker().read_shared([NAME], ["infn"]).held_since == {"ifca": pytest.approx(time.time(), abs=PATIENT)}

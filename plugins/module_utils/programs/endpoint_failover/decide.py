@@ -436,7 +436,7 @@ def _target(s: Situation) -> str:
     # A site with a booked downtime that still serves is better than a place that does not.
     urgent = _place_problem(s, s.place.primary or s.place.places[0])[0] not in ("", BOOKED, "alias")
     able = [site for site in able if site not in s.booked] or (able if urgent else [])
-    if s.memory.trouble == REQUESTED:
+    if s.memory.trouble == REQUESTED or s.requested_site in able:
         return s.requested_site if s.requested_site in able else ""
     # If the DNS servers differ, prefer a site that one of them has already.
     return min(able, key=lambda site: (-len(_served_aliases(s, site)), site not in s.place.places), default="")
@@ -556,6 +556,11 @@ def after_send(memory: NameMemory, reply: UpdateReply, now: float, account: str)
         case UpdateStatus.RETRY:
             back_off = _back_off(tries, RETRY_WAIT_MIN, RETRY_WAIT_MAX)
             return replace(memory, sent_at=None, tries=tries, not_before=now + back_off, wait=reply.text)
+
+
+def after_retry_request(memory: NameMemory) -> NameMemory:
+    """Return the memory after an operator has asked for one more update. The wait for a locked domain is not shortened."""
+    return replace(memory, not_before=NEVER, futile=min(memory.futile, MAX_FUTILE - 1)) if memory.blocked else memory
 
 
 def after_lock(memory: NameMemory, reply: UpdateReply, now: float) -> NameMemory:

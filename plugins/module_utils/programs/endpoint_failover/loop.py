@@ -30,6 +30,7 @@ from .cycle import (
     StepDown,
     WriteLease,
 )
+from .decide import after_retry_request
 from .errors import FailoverError, SettingsError
 from .handshakes import Handshakes
 from .https import tls_context
@@ -136,6 +137,7 @@ class Run:
         self._refused = False
         self.cluster.reads_bookings = checker.memory.reads_bookings
         checker.accounts = {name.name: dyndns.account_of(name.dyndns) for name in self.settings.names}
+        self._take_retry_requests()
         checker.requested_sites = move_requests.read(self.settings.state_dir)
         triggered = self._full_checks > 0
         self._full_checks -= triggered
@@ -171,6 +173,12 @@ class Run:
             )
             found.append(Alarm("textfile", text))
         return found
+
+    def _take_retry_requests(self) -> None:
+        known = self.checker.memory.names
+        for name in known:
+            if not self.dry_run and move_requests.take_retry(self.settings.state_dir, name):
+                known[name] = after_retry_request(known[name])
 
     def _take_trial_request(self) -> None:
         if not self.dry_run:

@@ -192,6 +192,7 @@ def _move(given: argparse.Namespace) -> int:
     sites = dict.fromkeys(names, given.to)
     began, last = time.monotonic(), ""
     move_requests.add(settings.state_dir, sites, given.timeout)
+    move_requests.ask_retry(settings.state_dir, names)  # after the request, so that the update is for its site
     try:
         while True:
             passed, found = time.monotonic() - began, status.report(settings)  # in this order: a report takes time

@@ -5,7 +5,8 @@ from __future__ import annotations
 import json
 import signal
 import time
-from collections.abc import Mapping
+from collections.abc import Iterable, Mapping
+from contextlib import suppress
 from dataclasses import asdict, dataclass
 from pathlib import Path
 
@@ -60,6 +61,25 @@ def add(directory: Path, sites: Mapping[str, str], seconds: float) -> None:
 def remove(directory: Path, names: Mapping[str, str]) -> None:
     """Remove requests, given as name → site. A newer request for another site stays."""
     _store(directory, {name: request for name, request in _stored(directory).items() if names.get(name) != request.site})
+
+
+def ask_retry(directory: Path, names: Iterable[str]) -> None:
+    """Let the checker send one update for each name at once, even if it is waiting after a refusal.
+
+    The checker removes each file when it reads it, so a request counts once, also when cron starts a new checker meanwhile.
+    """
+    for name in names:
+        with suppress(OSError):  # the checker then keeps waiting, and its status says why
+            (directory / f"retry-{name}").touch(mode=0o600)
+
+
+def take_retry(directory: Path, name: str) -> bool:
+    """Return whether `ask_retry` was called for a name, and remove that request."""
+    try:
+        (directory / f"retry-{name}").unlink()
+    except OSError:
+        return False
+    return True
 
 
 def trigger_check(directory: Path) -> bool:

@@ -17,7 +17,7 @@ TIMEOUT = 30.0  # s, for the updates
 
 
 def run(settings: Settings, *, update: bool) -> None:
-    """Make the handshakes, and let the checker send trial updates.
+    """Make the handshakes, and let the checker repeat refused moves and send trial updates.
 
     Args:
         settings: the checker's settings.
@@ -33,14 +33,29 @@ def run(settings: Settings, *, update: bool) -> None:
     for server, last in results.items():
         if not last.error:
             sys.stdout.write(f"The DynDNS server {server} answers with a valid certificate.\n")
+    reached = not any(each.error for each in results.values())
+    stuck = _retry_moves(settings) if reached else []
+    problems += stuck
     before, wanted = _trials(settings), StateFile(settings.state_dir).load()[0].trials_wanted
-    if not any(each.error for each in results.values()) and (
-        update or wanted or any(each.error for each in before.values())
-    ):
+    if reached and not stuck and (update or wanted or any(each.error for each in before.values())):
         problems += _update(settings, before)
     move_requests.trigger_check(settings.state_dir)
     if problems:
         raise FailoverError("\n".join(problems))
+
+
+def _retry_moves(settings: Settings) -> list[str]:
+    """End the wait after updates that were refused or had no effect. Return which names still cannot be moved."""
+    state, declared = StateFile(settings.state_dir), {each.name for each in settings.names}
+    before = {name: each for name, each in state.load()[0].names.items() if each.blocked and name in declared}
+    move_requests.ask_retry(settings.state_dir, before)
+    running = bool(before) and move_requests.trigger_check(settings.state_dir)
+    deadline = time.monotonic() + (TIMEOUT if running else 0)
+    while True:
+        left = {name: each for name, each in state.load()[0].names.items() if name in before and each.trouble}
+        if all(each.tries > before[name].tries for name, each in left.items()) or time.monotonic() > deadline:
+            return [f"{name} cannot be moved: {each.wait or 'DNS does not have the update'}." for name, each in left.items()]
+        time.sleep(0.2)
 
 
 def _trials(settings: Settings) -> dict[str, Trial]:
