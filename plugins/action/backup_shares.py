@@ -33,7 +33,7 @@ class ActionModule(Operation):
                 "The backup program on this host is too old for beside=true. No share was sent. Run "
                 "egi.secrets.deploy.backup, and `systemctl stop secrets-backup-open` on the host. Then run this again."
             )
-        found = bundle.parse(state["bundle"], "in the backup")
+        found = bundle.parse(state["bundle"], "in the backup", bundle.USE_ANOTHER_BACKUP)
         # Otherwise, a stolen host could let operators decrypt other messages that are encrypted to them.
         if found.bundle_id not in bundle.require(options["bundle_file"]).known_ids:
             raise CeremonyError(

@@ -29,7 +29,9 @@ class ActionModule(Operation):
             else:
                 manifest = _unpack(backup, directory, options["gnupg_homes"])
             bundle = bundles.restored(
-                bundles.parse(file.read_text(), "in the backup"), current.bundle if current else None, options["bundle_id"]
+                bundles.parse(file.read_text(), "in the backup", bundles.USE_ANOTHER_BACKUP),
+                current.bundle if current else None,
+                options["bundle_id"],
             )
             file.write_text(bundle.render())
             whole, snapshot = directory / package.SNAPSHOT, directory / "restore.snap"

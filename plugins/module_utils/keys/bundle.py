@@ -19,6 +19,7 @@ from pathlib import Path
 from typing import Any
 
 from ..errors import BundleError
+from ..products import PRODUCTS
 from .shares import (
     KeySet,
     Numbers,
@@ -43,6 +44,11 @@ DIRECTORY_MODE = 0o700
 
 # Seconds. A younger temporary file may belong to a run that is about to rename it.
 _STALE_AFTER = 600
+
+USE_ANOTHER_BACKUP = "Use another backup."
+_COPY_AGAIN = "Then run egi.secrets.operate.unseal, which replaces it with an intact copy."
+_NODE_FILES = " or ".join(f"{each.paths['config_dir']}/unseal-bundle.json ({each.title})" for each in PRODUCTS.values())
+_REPAIR_ON_NODE = f"On that node, move {_NODE_FILES} to /root. {_COPY_AGAIN}"
 
 _FIELDS = {"format", "bundle_id", "cluster_name", "created", "threshold", "shares", "root_token"}
 _REKEY_FIELDS = {"serial", "replaces", "pending", "previous"}
@@ -160,12 +166,13 @@ class Bundle:
         return "none"
 
 
-def parse(text: str, place: str) -> Bundle:
+def parse(text: str, place: str, advice: str = _REPAIR_ON_NODE) -> Bundle:
     """Parse a bundle.
 
     Args:
         text: JSON.
         place: the location of this copy, for messages.
+        advice: what the operator should do if it is damaged.
 
     Raises:
         BundleError: it is not a bundle of a known format, or its id does not match its shares.
@@ -197,10 +204,7 @@ def parse(text: str, place: str) -> Bundle:
         if content["bundle_id"] != bundle.bundle_id:
             raise ValueError("its bundle_id does not match its shares")
     except (ValueError, TypeError) as error:
-        raise BundleError(
-            f"The unseal bundle {place} is damaged ({error}). Move it away and run this again: an intact copy is then taken "
-            "from the nodes or the controller."
-        ) from None
+        raise BundleError(f"The unseal bundle {place} is damaged ({error}). {advice}") from None
     return bundle
 
 
@@ -287,7 +291,7 @@ def read(path: Path) -> BundleFile | None:
         raise BundleError(
             f"The unseal bundle {path} cannot be read ({reason}). Correct the file or its permissions."
         ) from None
-    return BundleFile(parse(text, str(path)), text, mode == FILE_MODE)
+    return BundleFile(parse(text, str(path), f"Move that file to another directory. {_COPY_AGAIN}"), text, mode == FILE_MODE)
 
 
 def require(path: str) -> Bundle:

@@ -22,6 +22,7 @@ GPG_TIMEOUT = 30.0
 PINENTRY_TIMEOUT = 180.0
 
 _DAY = datetime.timedelta(days=1)
+EXTEND_KEY = "docs/backup.md#when-an-operators-pgp-key-expires"
 _HOME_PREFIX = "egi-pgp-"  # of temporary GnuPG homes
 _TTY_HINT = "`export GPG_TTY=$(tty)` lets pinentry use this terminal."
 
@@ -183,8 +184,8 @@ def _check_usable(keys: list[Key], now: datetime.datetime) -> None:
         raise PgpError(f"contains the revoked key {key.fingerprint}. Replace it with the operator's new key")
     if key.validity == "e" or (key.expires is not None and key.expires <= now):
         raise PgpError(
-            f"contains a key that expired on {_date(key.expires)}. Ask the operator to extend it (gpg --quick-set-expire) "
-            "and to export it again"
+            f"contains a key that expired on {_date(key.expires)}. Ask the operator to extend it and its subkeys, and to "
+            f"export it again: see {EXTEND_KEY}"
         )
     if not key.usable(now):
         raise PgpError(f"contains the invalid key {key.fingerprint}. Ask the operator to export it again")

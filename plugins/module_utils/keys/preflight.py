@@ -15,7 +15,7 @@ from ..client.api import Api, Health, in_parallel
 from ..client.nodes import NodeState, mixed_products, observe_nodes
 from ..errors import PgpError, SecretKeyError, SecretsError
 from .clock import Judgement, Offset, judge, narrow, observe
-from .pgp import PublicKey, load_public_key
+from .pgp import EXTEND_KEY, PublicKey, load_public_key
 from .shares import NODE_PREFIX
 
 # Seconds between two requests for the time, and their number. The precision of the result is about one pause.
@@ -176,8 +176,8 @@ def check_keys(
                 unusable.append(
                     f"vault_cluster_operators: {operator.name}'s pgp_key_file {operator.pgp_key_file} contains a key that "
                     f"expires in {left:.0f} days, on {result.expires:%Y-%m-%d}, but vault_cluster_key_min_days is "
-                    f"{min_days:g}. Ask {operator.name} to extend it (gpg --quick-set-expire, "
-                    "also for the encryption subkey) and to export it again."
+                    f"{min_days:g}. Ask {operator.name} to extend it and its subkeys, and to export it again: see "
+                    f"{EXTEND_KEY}."
                 )
     holders: dict[str, list[str]] = {}
     for name, key in keys.items():

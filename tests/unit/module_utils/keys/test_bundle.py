@@ -69,6 +69,8 @@ def test_a_damaged_bundle_is_refused_with_the_reason(change: dict[str, object], 
     with pytest.raises(BundleError, match=reason) as refused:
         parse(text, "on n1")
     assert "The unseal bundle on n1 is damaged" in str(refused.value)
+    assert "move /etc/openbao/unseal-bundle.json" in str(refused.value)
+    assert "run egi.secrets.operate.unseal" in str(refused.value)
 
 
 @given(text=st.text() | st.recursive(st.none() | st.integers() | st.text(), st.lists).map(json.dumps))

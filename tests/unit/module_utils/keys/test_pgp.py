@@ -3,6 +3,8 @@
 from __future__ import annotations
 
 import datetime
+import os
+import subprocess
 from collections.abc import Iterator
 from pathlib import Path
 
@@ -169,3 +171,16 @@ def test_waiting_for_pinentry_has_a_time_limit(home: PgpHome) -> None:
 def test_a_missing_gnupg_home_is_reported(tmp_path: Path) -> None:
     with pytest.raises(PgpError, match=r"is not a directory. Correct vault_cluster_gnupg_homes"):
         Keyrings.open([str(tmp_path / "nowhere")])
+
+
+def test_the_documented_commands_extend_a_key_and_its_expired_subkey(home: PgpHome, tmp_path: Path) -> None:
+    fingerprint = home.make_key("alice", expire="1d", extra=("--faked-system-time", "20200101T000000!"))
+    file = home.export(tmp_path / "alice.asc")
+    assert "docs/backup.md#when-an-operators-pgp-key-expires" in refusal(file)
+    page = (Path(__file__).resolve().parents[4] / "docs/backup.md").read_text()
+    commands = page.partition("## When an operator's PGP key expires")[2].split("```")[1]
+    script = commands.replace("<fingerprint>", fingerprint).replace("<pgp_key_file>", str(file))
+
+    subprocess.run(["sh", "-ec", script], env=os.environ | {"GNUPGHOME": str(home.path)}, check=True)
+
+    assert (load_public_key(str(file), NOW).days_left(NOW) or 0) > 700
