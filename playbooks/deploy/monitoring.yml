@@ -5,6 +5,7 @@
 ---
 - name: Publish the nodes' metrics
   hosts: "{{ lookup('egi.secrets.hosts', 'vault', 'backup', 'user_dns') }}"
+  strategy: linear
   gather_facts: false
   become: true
   tasks:
@@ -45,6 +46,7 @@
 
 - name: Install Prometheus
   hosts: "{{ lookup('egi.secrets.hosts', 'monitoring') }}"
+  strategy: linear
   gather_facts: false
   become: true
   roles:

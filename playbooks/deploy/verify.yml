@@ -3,6 +3,7 @@
 ---
 - name: Verify the jobs and the services
   hosts: "{{ lookup('egi.secrets.hosts', 'vault', 'backup', 'dns', 'dyndns', 'user_dns', 'monitoring', 'team_hosts') }}"
+  strategy: linear
   gather_facts: false
   become: true
   tasks:

@@ -357,8 +357,8 @@
 - fault: Nodes whose audit devices differ are accepted, and cannot take over from each other.
   promise: docs/security.md, audit
   file: plugins/module_utils/cluster/inventory.py
-  old: "if not differing:"
-  new: "if differing:"
+  old: (("vault_server_audit_devices", devices), ("vault_server_log_dir", log_dirs))
+  new: (("vault_server_log_dir", log_dirs),)
   test: tests/unit/module_utils/cluster/test_inventory.py::test_different_audit_devices_are_refused
 
 - fault: Two nodes with the same Raft node id are accepted.
@@ -642,7 +642,7 @@
 - fault: A disk that was never a member's is taken for one, and the other way round.
   promise: docs/runbooks/replace-site.md
   file: plugins/module_utils/node/damage.py
-  old: return _contains(log, _TERM)
+  old: return contains(log, _TERM)
   new: return log.exists()
   test: tests/integration/cluster/test_membership.py::test_only_members_have_raft_data_on_their_disk
 
@@ -1004,7 +1004,7 @@
 - fault: Under load an upgrade waits for ever for nodes that have caught up.
   promise: docs/runbooks/upgrade-cluster.md
   file: plugins/module_utils/cluster/health.py
-  old: autopilot = autopilot.with_indexes(applied_indexes(apis, states))
+  old: autopilot = autopilot.with_indexes(indexes)
   new: applied_indexes(apis, states)
   test: tests/unit/module_utils/cluster/test_health.py::test_the_gate_uses_the_nodes_indexes
 
@@ -1543,3 +1543,17 @@
   old: 'routine=True'
   new: 'routine=False'
   test: tests/unit/module_utils/health/test_heartbeat.py::test_a_budget_stops_no_url_of_a_node
+
+- fault: A changed audit device is accepted, and no standby can become active.
+  promise: docs/runbooks/change-setting.md
+  file: plugins/module_utils/node/settings.py
+  old: if before.get(name, device) != device]
+  new: if False]
+  test: tests/unit/module_utils/cluster/test_settings.py::test_another_log_dir_needs_another_name_of_the_device
+
+- fault: A deployment closes the cluster port to a voter that is not in the inventory.
+  promise: docs/runbooks/change-setting.md
+  file: plugins/module_utils/cluster/settings.py
+  old: "if not voters or not set(voters) <= set(states):"
+  new: "if False:"
+  test: tests/unit/module_utils/cluster/test_settings.py::test_an_address_is_closed_only_if_no_voter_needs_it

@@ -46,14 +46,16 @@ def wait_until_healthy(
     Raises:
         ReconcileError: there is no login, or it was refused.
     """
-    wait = Wait(patience)
+    wait, required = Wait(patience), 0
     with ActiveNode(options) as active:
         while True:
             states = observe_nodes(apis)
             autopilot = active.read(apis, states, _autopilot)
             if autopilot is not None:
-                autopilot = autopilot.with_indexes(applied_indexes(apis, states))
-            problems = gate_problems(states, autopilot, versions, tolerance=tolerance)
+                indexes = applied_indexes(apis, states)
+                autopilot = autopilot.with_indexes(indexes)
+                required = required or indexes.get(active.name, 0)
+            problems = gate_problems(states, autopilot, versions, tolerance=tolerance, required_index=required)
             serving = all(each.role in ("active", "standby") for each in states)
             missing = str(active.refusal or " ".join(problems))
             if not problems or active.login_expired or wait.is_over(missing, possible=serving):
@@ -114,6 +116,7 @@ def gate_problems(
     versions: Mapping[str, str],
     *,
     tolerance: int = 1,
+    required_index: int = 0,
 ) -> list[str]:
     """Return why the next node may not be restarted yet.
 
@@ -122,6 +125,8 @@ def gate_problems(
         autopilot: None if no active node could be asked.
         versions: node → version that it must run, for the nodes that have been restarted.
         tolerance: number of members that the cluster must be able to lose: 1 before a restart, 0 if nothing restarts.
+        required_index: the active node's Raft index when the wait began, which every member must reach. Autopilot reports a
+            standby as healthy while it sends heartbeats, even if the active node cannot connect to it.
 
     Returns:
         Sentences; empty if it may.
@@ -143,7 +148,7 @@ def gate_problems(
             problems.append(f"Autopilot reports {name} as unhealthy.")
         elif not peer.voter:
             problems.append(f"{name} is not a voter yet.")
-        elif newest_index - peer.index > BEHIND:
+        elif newest_index - peer.index > BEHIND or peer.index < required_index:
             problems.append(f"{name} is at Raft entry {peer.index} of {newest_index}.")
     problems += [f"{name} is a member of Raft but not in the inventory." for name in autopilot.peers if name not in nodes]
     if not problems and autopilot.tolerance < tolerance:

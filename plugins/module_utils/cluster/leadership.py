@@ -57,7 +57,8 @@ def step_down(server: Server, apis: list[Api], name: str) -> StepDown:
             _wait_for_change(apis, name)
     raise LeadershipError(
         f"{name} has stepped down {ATTEMPTS} times and became active again each time. Check that the other nodes are "
-        "healthy and have caught up: egi.secrets.operate.show_status."
+        "healthy and have caught up: egi.secrets.operate.show_status. If they are, restart the server on "
+        f"{name}, and unseal it."
     )
 
 

@@ -21,7 +21,7 @@ from ansible_collections.egi.secrets.plugins.module_utils.keys.unseal import Ope
 from ansible_collections.egi.secrets.plugins.module_utils.recovery.snapshot import SnapshotError, prove
 from tests.integration.ceremony import Ceremony
 from tests.integration.plugins import Result, run_plugin, start_plugin
-from tests.integration.servers import Authority, Cluster, server_binary
+from tests.integration.servers import Authority, Cluster, free_ports, server_binary
 from tests.pgp_homes import PgpHome
 
 pytestmark = pytest.mark.long
@@ -62,6 +62,24 @@ def given(ceremony: Ceremony) -> dict[str, Any]:
 
 def gate(ceremony: Ceremony, patience: float = 30.0, **arguments: Any) -> Result:
     return run_plugin("wait_until_healthy", voter_timeout=patience, **given(ceremony), **arguments)
+
+
+def test_a_standby_that_receives_no_data_is_not_healthy(healthy: Ceremony) -> None:
+    """With another cluster port it still sends heartbeats, so autopilot reports it as healthy."""
+    active = gate(healthy)["leader"]
+    standby = next(each for each in healthy.cluster.servers if each.name != active)
+    file = standby.directory / "server.hcl"
+    before = file.read_text()
+    file.write_text(before.replace(f":{standby.cluster_port}", f":{free_ports(1)[0]}"))
+    try:
+        standby.restart()
+        healthy.unseal("alice", "bob").succeeded()
+        healthy.client(healthy.cluster[active]).write("cubbyhole/entry", {"a": "b"})
+
+        assert f"{standby.name} is at Raft entry" in gate(healthy, patience=20).refused()
+    finally:
+        file.write_text(before)
+        standby.restart()
 
 
 def snapshot_options(ceremony: Ceremony, *names: str) -> dict[str, Any]:

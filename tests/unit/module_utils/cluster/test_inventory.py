@@ -71,3 +71,11 @@ def test_different_audit_devices_are_refused() -> None:
 
     assert "is different on a and c" in inventory.audit_problems(members, default)[0]
     assert inventory.audit_problems(valid(), default) == []
+
+
+def test_one_member_cannot_have_another_log_dir() -> None:
+    def problems(directory: str) -> list[str]:
+        return inventory.audit_problems(valid() | {"c": member("c", vault_server_log_dir=directory)}, [])
+
+    assert "vault_server_log_dir is different on a and c" in problems("/srv/audit")[0]
+    assert problems("/var/log/openbao") == []

@@ -11,7 +11,7 @@ from pathlib import Path
 
 import pytest
 
-from ansible_collections.egi.secrets.plugins.module_utils.node.ports import listening, taken
+from ansible_collections.egi.secrets.plugins.module_utils.node.ports import connected, listening, taken
 
 LISTEN = "import socket, sys; s = socket.create_server(('127.0.0.1', 0)); print(s.getsockname()[1], flush=True); input()"
 
@@ -94,3 +94,10 @@ def test_a_socket_with_an_unknown_owner(tmp_path: Path) -> None:
     held = listening("[::]", [8201], tmp_path)
     assert held == {"8201": {"pid": None, "command": None}}
     assert taken(held, {"pid": 7}) == {}, "it can be the server's own socket"
+
+
+def test_both_ends_of_a_connection_to_a_port_are_found(other_process: tuple[int, int]) -> None:
+    _, port = other_process
+    assert connected(port) == []
+    with socket.create_connection(("127.0.0.1", port), source_address=("127.0.0.7", 0)):
+        assert connected(port) == ["127.0.0.1", "127.0.0.7"]
