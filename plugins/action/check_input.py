@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import importlib
 from collections.abc import Iterator, Mapping
 from contextlib import suppress
 from pathlib import Path
@@ -12,8 +13,6 @@ from ansible.errors import AnsibleError
 from ansible.plugins.action import ActionBase
 from ansible.utils.display import Display
 
-# Ansible imports an action before it forks its workers. Otherwise, each of them would compile our filters again.
-from ansible_collections.egi.secrets.plugins.filter import defaults, files, hosts, names, readable, values  # noqa: F401
 from ansible_collections.egi.secrets.plugins.plugin_utils import known_variables, typed_input, unread_files
 from ansible_collections.egi.secrets.plugins.plugin_utils.known_variables import OWN, Known
 from ansible_collections.egi.secrets.plugins.plugin_utils.typed_input import Finding
@@ -22,6 +21,11 @@ _EVERYWHERE = {"take_over": "str"}  # the option of the lock
 # On other hosts of a shared inventory, a name such as backup_interval belongs to another role.
 _GROUPS = ("vault", "spare", "old_vault", "backup", "dns", "dyndns", "user_dns", "monitoring", "team_hosts", "clients")
 _YAML = ("", ".yml", ".yaml", ".json")
+
+# Ansible imports an action before it forks its workers. A worker that uses one of our filters loads all of them, and would
+# compile them again in each task.
+for _file in sorted(Path(__file__).parents[1].glob("filter/*.py")):
+    importlib.import_module(f"ansible_collections.egi.secrets.plugins.filter.{_file.stem}")
 
 
 class ActionModule(ActionBase):

@@ -39,6 +39,7 @@ options:
   firewall_table: {description: Name of the nftables table for the cluster port., type: str}
   firewall_definition: {description: "Expected definition of that table. Empty: it is not compared.", type: str}
   recovery_record: {description: Path of the record that recover_quorum writes., type: path}
+  checksum: {description: "Whether to return C(binary), which takes most of the time.", type: bool, default: true}
 attributes:
   check_mode: {support: full}
 author: EGI Cloud secret management
@@ -96,6 +97,7 @@ ARGUMENTS: dict[str, dict[str, object]] = {
     "firewall_table": {"type": "str"},
     "firewall_definition": {"type": "str"},
     "recovery_record": {"type": "path"},
+    "checksum": {"type": "bool", "default": True},
 }
 
 
@@ -107,7 +109,8 @@ def main() -> None:
     )
     if problem := version.problem(version.deployed()):  # only a warning: an older controller must still be able to unseal
         module.warn(problem)
-    module.exit_json(changed=False, state=state.read_state(state.Node.from_options(module.params)))
+    node = state.Node.from_options(module.params)
+    module.exit_json(changed=False, state=state.read_state(node, with_binary=module.params["checksum"]))
 
 
 if __name__ == "__main__":

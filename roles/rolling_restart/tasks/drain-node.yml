@@ -1,9 +1,10 @@
 ---
 # Moves the generic names and the leadership away from rolling_restart_node.
 - name: Read where the generic names are
-  ansible.builtin.include_role:
+  ansible.builtin.import_role:
     name: endpoint_failover
     tasks_from: read-status
+    public: false
 
 # Otherwise a checker may move a name to a site that is restarted later, and the name moves twice.
 - name: Find sites that can take the names and need no further restart
@@ -18,6 +19,7 @@
       ansible.builtin.include_role:
         name: endpoint_failover
         tasks_from: move
+        rolespec_validate: false
       vars:
         endpoint_failover_to: "{{ rolling_restart_move.key }}"
         endpoint_failover_only: "{{ rolling_restart_move.value }}"
@@ -30,9 +32,10 @@
       run_once: true
 
 - name: Drain the node's site
-  ansible.builtin.include_role:
+  ansible.builtin.import_role:
     name: endpoint_failover
     tasks_from: hold
+    public: false
   vars:
     endpoint_failover_site: "{{ hostvars[rolling_restart_node].site_name }}"
     endpoint_failover_duration: "{{ rolling_restart_hold }}"

@@ -8,9 +8,11 @@
   when: __rolling_restart_server_answers
 
 - name: Refuse members with an empty disk
-  ansible.builtin.include_role:
+  ansible.builtin.import_role:
     name: vault_server
     tasks_from: refuse-empty-disk
+    public: false
+    rolespec_validate: false
 
 # A process that does not answer may hang or restart in a loop. It is waited for as well, and rolled back if necessary.
 - name: Start stopped servers, and wait for those that do not answer

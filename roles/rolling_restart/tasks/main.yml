@@ -1,5 +1,8 @@
 ---
 # The steps of playbooks/operate/upgrade_cluster.yml, for a playbook of your own. Change both files together.
+#
+# The files of this role import other roles where they can, because an include is a task on every host. They validate the variables of
+# another role only at its first use.
 - name: Restart servers until all run what the inventory asks for
   any_errors_fatal: true
   block:

@@ -1,9 +1,10 @@
 ---
 # Only now: the DNS names of the service may have moved while the snapshot was taken.
 - name: Read where the generic names are
-  ansible.builtin.include_role:
+  ansible.builtin.import_role:
     name: endpoint_failover
     tasks_from: read-status
+    public: false
 
 - name: Decide on the order of the restarts
   egi.secrets.plan_restarts:

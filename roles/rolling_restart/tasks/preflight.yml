@@ -1,13 +1,16 @@
 ---
 - name: Check that all members take part
-  ansible.builtin.include_role:
+  ansible.builtin.import_role:
     name: vault_cluster
     tasks_from: require-all-members
+    public: false
 
 - name: Read the state of the nodes
-  ansible.builtin.include_role:
+  ansible.builtin.import_role:
     name: vault_server
     tasks_from: read-state
+    public: false
+    rolespec_validate: false
 
 - name: Check that the servers can use their data
   ansible.builtin.include_role:
@@ -15,6 +18,13 @@
     tasks_from: refuse-damaged
     apply: { any_errors_fatal: true }
   when: vault_server_state.damage is not none
+
+# Before the lock, which cannot be taken at a wrong API port.
+- name: Check the changes of settings
+  ansible.builtin.import_role:
+    name: vault_server
+    tasks_from: check-settings
+    public: false
 
 - name: Check versions and free disk space
   egi.secrets.validate:

@@ -16,14 +16,19 @@
   run_once: true
 
 - name: Copy the newest unseal bundle to the controller and all nodes
-  ansible.builtin.include_role:
+  ansible.builtin.import_role:
     name: vault_cluster
     tasks_from: compare-bundles
+    public: false
+    rolespec_validate: false
 
 - name: Install the release and write the configuration
-  ansible.builtin.include_role:
+  ansible.builtin.import_role:
     name: vault_server
     tasks_from: prepare-restart
+    public: false
+  vars:
+    __vault_server_with_checksum: false
 
 - name: Start stopped servers, and unseal sealed nodes
   ansible.builtin.import_tasks: finish-interrupted-run.yml
@@ -36,17 +41,18 @@
   run_once: true
 
 - name: Renew the lock
-  ansible.builtin.include_role:
+  ansible.builtin.import_role:
     name: vault_cluster
     tasks_from: lock
-    rolespec_validate: false  # done at the start of the run
-  run_once: true
+    public: false
+    rolespec_validate: false
 
-- name: Read the state of the nodes again
+- name: Read the state of the nodes again, if one was stopped or sealed
   ansible.builtin.include_role:
     name: vault_server
     tasks_from: read-state
-    rolespec_validate: false  # done at the start of the run
+    rolespec_validate: false
+  when: not __rolling_restart_all_were_unsealed
 
 # The version of a stopped server is known only after its start.
 - name: Check versions and free disk space again

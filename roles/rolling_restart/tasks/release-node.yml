@@ -6,11 +6,11 @@
   run_once: true
 
 - name: Renew the lock
-  ansible.builtin.include_role:
+  ansible.builtin.import_role:
     name: vault_cluster
     tasks_from: lock
-    rolespec_validate: false  # done at the start of the run
-  run_once: true
+    public: false
+    rolespec_validate: false
 
 # A node cannot stop in the first ten seconds after a step-down. An early step-down saves this time.
 - name: Make the active node step down if it is restarted next
@@ -20,8 +20,10 @@
   when: __rolling_restart_active_node_is_next
 
 - name: End the hold of the node's site
-  ansible.builtin.include_role:
+  ansible.builtin.import_role:
     name: endpoint_failover
     tasks_from: restore
+    public: false
+    rolespec_validate: false
   vars:
     endpoint_failover_site: "{{ hostvars[rolling_restart_node].site_name }}"

@@ -15,16 +15,18 @@
 
     # Two runs must never restart two nodes at the same time.
     - name: Check that this run still has the lock
-      ansible.builtin.include_role:
+      ansible.builtin.import_role:
         name: vault_cluster
         tasks_from: lock
-        rolespec_validate: false  # done at the start of the run
-      run_once: true
+        public: false
+        rolespec_validate: false
 
     - name: Restart the server, or roll it back if it does not start
       ansible.builtin.include_role:
         name: vault_server
         tasks_from: restart
+      vars:
+        __vault_server_with_checksum: false
       when: inventory_hostname == rolling_restart_node
 
 - name: 4. Unseal the node, or end the run for the next operator

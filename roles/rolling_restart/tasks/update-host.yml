@@ -30,11 +30,11 @@
 
 # Two runs must never restart two nodes at the same time.
 - name: Check that this run still has the lock
-  ansible.builtin.include_role:
+  ansible.builtin.import_role:
     name: vault_cluster
     tasks_from: lock
-    rolespec_validate: false  # done at the start of the run
-  run_once: true
+    public: false
+    rolespec_validate: false
 
 - name: Restart the server, or roll it back if it does not start
   ansible.builtin.include_role:
@@ -57,7 +57,7 @@
       ansible.builtin.include_role:
         name: vault_server
         tasks_from: read-state
-        rolespec_validate: false  # done at the start of the run
+        rolespec_validate: false
 
     - name: Wait until the server answers
       ansible.builtin.include_role:

@@ -1,9 +1,12 @@
 ---
 - name: Read the state of the nodes
-  ansible.builtin.include_role:
+  ansible.builtin.import_role:
     name: vault_server
     tasks_from: read-state
-    rolespec_validate: false  # done at the start of the run
+    public: false
+    rolespec_validate: false
+  vars:
+    __vault_server_with_checksum: false
   when: not ansible_check_mode
 
 - name: Find the nodes with a pending restart
@@ -29,10 +32,10 @@
   when: not ansible_check_mode
 
 - name: Keep two releases
-  ansible.builtin.include_role:
+  ansible.builtin.import_role:
     name: vault_server
     tasks_from: remove-old-releases
-    rolespec_validate: false  # done at the start of the run
+    public: false
   when: not ansible_check_mode
 
 - name: Print the result

@@ -4,6 +4,8 @@ __rolling_restart_members: "{{ groups['vault'] | map('extract', hostvars) }}"
 __rolling_restart_sites: "{{ __rolling_restart_members | map(attribute='site_name') | list }}"
 
 __rolling_restart_server_answers: "{{ (vault_server_state.server or {}).get('health') is mapping }}"
+__rolling_restart_all_were_unsealed: >-
+  {{ __rolling_restart_members | map(attribute='vault_server_state.server.health.sealed', default=true) | select | length == 0 }}
 
 # During the turn of a node: the version that each node before it must run.
 __rolling_restart_done: >-

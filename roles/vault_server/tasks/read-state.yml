@@ -1,6 +1,6 @@
 # Changes nothing. Other roles and show-status read vault_server_state, or the error in vault_server_state_result.
 - name: Read the state of the node
-  egi.secrets.run_module: {module: egi.secrets.node_state, options: "{{ __vault_server_state_options }}"}
+  egi.secrets.run_module: {module: egi.secrets.node_state, options: "{{ __vault_server_read_options }}"}
   register: vault_server_state_result
 
 - name: Set the state of the node

@@ -15,7 +15,7 @@
         daemon_reload: true
 
     - name: Wait until the server answers with the new release
-      egi.secrets.run_module: {module: egi.secrets.node_state, options: "{{ __vault_server_state_options }}"}
+      egi.secrets.run_module: {module: egi.secrets.node_state, options: "{{ __vault_server_read_options }}"}
       register: __vault_server_answer
       until: >-
         (__vault_server_answer.state.server or {}).get('health') is mapping

@@ -156,6 +156,8 @@ __vault_server_state_options:
   tls_files: "{{ ['ca.crt', 'server.crt', 'server.key'] | map('regex_replace', '^', __vault_server_tls_dir ~ '/') | list }}"
   raft_log: "{{ vault_server_data_dir }}/raft/raft.db"
   recovery_record: "{{ __vault_server_recovery_record }}"
+# Only install.yml needs the checksum of the binary, which reads 180 MB.
+__vault_server_read_options: "{{ __vault_server_state_options | combine({'checksum': __vault_server_with_checksum | default(true)}) }}"
 # Options of the module member_state, for the status and the node's own check.
 __vault_server_member_options:
   bundle: "{{ __vault_server_paths.config_dir }}/unseal-bundle.json"
