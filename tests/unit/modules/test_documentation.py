@@ -95,3 +95,11 @@ def test_each_plugin_declares_its_check_mode() -> None:
         assert declared["support"] == "full" or declared.get("details"), f"{name} must say in `details` what it does"
         if "AnsibleModule(" in code:
             assert ("supports_check_mode=True" in code) == (declared["support"] != "none"), name
+
+
+def test_each_filter_is_documented() -> None:
+    command = [Path(sys.executable).with_name("ansible-doc"), "--type", "filter", "--list", "--json", "egi.secrets"]
+    listed = json.loads(subprocess.check_output(command, cwd=ROOT, stdin=subprocess.DEVNULL))
+
+    assert "egi.secrets.boolean" in listed
+    assert [name for name, text in listed.items() if "UNDOCUMENTED" in text] == [], "add plugins/filter/<name>.yml"
