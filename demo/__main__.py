@@ -9,15 +9,15 @@ from __future__ import annotations
 import argparse
 import fcntl
 import os
-import platform
 import shutil
 import signal
+import socket
 import subprocess
 import sys
 from contextlib import suppress
 from typing import IO
 
-from demo.places import LOCK, LOG, ROOT, STATE, USAGE
+from demo.places import LOCK, LOG, PORTS, ROOT, STATE, USAGE
 
 # Settings for a real service, which the demo's servers and Ansible would use.
 FOREIGN = ("VAULT_", "BAO_", "FEDCLOUD_", "OIDC_", "ANSIBLE_")
@@ -41,17 +41,36 @@ def end_processes() -> None:
             fcntl.flock(lock, fcntl.LOCK_EX)
 
 
+def is_ready() -> bool:
+    """Tell whether a demo has started, and none of its servers has stopped since."""
+    try:
+        with LOCK.open() as lock:
+            if not (is_running(lock) and USAGE.exists()):
+                return False
+        for port in PORTS.read_text().split():
+            socket.create_connection(("127.0.0.1", int(port)), timeout=5).close()
+    except OSError:
+        return False
+    return True
+
+
 def up() -> None:
-    """Start the demo, and print its output until it is ready."""
-    if (platform.system(), platform.machine()) != ("Linux", "x86_64"):
-        sys.exit(f"The demo's server is for Linux on x86_64. This is {platform.system()} on {platform.machine()}.")
+    """Start the demo unless it runs. If another command is starting it, wait for that one."""
     STATE.mkdir(mode=0o700, exist_ok=True)
+    fcntl.flock(os.open(STATE, os.O_RDONLY), fcntl.LOCK_EX)  # held until this process ends
+    if is_ready():
+        print(USAGE.read_text(), end="")
+        return
+    if USAGE.exists():
+        print("A server of the last demo has stopped. Starting a new demo, without the old test data.", file=sys.stderr)
+    end_processes()
+    start()
+
+
+def start() -> None:
+    """Start an empty demo, and print its output until it is ready."""
     with LOCK.open("a") as lock:
-        if is_running(lock):
-            if not USAGE.exists():
-                sys.exit("A demo is starting, or has failed. To end it, run: make demo-down")
-            print(USAGE.read_text(), end="")
-            return
+        fcntl.flock(lock, fcntl.LOCK_EX)
         lock.truncate(0)
         for left in set(STATE.iterdir()) - {LOCK}:  # of a demo that has ended
             shutil.rmtree(left) if left.is_dir() else left.unlink()
@@ -72,7 +91,7 @@ def up() -> None:
     try:
         for line in demo.stdout or ():
             print(line, end="", flush=True)
-    finally:  # also after Ctrl-C
+    finally:  # also after Ctrl-C, SIGTERM and SIGHUP
         if not USAGE.exists():
             end_processes()
     if not USAGE.exists():
@@ -90,6 +109,8 @@ def down() -> None:
 if __name__ == "__main__":
     parser = argparse.ArgumentParser(prog="python -m demo", description="Start the demo, or end it.")
     parser.add_argument("command", choices=["up", "down"])
+    for number in (signal.SIGTERM, signal.SIGHUP):
+        signal.signal(number, lambda received, _: sys.exit(128 + received))
     try:
         up() if parser.parse_args().command == "up" else down()
     except KeyboardInterrupt:

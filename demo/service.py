@@ -15,7 +15,7 @@ from ansible_collections.egi.secrets.plugins.module_utils.client.server import S
 from ansible_collections.egi.secrets.plugins.module_utils.client.transport import Secret
 from ansible_collections.egi.secrets.plugins.module_utils.cluster import releases
 from ansible_collections.egi.secrets.plugins.module_utils.errors import NodeError
-from demo.places import HOME, ROOT, STATE
+from demo.places import ROOT
 from tests.integration.checkin import Checkin
 from tests.integration.configured import OPERATOR, Configured
 from tests.integration.servers import LOOPBACK, Authority, Cluster, Server, wait_for
@@ -43,10 +43,10 @@ def address_of(server: Server) -> str:
 
 
 class Service:
-    """Three servers. The key share and the root token are only in the memory of this process."""
+    """Three servers, with their files in the working directory. The key share and the root token are only in memory."""
 
     def __init__(self, authority: Authority, binary: Path) -> None:
-        # The path is relative to STATE, the working directory, because that of a Unix socket can have only 107 bytes.
+        # The path is relative, because that of a Unix socket can have only 107 bytes.
         self.cluster = Cluster(Path("servers"), NODES, authority)
         self.servers = self.cluster.servers
         for server in self.servers:
@@ -56,30 +56,21 @@ class Service:
             settings.write_text(settings.read_text().replace(server.url, address_of(server)))
         self.first = Configured.start(self.cluster, ROOT / "files/policies")
         for server in self.servers[1:]:
-            self.unseal(server)
+            self.first.unseal(server)
 
     def _client(self, server: Server) -> Client:
         return Client(server.node, str(self.cluster.ca_file), 30.0, 1)
-
-    def unseal(self, server: Server) -> None:
-        """Unseal a server. A new one takes the share only after it has found the cluster."""
-
-        def unsealed() -> bool:
-            with suppress(NodeError), self._client(server) as client:
-                return not client.write("sys/unseal", {"key": self.first.share})["sealed"]
-            return False
-
-        wait_for(unsealed, PATIENCE, server.journal)
 
     def configure(self, checkin: Checkin) -> None:
         """Run demo/configure.yml. The role tests the operators' login with an access token."""
         hosts = {
             each.name: {"vault_api_address": address_of(each), "vault_connect_address": LOOPBACK} for each in self.servers
         }
-        addresses = STATE / "addresses.json"
-        addresses.write_text(json.dumps({"vault": {"hosts": hosts, "vars": {"vault_config_issuer": checkin.issuer}}}))
+        settings = {"vault_config_issuer": checkin.issuer, "vault_cluster_ca_file": str(self.cluster.ca_file)}
+        addresses = Path.cwd() / "addresses.json"
+        addresses.write_text(json.dumps({"vault": {"hosts": hosts, "vars": settings}}))
         command = [sys.executable, "-m", "ansible", "playbook", "-i", "demo/inventory", "-i", str(addresses)]
-        own = {"HOME": str(HOME), "LC_ALL": "C.UTF-8"}
+        own = {"HOME": str(Path.cwd()), "LC_ALL": "C.UTF-8"}
         login = {"VAULT_TOKEN": self.first.root, "OIDC_ACCESS_TOKEN": checkin.token(OPERATOR)}
         done = subprocess.run(
             [*command, "demo/configure.yml"],
@@ -105,7 +96,7 @@ class Service:
     def restart(self, server: Server) -> None:
         """Start a server that was killed, unseal it, and wait until it serves."""
         server.restart()
-        self.unseal(server)
+        self.first.unseal(server)
 
         def serves() -> bool:
             with suppress(NodeError), self._client(server) as client:

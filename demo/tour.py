@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import atexit
 import os
 import secrets
 import signal
@@ -11,7 +12,7 @@ import time
 
 from ansible_collections.egi.secrets.plugins.module_utils.cluster.releases import ReleaseError
 from demo import clients
-from demo.places import ENV, HOME, STATE, USAGE
+from demo.places import ENV, HOME, PORTS, STATE, USAGE
 from demo.service import Service, address_of, obtain_server
 from tests.integration.checkin import checkin
 from tests.integration.servers import Authority, free_ports
@@ -72,6 +73,7 @@ def use(service: Service) -> None:
     with_locker = "FEDCLOUD_LOCKER_TOKEN=$locker fedcloud secret"
     show(f"{with_locker} put db password={password}", locker=locker)
     show(f"{with_locker} get db password", locker=locker, prints=password)
+    print("   The locker is now used up, so a thief who finds its token is refused:")
     show(f"{with_locker} get db password", locker=locker, prints="locker", code=1)
 
     killed = service.active()
@@ -85,6 +87,8 @@ def use(service: Service) -> None:
 
 def main() -> None:
     """Run the demo until it is killed, or its time is over."""
+    atexit.register(os.killpg, 0, signal.SIGKILL)  # the servers end with this process, also after an error
+    signal.signal(signal.SIGTERM, lambda *_: sys.exit())
     os.umask(0o077)
     HOME.mkdir()
     try:
@@ -92,7 +96,8 @@ def main() -> None:
     except ReleaseError as error:
         sys.exit(str(error))
     until, authority = int(time.time()) + LIFETIME, Authority(STATE, "demo CA")
-    with checkin(authority, *free_ports(1)) as provider:
+    (checkin_port,) = free_ports(1)
+    with checkin(authority, checkin_port) as provider:
         print(f"1. Start three OpenBao {version} servers on loopback, and a stand-in for Check-in")
         service = Service(authority, binary)
         print("2. Configure them with the role and the policies of production")
@@ -104,12 +109,12 @@ def main() -> None:
 
         usage = HOW_TO_USE.format(address=addresses[0])
         print(f"\n{usage}", end="")
+        PORTS.write_text(" ".join(map(str, [checkin_port, *(server.port for server in service.servers)])))
         USAGE.write_text(usage)
         os.dup2(sys.stderr.fileno(), sys.stdout.fileno())  # `make demo` returns when its pipe is closed
         while time.time() < until:
             clients.confirm_codes(provider)
             time.sleep(0.5)
-    os.killpg(0, signal.SIGKILL)
 
 
 if __name__ == "__main__":

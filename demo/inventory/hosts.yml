@@ -1,11 +1,10 @@
-# The settings of `make demo`. It adds the servers, and the issuer. After a change, run: make demo-down demo
+# The settings of `make demo`. It adds the servers, their CA, and the issuer. After a change, run: make demo-down demo
 vault:
   vars:
     ansible_connection: local
     service_zone: demo.test
     endpoint_names: []
     vault_node_ipv4: [127.0.0.1]
-    vault_cluster_ca_file: "{{ playbook_dir }}/../.demo/ca.crt"
     vault_config_issuer_ca_file: "{{ vault_cluster_ca_file }}"
     vault_config_client_ids: [fedcloud-cli]
     vault_config_operator_client_ids: [fedcloud-cli]

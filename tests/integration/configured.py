@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import time
+from contextlib import suppress
 from dataclasses import dataclass, field
 from pathlib import Path
 from typing import Any
@@ -14,9 +15,9 @@ from cryptography.hazmat.primitives.asymmetric import ec
 from ansible_collections.egi.secrets.plugins.module_utils import products
 from ansible_collections.egi.secrets.plugins.module_utils.client.server import Server as Client
 from ansible_collections.egi.secrets.plugins.module_utils.client.transport import Secret
-from ansible_collections.egi.secrets.plugins.module_utils.errors import RefusedError
+from ansible_collections.egi.secrets.plugins.module_utils.errors import NodeError, RefusedError
 from tests.integration.plugins import Result, run_plugin
-from tests.integration.servers import Cluster
+from tests.integration.servers import Cluster, Server, wait_for
 
 ISSUER = "https://provider.test"
 OPERATOR = "operator@egi.eu"
@@ -127,6 +128,25 @@ class Configured:
             assert time.monotonic() < deadline, server.journal()
             time.sleep(0.05)
         return made
+
+    def unseal(self, server: Server) -> None:
+        """Unseal another server of the cluster. A new one accepts the share only after it has found the cluster.
+
+        The share is submitted once. A server that gets it again while it joins later ignores every step-down.
+        """
+        submitted = False
+
+        def unsealed() -> bool:
+            nonlocal submitted
+            with suppress(NodeError), Client(server.node, str(self.cluster.ca_file), 30.0, 1) as client:
+                client.act_with(Secret("none"))
+                if not submitted:
+                    client.write("sys/unseal", {"key": self.share})
+                    submitted = True
+                return not client.request("GET", "sys/seal-status")["sealed"]
+            return False
+
+        wait_for(unsealed, 120, server.journal)
 
     @staticmethod
     def is_active(client: Client) -> bool:

@@ -10,15 +10,12 @@ import signal
 import subprocess
 import sys
 from collections.abc import Iterator
-from contextlib import ExitStack, suppress
+from contextlib import ExitStack
 from dataclasses import dataclass
 from pathlib import Path
 
 import pytest
 
-from ansible_collections.egi.secrets.plugins.module_utils.client.server import Server as Client
-from ansible_collections.egi.secrets.plugins.module_utils.client.transport import Secret
-from ansible_collections.egi.secrets.plugins.module_utils.errors import RefusedError
 from tests.integration import broken_network as network
 from tests.integration.configured import Configured
 from tests.integration.fedcloud_client.user import COMMAND, PACKAGE
@@ -44,12 +41,10 @@ def service(tmp_path_factory: pytest.TempPathFactory, authority: Authority) -> I
         root = made.client()
         root.write(f"secrets/users/{ADA}/app/db", {"password": PASSWORD})
 
+        for server in cluster.servers[1:]:
+            made.unseal(server)
+
         def all_vote() -> bool:
-            for server in cluster.servers[1:]:
-                with suppress(RefusedError):  # it has not reached the first node yet
-                    client = Client(server.node, str(cluster.ca_file), 20.0, 1)
-                    client.act_with(Secret("none"))
-                    client.write("sys/unseal", {"key": made.share})
             members = (root.read("sys/storage/raft/configuration") or {})["config"]["servers"]
             return sum(each["voter"] for each in members) == 3
 

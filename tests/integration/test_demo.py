@@ -6,6 +6,7 @@ import json
 import os
 import re
 import shutil
+import signal
 import socket
 import subprocess
 from collections.abc import Iterator
@@ -16,6 +17,7 @@ from xml.etree import ElementTree
 import pytest
 
 from tests.integration.plugins import REPOSITORY
+from tests.integration.servers import wait_for
 
 pytestmark = pytest.mark.long
 
@@ -107,3 +109,21 @@ def test_the_demo_runs_and_its_printed_lines_work(checkout: Path, other_service:
     assert len(processes_in(checkout)) == 4
     user(end)
     assert (processes_in(checkout), (checkout / ".demo").exists()) == ([], False)
+
+
+def test_the_demo_starts_twice_at_once_and_after_kills(checkout: Path) -> None:
+    def start() -> subprocess.Popen[str]:
+        environment = {name: value for name, value in os.environ.items() if not name.startswith(("PYTHON", "MAKE"))}
+        return subprocess.Popen(["make", "demo"], cwd=checkout, env=environment, stdout=subprocess.PIPE, text=True)
+
+    both = [start(), start()]
+    assert ["The demo runs" in each.communicate()[0] for each in both] == [True, True]
+    servers = [pid for pid in processes_in(checkout) if Path(f"/proc/{pid}/comm").read_text() == "bao\n"]
+    assert len(servers) == 3
+
+    for pid in servers:
+        os.kill(int(pid), signal.SIGKILL)
+    with start() as again:
+        assert any(line.startswith("2. Configure") for line in again.stdout), "a demo without servers is replaced"
+        again.terminate()
+    wait_for(lambda: not processes_in(checkout), 60)

@@ -109,8 +109,9 @@ def started(tmp_path_factory: pytest.TempPathFactory) -> Iterator[Nodes]:
             shutil.copy(cluster.ca_file, place)
             shutil.copy(cluster.ca_file, place.parent)
 
+        made.unseal(cluster["standby"])
+
         def forwards() -> bool:
-            nodes.ask("standby", LOOPBACK, "PUT", "sys/unseal", {"key": made.share})
             return nodes.ask("standby", LOOPBACK, "GET", "sys/mounts", token=made.root)[0] == 200
 
         wait_for(forwards, 90, cluster.journals)
