@@ -31,20 +31,20 @@ unexport PYTHONDONTWRITEBYTECODE
 PLAY := ansible-playbook
 
 TOOL_PACKAGES := gnupg openssh-client python3-venv scdaemon
-DEBIAN_PACKAGES := curl iptables mmdebstrap netavark aardvark-dns nftables podman runc shellcheck iproute2 debian-archive-keyring rclone vde-switch vde-wirefilter
+DEBIAN_PACKAGES := $(TOOL_PACKAGES) curl iptables mmdebstrap netavark aardvark-dns nftables podman runc shellcheck iproute2 debian-archive-keyring rclone vde-switch vde-wirefilter
 BROWSER_PACKAGES := chromium chromium-driver libnss3-tools
 TANG_PACKAGES := clevis tang-common
 
 ##@ The demo: three servers on this machine, without root
 .PHONY: demo demo-down
-demo: $(CACHE)/demo/ready  ## store a secret, kill the active node, read the secret again, and leave the servers running
-	@$(CACHE)/demo/bin/python -m demo up
+demo: require-server $(CACHE)/demo/ready  ## store a secret, kill the active node, read the secret again, and leave the servers running
+	@exec $(CACHE)/demo/bin/python -m demo up  # so that it gets the signals that make passes on
 demo-down:  ## stop the demo, and remove its secrets and logins
 	@$(PYTHON) -m demo down
 
 ##@ The controller, from which operators run playbooks
 .PHONY: tools
-tools: $(VENV)/ready  ## install Ansible and the other tools of the playbooks
+tools: $(CACHE)/tool-packages $(VENV)/ready  ## install Ansible and the other tools of the playbooks
 	@echo 'Run this in each shell: . .venv/bin/activate'
 
 ##@ The lab: the whole service on this machine
@@ -70,48 +70,48 @@ lab-down: $(VENV)/ready  ## remove the lab: hosts, network, images, keys
 	$(PLAY) playbooks/lab/destroy.yml
 
 ##@ Tests
-.PHONY: check ansible-lint
-check: $(CACHE)/packages $(VENV)/ready $(CACHE)/monitoring  ## run all linters, type checks and unit tests
-	@.ci/check
+# There are more workers than the two cores of a small machine, because the integration tests often wait.
+WORKERS ?= 4
+PYTEST := pytest --quiet --numprocesses $(WORKERS) --dist loadfile --no-loadscope-reorder -m 'not long'
+
+.PHONY: test test-without-hosts check ansible-lint
+test: export VAULT_TEST_BINARY := $(CACHE)/openbao/bao
+test: $(CACHE)/openbao/bao  ## run the linters, the type checker, and the unit and integration tests; needs no root
+	@unset MAKEFLAGS  # some tests run make
+	echo "Running the linters, the type checker, the integration tests, and then the unit tests"
+	$(PYTEST) -p tests.summary -r fE tests/test_lint.py tests/integration tests/unit
+test-without-hosts: test
+check: $(VENV)/ready  ## run all linters, type checks and unit tests
+	@MAKEFLAGS= $(PYTEST) tests/test_lint.py tests/integration/test_monitoring.py::test_alerts_fire_when_they_should tests/unit
 	$(MAKE) ansible-lint
 ansible-lint: $(VENV)/ready  ## lint the roles and playbooks, which `make test` leaves out
 	ansible-lint --offline -q
 
-HOSTS_NEED := $(VENV)/ready $(CACHE)/packages
-TEST_NEEDS := $(HOSTS_NEED) $(CACHE)/monitoring $(CACHE)/openbao/bao $(CACHE)/seaweedfs $(CACHE)/vault $(CACHE)/actionlint
+HOSTS_NEED := $(CACHE)/packages $(VENV)/ready
 
-.PHONY: test
-test: export VAULT_TEST_BINARY := $(CACHE)/openbao/bao
-test:  ## run the quick linters, unit tests, integration tests with a real server, and the story `short` on hosts
-	@$(MAKE) --jobs 2 --keep-going test-on-hosts test-without-hosts
-
-# These two run at the same time, because the story often waits.
-.PHONY: test-on-hosts test-without-hosts test-image
-# The story would build its image too, but here that runs beside the installation of the Python packages.
+.PHONY: test-programs test-on-hosts test-image
+test-programs: $(addprefix $(CACHE)/,packages monitoring seaweedfs vault actionlint)  ## install the system programs without which `make test` skips some tests; needs sudo
+	@command -v micromamba > /dev/null || echo "Install micromamba to get vault, weed and actionlint too." >&2
 test-image: $(CACHE)/packages
 	@build=playbooks/lab/files/build-host-image
 	image=$(CACHE)/lab/bookworm-$$($$build --recipe).tar
 	mkdir -p $(CACHE)/lab
 	[[ -f $$image ]] || $(SUDO) $$build bookworm "$$image"
-test-on-hosts: $(HOSTS_NEED) test-image
+test-on-hosts: $(HOSTS_NEED) test-image  ## deploy the service on containers and fail it over: the Molecule scenario `short`; needs sudo
 	@MAKEFLAGS= .ci/stories short
-test-without-hosts: $(TEST_NEEDS)
-	@echo "Checks and integration tests run in the background, and print their output when they end: $(CACHE)/test.log"
-	unset MAKEFLAGS  # some tests run make
-	trap 'cat $(CACHE)/test.log' EXIT
-	nice .ci/check > $(CACHE)/test.log 2>&1  # with the test of the alerts
-	pytest --quiet --numprocesses 3 --dist loadfile -m 'not long' -k 'not test_alerts_fire_when_they_should' tests/integration >> $(CACHE)/test.log 2>&1
 
 .PHONY: mutations
 mutations: export VAULT_TEST_BINARY := $(CACHE)/openbao/bao
-mutations: $(VENV)/ready $(CACHE)/openbao/bao  ## insert known faults into the code, and check that tests find them: ONLY=text, ON_LAB=1
-	@python tests/mutations/play.py
+mutations: export REQUIRE_PROGRAMS := 1
+mutations: $(CACHE)/openbao/bao  ## insert known faults into the code, and check that tests find them: ONLY=text, ON_LAB=1
+	@python tests/mutations/play.py --check
+	python tests/mutations/play.py
 
 # The parts of test-full, the longest first. The scheduled workflow runs each in a job of its own.
 FULL_STORIES := membership upgrade+failover access auto-unseal keys tls acme cluster monitoring+on-call heartbeat recovery migration keep-hosts installed new-release user-dns teams budgets downtime dns product delivery lab-itself
 FULL_KILLS := site upgrade-cluster rekey replace-site
 FULL_PARTS := $(addprefix kill-,$(FULL_KILLS)) $(FULL_STORIES) integration test simulation
-FULL_NEEDS := $(TEST_NEEDS) $(CACHE)/acme $(CACHE)/browser-packages $(CACHE)/tang-packages $(CACHE)/python-3.13 $(CACHE)/python-3.9
+FULL_NEEDS := $(HOSTS_NEED) test-programs $(CACHE)/openbao/bao $(CACHE)/acme $(CACHE)/browser-packages $(CACHE)/tang-packages $(CACHE)/python-3.13 $(CACHE)/python-3.9
 PARTS ?= $(FULL_PARTS)
 # The story new-release keeps its earlier name.
 override PARTS := $(PARTS:takeover=new-release)
@@ -132,7 +132,7 @@ test-part: export PYTEST_ADDOPTS := -p shared.no_skips
 test-part: $(FULL_NEEDS)  ## run one part of test-full in this checkout; a skipped test fails: make test-part PART=dns
 	@[[ " $(FULL_PARTS) " == *" $${PART:-?} "* ]] || { echo "PART must be one of: $(FULL_PARTS)" >&2; exit 2; }
 	case $$PART in
-	  test) $(MAKE) test ;;
+	  test) $(MAKE) --keep-going test test-on-hosts ;;
 	  integration) pytest --quiet --numprocesses 2 -m long tests/unit tests/integration ;;
 	  simulation) .ci/long-simulation ;;
 	  kill-*) LONG=1 KILLS=$${PART#kill-} .ci/stories every-kill ;;
@@ -162,8 +162,10 @@ bench-lab: $(VENV)/ready $(CACHE)/bench-packages  ## measure the status, request
 
 ##@ Upkeep
 .PHONY: release
-release: check  ## check the last commit, build it into artefacts/release, and print the results of test-full
-	@.ci/release
+release: export REQUIRE_PROGRAMS := 1
+release: $(CACHE)/monitoring check $(CACHE)/importer/ready  ## check the last commit, build it into artefacts/release, and print the results of test-full
+	@python tests/mutations/play.py --check
+	.ci/release
 	$(MAKE) test-results
 
 .PHONY: requirements
@@ -171,6 +173,7 @@ requirements: $(VENV)/ready  ## update the pinned versions and hashes of all req
 	pin="uv pip compile --quiet --upgrade --python-version 3.11 --generate-hashes --no-header"
 	$$pin --universal --no-build --output-file requirements.txt requirements.in  # the controller: any Python from 3.11 on
 	$$pin --universal --no-build --no-annotate --constraint requirements.txt --output-file demo/requirements.txt demo/requirements.in
+	$$pin --universal --no-build --no-annotate --output-file .ci/requirements-importer.txt .ci/requirements-importer.in
 	for role in dyndns_server user_dns fedcloud_client; do  # hosts: Linux
 	  (cd roles/$$role/files && $$pin --python-platform linux --output-file requirements.txt requirements.in)
 	done
@@ -178,9 +181,10 @@ requirements: $(VENV)/ready  ## update the pinned versions and hashes of all req
 	$${pin/3.11/3.9.2} --python-platform linux --output-file requirements-secret.txt requirements-secret.in
 
 .PHONY: docs
-docs: $(VENV)/ready  ## write docs/variables.md and docs/access.md, and build the documentation as a site in .cache/site
+docs: $(VENV)/ready  ## write the generated pages and the alert rules, and build the documentation as a site in .cache/site
 	python docs/make_variables.py
 	python docs/make_access_matrix.py
+	python docs/make_health.py
 	sphinx-build --quiet --fresh-env --fail-on-warning --conf-dir docs . .cache/site
 
 .PHONY: interface
@@ -200,21 +204,27 @@ help:  ## print this help
 
 # --- dependencies ------------------------------------------------------------------------------------------------------
 
-# `make test` installs in parallel, and apt does not wait for another apt.
+.PHONY: require-server require-debian
+require-server require-debian:
+	@.ci/require $(@:require-%=%)
+
+# Two runs of make can install at the same time, and apt does not wait for another apt.
 ONE_APT := exec 9> $(CACHE)/apt.lock; flock 9
 
 $(CACHE)/tool-packages: PACKAGES := $(TOOL_PACKAGES)
 $(CACHE)/packages: PACKAGES := $(DEBIAN_PACKAGES)
+$(CACHE)/packages: | require-server
 $(CACHE)/browser-packages: PACKAGES := $(BROWSER_PACKAGES)
 $(CACHE)/tang-packages: PACKAGES := $(TANG_PACKAGES)
 $(CACHE)/bench-packages: PACKAGES := wrk
-$(addprefix $(CACHE)/,tool-packages packages browser-packages tang-packages bench-packages): Makefile
+$(addprefix $(CACHE)/,tool-packages packages browser-packages tang-packages bench-packages): Makefile | require-debian
 	@mkdir -p $(@D)
 	$(ONE_APT)
 	# dpkg-query fails for unknown packages, which are missing too.
 	missing=$$({ dpkg-query --show --showformat '$${db:Status-Status} $${Package}\n' $(PACKAGES) 2> /dev/null || true; } |
 	  awk '$$1 == "installed" {print $$2}' | sort | comm -13 - <(tr ' ' '\n' <<< "$(PACKAGES)" | sort -u) | xargs)
 	if [[ -n "$$missing" ]]; then
+	  [[ -e $(VENV)/ready ]] || .ci/require python $(PYTHON)
 	  echo "Installing Debian packages: $$missing"
 	  $(SUDO) apt-get update --quiet=2
 	  export DEBIAN_FRONTEND=noninteractive
@@ -223,7 +233,7 @@ $(addprefix $(CACHE)/,tool-packages packages browser-packages tang-packages benc
 	fi
 	touch $@
 
-$(CACHE)/openbao/bao: roles/vault_server/vars/main/releases.yml inventories/lab/group_vars/all/main.yml | $(VENV)/ready
+$(CACHE)/openbao/bao: roles/vault_server/vars/main/releases.yml inventories/lab/group_vars/all/main.yml | require-server $(VENV)/ready
 	@$(PLAY) playbooks/lab/obtain-release.yml
 	touch $@  # a hard link has the time of the download
 
@@ -273,29 +283,32 @@ $(CACHE)/acme: | $(CACHE)/monitoring
 	for package in *.deb; do dpkg-deb --extract "$$package" .; done
 	mv $@.new $@
 
-NEEDS_PYTHON = $(PYTHON) -c 'import sys; sys.exit(sys.version_info < (3, 11))' || \
-  { echo "$(PYTHON) is not Python 3.11 or newer. Install a newer one and select it: make PYTHON=python3.12 …" >&2; exit 1; }
+# Creates a Python environment from the first prerequisite. A second run of make waits, and then finds it ready.
+# `venv --clear` would empty the target of a link. Without --no-deps, pip fails if a pinned package has a newer release.
+define CREATE_ENVIRONMENT
+.ci/require python $(PYTHON)
+.ci/require venv $(PYTHON)
+mkdir -p $(CACHE)
+exec 9> $(CACHE)/$(notdir $(@D)).lock
+flock --nonblock 9 || { flock 9; [[ ! -e $@ ]] || exit 0; }
+echo "Installing the packages of $< into $(patsubst $(CURDIR)/%,%,$(@D))" >&2
+rm -rf $(@D)
+$(PYTHON) -m venv $(@D) >&2
+pip="$(@D)/bin/python -m pip --quiet --quiet --disable-pip-version-check"
+$$pip install --no-deps --no-compile --only-binary :all: --require-hashes --requirement $<
+endef
 
-# The demo has a small environment of its own, which needs no package of Debian.
+# The demo has a small environment of its own, so that it starts quickly.
 $(CACHE)/demo/ready: demo/requirements.txt
-	@$(NEEDS_PYTHON)
-	echo "Installing Ansible into .cache/demo" >&2
-	$(PYTHON) -m venv --clear $(@D) >&2
-	$(@D)/bin/python -m pip --quiet --quiet --disable-pip-version-check install --no-deps --no-compile --only-binary :all: --require-hashes --requirement $<
+$(CACHE)/importer/ready: .ci/requirements-importer.txt
+$(CACHE)/demo/ready $(CACHE)/importer/ready:
+	@$(CREATE_ENVIRONMENT)
 	touch $@
 
-$(VENV)/ready: $(requirements) molecule/lab_names.py | $(CACHE)/tool-packages
-	@$(NEEDS_PYTHON)
-	echo "Creating the Python environment, which takes a minute"
-	rm -rf $(VENV)  # not --clear, which would empty the target if $(VENV) is a link
-	$(PYTHON) -m venv $(VENV)
-	# Without --no-deps, pip looks for newer releases of pinned packages, and fails if there is one.
-	pip="$(VENV)/bin/python -m pip --quiet --quiet --disable-pip-version-check"
-	$$pip install --no-deps --no-compile --only-binary :all: --require-hashes --requirement $<
+$(VENV)/ready: $(requirements) molecule/lab_names.py
+	@$(CREATE_ENVIRONMENT)
 	$$pip check
 	# As an editable install does: scripts can import the packages bench, tests and shared (molecule/shared).
 	# lab_names resolves the names of the lab's hosts.
 	printf '%s\n' $(CURDIR) $(CURDIR)/molecule 'import lab_names' > "$$(echo $(VENV)/lib/python3*/site-packages)/checkout.pth"
-	# pip would compile the collections too, which takes a minute. Ansible does not use their bytecode.
-	$(VENV)/bin/python -m compileall -qq -j 0 -x '/ansible_(collections|test)/' $(VENV)/lib
 	touch $@

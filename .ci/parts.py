@@ -32,7 +32,7 @@ READ_BY_STORIES = (
     "tests/samples/",
     "docs/runbooks/damaged-node.md",
 )
-FIRST_SUBNET = 21  # of 10.213.x; the story of `make test` has 20
+FIRST_SUBNET = 21  # of 10.213.x; `make test-on-hosts` has 20
 
 
 @dataclass(frozen=True)

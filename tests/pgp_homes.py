@@ -10,6 +10,8 @@ from itertools import pairwise
 from pathlib import Path
 from types import TracebackType
 
+from tests.system_programs import need
+
 
 @dataclass(frozen=True)
 class PgpHome:
@@ -19,6 +21,7 @@ class PgpHome:
 
     @classmethod
     def create(cls) -> PgpHome:
+        need("gpg")
         return cls(Path(tempfile.mkdtemp(prefix="gh-", dir="/tmp")))
 
     def gpg(self, *arguments: str, stdin: bytes = b"") -> bytes:

@@ -1,6 +1,6 @@
-# Calls the make targets that people call, as .ci/run does. The stories boot hosts under systemd with Debian 12's podman and
-# runc, and build their image with mmdebstrap, as root: hence a privileged Debian container, whatever the runner is.
-# test-full.yml runs as root, because some tests need that.
+# Runs .ci/run as a user with sudo. The Molecule scenario needs Debian's podman and mmdebstrap, so the job runs in a privileged
+# Debian container. /var/lib/containers is a volume, because on the container's own overlay filesystem podman would fall back to
+# the storage driver vfs, which copies the whole image for each host.
 name: CI
 on:
   push:
@@ -12,16 +12,11 @@ concurrency:
   group: ci-${{ github.ref }}
   cancel-in-progress: true
 jobs:
-  make:
-    name: make ${{ matrix.target }}
-    strategy:
-      fail-fast: false
-      matrix:
-        target: [check, test]
+  test:
     runs-on: ubuntu-24.04
     container:
       image: debian:12
-      options: --privileged --cgroupns=host --volume /sys/fs/cgroup:/sys/fs/cgroup:rw
+      options: --privileged --cgroupns=host --volume /sys/fs/cgroup:/sys/fs/cgroup:rw --volume /var/lib/containers
     timeout-minutes: 60
     steps:
       - name: Install what the README asks for
@@ -29,6 +24,9 @@ jobs:
           apt-get update --quiet=2
           apt-get install --quiet=2 --yes --no-install-recommends ca-certificates git make python3 python3-venv sudo
       - uses: actions/checkout@3d3c42e5aac5ba805825da76410c181273ba90b1  # v7.0.1
+        with:
+          fetch-depth: 0  # some tests run the code of an earlier release
+      - uses: ./.github/actions/prepare
       - name: Create a user with sudo, as on a developer's machine
         run: |
           useradd --create-home --shell /bin/bash developer
@@ -36,4 +34,4 @@ jobs:
           cp --recursive --no-dereference "$GITHUB_WORKSPACE" ~developer/checkout
           chown --recursive --no-dereference developer: ~developer/checkout
       # A login shell has the PATH of a user, without /usr/sbin.
-      - run: runuser --login developer --command 'cd checkout && make ${{ matrix.target }}'
+      - run: runuser --login developer --command 'cd checkout && .ci/run'

@@ -31,7 +31,7 @@ jobs:
     runs-on: ubuntu-24.04
     container:
       image: debian:12
-      options: --privileged --cgroupns=host --volume /sys/fs/cgroup:/sys/fs/cgroup:rw
+      options: --privileged --cgroupns=host --volume /sys/fs/cgroup:/sys/fs/cgroup:rw --volume /var/lib/containers
     timeout-minutes: 350
     steps:
       - name: Install what the README asks for
@@ -41,20 +41,7 @@ jobs:
       - uses: actions/checkout@3d3c42e5aac5ba805825da76410c181273ba90b1  # v7.0.1
         with:
           fetch-depth: 0  # some tests run the code of an earlier release
-      - name: Let git read the checkout, which belongs to the runner's user
-        run: git config --global --add safe.directory "$GITHUB_WORKSPACE"
-      # The runner's profile also applies in privileged containers, and the lab's hosts cannot extend it.
-      - name: Unload the runner's AppArmor profile of rsyslog
-        run: |
-          mountpoint --quiet /sys/kernel/security || mount --types securityfs securityfs /sys/kernel/security
-          if grep --quiet --no-messages '^rsyslogd ' /sys/kernel/security/apparmor/profiles; then
-            printf rsyslogd > /sys/kernel/security/apparmor/.remove
-          fi
-      - name: Install micromamba, for HashiCorp Vault, SeaweedFS and a newer Python
-        uses: mamba-org/setup-micromamba@d7c9bd84e824b79d2af72a2d4196c7f4300d3476  # v3.0.0
-        with:
-          micromamba-binary-path: /usr/local/bin/micromamba
-          init-shell: none
+      - uses: ./.github/actions/prepare
       - run: make test-part PART=${{ matrix.part }}
         env:
           KILLS_SINGLE: all  # see molecule/every-kill/molecule.yml

@@ -1,5 +1,5 @@
 ---
-# For `make test`: the life of one service, told by the short tests of three other stories. The cluster is installed and
+# For `make test-on-hosts`: the life of one service, told by the short tests of three other stories. The cluster is installed and
 # configured. Then users work with it, sites fail, and the rest of site.yml adds backups and monitoring.
 prerun: false
 ansible:

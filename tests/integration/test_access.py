@@ -27,6 +27,7 @@ from tests.integration.configured import OPERATOR, Configured
 from tests.integration.plugins import REPOSITORY, run_plugin
 from tests.integration.servers import LOOPBACK, Authority, Cluster, free_ports
 from tests.inventories import Inventory
+from tests.system_programs import need
 
 pytestmark = pytest.mark.long
 
@@ -160,7 +161,7 @@ def running(directory: Path, product: str = "openbao", **more: Any) -> Iterator[
     log.parent.mkdir()
     with (directory / "one/server.hcl").open("a") as file:
         if product == "vault":
-            cluster.servers[0].binary = REPOSITORY / ".cache/vault/bin/vault"
+            cluster.servers[0].binary = need("vault")
             device = {"name": "file", "type": "file", "options": {"file_path": str(log)}}
             more |= {"vault_product": product, "vault_server_declared_audit_devices": [device]}
             file.write("disable_mlock = true\n")

@@ -9,6 +9,8 @@ from pathlib import Path
 import pytest
 from jinja2 import Environment
 
+from tests.system_programs import need, need_user_namespaces
+
 TEMPLATE = Path(__file__).resolve().parents[2] / "roles/connection_limit/templates/limit.nft.j2"
 LIMIT = 10
 CONNECT = """
@@ -41,6 +43,9 @@ def test_one_client_cannot_use_all_connections(tmp_path: Path, server: str, clie
     given = {"service": "dns", "port": 5300, "exempt": ["127.0.0.3"], "connections": LIMIT}
     template = Environment(trim_blocks=True).from_string(TEMPLATE.read_text())  # noqa: S701  # no HTML
     table.write_text(template.render({f"connection_limit_{name}": value for name, value in given.items()}))
+    need("nft")
+    need("ip")
+    need_user_namespaces()
     apart = ["unshare", "--user", "--map-root-user", "--net", sys.executable, "-c", CONNECT]
     done = subprocess.run([*apart, table, server, *clients], capture_output=True, text=True, check=False)
     assert done.stdout.strip() == str(connections), done.stderr

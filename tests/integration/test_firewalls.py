@@ -11,6 +11,7 @@ from pathlib import Path
 import pytest
 
 from tests.integration.plugins import REPOSITORY
+from tests.system_programs import need, need_user_namespaces
 
 PASSED = "The check has passed"
 REJECT = "ip daddr 127.0.0.3 tcp dport 8201 reject"
@@ -28,6 +29,9 @@ print(*connections.states([(sys.argv[1:], port) for port in range(1, 6)]))
 def behind(rules: str, *command: str | Path) -> str:
     """Run a command in a network with these rules, and return its output."""
     table = f"table inet site {{ chain input {{ type filter hook input priority 0; {rules}; }}; }}"
+    need("nft")
+    need("ip")
+    need_user_namespaces()
     apart = ["unshare", "--user", "--map-root-user", "--net", "sh", "-c", 'ip link set lo up && nft "$0" && exec "$@"']
     environment = os.environ | {"ANSIBLE_CONFIG": str(REPOSITORY / "ansible.cfg")}
     done = subprocess.run(

@@ -82,8 +82,7 @@ def test_a_new_release_of_a_dependency_does_not_break_the_controllers_installati
     venv = tmp_path / "venv"
     variables = [f"VENV={venv}", f"CACHE={tmp_path}", f"PYTHON={sys.executable}", f"requirements={index.requirements}"]
 
-    (tmp_path / "packages").touch()  # Debian's packages are there
-    make = ["make", f"--old-file={tmp_path}/packages", *variables, f"{venv}/ready"]
+    make = ["make", *variables, f"{venv}/ready"]
     subprocess.run(make, cwd=ROOT, env=index.environment, check=True)
 
     asks = [f"{venv}/bin/python", "-c", "import library; print(library.version)"]

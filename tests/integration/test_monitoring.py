@@ -11,13 +11,13 @@ import pytest
 
 from tests.integration.plugins import REPOSITORY
 from tests.integration.status.test_ask_audit import log_dir
+from tests.system_programs import need
 
 __all__ = ["log_dir"]
-PROGRAMS = REPOSITORY / ".cache/monitoring/usr/bin"  # from `make check`
 
 
 def run(*command: str | Path) -> str:
-    done = subprocess.run([PROGRAMS / command[0], *command[1:]], capture_output=True, text=True, check=False)
+    done = subprocess.run([need(str(command[0])), *command[1:]], capture_output=True, text=True, check=False)
     assert done.returncode == 0, done.stdout + done.stderr
     return done.stdout
 

@@ -14,6 +14,7 @@ import pytest
 
 from tests.integration.plugins import REPOSITORY
 from tests.integration.servers import LOOPBACK, Authority, free_ports
+from tests.system_programs import need
 
 LOCAL = {"ansible_connection": "local"}
 SHOW = {"debug": {"msg": "trusted: {{ fedcloud_client_trusted | length if fedcloud_client_trusted is defined else '?' }}"}}
@@ -46,7 +47,7 @@ def test_a_vm_trusts_the_declared_cas_also_after_an_interrupted_run(
     own.mkdir()
     store.mkdir()
     options = f"--localcertsdir {own} --etccertsdir {store} --certsconf /dev/null --hooksdir /nonexistent"
-    update.write_text(f"#!/bin/sh\nexec /usr/sbin/update-ca-certificates {options}\n")
+    update.write_text(f"#!/bin/sh\nexec {need('update-ca-certificates')} {options}\n")
     update.chmod(0o755)
     (own / "foreign.crt").write_text(foreign.ca_file.read_text())
     (own / "secret-management-service-2.crt").write_text(old.ca_file.read_text())
@@ -54,7 +55,7 @@ def test_a_vm_trusts_the_declared_cas_also_after_an_interrupted_run(
     vm = LOCAL | {"__fedcloud_client_ca_dir": str(own), "__fedcloud_client_ca_store": str(store)}
 
     def trusts(authority: Authority) -> bool:
-        verify = ["openssl", "verify", "-no-CAfile", "-no-CAstore", "-CApath", str(store), str(authority.ca_file)]
+        verify = [need("openssl"), "verify", "-no-CAfile", "-no-CAstore", "-CApath", str(store), str(authority.ca_file)]
         by_hash = subprocess.run(verify, capture_output=True, check=False).returncode == 0
         assert by_hash == (authority.ca_file.read_text() in (store / "ca-certificates.crt").read_text())
         return by_hash
@@ -74,6 +75,7 @@ def test_a_vm_trusts_the_declared_cas_also_after_an_interrupted_run(
 
 
 def test_playbook_continues_without_the_vm(tmp_path: Path) -> None:
+    need("ssh")
     down: dict[str, Any] = {"ansible_host": LOOPBACK, "ansible_port": free_ports(1)[0], "ansible_ssh_retries": 0}
     assert "trusted: ?" in play(tmp_path, role("read-trusted-cas"), SHOW, **down)
 

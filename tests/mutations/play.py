@@ -1,7 +1,7 @@
 """Put known faults into the code, one at a time, and see that a test catches each.
 
 Usage: make mutations [ONLY=text] [ON_LAB=1]
-       python tests/mutations/play.py --check    only see that each fault still matches its file and its test (make check)
+       python tests/mutations/play.py --check    only see that each fault still matches its file and its test
 
 The YAML files beside this program list the faults. Each entry has
 

@@ -73,7 +73,7 @@ class Old:
 @contextmanager
 def old_server(directory, authority, provider, login, secrets):
     if not OLD_BINARY.exists():
-        pytest.skip(f"{OLD_BINARY} is missing. `make test` installs it where there is micromamba")
+        pytest.skip(f"{OLD_BINARY} is missing. `make test-programs` installs it where there is micromamba")
     with running(directory, authority, OLD_BINARY, ["old"]) as cluster:
         first = client(cluster, "none").write("sys/init", {"secret_shares": 5, "secret_threshold": 3})
         root = client(cluster, first["root_token"])

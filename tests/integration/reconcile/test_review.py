@@ -13,6 +13,7 @@ from ansible_collections.egi.secrets.plugins.module_utils.reconcile import polic
 from tests.integration.plugins import REPOSITORY
 from tests.integration.test_access import MATRIX, MEMBER, OPERATOR, SERVICE_SUBJECT, SUBJECTS, VO, running
 from tests.inventories import Inventory
+from tests.system_programs import need
 
 pytestmark = pytest.mark.long
 
@@ -178,13 +179,11 @@ WORKFLOWS = [REPOSITORY / "example/.github/workflows/review.yml", *REPOSITORY.gl
 
 
 def test_actionlint_accepts_the_workflows():
-    program = REPOSITORY / ".cache/actionlint/bin/actionlint"
-    if not program.exists():
-        pytest.skip("needs micromamba")
-    subprocess.run([program, *WORKFLOWS], check=True)
+    subprocess.run([need("actionlint"), *WORKFLOWS], check=True)
 
 
 def test_each_action_is_pinned_by_commit():
-    used = [line.split()[-3:] for file in WORKFLOWS for line in file.read_text().splitlines() if " uses: " in line]
+    files = [*WORKFLOWS, *REPOSITORY.glob(".github/actions/*/action.yml")]
+    used = [line.split()[-3:] for file in files for line in re.findall(r" uses: [^.].*", file.read_text())]
     assert used
     assert [each for each in used if not re.fullmatch(r"\S+@[0-9a-f]{40} # v[\d.]+", " ".join(each))] == []

@@ -24,19 +24,19 @@ from tests.integration import test_delivery as delivery
 from tests.integration.configured import Configured
 from tests.integration.plugins import REPOSITORY, run_plugin
 from tests.integration.servers import Authority, Cluster
+from tests.system_programs import need
 
 pytestmark = pytest.mark.long
 
 ADA, BEN = "ada@egi.eu", "ben@egi.eu"
 FOLDER = f"secrets/users/{ADA}"
-VAULT = REPOSITORY / ".cache/vault/bin/vault"
 
 
 @pytest.fixture(scope="module", params=["openbao", "vault"])
 def log_dir(request: pytest.FixtureRequest, tmp_path_factory: pytest.TempPathFactory) -> Path:
     """The directory of an audit log with the requests of two people, a policy change, lockers and wrapped answers."""
-    if request.param == "vault" and not VAULT.exists():
-        pytest.skip("HashiCorp Vault comes from conda-forge, and micromamba is not installed")
+    if request.param == "vault":
+        need("vault")
     return logged(request.param, tmp_path_factory.getbasetemp() / f"audit-{request.param}")
 
 
@@ -53,7 +53,7 @@ def logged(product: str, directory: Path) -> Path:
         file.write("disable_mlock = true\n" if product == "vault" else device)
     shutil.copytree(REPOSITORY / "files/policies", directory / "policies")
     try:
-        binary = {"VAULT_TEST_BINARY": str(VAULT)} if product == "vault" else {}
+        binary = {"VAULT_TEST_BINARY": str(need("vault"))} if product == "vault" else {}
         with mock.patch.dict(os.environ, {"TZ": "Europe/Rome", **binary}):
             service = Configured.start(cluster, directory / "policies")
         if product == "vault":

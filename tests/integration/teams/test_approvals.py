@@ -13,10 +13,11 @@ from ansible_collections.egi.secrets.plugins.module_utils.reconcile.policies imp
 from tests.integration.configured import OPERATOR, Configured
 from tests.integration.plugins import REPOSITORY, run_plugin
 from tests.integration.servers import Authority, Cluster
-from tests.integration.status.test_ask_audit import VAULT, answer_to
+from tests.integration.status.test_ask_audit import answer_to
 from tests.integration.teams.service import INFRA, INFRA2, JOB, TEAMS, Watch, accessors, members
 from tests.integration.test_access import play
 from tests.integration.test_monitoring import counted
+from tests.system_programs import need
 
 pytestmark = pytest.mark.long
 
@@ -270,10 +271,9 @@ def test_mistakes_stop_a_run_before_it_begins(teams, tmp_path, mistake, words):
     assert (done.returncode, words in " ".join(done.stdout.split())) == (2 if words else 0, True), done.stdout + done.stderr
 
 
-@pytest.mark.skipif(not VAULT.exists(), reason="HashiCorp Vault comes from conda-forge, and micromamba is not installed")
 def test_hashicorp_vault_would_release_the_secret_and_gets_only_teams_without_approvals(teams, tmp_path, monkeypatch):
     cluster = Cluster(tmp_path, ["one"], Authority(tmp_path))
-    monkeypatch.setenv("VAULT_TEST_BINARY", str(VAULT))
+    monkeypatch.setenv("VAULT_TEST_BINARY", str(need("vault")))
     monkeypatch.setitem(teams.service.variables, "vault_product", "vault")
     monkeypatch.setitem(teams.service.variables, "vault_server_declared_audit_devices", [])
     with pytest.raises(AnsibleError, match="ignores control groups"):

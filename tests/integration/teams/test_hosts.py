@@ -11,7 +11,6 @@ import hashlib
 import itertools
 import json
 import re
-import shutil
 import signal
 import subprocess
 import sys
@@ -23,8 +22,8 @@ from tests.installed_programs import install_program
 from tests.integration.plugins import REPOSITORY
 from tests.integration.servers import wait_for
 from tests.integration.teams.service import Watch
-from tests.integration.test_monitoring import PROGRAMS as PROMETHEUS
 from tests.status_parts import status_with
+from tests.system_programs import need
 
 pytestmark = pytest.mark.long
 
@@ -56,7 +55,7 @@ class Host:
             (directory / "bin" / name).write_text(f"#!/bin/sh\n{script}\n")
             (directory / "bin" / name).chmod(0o755)
         for name in ("sha256sum", "openssl"):
-            (directory / "bin" / name).symlink_to(shutil.which(name))
+            (directory / "bin" / name).symlink_to(need(name))
         install_program("teams", directory)
         (directory / "shadow").write_text("installed -\n")
         (directory / "reloads").touch()
@@ -327,7 +326,7 @@ def test_status_and_metrics_remind_of_dates_and_no_secret_is_read(teams, tmp_pat
     assert b"teams/data/" not in teams.audit_file.read_bytes()[logged:]
     metrics = (tmp_path / "teams.prom").read_text()
     checked = subprocess.run(
-        [PROMETHEUS / "promtool", "check", "metrics"], input=metrics, capture_output=True, text=True, check=False
+        [need("promtool"), "check", "metrics"], input=metrics, capture_output=True, text=True, check=False
     )
     assert ("pars" in checked.stderr, metrics.count("/dates/")) == (False, 4), checked.stderr
 

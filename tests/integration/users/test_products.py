@@ -8,7 +8,7 @@ from ansible_collections.egi.secrets.plugins.module_utils.errors import RefusedE
 from tests.integration.configured import Configured
 from tests.integration.plugins import REPOSITORY, run_plugin
 from tests.integration.servers import Authority, Cluster
-from tests.integration.status.test_ask_audit import VAULT
+from tests.system_programs import need
 
 pytestmark = pytest.mark.long
 
@@ -19,9 +19,7 @@ ADA = "ada@egi.eu"
 def service(request, tmp_path, monkeypatch):
     cluster = Cluster(tmp_path, ["one"], Authority(tmp_path))
     if request.param == "vault":
-        if not VAULT.exists():
-            pytest.skip("HashiCorp Vault comes from conda-forge, and micromamba is not installed")
-        monkeypatch.setenv("VAULT_TEST_BINARY", str(VAULT))
+        monkeypatch.setenv("VAULT_TEST_BINARY", str(need("vault")))
         with (cluster.servers[0].directory / "server.hcl").open("a") as file:
             file.write("disable_mlock = true\n")
     try:

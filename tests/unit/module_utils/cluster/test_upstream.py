@@ -7,10 +7,12 @@ import pytest
 
 from shared import mirror
 from tests.integration.plugins import run_plugin
+from tests.system_programs import need
 
 
 @pytest.fixture
 def obtain(tmp_path):
+    need("gpg")
     (tmp_path / "bao").write_text("the server")
     (tmp_path / "bao").chmod(0o755)
     url, key_url, fingerprint = mirror.publish(tmp_path / "mirror", "2.7.2", tmp_path / "bao").values()

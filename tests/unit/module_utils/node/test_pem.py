@@ -15,6 +15,7 @@ from cryptography.hazmat.primitives.asymmetric import rsa
 from ansible_collections.egi.secrets.plugins.module_utils.errors import PemError
 from ansible_collections.egi.secrets.plugins.module_utils.node import pem
 from tests.integration.servers import Authority
+from tests.system_programs import need
 
 Saved = Callable[[str, str], bytes]
 
@@ -60,7 +61,9 @@ def test_output_of_openssl_and_der(two: tuple[str, str], tmp_path: Path) -> None
     old, _ = two
     (tmp_path / "ca.crt").write_text(old)
     for options in (["-text"], ["-outform", "DER"]):
-        printed = subprocess.run(["openssl", "x509", "-in", tmp_path / "ca.crt", *options], capture_output=True, check=True)
+        printed = subprocess.run(
+            [need("openssl"), "x509", "-in", tmp_path / "ca.crt", *options], capture_output=True, check=True
+        )
         assert pem.certificates(printed.stdout) == old
 
 
@@ -109,7 +112,7 @@ def test_format_of_a_private_key_is_kept(two: tuple[str, str]) -> None:
 
 @pytest.mark.parametrize("options", [["-aes256"], ["-aes256", "-traditional"]])
 def test_key_with_a_passphrase_is_refused(key: str, options: list[str]) -> None:
-    command = ["openssl", "pkey", *options, "-passout", "pass:passphrase"]
+    command = [need("openssl"), "pkey", *options, "-passout", "pass:passphrase"]
     locked = subprocess.run(command, input=key.encode(), capture_output=True, check=True).stdout
     assert "has a passphrase" in refusal(pem.private_key, locked)
 

@@ -16,6 +16,7 @@ from ansible_collections.egi.secrets.plugins.module_utils.errors import PemError
 from ansible_collections.egi.secrets.plugins.module_utils.node.pem import private_key
 from ansible_collections.egi.secrets.plugins.module_utils.tls import validate
 from tests.integration.servers import SIGNS
+from tests.system_programs import need
 
 NOW = dt.datetime(2026, 11, 1, tzinfo=dt.UTC)
 NAMES = ("node.example.org", "vault.example.org")
@@ -282,7 +283,7 @@ def test_a_chain_with_the_root_first_is_refused_for_its_order() -> None:
 def test_the_signature_of_a_root_may_be_sha_1(tmp_path) -> None:
     (tmp_path / "key").write_text(key_pem(ROOT.key))
     (tmp_path / "root").write_text(pem(ROOT.certificate))
-    command = ["openssl", "x509", "-in", tmp_path / "root", "-key", tmp_path / "key", "-sha1", "-preserve_dates"]
+    command = [need("openssl"), "x509", "-in", tmp_path / "root", "-key", tmp_path / "key", "-sha1", "-preserve_dates"]
     old_root = subprocess.run(command, capture_output=True, text=True, check=True).stdout
 
     assert check(*ROOT.issue(), ca=old_root).problems == ()

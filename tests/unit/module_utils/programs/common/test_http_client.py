@@ -11,6 +11,7 @@ from socketserver import TCPServer, UnixStreamServer
 import pytest
 
 from ansible_collections.egi.secrets.plugins.module_utils.programs.common import approle, commands, http_client
+from tests.system_programs import need
 
 NAME = "node.invalid"
 
@@ -44,7 +45,7 @@ def local(tmp_path_factory):
 @pytest.fixture
 def tls(tmp_path):
     """Yields port, trusted CAs and time limit of a server at 127.0.0.2."""
-    make = f"openssl req -x509 -newkey ed25519 -noenc -subj /CN={NAME} -keyout key -out crt"
+    make = f"{need('openssl')} req -x509 -newkey ed25519 -noenc -subj /CN={NAME} -keyout key -out crt"
     commands.run(make.split(), 60, directory=str(tmp_path))
     own, server = ssl.SSLContext(ssl.PROTOCOL_TLS_SERVER), TCPServer(("127.0.0.2", 0), Echo)
     own.load_cert_chain(tmp_path / "crt", tmp_path / "key")

@@ -6,6 +6,7 @@ import pytest
 
 from ansible_collections.egi.secrets.plugins.module_utils.node.tls_rollback import Pair
 from ansible_collections.egi.secrets.plugins.module_utils.programs.renewal.check import problem
+from tests.system_programs import need
 
 
 @pytest.mark.parametrize(
@@ -19,7 +20,7 @@ from ansible_collections.egi.secrets.plugins.module_utils.programs.renewal.check
 )
 def test_the_message_names_the_fault(tmp_path, certificate, key, message):
     for name, algorithm in {"a": "ed25519", "b": "ed25519", "short": "rsa:1024"}.items():
-        command = f"openssl req -x509 -newkey {algorithm} -nodes -subj /CN=node -keyout {name}.key -out {name}.crt"
+        command = f"{need('openssl')} req -x509 -newkey {algorithm} -nodes -subj /CN=node -keyout {name}.key -out {name}.crt"
         subprocess.run(command.split(), cwd=tmp_path, check=True, capture_output=True)
     found = problem(Pair(certificate=tmp_path / certificate, key=tmp_path / key, directory=tmp_path), [], [])
     assert found.partition(" (")[0] == message

@@ -1,0 +1,21 @@
+"""A plugin of pytest that ends `make test` with what was skipped, and what else there is to run."""
+
+from collections import Counter
+
+import pytest
+
+MORE = """\
+More tests, which need Debian and sudo:
+  make test-programs   installs the programs that skipped tests need
+  make test-on-hosts   deploys the service on containers, and fails sites over
+  make test-full       runs all Molecule scenarios and the long tests
+To lint the roles and playbooks, run: make ansible-lint"""
+
+
+@pytest.hookimpl(trylast=True)
+def pytest_terminal_summary(terminalreporter):
+    terminalreporter.section("summary")
+    reasons = Counter(report.longrepr[2].removeprefix("Skipped: ") for report in terminalreporter.stats.get("skipped", ()))
+    for reason, count in reasons.most_common():
+        terminalreporter.line(f"{count} skipped: {reason}")
+    terminalreporter.line(MORE)

@@ -1,0 +1,44 @@
+"""The linters, the type checker and the checks of generated files. As tests, they share the workers and the summary."""
+
+import os
+import re
+import subprocess
+import sys
+from pathlib import Path
+
+import pytest
+
+from tests.system_programs import need
+
+ROOT = Path(__file__).resolve().parents[1]
+CHECKS = {
+    "ruff": "ruff check --quiet .",
+    "ruff-format": "ruff format --quiet --check .",
+    "yamllint": "yamllint --strict .",
+    "mypy": "mypy",
+    "imports": "env PYTHONPATH=collections lint-imports --no-cache --no-logo",
+    "variables-page-is-fresh": "python docs/make_variables.py --check",
+    "access-page-is-fresh": "python docs/make_access_matrix.py --check",
+    "no-public-name-is-lost": "python .ci/interface.py",
+    "manual-links": "sphinx-build --quiet --builder dummy --fresh-env --fail-on-warning --conf-dir docs . .cache/links",
+}
+
+
+def run(*command):
+    path = f"{Path(sys.executable).parent}:{os.environ['PATH']}"
+    done = subprocess.run(command, cwd=ROOT, env=os.environ | {"PATH": path}, capture_output=True, text=True, check=False)
+    if done.returncode:
+        pytest.fail(done.stdout + done.stderr, pytrace=False)
+    return done.stdout
+
+
+@pytest.mark.parametrize("name", CHECKS)
+def test_check(name):
+    run(*CHECKS[name].split())
+
+
+def test_shellcheck():
+    files = [ROOT / name for name in run("git", "ls-files", "--cached", "--others", "--exclude-standard").splitlines()]
+    plain = [file for file in files if file.is_file() and not file.is_symlink() and file.suffix != ".j2"]
+
+    run(need("shellcheck"), *(file for file in plain if re.match(rb"#!.*\b(ba)?sh\b", file.read_bytes())))

@@ -1,0 +1,47 @@
+"""On a machine that lacks something, make says so before it installs anything, and tests name what they need."""
+
+import shutil
+import subprocess
+import sys
+from pathlib import Path
+
+import pytest
+
+from tests.system_programs import need
+
+ROOT = Path(__file__).parents[2]
+PYTHON_3_15 = f'exec {sys.executable} -c "import sys; sys.version_info = (3, 15, 0); $2"'
+
+
+@pytest.mark.parametrize(
+    ("target", "machine", "said"),
+    [
+        ("demo", "Darwin arm64", "this is Darwin arm64"),
+        ("test", "Linux aarch64", "this is Linux aarch64"),
+        ("lab", "Linux x86_64", "needs Debian 12 or 13"),
+        ("test-on-hosts", "Linux x86_64", "needs Debian 12 or 13"),
+        ("demo", "Linux x86_64", "is not Python 3.11, 3.12, 3.13 or 3.14"),
+        ("test", "Linux x86_64", "is not Python 3.11, 3.12, 3.13 or 3.14"),
+    ],
+)
+def test_make_refuses_in_one_line(tmp_path, target, machine, said):
+    for name, script in {"uname": f"echo {machine}", "id": "echo 1000", "python3": PYTHON_3_15}.items():
+        (tmp_path / name).write_text(f"#!/bin/sh\n{script}\n")
+        (tmp_path / name).chmod(0o755)
+    command = [shutil.which("make"), target, "PYTHON=python3", f"VENV={tmp_path}/new/venv", f"CACHE={tmp_path}/new"]
+
+    done = subprocess.run(command, cwd=ROOT, env={"PATH": str(tmp_path)}, capture_output=True, text=True, check=False)
+
+    ours, _of_make = done.stderr.splitlines()
+    assert said in ours
+    assert not (tmp_path / "new").exists()
+
+
+@pytest.mark.parametrize(("required", "outcome"), [("", pytest.skip.Exception), ("1", pytest.fail.Exception)])
+def test_a_missing_program_skips_a_test_but_fails_it_in_ci(monkeypatch, required, outcome):
+    monkeypatch.setenv("REQUIRE_PROGRAMS", required)
+
+    with pytest.raises((pytest.skip.Exception, pytest.fail.Exception), match="needs the program no-such-program") as raised:
+        need("no-such-program")
+
+    assert raised.type is outcome
