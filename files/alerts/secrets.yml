@@ -804,6 +804,42 @@ groups:
           summary: '{{ with $labels.instance }}{{ . }}: {{ end }}The server runs
             with an old configuration or release.'
           runbook: docs/runbooks/restart-pending.md
+      - alert: SecretsInodesLow
+        expr: node_filesystem_files_free{job=~"secrets|secrets-backup|secrets-user-dns"}
+          / node_filesystem_files{job=~"secrets|secrets-backup|secrets-user-dns"}
+          < 0.05 or on (instance) max without (check, severity, scope) (secrets_health_check{job="secrets",
+          check="InodesLow"}) == 1
+        for: 2m
+        labels:
+          severity: critical
+          check: InodesLow
+        annotations:
+          summary: '{{ with $labels.instance }}{{ . }}: {{ end }}Less than 5 %
+            of the inodes of a filesystem are free.{{ with $labels.mountpoint
+            }} ({{ . }}){{ end }}'
+          runbook: docs/runbooks/full-disk.md
+      - alert: SecretsAuditNotRotated
+        expr: max without (check, severity, scope) (secrets_health_check{job="secrets",
+          check="AuditNotRotated"}) == 1
+        for: 15m
+        labels:
+          severity: warning
+          check: AuditNotRotated
+        annotations:
+          summary: '{{ with $labels.instance }}{{ . }}: {{ end }}logrotate.timer
+            is stopped or disabled.'
+          runbook: docs/runbooks/full-disk.md
+      - alert: SecretsClockNotSynchronised
+        expr: max without (check, severity, scope) (secrets_health_check{job="secrets",
+          check="ClockNotSynchronised"}) == 1
+        for: 15m
+        labels:
+          severity: warning
+          check: ClockNotSynchronised
+        annotations:
+          summary: '{{ with $labels.instance }}{{ . }}: {{ end }}The time service
+            is stopped, or reaches no time server.'
+          runbook: docs/runbooks/wrong-clock.md
       - alert: SecretsTeamSecretDue
         expr: max by (what) (secrets_health_check{job="secrets", check="TeamSecretDue"})
           == 1
@@ -924,6 +960,48 @@ groups:
           summary: '{{ with $labels.instance }}{{ . }}: {{ end }}The host of the
             Dynamic DNS for users does not report.'
           runbook: docs/runbooks/user-dns.md
+      - alert: SecretsLoginMethodFails
+        expr: max by () (secrets_health_check{job="secrets", check="LoginMethodFails"})
+          == 1
+        labels:
+          severity: critical
+          check: LoginMethodFails
+        annotations:
+          summary: '{{ with $labels.instance }}{{ . }}: {{ end }}A login method
+            has failed 2 probes in a row: Check-in is unreachable or untrusted,
+            it refuses the client secret, or logins hang.'
+          runbook: docs/runbooks/logins-fail.md
+      - alert: SecretsMountLost
+        expr: max by () (secrets_health_check{job="secrets", check="MountLost"})
+          == 1
+        labels:
+          severity: critical
+          check: MountLost
+        annotations:
+          summary: '{{ with $labels.instance }}{{ . }}: {{ end }}A mount was deleted
+            with all its secrets.'
+          runbook: docs/runbooks/lost-mount.md
+      - alert: SecretsUsersPolicyMissing
+        expr: max by () (secrets_health_check{job="secrets", check="UsersPolicyMissing"})
+          == 1
+        labels:
+          severity: critical
+          check: UsersPolicyMissing
+        annotations:
+          summary: '{{ with $labels.instance }}{{ . }}: {{ end }}A policy that
+            gives users their secrets is missing.'
+          runbook: docs/runbooks/show-drift.md
+      - alert: SecretsUsersPathNotChecked
+        expr: max without (check, severity, scope) (secrets_health_check{job="secrets",
+          check="UsersPathNotChecked"}) == 1
+        for: 5m
+        labels:
+          severity: warning
+          check: UsersPathNotChecked
+        annotations:
+          summary: '{{ with $labels.instance }}{{ . }}: {{ end }}Logins, mounts
+            and policies were not checked for 15 minutes.'
+          runbook: docs/runbooks/logins-fail.md
       - alert: SecretsSiteHeld
         expr: max by (site) (max_over_time(endpoint_failover_site_held{job="secrets"}[2m])
           unless on (instance) time() - endpoint_failover_last_check_timestamp_seconds{job="secrets"}

@@ -12,6 +12,7 @@ from ansible_collections.egi.secrets.plugins.module_utils.client.nodes import ac
 from ansible_collections.egi.secrets.plugins.module_utils.client.server import FORBIDDEN, Server
 from ansible_collections.egi.secrets.plugins.module_utils.client.transport import Secret
 from ansible_collections.egi.secrets.plugins.module_utils.errors import DeclarationError, ReconcileError, RefusedError
+from ansible_collections.egi.secrets.plugins.module_utils.health.checks.users_path import MOUNT, lost_mount
 from ansible_collections.egi.secrets.plugins.module_utils.keys import bundle, root_token
 from ansible_collections.egi.secrets.plugins.module_utils.reconcile import (
     access,
@@ -124,7 +125,7 @@ class ActionModule(Operation):
     ) -> Result:
         """Store what the nodes check. Return the result with a note for each mount that is lost, or was accepted."""
         lost, accepted = users_path.record(server, declaration, known, accessor, check_mode=self.check_mode)
-        notes = [f"CRITICAL: {users_path.lost_mount(*each)} See docs/runbooks/lost-mount.md." for each in lost.items()]
+        notes = [f"CRITICAL: {MOUNT.found(lost_mount(*each))}" for each in lost.items()]
         notes += [f"The new mount {path}/ is accepted in place of the deleted one." for path in accepted]
         return replace(result, changed=result.changed or bool(accepted), notes=[*notes, *result.notes])
 

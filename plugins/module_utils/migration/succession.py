@@ -9,7 +9,7 @@ from collections.abc import Collection, Mapping, Sequence
 from typing import Any
 
 from ..client.server import Server
-from ..reconcile import ledger
+from ..reconcile import ledger, users_path
 from ..reconcile.objects import Ident, api_path
 from ..reconcile.postponed import NEW
 
@@ -98,6 +98,7 @@ def _manage(server: Server, ident: Ident) -> None:
 
 
 def _remove(server: Server, ident: Ident) -> None:
+    users_path.use_declared_name(server, ident)
     server.delete(api_path(ident))
     now = ledger.read(server)
     ledger.write(server, now, now.managed | {ident.kind: now.managed[ident.kind] - {ident.name}}, now.hashes)

@@ -11,7 +11,7 @@ from pathlib import Path
 from typing import Any
 
 from ..programs.common import commands
-from . import member_state, program_versions, state, units, updates
+from . import member_state, program_versions, state, system_services, units, updates
 
 Json = dict[str, Any]
 
@@ -44,7 +44,7 @@ def read(
         OSError: the state of the node or of the units cannot be read.
     """
     parts: dict[str, Callable[[], object]] = {name: partial(_run, command) for name, command in commands.items()}
-    parts |= {"units": units.read, "programs": program_versions.installed}
+    parts |= {"units": units.read, "system": system_services.read, "programs": program_versions.installed}
     if "vault" in groups:
         parts["checker"] = partial(_checker, wake)
         parts["state"] = partial(state.read_state, state.Node.from_options(node), with_binary=False)

@@ -15,7 +15,6 @@ import json
 import os
 import pwd
 import re
-import shutil
 import time
 from collections.abc import Callable, Iterable, Mapping, Sequence
 from contextlib import suppress
@@ -348,12 +347,15 @@ def _is_file(descriptor: Path, file: os.stat_result) -> bool:
 
 
 def filesystem_of(path: Path) -> Json | None:
-    """Return the free space of the filesystem of `path`, or None if the path does not exist."""
+    """Return the free space and inodes of the filesystem of `path`, or None if the path does not exist."""
     try:
-        usage = shutil.disk_usage(path)
+        usage = os.statvfs(path)
     except OSError:
         return None
-    return {"free_percent": round(100 * usage.free / usage.total, 1) if usage.total else 0.0}
+    return {
+        "free_percent": round(100 * usage.f_bavail / usage.f_blocks, 1) if usage.f_blocks else 0.0,
+        "free_inodes_percent": round(100 * usage.f_favail / usage.f_files, 1) if usage.f_files else 100.0,  # Btrfs has 0
+    }
 
 
 def get(unix_socket: Path, path: str) -> str | None:

@@ -57,6 +57,19 @@ def record(
     return lost, sorted(changed.keys() - lost.keys())
 
 
+def use_declared_name(server: Server, ident: Ident) -> None:
+    """Check `<name>` in place of the role or policy `<name>.new`. Call it before the end of a migration deletes that."""
+    if not (expected := unpacked(server.read(EXPECTED) or {})):
+        return
+    expected["policies"] = [
+        name.removesuffix(NEW) if Ident("policy", name) == ident else name for name in expected["policies"]
+    ]
+    for login in expected["logins"]:
+        if Ident("role", f"{login['path']}/{login['role']}") == ident:
+            login["role"] = login["role"].removesuffix(NEW)
+    server.write(EXPECTED, packed(expected))
+
+
 def _accessors(server: Server) -> dict[str, str]:
     return {path.rstrip("/"): each["accessor"] for path, each in (server.read("sys/mounts") or {}).items()}
 
@@ -80,14 +93,3 @@ def _logins(declaration: Declaration) -> Iterator[dict[str, str]]:
             "issuer": config["oidc_discovery_url"],
             "ca": config.get("oidc_discovery_ca_pem") or "",
         }
-
-
-def lost_mount(path: str, accessor: str) -> str:
-    """Return the message about a deleted mount. `accessor` is that of the mount in its place, or empty."""
-    restore = "Restore a backup from before the deletion with egi.secrets.operate.restore_cluster."
-    if not accessor:
-        return f"The mount {path}/ was deleted with all its secrets. {restore} A new, empty mount does not repair this."
-    return (
-        f"The mount {path}/ was deleted with all its secrets, and a new one is in its place. {restore} To keep the new "
-        f"mount instead, run egi.secrets.deploy.config -e vault_config_accept_mount={accessor}."
-    )

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import json
 import os
 import subprocess
 from concurrent.futures import ThreadPoolExecutor
@@ -13,15 +14,20 @@ from pathlib import Path
 import pytest
 
 from ansible_collections.egi.secrets.plugins.module_utils.errors import RefusedError
+from ansible_collections.egi.secrets.plugins.module_utils.migration import succession
 from ansible_collections.egi.secrets.plugins.module_utils.programs.backup import cluster
 from ansible_collections.egi.secrets.plugins.module_utils.programs.backup.errors import BackupError
 from ansible_collections.egi.secrets.plugins.module_utils.programs.backup.settings import Member, Settings
+from ansible_collections.egi.secrets.plugins.module_utils.programs.common.own_server import SOURCE
 from ansible_collections.egi.secrets.plugins.module_utils.programs.users_path import logins, main, provider
 from ansible_collections.egi.secrets.plugins.module_utils.programs.users_path.api import EXPECTED, RESULT, Api
+from ansible_collections.egi.secrets.plugins.module_utils.reconcile import postponed
 from tests.integration.plugins import REPOSITORY
 from tests.integration.servers import Authority, wait_for
 from tests.integration.test_access import Service, running
+from tests.integration.test_monitoring import counted
 from tests.tls_services import context_of
+from tests.unit.module_utils.health.service import FIRST, status
 
 pytestmark = pytest.mark.long
 
@@ -45,6 +51,11 @@ class Node:
         found = main.report(lambda: main.check(Api(self.known), interval), self.file)
         assert not found["error"]
         return found["result"]
+
+    def critical(self):
+        """Return the critical problems that the status makes of the last report."""
+        todo = status({FIRST: {"users_path": json.loads(self.file.read_text())}}).todo
+        return [each.check.name for each in todo if each.check.severity == "critical"]
 
     def causes(self):
         return {each["cause"]: each["paths"] for each in self.check()["logins"]["failures"]}
@@ -113,8 +124,10 @@ def test_the_provider_is_probed_once_in_an_interval_and_only_by_the_active_node(
 def test_the_next_run_confirms_a_failure_and_a_success_ends_it(node):
     node.service.checkin.refusals["/certs"] = {"error": "down"}
     assert [node.check(300)["logins"]["failed"] for _ in range(3)] == [1, 2, 2]
+    assert node.critical() == ["LoginMethodFails"]
     node.service.checkin.refusals.clear()
     assert node.check()["logins"]["failed"] == 0
+    assert node.critical() == []
 
 
 def test_an_outage_is_one_cause_and_its_probe_leaves_nothing_in_the_server(node):
@@ -224,6 +237,7 @@ def test_a_deleted_mount_stays_lost_until_it_is_restored(node):
         assert "restore_cluster" in " ".join(node.configure(check_mode=check_mode).succeeded()["notes"])
     found = node.check()
     assert (list(found["lost_mounts"]), found["intact"]) == (["secrets"], intact)
+    assert node.critical() == ["MountLost"]
 
     restore = ("POST", "sys/storage/raft/snapshot", backup.getvalue())
     with cluster.request(node.known, node.known.members[0], *restore, token=node.service.server.root):
@@ -231,6 +245,7 @@ def test_a_deleted_mount_stays_lost_until_it_is_restored(node):
     wait_for(lambda: node.root.read(SECRET) is not None, 60)
     assert node.service.server.client(node.service.login("ada")).read(SECRET) == {"password": "1"}
     assert (node.check()["lost_mounts"], node.configure().succeeded()["notes"]) == ({}, [])
+    assert node.critical() == []
 
 
 @pytest.mark.parametrize("has_record", [True, False])
@@ -263,3 +278,25 @@ def test_a_run_that_cannot_check_keeps_the_last_result(node):
     found = main.report(lambda: main.check(Api(node.known), 0), node.file)
     node.configure().succeeded()
     assert (found["result"], found["errors"]) == (last, 1)
+
+
+def test_the_end_of_a_migration_raises_no_alarm(node, monkeypatch):
+    old = {"policy:personal", "role:vo/personal"}
+    monkeypatch.setattr(postponed, "read", lambda _: postponed.Postponed(1, old))
+    node.configure().succeeded()
+    assert "personal.new" in Api(node.known).record(EXPECTED)["policies"]
+
+    succession.replace_roles(node.root, old, {})
+    succession.replace_policies(node.root, old, {})
+
+    assert (node.causes(), node.check()["missing_policies"]) == ({}, [])
+
+
+@pytest.mark.parametrize(
+    ("method", "source", "count"), [("jwt", SOURCE, 0), ("approle", SOURCE, 1), ("jwt", "192.0.2.1", 1)]
+)
+def test_only_the_probe_of_the_logins_is_no_failed_login(tmp_path: Path, method: str, source: str, count: int) -> None:
+    request = {"operation": "update", "path": f"auth/{method}/login", "remote_address": source}
+    entry = json.dumps({"type": "response", "request": request, "error": "refused"}, separators=(",", ":"))
+    (tmp_path / "audit.log").write_text(f"{entry}\n")
+    assert ("secrets_logins_failed_total", "", count) in counted(tmp_path / "audit.log")

@@ -13,6 +13,7 @@ from ..model import (
     Check,
     Finding,
 )
+from .users_path import without_symptoms
 
 _SHOWN = 5  # differences that are listed
 
@@ -32,6 +33,7 @@ OLD_LOGINS = Check("OldLoginsOpen", WARNING, SERVICE, pages.MIGRATION, "The logi
 
 def findings(facts: Facts) -> Iterator[Finding]:
     """Yield the differences from the inventory, and why they could not be found."""
+    facts = without_symptoms(facts)
     for host in facts.hosts:
         if host["state"] and (why := host.get("address_error")):
             what = "Firewalls could not be compared with the members' addresses, so no playbook changes them"

@@ -57,7 +57,7 @@ def probe(api: Api, logins: Sequence[Login]) -> dict[str, Any]:
 
 def _token(api: Api, login: Login, document: Mapping[str, Any]) -> bool:
     """Log in with a token of an unknown key. The server must fetch the provider's keys before it can refuse that."""
-    parts = ({"alg": "RS256", "kid": "egi-secrets-probe"}, {}, "no signature")
+    parts: tuple[object, ...] = ({"alg": "RS256", "kid": "egi-secrets-probe"}, {}, "no signature")
     token = ".".join(base64.urlsafe_b64encode(json.dumps(each).encode()).decode().rstrip("=") for each in parts)
     _, answer = _ask(api, document, f"auth/{login['path']}/login", {"role": login["role"], "jwt": token})
     if "failed to verify id token signature" not in (reasons := http_client.reasons(answer)):

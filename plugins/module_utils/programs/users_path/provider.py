@@ -22,7 +22,7 @@ _LARGEST = 1 << 20  # bytes
 
 
 class ProbeError(Exception):
-    """A probe has failed. `cause` is one of the keys of `ADVICE` in health/users_path.py."""
+    """A probe has failed. `cause` is one of the keys of `ADVICE` in health/checks/users_path.py."""
 
     def __init__(self, cause: str, detail: str) -> None:
         super().__init__(" ".join(detail.split())[:300].rstrip("."))

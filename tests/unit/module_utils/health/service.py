@@ -20,7 +20,7 @@ FIRST, SECOND, LAST = NODES  # the first is active
 WELL = Peer(sealed=False, clock=(0.2, 0.5))
 
 
-def parts(node, *, state=(), checker=(), backups=(), units=(), member=(), updates=(), hold=None, **printed):
+def parts(node, *, state=(), checker=(), backups=(), units=(), member=(), updates=(), system=(), hold=None, **printed):
     """Return the report of a node. The arguments update its parts; any other is what the source of that subject prints."""
     report = copy.deepcopy(healthy.REPORT) | {"observer": node[6:]} | dict(checker)
     for held, until in (hold or {}).items():
@@ -30,6 +30,7 @@ def parts(node, *, state=(), checker=(), backups=(), units=(), member=(), update
         "state": healthy.state(active=node == FIRST) | dict(state),
         "units": {"registered": ["a.timer"], "faults": [], "test_alarm": False} | dict(units),
         "member": {"bundle": "", "root": {"record": "", "attempt": None}} | dict(member),
+        "system": dict(system),
         "updates": {"rc": 0, "stdout_lines": list(updates)},
         **{name: {"rc": 0, "stdout": json.dumps(each)} for name, each in printed.items()},
     }

@@ -1,0 +1,39 @@
+"""What the service needs from the operating system: inodes, log rotation and time."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator
+
+from ...node import pages
+from ..facts import Facts
+from ..model import ALL_HOSTS, CRITICAL, FOUND, HOST, WARNING, Check, Finding
+
+INODES_PERCENT = 5.0  # fewer free inodes in a filesystem are a problem
+
+# fmt: off
+# Without inodes, the node may be unable to write its results. The exporter also sees other filesystems and hosts.
+INODES = Check("InodesLow", CRITICAL, HOST, pages.FULL_DISK,
+    f"Less than {INODES_PERCENT:g} % of the inodes of a filesystem are free.", delay="2m", labels=("mountpoint",),
+    promql=f"node_filesystem_files_free{{{ALL_HOSTS}}} / node_filesystem_files{{{ALL_HOSTS}}} < {INODES_PERCENT / 100}"
+    f" or on (instance) {FOUND}")
+ROTATION = Check("AuditNotRotated", WARNING, HOST, pages.FULL_DISK, "logrotate.timer is stopped or disabled.", delay="15m")
+TIME = Check("ClockNotSynchronised", WARNING, HOST, pages.CLOCK, "The time service is stopped, or reaches no time server.",
+    delay="15m")
+# fmt: on
+
+
+def findings(facts: Facts) -> Iterator[Finding]:
+    """Yield the problems of each host that was read."""
+    for name, state in facts.states.items():
+        for path, filesystem in state["filesystems"].items():
+            if filesystem and (free := filesystem.get("free_inodes_percent", 100)) < INODES_PERCENT:
+                what = f"The filesystem of {path} on {name} has only {free} % of its inodes free. Delete unneeded files."
+                yield INODES.found(what, name, mountpoint=path)
+    for host, parts in facts.parts.items():
+        system = parts.get("system", {})
+        if system.get("rotates_logs") is False and host in facts.states:
+            what = f"The audit log of {host} is not rotated daily. Run `systemctl enable --now logrotate.timer` there."
+            yield ROTATION.found(what, host)
+        if system.get("clock_synchronised") is False:
+            what = f"The clock of {host} is not synchronised. Start its time service, and let it reach a server (123/udp)."
+            yield TIME.found(what, host)

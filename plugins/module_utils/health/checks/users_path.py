@@ -1,0 +1,124 @@
+"""Whether users can log in and reach their secrets. programs/users_path collects the facts."""
+
+from __future__ import annotations
+
+import time
+from collections.abc import Iterator, Mapping
+from dataclasses import replace
+from typing import Any
+
+from ...node import pages
+from ..facts import Facts
+from ..model import CRITICAL, HOST, SERVICE, WARNING, Check, Finding, NotChecked, Note, Source
+from .units import steady_for
+
+SOURCE = Source("cat /var/lib/secrets-users-path/report.json")
+FAILED_PROBES = 2  # in a row
+OLD_MINUTES = 15  # the job runs each minute
+_FIRST_RUN = 300.0  # s after a start or an election, in which an old result is no problem
+
+# fmt: off
+LOGIN = Check("LoginMethodFails", CRITICAL, SERVICE, pages.LOGINS,
+    f"A login method has failed {FAILED_PROBES} probes in a row: Check-in is unreachable or untrusted, it refuses the "
+    "client secret, or logins hang.")
+MOUNT = Check("MountLost", CRITICAL, SERVICE, pages.LOST_MOUNT, "A mount was deleted with all its secrets.")
+POLICY = Check("UsersPolicyMissing", CRITICAL, SERVICE, pages.DRIFT, "A policy that gives users their secrets is missing.")
+OLD = Check("UsersPathNotChecked", WARNING, HOST, pages.LOGINS,
+    f"Logins, mounts and policies were not checked for {OLD_MINUTES} minutes.",
+    delay="5m", caused_by=("secrets-users-path.timer", "secrets-users-path.service"))
+# fmt: on
+
+ADVICE = {
+    "unreachable": "Check the identity provider, and the DNS and outgoing firewall of that node.",
+    "untrusted": "Check that certificate, and vault_config_issuer_ca_file.",
+    "secret": "Correct vault_config_web_client_secret, and run egi.secrets.deploy.config.",
+    "hangs": "Close that node's connections to the provider with `ss --kill`. Do not make it step down.",
+    "cached": "Make another node active: run egi.secrets.operate.drain_site, then egi.secrets.operate.restore_site.",
+    "refused": "Run egi.secrets.deploy.config.",
+}
+_SUBJECT = "the users' logins and mounts"
+
+
+def findings(facts: Facts) -> Iterator[Finding | Note | NotChecked]:
+    """Yield the problems in the newest result."""
+    reports = _reports(facts)
+    if old := [node for node, report in reports.items() if _is_old(report, facts.states[node])]:
+        why = next(filter(None, (reports[node].get("error") for node in old)), "the job does not run on each node")
+        what = f"There is no recent check of {_SUBJECT} on {', '.join(old)}: {why}. Run egi.secrets.site."
+        yield OLD.found(what, ", ".join(old))
+    if newest := _newest(facts):
+        yield from _secrets(newest)
+        yield from _logins(newest["logins"])
+    elif reports:
+        yield NotChecked(_SUBJECT)
+
+
+def without_symptoms(facts: Facts) -> Facts:
+    """Return the facts without the drift and the failed login that these checks report with better advice."""
+    if not (newest := _newest(facts)):
+        return facts
+    deleted = {f"create mount:{each}" for each in newest["lost_mounts"]}
+    deleted |= {f"create policy:{each}" for each in newest["missing_policies"]}
+    probe = newest["logins"]
+    no_login = probe["failed"] >= FAILED_PROBES and any("jwt" in each["paths"] for each in probe["failures"])
+    drift = facts.drift and [each for each in facts.drift if each not in deleted]
+    return replace(facts, drift=drift, drift_error="" if no_login else facts.drift_error)
+
+
+def _reports(facts: Facts) -> dict[str, Mapping[str, Any]]:
+    """A sealed node is left out, because it would never learn of a repair."""
+    printed = facts.printed("users_path")
+    return {node: printed[node] for node in facts.states if node in printed and not facts.members[node].sealed}
+
+
+def _newest(facts: Facts) -> Mapping[str, Any]:
+    """Return the newest result; empty if there is none. The controller can see a deletion before the job does."""
+    results: list[Mapping[str, Any]] = [each["result"] for each in _reports(facts).values() if each.get("result")]
+    if not results:
+        return {}
+    newest = max(results, key=lambda each: each["time"])
+    deleted = {"secrets": ""} if "create mount:secrets" in (facts.drift or ()) else {}
+    return {**newest, "lost_mounts": newest["lost_mounts"] | deleted}
+
+
+def _is_old(report: Mapping[str, Any], state: Mapping[str, Any]) -> bool:
+    result = report.get("result")
+    minutes = abs(state["time"] - result["time"]) / 60 if result else report.get("errors", 0)
+    return bool(minutes > OLD_MINUTES and steady_for([state]) > _FIRST_RUN)
+
+
+def _secrets(result: Mapping[str, Any]) -> Iterator[Finding]:
+    seen = (
+        time.strftime(" It was last seen at %Y-%m-%d %H:%M UTC.", time.gmtime(result["intact"])) if result["intact"] else ""
+    )
+    for path, accessor in result["lost_mounts"].items():
+        yield MOUNT.found(lost_mount(path, accessor, seen))
+    if missing := ", ".join(result["missing_policies"]):
+        yield POLICY.found(f"Users cannot reach their secrets without the policy {missing}. Run egi.secrets.deploy.config.")
+
+
+def _logins(probe: Mapping[str, Any]) -> Iterator[Finding | Note | NotChecked]:
+    yield from (NotChecked(f"the {each}") for each in probe["not_checked"])
+    for failure in probe["failures"]:
+        paths = ", ".join(f"auth/{path}" for path in failure["paths"])
+        what = f"The probe of the logins at {paths} fails on {probe['node']}: {failure['detail']}."
+        if probe["failed"] >= FAILED_PROBES:
+            yield LOGIN.found(f"{what} {ADVICE.get(failure['cause'], '')}")
+        else:
+            yield Note(f"{what} This is the first failure, and the probe is repeated within a minute.")
+            yield NotChecked("the logins")
+
+
+def lost_mount(path: str, accessor: str, seen: str = "") -> str:
+    """Return the message about a deleted mount.
+
+    Args:
+        path: of the mount.
+        accessor: of the mount in its place, or empty.
+        seen: a sentence that says when it still existed, or empty.
+    """
+    accept = f" To keep the new mount instead, run egi.secrets.deploy.config -e vault_config_accept_mount={accessor}."
+    return (
+        f"The mount {path}/ was deleted with all its secrets, and a new mount does not bring them back.{seen} Restore a "
+        f"backup from before the deletion with egi.secrets.operate.restore_cluster.{accept if accessor else ''}"
+    )

@@ -1,0 +1,13 @@
+- fault: An empty mount in the place of a deleted one ends the alarm.
+  promise: docs/runbooks/lost-mount.md
+  file: plugins/module_utils/reconcile/users_path.py
+  old: "present | {path: known[path] for path in lost}"
+  new: "present"
+  test: tests/integration/programs/test_users_path.py::test_a_deleted_mount_stays_lost_until_it_is_restored
+
+- fault: A probe that Check-in leaves unanswered blocks a step-down, and with it all reads.
+  promise: docs/runbooks/logins-fail.md
+  file: plugins/module_utils/programs/users_path/logins.py
+  old: "    provider.disconnect(document)\n"
+  new: ""
+  test: tests/integration/programs/test_users_path.py::test_a_probe_that_hangs_does_not_block_a_step_down_and_is_no_failure

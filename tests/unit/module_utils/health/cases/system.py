@@ -1,0 +1,7 @@
+"""Faults of the operating system."""
+
+CASES = {
+    "InodesLow": {"state": {"filesystems": {"/var/log/openbao": {"free_percent": 60.0, "free_inodes_percent": 0.0}}}},
+    "AuditNotRotated": {"system": {"rotates_logs": False}},
+    "ClockNotSynchronised": {"system": {"clock_synchronised": False}},
+}

@@ -1,0 +1,19 @@
+"""Reports of secrets-users-path. tests/integration/programs/test_users_path.py makes them with a real server."""
+
+from tests.unit.module_utils.status.test_report import NODES, NOW
+
+FAILURE = {"cause": "unreachable", "detail": "Connection refused", "paths": ["jwt", "oidc"]}
+
+
+def reported(failed=0, not_checked=(), **changes):
+    logins = {"node": NODES[0], "failed": failed, "failures": [FAILURE] * bool(failed), "not_checked": not_checked}
+    result = {"time": NOW, "lost_mounts": {}, "intact": NOW, "missing_policies": [], "logins": logins}
+    return {"users_path": {"result": result | changes, "error": "", "errors": 0}}
+
+
+CASES = {
+    "LoginMethodFails": reported(failed=2),
+    "MountLost": reported(lost_mounts={"secrets": "kv_1a2b3c4d"}),
+    "UsersPolicyMissing": reported(missing_policies=["personal"]),
+    "UsersPathNotChecked": reported(time=NOW - 3600),
+}

@@ -1,0 +1,56 @@
+"""How the status judges the reports of secrets-users-path."""
+
+from __future__ import annotations
+
+from dataclasses import replace
+
+import pytest
+
+from ansible_collections.egi.secrets.plugins.module_utils.health import catalogue
+from tests.unit.module_utils.health.cases.users_path import CASES, reported
+from tests.unit.module_utils.health.service import FIRST, LAST, NODES, NOW, facts, status
+
+
+@pytest.mark.parametrize("name", CASES)
+def test_what_all_nodes_report_is_listed_once(name):
+    assert [each.check.name for each in status(dict.fromkeys(NODES, CASES[name])).todo] == [name]
+
+
+@pytest.mark.parametrize(
+    ("report", "left_out"),
+    [
+        (reported(failed=1), "the logins"),
+        (reported(not_checked=["client secret"]), "the client secret"),
+        ({"users_path": {}}, "the users' logins and mounts"),
+    ],
+)
+def test_what_is_not_known_is_neither_a_problem_nor_green(report, left_out):
+    found = status({FIRST: report})
+    assert (found.todo, left_out in found.not_checked) == ([], True)
+
+
+def test_a_repair_counts_before_the_standbys_know_it():
+    assert status({FIRST: reported(), LAST: reported(failed=2, time=NOW - 30)}).todo == []
+
+
+def test_a_job_that_stops_does_not_end_an_alarm():
+    todo = status({FIRST: reported(failed=2, time=NOW - 3600)}).todo
+    assert [each.check.name for each in todo] == ["LoginMethodFails", "UsersPathNotChecked"]
+
+
+@pytest.mark.parametrize(
+    ("report", "drift", "advice"),
+    [
+        (reported(lost_mounts={"secrets": ""}), "create mount:secrets", "restore_cluster"),
+        (reported(), "create mount:secrets", "restore_cluster"),  # the job has not run since
+        (CASES["UsersPolicyMissing"], "create policy:personal", "deploy.config"),
+    ],
+)
+def test_a_deletion_is_not_also_listed_as_drift(report, drift, advice):
+    (found,) = catalogue.evaluate(replace(facts(FIRST, **report), drift=[drift])).todo
+    assert (found.check.severity, advice in found.what) == ("critical", True)
+
+
+def test_the_failed_login_of_the_status_is_no_second_problem():
+    (found,) = catalogue.evaluate(replace(facts(FIRST, **reported(failed=2)), drift_error="No keys")).todo
+    assert found.check.name == "LoginMethodFails"

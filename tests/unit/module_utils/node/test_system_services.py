@@ -1,0 +1,29 @@
+"""A container cannot have a time service, so systemd's answers are given here."""
+
+from __future__ import annotations
+
+import time
+from types import SimpleNamespace
+
+import pytest
+
+from ansible_collections.egi.secrets.plugins.module_utils.node import system_services
+
+
+@pytest.mark.parametrize(
+    ("load", "age", "answer", "expected"),
+    [
+        ("loaded", 3600, "yes\n", True),
+        ("loaded", 3600, "no\n", False),
+        ("loaded", 60, "no\n", None),
+        ("masked", 3600, "no\n", None),
+        ("loaded", 3600, "", None),
+    ],
+)
+def test_only_a_time_service_that_has_had_its_time_is_judged(monkeypatch, tmp_path, *, load, age, answer, expected):
+    started = str(int((time.monotonic() - age) * 1e6))
+    unit = {"LoadState": load, "UnitFileState": "enabled", "ExecMainStartTimestampMonotonic": started}
+    monkeypatch.setattr(system_services, "_CONTAINER", tmp_path / "none")
+    monkeypatch.setattr(system_services.units, "show", lambda _: {"chrony.service": unit})
+    monkeypatch.setattr(system_services.commands, "run", lambda *_: SimpleNamespace(stdout=answer))
+    assert system_services.read() == {"clock_synchronised": expected}
