@@ -32,6 +32,9 @@ Look up here the check that the [status](runbooks/show-status.md), a [heartbeat]
 | Scope | whether the problem concerns one *host* or the whole *service* |
 | Heartbeat | [which URL](monitoring.md#which-url-stops) is no longer called, or why a node cannot evaluate the check |
 | Alert | its name, its delay, and its label `severity` if that differs. Without an alert, only the status reports it |
+
+Only nodes evaluate their own checks. On other hosts, such as the DNS servers, only the status finds a failed unit or an
+unsynchronised clock.
 """
 
 

@@ -25,8 +25,7 @@ def call(url: str, proxy: str = "", body: bytes | None = None) -> str:
     """
     host, opener = urlsplit(url).hostname, urllib.request.OpenerDirector()
     opener.add_handler(urllib.request.ProxyHandler({"http": proxy, "https": proxy} if proxy else {}))
-    opener.add_handler(urllib.request.HTTPHandler())
-    opener.add_handler(urllib.request.HTTPSHandler())
+    opener.add_handler(urllib.request.HTTPSHandler() if url.startswith("https:") else urllib.request.HTTPHandler())
     opener.addheaders = [("User-Agent", "secrets-heartbeat")]
     try:
         with opener.open(url, body, _TIMEOUT) as answer:

@@ -75,8 +75,8 @@ def _due(facts: Facts, settings: Mapping[str, Any], urls: routing.Urls, kept: di
     except OSError as error:
         if not routing.is_fresh(kept.get("shared", 0), record["time"], interval):  # an election takes less time
             kept["not_shared"] = str(error).rstrip(".")
-            return routing.due_alone(node, record, held, urls)
-    return routing.due(node, kept["others"] | {node: record}, held, urls, interval)
+            return routing.due_alone(node, record, urls, held=held, away=facts.away)
+    return routing.due(node, kept["others"] | {node: record}, urls, held=held, away=facts.away, interval=interval)
 
 
 def _messages(reasons: list[str], findings: list[Finding]) -> list[str]:

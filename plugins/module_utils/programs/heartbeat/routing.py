@@ -15,6 +15,7 @@ from ...health.model import HOST, NODE, ROUTINE, SERVICE, WARNING, Finding
 # If a node dies, its lasting alarms count for this many seconds more. Its URL may have been silent for a problem that only
 # this node saw. Another URL must then take that problem over, or the death would change nothing at the receiver.
 INHERITED = 3600
+_NOT_SHARED = "{} does not share its results"
 _UNITS = {"m": 60, "h": 3600, "d": 86400}
 
 
@@ -63,15 +64,16 @@ def is_fresh(written: float, now: float, interval: float) -> bool:
 
 
 def due(
-    node: str, records: Mapping[str, Record], held: Collection[str], urls: Urls, interval: float
+    node: str, records: Mapping[str, Record], urls: Urls, *, held: Collection[str], away: Collection[str], interval: float
 ) -> dict[str, list[str]]:
     """Return each URL that a serving node is responsible for, with the reasons not to call it.
 
     Args:
         node: this node.
         records: its new record, and the last one of each other node.
-        held: the nodes under maintenance. They count as healthy, so that a rolling restart moves no alarm.
         urls: all URLs.
+        held: the nodes under maintenance. They count as healthy, so that a rolling restart moves no alarm.
+        away: the other nodes that are down or under maintenance.
         interval: seconds between two runs.
     """
     now = records[node]["time"]
@@ -80,23 +82,32 @@ def due(
     def reasons(channel: str, nodes: Iterable[str] = alarms) -> list[str]:
         return sorted(reason for name in nodes for reason, each in alarms[name].items() if each["channel"] == channel)
 
-    def is_healthy(name: str) -> bool:
-        return name in records and is_fresh(records[name]["time"], now, interval) and not reasons(NODE, [name])
+    fresh = [name for name, record in records.items() if is_fresh(record["time"], now, interval)]
+    unheard = [_NOT_SHARED.format(name) for name in urls.nodes if name not in (*fresh, *away)]
+    shared = {SERVICE: reasons(SERVICE, fresh if urls.service else alarms), WARNING: reasons(WARNING) + unheard}
 
     found: dict[str, list[str]] = {urls.nodes[node]: reasons(NODE, [node])}
     found |= {url: [] for name, url in urls.nodes.items() if name in held}
     found |= {urls.service: []} if urls.service else {}
     found |= {urls.warning: reasons(ROUTINE)} if urls.warning else {}
-    healthy = [url for name, url in urls.nodes.items() if name in held or is_healthy(name)] or [urls.nodes[node]]
+    healthy = [url for name, url in urls.nodes.items() if name in held or (name in fresh and not reasons(NODE, [name]))]
+    healthy = healthy or [urls.nodes[node]]
     for channel, url in ((SERVICE, urls.service or healthy[0]), (WARNING, urls.warning or healthy[-1])):
         if url in found:
-            found[url] += reasons(channel)
+            found[url] += shared[channel]
     return found
 
 
-def due_alone(node: str, record: Record, held: Collection[str], urls: Urls) -> dict[str, list[str]]:
-    """Return the same for a node that cannot share its record. Its own URL then stands for all that it sees."""
-    own = sorted(reason for reason, each in record["alarms"].items() if each["channel"] != ROUTINE)
+def due_alone(
+    node: str, record: Record, urls: Urls, *, held: Collection[str], away: Collection[str]
+) -> dict[str, list[str]]:
+    """Return the same for a node that cannot share its record.
+
+    That failure is a warning, which stands for the node's other warnings. Its critical problems stop its own URL.
+    """
+    own = sorted(reason for reason, each in record["alarms"].items() if each["channel"] in (NODE, SERVICE))
+    if not urls.warning and node == [name for name in urls.nodes if name not in away][-1]:
+        own.append(_NOT_SHARED.format(node))
     return {urls.nodes[node]: own} | {url: [] for name, url in urls.nodes.items() if name in held}
 
 

@@ -44,14 +44,14 @@ def test_a_warning_then_a_problem_of_the_service_then_a_death_each_raise_a_new_a
     before = nodes.silent(3)
     assert before == {url_of("warning", nodes), url_of("service", nodes)}
     nodes.dead.add(victim)
-    assert nodes.silent() == before | {SECOND if victim in before else victim}
+    assert nodes.silent() - before == {SECOND if victim in before else victim}
 
 
 @pytest.mark.parametrize("name", ["OperatorKeyExpires", "UpdatesOverdue", "DnsServerSilent", "CheckerSilent"])
 def test_a_warning_that_all_nodes_see_does_not_hide_a_crash(nodes, name):
     nodes.everywhere = CASES[name]
     assert nodes.silent(2) == {url_of("warning", nodes)}
-    nodes.changes[FIRST] = STOPPED
+    nodes.changes = {node: {"peers": {FIRST: Peer()}} for node in NODES} | {FIRST: STOPPED}
     assert nodes.silent() == {url_of("warning", nodes), FIRST}
 
 
@@ -59,6 +59,7 @@ def test_the_alarms_of_a_dead_node_end_after_an_hour(nodes):
     nodes.changes[LAST] = OF_SERVICE
     nodes.silent(3)
     nodes.dead.add(LAST)
+    assert "service" not in nodes.silent(), "that URL needs no takeover, and must be free for the next problem"
     nodes.now += 3600
     assert nodes.silent(2) == {LAST}
 
@@ -94,11 +95,21 @@ def test_a_node_that_only_users_cannot_reach_is_reported_by_the_others(nodes):
     assert nodes.silent(2) == {url_of("warning", nodes)}
 
 
-def test_a_node_that_cannot_share_reports_on_its_own_url_but_not_for_an_election(nodes):
-    nodes.refused, nodes.changes[SECOND] = {SECOND}, WARNING
-    assert nodes.silent(1) == set()
-    assert nodes.silent() == {SECOND}
+def test_a_node_that_cannot_share_is_a_warning_and_reports_critical_problems_itself(nodes):
+    nodes.refused = {SECOND}
+    assert nodes.silent(1) == set(), "as in an election"
+    assert nodes.silent() == {url_of("warning", nodes)}
     assert json.loads((nodes.home / SECOND).read_text())["not_shared"] == "HTTP 403"
+    nodes.changes[SECOND] = OF_SERVICE
+    assert nodes.silent(1) == {url_of("warning", nodes), SECOND}
+
+
+@pytest.mark.parametrize("victim", NODES)
+def test_a_warning_hides_no_death_even_if_no_node_can_share(nodes, victim):
+    nodes.refused, nodes.everywhere = set(NODES), WARNING
+    before = nodes.silent()
+    nodes.dead.add(victim)
+    assert set() < before < nodes.silent(1)
 
 
 def test_its_own_last_failure_does_not_silence_it_for_ever(nodes):
