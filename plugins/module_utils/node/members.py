@@ -182,7 +182,7 @@ def cluster_problems(
 
 
 def standby_problems(members: Sequence[Member], *, all_unsealed: bool) -> list[str]:
-    """Return which unsealed standbys do not follow the active node, or could not take over from it.
+    """Return which unsealed standbys do not follow the active node. During an election this is normal for a second.
 
     Args:
         members: unsealed nodes.
@@ -205,13 +205,18 @@ def standby_problems(members: Sequence[Member], *, all_unsealed: bool) -> list[s
         others = [f"{each.name} ({each.leader})" for each in standbys if each.leader not in (None, leader)]
         if others:
             problems.append(f"{active[0].name} is active, but these nodes follow another one: {', '.join(others)}. {advice}")
-        problems += [
-            f"{each.name} cannot become active, because its audit device '{changed[0]}' differs from that of the active "
-            f"node. Do not stop {active[0].name}. See docs/runbooks/change-setting.md#audit-log."
-            for each in standbys
-            if (changed := changed_devices(active[0].audit, each.audit))
-        ]
     return problems
+
+
+def takeover_problems(members: Sequence[Member]) -> list[str]:
+    """Return which of these unsealed nodes could not take over from the active one, as sentences."""
+    active = next((member for member in members if member.active), None)
+    return [
+        f"{each.name} cannot become active, because its audit device '{changed[0]}' differs from that of the active "
+        f"node. Do not stop {active.name}."
+        for each in members
+        if active and (changed := changed_devices(active.audit, each.audit))
+    ]
 
 
 def members_without_data(members: Sequence[Member], empty: Sequence[str]) -> list[str]:

@@ -7,7 +7,14 @@ from typing import Any
 
 from ...node import damage, pages, recoveries
 from ...node.checker_reports import ROLLING_RESTART
-from ...node.members import Member, cluster_problems, members_without_data, removed_members, standby_problems
+from ...node.members import (
+    Member,
+    cluster_problems,
+    members_without_data,
+    removed_members,
+    standby_problems,
+    takeover_problems,
+)
 from ...raft import BEHIND
 from ..facts import Facts
 from ..model import (
@@ -58,6 +65,8 @@ LAG = Check("MemberBehind", WARNING, HOST, pages.INDEX, f"The node is more than 
     f" < scalar(max(vault_raft_storage_stats_applied_index offset 1m)) - {BEHIND}")
 NO_REDUNDANCY = Check("NoRedundancy", WARNING, SERVICE, pages.REPLACE, "The service stops if one more node fails.",
     delay="5m", routine=True, promql="vault_autopilot_failure_tolerance == 0 and on (instance) vault_core_active == 1")
+NO_TAKEOVER = Check("AuditDevicesDiffer", WARNING, SERVICE, pages.CHANGE_AUDIT,
+    "A standby cannot become active, because its audit device differs from that of the active node.", unseen=COMPARISON)
 NOT_READ = Check("NodeNotRead", WARNING, HOST, pages.INDEX, "The controller cannot read the state of the node.",
     unseen=CONTROLLER)
 # fmt: on
@@ -97,6 +106,7 @@ def _members_todo(facts: Facts, reported: Collection[str]) -> Iterator[Finding]:
     )
     if 2 * len(facts.down) < size:
         yield from map(CUT_OFF.found, standby_problems(unsealed, all_unsealed=all_unsealed))
+    yield from map(NO_TAKEOVER.found, takeover_problems(unsealed))
     if not facts.down and size < MIN_MEMBERS:
         members = "one member" if size == 1 else f"{size} members"
         yield NO_REDUNDANCY.found(f"A cluster with {members} cannot lose any. Add a site.")

@@ -80,7 +80,7 @@ def test_a_standby_with_another_device_is_reported_and_can_be_set_back(host):
     host.restart_with(LOGS, "/srv")
     states = {"a": host.state(), "b": active}
 
-    found = members.standby_problems([members.Member.from_node_state(*each) for each in states.items()], all_unsealed=True)
+    found = members.takeover_problems([members.Member.from_node_state(*each) for each in states.items()])
 
     assert [each.partition(",")[0] for each in found] == ["a cannot become active"]
     assert settings.problems(host.wanted, states) == []
