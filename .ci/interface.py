@@ -136,9 +136,10 @@ def plugins(root: Path) -> Iterator[str]:
 def commands(root: Path) -> Iterator[str]:
     """Yield the make targets, and the commands on hosts with their subcommands and arguments."""
     yield from (f"make {target}" for target in re.findall(r"(?m)^([a-z-]+):.*## ", _text(root / "Makefile")))
-    table = _text(root / "files/client/egi_secrets_client/commands.py")
-    yield from (f"command fedcloud secret {name}" for name in re.findall(r'"([a-z-]+)"(?:: Command|: [A-Z]+,)', table))
-    yield from (f"command fedcloud secret {name}" for name in re.findall(r'"(--?[a-z][a-z-]*)"', table))
+    client = "\n".join(map(_text, root.glob("files/client/egi_secrets_client/commands/*.py")))
+    names = re.findall(r"(?ms)^@\w+\.(?:command|group)\(.*?^def ([a-z]+)", client)
+    names += [name for both in re.findall(r'click\.option\(\s*"(--[a-z-]+)"(?:,\s*"(-[a-z])")?', client) for name in both]
+    yield from (f"command fedcloud secret {name}" for name in names if name)
     for command, name in COMMANDS.items():
         for file in (file for folder in ("plugins", "roles", "files") for file in (root / folder).rglob(name)):
             calls = [node for node in ast.walk(ast.parse(_text(file))) if isinstance(node, ast.Call)]

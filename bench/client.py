@@ -1,7 +1,8 @@
-"""Measure the CPU time of `fedcloud secret get` with its login, as a ratio to a Python that only sets up TLS.
+"""Measure the users' commands: their CPU time, their connections, and their duration over a slow link.
 
-Both run in turns, in a new environment, and load the CAs of the system. The command asks for a node that serves before each
-request, as it does with EGI's service. Needs no lab. Writes bench/results/client.json.
+CPU time is compared with a Python that only sets up TLS, and the rest with an earlier release. Each client has a new
+environment, loads the CAs of the system, and knows a node, as with EGI's service. The slow link is a local proxy that delays
+TCP, so no lab is needed. Writes bench/results/client.json.
 """
 
 from __future__ import annotations
@@ -15,62 +16,111 @@ import shutil
 import ssl
 import statistics
 import subprocess
+import time
 import venv
+from functools import partial
 from pathlib import Path
 
+import click
+
+from bench.rounds import Run, alternate
 from bench.service import PROJECT, Service, declaration, service
+from tests.integration.broken_network import link
 
 SUBJECT = "bench@egi.eu"
 BASE = "a Python that sets up TLS"
+SECRETS = 200
+Commands = dict[str, list[str]]
 
 
-def install(one: Service) -> list[str]:
-    """Copy the package into a new environment. Return its command `secret`. `get` needs no other package."""
-    home = one.directory / "client"
+def install(source: Path, home: Path) -> Commands:
+    """Copy the client of a checkout into a new environment, and return its commands. They need no package but click."""
     venv.create(home, symlinks=True)
     (packages,) = home.glob("lib/python*/site-packages")
-    shutil.copytree(PROJECT / "files/client", packages, dirs_exist_ok=True)
+    shutil.copytree(source / "files/client", packages, dirs_exist_ok=True)
+    shutil.copytree(Path(click.__file__).parent, packages / "click")
     compileall.compile_dir(packages, quiet=1, force=True)
-    return [str(home / "bin/python"), "-I", "-m", "egi_secrets_client", "secret"]
+    python = [str(home / "bin/python"), "-I"]
+    secret = [*python, "-m", "egi_secrets_client", "secret"]
+    return {
+        BASE: [*python, "-c", "import ssl; ssl.create_default_context()"],
+        "get": [*secret, "get", "app0", "password"],
+        "secrets-for-vm": [*python, str(source / "files/delivery/secrets-for-vm"), "app0"],
+        "usage": [*secret, "usage"],
+    }
 
 
-def cpu(command: list[str], variables: dict[str, str]) -> float:
-    """Run a command, and return its CPU time in ms."""
-    before = resource.getrusage(resource.RUSAGE_CHILDREN)
-    subprocess.run(command, env=variables, stdout=subprocess.DEVNULL, check=True)
-    after = resource.getrusage(resource.RUSAGE_CHILDREN)
-    return 1000 * (after.ru_utime + after.ru_stime - before.ru_utime - before.ru_stime)
+def run(one: Service, command: list[str], round_trip: float) -> Run:
+    """Run a command with an access token, over a link with a round trip in ms."""
+    with link(int(one.url.rpartition(":")[2]), round_trip / 1000) as slow:
+        url = f"https://localhost:{slow.port}"
+        variables = {
+            "HOME": str(one.directory),
+            "PATH": os.defpath,
+            "SSL_CERT_FILE": str(one.directory / "all.crt"),
+            "VAULT_ADDR": url,
+            "EGI_SECRETS_NODES": f"{url}={url}",
+            "OIDC_ACCESS_TOKEN": one.configured.provider.token(SUBJECT),
+        }
+        before, began = resource.getrusage(resource.RUSAGE_CHILDREN), time.monotonic()
+        subprocess.run(command, env=variables, capture_output=True, check=True)
+        after, took = resource.getrusage(resource.RUSAGE_CHILDREN), time.monotonic() - began
+    cpu = after.ru_utime + after.ru_stime - before.ru_utime - before.ru_stime
+    return {"cpu_ms": 1000 * cpu, "seconds": took, "connections": slow.connections}
+
+
+def medians(one: Service, commands: Commands, rounds: int, round_trip: float = 0) -> dict[str, Run]:
+    """Run the commands in turns, and return the median of each figure."""
+    runs = alternate({name: partial(run, one, command, round_trip) for name, command in commands.items()}, rounds)
+    return {
+        name: {key: round(statistics.median(each[key] for each in own), 2) for key in own[0]} for name, own in runs.items()
+    }
 
 
 def main() -> None:
-    """Print the times, and write them to a file."""
+    """Print the figures, and write them to a file."""
     parser = argparse.ArgumentParser(description=__doc__)
-    parser.add_argument("--runs", type=int, default=21, help="for each figure (default: %(default)s)")
-    parser.add_argument("--other", metavar="FEDCLOUD", help="also measure this command, such as that of an earlier release")
+    parser.add_argument("--runs", type=int, default=21, help="for each CPU time (default: %(default)s)")
+    parser.add_argument("--slow-runs", type=int, default=3, help="for each duration (default: %(default)s)")
+    parser.add_argument("--round-trip", type=float, default=27, help="in ms (default: 27, between the lab's nearest sites)")
+    parser.add_argument("--release", default="cd0d1bbc", metavar="COMMIT", help="to compare with (default: 1.2.0)")
+    parser.add_argument("--other", metavar="FEDCLOUD", help="also measure the CPU time of this command")
     options = parser.parse_args()
     with service() as one:
         one.configured.run(declaration(one, 0)).succeeded()
-        one.configured.client().write(f"secrets/users/{SUBJECT}/app", {"password": "bench"})
-        secret, cas = install(one), one.directory / "all.crt"
-        cas.write_text(Path(ssl.get_default_verify_paths().cafile).read_text() + one.ca_file.read_text())
+        root = one.configured.client()
+        for number in range(SECRETS):
+            root.write(f"secrets/users/{SUBJECT}/app{number}", {"password": "bench"})
+        (one.directory / "all.crt").write_text(
+            Path(ssl.get_default_verify_paths().cafile).read_text() + one.ca_file.read_text()
+        )
+        archive = subprocess.check_output(["git", "archive", options.release, "files/client", "files/delivery"], cwd=PROJECT)
+        subprocess.run(["tar", "--extract"], input=archive, cwd=one.directory, check=True)
+        new, old = install(PROJECT, one.directory / "new"), install(one.directory, one.directory / "old")
+
         commands = {
-            BASE: [*secret[:2], "-c", "import ssl; ssl.create_default_context()"],
-            "get": [*secret, "get", "app", "password"],
-            "get, as a table": [*secret, "get", "app"],
-            **({f"get of {options.other}": [options.other, "secret", "get", "app", "password"]} if options.other else {}),
+            BASE: old[BASE],
+            "get": new["get"],
+            "get, as a table": new["get"][:-1],
+            f"get of {options.release}": old["get"],
         }
-        variables = {"HOME": str(one.directory), "PATH": os.defpath, "SSL_CERT_FILE": str(cas), "VAULT_ADDR": one.url}
-        variables["EGI_SECRETS_NODES"] = f"{one.url}={one.url}"
-        times: dict[str, list[float]] = {name: [] for name in commands}
-        for _ in range(options.runs):
-            variables["OIDC_ACCESS_TOKEN"] = one.configured.provider.token(SUBJECT)
-            for name, command in commands.items():
-                times[name].append(cpu(command, variables))
-    figures = {name: round(statistics.median(each)) for name, each in times.items()}
-    for name, took in figures.items():
-        print(f"{took:6} ms{took / figures[BASE]:6.2f} x  {name}")
+        if options.other:
+            commands[f"get of {options.other}"] = [options.other, "secret", "get", "app0", "password"]
+        cpu = {name: round(each["cpu_ms"]) for name, each in medians(one, commands, options.runs).items()}
+        for name, took in cpu.items():
+            print(f"{took:6} ms of CPU{took / cpu[BASE]:6.2f} x  {name}")
+
+        slow = {}
+        for name in ("get", "secrets-for-vm", "usage"):
+            slow[name] = medians(one, {"release": old[name], "checkout": new[name]}, options.slow_runs, options.round_trip)
+            then, now = slow[name].values()
+            print(
+                f"{name}: {then['connections']} -> {now['connections']} connections, "
+                f"{then['seconds']} -> {now['seconds']} s, "
+                f"{then['seconds'] / now['seconds']:.1f} times as fast"
+            )
     (PROJECT / "bench/results").mkdir(exist_ok=True)
-    (PROJECT / "bench/results/client.json").write_text(json.dumps(figures, indent=1) + "\n")
+    (PROJECT / "bench/results/client.json").write_text(json.dumps({**cpu, "slow link": slow}, indent=1) + "\n")
 
 
 if __name__ == "__main__":

@@ -4,11 +4,16 @@ from __future__ import annotations
 
 import http.client
 import http.server
+import queue
 import select
 import socket
+import socketserver
 import ssl
+import threading
+import time
 from collections.abc import Iterator
 from contextlib import ExitStack, contextmanager, suppress
+from typing import Any
 
 from tests.integration.servers import LOOPBACK, Authority, Server
 from tests.tls_services import context_of, serving
@@ -39,8 +44,9 @@ class Relay(http.server.ThreadingHTTPServer):
 
     Attributes:
         seen: the path of each request.
-        spoiled: the first request with this in its path gets the fault.
-        fault: `unsent` drops the request, `lost` drops the answer, `redirect` names the server in place of the answer.
+        spoiled: the first request with this in its method and path gets the fault.
+        fault: `unsent` drops the request, `lost` drops the answer, `redirect` names the server in place of the answer,
+            `hangs` sends nothing until the relay is closed.
     """
 
     def __init__(self, target: Server) -> None:
@@ -48,6 +54,11 @@ class Relay(http.server.ThreadingHTTPServer):
         self.target, self.trust = target, ssl.create_default_context(cafile=target.ca_file)
         self.seen: list[str] = []
         self.spoiled, self.fault = "", ""
+        self.closed = threading.Event()
+
+    def server_close(self) -> None:
+        self.closed.set()
+        super().server_close()
 
 
 class _Relaying(http.server.BaseHTTPRequestHandler):
@@ -57,9 +68,11 @@ class _Relaying(http.server.BaseHTTPRequestHandler):
         relay, fault = self.server, ""
         relay.seen.append(self.path)
         body = self.rfile.read(int(self.headers.get("Content-Length", 0)))
-        if relay.spoiled and relay.spoiled in self.path:
+        if relay.spoiled and relay.spoiled in self.requestline:
             relay.spoiled, fault = "", relay.fault
-        if fault == "unsent":
+        if fault == "hangs":
+            relay.closed.wait()
+        if fault in ("unsent", "hangs"):
             return
         onward = http.client.HTTPSConnection("localhost", relay.target.port, context=relay.trust, timeout=20)
         onward.request(self.command, self.path, body, dict(self.headers))
@@ -76,6 +89,9 @@ class _Relaying(http.server.BaseHTTPRequestHandler):
         self.wfile.write(content)
 
     do_POST = do_GET  # noqa: N815
+
+    def log_message(self, *_: Any) -> None:
+        pass
 
 
 @contextmanager
@@ -103,3 +119,42 @@ def proxy() -> Iterator[int]:
     """A proxy for HTTPS, for which every name is this machine."""
     with serving(http.server.ThreadingHTTPServer((LOOPBACK, 0), _Tunnel)) as made:
         yield made.server_port
+
+
+class Link(socketserver.ThreadingTCPServer):
+    """Passes TCP connections on to a port, and counts them. Each direction is delayed by half of `round_trip` seconds."""
+
+    daemon_threads = True
+
+    def __init__(self, target: int, round_trip: float) -> None:
+        super().__init__((LOOPBACK, 0), socketserver.BaseRequestHandler)
+        self.target, self.round_trip, self.port, self.connections = target, round_trip, self.server_address[1], 0
+
+    def finish_request(self, request: Any, client_address: object) -> None:
+        self.connections += 1
+        time.sleep(self.round_trip)  # TCP's handshake
+        under_way: queue.Queue[tuple[float, socket.socket, bytes] | None] = queue.Queue()
+
+        def deliver() -> None:
+            with suppress(OSError):
+                for due, receiver, data in iter(under_way.get, None):
+                    time.sleep(max(0, due - time.monotonic()))
+                    receiver.sendall(data)
+
+        with socket.create_connection((LOOPBACK, self.target)) as onward:
+            other, delivery = {onward: request, request: onward}, threading.Thread(target=deliver, daemon=True)
+            for each in other:
+                each.setsockopt(socket.IPPROTO_TCP, socket.TCP_NODELAY, 1)
+            delivery.start()
+            with suppress(OSError):
+                while data := (ready := select.select(list(other), [], [])[0][0]).recv(65536):
+                    under_way.put((time.monotonic() + self.round_trip / 2, other[ready], data))
+            under_way.put(None)
+            delivery.join()
+
+
+@contextmanager
+def link(target: int, round_trip: float = 0) -> Iterator[Link]:
+    """Run a `Link`."""
+    with serving(Link(target, round_trip)) as made:
+        yield made

@@ -104,6 +104,19 @@ def test_a_write_is_committed_and_leaves_no_token(service: Configured, server: S
     assert tokens() == before
 
 
+@pytest.mark.long
+def test_the_rate_limit_is_retried_and_named(service: Configured, server: Server, credentials: list[str]) -> None:
+    root, quota = service.client(), "sys/quotas/rate-limit/probe"
+    root.write(quota, {"path": "auth/approle/login", "rate": 1, "interval": "1h"})
+    try:
+        probe(server, *credentials)
+        code, output = probe(server, "-v", *credentials)
+    finally:
+        root.request("DELETE", quota)
+
+    assert (code, output.count("login: 429"), "rate limit" in output, "secret id" in output) == (UNKNOWN, 3, True, False)
+
+
 def test_a_refused_login(server: Server, credentials: list[str], tmp_path: Path) -> None:
     (tmp_path / "secret-id").write_text("wrong-secret")
     code, output = probe(server, "-v", *credentials)

@@ -541,31 +541,31 @@
   test: tests/integration/fedcloud_client/test_egi.py::test_the_account_of_the_agent_is_saved_and_no_token
 - fault: Others read the file that a secret is written to
   promise: docs/client.md, Write a value to a file
-  file: files/client/egi_secrets_client/destination.py
+  file: files/client/egi_secrets_client/formats/destination.py
   old: stat.S_IRWXU | stat.S_IRWXG
   new: "0o777"
   test: tests/unit/test_client_destination.py::test_only_others_lose_their_permissions
 - fault: A kept login is sent to another service
   promise: docs/client.md, "only to the service that issued it"
-  file: files/delivery/secrets-for-vm
+  file: files/client/egi_secrets_client/base/cached_logins.py
   old: each.service == url.lower() and
   new: ""
   test: tests/integration/fedcloud_client/test_logins.py::test_a_kept_login_is_sent_to_no_other_service
 - fault: A locker outlives the kept login that created it, and ends early
   promise: docs/client.md, Lockers
-  file: files/client/egi_secrets_client/lockers.py
+  file: files/client/egi_secrets_client/commands/lockers.py
   old: if wanted <= left or
   new: if wanted or
   test: tests/integration/fedcloud_client/test_logins.py::test_a_locker_is_covered_by_its_login_and_logout_says_what_ends
 - fault: A secret sets PATH for the command of `run`
   promise: docs/client.md, Run a command with secrets
-  file: files/client/egi_secrets_client/run.py
+  file: files/client/egi_secrets_client/formats/variables.py
   old: PREFIX = "SECRET_"
   new: PREFIX = ""
   test: tests/integration/fedcloud_client/test_run.py::test_values_get_a_prefix_and_tokens_are_taken_out
 - fault: The command of `run` gets the user's tokens
   promise: docs/client.md, Run a command with secrets
-  file: files/client/egi_secrets_client/run.py
+  file: files/client/egi_secrets_client/commands/run.py
   old: name.upper() not in TOKENS
   new: name
   test: tests/integration/fedcloud_client/test_run.py::test_values_get_a_prefix_and_tokens_are_taken_out

@@ -1,4 +1,4 @@
-# Faults of the clients that try the nodes.
+# Faults of the users' commands. A test that runs the single file secrets-for-vm needs its fault in that file.
 - fault: secrets-for-vm tries EGI's nodes for another service
   promise: docs/failover.md, "only for this address"
   file: files/delivery/secrets-for-vm
@@ -7,15 +7,15 @@
   test: tests/unit/test_client_nodes.py::test_these_nodes_are_for_no_other_address
 - fault: The commands trust a host that only has the name of a node
   promise: docs/failover.md, "a certificate for the generic name"
-  file: files/delivery/secrets-for-vm
-  old: 'lambda sock, **_: ssl.SSLContext.wrap_socket(tls, sock, server_hostname=name)'
-  new: 'tls.wrap_socket'
+  file: files/client/egi_secrets_client/base/transport.py
+  old: 'lambda sock, **_: ssl.SSLContext.wrap_socket(context, sock, server_hostname=name)'
+  new: 'context.wrap_socket'
   test: tests/integration/test_client_failover.py::test_a_node_with_a_certificate_for_its_own_name_only_gets_no_request[fedcloud]
-- fault: secrets-for-vm follows a redirect, and uses a locker twice
+- fault: secrets-for-vm repeats a request, and uses a locker twice
   promise: docs/failover.md, "sent once"
   file: files/delivery/secrets-for-vm
-  old: 'HTTPSHandler(context=tls), redirects)'
-  new: 'HTTPSHandler(context=tls))'
+  old: 'request if repeatable else PING'
+  new: 'request'
   test: tests/integration/test_client_failover.py::test_a_locker_is_used_once_if_the_answer_is_lost[wrap-redirect]
 - fault: A VM reports a theft after it has lost the answer
   promise: docs/failover.md, "sent once"
@@ -23,3 +23,33 @@
   old: 'if sent:'
   new: 'if False:'
   test: tests/integration/test_client_failover.py::test_a_vm_does_not_send_a_token_again_that_it_has_used_up[lost]
+- fault: A read of a locker is sent without a ping, and may be repeated
+  promise: docs/failover.md, "sent once"
+  file: files/client/egi_secrets_client/base/service.py
+  old: ' and token in self.unlimited'
+  new: ''
+  test: tests/integration/fedcloud_client/test_connections.py::test_only_plain_reads_with_unlimited_uses_have_no_ping
+- fault: Undo overwrites the later change of somebody else
+  promise: docs/client.md, Undo a change
+  file: files/client/egi_secrets_client/commands/write.py
+  old: 'fingerprint(current) != saved.after and not force'
+  new: 'False'
+  test: tests/integration/fedcloud_client/test_undo.py::test_a_later_change_is_overwritten_only_with_force_and_can_be_brought_back
+- fault: Undo offers an older copy after a change that has none
+  promise: docs/client.md, Undo a change
+  file: files/client/egi_secrets_client/store/changes.py
+  old: 'if copy or older:'
+  new: 'if copy:'
+  test: tests/integration/fedcloud_client/test_undo.py::test_copying_ends_after_10_mb_and_an_older_copy_is_not_offered
+- fault: A failed pipe erases a password
+  promise: docs/client.md, Scripts
+  file: files/client/egi_secrets_client/commands/write.py
+  old: 'elif empty_input:'
+  new: 'elif False:'
+  test: tests/integration/fedcloud_client/test_changes.py::test_after_a_failed_command_a_secret_changes_only_with_force
+- fault: A command revokes the login that its new locker needs
+  promise: docs/client.md, Lockers
+  file: files/client/egi_secrets_client/store/lockers.py
+  old: 'temporary.discard('
+  new: 'temporary.add('
+  test: tests/integration/fedcloud_client/test_logins.py::test_a_command_revokes_its_own_login_unless_a_locker_needs_it

@@ -11,8 +11,8 @@ from contextlib import contextmanager
 from pathlib import Path
 
 import pytest
-from egi_secrets_client.destination import destination
-from egi_secrets_client.messages import ProblemError
+from egi_secrets_client.base.messages import ProblemError
+from egi_secrets_client.formats.destination import destination
 
 OLD, OTHER = "the old value", 12345
 as_root = pytest.mark.skipif(os.geteuid() != 0, reason="needs another user")

@@ -5,8 +5,9 @@ from __future__ import annotations
 import json
 
 import pytest
-from egi_secrets_client import output, reading, values
-from egi_secrets_client.messages import ProblemError
+from egi_secrets_client.base import values
+from egi_secrets_client.base.messages import ProblemError
+from egi_secrets_client.formats import output, reading
 
 
 @pytest.fixture
@@ -75,6 +76,9 @@ def test_a_key_that_is_there_twice_gets_a_warning(read, capsys, name, text):
         ("f.json", '{"k": ["\\ud800horse"]}'),
         ("f.json", "{}"),
         ("f.json", b'{"k": "horse\xff"}'),
+        ("f.yaml", "{user: ada, password:horse}"),
+        ("f.yaml", "{password=horse}"),
+        (".env", "k=`x #horse`"),
         (".env", "k='horse"),
         (".env", 'k="ho"rse'),
         (".env", "k=v\nhorse"),
@@ -89,3 +93,13 @@ def test_what_would_be_misread_is_refused_without_its_content(read, name, text):
 @pytest.mark.parametrize("text", ["12345e67", "0012.50", "1_000", "nan", "1,000", " a ", "007"])
 def test_the_table_shows_a_value_as_it_is_stored(text):
     assert output.table({text: text}).splitlines()[2].count(text) == 2
+
+
+@pytest.mark.parametrize(("text", "warns"), [("False", True), ("~", True), ("'False'", False), ("false", False)])
+def test_a_boolean_or_null_that_stays_text_gets_a_warning(read, capsys, text, warns):
+    read("f.yaml", f"a: b\nk: {text}")
+    assert ("Line 2 has a value that is stored as text" in capsys.readouterr().err) == warns
+
+
+def test_backticks_are_stored_with_a_warning(read, capsys):
+    assert (read(".env", "k=`x` # a `note`"), "backticks" in capsys.readouterr().err) == ({"k": "`x`"}, True)

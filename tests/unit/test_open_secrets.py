@@ -1,4 +1,4 @@
-"""secrets-for-vm has the program that ruff and mypy have checked."""
+"""secrets-for-vm has the code that ruff and mypy have checked."""
 
 from __future__ import annotations
 
@@ -11,7 +11,8 @@ PROGRAM = runpy.run_path(str(EMBED["COMMAND"]))["PROGRAM"]
 
 
 def test_the_copy_is_fresh():
-    assert EMBED["program"]() == PROGRAM, "Edit files/delivery/open_secrets.py, and run: python .ci/embed.py"
+    built = {EMBED["VERSION_FILE"]: EMBED["version_module"](), EMBED["COMMAND"]: EMBED["command"]()}
+    assert [file.name for file, text in built.items() if file.read_text() != text] == [], "Run: python .ci/embed.py"
 
 
 def test_the_copy_has_the_syntax_of_python_3_6():

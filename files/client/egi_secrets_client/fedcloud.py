@@ -5,38 +5,63 @@ from __future__ import annotations
 import gc
 import os
 import sys
+from contextlib import suppress
+from pathlib import Path
+from typing import NoReturn
+
+from .base.messages import ProblemError, UsageError, tell
+from .base.settings import setting
 
 
 def cli() -> None:
     """Run the command. Exit code 2 is a mistake on the command line, and 1 any other error."""
     words = sys.argv[2:] if sys.argv[1:2] == ["--"] else sys.argv[1:]
     if words[:1] != ["secret"]:
-        from . import egi
+        from .commands import egi
 
         egi.main(words)
         return
 
     gc.disable()  # the collector would search the modules again and again, for a seventh of the time of a `get`
-    from . import arguments, commands, messages
+    import click
+
+    from .commands.group import explain, secret
 
     gc.freeze()
     gc.enable()
     try:
-        given = arguments.parse(commands.SECRET, words[1:])
-        given.run(given)
+        with suppress(click.exceptions.Exit), secret.make_context("fedcloud secret", words[1:]) as context:  # Exit: --help
+            secret.invoke(context)
         if sys.stdout:
             sys.stdout.flush()
-    except messages.UsageError as error:
-        print(f"Error: {error}", file=sys.stderr)
+    except (UsageError, click.UsageError) as error:
+        tell(f"Error: {explain(error) if isinstance(error, click.UsageError) else error}")
         sys.exit(2)
-    except messages.ProblemError as error:
-        messages.fail(str(error))
+    except ProblemError as error:
+        _fail(str(error))
     except RecursionError:
-        messages.fail("A value has several hundred levels, or contains itself. Store it as text")
+        _fail("A value has several hundred levels, or contains itself. Store it as text")
     except OSError as error:
         os.dup2(os.open(os.devnull, os.O_WRONLY), 1)  # otherwise Python writes the output again when it ends
         if isinstance(error, BrokenPipeError):  # the reader, such as `head`, has all that it wants
             sys.exit(1)
-        messages.fail(f"{error.filename or 'Standard output'}: {error.strerror}")
-    except KeyboardInterrupt:
+        _fail(f"{error.filename or 'Standard output'}: {error.strerror}")
+    except (KeyboardInterrupt, EOFError):
         sys.exit("\nAborted!")
+
+
+def _fail(text: str) -> NoReturn:
+    """Write an error to the log of EGI's client, print it, and exit with 1."""
+    import logging.config
+
+    os.umask(0o077)
+    with suppress(Exception):  # a log that cannot be written must not hide the error
+        where = {name: setting(name) for name in ("log_file", "log_level")}
+        Path(where["log_file"]).parent.mkdir(parents=True, exist_ok=True)
+        if Path(setting("log_config_file")).is_file():
+            logging.config.fileConfig(setting("log_config_file"), defaults=where)
+        else:
+            logging.basicConfig(filename=where["log_file"], level=where["log_level"].upper())
+        logging.raiseExceptions = False
+        logging.getLogger("fedcloudclient").error(text)
+    sys.exit(f"Error: {text}")

@@ -1,1 +1,183 @@
-../../delivery/secrets-for-vm
+"""Make the user data that gives secrets to a VM. Needs only Python 3.9 or newer. docs/vm-secrets.md describes its use.
+
+The user data contains no secret. For each secret it has a token that can be used once, to open a copy which the service
+keeps for a limited time (response wrapping). On the VM, a program opens the copies and writes the values to files.
+"""
+
+from __future__ import annotations
+
+import argparse
+import codecs
+import hashlib
+import re
+import ssl
+import sys
+from contextlib import closing
+from datetime import datetime, timezone
+from pathlib import Path
+
+from .base.addresses import service_url
+from .base.device_login import log_in_with_code
+from .base.durations import DURATION_HELP, seconds_in
+from .base.messages import ProblemError
+from .base.service import Service
+from .base.version import VERSION
+from .vm.keys import check_keys
+from .vm.user_data import cloud_config, combine, tokens, vm_files
+from .vm.wrapping import Secret, Wrapper, wait_until_opened
+
+TOKEN = re.compile(r'"([^"]+)": \{\s*"token": "([^"]+)",\s*"until": "([^"]+)"')
+NAME = re.compile(r"[A-Za-z0-9_-][A-Za-z0-9_.-]{0,254}")
+CERTIFICATE = re.compile(r"-----BEGIN CERTIFICATE-----[\sA-Za-z0-9+/=]+-----END CERTIFICATE-----")
+FIRST_LINES = ("#cloud-config", "#!", "#include", "#cloud-boothook", "#part-handler", "## template: jinja")  # of cloud-init
+MAX_USER_DATA = 49149  # bytes: OpenStack takes 65535 in base64
+
+
+def user_data(service: Service, secrets: list[Secret], options: argparse.Namespace) -> str:
+    """Return what the program prints. It is compressed only if it would be too large."""
+    if options.tokens:
+        return tokens(secrets)
+    files = vm_files(service, options.ca_file, secrets, options.service)
+    if not options.cloud_config:
+        return cloud_config(files, options.service)
+    plain = combine(options.cloud_config, files, options.service, compress=False)
+    return plain if len(plain) < options.max_size else combine(options.cloud_config, files, options.service, compress=True)
+
+
+def check_size(service: Service, options: argparse.Namespace) -> None:
+    """Refuse user data that the cloud would refuse, before there are tokens. Made-up ones are a little longer."""
+    folder = f"secrets/users/{hashlib.sha512().hexdigest()[:86]}/"  # compresses as badly as a subject
+    made_up = [Secret(name, folder + path, "x" * 120, datetime.now(timezone.utc)) for name, path in options.secrets]
+    size = len(user_data(service, made_up, options)) + len("\n")
+    if size > options.max_size:
+        advice = "Make the file of --cloud-config smaller, or give --max-size for another cloud"
+        if len(options.ca_file or "") > size / 2:
+            advice = "Give --ca-file only the CA of the service. For a public CA, leave it out"
+        raise ProblemError(f"The user data would have {size} bytes, and the limit is {options.max_size}. {advice}")
+
+
+def named(text: str) -> tuple[str, str]:
+    """Return name and path of a secret from the command line."""
+    name, path = text.split("=", 1) if re.match("[^/=]*=", text) else ("", text)
+    path = path.strip("\r\n/")
+    name = name or path.rpartition("/")[2]
+    if {"", ".", ".."} & set(path.split("/")) or not path.isprintable() or not NAME.fullmatch(name):
+        raise argparse.ArgumentTypeError(f"{text!r}: write NAME=PATH, with a NAME of letters, digits, '.', '_' and '-'")
+    return name, path
+
+
+def unit(text: str) -> str:
+    """Return the full name of a systemd service."""
+    if not re.fullmatch(r"\w[\w@.-]*", text, re.ASCII):
+        raise argparse.ArgumentTypeError(f"{text!r} is not the name of a service")
+    return text if text.endswith(".service") else f"{text}.service"
+
+
+def duration(text: str) -> str:
+    """Return a duration such as 90s, 2h30m or 1d as the server reads it. A number alone counts seconds."""
+    if (seconds := seconds_in(text)) is None:
+        raise argparse.ArgumentTypeError(f"{text!r} {DURATION_HELP}")
+    return f"{seconds}s"
+
+
+def read(path: str) -> bytes:
+    """Return the content of a file."""
+    try:
+        return Path(path).read_bytes()
+    except OSError as error:
+        raise argparse.ArgumentTypeError(f"cannot read {path}: {error.strerror}") from error
+
+
+def decoded(data: bytes, errors: str = "strict") -> str:
+    """Return the text of a file as editors save it: UTF-8 or UTF-16, with or without a byte order mark, any line ends."""
+    utf_16 = data.startswith((codecs.BOM_UTF16_LE, codecs.BOM_UTF16_BE))
+    return re.sub("\r\n?", "\n", data.decode("utf-16" if utf_16 else "utf-8-sig", errors))
+
+
+def content(path: str) -> str:
+    """Return the text in a file."""
+    try:
+        return decoded(read(path))
+    except ValueError as error:
+        raise argparse.ArgumentTypeError(f"{path} is not text in UTF-8") from error
+
+
+def certificates(path: str) -> str:
+    """Return the certificates in a file of PEM or DER as PEM, without the text around them."""
+    data = read(path)
+    found = CERTIFICATE.findall(decoded(data, "replace")) or [ssl.DER_cert_to_PEM_cert(data)]
+    pem = "".join(re.sub(r"\s*\n\s*", "\n", each.strip()) + "\n" for each in found)
+    try:
+        ssl.create_default_context(cadata=pem)
+    except (ssl.SSLError, TypeError) as error:
+        raise argparse.ArgumentTypeError(f"{path} has no certificate, or a damaged one") from error
+    return pem
+
+
+def arguments() -> argparse.Namespace:
+    """Return the options of the command line."""
+    parser = argparse.ArgumentParser(
+        description="Make the user data that gives secrets to a VM. It contains no secret, only tokens that work once.",
+        epilog="Login: FEDCLOUD_LOCKER_TOKEN, VAULT_TOKEN, VAULT_ROLE_ID with VAULT_SECRET_ID, or OIDC_ACCESS_TOKEN, the "
+        "first that is set; otherwise that of `fedcloud secret`, such as FEDCLOUD_VAULT_TOKEN or its cached login. "
+        "Service: VAULT_ADDR, or else FEDCLOUD_VAULT_ENDPOINT. Its nodes: EGI_SECRETS_NODES=ADDRESS=NODE,NODE.",
+    )
+    add = parser.add_argument
+    place = "path as for `fedcloud secret`, or secrets/vos/VO/PATH. NAME: its name on the VM. Default: the last part"
+    add("secrets", nargs="*", type=named, metavar="[NAME=]PATH", help=place)
+    add("--within", type=duration, default="1h", metavar="TIME", help="for the VM to open the secrets. Default: %(default)s")
+    add("--service", action="append", default=[], type=unit, help="a systemd service on the VM that gets the secrets")
+    add("--cloud-config", type=content, metavar="FILE", help="your own user data, which is included")
+    add("--ca-file", type=certificates, metavar="FILE", help="CA of the service. Default: the system's CAs")
+    add("--max-size", type=int, default=MAX_USER_DATA, metavar="BYTES", help="of the user data. Default: OpenStack's")
+    add("--tokens", action="store_true", help="only make new tokens, for `open-secrets -` on a VM that has this user data")
+    add("--wait", type=content, metavar="FILE", help="wait until the secrets in this user data were opened")
+    add("--login", metavar="VO", help="only log in as a member of a VO, without a browser here, and print the VAULT_TOKEN")
+    add("--version", action="version", version=f"secrets-for-vm, version {VERSION}")
+    options = parser.parse_args()
+    if [bool(options.secrets), options.wait is not None, bool(options.login)].count(True) != 1:
+        parser.error("give either the PATH of a secret or --wait FILE or --login VO")
+    if options.wait is not None and not TOKEN.search(options.wait):
+        parser.error("the file for --wait has no tokens. Give it the user data that this program made")
+    names = [name for name, _ in options.secrets]
+    if len(set(names)) < len(names):
+        parser.error("two secrets have the same name. Write NAME=PATH")
+    if options.cloud_config and not options.cloud_config.lstrip().lower().startswith(FIRST_LINES):
+        parser.error("the first line of the file for --cloud-config must be #cloud-config or begin with #!")
+    return options
+
+
+def run(service: Service, options: argparse.Namespace) -> None:
+    """Wrap the secrets and print the user data, wait until they were opened, or log in."""
+    if options.login:
+        print(log_in_with_code(service, options.login))
+        return
+    if options.wait:
+        opened = [wait_until_opened(service, *found) for found in TOKEN.findall(options.wait)]
+        sys.exit(not all(opened))
+    # All checks come before the first token, because the operators get an alert for one that nobody opens.
+    check_size(service, options)
+    wrapper = Wrapper(service)
+    sizes = {name: wrapper.sizes(path) for name, path in options.secrets}
+    check_keys(sizes, for_systemd=bool(options.service), only_tokens=options.tokens)
+    secrets = [wrapper.wrap(name, path, options.within) for name, path in options.secrets]
+    for one in secrets:
+        print(f"{one.path}: can be opened once, until {one.until:%Y-%m-%d %H:%M} UTC", file=sys.stderr)
+    print(user_data(service, secrets, options))
+
+
+def main() -> None:
+    """Run the command. An error is one line."""
+    options = arguments()
+    try:
+        url, context = service_url(prefer_vault_addr=True), ssl.create_default_context(cadata=options.ca_file)
+        with closing(Service(url, context, "Give --ca-file the CA of the service")) as service, service.errors_explained():
+            run(service, options)
+    except KeyboardInterrupt:
+        sys.exit(130)
+    except ProblemError as problem:
+        sys.exit(f"Error: {problem}")
+
+
+if __name__ == "__main__":
+    main()

@@ -1,7 +1,7 @@
 """Corrects errors of EGI's fedcloudclient for the programs that import it. `fedcloud secret` does not use it.
 
 Python imports this file at every start (fedcloudclient_mend.pth). It only installs a hook, which loads the corrections when
-a program imports fedcloudclient. `python -m fedcloudclient_mend` lists the errors that remain.
+a program imports fedcloudclient. `python -I -m fedcloudclient_mend` lists the errors that remain.
 """
 
 from __future__ import annotations

@@ -95,7 +95,7 @@ def test_an_interrupted_installation_is_completed(lab: Lab, ada: Account) -> Non
     home = lab.ssh("vm", "readlink --canonicalize /opt/fedcloudclient/current").strip()
     lab.ssh("vm", f"rm -r {home}/complete {home}/lib/python3*/site-packages/click")
     lab.play("deploy/client.yml")
-    assert "version" in ada.run("fedcloud --version")
+    assert "openstack" in ada.run("fedcloud --help")
 
 
 @pytest.mark.long
@@ -249,6 +249,10 @@ def test_from_login_to_logout(lab: Lab, ada: Account, personas: Personas) -> Non
     done = dan.try_device_login("fedcloud secret login", "dan")
     assert done.code == 0, done.output
     assert dan.run("fedcloud secret put first/one k=v; fedcloud secret list --recursive") == "first/one\n"
+    assert "dropped 'k'" in dan.run("fedcloud secret put first/one slip=1")
+    dan.run("fedcloud secret undo first/one; fedcloud secret patch first/one more=2")
+    assert dan.try_run("false | fedcloud secret put first/one k=-").code == 1
+    assert dan.run("fedcloud secret get first/one -f env") == "SECRET_K='v'\nSECRET_MORE='2'\n"
     assert "can be opened once" in dan.run("secrets-for-vm first/one > /dev/null; fedcloud secret delete first/one")
     assert ada.try_run("ls /home/dan/.config/fedcloud/logins").code != 0
     locker = {"FEDCLOUD_LOCKER_TOKEN": dan.run("fedcloud secret locker create --ttl 2h").strip()}

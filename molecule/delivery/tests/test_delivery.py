@@ -99,6 +99,8 @@ def test_with_python_3_9_secret_works_and_the_other_subcommands_say_why_not(lab:
     done = ada.try_device_login("fedcloud secret login", "ada", {"FEDCLOUD_VAULT_ENDPOINT": SERVICE})
     assert done.code == 0, done.output
     script = """echo 'pin: 012345' | fedcloud secret put old/pin - -e phrase
+        fedcloud secret patch old/pin pin=wrong -e phrase
+        fedcloud secret undo old/pin 2> /dev/null
         fedcloud secret get old/pin -d phrase -f yaml
         fedcloud secret run old/pin -d phrase -- printenv SECRET_PIN
         fedcloud secret list --recursive old

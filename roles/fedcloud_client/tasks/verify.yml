@@ -1,8 +1,8 @@
-# On Python 3.11, --version loads all of EGI's client. `nobody` has no home for its log.
+# On Python 3.11, `fedcloud --help` loads all of EGI's client.
 - name: Start both parts of the command as an ordinary user
   ansible.builtin.command:
-    argv: [runuser, -u, nobody, --, env, HOME=/nonexistent, FEDCLOUD_LOG_FILE=/dev/null, sh, -ec,
-           /usr/local/bin/fedcloud secret --help; /usr/local/bin/fedcloud --version]
+    argv: [runuser, -u, nobody, --, env, HOME=/nonexistent, sh, -ec,
+           /usr/local/bin/fedcloud secret --help; /usr/local/bin/fedcloud --help]
     chdir: /
   changed_when: false
 

@@ -12,7 +12,14 @@ __fedcloud_client_installed: "{{ python_environment_check is not changed }}"  # 
 
 # The packages that pipx installs too. The .pth files are last, because they import the packages.
 __fedcloud_client_source: "{{ role_path | dirname | dirname }}/files/client"
-__fedcloud_client_folders: [egi_secrets_client, fedcloudclient_mend]
+__fedcloud_client_folders:
+  - egi_secrets_client
+  - egi_secrets_client/base
+  - egi_secrets_client/commands
+  - egi_secrets_client/formats
+  - egi_secrets_client/store
+  - egi_secrets_client/vm
+  - fedcloudclient_mend
 __fedcloud_client_files: >-
   {% set files, sources = [], [] -%}
   {% for folder in __fedcloud_client_folders -%}
@@ -34,7 +41,7 @@ __fedcloud_client_ca_dir: /usr/local/share/ca-certificates
 __fedcloud_client_ca_store: /etc/ssl/certs
 __fedcloud_client_ca_prefix: secret-management-service
 __fedcloud_client_profile: /etc/profile.d/fedcloudclient.sh
-# As DEFAULT_NODES in secrets-for-vm.
+# As DEFAULT_NODES in files/client/egi_secrets_client/base/addresses.py.
 __fedcloud_client_known_nodes:
   https://vault.services.fedcloud.eu:8200:
     - https://vault-iisas.services.fedcloud.eu:8200

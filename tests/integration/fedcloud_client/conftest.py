@@ -1,12 +1,17 @@
 from __future__ import annotations
 
+import io
+import os
 import secrets
+import sys
 from collections.abc import Iterator
 from pathlib import Path
+from unittest import mock
 
 import pytest
+from egi_secrets_client import fedcloud, secrets_for_vm
 
-from tests.integration.fedcloud_client.user import User
+from tests.integration.fedcloud_client.user import Done, User
 from tests.integration.test_access import Service, running
 
 
@@ -19,3 +24,37 @@ def client_service(tmp_path_factory: pytest.TempPathFactory) -> Iterator[Service
 @pytest.fixture
 def user(client_service: Service, tmp_path: Path) -> User:
     return User(client_service, tmp_path, f"{secrets.token_hex(8)}@egi.eu")
+
+
+@pytest.fixture
+def quick_user(client_service: Service, tmp_path: Path, monkeypatch, capfdbinary) -> User:
+    """A user whose commands run in this process, which is ten times as fast. The first word can be `secrets-for-vm`."""
+    config = tmp_path / ".config/fedcloud"
+    replaced = {
+        "base.settings.CONFIG": config,
+        "base.cached_logins.LOGINS": config / "logins",
+        "store.undo_journal.JOURNALS": config / "undo",
+        "store.encryption.ITERATIONS": 1,
+    }
+    for name, value in replaced.items():
+        monkeypatch.setattr(f"egi_secrets_client.{name}", value)
+    monkeypatch.chdir(tmp_path)
+
+    class QuickUser(User):
+        def tries(self, *words, stdin=b"", **variables) -> Done:
+            is_for_vm, code = words[0] == "secrets-for-vm", 0
+            argv = [*words] if is_for_vm else ["fedcloud", "secret", *words]
+            log = {"FEDCLOUD_LOG_FILE": os.devnull, "FEDCLOUD_LOG_CONFIG_FILE": os.devnull}
+            with (
+                mock.patch.dict(os.environ, self.variables | log | variables, clear=True),
+                mock.patch.multiple(sys, argv=argv, stdin=io.TextIOWrapper(io.BytesIO(stdin))),
+                mock.patch("os.umask"),
+            ):
+                try:
+                    (secrets_for_vm.main if is_for_vm else fedcloud.cli)()
+                except SystemExit as end:
+                    code = end.code
+            out, said = capfdbinary.readouterr()
+            return Done(1, out, f"{said.decode()}{code}\n") if isinstance(code, str) else Done(code, out, said.decode())
+
+    return QuickUser(client_service, tmp_path, f"{secrets.token_hex(8)}@egi.eu")

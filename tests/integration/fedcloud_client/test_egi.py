@@ -9,6 +9,7 @@ import sysconfig
 
 import pytest
 
+from ansible_collections.egi.secrets.plugins.module_utils.node.version import VERSION
 from tests.integration.fedcloud_client.user import COMMAND, PACKAGE, published
 
 pytestmark = pytest.mark.long
@@ -40,7 +41,7 @@ def test_they_get_the_service_and_the_login_of_secret(run):
 
 def test_they_find_the_openstack_that_is_installed_with_them(run):
     show = "import atexit, os; atexit.register(lambda: print(os.environ['PATH'])); import egi_secrets_client.__main__"
-    assert run(sys.executable, "-c", show, "--version").stdout.split()[-1] == f"/nowhere:{sysconfig.get_path('scripts')}"
+    assert run(sys.executable, "-c", show, "--help").stdout.split()[-1] == f"/nowhere:{sysconfig.get_path('scripts')}"
 
 
 @pytest.mark.parametrize("words", ["token check", "secret list"])
@@ -60,10 +61,20 @@ def test_the_account_of_the_agent_is_saved_and_no_token(run, tmp_path, words):
 def test_secret_imports_nothing_of_them(run):
     imported = run(sys.executable, "-X", "importtime", *COMMAND[1:], "secret", "get", "x", FEDCLOUD_VAULT_TOKEN="t").stderr
     names = {line.split()[-1] for line in imported.splitlines()}
-    assert "egi_secrets_client.folder" in names
-    assert names & {"fedcloudclient", "click", "requests", "yaml", "cryptography", "liboidcagent", "email.mime"} == set()
+    assert "egi_secrets_client.store.folder" in names
+    assert (
+        names & {"fedcloudclient", "urllib.request", "requests", "yaml", "cryptography", "liboidcagent", "email.mime"}
+        == set()
+    )
 
 
 def test_without_them_the_command_says_so(run):
     done = run(*COMMAND, "openstack", "server", "list", PYTHONPATH=str(PACKAGE))
-    assert (done.returncode, "need Python 3.11" in done.stderr) == (1, True)
+    assert (done.returncode, "fedcloudclient is not installed" in done.stderr) == (1, True)
+    assert "Python" not in run(*COMMAND, "--help", PYTHONPATH=str(PACKAGE)).stdout
+
+
+def test_help_and_version_need_no_writable_home(run):
+    shown, version = (run(*COMMAND, option, HOME="/dev/null").stdout for option in ("--help", "--version"))
+    assert ("openstack" in shown, "Store and read secrets" in shown) == (True, True)
+    assert version == f"fedcloud, version 1.4.7\negi-secrets-client, version {VERSION}\n"

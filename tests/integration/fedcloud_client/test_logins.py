@@ -11,7 +11,7 @@ import pytest
 
 from ansible_collections.egi.secrets.plugins.module_utils.errors import RefusedError
 from tests.integration import broken_network as network
-from tests.integration.fedcloud_client.user import mytoken_server, published
+from tests.integration.fedcloud_client.user import User, mytoken_server, published
 from tests.integration.plugins import REPOSITORY
 from tests.integration.test_access import MEMBER, READER, VO, WRITER
 
@@ -47,6 +47,9 @@ def test_members_and_writers_log_in_for_their_vos(user):
     user.logs_in("--vo", "vo.reading.egi.eu", entitlements=[READER])
     assert "vo.reading.egi.eu.writers" in user.tries("put", "--vo", "vo.reading.egi.eu", "x", "k=v").said
     user.logs_in("--vo", "vo.reading.egi.eu.writers", entitlements=[READER, WRITER])
+    assert user.tries("put", "--vo", "vo.reading.egi.eu.writers", "x", "k=v").said.endswith(
+        "write: --vo vo.reading.egi.eu\n"
+    )
 
     for vo in (VO, "vo.reading.egi.eu"):
         user.runs("put", "--vo", vo, user.subject, f"k={vo}")
@@ -70,25 +73,13 @@ def test_members_and_writers_log_in_for_their_vos(user):
     ids=str,
 )
 def test_a_kept_login_never_stands_in_for_another_one_that_fails(user, variables, words):
-    keep(user)
+    user.caches_login()
     done = user.tries("put", "x", "k=v", **variables)
     assert (done.code, words in done.said, user.stored("x")) == (1, True, None), done.said
 
 
-def keep(user, **changes):
-    """Keep a login as `login` does, without the wait for its poll."""
-    token = user.service.device(user.subject, "personal", None)
-    login = {"service": user.variables["VAULT_ADDR"], "vo": "", "subject": user.subject, "token": token, "until": 2**40}
-    file = user.home / ".config/fedcloud/logins/1.jsonl"
-    file.parent.mkdir(parents=True)
-    file.touch(0o600)
-    file.write_text(json.dumps(login | changes) + "\n")
-    del user.variables["OIDC_ACCESS_TOKEN"]
-    return file
-
-
 def test_a_kept_login_is_sent_to_no_other_service(user, authority):
-    file = keep(user)
+    file = user.caches_login()
     with network.relay(user.service.server.cluster.servers[0], authority) as other:
         there = {"VAULT_ADDR": f"https://localhost:{other.server_port}", "SSL_CERT_FILE": str(authority.ca_file)}
         said = [user.tries(*words, **there).said for words in (["list"], ["locker", "create"], ["logout"])]
@@ -98,13 +89,13 @@ def test_a_kept_login_is_sent_to_no_other_service(user, authority):
 
 
 def test_a_login_that_others_can_read_is_not_used_but_ended(user):
-    keep(user).chmod(0o640)
+    user.caches_login().chmod(0o640)
     assert "Another user can read" in user.tries("list").said
     assert "Ended the login" in user.tries("logout").said
 
 
 def test_a_login_that_has_ended_says_so(user):
-    keep(user, until=0)
+    user.caches_login(until=0)
     assert user.tries("list").said == "Error: Your login has ended at 1970-01-01 00:00 UTC. Run: fedcloud secret login\n"
 
 
@@ -112,7 +103,7 @@ def test_a_locker_is_covered_by_its_login_and_logout_says_what_ends(user):
     user.logs_in()
     (first,) = kept(user).values()
     refused = user.tries("locker", "create", "--ttl", "24h")
-    assert (refused.code, refused.out, "Give --ttl 23h5" in refused.said) == (1, b"", True), refused.said
+    assert (refused.code, refused.out, "Leave --ttl out" in refused.said) == (1, b"", True), refused.said
     lockers = [user.locker(*options)["FEDCLOUD_LOCKER_TOKEN"] for options in ([], ["--ttl", "10m"])]
     assert DAY - 600 < user.about(lockers[0])["ttl"] <= user.about(first)["ttl"], "the short locker has not cut the login"
     user.logs_in()
@@ -129,9 +120,9 @@ def test_a_locker_is_covered_by_its_login_and_logout_says_what_ends(user):
 
 
 def test_a_login_stays_kept_if_the_service_cannot_end_it(user):
-    file = keep(user, service="https://localhost:1")
+    file = user.caches_login(service="https://localhost:1")
     done = user.tries("logout", VAULT_ADDR="https://localhost:1")
-    assert (done.code, "is still kept" in done.said, file.exists()) == (1, True, True)
+    assert (done.code, "is still cached" in done.said, file.exists()) == (1, True, True)
 
 
 def test_an_access_token_covers_a_long_locker(user):
@@ -150,7 +141,7 @@ def test_mytoken_comes_before_the_access_token(user):
 
 
 def test_an_agent_that_is_gone_hides_a_kept_login_only_if_its_account_is_named(user):
-    keep(user)
+    user.caches_login()
     gone = {"OIDC_SOCK": str(user.home / "gone"), "PYTHONPATH": f"{user.variables['PYTHONPATH']}:{published()}"}
     user.runs("put", "x", "k=v", **gone)
     assert "oidc-agent gave no access token" in user.tries("get", "x", "--oidc-agent-account", "egi", **gone).said
@@ -198,3 +189,47 @@ def test_an_unknown_ca_is_one_line_with_the_variable_that_helps(user, nodes):
     )
     for name in ("SSL_CERT_FILE", "REQUESTS_CA_BUNDLE", "CURL_CA_BUNDLE", "VAULT_CACERT"):
         user.runs("put", "x", "k=v", **given, **{name: ca})
+
+
+@pytest.mark.parametrize(
+    ("words", "revoked"),
+    [("get db", 1), ("get none", 1), ("run db -- true", 1), ("locker create --num-uses -1", 1), ("locker create", 0)],
+)
+def test_a_command_revokes_its_own_login_unless_a_locker_needs_it(user, words, revoked):
+    user.store("db", {"k": "v"})
+    with user.audited() as requests:
+        user.tries(*words.split())
+    assert requests.count(("update", "auth/token/revoke-self")) == revoked
+
+
+def test_the_user_is_told_that_a_mytoken_was_rotated(user):
+    with mytoken_server({"access_token": user.variables["OIDC_ACCESS_TOKEN"], "token_update": {"mytoken": "horse"}}) as url:
+        done = user.tries("put", "x", "k=v", FEDCLOUD_MYTOKEN="my-token", FEDCLOUD_MYTOKEN_SERVER=url)
+    assert (done.code, "rotated" in done.said, "horse" in done.said) == (0, True, False)
+
+
+def for_vm(user, **variables):
+    """Run the single file with only the standard library, and return its messages. It can reach no other host."""
+    command = [sys.executable, "-IS", REPOSITORY / "files/delivery/secrets-for-vm", "db"]
+    given = user.variables | {"https_proxy": "http://127.0.0.1:1", "no_proxy": "localhost"} | variables
+    return subprocess.run(command, env=given, capture_output=True, text=True, check=False).stderr
+
+
+@pytest.mark.parametrize("source", ["variables", "config.yaml"])
+def test_secrets_for_vm_uses_the_settings_of_fedcloud_before_a_cached_login(user, source):
+    user.store("db", {"k": "v"})
+    User(user.service, user.home, "another@egi.eu").caches_login()
+    token, url = user.service.login_with(user.variables.pop("OIDC_ACCESS_TOKEN")), user.variables.pop("VAULT_ADDR")
+    if source == "variables":
+        user.variables |= {"FEDCLOUD_VAULT_ENDPOINT": url, "FEDCLOUD_VAULT_TOKEN": token}
+    else:
+        (user.home / ".config/fedcloud/config.yaml").write_text(f"vault_endpoint: {url}\nvault_token: '{token}' # mine\n")
+    assert for_vm(user).startswith(f"secrets/users/{user.subject}/db: can be opened once")
+
+
+def test_secrets_for_vm_prefers_its_own_variables_and_sends_no_token_to_another_service(user):
+    user.store("db", {"k": "v"})
+    other = {"FEDCLOUD_VAULT_ENDPOINT": "https://localhost:1", "FEDCLOUD_VAULT_TOKEN": "s.horse"}
+    said = for_vm(user, **other)
+    assert (said.count("Warning"), "can be opened once" in said, "horse" in said) == (2, True, False), said
+    assert "No login found" in for_vm(user, OIDC_ACCESS_TOKEN="", **other)

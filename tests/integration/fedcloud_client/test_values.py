@@ -2,15 +2,11 @@
 
 from __future__ import annotations
 
-import io
 import json
-import os
 import stat
-import sys
 
 import pytest
 import yaml
-from egi_secrets_client.fedcloud import cli
 from hypothesis import HealthCheck, example, given, settings
 from hypothesis import strategies as st
 
@@ -59,19 +55,13 @@ def place(request, user):
 
 
 @pytest.fixture
-def call(user, place, monkeypatch, capfdbinary):
-    """Runs the command in this process, which is ten times as fast, and returns its output."""
-    monkeypatch.setattr(os, "environ", user.variables | place | {"FEDCLOUD_CONFIG_FILE": "none", "FEDCLOUD_LOG_FILE": "log"})
-    monkeypatch.setenv("FEDCLOUD_VAULT_ENDPOINT", user.variables["VAULT_ADDR"])
-    monkeypatch.setenv("REQUESTS_CA_BUNDLE", user.variables["SSL_CERT_FILE"])
-    monkeypatch.setattr("egi_secrets_client.encryption.ITERATIONS", 1)
-    monkeypatch.chdir(user.home)
+def call(quick_user, place):
+    """Runs a command that must succeed, and returns its output as bytes."""
 
     def run(*words, stdin=b""):
-        monkeypatch.setattr(sys, "argv", ["fedcloud", "secret", *words])
-        monkeypatch.setattr(sys, "stdin", io.TextIOWrapper(io.BytesIO(stdin)))
-        cli()
-        return capfdbinary.readouterr().out
+        done = quick_user.tries(*words, stdin=stdin, **place)
+        assert done.code == 0, done.said
+        return done.out
 
     return run
 
@@ -89,7 +79,7 @@ def test_any_text_comes_out_of_each_way_in(call, user, text, encrypted):
     keys = ["file", "stdin", "json", "yaml", "env", *["word"] * len(word)]
     into, out = (["-e", f"-{text}"], ["-d", f"-{text}"]) if encrypted else ([], [])
 
-    call("put", "x", "file=@text", "stdin=-", *into, "@f.json", "@f.yaml", "@.env", *word, stdin=text.encode())
+    call("put", "x", "file=@text", "stdin=-", "--force", *into, "@f.json", "@f.yaml", "@.env", *word, stdin=text.encode())
 
     assert json.loads(call("get", "x", "-f", "json", *out)) == dict.fromkeys(keys, text)
     assert yaml.safe_load(call("get", "x", "-f", "yaml", *out)) == dict.fromkeys(keys, text)
@@ -106,7 +96,7 @@ def test_any_bytes_come_out(call, user, data, encrypted):
     (user.home / "data").write_bytes(data)
     into, out = (["-e", "p"], ["-d", "p"]) if encrypted else ([], [])
 
-    call("put", "x", "file=@data", "stdin=-", "-b", *into, stdin=data)
+    call("put", "x", "file=@data", "stdin=-", "--force", "-b", *into, stdin=data)
 
     call("get", "x", "stdin", "-bo", "out", *out)
     assert (call("get", "x", "file", "-b", *out), (user.home / "out").read_bytes()) == (data, data)
@@ -148,6 +138,8 @@ def test_a_path_stays_as_it_is(call, path):
         ([b"password=Tr0ub4dor\xff"], b"", 1, "not text in UTF-8"),
         (["-"], b"password: *Tr0ub4dor", 1, "line 1"),
         (["-"], b"a: b\npassword: !Tr0ub4dor", 1, "line 2"),
+        (["-", "-e", "phrase"], b"{password:Tr0ub4dor}", 1, "The shell may have removed"),
+        (["password=@/dev/stdin"], b"", 1, "--force"),
         (["-", "other=1"], b"", 1, "is empty"),
         (["a=-", "b=-"], b"Tr0ub4dor", 1, "only once"),
         (["a=-"], b"Tr0ub4dor\xff", 1, "Add -b"),

@@ -6,6 +6,7 @@ import http.server
 import json
 import subprocess
 import sys
+import time
 from collections.abc import Iterator
 from contextlib import contextmanager
 from dataclasses import dataclass, field
@@ -96,6 +97,30 @@ class User:
                 self.service.checkin.confirm(said.split()[-1], self.subject, entitlements=entitlements)
             said += process.stderr.read().decode()
             return Done(process.wait(), process.stdout.read(), said)
+
+    def caches_login(self, vo: str = "", entitlements: list[str] | None = None, **changes: object) -> Path:
+        """Drop the access token, and cache a login as `login` does, without the wait for its poll. Return its file."""
+        token = self.service.device(self.subject, vo or "personal", entitlements)
+        login = {"service": self.variables["VAULT_ADDR"], "vo": vo, "subject": self.subject, "token": token, "until": 2**40}
+        file = self.home / f".config/fedcloud/logins/{time.time_ns()}.jsonl"
+        file.parent.mkdir(parents=True, exist_ok=True)
+        file.touch(0o600)
+        file.write_text(json.dumps(login | changes) + "\n")
+        self.variables.pop("OIDC_ACCESS_TOKEN", None)
+        return file
+
+    @contextmanager
+    def audited(self) -> Iterator[list[tuple[str, str]]]:
+        """Yield a list that afterwards has the operation and the path of each request in the audit log."""
+        requests: list[tuple[str, str]] = []
+        with (self.service.server.cluster.directory / "logs/audit.log").open() as log:
+            log.seek(0, 2)
+            yield requests
+            entries = [each["request"] for each in map(json.loads, log) if each["type"] == "request"]
+        requests += [(each["operation"], each["path"]) for each in entries]
+
+    def store(self, path: str, values: dict[str, Any]) -> None:
+        self.service.server.client().write(f"secrets/users/{self.subject}/{path}", values)
 
     def locker(self, *options: str) -> dict[str, str]:
         """Return the variable with a new locker."""

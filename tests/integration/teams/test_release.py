@@ -2,6 +2,10 @@
 
 from __future__ import annotations
 
+import json
+
+import pytest
+
 from tests.integration.teams.service import accessors
 from tests.integration.teams.test_approvals import MASTER, VALUE
 
@@ -15,3 +19,16 @@ def test_a_secret_is_released_after_another_member_has_seen_who_asks_and_approve
     assert (declined.returncode, asking.poll()) == (1, None)
     teams.ok(teams.token("ben"), f"echo yes | team-secrets approve {accessor}")
     assert asking.communicate(timeout=120)[0] == f"{VALUE}\n"
+
+
+@pytest.mark.long
+def test_a_nested_field_is_printed_as_json_also_at_the_rate_limit(teams):
+    value, quota = {"on": True, "hosts": ["a", None]}, "sys/quotas/rate-limit/team-secrets"
+    teams.member("ada").write("teams/data/infra/portals/nested", {"data": {"db": value}})
+    before = {name: teams.root.read(quota)[name] for name in ("path", "rate", "interval")}
+    teams.root.write(quota, before | {"rate": 1, "interval": "4s"})  # the command sends two requests
+    try:
+        printed = teams.ok(teams.token("ada"), "team-secrets release teams/infra/portals/nested --field db")
+    finally:
+        teams.root.write(quota, before)
+    assert json.loads(printed) == value

@@ -1,0 +1,1 @@
+"""Settings, transport and logins of both commands. This folder works with the standard library alone."""

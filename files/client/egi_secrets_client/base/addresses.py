@@ -1,0 +1,57 @@
+"""The address of the service, and those of its nodes."""
+
+from __future__ import annotations
+
+import os
+import re
+from contextlib import suppress
+from urllib.parse import urlsplit
+
+from .messages import ProblemError, warn
+from .settings import setting
+
+DEFAULT_SERVICE = "https://vault.services.fedcloud.eu:8200"
+DEFAULT_NODES = (
+    f"{DEFAULT_SERVICE}=https://vault-iisas.services.fedcloud.eu:8200,"
+    "https://vault-infn.services.fedcloud.eu:8200,https://vault-ifca.services.fedcloud.eu:8200"
+)
+ENDPOINT = "FEDCLOUD_VAULT_ENDPOINT (or vault_endpoint in config.yaml)"
+
+
+def service_url(*, prefer_vault_addr: bool = False) -> str:
+    """Return the URL of the service. `fedcloud` prefers its own setting, and `secrets-for-vm` prefers VAULT_ADDR."""
+    endpoint, vault_addr = setting("vault_endpoint").strip(), os.environ.get("VAULT_ADDR", "").strip()
+    if endpoint and not (prefer_vault_addr and vault_addr):
+        return _as_url(endpoint, ENDPOINT)
+    url = _as_url(vault_addr, "VAULT_ADDR")
+    if endpoint and not is_service_of_fedcloud(url):
+        warn(f"VAULT_ADDR and {ENDPOINT} differ. This command uses {url}, and `fedcloud secret` uses the other address")
+    return url
+
+
+def is_service_of_fedcloud(url: str) -> bool:
+    """Return whether `fedcloud secret` uses this URL, so that its tokens may be sent there."""
+    with suppress(ProblemError):
+        return service_url().lower() == url.lower()
+    return False
+
+
+def _as_url(given: str, source: str) -> str:
+    """Return the URL of the service. The value of the setting `source` may lack https://, or be that of the web page."""
+    given = given or DEFAULT_SERVICE
+    with suppress(ValueError):
+        parts = urlsplit(given if "://" in given else f"https://{given}")
+        if parts.scheme in ("https", "http") and parts.hostname and parts.port != 0 and re.fullmatch("[!-?A-~]+", given):
+            parts.hostname.encode("idna")
+            return f"{parts.scheme}://{parts.netloc}{re.sub('/(ui|v1)(/.*)?$', '', parts.path).rstrip('/')}"
+    raise ProblemError(f"{source} is not an address. Write it like {DEFAULT_SERVICE}")
+
+
+def nodes_of(url: str) -> list[str]:
+    """Return the addresses of the nodes of a service. Those that were named for another address do not count."""
+    given = os.environ.get("EGI_SECRETS_NODES", DEFAULT_NODES).strip().lower()
+    one = "https://[a-z0-9.-]+(:[0-9]{1,5})?"
+    if given and not re.fullmatch(f"{one}={one}(,{one})*", given):
+        raise ProblemError("EGI_SECRETS_NODES is not valid. Write it like https://NAME:8200=https://NODE:8200,https://…")
+    service, _, nodes = given.partition("=")
+    return nodes.split(",") if service == url.lower() else []

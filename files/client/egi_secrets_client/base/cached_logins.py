@@ -1,0 +1,69 @@
+"""The logins that `fedcloud secret login` has cached."""
+
+from __future__ import annotations
+
+import json
+import os
+import re
+import time
+from contextlib import suppress
+from pathlib import Path
+from typing import NamedTuple
+
+from .messages import ProblemError, moment
+from .private_files import is_private
+from .settings import CONFIG
+
+LOGINS = CONFIG / "logins"  # a file for each login of `fedcloud secret login`
+
+
+class CachedLogin(NamedTuple):
+    """A login of `fedcloud secret login`. Times are seconds since 1970.
+
+    The first line of its file is a JSON object. Each further line is the end of a locker that it has created.
+    """
+
+    file: Path
+    service: str
+    vo: str  # empty: only the user's own folder
+    subject: str
+    token: str
+    until: float
+    lockers: list[float]
+
+
+def cached_logins() -> list[CachedLogin]:
+    """Return the logins that `fedcloud secret login` has cached, also those that have ended. The newest is first."""
+    found = []
+    for file in sorted(LOGINS.glob("*.jsonl") if os.access(LOGINS, os.R_OK) else (), reverse=True):
+        with suppress(OSError, ValueError, KeyError, TypeError):  # a damaged file is no login
+            first, *lockers = file.read_text(encoding="ascii").splitlines()
+            login = json.loads(first)
+            texts = [str(login[name]) for name in ("service", "vo", "subject", "token")]
+            if re.fullmatch("[!-~]+", texts[3]):
+                found.append(
+                    CachedLogin(file, texts[0], texts[1], texts[2], texts[3], float(login["until"]), [*map(float, lockers)])
+                )
+    return found
+
+
+def cached_login(url: str, vo: str) -> CachedLogin | None:
+    """Return the newest login that the service at `url` has issued for a VO. Without a VO, each of its logins counts."""
+    found = [
+        each for each in cached_logins() if each.service == url.lower() and vo in ("", each.vo.removesuffix(".writers"))
+    ]
+    if not found:
+        return None
+    cached = next((each for each in found if each.until > time.time()), found[0])
+    again = f"fedcloud secret login --vo {cached.vo}" if vo else "fedcloud secret login"
+    if cached.until <= time.time():
+        raise ProblemError(f"Your login has ended at {moment(cached.until)}. Run: {again}")
+    if not is_private(cached.file):
+        raise ProblemError(f"Another user can read your login in {cached.file}. Run: fedcloud secret logout; {again}")
+    return cached
+
+
+def note_locker(cached: CachedLogin, until: float) -> None:
+    """Note the end of a new locker, for the message of `logout`."""
+    with suppress(OSError), os.fdopen(os.open(cached.file, os.O_WRONLY | os.O_APPEND), "w") as file:
+        file.write(f"{until}\n")

@@ -1,0 +1,115 @@
+"""The tokens that the user gives: in options and settings, or through mytoken and oidc-agent."""
+
+from __future__ import annotations
+
+import http.client
+import json
+import os
+import re
+from collections.abc import Mapping
+from contextlib import suppress
+from typing import Optional
+
+from .messages import ProblemError, warn
+from .service import CA_VARIABLES, tls_context
+from .settings import DEFAULT_SETTINGS, remember_account, setting
+
+Options = Mapping[str, Optional[str]]  # those of the command line, by the name of their setting. None: not given
+
+# The beginnings of liboidcagent's errors if there is no agent, or it does not know the account.
+NO_ACCOUNT = ("No account configured", "Could not connect to oidc-agent", "OIDC_SOCK env var not set")
+ROTATED = (
+    "The mytoken server has rotated your mytoken, so it will not work again. This command does not store the new one. "
+    "Create a mytoken without rotation, or let the mytoken client get the access token for OIDC_ACCESS_TOKEN"
+)
+
+
+def clean(token: str) -> str:
+    """Return a token without the line end or the byte order mark of its file."""
+    return re.sub("[^!-~]", "", token)
+
+
+def credential(variable: str) -> str:
+    """Return a token or an id from the environment, without the line end or the byte order mark of its file."""
+    value = os.environ.get(variable, "").lstrip("\ufeff").strip()
+    if not re.fullmatch("[!-~]*", value):  # Python's own error would print it
+        raise ProblemError(f"{variable} has a space, a line break or another character that no token has. Set it again")
+    return value
+
+
+def _option_or_setting(options: Options, name: str) -> str:
+    """Return the value of an option, or else of the setting with its name. An empty option turns the setting off."""
+    given = options.get(name)
+    return setting(name) if given is None else given
+
+
+def given_token(options: Options, name: str) -> str:
+    """Return the token in an option or a setting. Empty if there is none."""
+    given = _option_or_setting(options, name)
+    if given and not clean(given):  # another login would use another folder
+        raise ProblemError(f"The {name.replace('_', ' ')} is blank. Set it again, or unset it")
+    return clean(given)
+
+
+def find_access_token(options: Options) -> str:
+    """Return the first access token of mytoken, oidc-agent and the user. Empty if none of them is set."""
+    failures = []
+    for source in (_from_mytoken, _from_agent, lambda options: given_token(options, "oidc_access_token")):
+        try:
+            access_token = source(options)
+        except ProblemError as error:
+            failures.append(str(error))
+            continue
+        if access_token:
+            for failure in failures:
+                warn(f"{failure}. Another access token is used")
+            return access_token
+    if failures:
+        raise ProblemError("; ".join(failures))
+    return ""
+
+
+def _from_mytoken(options: Options) -> str:
+    """See https://mytoken-docs.data.kit.edu, "Access Token Endpoint"."""
+    if not (mytoken := given_token(options, "mytoken")):
+        return ""
+    import urllib.request
+
+    server = _option_or_setting(options, "mytoken_server")
+    body = json.dumps({"grant_type": "mytoken", "mytoken": mytoken}).encode()
+    if not server.lower().startswith(("https://", "http://")):
+        raise ProblemError(f"The address of mytoken is not valid. Write it like {DEFAULT_SETTINGS['mytoken_server']}")
+    url, headers = f"{server.rstrip('/')}/api/v0/token/access", {"Content-Type": "application/json"}
+    try:
+        request = urllib.request.Request(url, body, headers)  # noqa: S310 - the scheme was checked
+        with urllib.request.urlopen(request, timeout=30, context=tls_context(CA_VARIABLES[2:])) as answer:  # noqa: S310
+            content = dict(json.load(answer))
+        if content.get("token_update"):
+            warn(ROTATED)
+        if access_token := clean(content["access_token"]):
+            return access_token
+    except OSError as error:
+        raise ProblemError(f"{server} gave no access token: {getattr(error, 'reason', error)}") from None
+    except (http.client.HTTPException, ValueError, KeyError, TypeError):
+        pass
+    raise ProblemError(f"{server} does not answer as mytoken does")
+
+
+def _from_agent(options: Options) -> str:
+    """Return nothing if there is no agent with the account, unless the user has named the account on the command line."""
+    account, named = _option_or_setting(options, "oidc_agent_account"), bool(options.get("oidc_agent_account"))
+    if not account or not (named or os.environ.keys() & {"OIDC_SOCK", "OIDC_REMOTE_SOCK"}):
+        return ""
+    import liboidcagent
+
+    seconds = int(DEFAULT_SETTINGS["min_access_token_time"])
+    with suppress(ValueError):
+        seconds = max(int(setting(name) or 0) for name in ("min_access_token_time", "_MIN_ACCESS_TOKEN_TIME"))
+    try:
+        access_token = liboidcagent.get_access_token(account, min_valid_period=seconds, application_hint="fedcloudclient")
+    except (liboidcagent.OidcAgentError, OSError, ValueError, KeyError) as error:
+        if not named and str(error).startswith(NO_ACCOUNT):
+            return ""
+        raise ProblemError(f"oidc-agent gave no access token for {account}: {' '.join(str(error).split())}") from None
+    remember_account(account)
+    return clean(access_token)

@@ -1,0 +1,40 @@
+"""The login with a device code."""
+
+from __future__ import annotations
+
+import os
+import time
+from http import HTTPStatus
+
+from .login_errors import CAUSES, NO_DEVICE_GRANT, login_error
+from .messages import tell
+from .service import RefusedError, Service
+
+
+def log_in_with_code(service: Service, role: str, more_causes: dict[str, str] | None = None) -> str:
+    """Log the user in with a code that they confirm in any browser (RFC 8628). Return the token."""
+    causes = {
+        **CAUSES,
+        "is missing": "Check-in sent no entitlements. If you are in a VO, ask the operators of the service",
+        "permission denied": "Your account is blocked, or the service has no login for VOs. Ask its operators",
+        **(more_causes or {}),
+    }
+    nonce = {"client_nonce": os.urandom(32).hex()}
+    try:
+        begun = service.ask("POST", "auth/vo/oidc/auth_url", body={"role": role, **nonce}, part="data")
+    except RefusedError as error:
+        raise login_error(error, role, {**causes, "invalid_grant": NO_DEVICE_GRANT}) from error
+    code = f", enter the code {begun['user_code']}," if begun.get("user_code") else ""
+    tell(f"Open this page on any device{code} and sign in: {begun['auth_url']}")
+    pause = int(begun["poll_interval"])
+    while True:  # the server ends a login that nobody confirms
+        time.sleep(pause)
+        try:
+            answer = service.ask("POST", "auth/vo/oidc/poll", body={"state": begun["state"], **nonce}, part="auth")
+        except RefusedError as error:
+            if error.said == "slow_down" or error.status == HTTPStatus.TOO_MANY_REQUESTS:
+                pause += 5
+            elif error.said != "authorization_pending":
+                raise login_error(error, role, causes) from error
+        else:
+            return str(answer["client_token"])

@@ -1,0 +1,19 @@
+"""Durations as people type them."""
+
+from __future__ import annotations
+
+import math
+import re
+
+UNITS = {"ms": 0.001, "s": 1, "min": 60, "m": 60, "h": 3600, "d": 86400, "w": 604800, "y": 31536000}
+DURATION = re.compile(rf"([0-9]{{1,12}}(?:\.[0-9]+)?) ?({'|'.join(UNITS)}) ?")
+DURATION_HELP = "is not a duration of 1s to 1y. Write it like 90s, 2h30m or 1d"
+
+
+def seconds_in(text: str) -> int | None:
+    """Return the seconds of a duration such as 90s, 2h30m or 1d, or None. A number alone counts seconds."""
+    given = text.strip() + "s" * text.strip().isdecimal()
+    seconds = sum(float(amount) * UNITS[name] for amount, name in DURATION.findall(given))
+    if DURATION.sub("", given) or not 1 <= seconds <= UNITS["y"]:
+        return None
+    return math.ceil(round(seconds, 3))

@@ -1,0 +1,50 @@
+"""Why the service has refused a login, and what the user can do."""
+
+from __future__ import annotations
+
+import json
+from contextlib import suppress
+from http import HTTPStatus
+
+from .messages import ProblemError
+from .service import RefusedError
+
+NO_DEVICE_GRANT = "Check-in does not allow device codes for this service. Ask its operators to allow that grant"
+WRONG_CLIENT = (
+    "Check-in does not accept the credentials of this service. Ask its operators to check its client secret and id: "
+    "vault_config_web_client_secret, vault_config_web_client_id. The client must also allow client_secret_post"
+)
+# Words in the server's refusal of a login, and what they mean. The first match counts.
+CAUSES = {
+    "token is expired": "The access token has expired. Get a new access token",
+    'claim "azp"': "The access token is for a client that the service does not accept. Use EGI's token portal or oidc-agent",
+    'claim "sub"': "The service does not accept accounts of your community. Ask its operators",
+    'claim "client_id"': "The access token is for a client that the service does not accept. Ask its operators",
+    'claim "voperson_id"': "Your voperson_id is missing or not accepted. Request this scope, or ask the operators",
+    'claim "eduperson_unique_id"': "Your unique id is missing or not accepted. Request its scope, or ask the operators",
+    "does not match any associated bound claim": "You are not a member of {role}. Ask the manager of the VO",
+    "could not be found": "The VO {role} has no folder here. Check its name, or ask the operators of the service",
+    "missing redirect_uri": "HashiCorp Vault has no login with a device code. On a machine with a browser, run: "
+    "vault login -method=oidc -path=vo role={role}",
+    "access_denied": "The code was rejected at Check-in",
+    "expired_token": "The code was not confirmed in time. Run this again",
+    "missing OAuth state": "The code was not confirmed in time, or another server became active. Run this again",
+    # Keycloak has `unauthorized_client` both for a wrong secret and for a missing grant, so its description comes first.
+    "Device Authorization Grant": NO_DEVICE_GRANT,
+    "device_code is not allowed": NO_DEVICE_GRANT,
+    "unauthorized_client": WRONG_CLIENT,
+    "invalid_client": WRONG_CLIENT,
+    "invalid_scope": "Check-in does not allow a scope that this service asks for. Ask its operators",
+}
+
+
+def login_error(error: RefusedError, role: str, causes: dict[str, str]) -> ProblemError:
+    """Return the error for a refused login: what the server said, and the first of `causes` whose words are in it."""
+    if error.status == HTTPStatus.TOO_MANY_REQUESTS:  # the credentials were not examined
+        return error
+    said = error.said
+    with suppress(ValueError, KeyError):  # the server passes an answer of Check-in on as it is (RFC 6749, section 5.2)
+        answer, _ = json.JSONDecoder().raw_decode(said, said.index("{"))
+        said = f"{answer['error']}: {answer.get('error_description') or 'no description'}"
+    cause = next((f". {cause.format(role=role)}" for words, cause in causes.items() if words in said), "")
+    return ProblemError(f"Login refused: {said.rstrip('.')}{cause}")

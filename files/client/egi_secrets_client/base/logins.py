@@ -1,0 +1,165 @@
+"""Chooses the login of a command: a locker, a token of the service, an access token, and last a cached login."""
+
+from __future__ import annotations
+
+import base64
+import json
+import os
+from http import HTTPStatus
+from typing import NamedTuple
+
+from .addresses import is_service_of_fedcloud
+from .cached_logins import CachedLogin, cached_login
+from .credentials import Options, clean, credential, find_access_token, given_token
+from .login_errors import CAUSES, login_error
+from .messages import ProblemError, UsageError, warn
+from .service import SUSPENDED, RefusedError, Service
+from .settings import TOKEN_SETTINGS, from_environment, setting
+
+NO_LOGIN = (
+    "No login found. Run `fedcloud secret login`, or set OIDC_ACCESS_TOKEN, FEDCLOUD_VAULT_TOKEN or FEDCLOUD_LOCKER_TOKEN"
+)
+LOG_IN = "export VAULT_TOKEN=$(secrets-for-vm --login {role})"
+VM_VARIABLES = ("VAULT_TOKEN", "VAULT_ROLE_ID", "OIDC_ACCESS_TOKEN")  # secrets-for-vm prefers these, in this order
+
+
+class Login(NamedTuple):
+    """A token of the service.
+
+    Attributes:
+        service: where it is valid.
+        token: the token.
+        subject: the name of its user's folder, if it is known without a request.
+        is_locker: it is a locker. Each request is one of its uses.
+        is_new: this command has made it, and no other command has it.
+        is_orchestrator: it is from an AppRole, which may only wrap secrets.
+        cached: it is from `fedcloud secret login`.
+    """
+
+    service: Service
+    token: str
+    subject: str = ""
+    is_locker: bool = False
+    is_new: bool = False
+    is_orchestrator: bool = False
+    cached: CachedLogin | None = None
+
+    def __repr__(self) -> str:
+        return "Login(…)"
+
+
+def login_for_folder(service: Service, options: Options) -> Login:
+    """Return the login of `fedcloud secret` for a locker, the user's own folder, or the folder of the VO in --vo."""
+    vo = options.get("vo")
+    if vo and given_token(options, "locker_token"):
+        raise UsageError("A locker cannot open the folder of a VO. Unset FEDCLOUD_LOCKER_TOKEN")
+    if login := _from_settings(service, options, vo or "") or _from_cache(service, vo or ""):
+        return login
+    if not vo:
+        raise ProblemError(NO_LOGIN)
+    raise UsageError(writers_advice(vo) or f"--vo needs a login for the VO. Run: fedcloud secret login --vo {vo}")
+
+
+def writers_advice(vo: str) -> str:
+    """Return what to do if the user has given the role of a VO's writers in place of the VO. Otherwise return nothing."""
+    name = vo.removesuffix(".writers")
+    return "" if name == vo else f"Only `login` takes --vo {vo}. For the folder, write: --vo {name}"
+
+
+def login_for_new_locker(service: Service, options: Options) -> Login:
+    """Return the login that creates a locker. An access token comes first, because its login can last longest."""
+    if options.get("oidc_access_token") is None:  # as in EGI's client, the variable overrides the file here
+        options = {**options, "oidc_access_token": from_environment().get("oidc_access_token") or None}
+    if login := _from_access_token(service, options):
+        return login
+    if token := given_token(options, "vault_token"):
+        return Login(service, token)
+    if login := _from_cache(service, ""):
+        return login
+    raise ProblemError("No login found. Run `fedcloud secret login`, or set OIDC_ACCESS_TOKEN")
+
+
+def login_for_vm(service: Service, vo: str) -> Login:
+    """Return the login of `secrets-for-vm`: from its own variables, or else the one of `fedcloud secret`."""
+    if locker := credential("FEDCLOUD_LOCKER_TOKEN"):
+        return Login(service, locker, is_locker=True)
+    if variable := next(filter(credential, VM_VARIABLES), None):
+        return _from_vm_variable(service, variable, vo)
+    options = {"oidc_agent_account": ""}  # oidc-agent needs a library, which a copy of secrets-for-vm does not have
+    login = _from_settings(service, options, vo) if is_service_of_fedcloud(service.url) else None
+    if login := login or _from_cache(service, vo):
+        return login
+    member = f". For the VO, run: {LOG_IN.format(role=vo)}" if vo else ", or run: fedcloud secret login"
+    raise ProblemError(f"No login found. Set OIDC_ACCESS_TOKEN, VAULT_TOKEN or FEDCLOUD_LOCKER_TOKEN{member}")
+
+
+def _from_vm_variable(service: Service, variable: str, vo: str) -> Login:
+    given = credential(variable)
+    for name in TOKEN_SETTINGS:
+        if clean(setting(name)) not in ("", given, clean(os.environ.get("OIDC_ACCESS_TOKEN", ""))):
+            warn(f"This command uses {variable}. It ignores the other login in FEDCLOUD_{name.upper()} or config.yaml")
+    if variable == "VAULT_TOKEN":
+        return Login(service, given)
+    if variable == "VAULT_ROLE_ID":
+        body = {"role_id": given, "secret_id": credential("VAULT_SECRET_ID")}
+        login = _log_in(service, "approle", body, {"": "Ask the operators of the service for a new login"})
+        return login._replace(is_orchestrator=True)
+    missing = f"Access tokens of EGI Check-in do not say in which VOs you are. Run: {LOG_IN}"
+    return _log_in(service, "jwt", {"jwt": given, "role": vo}, {**CAUSES, "is missing": missing})
+
+
+def _from_settings(service: Service, options: Options, vo: str) -> Login | None:
+    locker, token = given_token(options, "locker_token"), given_token(options, "vault_token")
+    if vo:  # access tokens of Check-in do not say in which VOs their user is
+        token = token or clean(os.environ.get("VAULT_TOKEN", ""))
+        return Login(service, token) if token else None
+    if locker or token:
+        return Login(service, locker or token, is_locker=bool(locker))
+    return _from_access_token(service, options)
+
+
+def _from_cache(service: Service, vo: str) -> Login | None:
+    if not (cached := cached_login(service.url, vo)):
+        return None
+    service.unlimited.add(cached.token)  # the roles of auth/vo set no limit
+    return Login(service, cached.token, cached.subject, cached=cached)
+
+
+def _from_access_token(service: Service, options: Options) -> Login | None:
+    if not (access_token := find_access_token(options)):
+        return None
+    try:
+        subject = str(json.loads(base64.urlsafe_b64decode(access_token.split(".")[1] + "=="))["sub"])
+    except (ValueError, LookupError, TypeError):  # so the token of something else is not sent
+        raise ProblemError("The access token is not valid: it is no JSON Web Token with a subject. Get a new one") from None
+    return _log_in(service, "jwt", {"jwt": access_token, "role": setting("vault_role")}, CAUSES)._replace(subject=subject)
+
+
+def _log_in(service: Service, method: str, body: dict[str, str], causes: dict[str, str]) -> Login:
+    """Make a login that is revoked at the end of the command."""
+    try:
+        auth = service.ask("POST", f"auth/{method}/login", body=body, part="auth")
+    except RefusedError as error:
+        if error.status not in (HTTPStatus.BAD_REQUEST, HTTPStatus.FORBIDDEN):
+            raise
+        raise login_error(error, body.get("role", ""), causes) from None
+    service.temporary.add(auth["client_token"])
+    service.note_uses(auth["client_token"], auth)
+    return Login(service, auth["client_token"], is_new=True)
+
+
+def subject_of(login: Login) -> str:
+    """Return the name of the user's folder."""
+    if login.subject:
+        return login.subject
+    try:
+        about = login.service.look_up(login.token)
+    except RefusedError as error:
+        if error.status != HTTPStatus.FORBIDDEN:
+            raise
+        if login.service.is_suspended(login.token):
+            raise ProblemError(SUSPENDED) from None
+        raise ProblemError("The token is not valid, or has ended. Log in again") from None
+    if subject := str(about.get("display_name")).partition("-")[2]:  # after the name of the auth method
+        return subject
+    raise ProblemError("The token belongs to no person, so it has no folder. For a locker, set FEDCLOUD_LOCKER_TOKEN")

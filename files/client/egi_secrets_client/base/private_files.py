@@ -1,0 +1,32 @@
+"""Files that only their user can read."""
+
+from __future__ import annotations
+
+import os
+from collections.abc import Iterator
+from contextlib import contextmanager
+from pathlib import Path
+from typing import IO
+
+
+@contextmanager
+def private_file(name: str) -> Iterator[IO[bytes]]:
+    """Open a new file of mode 0600. It replaces the file `name` when all is written; after an error, that is unchanged."""
+    import tempfile
+
+    target = Path(name).resolve()
+    descriptor, new = tempfile.mkstemp(prefix=".fedcloud-", dir=target.parent)
+    try:
+        with os.fdopen(descriptor, "wb") as file:
+            yield file
+            file.flush()
+            os.fsync(descriptor)
+        Path(new).replace(target)
+    finally:
+        Path(new).unlink(missing_ok=True)
+
+
+def is_private(file: Path) -> bool:
+    """Return whether a file belongs to this user, and nobody else has access to it."""
+    about = file.stat()
+    return os.name != "posix" or (not about.st_mode & 0o077 and about.st_uid == os.geteuid())

@@ -1,0 +1,171 @@
+"""The API of the service. Its errors become messages for the user."""
+
+from __future__ import annotations
+
+import http.client
+import json
+import os
+import ssl
+import threading
+from collections.abc import Iterator, Mapping, Sequence
+from contextlib import contextmanager, suppress
+from http import HTTPStatus
+from pathlib import Path
+from typing import Any
+
+from .addresses import nodes_of
+from .messages import ProblemError
+from .transport import Answer, LostAnswerError, Request, Route, has_unknown_ca
+from .values import as_json, from_json
+
+CA_VARIABLES = ("VAULT_CACERT", "VAULT_CAPATH", "REQUESTS_CA_BUNDLE", "CURL_CA_BUNDLE")  # the first that is set counts
+MAX_REQUEST = 1 << 20  # bytes
+TOO_LARGE = "The secret is too large. A request can have 1 MiB, so a binary file can have 750 kB"
+REVOKE_WAIT = 5  # s that a finished command waits for the revocation of its logins
+RATE_LIMITED = "Too many requests come from your IP address. Start fewer commands at once, or try again later"
+SUSPENDED = (
+    "You are over your budget of wrapped answers, so your reads and writes are refused. Stop the program that wraps "
+    "secrets, and wait a day. If that does not help, ask the operators of the service"
+)
+
+
+class RefusedError(ProblemError):
+    """The server has answered with an error."""
+
+    def __init__(self, answer: Answer) -> None:
+        said = ""
+        with suppress(ValueError, KeyError, TypeError):
+            said = " ".join(" ".join(json.loads(answer.body)["errors"]).split()).removeprefix("1 error occurred: * ")
+        self.status, self.date, self.said = answer.status, answer.date, said or "no description"
+        advice = f". {RATE_LIMITED}" if self.status == HTTPStatus.TOO_MANY_REQUESTS else ""
+        super().__init__(f"The service answered: {self.said} (HTTP {self.status}){advice}")
+
+
+class UncertainError(ProblemError):
+    """A request may have been carried out, but its answer is lost."""
+
+
+def _ca_variable(variables: Sequence[str]) -> str:
+    return next((name for name in variables if os.environ.get(name)), "")
+
+
+def tls_context(variables: Sequence[str] = CA_VARIABLES) -> ssl.SSLContext:
+    """Return a context that trusts the CAs in the first of these variables, or those of the system."""
+    if name := _ca_variable(variables):
+        place = os.environ[name]
+        try:
+            return (
+                ssl.create_default_context(capath=place)
+                if Path(place).is_dir()
+                else ssl.create_default_context(cafile=place)
+            )
+        except OSError:
+            raise ProblemError(
+                f"{name} is {place}, which is no readable file with certificates in PEM. Correct it"
+            ) from None
+    context = ssl.create_default_context()
+    if not ssl.get_default_verify_paths().cafile:  # as on macOS
+        with suppress(ImportError):
+            import certifi
+
+            context.load_verify_locations(certifi.where())
+    return context
+
+
+class Service:
+    """The service, for the duration of one command. Call `close` at the end.
+
+    Args:
+        url: its address.
+        context: has the trusted CAs. Default: those of `tls_context`.
+        ca_advice: what the user should do if the CA is not in `context`.
+
+    Attributes:
+        unlimited: the tokens that are known to have no limit of uses. Only their reads may be sent twice.
+        temporary: the tokens that `close` revokes.
+    """
+
+    def __init__(self, url: str, context: ssl.SSLContext | None = None, ca_advice: str = "") -> None:
+        self.url, self.nodes = url, nodes_of(url)
+        self.unlimited: set[str] = set()
+        self.temporary: set[str] = set()
+        self._route = Route(url, self.nodes, context or tls_context())
+        self._ca_advice = ca_advice or f"Set {_ca_variable(CA_VARIABLES) or 'SSL_CERT_FILE'} to the file of that CA"
+
+    def ask(
+        self, method: str, path: str, token: str = "", body: object = None, part: str = "", *, wrap_ttl: str = ""
+    ) -> dict[str, Any]:
+        """Send a request for a path below /v1/. Return a `part` of the answer, such as "data"; numbers are `Number`.
+
+        Raises:
+            RefusedError: the server has answered with an error.
+            UncertainError: the answer is lost.
+            ProblemError: the request was not sent.
+        """
+        headers = {"Content-Type": "application/json", "X-Vault-Token": token, "X-Vault-Wrap-TTL": wrap_ttl}
+        data = None if body is None else as_json(body).encode()
+        request = Request(method, path, {name: value for name, value in headers.items() if value}, data)
+        is_plain_read = method in ("GET", "LIST") and not wrap_ttl
+        try:
+            with self.errors_explained():
+                answer = self._route.send(request, repeatable=is_plain_read and token in self.unlimited)
+                if answer.status >= HTTPStatus.MULTIPLE_CHOICES:
+                    raise RefusedError(answer)
+                return dict(from_json(answer.body)[part]) if part else {}
+        except ProblemError as error:
+            # The server can close the connection before it has read all.
+            if len(data or "") > MAX_REQUEST and getattr(error, "status", 0) != HTTPStatus.FORBIDDEN:
+                raise ProblemError(f"{TOO_LARGE}. {error}") from None
+            raise
+
+    @contextmanager
+    def errors_explained(self) -> Iterator[None]:
+        """Turn the errors of requests into ours."""
+        try:
+            yield
+        except LostAnswerError as error:
+            raise UncertainError(
+                f"{self.url}: {error}. The request may have been carried out, and was not sent again"
+            ) from None
+        except OSError as error:
+            if has_unknown_ca(error):
+                raise ProblemError(
+                    f"{self.url} has a certificate of a CA that is not trusted here. {self._ca_advice}"
+                ) from None
+            raise ProblemError(f"{self.url}: {error}") from None
+        except (http.client.HTTPException, ValueError, KeyError, TypeError):  # they can have a token
+            raise UncertainError(
+                f"{self.url} does not answer as the secret management service does. Check its address"
+            ) from None
+
+    def note_uses(self, token: str, about: Mapping[str, Any]) -> None:
+        """Learn from the answer to a login or a lookup whether a token has a limit of uses."""
+        if str(about.get("num_uses")) == "0":
+            self.unlimited.add(token)
+
+    def look_up(self, token: str) -> dict[str, Any]:
+        """Return what the server knows of a token. This is one of its uses."""
+        about = self.ask("GET", "auth/token/lookup-self", token, part="data")
+        self.note_uses(token, about)
+        return about
+
+    def is_suspended(self, token: str) -> bool:
+        """Return whether a budget refuses the reads of a token. Only such a token may ask for this path, which is empty."""
+        try:
+            self.ask("GET", "egi-secrets-suspended", token)
+        except ProblemError as error:
+            return isinstance(error, RefusedError) and error.status == HTTPStatus.NOT_FOUND
+        return False
+
+    def close(self) -> None:
+        """Revoke the temporary tokens, and close the connection. If that fails, the tokens expire by themselves."""
+
+        def revoke() -> None:
+            while self.temporary:
+                with suppress(ProblemError):
+                    self.ask("POST", "auth/token/revoke-self", self.temporary.pop(), {})
+            self._route.close()
+
+        thread = threading.Thread(target=revoke, daemon=True)
+        thread.start()
+        thread.join(REVOKE_WAIT)

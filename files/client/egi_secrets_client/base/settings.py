@@ -1,0 +1,83 @@
+"""The settings of EGI's client: its configuration file overrides the variables FEDCLOUD_*, which override the defaults."""
+
+from __future__ import annotations
+
+import os
+import re
+from contextlib import suppress
+from functools import cache
+from pathlib import Path
+
+from .messages import warn
+from .private_files import private_file
+
+# For a user without a home, Path.home fails, and a relative path would be in the working directory.
+CONFIG = Path("/", os.path.expanduser("~/.config/fedcloud"))  # noqa: PTH111
+TOKEN_SETTINGS = ("oidc_access_token", "vault_token", "locker_token", "mytoken")
+DEFAULT_SETTINGS = {
+    "vault_mount_point": "/secrets/",
+    "vault_locker_mount_point": "/v1/cubbyhole/",
+    "vault_salt": "fedcloud_salt",
+    "oidc_agent_account": "egi",
+    "min_access_token_time": "30",
+    "mytoken_server": "https://mytoken.data.kit.edu",
+    "log_file": str(CONFIG / "logs/fedcloud.log"),
+    "log_level": "WARNING",
+    "log_config_file": str(CONFIG / "logging.conf"),
+}
+
+
+def from_environment() -> dict[str, str]:
+    """Return the settings that variables give."""
+    found = {"oidc_access_token": os.environ["OIDC_ACCESS_TOKEN"]} if "OIDC_ACCESS_TOKEN" in os.environ else {}
+    ours = {name: value for name, value in os.environ.items() if name.startswith("FEDCLOUD_")}
+    return found | {name.removeprefix("FEDCLOUD_").lower(): value for name, value in ours.items()}
+
+
+def _config_file() -> Path:
+    return Path(from_environment().get("config_file", CONFIG / "config.yaml"))
+
+
+@cache
+def _saved() -> dict[str, object] | None:
+    """Return the settings in the file. None: it cannot be used."""
+    if not os.path.isfile(_config_file()):  # noqa: PTH113 - also in a home that cannot be entered
+        return {}
+    try:
+        import yaml
+    except ImportError:
+        return _saved_lines()
+    with suppress(OSError, ValueError, TypeError, yaml.YAMLError):
+        return dict(yaml.safe_load(_config_file().read_bytes()) or {})
+    warn(f"{_config_file()} is ignored, because it cannot be read as YAML. Correct or delete it")
+    return None
+
+
+def _saved_lines() -> dict[str, object] | None:
+    """Read the lines `name: word` that EGI's client writes. A copy of secrets-for-vm may have no library for YAML."""
+    with suppress(OSError, ValueError):
+        text = _config_file().read_text(encoding="utf-8-sig")
+        lines = re.findall(r"""(?m)^(\w+): +(['"]?)([^\s'"]*)\2(?: +#.*| *)$""", text)
+        return {name: None if word in ("null", "~") else word for name, _, word in lines}
+    return None
+
+
+def setting(name: str) -> str:
+    """Return a setting. Empty if it is not set."""
+    value = {**DEFAULT_SETTINGS, **from_environment(), **(_saved() or {})}.get(name)
+    return "" if value is None else str(value)
+
+
+def remember_account(account: str) -> None:
+    """Make an account of oidc-agent the default for later commands, as EGI's client does."""
+    name, saved = "oidc_agent_account", _saved()
+    if saved is None or account == setting(name) or (name in from_environment() and name not in saved):
+        return
+    if _config_file() != CONFIG / "config.yaml":  # a file that the user has named is never written
+        return
+    import yaml
+
+    with suppress(OSError):  # the command works without it
+        CONFIG.mkdir(0o700, parents=True, exist_ok=True)
+        with private_file(str(_config_file())) as file:
+            file.write(yaml.safe_dump({**saved, name: account}).encode())

@@ -1,0 +1,204 @@
+"""Sends requests to a node that serves, over one connection. docs/failover.md has the rules."""
+
+from __future__ import annotations
+
+import base64
+import http.client
+import os
+import queue
+import random
+import select
+import ssl
+import sys
+import threading
+import time
+from contextlib import suppress
+from http import HTTPStatus
+from typing import NamedTuple
+from urllib.parse import SplitResult, quote, unquote, urlsplit
+
+from .version import VERSION
+
+HEAD_START = 0.5  # s in which only the address that served last is asked
+PATIENCE = 15  # s to find an address that serves; longer than an election
+TIMEOUT = 30  # s of silence that end a request
+RATE_LIMIT_PAUSES = (0.5, 1, 1, 2, 2, 4, 4, 4)  # s; each is multiplied by a random factor between 0.5 and 1.5
+UNKNOWN_CA = (2, 18, 19, 20, 21)  # OpenSSL's codes for a certificate without a trusted issuer
+
+
+class Request(NamedTuple):
+    """A request for a path below /v1/."""
+
+    method: str
+    path: str
+    headers: dict[str, str]
+    data: bytes | None = None
+
+
+class Answer(NamedTuple):
+    """The status, the body and the header Date of a response."""
+
+    status: int
+    body: bytes
+    date: str
+
+
+class LostAnswerError(OSError):
+    """A request was sent, and its result is unknown."""
+
+
+# Only the active node can refuse this request. It has no token, and nothing steps down: that needs PUT.
+PING = Request("GET", "sys/step-down", {})
+
+
+def has_unknown_ca(error: object) -> bool:
+    """Return whether a connection has failed because no trusted CA has signed the certificate."""
+    return getattr(error, "verify_code", None) in UNKNOWN_CA
+
+
+def _proxy_for(target: SplitResult) -> SplitResult | None:
+    if sys.platform == "linux" and not any(name.lower().endswith("_proxy") for name in os.environ):
+        return None  # saves a slow import
+    import urllib.request
+
+    proxy = urllib.request.getproxies().get(target.scheme)
+    if not proxy or urllib.request.proxy_bypass(target.netloc):
+        return None
+    return urlsplit(proxy if "://" in proxy else f"//{proxy}")
+
+
+class Connection:
+    """A persistent connection to one address, through the user's proxy if there is one. The first request opens it."""
+
+    def __init__(self, url: str, context: ssl.SSLContext) -> None:
+        target = urlsplit(url)
+        proxy, for_proxy = _proxy_for(target), {}
+        if proxy and proxy.username and proxy.password:
+            pair = unquote(f"{proxy.username}:{proxy.password}")
+            for_proxy["Proxy-Authorization"] = f"Basic {base64.b64encode(pair.encode()).decode()}"
+        self.url, self._prefix, self._headers = url, target.path, {"User-Agent": f"egi-secrets-client/{VERSION}"}
+        host = (proxy or target).netloc.rpartition("@")[2]
+        if target.scheme == "https":
+            self._http: http.client.HTTPConnection = http.client.HTTPSConnection(host, timeout=TIMEOUT, context=context)
+            if proxy:
+                self._http.set_tunnel(target.netloc, headers=for_proxy)
+        else:
+            self._http = http.client.HTTPConnection(host, timeout=TIMEOUT)
+            if proxy:
+                self._prefix, self._headers = url, self._headers | for_proxy
+
+    def start(self, request: Request) -> http.client.HTTPResponse:
+        """Send a request, and wait for the headers of its response. Raises OSError, or LostAnswerError once it is sent."""
+        if self._http.sock and select.select([self._http.sock], [], [], 0)[0]:  # the server has closed it meanwhile
+            self.close()
+        target = f"{self._prefix}/v1/{quote(request.path)}"
+        self._http.request(request.method, target, request.data, self._headers | request.headers)
+        try:
+            return self._http.getresponse()
+        except OSError as error:
+            raise LostAnswerError(str(error)) from None
+
+    def close(self) -> None:
+        """Close the connection. A later request opens it again."""
+        self._http.close()
+
+
+class Attempt(NamedTuple):
+    """A request that a node has begun to answer."""
+
+    connection: Connection
+    request: Request
+    response: http.client.HTTPResponse
+
+
+class Route:
+    """Chooses the node for each request, and keeps the connection to it.
+
+    Args:
+        url: address of the service.
+        nodes: addresses of its nodes. They must have a certificate for the name in `url`.
+        context: has the trusted CAs. It cannot be used for other hosts afterwards.
+    """
+
+    def __init__(self, url: str, nodes: list[str], context: ssl.SSLContext) -> None:
+        name = urlsplit(url).hostname
+        vars(context)["wrap_socket"] = lambda sock, **_: ssl.SSLContext.wrap_socket(context, sock, server_hostname=name)
+        self._addresses, self._context = [url, *nodes], context  # the address that served last is first
+        self._idle: Connection | None = None
+
+    def send(self, request: Request, *, repeatable: bool = False) -> Answer:
+        """Send a request, and return its answer. A request that the rate limit refuses has no effect, and is retried.
+
+        Args:
+            request: what to send.
+            repeatable: it changes nothing and spends no use of a token. It then needs no ping, and may be sent twice.
+
+        Raises:
+            LostAnswerError: the request may have been carried out.
+            OSError: it was not sent.
+        """
+        for pause in RATE_LIMIT_PAUSES:
+            answer = self._send_once(request, repeatable)
+            if answer.status != HTTPStatus.TOO_MANY_REQUESTS:
+                return answer
+            time.sleep(pause * random.uniform(0.5, 1.5))  # noqa: S311 - jitter
+        return self._send_once(request, repeatable)
+
+    def close(self) -> None:
+        """Close the connection."""
+        if self._idle:
+            self._idle.close()
+
+    def _send_once(self, request: Request, repeatable: bool) -> Answer:
+        # After an error, the state of the connection is unknown. So it is kept only after a complete answer.
+        connection, self._idle = self._idle or Connection(self._addresses[0], self._context), None
+        if len(self._addresses) == 1:
+            response = connection.start(request)
+        else:
+            connection, answered, response = self._find_node(connection, request if repeatable else PING)
+            if answered is PING:
+                response.read()
+                response = connection.start(request)
+        try:
+            body = response.read()
+        except (OSError, http.client.IncompleteRead):
+            raise LostAnswerError("the answer is not complete") from None
+        if response.status == HTTPStatus.TEMPORARY_REDIRECT:  # a standby also redirects a request that it has forwarded
+            raise LostAnswerError("the active node did not answer")
+        self._idle = connection
+        return Answer(response.status, body, response.headers.get("Date", ""))
+
+    def _find_node(self, current: Connection, first: Request) -> Attempt:
+        """Send `first` over the current connection. Unless it is soon answered, also ping all addresses each second."""
+        served: queue.Queue[Attempt] = queue.Queue()
+        problems: dict[str, Exception | str] = {}  # a text is the answer of a server
+
+        def attempt(connection: Connection, request: Request) -> None:
+            try:
+                response = connection.start(request)
+                is_refused = HTTPStatus.BAD_REQUEST <= response.status < HTTPStatus.INTERNAL_SERVER_ERROR
+                if is_refused or response.status == HTTPStatus.OK:
+                    served.put(Attempt(connection, request, response))
+                    return
+                problems[connection.url] = f"HTTP {response.status} {response.reason}"
+            except (OSError, ValueError, http.client.HTTPException) as error:  # only an OSError never quotes a token
+                problems[connection.url] = error if isinstance(error, OSError) else OSError("no valid HTTP response")
+            connection.close()
+
+        attempts, seconds = [(current, first)], HEAD_START
+        for _ in range(1 + PATIENCE):
+            for each in attempts:  # none waits for another: a resolver, a host or a forwarded request can hang
+                threading.Thread(target=attempt, args=each, daemon=True).start()
+            with suppress(queue.Empty):
+                found = served.get(timeout=seconds)
+                self._addresses.sort(key=found.connection.url.__ne__)
+                return found
+            seen = [problems.get(url) for url in self._addresses]
+            if seconds != HEAD_START and all(isinstance(each, Exception) for each in seen):
+                break  # no server is there, so no election can help
+            attempts, seconds = [(Connection(url, self._context), PING) for url in self._addresses], 1.0
+        untrusted = next(filter(has_unknown_ca, seen), None)
+        if isinstance(untrusted, Exception) and not any(isinstance(each, str) for each in seen):
+            raise untrusted  # one cause for all nodes
+        told = "; ".join(f"{url}: {problem or 'no answer'}" for url, problem in zip(self._addresses, seen))
+        raise OSError(f"no node serves ({told})")

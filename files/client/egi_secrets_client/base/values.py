@@ -1,0 +1,58 @@
+"""Values as the service stores them: JSON, whose numbers keep their digits."""
+
+from __future__ import annotations
+
+import json
+import math
+from collections.abc import Callable, Mapping
+from typing import Any
+
+Values = Mapping[str, Any]  # the keys and values of a secret
+
+
+class Number(bytes):
+    """A number as it was written. A float would turn 1.10 into 1.1. `as_json` takes bytes for numbers."""
+
+    def __repr__(self) -> str:
+        return self.decode()
+
+    __str__ = __repr__
+
+
+def number(digits: str) -> Number | str:
+    """Return a number of JSON. One that is too large for a float is text, because the server refuses it."""
+    return digits if math.isinf(float(digits)) else Number(digits.encode())
+
+
+def from_json(text: str | bytes, mapping: Callable[[list[tuple[str, Any]]], dict[str, Any]] = dict) -> Any:  # noqa: ANN401
+    """Return the content of a JSON text. `mapping` makes each object of its pairs. Raises ValueError."""
+    return json.loads(text, parse_int=number, parse_float=number, parse_constant=str, object_pairs_hook=mapping)
+
+
+def as_json(value: object) -> str:
+    """Return a value as JSON on one line."""
+    if isinstance(value, list):
+        return f"[{', '.join(map(as_json, value))}]"
+    if isinstance(value, dict):
+        return "{" + ", ".join(f"{json.dumps(key)}: {as_json(each)}" for key, each in value.items()) + "}"
+    return value.decode() if isinstance(value, bytes) else json.dumps(value)
+
+
+def as_text(value: object) -> str:
+    """Return text as it is, and any other value as JSON."""
+    return value if isinstance(value, str) else as_json(value)
+
+
+def indented(value: object, margin: str = "\n") -> str:
+    """Return a value as `json.dumps` does with an indent of four."""
+    inner = margin + "    "
+    if isinstance(value, dict) and value:
+        return (
+            "{"
+            + ",".join(f"{inner}{json.dumps(key)}: {indented(each, inner)}" for key, each in value.items())
+            + margin
+            + "}"
+        )
+    if isinstance(value, list) and value:
+        return "[" + ",".join(inner + indented(each, inner) for each in value) + margin + "]"
+    return as_json(value)

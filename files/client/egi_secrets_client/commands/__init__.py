@@ -1,0 +1,1 @@
+"""The subcommands of `fedcloud`. group.py lists those of `fedcloud secret`."""

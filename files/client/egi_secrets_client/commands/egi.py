@@ -1,0 +1,87 @@
+"""The subcommands of EGI's fedcloudclient, with the same service, login and CAs as `secret`."""
+
+from __future__ import annotations
+
+import os
+import re
+import ssl
+import sys
+import sysconfig
+from importlib import import_module
+from importlib.util import find_spec
+from pathlib import Path
+
+import click
+import fedcloudclient_mend
+
+from ..base.addresses import DEFAULT_SERVICE
+from ..base.messages import tell
+from ..base.settings import DEFAULT_SETTINGS, TOKEN_SETTINGS, setting
+from ..base.version import VERSION
+from .group import secret
+
+SUBCOMMANDS = ("config", "endpoint", "openstack", "openstack-int", "select", "site", "token")
+EGI_PYTHON = (3, 11)
+
+
+def main(words: list[str]) -> None:
+    """Run a subcommand of EGI's client, or say why there is none. Also print the help, the version and completions."""
+    sys.modules.pop("fedcloudclient.cli", None)  # see egi_secrets_client.pth
+    is_installed, completion = bool(find_spec("fedcloudclient")), os.environ.get("_FEDCLOUD_COMPLETE", "")
+    # EGI's client takes a second to import, which is too slow for each new shell and each Tab.
+    completes_ours = completion.endswith("_source") or (
+        completion and os.environ.get("COMP_WORDS", "").split()[1:2] == ["secret"]
+    )
+    if words[:1] == ["--version"]:
+        if is_installed:  # scripts expect this line first
+            print(f"fedcloud, version {import_module('importlib.metadata').version('fedcloudclient')}")
+        print(f"egi-secrets-client, version {VERSION}")
+    elif is_installed and not completes_ours:
+        _prepare()  # the client reads its settings when it is imported
+        fedcloudclient_mend.install()
+        group = import_module("fedcloudclient.cli").cli
+        group.add_command(secret)
+        group.help = "The command-line client of the EGI Cloud."
+        group(prog_name="fedcloud")
+    elif completion or words == ["--help"]:
+        click.Group(commands=[secret], epilog=_why_missing())(prog_name="fedcloud")
+    elif words and words[0] in SUBCOMMANDS:
+        sys.exit(f"Error: {_why_missing()}")
+    else:
+        tell("Error: Unknown or missing subcommand. Run: fedcloud secret --help")
+        sys.exit(2)
+
+
+def _why_missing() -> str:
+    if sys.version_info >= EGI_PYTHON:
+        return "EGI's other subcommands are missing, because the package fedcloudclient is not installed here."
+    return (
+        f"EGI's other subcommands need Python 3.11 or later, and this is {sys.version_info[0]}.{sys.version_info[1]}. "
+        "To get them, run: pipx install --force --python python3.11 …"
+    )
+
+
+def _prepare() -> None:
+    given = os.environ
+    address = given.get("VAULT_ADDR", "").strip() or DEFAULT_SERVICE
+    defaults = {
+        "FEDCLOUD_VAULT_ENDPOINT": address if "://" in address else f"https://{address}",
+        "FEDCLOUD_OIDC_ACCESS_TOKEN": given.get("OIDC_ACCESS_TOKEN"),
+        "FEDCLOUD_LOG_LEVEL": DEFAULT_SETTINGS["log_level"],
+        "REQUESTS_CA_BUNDLE": given.get("CURL_CA_BUNDLE") or ssl.get_default_verify_paths().cafile,
+    }
+    given.update({name: value for name, value in defaults.items() if value and name not in given})
+    # With a line end from its file, the client would print the token in an error message.
+    tokens = [f"FEDCLOUD_{name.upper()}" for name in TOKEN_SETTINGS]
+    given.update({name: re.sub("[^!-~]", "", given[name]) for name in tokens if name in given})
+    # `openstack` is installed beside this package, where no shell looks. The user's own one comes first.
+    given["PATH"] = os.pathsep.join([given.get("PATH") or os.defpath, sysconfig.get_path("scripts")])
+    if sys.flags.isolated:  # then `openstack` must ignore it too
+        given.pop("PYTHONPATH", None)
+    os.umask(0o077)  # for the client's log and settings
+    try:
+        log = Path(setting("log_file"))
+        log.parent.mkdir(parents=True, exist_ok=True)
+        log.open("a").close()
+    except OSError:  # the client would end with a traceback, for example in a read-only home
+        import_module("fedcloudclient.conf").CONF["log_file"] = given["FEDCLOUD_LOG_FILE"] = os.devnull

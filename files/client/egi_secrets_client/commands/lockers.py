@@ -1,0 +1,120 @@
+"""`locker create`, `check` and `revoke`."""
+
+from __future__ import annotations
+
+import os
+import time
+from collections.abc import Iterator
+from contextlib import contextmanager
+from http import HTTPStatus
+
+import click
+
+from ..base.cached_logins import note_locker
+from ..base.credentials import clean
+from ..base.durations import DURATION_HELP, seconds_in
+from ..base.logins import Login, login_for_new_locker
+from ..base.messages import ProblemError, UsageError, tell, warn
+from ..base.service import RefusedError
+from ..formats import output
+from ..formats.destination import destination
+from ..store import refusals
+from ..store.lockers import DAY, new_locker
+from .options import access_token_options, connect, format_option
+
+MARGIN = 5  # s between the question for a login's time and the new locker
+
+
+@click.group(no_args_is_help=False)
+def locker() -> None:
+    """Create, check and revoke lockers."""
+
+
+@locker.command()
+@click.option("--ttl", metavar="TIME", help="Lifetime, such as 90m or 8h. Default: until your login ends, at most a day")
+@click.option("--num-uses", default=10, metavar="NUMBER", help="How many requests it allows; 0 sets no limit. Default: 10")
+@click.option("--verbose", is_flag=True, help="Print the details of the token")
+@format_option()
+@access_token_options
+@click.option("--mytoken-server", metavar="URL", help="Address of mytoken")
+def create(*, ttl: str | None, num_uses: int, verbose: bool, output_format: str, **options: str | None) -> None:
+    """Create a locker, and print its token."""
+    with destination() as file:
+        login = login_for_new_locker(connect(), options)
+        with _refusal_explained(login):
+            if login.is_new:
+                ttl = "24h" if ttl is None else ttl
+                login.service.ask("POST", "auth/token/renew-self", login.token, {"increment": ttl})
+            else:
+                ttl = _covered(login, ttl)
+        with _refusal_explained(login, creating=True):
+            made = new_locker(login, ttl, num_uses)
+        seconds = int(made["lease_duration"])
+        if login.cached:
+            note_locker(login.cached, time.time() + seconds)
+        if seconds < (seconds_in(ttl) or 0):
+            warn(f"The locker lasts only {_hours(seconds)}, which is the limit of the service")
+        file.write((output.formatter(output_format)(made) if verbose else f"{made['client_token']}\n").encode())
+
+
+def _covered(login: Login, ttl: str | None) -> str:
+    """Return the lifetime of a locker that ends before its login. Other commands have this login, so it is not renewed."""
+    wanted = DAY if ttl is None else seconds_in(ttl)
+    if wanted is None:
+        raise ProblemError(f"--ttl {DURATION_HELP}")
+    about = login.service.look_up(login.token)
+    left = int(about["ttl"]) - MARGIN
+    if wanted <= left or not about.get("expire_time"):
+        return f"{wanted}s"
+    if ttl is None and left > 0:
+        tell(f"The locker ends with your login, in {_hours(left)}")
+        return f"{left}s"
+    shorter = f"Leave --ttl out, and it lasts the remaining {_hours(left)}. " if left > 0 else ""
+    raise ProblemError(
+        f"A locker ends with the login that creates it, and yours cannot cover {_hours(wanted)}. {shorter}"
+        "For a longer one, create it with an access token in OIDC_ACCESS_TOKEN"
+    )
+
+
+def _hours(seconds: int) -> str:
+    """Return a duration as --ttl takes it, rounded down to minutes."""
+    hours, minutes = divmod(seconds // 60, 60)
+    return (f"{hours}h" * bool(hours) + f"{minutes}m" * bool(minutes)) or f"{seconds}s"
+
+
+@locker.command()
+@click.argument("token", required=False)
+@format_option()
+def check(token: str | None, output_format: str) -> None:
+    """Show the time and uses that are left. This is a use."""
+    login = _login_of(token)
+    with destination() as file, _refusal_explained(login):
+        file.write(output.formatter(output_format)(login.service.look_up(login.token)).encode())
+
+
+@locker.command()
+@click.argument("token", required=False)
+def revoke(token: str | None) -> None:
+    """End a locker, and delete its content."""
+    login = _login_of(token)
+    with _refusal_explained(login):
+        login.service.ask("POST", "auth/token/revoke-self", login.token, {})
+
+
+def _login_of(given: str | None) -> Login:
+    if given is None and not os.environ.get("FEDCLOUD_LOCKER_TOKEN"):
+        raise UsageError("The token of the locker is missing. Set FEDCLOUD_LOCKER_TOKEN")
+    if token := clean(os.environ["FEDCLOUD_LOCKER_TOKEN"] if given is None else given):
+        return Login(connect(), token, is_locker=True)
+    raise ProblemError("The token of the locker is empty")
+
+
+@contextmanager
+def _refusal_explained(login: Login, *, creating: bool = False) -> Iterator[None]:
+    try:
+        yield
+    except RefusedError as error:
+        if error.status != HTTPStatus.FORBIDDEN:
+            raise
+        why = refusals.of_write(login, "", new_locker=True) if creating else refusals.of_other(login)
+        raise ProblemError(f"permission denied. {why}") from None

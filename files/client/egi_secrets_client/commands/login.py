@@ -1,0 +1,109 @@
+"""`login` and `logout`.
+
+A new login does not end an earlier one, whose lockers would end too. `logout` ends them all.
+"""
+
+from __future__ import annotations
+
+import json
+import os
+import time
+from http import HTTPStatus
+
+import click
+
+from ..base.cached_logins import LOGINS, CachedLogin, cached_logins
+from ..base.device_login import log_in_with_code
+from ..base.logins import Login, subject_of
+from ..base.messages import ProblemError, moment, tell, warn
+from ..base.private_files import private_file
+from ..base.service import RefusedError, Service
+from ..base.settings import TOKEN_SETTINGS, from_environment, setting
+from ..store.folder import check_vo
+from ..store.undo_journal import remove_unused_journals
+from .options import connect
+
+OWN_ROLE = "personal"  # of the auth method `vo`, for people with or without a VO
+LIFETIME = "24h"
+NO_OWN_LOGIN = "This service has no such login. Set OIDC_ACCESS_TOKEN, or ask its operators"
+
+
+@click.command()
+@click.option("--vo", metavar="VO", help="Also open the folder of this VO. For its writers: VO.writers")
+def login(vo: str | None) -> None:
+    """Log in with any browser, for at most 24 hours."""
+    check_vo(vo)
+    vo, service = vo or "", connect()
+    causes = (
+        {}
+        if vo
+        else {"could not be found": NO_OWN_LOGIN, "permission denied": f"Your account is blocked. Or: {NO_OWN_LOGIN}"}
+    )
+    folder = LOGINS
+    try:
+        folder.parent.mkdir(0o700, parents=True, exist_ok=True)
+        folder.mkdir(0o700, exist_ok=True)
+        folder.chmod(0o700)
+        # The file comes first: nobody should confirm a code for a login that cannot be cached.
+        with private_file(str(folder / f"{time.time_ns()}.jsonl")) as file:
+            with service.errors_explained():
+                token = log_in_with_code(service, vo or OWN_ROLE, causes)
+                now, subject = time.time(), subject_of(Login(service, token))
+                renewed = service.ask("POST", "auth/token/renew-self", token, {"increment": LIFETIME}, "auth")
+                until = now + int(renewed["lease_duration"])
+            cached = {"service": service.url.lower(), "vo": vo, "subject": subject, "token": token, "until": until}
+            file.write(f"{json.dumps(cached)}\n".encode())
+    except OSError as error:
+        raise ProblemError(f"The login cannot be cached in {folder}: {error.strerror}") from None
+    for each in cached_logins():
+        if each.until < now:
+            each.file.unlink(missing_ok=True)
+    remove_unused_journals()
+    tell(f"Logged in to {service.url} as {_who(subject, vo)}, until {moment(until)}")
+    for name in _other_logins() + ["VAULT_TOKEN"] * bool(vo and os.environ.get("VAULT_TOKEN")):
+        warn(f"{name} is set, and is used before this login. Unset it")
+
+
+@click.command()
+def logout() -> None:
+    """End your logins, with their lockers and undo copies."""
+    service = connect()
+    url, found = service.url.lower(), cached_logins()
+    here = [each for each in found if each.service == url]
+    if not here:
+        tell(f"No login of `fedcloud secret login` is cached for {url}. Nothing was ended")
+    for cached in here:
+        tell(_end(service, cached))
+        cached.file.unlink(missing_ok=True)
+    remove_unused_journals()
+    for other in sorted({each.service for each in found if each.service != url and each.until > time.time()}):
+        tell(f"You are still logged in to {other}. To end that, run: FEDCLOUD_VAULT_ENDPOINT={other} fedcloud secret logout")
+    for name in _other_logins():
+        tell(f"{name} is still set, and is not ended")
+
+
+def _end(service: Service, cached: CachedLogin) -> str:
+    """Revoke a login, whatever this machine's clock says of it. Return what has ended."""
+    who = _who(cached.subject, cached.vo)
+    try:
+        service.ask("POST", "auth/token/revoke-self", cached.token, {})
+    except ProblemError as error:
+        if isinstance(error, RefusedError) and error.status == HTTPStatus.FORBIDDEN:
+            return f"The login of {who} had ended already, with its lockers"
+        raise ProblemError(f"{error}. The login of {who} is still cached. Run this again") from None
+    count = sum(until > time.time() for until in cached.lockers)
+    if not count:
+        return f"Ended the login of {who}. It had no lockers"
+    lockers = "the locker" if count == 1 else f"the {count} lockers"
+    return f"Ended the login of {who}, and {lockers} that it has created, with all content"
+
+
+def _who(subject: str, vo: str) -> str:
+    return f"{subject} for {vo}" if vo else subject
+
+
+def _other_logins() -> list[str]:
+    """Return the variables and settings with a login that has priority."""
+    variables = ["OIDC_ACCESS_TOKEN", *(f"FEDCLOUD_{name.upper()}" for name in TOKEN_SETTINGS)]
+    saved = [name for name in TOKEN_SETTINGS if setting(name) and name not in from_environment()]
+    return [name for name in variables if os.environ.get(name)] + [f"{name} in config.yaml" for name in saved]

@@ -1,0 +1,62 @@
+"""The options that several subcommands share, and the objects that they select."""
+
+from __future__ import annotations
+
+from collections.abc import Callable
+from contextlib import closing
+from typing import Any, TypeVar
+
+import click
+
+from ..base.addresses import service_url
+from ..base.messages import UsageError
+from ..base.service import Service
+from ..formats.prompts import ask_hidden
+
+Function = TypeVar("Function", bound=Callable[..., Any])
+
+
+def together(*decorators: Callable[[Any], Any]) -> Callable[[Function], Function]:
+    """Return one decorator for several options."""
+
+    def decorate(function: Function) -> Function:
+        for decorator in reversed(decorators):
+            function = decorator(function)
+        return function
+
+    return decorate
+
+
+def format_option(*more: str) -> Callable[[Function], Function]:
+    """Return the option --output-format, with further formats."""
+    formats = click.Choice(["text", "yaml", "json", *more], case_sensitive=False)
+    return click.option("--output-format", "-f", type=formats, default="text", help="Default: text, a table")
+
+
+access_token_options = together(
+    click.option("--oidc-agent-account", metavar="ACCOUNT", help="Get an access token from oidc-agent. Default: egi"),
+    click.option("--oidc-access-token", metavar="TOKEN", help="An access token. Better: the variable OIDC_ACCESS_TOKEN"),
+    click.option("--mytoken", metavar="TOKEN", help="Get an access token from mytoken. Better: FEDCLOUD_MYTOKEN"),
+)
+folder_options = together(
+    click.option("--vo", metavar="VO", help="Use the folder of this VO"),
+    click.option("--locker-token", metavar="TOKEN", help="Use this locker. Better: FEDCLOUD_LOCKER_TOKEN"),
+    click.option("--vault-token", metavar="TOKEN", help="A token of the service. Better: FEDCLOUD_VAULT_TOKEN"),
+    access_token_options,
+)
+decrypt_options = together(
+    click.option("--decrypt-key", "-d", metavar="PASSPHRASE", help="Decrypt the values"),
+    click.option("--ask-passphrase", is_flag=True, help="Decrypt the values with a passphrase from a hidden prompt"),
+)
+
+
+def passphrase_of(given: str | None, *, ask: bool, is_new: bool = False) -> str | None:
+    """Return the passphrase of the command line or of the prompt. A new one must be typed twice."""
+    if ask and given is not None:
+        raise UsageError("Give either a passphrase or --ask-passphrase")
+    return ask_hidden("Passphrase", twice=is_new) if ask else given
+
+
+def connect() -> Service:
+    """Return the service. When the subcommand ends, the logins that it has made are revoked."""
+    return click.get_current_context().with_resource(closing(Service(service_url())))

@@ -1,0 +1,104 @@
+"""`get` and `list`. Each checks its input before the first request, which can be a locker's last use."""
+
+from __future__ import annotations
+
+import base64
+from contextlib import suppress
+
+import click
+
+from ..base import values
+from ..base.messages import ProblemError, UsageError, tell, warn
+from ..formats import output
+from ..formats.destination import destination
+from ..formats.variables import assignments
+from ..store import encryption
+from ..store.folder import DeniedError, Folder, check_path
+from .options import connect, decrypt_options, folder_options, format_option, passphrase_of
+
+
+@click.command()
+@click.argument("path")
+@click.argument("key", required=False)
+@format_option("env")
+@decrypt_options
+@click.option("--binary-file", "-b", is_flag=True, help="Decode the value of KEY from base64")
+@click.option(
+    "--output-file",
+    "-o",
+    type=click.Path(readable=False),
+    metavar="FILE",
+    help="Write to a file. Only you can read a new one",
+)
+@folder_options
+def get(
+    *,
+    path: str,
+    key: str | None,
+    output_format: str,
+    decrypt_key: str | None,
+    ask_passphrase: bool,
+    binary_file: bool,
+    output_file: str | None,
+    **options: str | None,
+) -> None:
+    """Print a secret, or only the value of a key."""
+    check_path(path)
+    if output_format == "env" and binary_file:
+        raise UsageError("A variable cannot hold a binary file. Leave -b or -f env out")
+    passphrase = passphrase_of(decrypt_key, ask=ask_passphrase)
+    with destination(output_file) as file:
+        folder = Folder(connect(), options)
+        folder.warn_of_full_path(path)
+        found: values.Values = folder.read(path)
+        if output_format == "env":
+            found = encryption.in_clear(found, passphrase, path)
+        elif passphrase:
+            found = encryption.decrypted(found, passphrase, path)
+        elif encryption.is_encrypted(found):
+            warn(f"{path} is encrypted, so this is its ciphertext. To decrypt it, add -d or --ask-passphrase")
+        if key and key not in found:
+            raise ProblemError(f"{output.shown_key(key)} not found in {path}")
+        if output_format == "env":
+            file.write(assignments(path, {key: found[key]} if key else found).encode())
+        elif not key:
+            file.write(output.formatter(output_format)(found).encode())
+        elif binary_file:
+            file.write(_binary(found[key], f"{key} in {path}"))
+        else:
+            file.write(values.as_text(found[key]).encode())
+
+
+def _binary(value: object, name: str) -> bytes:
+    try:
+        return base64.b64decode("".join(values.as_text(value).split()), validate=True)
+    except ValueError:
+        raise ProblemError(f"{name} is not base64, so it was not stored with -b. Leave -b out, or add -d") from None
+
+
+@click.command("list")
+@click.argument("path", default="")
+@click.option("--recursive", "-r", is_flag=True, help="Print the path of each secret. In a locker, each folder is a use")
+@folder_options
+def list_(*, path: str, recursive: bool, **options: str | None) -> None:
+    """List the secrets and folders in a folder."""
+    check_path(f"{path}/any")
+    with destination() as file:
+        folder = Folder(connect(), options)
+        folder.warn_of_full_path(path)
+        if not recursive:
+            lines, older = folder.names(path), []
+        else:
+            lines, older = list(folder.walk(path)), _older(folder, path)
+        if not lines + older:
+            raise ProblemError(f"No secrets found in {path}" if path else "No secrets found")
+        file.write("".join(f"{line}\n" for line in lines + older).encode())
+    if older:
+        tell("The paths that begin with ../../ are in your older folder. `get` and `delete` take them as they are")
+
+
+def _older(folder: Folder, path: str) -> list[str]:
+    if folder.older and ".." not in path.split("/"):
+        with suppress(DeniedError):  # the service has no older folders
+            return list(folder.walk(f"{folder.older}/{path.strip('/')}"))
+    return []

@@ -1,0 +1,96 @@
+"""`run`: starts a command with the values of secrets as its variables."""
+
+from __future__ import annotations
+
+import errno
+import os
+import re
+import sys
+from pathlib import Path
+from typing import NoReturn
+
+import click
+
+from ..base.messages import UsageError, tell
+from ..base.settings import TOKEN_SETTINGS
+from ..formats.variables import Wanted, variables
+from ..store import encryption
+from ..store.folder import Folder, check_path
+from .options import connect, decrypt_options, folder_options, passphrase_of
+
+TOKENS = {
+    *("OIDC_ACCESS_TOKEN", "VAULT_TOKEN", "BAO_TOKEN", "VAULT_ROLE_ID", "VAULT_SECRET_ID"),
+    *(f"FEDCLOUD_{name.upper()}" for name in TOKEN_SETTINGS),
+}
+NOT_FOUND, NOT_STARTED = 127, 126  # exit codes, as those of a shell
+
+
+class RunCommand(click.Command):
+    """Passes the words after `--` as the parameter `command`. click alone does not say where the `--` was."""
+
+    def parse_args(self, ctx: click.Context, args: list[str]) -> list[str]:
+        """Parse the words before the first `--` that is not the value of an option."""
+        options = [each for each in self.params if isinstance(each, click.Option) and not each.is_flag]
+        end = 0
+        while end < len(args) and args[end] != "--":
+            end += 2 if any(args[end] in each.opts for each in options) else 1
+        rest = super().parse_args(ctx, args[:end])
+        ctx.params["command"] = args[end + 1 :]
+        return rest
+
+
+@click.command(cls=RunCommand)
+@click.argument("words", nargs=-1, metavar="PATH... -- COMMAND...")
+@decrypt_options
+@folder_options
+def run(
+    *, words: tuple[str, ...], command: list[str], decrypt_key: str | None, ask_passphrase: bool, **options: str | None
+) -> None:
+    """Run a command with the values of secrets as its variables.
+
+    \b
+    PATH           each value of the secret, as SECRET_<KEY>
+    NAME=PATH:KEY  one value, as the variable NAME
+
+    The command does not get your tokens as variables. This is no sandbox: it can read your files.
+    """
+    import shutil
+    import signal
+
+    wanted = [_wanted(word) for word in words]
+    if not wanted or not command:
+        raise UsageError("Write: fedcloud secret run [OPTIONS] PATH... -- COMMAND...")
+    program = shutil.which(command[0])  # with the caller's PATH, and before a locker loses a use
+    if not program:
+        exists = "/" in command[0] and Path(command[0]).exists()
+        _cannot_start(command[0], "it is not executable" if exists else "not found", NOT_STARTED if exists else NOT_FOUND)
+    passphrase = passphrase_of(decrypt_key, ask=ask_passphrase)
+    folder, secrets = Folder(connect(), options), {}
+    for path in dict.fromkeys(each.path for each in wanted):
+        folder.warn_of_full_path(path)
+        secrets[path] = encryption.in_clear(folder.read(path), passphrase, path)
+    folder.login.service.close()  # this process becomes the command, so nothing runs afterwards
+    environment = {os.fsencode(name): os.fsencode(value) for name, value in os.environ.items() if name.upper() not in TOKENS}
+    environment |= {name.encode(): value.encode() for name, value in variables(wanted, secrets).items()}
+    for ignored in (signal.SIGPIPE, signal.SIGXFSZ):  # by Python, and the command would inherit that
+        signal.signal(ignored, signal.SIG_DFL)
+    try:
+        os.execve(program, command, environment)  # noqa: S606
+    except OSError as error:
+        too_large = ". A variable can have 128 KiB: write a larger value to a file with `get -o`"
+        _cannot_start(command[0], f"{error.strerror}{too_large * (error.errno == errno.E2BIG)}", NOT_STARTED)
+
+
+def _cannot_start(program: str, why: str, code: int) -> NoReturn:
+    tell(f"Error: The command {program.partition('=')[0]!r} cannot be started: {why}")
+    sys.exit(code)
+
+
+def _wanted(word: str) -> Wanted:
+    wanted = Wanted(word)
+    if re.match("[^/]*=", word):
+        if not (named := re.fullmatch(r"([A-Za-z_][A-Za-z0-9_]*)=(.+):([^:]+)", word)):
+            raise UsageError("Write NAME=PATH:KEY, with letters, digits and _ in NAME. For a path with `=`, write ./PATH")
+        wanted = Wanted(path=named[2], name=named[1], key=named[3])
+    check_path(wanted.path)
+    return wanted

@@ -1,0 +1,59 @@
+"""`usage`: what a folder stores. It reads each secret, so it shows nothing that the user cannot read anyway."""
+
+from __future__ import annotations
+
+import json
+import re
+from collections.abc import Mapping
+from contextlib import suppress
+from typing import Any
+
+import click
+
+from ..base import values
+from ..base.messages import UsageError, tell
+from ..base.service import RefusedError
+from ..formats.destination import destination
+from ..store.folder import DeniedError, Folder
+from .options import connect, folder_options
+
+SHOWN = 10  # secrets
+_RECORD = 170  # bytes that the server adds to each secret: the path of its folder, and the encryption
+_ESCAPED = re.compile("[<>&\u2028\u2029]")  # the server stores each in six bytes
+
+
+@click.command()
+@folder_options
+def usage(**options: str | None) -> None:
+    """Show the size of a folder, and its largest secrets."""
+    with destination() as file:
+        folder = Folder(connect(), options)
+        if folder.login.is_locker:
+            raise UsageError("`usage` is for folders: in a locker, each secret would be a use. Unset FEDCLOUD_LOCKER_TOKEN")
+        if folder.vo and not folder.login.cached:
+            with suppress(RefusedError):
+                folder.login.service.look_up(folder.login.token)  # reads need no ping if the token has no limit of uses
+        paths, older = list(folder.walk("")), []
+        if folder.older:
+            with suppress(DeniedError):  # the service has no older folders
+                older = list(folder.walk(folder.older))
+        sizes = {path: _size(path, found) for path in paths + older if (found := folder.find(path)) is not None}
+        name = f"The folder of {folder.vo}" if folder.vo else "Your folder"
+        text = f"{name} stores about {_text(sum(sizes.values()))} in {len(sizes)} secret{'s' * (len(sizes) != 1)}.\n"
+        if older:
+            text += f"Of that, {_text(sum(sizes.get(path, 0) for path in older))} are in your older folder.\n"
+        largest = sorted(sizes, key=lambda path: -sizes[path])[:SHOWN]
+        text += "The largest:\n" * bool(largest) + "".join(f"{_text(sizes[path]):>10}  {path}\n" for path in largest)
+        file.write(text.encode())
+    if older:
+        tell("The paths that begin with ../../ are in your older folder. `get` and `delete` take them as they are")
+
+
+def _size(path: str, content: Mapping[str, Any]) -> int:
+    """Return the bytes that a secret counts for the budget."""
+    stored = json.dumps(json.loads(values.as_json(content)), ensure_ascii=False, separators=(",", ":"))
+    return _RECORD + len((path + _ESCAPED.sub("x" * 6, stored)).encode(errors="replace"))
+
+
+def _text(size: int) -> str:
+    return f"{size / 1e6:.1f} MB" if size >= 1e6 else f"{size / 1e3:.1f} kB"  # noqa: PLR2004 - the unit

@@ -1,0 +1,54 @@
+"""The output formats."""
+
+from __future__ import annotations
+
+import re
+import unicodedata
+from collections.abc import Callable
+
+from ..base import values
+from ..base.values import Values
+
+
+def formatter(name: str) -> Callable[[Values], str]:
+    """Return the function that writes values in the format of --output-format."""
+    if name == "yaml":
+        from . import yaml_values
+
+        return yaml_values.dump
+    return values.indented if name == "json" else table
+
+
+def table(rows: Values, headers: tuple[str, str] = ("key", "value")) -> str:
+    """Return a table in the layout of EGI's client. Its library, tabulate, rewrites text that looks like a number."""
+    cells = [[_lines(key), _lines("" if value is None else str(value))] for key, value in rows.items()]
+    columns = [[line for row in cells for line in row[side]] for side in (0, 1)]
+    widths = [max([len(header) + 2, *map(_width, column)]) for header, column in zip(headers, columns)]
+    numbers = [any(column) and all(re.fullmatch(r"(-?[0-9]+(\.[0-9]+)?)?", line) for line in column) for column in columns]
+
+    def line(left: str, right: str) -> str:
+        spaces = [" " * (width - _width(text)) for width, text in zip(widths, (left, right))]
+        left = spaces[0] + left if numbers[0] else left + spaces[0]
+        return f"{left}  {spaces[1] * numbers[1]}{right}\n" if right else f"{left.rstrip(' ')}\n"
+
+    text = line(*headers) + line("-" * widths[0], "-" * widths[1])
+    for keys, texts in cells:
+        height = max(len(keys), len(texts))
+        text += "".join(map(line, keys + [""] * (height - len(keys)), texts + [""] * (height - len(texts))))
+    return text
+
+
+def _lines(text: str) -> list[str]:
+    return re.split("\r\n|\r|\n", text.rstrip("\r\n"))
+
+
+def _width(text: str) -> int:
+    """Return the number of columns that a terminal needs."""
+    if text.isascii():
+        return len(text)
+    return sum(0 if unicodedata.combining(each) else 1 + (unicodedata.east_asian_width(each) in "WF") for each in text)
+
+
+def shown_key(key: str) -> str:
+    """Return a key for a message. A user who mixes up two commands types KEY=VALUE in its place."""
+    return key.partition("=")[0] + "=…" * ("=" in key)

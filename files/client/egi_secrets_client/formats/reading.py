@@ -1,0 +1,202 @@
+"""The values that `put` and `patch` get: from their words, files, standard input and prompts."""
+
+from __future__ import annotations
+
+import base64
+import json
+import re
+import sys
+from collections.abc import Callable, Iterable, Sequence
+from pathlib import Path
+from typing import Any
+
+from ..base import values
+from ..base.messages import ProblemError, UsageError, warn
+from ..base.settings import setting
+from .prompts import ask_hidden
+
+MAX_FILE = 16 << 20  # bytes; far more than the service takes. /dev/zero has no end
+LEADING_AT = (
+    "To store a value that begins with @, give it on standard input: printf %s '@…' | fedcloud secret put PATH KEY=-"
+)
+# Blank lines and comments, or KEY=VALUE. The dotenv libraries and Docker Compose read these lines in the same way.
+ENV_ENTRY = re.compile(
+    r"""[ \t]*(?:(?:export[ \t]+)?(?P<key>[\w.-]+)[ \t]*=
+          (?:[ \t]*(?:'(?P<single>[^']*)'|"(?P<double>(?:\\.|[^"\\])*)")[ \t]*(?:\#[^\n]*)?|(?![ \t]*['"])(?P<plain>[^\n]*))
+        |\#[^\n]*|)(?:\n|\Z)""",
+    re.VERBOSE | re.DOTALL,
+)
+PIPE = "-|@/dev/stdin|@/(dev|proc/self)/fd/[0-9]+"
+ENV_ESCAPES = {"n": "\n", "r": "\r", "t": "\t", '"': '"', "\\": "\\", "$": "$"}
+
+
+class FormatError(Exception):
+    """A file has not the format that was tried. The message says where, and has nothing of the content."""
+
+
+def read(words: Sequence[str], asked: Sequence[str] = (), *, binary: bool) -> dict[str, Any]:
+    """Return the values of the words, and of the keys to ask for. A later value replaces an earlier one of its key."""
+    if any("=" in key for key in asked):
+        raise UsageError("--ask takes only a key. You type the value at the prompt")
+    if not words and not asked:
+        raise ProblemError("No values. After the path, write KEY=VALUE, @FILE or --ask KEY")
+    if sum(word in ("-", "@") or (word[:1] != "@" and word.partition("=")[2] in ("-", "@")) for word in words) > 1:
+        raise ProblemError("Standard input can be read only once. Write - once, and use files for the other values")
+    found: dict[str, Any] = {}
+    for number, word in enumerate(words, 1):
+        key, equals, value = word.partition("=")
+        if word == "-" or word.startswith("@"):
+            more, salt = _file_of_values(word[1:], number), setting("vault_salt")
+            if salt in found and more.get(salt, found[salt]) != found[salt] and found.keys() - more.keys():
+                raise ProblemError("Two encrypted secrets cannot be joined. Get them with -d, and store them with -e")
+            found |= more
+        elif not equals:
+            raise ProblemError(
+                f"Argument {number} after the path is not KEY=VALUE or @FILE. Put a value with spaces in quotes"
+            )
+        elif value == "-" or value.startswith("@"):
+            found[key] = _file_as_value(key, value, binary=binary)
+        else:
+            found[key] = value
+    found |= {key: ask_hidden(f"Value of {key}", twice=True) for key in asked}
+    if not found:
+        raise ProblemError("No values. The service stores no empty secret")
+    # The server would store U+FFFD for each half of a surrogate pair, which is also how Python reads wrong bytes.
+    if not all(map(_is_unicode, found)):
+        raise ProblemError("A key is not text in UTF-8. Rename it")
+    if wrong := [key for key, value in found.items() if not _is_unicode(value)]:
+        raise ProblemError(f"The value of {wrong[0]!r} is not text in UTF-8. Store it from a file, with -b")
+    return found
+
+
+def has_empty_input(words: Sequence[str], found: values.Values) -> bool:
+    """Return whether a value is empty because standard input or another pipe was, as after a command that has failed."""
+    sources = dict(word.split("=", 1) for word in words if "=" in word and not word.startswith("@"))
+    return any(found[key] == "" and re.fullmatch(PIPE, source) for key, source in sources.items())
+
+
+def _is_unicode(value: object) -> bool:
+    if isinstance(value, (dict, list)):
+        return all(map(_is_unicode, [*value, *value.values()] if isinstance(value, dict) else value))
+    return not (isinstance(value, str) and re.search("[\ud800-\udfff]", value))
+
+
+def _content(name: str) -> bytes:
+    """Return the content of a file, or of standard input if the name is empty. Raises OSError."""
+    if name:
+        with Path(name).open("rb") as file:
+            data = file.read(MAX_FILE + 1)
+    else:
+        data = sys.stdin.buffer.read(MAX_FILE + 1) if sys.stdin else b""
+    if len(data) > MAX_FILE:
+        raise OSError(0, "It is too large. A secret can have 1 MiB")
+    return data
+
+
+def _file_as_value(key: str, value: str, *, binary: bool) -> str:
+    try:
+        data = _content(value[1:])
+    except OSError as error:  # the name of the file can be a password
+        raise ProblemError(f"The file for the key {key!r} cannot be read: {error.strerror}. {LEADING_AT}") from None
+    if value == "@" and not data:
+        raise ProblemError(f"The key {key!r} has no name of a file after its @. {LEADING_AT}")
+    try:
+        return base64.b64encode(data).decode() if binary else data.decode()
+    except UnicodeError:
+        raise ProblemError(f"The file for the key {key!r} is not text in UTF-8. Add -b, also to `get`") from None
+
+
+def _file_of_values(name: str, number: int) -> dict[str, Any]:
+    is_env = re.search(r"\.env(\.[^/]*)?$", name, re.IGNORECASE)
+    try:
+        data = _content(name)
+    except OSError as error:
+        is_name = is_env or name.endswith((".json", ".yaml", ".yml"))  # otherwise it can be a password
+        shown = name if is_name else f"The file in argument {number} after the path"
+        raise ProblemError(f"{shown} cannot be read: {error.strerror}") from None
+    source = name or "Standard input"
+    try:
+        text = re.sub("\r\n?", "\n", data.decode(json.detect_encoding(data)))  # also with a byte order mark
+    except UnicodeError:
+        raise ProblemError(f"{source} is not text in UTF-8 or UTF-16. To store a whole file, write KEY=@FILE -b") from None
+    if not text.strip():
+        raise ProblemError(f"{source} is empty. Nothing was stored")
+    # JSON comes before YAML, which reads some of its numbers and escapes in another way.
+    readers: list[Callable[[str], dict[str, Any]]] = [_from_json, _from_yaml, _from_env]
+    if name.endswith(".json") or is_env:
+        readers = [_from_json] if name.endswith(".json") else [_from_env, _from_json, _from_yaml]
+    problems = {}
+    for reader in readers:
+        try:
+            return reader(text)
+        except FormatError as error:
+            problems[reader] = error
+    looks_like_env = is_env or re.match(r"(\s*#.*\n)*\s*(export +)?[\w.-]+ *=", text)
+    likely = problems.get(_from_env if looks_like_env else _from_yaml) or problems[_from_json]
+    raise ProblemError(f"{source}: {likely}. Nothing was stored")
+
+
+def _mapping(pairs: Iterable[tuple[str, Any]]) -> dict[str, Any]:
+    found: dict[str, Any] = {}
+    for key, value in pairs:
+        if key in found:
+            warn(f"The key {key!r} is there twice. Its last value is stored")
+        found[key] = value
+    return found
+
+
+def _keys_with_values(content: object) -> dict[str, Any]:
+    if isinstance(content, list) and all(isinstance(each, list) and len(each) == len(("key", "value")) for each in content):
+        content = _mapping((values.as_text(key), value) for key, value in content)  # EGI's client takes pairs too
+    if not isinstance(content, dict):
+        raise FormatError("it has no keys with values. To store a whole file as one value, write KEY=@FILE")
+    return content
+
+
+def _from_json(text: str) -> dict[str, Any]:
+    try:
+        return _keys_with_values(values.from_json(text, _mapping))
+    except json.JSONDecodeError as error:
+        raise FormatError(f"line {error.lineno}, column {error.colno} is not valid JSON") from None
+
+
+def _from_yaml(text: str) -> dict[str, Any]:
+    from . import yaml_values
+
+    try:
+        found = _keys_with_values(yaml_values.load(text))
+    except yaml_values.YamlError as error:
+        raise FormatError(str(error)) from None
+    if any("=" in key for key in found):
+        warn(
+            "A key contains `=`, because the input was read as YAML. For lines of KEY=VALUE, use a file that ends with .env"
+        )
+    return found
+
+
+def _from_env(text: str) -> dict[str, Any]:
+    pairs, position = [], 0
+    while position < len(text):
+        if not (entry := ENV_ENTRY.match(text, position)):
+            line = text.count("\n", 0, position) + 1
+            raise FormatError(f"line {line} is not KEY=VALUE, or its quotes do not enclose the whole value")
+        position = entry.end()
+        if entry["double"] is not None:
+            pairs.append((entry["key"], re.sub(r"\\(.)", lambda each: ENV_ESCAPES.get(each[1], each[0]), entry["double"])))
+        elif entry["single"] is not None:
+            pairs.append((entry["key"], entry["single"]))
+        elif entry["key"]:
+            pairs.append((entry["key"], _unquoted(entry["key"], entry["plain"])))
+    if not pairs:
+        raise FormatError("it has only comments")
+    return _mapping(pairs)
+
+
+def _unquoted(key: str, rest: str) -> str:
+    """Return the rest of a line in a .env file without its comment. Only some dotenv libraries take backticks as quotes."""
+    value = re.split("[ \t]#", rest)[0].strip(" \t")
+    if re.match(r"[ \t]*`[^`]*[ \t]#[^`]*`", rest):
+        raise ProblemError(f"The value of {key!r} would be cut at its #, because backticks are no quotes. Use single quotes")
+    if re.fullmatch("`.*`", value):
+        warn(f"The value of {key!r} is stored with its backticks, because they are no quotes. Use single quotes")
+    return value

@@ -1,0 +1,46 @@
+"""Values as environment variables, for `run` and `get -f env`."""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Mapping
+from typing import NamedTuple
+
+from ..base import values
+from ..base.messages import ProblemError
+
+PREFIX = "SECRET_"  # so that whoever can write a secret cannot set PATH or BASH_ENV
+
+
+class Wanted(NamedTuple):
+    """All values of a secret, or the one of `key` as the variable `name`."""
+
+    path: str
+    name: str = ""
+    key: str = ""
+
+
+def variables(wanted: list[Wanted], secrets: Mapping[str, Mapping[str, object]]) -> dict[str, str]:
+    """Return the variables for the wanted values. `secrets` has the values of each path."""
+    found: dict[str, str] = {}
+    sources: dict[str, str] = {}
+    for path, own_name, only in wanted:
+        if own_name and only not in secrets[path]:
+            raise ProblemError(f"{only} not found in {path}")
+        for key in [only] if own_name else secrets[path]:
+            name = own_name or PREFIX + re.sub("[^A-Za-z0-9]", "_", key).upper()
+            source, value = f"{key!r} of {path}", values.as_text(secrets[path][key])
+            if sources.setdefault(name, source) != source:
+                raise ProblemError(
+                    f"{sources[name]} and {source} would both be {name}. Rename one, or use: run NAME=PATH:KEY"
+                )
+            if "\0" in value:
+                raise ProblemError(f"{source} has a zero byte, which no variable can have. Use: run NAME=PATH:KEY")
+            found[name] = value
+    return found
+
+
+def assignments(path: str, secret: Mapping[str, object]) -> str:
+    """Return the variables of a secret as assignments for a POSIX shell, which expands nothing in single quotes."""
+    found = variables([Wanted(path)], {path: secret})
+    return "".join(name + "='" + value.replace("'", "'\\''") + "'\n" for name, value in found.items())

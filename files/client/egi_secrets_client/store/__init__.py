@@ -1,0 +1,1 @@
+"""Secrets in folders and lockers: reading, writing, encryption and undo."""

@@ -1,0 +1,104 @@
+"""Values that are encrypted with a passphrase, in the format of EGI's client.
+
+Each value is a Fernet token. Its key is PBKDF2-HMAC-SHA256 of the passphrase. The salt is one more value, in base64.
+"""
+
+from __future__ import annotations
+
+import base64
+import os
+import re
+from collections.abc import Mapping
+from functools import lru_cache
+from typing import TYPE_CHECKING
+
+from ..base import values
+from ..base.messages import ProblemError
+from ..base.settings import setting
+
+if TYPE_CHECKING:
+    from cryptography.fernet import Fernet
+
+ITERATIONS = 390_000
+
+
+@lru_cache(maxsize=1)  # `patch` needs the key several times
+def _fernet(passphrase: str, salt: bytes) -> Fernet:
+    import hashlib
+
+    from cryptography.fernet import Fernet
+
+    key = hashlib.pbkdf2_hmac("sha256", passphrase.encode(errors="surrogateescape"), salt, ITERATIONS)
+    return Fernet(base64.urlsafe_b64encode(key))
+
+
+def is_encrypted(stored: Mapping[str, object]) -> bool:
+    """Return whether a secret was stored with a passphrase."""
+    return setting("vault_salt") in stored
+
+
+def encrypted(clear: Mapping[str, object], passphrase: str) -> dict[str, str]:
+    """Return the values to store. The format has only text, so another value becomes its JSON."""
+    name, salt = setting("vault_salt"), os.urandom(16)
+    if name in clear:  # the new salt would replace it, and the values would be lost
+        raise ProblemError(
+            f"The values have the key {name}, so they are encrypted already. Leave -e out, or get them with -d"
+        )
+    fernet = _fernet(passphrase, salt)
+    tokens = {key: fernet.encrypt(values.as_text(value).encode()).decode() for key, value in clear.items()}
+    return {**tokens, name: base64.b64encode(salt).decode()}
+
+
+def decrypted(stored: Mapping[str, object], passphrase: str, path: str) -> dict[str, str]:
+    """Return the values of the secret at `path` in clear."""
+    from cryptography.fernet import InvalidToken
+
+    name = setting("vault_salt")
+    if name not in stored:
+        raise ProblemError(f"{path} is not encrypted. Leave -d out")
+    try:
+        fernet = _fernet(passphrase, base64.b64decode(values.as_text(stored[name])))
+        return {key: fernet.decrypt(values.as_text(each).encode()).decode() for key, each in stored.items() if key != name}
+    except (InvalidToken, ValueError):
+        raise ProblemError(
+            f"{path} cannot be decrypted: the passphrase is wrong, or a value was stored without it"
+        ) from None
+
+
+def in_clear(stored: Mapping[str, object], passphrase: str | None, path: str) -> Mapping[str, object]:
+    """Return the values of a secret that may be encrypted."""
+    if not is_encrypted(stored):
+        return stored
+    if not passphrase:
+        raise ProblemError(f"{path} is encrypted. Give its passphrase with -d or --ask-passphrase")
+    return decrypted(stored, passphrase, path)
+
+
+def matching(
+    stored: Mapping[str, object], new: Mapping[str, object], passphrase: str | None, path: str
+) -> dict[str, object]:
+    """Return new values in the form in which they can join a stored secret. An unchanged value keeps its ciphertext."""
+    if passphrase and not is_encrypted(stored):
+        raise ProblemError(f"{path} is not encrypted. Leave the passphrase out, or encrypt the whole secret with `put`")
+    if not new or not is_encrypted(stored):
+        return dict(new)
+    if not passphrase:
+        raise ProblemError(f"{path} is encrypted. Give its passphrase with -e or --ask-passphrase")
+    old, texts = decrypted(stored, passphrase, path), {key: values.as_text(value) for key, value in new.items()}
+    fernet = _fernet(passphrase, base64.b64decode(values.as_text(stored[setting("vault_salt")])))
+    return {
+        key: stored[key] if old.get(key) == text else fernet.encrypt(text.encode()).decode() for key, text in texts.items()
+    }
+
+
+def check_not_mixed(new: Mapping[str, object]) -> None:
+    """Refuse clear values beside the salt of an encrypted secret. No client can decrypt such a secret."""
+    name = setting("vault_salt")
+    if not re.fullmatch("[A-Za-z0-9+/]{22}==", str(new.get(name))):
+        return
+    for key, value in new.items():
+        if key != name and not re.fullmatch(r"gAAAAA[\w-]{90,}=*", str(value)):
+            raise ProblemError(
+                f"The secret is encrypted, but the value of {key!r} is not, so it could not be decrypted. Nothing was "
+                "stored. Use: fedcloud secret patch PATH KEY=VALUE --ask-passphrase"
+            )

@@ -1,0 +1,123 @@
+"""The place of a command's secrets: the user's folder, that of a VO, or a locker."""
+
+from __future__ import annotations
+
+import posixpath
+import re
+from collections.abc import Iterator
+from http import HTTPStatus
+from typing import Any, Literal
+
+from ..base.credentials import Options
+from ..base.logins import login_for_folder, subject_of, writers_advice
+from ..base.messages import ProblemError, UsageError, warn
+from ..base.service import RefusedError, Service
+from ..base.settings import setting
+from ..base.values import Values
+from . import refusals
+
+
+class DeniedError(ProblemError):
+    """The login has no right to a path."""
+
+
+def check_vo(vo: str | None) -> None:
+    """Refuse a value of --vo that would name another folder."""
+    if vo is not None and not re.fullmatch(r"\w[\w.-]*", vo, re.ASCII):
+        raise UsageError(f"--vo is {vo!r}. Give the name of a VO")
+
+
+def check_path(path: str) -> None:
+    """Refuse a path that cannot be that of a secret."""
+    if not path.isprintable():
+        raise ProblemError("The path has a line break, another control character, or bytes that are no text. Remove them")
+    if not path.strip("/."):
+        raise ProblemError("The path of the secret is empty. Write one such as app/db")
+
+
+def looks_like_value(path: str) -> bool:
+    """Return whether the user may have forgotten the path, so that KEY=VALUE stands in its place."""
+    return "=" in path.partition("/")[0]
+
+
+class Folder:
+    """The folder that the options and the login select. Paths begin there, and may have `..`.
+
+    Args:
+        service: where it is.
+        options: those of the command line.
+    """
+
+    def __init__(self, service: Service, options: Options) -> None:
+        check_vo(options.get("vo"))
+        self.vo, self.login = options.get("vo") or "", login_for_folder(service, options)
+        self.older = ""  # the path of the user's folder in the older layout, secrets/<subject>/
+        if self.login.is_locker:
+            self._mount, self._home = setting("vault_locker_mount_point").strip("/").removeprefix("v1/"), ""
+        elif self.vo:
+            self._mount, self._home = setting("vault_mount_point").strip("/"), f"vos/{self.vo}"
+        else:
+            subject = subject_of(self.login)
+            self._mount, self._home = setting("vault_mount_point").strip("/"), f"users/{subject}"
+            self.older = f"../../{subject}"
+
+    def full_path(self, path: str) -> str:
+        """Return a path of the API, without empty parts and dots."""
+        place = posixpath.normpath(f"./{self._home}/{path}")
+        if place.split("/")[0] == "..":
+            raise ProblemError(f"{path} is outside of the secrets. Remove `..` from it")
+        return f"{self._mount}/{'' if place == '.' else place}"
+
+    def warn_of_full_path(self, path: str) -> None:
+        """Warn of a path in the form that `secrets-for-vm` and `bao` take. Here it means a place inside this folder."""
+        if not self.login.is_locker and (found := re.match("/*secrets/(vos|users)/([^/]+)/?(.*)", path)):
+            inside = f"the folder of {self.vo}" if self.vo else "your own folder"
+            meant = f"For the VO's folder, write: --vo {found[2]}" if found[1] == "vos" else "You may have meant:"
+            warn(f"{path} is taken as a path inside {inside}. {meant} {found[3]}")
+
+    def _ask(self, method: str, path: str, body: object = None) -> dict[str, Any] | None:
+        """Send one request. Return the data of the answer, or None if there is nothing at the path."""
+        reads, login = method in ("GET", "LIST"), self.login
+        try:
+            return login.service.ask(method, self.full_path(path), login.token, body, "data" * reads)
+        except RefusedError as error:
+            if error.status == HTTPStatus.NOT_FOUND and reads:
+                return None
+            if error.status == HTTPStatus.FORBIDDEN:
+                why = refusals.of_write(login, self.vo) if method == "POST" else refusals.of_other(login)
+                raise DeniedError(f"{path or 'The folder'}: permission denied. {writers_advice(self.vo) or why}") from None
+            raise
+
+    def find(self, path: str) -> dict[str, Any] | None:
+        """Return the values of a secret, or None if there is none."""
+        return self._ask("GET", path)
+
+    def read(self, path: str) -> dict[str, Any]:
+        """Return the values of a secret."""
+        found = self._ask("GET", path)
+        if found is None:
+            raise ProblemError(f"{path}: there is no such secret")
+        return found
+
+    def store(self, path: str, values: Values | None) -> None:
+        """Replace a secret, or with None delete it. Commands use changes.py, which keeps the copy for undo."""
+        self._ask("DELETE" if values is None else "POST", path, values)
+
+    def kind_of(self, path: str) -> Literal["secret", "folder", "nothing"]:
+        """Return what is at a path. This lists its folder, and reads no secret."""
+        parent, name = posixpath.split(posixpath.normpath(f"./{path}"))
+        names = self.names(parent)
+        return "secret" if name in names else "folder" if f"{name}/" in names else "nothing"
+
+    def names(self, path: str) -> list[str]:
+        """Return the names in a folder. Those of folders end with a slash."""
+        return [str(name) for name in (self._ask("LIST", path) or {}).get("keys") or ()]
+
+    def walk(self, path: str) -> Iterator[str]:
+        """Yield the path of each secret below a folder."""
+        above = f"{path.strip('/')}/".lstrip("/")
+        for name in self.names(path):
+            if not name.endswith("/"):
+                yield above + name
+            elif name.strip("/."):  # others would lead back to this folder
+                yield from self.walk(above + name)

@@ -1,0 +1,94 @@
+"""The local record of undo: for each cached login, its undo locker and the paths that have a copy there.
+
+A journal is a file with a JSON object on each line. Lines are only appended, so commands that run at once need no lock.
+It contains no value, and no hash of a value.
+"""
+
+from __future__ import annotations
+
+import json
+import os
+import time
+from contextlib import suppress
+from typing import NamedTuple
+
+from ..base.cached_logins import CachedLogin, cached_logins
+from ..base.credentials import clean
+from ..base.private_files import is_private
+from ..base.settings import CONFIG
+
+JOURNALS = CONFIG / "undo"
+MARGIN = 60  # s before its end in which a locker is no longer used. A request to an expired locker raises a theft alert
+
+
+class Change(NamedTuple):
+    """A change of the secret at a full path. `copy` is the name of its copy in the locker, or empty if it has none."""
+
+    time: float
+    path: str
+    copy: str
+
+
+class Journal:
+    """The journal of one cached login.
+
+    Attributes:
+        locker: the token of its undo locker. Empty if it has none yet.
+        size: the bytes that were sent to the locker.
+        stopped: why no more copies are made. Empty while they are.
+        changes: the oldest is first.
+    """
+
+    def __init__(self, login: CachedLogin) -> None:
+        self.login, self.file = login, JOURNALS / login.file.name
+        self._load()
+
+    def _load(self) -> None:
+        self.locker, self.size, self.stopped, self._until = "", 0, "", self.login.until
+        self.changes: list[Change] = []
+        try:
+            if not is_private(self.file):
+                self.stopped, self._until = f"another user can read {self.file}. Run: fedcloud secret logout", 0
+            lines = self.file.read_bytes().splitlines()
+        except OSError:
+            return
+        for line in lines:
+            with suppress(ValueError, KeyError, TypeError):  # a full disk can cut a line
+                event = dict(json.loads(line))
+                self.locker = self.locker or clean(event.get("locker", ""))
+                self.stopped = self.stopped or str(event.get("stopped", ""))
+                self.size += int(event.get("size", 0))
+                self._until = min(self._until, float(event.get("until", self._until)))
+                if "path" in event:
+                    self.changes.append(Change(float(event["time"]), str(event["path"]), str(event["copy"])))
+                if "cancel" in event:
+                    self.changes = [each for each in self.changes if each.time != event["cancel"]]
+
+    @property
+    def has_ended(self) -> bool:
+        """Whether the locker must get no more requests."""
+        return time.time() > self._until - MARGIN
+
+    def append(self, **event: object) -> None:
+        """Add a line, and read what other commands have added. Raises OSError."""
+        JOURNALS.mkdir(0o700, exist_ok=True)
+        with os.fdopen(os.open(self.file, os.O_WRONLY | os.O_APPEND | os.O_CREAT, 0o600), "w") as file:
+            file.write(f"{json.dumps(event)}\n")
+        self._load()
+
+
+def last_change(login: CachedLogin, path: str) -> tuple[Journal, Change] | None:
+    """Return the last change of a path by any login of this person at this service, if its copy is still there."""
+    journals = [Journal(each) for each in cached_logins() if (each.service, each.subject) == (login.service, login.subject)]
+    found = [(journal, change) for journal in journals for change in journal.changes if change.path == path]
+    if not found:
+        return None
+    journal, change = max(found, key=lambda each: each[1].time)
+    return (journal, change) if change.copy and not journal.has_ended else None
+
+
+def remove_unused_journals() -> None:
+    """Delete the journals of logins that are no longer cached."""
+    with suppress(OSError):
+        for name in {file.name for file in JOURNALS.glob("*.jsonl")} - {each.file.name for each in cached_logins()}:
+            (JOURNALS / name).unlink(missing_ok=True)

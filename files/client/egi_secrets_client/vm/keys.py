@@ -1,0 +1,47 @@
+"""Checks that each key of a secret can become a file and a systemd credential."""
+
+from __future__ import annotations
+
+import re
+import sys
+
+from ..base.messages import ProblemError
+
+MAX_FILE_NAME = 255  # bytes
+MAX_CREDENTIALS = 1 << 20  # bytes that systemd passes to a service, with the names
+
+
+def check_keys(sizes: dict[str, dict[str, int]], *, for_systemd: bool, only_tokens: bool) -> None:
+    """Refuse keys whose values would not arrive. Warn of those that only systemd or run-with-secrets cannot pass on.
+
+    Args:
+        sizes: for the name of each secret, the size of each value in bytes.
+        for_systemd: refuse the latter too.
+        only_tokens: the tokens may be for run-with-secrets, which writes the secret's name in front of each key.
+    """
+    lost, unfit, total = [], [], 0
+    credentials: dict[str, str] = {}
+    for name, keys in sizes.items():
+        files: dict[str, str] = {}
+        for key, size in keys.items():
+            file, this = key.replace("/", "_"), f"the key {key!r} of {name}"
+            joined = f"{name}_{file}"
+            total += len(joined) + size
+            if (file in ("", ".", "..") and not only_tokens) or "\0" in file or len(file.encode()) > MAX_FILE_NAME:
+                lost.append(f"{this} cannot be the name of a file. Rename it")
+            elif file in files:
+                lost.append(f"{this} and the key {files[file]!r} would be the same file, {file}. Rename one")
+            elif joined in credentials:
+                unfit.append(f"{this} and {credentials[joined]} would both be called {joined}. Write another NAME=")
+            elif not re.fullmatch("[ -9;-~]{1,255}", joined):
+                unfit.append(f"systemd refuses {this}: it takes 255 characters of ASCII, without ':'. Rename it")
+            if file in ("", ".", "..") and only_tokens:
+                print(f"Warning: open-secrets cannot write {this}. Only run-with-secrets can", file=sys.stderr)
+            files[file], credentials[joined] = key, this
+    if total > MAX_CREDENTIALS:
+        size, name, key = max((size, name, key) for name, keys in sizes.items() for key, size in keys.items())
+        unfit.append(f"systemd takes 1 MiB, and the secrets have {total} bytes. The key {key!r} of {name} has {size}")
+    if lost or (unfit and for_systemd):
+        raise ProblemError("\nError: ".join(lost + unfit * for_systemd))
+    for problem in unfit:
+        print(f"Warning, for systemd credentials and run-with-secrets: {problem}", file=sys.stderr)

@@ -1,0 +1,127 @@
+"""The user data for cloud-init: the tokens, the program that opens them, and its systemd unit."""
+
+from __future__ import annotations
+
+import base64
+import json
+import os
+import re
+import zlib
+from email.message import Message
+from textwrap import indent
+
+from ..base.service import Service
+from .program import PROGRAM
+from .wrapping import Secret
+
+UNIT = """\
+[Unit]
+Description=Secrets from the EGI secret management service
+
+[Service]
+Type=oneshot
+RemainAfterExit=yes
+ExecStart=/usr/local/sbin/open-secrets
+StandardOutput=journal+console
+
+[Install]
+WantedBy=multi-user.target
+"""
+
+# Runs before the commands of the user's own user data. It ends when the secrets are there.
+WAIT = """\
+#!/bin/sh
+systemctl enable --quiet egi-secrets.service
+timeout 300 systemctl start egi-secrets.service && exit
+echo "The secrets have not arrived. Run: journalctl -u egi-secrets" >&2
+exit 1
+"""
+
+
+def tokens(secrets: list[Secret]) -> str:
+    """Return the tokens as open-secrets reads them."""
+    made = {one.name: {"token": one.token, "until": f"{one.until:%Y-%m-%dT%H:%M:%SZ}"} for one in secrets}
+    return json.dumps(made, indent=2)
+
+
+def vm_files(service: Service, ca: str | None, secrets: list[Secret], units: list[str]) -> list[tuple[str, str, str]]:
+    """Return path, mode and content of the files that bring the secrets to a VM, and to the systemd units there."""
+    paths = {one.name: one.path for one in secrets}
+    settings = {"service": service.url, "nodes": service.nodes, "ca": ca, "secrets": paths, "services": units}
+    credentials = "\n".join(f"LoadCredential={one.name}:/etc/egi-secrets/{one.name}" for one in secrets)
+    needs = f"[Unit]\nRequires=egi-secrets.service\nAfter=egi-secrets.service\n\n[Service]\n{credentials}\n"
+    return [
+        ("/etc/egi-secrets.json", "0600", json.dumps(settings, indent=2)),
+        ("/etc/egi-secrets.tokens", "0600", tokens(secrets)),
+        ("/usr/local/sbin/open-secrets", "0755", PROGRAM),
+        ("/etc/systemd/system/egi-secrets.service", "0644", UNIT),
+        *((f"/etc/systemd/system/{unit}.d/egi-secrets.conf", "0644", needs) for unit in units),
+    ]
+
+
+def cloud_config(files: list[tuple[str, str, str]], units: list[str]) -> str:
+    """Return the cloud-config that writes the files, and starts the delivery and the units."""
+    written = "".join(
+        f'  - path: {path}\n    permissions: "{mode}"\n    content: |\n{indent(content.rstrip(), " " * 6)}\n'
+        for path, mode, content in files
+    )
+    restarts = "".join(f"  - systemctl restart --no-block {unit}\n" for unit in units)
+    return (
+        "#cloud-config\n"
+        "merge_how: list(append)+dict(no_replace,recurse_list)+str()\n"  # keep the files and commands of other parts
+        f"write_files:\n{written}"
+        "runcmd:\n"
+        "  - systemctl daemon-reload\n"
+        "  - systemctl enable --now --no-block egi-secrets.service\n"
+        f"{restarts}"
+    )
+
+
+def write_command(path: str, mode: str, content: str) -> str:
+    """Return the shell command that writes a file."""
+    return f"install -D -m {mode} /dev/stdin {path} << 'EOF'\n{content.rstrip()}\nEOF\n"
+
+
+def packed(commands: str) -> str:
+    """Return short shell commands that do the same. The program in them loses its comments, and is indented by tabs."""
+    bare = re.sub(r'(?s:\n *""".*?""")|\s+# .*', "", PROGRAM).replace("    ", "\t")
+    if ".d/egi-secrets.conf <<" not in commands:  # no service gets credentials
+        bare = re.sub(r"@atexit.*\n.*\n(\t.*\n)+", "", bare)
+    data = base64.b85encode(zlib.compress(commands.replace(PROGRAM, bare).encode(), 9)).decode()
+    unpack = "import base64,zlib;print(zlib.decompress(base64.b85decode(input())).decode())"
+    return f"rest=$(echo '{data}' | /usr/bin/python3 -Ic '{unpack}')\neval \"$rest\"\n"
+
+
+def combine(own: str, files: list[tuple[str, str, str]], units: list[str], *, compress: bool) -> str:
+    """Return the user's own user data, with parts for the same job that are no cloud-config.
+
+    cloud-init would merge two cloud-configs, and then each changes the other. It runs a boothook before all of its
+    modules, and scripts in the order of their names, each also after another one has failed.
+
+    With `compress`, only the tokens stay readable, for --wait. Each byte here is one less for `own`.
+    """
+    import gzip  # these are slow to import
+    from email.mime.application import MIMEApplication
+    from email.mime.multipart import MIMEMultipart
+    from email.mime.text import MIMEText
+    from email.policy import HTTP
+
+    commands = {path: write_command(path, mode, text) for path, mode, text in files}
+    boothook = '#cloud-boothook\n#!/bin/sh\nset -e\ntest -e "$0.done" && exit\n'  # it runs at each boot
+    boothook += commands.pop("/etc/egi-secrets.tokens")
+    rest = "".join(commands.values())
+    rest += 'touch "$0.done"\nsystemctl daemon-reload\nsystemctl start --no-block egi-secrets.service\n'
+    boothook += packed(rest) if compress else rest
+    start = f"#!/bin/sh\nsystemctl daemon-reload\nsystemctl start --no-block {' '.join(units)}\n"
+    parts = {"egi-secrets": boothook, "00-egi-secrets": WAIT} | ({"zz-egi-secrets": start} if units else {})
+    archive = MIMEMultipart(boundary=os.urandom(6).hex(), policy=HTTP.clone(linesep="\n"))
+    forms: list[Message] = [MIMEText(own, policy=archive.policy)]
+    if compress and own.isascii():  # cloud-init changes other characters in a compressed part
+        forms.append(MIMEApplication(gzip.compress(own.encode()), "x-gzip", policy=archive.policy))
+    archive.attach(min(forms, key=lambda form: len(form.as_string())))
+    for name, text in parts.items():  # cloud-init finds out the type of each from its first line
+        part = Message(policy=archive.policy)  # without headers, it is text/plain in ASCII
+        part.set_payload(text)
+        part.add_header("Content-Disposition", "attachment", filename=name)
+        archive.attach(part)
+    return archive.as_string()

@@ -1,0 +1,107 @@
+"""Has the service keep copies of secrets that can be opened once (response wrapping)."""
+
+from __future__ import annotations
+
+import re
+import time
+from datetime import datetime, timedelta, timezone
+from email.utils import parsedate_to_datetime
+from http import HTTPStatus
+from typing import NamedTuple
+
+from ..base.logins import Login, login_for_vm, subject_of
+from ..base.messages import ProblemError, tell
+from ..base.service import SUSPENDED, RefusedError, Service
+from ..base.values import as_text
+
+USED = 400  # the server's answer for a token that was used or has expired
+
+
+class Secret(NamedTuple):
+    """A secret for the VM, and the token that opens it once."""
+
+    name: str
+    path: str
+    token: str
+    until: datetime
+
+
+class Wrapper:
+    """Reads and wraps secrets. It logs in once for the user's folder, and once for each VO."""
+
+    def __init__(self, service: Service) -> None:
+        self._service = service
+        self._logins: dict[str, Login] = {}
+
+    def _locate(self, path: str) -> tuple[str, Login]:
+        """Return the full path of a secret, and the login that can read it."""
+        vo = found[1] if (found := re.match("secrets/vos/([^/]+)/", path)) else ""
+        if vo not in self._logins:
+            self._logins[vo] = login_for_vm(self._service, vo)
+        login = self._logins[vo]
+        if login.is_locker:
+            return f"cubbyhole/{path.removeprefix('cubbyhole/')}", login
+        shortened = re.match(r"secrets/users/([0-9a-f]+)(?:…|\.\.\.)[^/]*/(.*)", path)
+        if path.startswith("secrets/") and not shortened:
+            return path, login
+        login = self._logins[vo] = login._replace(subject=subject_of(login))
+        if shortened and not login.subject.startswith(shortened[1]):
+            return path, login
+        return f"secrets/users/{login.subject}/{shortened[2] if shortened else path}", login
+
+    def sizes(self, path: str) -> dict[str, int]:
+        """Return the size in bytes of each value of a secret. Empty if the login may only pass the secret on."""
+        full_path, login = self._locate(path)
+        if login.is_locker or login.is_orchestrator:
+            return {}  # a read would be one use of the locker, and an orchestrator is refused it
+        try:
+            values = self._service.ask("GET", full_path, login.token, part="data")
+            return {key: len(as_text(value).encode()) for key, value in values.items()}
+        except RefusedError as error:
+            if error.status == HTTPStatus.FORBIDDEN:  # `wrap` reports it, if that is refused too
+                return {}
+            raise _unreadable(path, error) from None
+        except RecursionError:
+            raise ProblemError(f"{path}: a value has several hundred levels. Store it as text") from None
+
+    def wrap(self, name: str, path: str, within: str) -> Secret:
+        """Have the service keep a copy of a secret, which can be opened once."""
+        full_path, login = self._locate(path)
+        try:
+            made = self._service.ask("GET", full_path, login.token, part="wrap_info", wrap_ttl=within)
+        except RefusedError as error:
+            if error.status == HTTPStatus.FORBIDDEN and not login.is_locker and self._service.is_suspended(login.token):
+                raise ProblemError(f"{path}: {SUSPENDED}") from None
+            raise _unreadable(path, error) from None
+        # The server gives its local time with the offset, and nanoseconds, which Python cannot read.
+        local = datetime.strptime(re.sub(r"\.\d+", "", made["creation_time"]), "%Y-%m-%dT%H:%M:%S%z")
+        created = local.astimezone(timezone.utc)
+        return Secret(name, made["creation_path"], made["token"], created + timedelta(seconds=int(made["ttl"])))
+
+
+def _unreadable(path: str, error: RefusedError) -> ProblemError:
+    """Return the error for a secret that the server did not give."""
+    problems = {403: "your login cannot read it, or has ended", 404: "there is no such secret"}
+    return ProblemError(f"{path}: {problems.get(error.status) or error}")
+
+
+def wait_until_opened(service: Service, name: str, token: str, until: str) -> bool:
+    """Wait until a secret was opened or its token has expired, and print which. Return whether it was opened."""
+    seen = False
+    while True:
+        try:
+            # The last request is refused. With `waiting` in the audit log, that raises no alarm.
+            service.ask("POST", "sys/wrapping/lookup", body={"token": token, "waiting": True})
+        except RefusedError as error:
+            if error.status == USED:
+                opened = f"{parsedate_to_datetime(error.date):%Y-%m-%dT%H:%M:%SZ}" < until
+                unopened = "NOT OPENED in time" if seen else "the token has expired"
+                print(f"{name}: " + ("opened" if opened else f"{unopened}. Check whether the VM has its secrets"))
+                return opened
+        except ProblemError as error:
+            tell(str(error))
+        else:
+            if not seen:
+                print(f"{name}: not opened yet. The token works until {until}", flush=True)
+            seen = True
+        time.sleep(5)

@@ -1,0 +1,111 @@
+"""How many connections and requests the commands need, and what they do at the rate limit."""
+
+from __future__ import annotations
+
+from contextlib import contextmanager
+
+import pytest
+from egi_secrets_client.base import transport
+
+from tests.integration import broken_network as network
+
+PING = "/v1/sys/step-down"
+
+
+@pytest.fixture
+def user(quick_user):
+    quick_user.store("db", {"k": "v"})
+    return quick_user
+
+
+def through(port):
+    return {"VAULT_ADDR": f"https://localhost:{port}", "EGI_SECRETS_NODES": "{0}={0}".format(f"https://localhost:{port}")}
+
+
+@pytest.fixture
+def patient(monkeypatch):
+    """On a busy machine, a slow answer must not start a failover."""
+    monkeypatch.setattr(transport, "HEAD_START", 60)
+
+
+@pytest.fixture
+def relay(user, authority):
+    with network.relay(user.service.server.cluster.servers[0], authority) as made:
+        user.variables |= through(made.server_port) | {"SSL_CERT_FILE": str(authority.ca_file)}
+        yield made
+
+
+@pytest.mark.parametrize("words", ["get db", "patch db a=b", "copy db new", "usage", "locker create", "secrets-for-vm db"])
+def test_a_command_opens_one_connection(user, patient, words):
+    with network.link(user.service.server.cluster.servers[0].port) as link:
+        user.runs(*words.split(), **through(link.port))
+    assert link.connections == 1
+
+
+def test_only_plain_reads_with_unlimited_uses_have_no_ping(user, relay, patient):
+    locker = user.locker()
+    limited = user.service.server.client().write("auth/token/create", {"num_uses": 9, "display_name": "x"})["auth"]
+
+    def requests(words, **variables):
+        relay.seen.clear()
+        user.tries(*words.split(), **variables)
+        return " ".join("ping" if path == PING else path.rpartition("/")[2] for path in relay.seen)
+
+    assert requests("get db") == "ping login db ping revoke-self"
+    assert requests("put db k=v") == "ping login ping db ping revoke-self"
+    assert requests("secrets-for-vm db") == "ping login lookup-self db ping db ping revoke-self"
+    assert requests("get db", **locker) == "ping db"
+    assert requests("get db", FEDCLOUD_VAULT_TOKEN=limited["client_token"]) == "ping lookup-self ping db"
+
+
+@pytest.mark.parametrize("fault", ["lost", "redirect", "hangs"])
+def test_a_plain_read_is_sent_again_if_its_node_fails(user, relay, fault):
+    relay.spoiled, relay.fault = "/db", fault
+    assert (user.runs("get", "db", "k"), sum(path.endswith("/db") for path in relay.seen)) == ("v", 2)
+
+
+def test_a_failed_revocation_changes_no_result(user, relay):
+    relay.spoiled, relay.fault = "revoke-self", "unsent"
+    done = user.tries("get", "db", "k")
+    assert (done.code, done.out, done.said, relay.spoiled) == (0, b"v", "", "")
+
+
+def test_a_write_whose_answer_is_lost_can_be_undone(user, relay):
+    user.caches_login()
+    relay.spoiled, relay.fault = "POST /v1/secrets/", "lost"
+    assert ("may have been carried out" in user.tries("put", "db", "k=new").said, user.stored("db")) == (True, {"k": "new"})
+    user.runs("undo", "db")
+    assert user.stored("db") == {"k": "v"}
+
+
+@contextmanager
+def one_request_in(user, interval, quota):
+    root, path = user.service.server.client(), f"sys/quotas/rate-limit/{quota}"
+    before = {name: value for name, value in root.read(path).items() if name in ("path", "rate", "interval")}
+    root.write(path, before | {"rate": 1, "interval": interval})
+    try:
+        yield
+    finally:
+        root.write(path, before)
+
+
+def test_a_request_that_the_rate_limit_refuses_is_retried_and_spends_no_use(user, relay):
+    locker, commands = user.locker("--num-uses", "100"), 0
+    with one_request_in(user, "1s", "requests-lockers"):
+        while relay.seen.count("/v1/cubbyhole/job") == commands:
+            user.runs("put", "job", "k=v", **locker)
+            commands += 1
+    assert user.about(locker["FEDCLOUD_LOCKER_TOKEN"])["num_uses"] == 100 - commands
+
+
+def test_the_retries_end_and_the_message_does_not_blame_the_credentials(user, monkeypatch):
+    monkeypatch.setattr(transport, "RATE_LIMIT_PAUSES", (0, 0))
+    with one_request_in(user, "1h", "logins-approle"):
+        wrong, limited = (user.tries("secrets-for-vm", "db", VAULT_ROLE_ID="a", VAULT_SECRET_ID="b").said for _ in range(2))
+    assert ("new login" in wrong, "new login" in limited, "Too many requests" in limited) == (True, False, True)
+
+
+@pytest.mark.long
+def test_sixty_commands_at_once_are_all_served(user):
+    started = [user.start("get", "db", "k") for _ in range(60)]
+    assert {process.communicate(timeout=300) for process in started} == {(b"v", b"")}

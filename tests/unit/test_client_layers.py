@@ -1,0 +1,18 @@
+"""The imports in the package of the users' commands follow the rows in its __init__.py."""
+
+from __future__ import annotations
+
+from graphlib import TopologicalSorter
+
+import grimp
+
+PACKAGE = "egi_secrets_client"
+ROWS = [{"fedcloud", "secrets_for_vm"}, "commands", {"formats", "store", "vm"}, "base"]
+
+
+def test_no_import_runs_upwards_or_in_a_cycle():
+    graph = grimp.build_graph(PACKAGE, cache_dir=None)
+    order = TopologicalSorter({module: graph.find_modules_directly_imported_by(module) for module in graph.modules})
+
+    assert graph.find_illegal_dependencies_for_layers(ROWS, containers={PACKAGE}) == set()
+    assert set(order.static_order()) == graph.modules  # a cycle raises CycleError
