@@ -498,7 +498,7 @@
 - fault: Each run of check_secrets leaves a valid token on the server.
   promise: docs/probe.md, Create the login
   file: files/probes/check_secrets
-  old: self.request("POST", "auth/token/revoke-self",
+  old: self.post("auth/token/revoke-self",
   new: HTTPStatus.NO_CONTENT, (
   test: tests/integration/test_probe.py::test_a_write_is_committed_and_leaves_no_token
 - fault: check_secrets hangs for as long as the server does.
