@@ -190,7 +190,7 @@ def test_budgets_and_backups_work_on_an_active_node_that_cannot_reach_its_own_ad
 
 def start_warning(lab: Lab, node: str, undo: ExitStack) -> None:
     """Cause a warning that only one node sees."""
-    undo.callback(lab.ssh, node, "systemctl enable cron")
+    undo.callback(lab.ssh, node, "systemctl enable --now cron")  # the node may have rebooted without it
     lab.ssh(node, "systemctl disable cron")
 
 
