@@ -62,5 +62,8 @@ def packed(record: Mapping[str, Any]) -> dict[str, Any]:
 
 
 def unpacked(data: Mapping[str, Any]) -> dict[str, Any]:
-    """Return the record in the `data` of an answer; empty if there is none."""
-    return dict(json.loads((data.get("data") or {}).get("record") or "{}"))
+    """Return the record in the `data` of an answer; empty if it is missing or damaged, so that its writer replaces it."""
+    try:
+        return http_client.json_object(str((data.get("data") or {}).get("record")).encode())
+    except ValueError:
+        return {}

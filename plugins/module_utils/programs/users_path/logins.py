@@ -31,7 +31,8 @@ from .provider import ProbeError
 Login = Mapping[str, str]  # `path`, `kind`, `role`, `redirect_uri`, `issuer` and `ca`
 
 ANSWER_SECONDS = 9.0  # less than the time limit of the request itself
-_LEADER_SECONDS = 1.0
+_POLL_SECONDS = 1.0
+_LEADER_SECONDS = 4.0  # a busy server must not look like one whose step-down is blocked
 # Check-in answers invalid_grant to a client without the device grant. Other providers say it in words.
 _NO_GRANT = re.compile(r"invalid_grant|unsupported_grant_type|not allowed|grant.type", re.IGNORECASE)
 _WRONG_SECRET = re.compile(r"invalid_client|unauthorized_client|401 Unauthorized")
@@ -109,7 +110,7 @@ def _ask(api: Api, document: Mapping[str, Any], path: str, body: Mapping[str, st
     if api.active_since() is None:  # a standby would forward it to a host whose connections this one cannot close
         raise BackupError(f"{api.node} is no longer active")
     deadline, request = time.monotonic() + ANSWER_SECONDS, start(partial(api.anonymous, "POST", path, body))
-    while not wait([request], _LEADER_SECONDS).done and time.monotonic() < deadline and _stays_active(api):
+    while not wait([request], _POLL_SECONDS).done and time.monotonic() < deadline and _stays_active(api):
         pass
     if request.done() and not request.exception():
         return request.result()

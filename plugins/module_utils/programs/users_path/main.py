@@ -75,7 +75,7 @@ def report(look: Callable[[], dict[str, Any]], file: Path) -> dict[str, Any]:
     last = files.read_or_empty(file)
     try:
         found = {"result": start(look).result(_SECONDS), "error": "", "errors": 0}
-    except (BackupError, TimeoutError) as error:
+    except Exception as error:  # such as a damaged record. A failed unit would fail site.yml
         found = {"result": last.get("result", {}), "error": str(error) or "timed out", "errors": last.get("errors", 0) + 1}
     files.write(file, json.dumps(found), durable=False)
     return found

@@ -1,0 +1,36 @@
+"""The check of the users' path causes no failure of its own."""
+
+from __future__ import annotations
+
+import ssl
+import time
+from pathlib import Path
+from unittest.mock import Mock
+
+import pytest
+
+from ansible_collections.egi.secrets.plugins.module_utils.programs.users_path import api, logins, main, provider
+
+
+@pytest.mark.parametrize("error", [KeyError("mounts"), ssl.SSLError("no certificate")])
+def test_an_unexpected_error_is_reported_with_the_last_result(tmp_path: Path, error: Exception) -> None:
+    main.report(lambda: {"time": 1}, tmp_path / "report.json")
+    found = main.report(Mock(side_effect=error), tmp_path / "report.json")
+    assert found == {"result": {"time": 1}, "error": str(error), "errors": 1}
+
+
+@pytest.mark.parametrize("record", ['{"time": ', "[1]", 7, None])
+def test_a_damaged_record_counts_as_missing(record: object) -> None:
+    assert api.unpacked({"data": {"record": record}}) == {}
+
+
+@pytest.mark.long
+def test_a_busy_server_keeps_its_connections(monkeypatch: pytest.MonkeyPatch) -> None:
+    monkeypatch.setattr(provider, "discover", lambda *_: {})
+    monkeypatch.setattr(provider, "disconnect", disconnect := Mock())
+    busy = Mock(
+        active_since=lambda: time.sleep(1.2) or "yesterday",
+        anonymous=lambda *_: time.sleep(2.5) or (200, {"data": {"auth_url": "somewhere"}}),
+    )
+    login = {"path": "oidc", "kind": "browser", "role": "personal", "redirect_uri": "", "issuer": "", "ca": ""}
+    assert (logins.probe(busy, [login])["failures"], disconnect.called) == ([], False)
