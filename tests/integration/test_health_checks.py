@@ -2,8 +2,10 @@
 
 from __future__ import annotations
 
+import json
 import re
 
+import pytest
 import yaml
 
 from ansible_collections.egi.secrets.plugins.module_utils.health import catalogue
@@ -25,7 +27,9 @@ def scraped(node, changes):
 
 
 def series_of(name):
-    return scraped(*on_node(name)) | CASES[name].get("series", {})
+    """Return the series of an example, without those of the checks that pass."""
+    found = {key: each for key, each in scraped(*on_node(name)).items() if each != "0x5" or "health_check" not in key}
+    return found | CASES[name].get("series", {})
 
 
 def expect(tmp_path, rules, cases):
@@ -44,10 +48,11 @@ def expect(tmp_path, rules, cases):
         }
         for series, selector, alerts in cases
     ]
-    (tmp_path / "test.yml").write_text(yaml.dump({"rule_files": [str(rules)], "evaluation_interval": "2m", "tests": tests}))
+    (tmp_path / "test.yml").write_text(json.dumps({"rule_files": [str(rules)], "evaluation_interval": "2m", "tests": tests}))
     run("promtool", "test", "rules", tmp_path / "test.yml")
 
 
+@pytest.mark.long
 def test_each_check_raises_its_alert(tmp_path):
     checks = [each for each in catalogue.checks().values() if each.expression]
     expect(tmp_path, RULES, [(series_of(each.name), f'check="{each.name}"', [each.alert]) for each in checks])
@@ -63,7 +68,6 @@ def test_the_series_of_other_services_change_nothing(tmp_path):
         re.sub(r'job="[\w-]+"', f'job="other-{name}"', key): values
         for name in CASES
         for key, values in series_of(name).items()
-        if not (key.startswith("secrets_health_check") and values == "0x5")
     }
     foreign |= {'node_filesystem_avail_bytes{job="node"}': "1x5", 'node_filesystem_size_bytes{job="node"}': "100x5"}
     ours = scraped(FIRST, {})
