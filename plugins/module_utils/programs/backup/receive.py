@@ -11,12 +11,12 @@ import os
 import re
 import tempfile
 import time
-from collections.abc import Iterable
+from collections.abc import Sequence
 from pathlib import Path
 from typing import BinaryIO
 
 from ..common import files
-from . import storage
+from . import retention, storage
 from .errors import BackupError
 from .settings import Settings
 from .storage import Stored
@@ -80,7 +80,7 @@ def _store(settings: Settings, sender: str, size: int, digest: str, stream: Bina
     return f"stored {name}"
 
 
-def refusal(settings: Settings, backups: Iterable[Stored], sender: str, size: int, spare: float) -> str:
+def refusal(settings: Settings, backups: Sequence[Stored], sender: str, size: int, spare: float) -> str:
     """Return why a backup is refused; empty if it is not. Pure function.
 
     Args:
@@ -98,7 +98,14 @@ def refusal(settings: Settings, backups: Iterable[Stored], sender: str, size: in
         return (
             f"The backups of {sender} use {used} of {settings.limit} bytes, and the new one has {size}: raise backup_limit"
         )
-    return f"The filesystem of {settings.storage} is full" if size > spare else ""
+    if size > spare:
+        return f"The filesystem of {settings.storage} is full"
+    if used + size > (share := retention.share(settings, backups, sender, spare)):
+        return (
+            f"The backups of {sender} use {used} of their share of {share:.0f} bytes, and the new one has {size}: make "
+            f"space on the filesystem of {settings.storage}"
+        )
+    return ""
 
 
 def _refuse(settings: Settings, sender: str, size: int) -> None:

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Sequence
+from collections.abc import Collection, Sequence
 from dataclasses import dataclass, field
 
 from .clocks import DAY, HOUR
@@ -14,7 +14,8 @@ _MONTH = 365.25 * DAY / 12
 _FAILED_KEPT = 2  # for each sender, to find out what was wrong
 _WARNING = 0.6  # of a sender's room
 _FULL = 0.8  # of it. The rest is for the next backup, which can be much larger than the last
-_NEXT = 2.5  # times the newest backup stay free too: one that fails its verification must not block the one after it
+_NEXT = 1.1  # times the newest backup stay free, if that is more
+_SMALL = 0.1  # of the newest backup. Smaller ones are pruned only if the others cannot free enough
 _NOTICE = DAY  # of warning, before an older backup is removed to make room
 _PAUSE = 6 * HOUR  # between two such removals, so that a stolen member needs weeks to push out its history
 _CREDIT = 4  # such removals for each new backup. So they end while none arrives
@@ -52,12 +53,22 @@ def decide(settings: Settings, history: History, backups: Sequence[Stored], spar
             by_sender.setdefault(each.sender, []).append(each)
     history.rooms = {sender: history.rooms.get(sender) or Room() for sender in by_sender}
     spare += sum(each.size for each in decision.expired)
+    remaining = [each for own in by_sender.values() for each in own]
     for sender, own in by_sender.items():
         room = history.rooms[sender]
         room.used = sum(each.size for each in own)
-        room.size = int(max(0, min(settings.limit, room.used + spare / len(by_sender))))
+        room.size = int(max(0, min(settings.limit, share(settings, remaining, sender, spare))))
         _make_room(settings, history, room, own, decision)
     return decision
+
+
+def share(settings: Settings, backups: Sequence[Stored], sender: str, spare: float) -> float:
+    """Return the bytes of the filesystem that one sender may use. Arguments: see `decide`.
+
+    All members get the same share, whatever each has stored. So no sender can take the space of another.
+    """
+    senders = {sender, *settings.audit_days.keys() - {settings.host}}
+    return (spare + sum(each.size for each in backups if each.sender in senders)) / len(senders)
 
 
 def _scheduled(settings: Settings, history: History, backups: Sequence[Stored]) -> set[str]:
@@ -90,7 +101,7 @@ def _last_before_restore(history: History, good: Sequence[Stored]) -> set[str]:
 
 
 def _make_room(settings: Settings, history: History, room: Room, own: Sequence[Stored], decision: Decision) -> None:
-    """Warn of a sender whose room gets low, and thin out its backups after a new one was verified."""
+    """Warn of a sender whose room gets low, and prune its backups if that makes space for its next one."""
     good, now = [each for each in own if each.verified], history.clock.seconds
     newest = good[-1].size if good else 0
     room.needed = max(room.used, int(newest * _number_kept(settings)))
@@ -105,33 +116,74 @@ def _make_room(settings: Settings, history: History, room: Room, own: Sequence[S
         failed = [each for each in own if each.verified is False and each.size]
         decision.emptied += failed
         room.used -= sum(each.size for each in failed)
-    while room.used > target and room.credit and good:
-        announced = room.low_since is not None and now - room.low_since >= _NOTICE
-        allowed = announced and (room.thinned is None or now - room.thinned >= _PAUSE)
+    # A member whose next backup would be refused cannot earn credit.
+    stuck = room.used + newest > room.size and own[0].sender in settings.audit_days
+    if not good or room.used <= target:
+        room.credit = 0
+    elif room.credit or stuck:
         recent = history.arrived[good[-1].name] - DAY
-        least = _least_needed(history, good, since=float("-inf") if allowed else recent)
-        if least is None:
-            return
-        if history.arrived[least.name] < recent:
-            room.thinned, room.credit = now, room.credit - 1
-        good.remove(least)
-        decision.thinned.append(least)
-        room.used -= least.size
-    room.credit = 0
+        for each in _to_prune(history, room, good, target):
+            if history.arrived[each.name] < recent:
+                room.thinned, room.credit = now, max(0, room.credit - 1)
+            decision.thinned.append(each)
+            room.used -= each.size
+        if room.used <= target:
+            room.credit = 0
 
 
-def _least_needed(history: History, good: Sequence[Stored], since: float) -> Stored | None:
-    """Return the backup that leaves the smallest gap for its age and size. So gaps grow with age, and a flood goes first.
+def _to_prune(history: History, room: Room, good: Sequence[Stored], target: float) -> list[Stored]:
+    """Return the backups to delete now, so that a sender uses at most `target` bytes. At most one is older than a day."""
+    possible, fits = _prunable(history, room, good), room.size - good[-1].size
+    least = room.used - sum(each.size for each in possible)
+    if least > fits:  # no deletion lets the next backup fit
+        return []
+    excess = room.used - (target if least <= target else fits)
+    large = [each for each in possible if each.size >= _SMALL * good[-1].size]
+    if sum(each.size for each in large) >= excess:
+        possible = large
+    now, recent = history.clock.seconds, history.arrived[good[-1].name] - DAY
+    announced = room.low_since is not None and now - room.low_since >= _NOTICE
+    may_be_old = announced and (room.thinned is None or now - room.thinned >= _PAUSE)
+    left, chosen = list(good), []
+    while excess > 0:
+        allowed = {each.name for each in possible if may_be_old or history.arrived[each.name] >= recent}
+        if (backup := _least_needed(history, left, allowed)) is None:
+            break
+        may_be_old &= history.arrived[backup.name] >= recent
+        left.remove(backup)
+        chosen.append(backup)
+        excess -= backup.size
+    for backup in chosen[::-1]:  # a small backup stays if the larger ones have freed enough
+        if excess + backup.size <= 0:
+            chosen.remove(backup)
+            excess += backup.size
+    return chosen
 
-    It is never the oldest, the newest, the last before a restore, or one that arrived before `since`.
+
+def _prunable(history: History, room: Room, good: Sequence[Stored]) -> list[Stored]:
+    """Return the backups that may be deleted early. The newest stays, and so does the last before a restore.
+
+    The oldest stays too, unless it is so large that it blocks the next backup. So a flood cannot delete a small one.
     """
-    arrived, stays = [history.arrived[each.name] for each in good], _last_before_restore(history, good)
+    oldest, newest = good[0], good[-1]
+    stays = {newest.name, *_last_before_restore(history, good)}
+    needed = sum(each.size for each in good if each.name in stays) + _NEXT * newest.size
+    if needed + oldest.size <= room.size or oldest.size < (1 - _FULL) * room.size:
+        stays.add(oldest.name)
+    return [each for each in good if each.name not in stays]
+
+
+def _least_needed(history: History, good: Sequence[Stored], allowed: Collection[str]) -> Stored | None:
+    """Return the allowed backup that leaves the smallest gap for its age and size. So a flood goes first."""
+    arrived = [history.arrived[each.name] for each in good]
 
     def loss(position: int) -> float:
+        if position == 0:
+            return float("inf")
         gap, age = arrived[position + 1] - arrived[position - 1], arrived[-1] - arrived[position]
         return gap / (age + HOUR) / max(1, good[position].size)
 
-    possible = [each for each in range(1, len(good) - 1) if arrived[each] >= since and good[each].name not in stays]
+    possible = [position for position, each in enumerate(good) if each.name in allowed]
     return good[min(possible, key=loss)] if possible else None
 
 

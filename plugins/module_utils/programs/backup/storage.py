@@ -81,9 +81,15 @@ def remove(storage: Path, backups: Iterable[Stored]) -> None:
 
 
 def spare(storage: Path) -> float:
-    """Return the bytes that backups may still take on the filesystem; negative if it is too full."""
-    disk = os.statvfs(storage)
-    return (disk.f_bavail - _FREE * disk.f_blocks) * disk.f_frsize
+    """Return the bytes that backups may still take on the filesystem; negative if it is too full.
+
+    Unfinished transfers count as free space. Otherwise a sender could stall one, and so shrink the shares of the others.
+    """
+    disk, unfinished = os.statvfs(storage), 0
+    for path in storage.glob(".*.partial"):
+        with suppress(FileNotFoundError):
+            unfinished += path.stat().st_size
+    return (disk.f_bavail - _FREE * disk.f_blocks) * disk.f_frsize + unfinished
 
 
 def _record(storage: Path, backup: Stored) -> Path:

@@ -17,6 +17,7 @@ from ansible_collections.egi.secrets.plugins.module_utils.programs.backup.clocks
 from ansible_collections.egi.secrets.plugins.module_utils.programs.backup.history import low_rooms
 from ansible_collections.egi.secrets.plugins.module_utils.programs.backup.limits.audit_ages import Ages
 from ansible_collections.egi.secrets.plugins.module_utils.programs.backup.limits.audit_log import Rotated, to_delete
+from ansible_collections.egi.secrets.plugins.module_utils.programs.backup.receive import refusal
 from ansible_collections.egi.secrets.plugins.module_utils.programs.backup.storage import Stored
 from ansible_collections.egi.secrets.plugins.module_utils.programs.endpoint_failover.model import Hold
 from ansible_collections.egi.secrets.plugins.module_utils.status.backups import to_open
@@ -96,9 +97,9 @@ class Years:
                 if receiver.name not in on:
                     continue
                 if receiver.name == "a":
-                    arrived, refusal = True, host.receive(sender, size)
+                    arrived, refused = True, host.receive(sender, size)
                     self.most_used = max(self.most_used, sum(each.size for each in host.of(sender)))
-                    (self.refused if refusal else self.honest).append(host.time)
+                    (self.refused if refused else self.honest).append(host.time)
                 self.sent[sender][receiver.name] = send.Sent(host.time - 300)  # in the first run of the hour
                 self.last_sent[sender] = Stored("", sender, host.time - 300, size)
         if "a" in on and not arrived:
@@ -207,3 +208,32 @@ def test_no_hold_counts_for_longer_than_its_time(years):
     assert max(len(hours) for hours in years.held.values()) <= 2 * HOLD // HOUR
     assert all(years.held[hour] == [hour, hour + 1] for hour in years.held if hour % (30 * 24) == 7 and hour < 400 * 24)
     assert years.held[200 * 24 + 2] == [200 * 24 + 2]
+
+
+def test_a_sender_that_fills_the_disk_takes_no_backup_from_another():
+    """From the second year on, b sends the largest backup that is accepted, each hour of ten days in a hundred."""
+    flooded = Host(disk=9 * GB)
+    for hour in range(5 * 365 * 24):
+        assert flooded.live(1, 20 * MB, "c") == []
+        if hour > 365 * 24 and hour // 24 % 100 < 10:
+            size = flooded.spare
+            while size > MB and refusal(flooded.settings, flooded.backups, "b", size, flooded.spare):
+                size //= 2
+            flooded.receive("b", size)
+        assert hour < 365 * 24 or len(flooded.of("c")) > 50
+        assert flooded.spare >= 0
+    assert {each.sender for _, each in flooded.thinned} == {"b"}
+    assert sum(each.size for _, each in flooded.thinned) > 10 * flooded.disk, "the flood was accepted"
+
+
+@pytest.mark.parametrize("size", [2900 * MB, 3400 * MB])
+def test_very_large_backups_go_on_and_only_what_blocks_the_next_one_is_pruned(size):
+    host = Host()
+    host.live(365 * 24, 20 * MB, "b")
+    for _ in range(4 * 365 * 24):
+        host.thinned.clear()
+        assert host.live(1, size, "b") == []
+        free = host.settings.limit - sum(each.size for each in host.backups)
+        assert free >= 0
+        assert all(free - each.size < 1.1 * size for _, each in host.thinned), "it would have fitted, also 10 % larger"
+        assert all(each.size == size for _, each in host.thinned)

@@ -3,10 +3,11 @@
 from __future__ import annotations
 
 from dataclasses import replace
+from unittest import mock
 
 import pytest
 
-from ansible_collections.egi.secrets.plugins.module_utils.programs.backup import history
+from ansible_collections.egi.secrets.plugins.module_utils.programs.backup import history, storage
 from ansible_collections.egi.secrets.plugins.module_utils.programs.backup.clocks import DAY, HOUR, Elapsed
 from tests.inventories import ROOT
 from tests.unit.module_utils.programs.backup.receiver import GB, MB, YEAR, Host
@@ -84,15 +85,40 @@ def test_a_flood_removes_older_backups_slowly():
     older, began = [each for each in host.of("b") if each.received < host.time - DAY], host.time
     for _ in range(5 * 24 * 4):
         host.time += HOUR // 4
-        host.receive("b", 2400 * MB)
+        host.receive("b", 4400 * MB)
     lost = [when - began for when, each in host.thinned if each in older]
     assert lost[0] >= DAY
     assert 4 < len(lost) <= 4 * 4 + 1
     for _ in range(20 * 24):
         host.time += HOUR
-        host.receive("b", 2400 * MB)
+        host.receive("b", 4400 * MB)
     assert [each for _, each in host.thinned if each in protected] == []
     assert protected[1] in host.backups
+
+
+def test_nothing_is_pruned_if_the_next_backup_cannot_fit_anyway(host):
+    assert host.live(5 * 24, 6 * GB)
+    assert (host.thinned, "SecretsBackupNotStored" in host.alerts()) == ([], True)
+
+
+def test_a_sender_cannot_use_the_share_of_another():
+    host = Host(disk=10 * GB)
+    assert "their share of 5000000000 bytes" in host.receive("b", 6 * GB)
+    assert [host.receive(sender, 5 * GB) for sender in "bc"] == ["", ""]
+
+
+def test_a_stalled_transfer_does_not_shrink_the_shares(tmp_path):
+    (tmp_path / ".stalled.partial").write_bytes(bytes(700))
+    with mock.patch("os.statvfs", return_value=mock.Mock(f_bavail=300, f_blocks=1000, f_frsize=1)):
+        assert storage.spare(tmp_path) == 900
+
+
+def test_backups_go_on_after_the_shares_have_shrunk():
+    host = Host(disk=6 * GB)
+    host.live(20 * 24, 200 * MB)
+    host.disk = 3 * GB
+    host.live(2 * 24, 200 * MB)
+    assert host.live(24, 200 * MB) == []
 
 
 def test_a_backup_without_room_is_refused_and_removes_nothing(host):
