@@ -33,6 +33,11 @@ path "identity/group/name/egi-secrets-suspended" {
   allowed_parameters = { member_entity_ids = [], metadata = [] }
 }
 
+path "identity/group/name/egi-secrets-suspended-lockers" {
+  capabilities       = ["read", "update"]
+  allowed_parameters = { member_entity_ids = [], metadata = [] }
+}
+
 path "identity/group/name/egi-secrets-stopped-vos" {
   capabilities       = ["read", "update"]
   allowed_parameters = { member_entity_ids = [], metadata = [] }

@@ -83,3 +83,24 @@
   old: rekey.get("started") is False
   new: rekey
   test: tests/integration/programs/test_low_disk.py::test_it_stays_during_a_rekey
+
+- fault: One sender of backups can use the whole disk.
+  promise: docs/backup.md, each node gets an equal share
+  file: plugins/module_utils/programs/backup/retention.py
+  old: " / len(senders)"
+  new: " / 1"
+  test: tests/unit/module_utils/programs/backup/test_retention.py::test_a_sender_cannot_use_the_share_of_another
+
+- fault: Backups are pruned although the next one cannot fit.
+  promise: docs/backup.md, it prunes nothing
+  file: plugins/module_utils/programs/backup/retention.py
+  old: "if least > fits"
+  new: "if least < 0"
+  test: tests/unit/module_utils/programs/backup/test_retention.py::test_nothing_is_pruned_if_the_next_backup_cannot_fit_anyway
+
+- fault: A guessed size blocks the reads of secrets.
+  promise: docs/budgets.md, such a guess never blocks reads
+  file: plugins/module_utils/programs/backup/limits/tally.py
+  old: "person, GUESSED, guessed"
+  new: "person, WRAPPED, guessed"
+  test: tests/integration/programs/test_limits.py::test_a_guessed_size_suspends_only_lockers

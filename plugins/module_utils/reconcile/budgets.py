@@ -16,6 +16,7 @@ from ..programs.backup.limits.stops import (
     STOPPED,
     STOPPED_VOS,
     SUSPENDED,
+    SUSPENDED_LOCKERS,
     VO_SLOTS,
     joined,
     without,
@@ -27,7 +28,7 @@ from .live import Live
 from .objects import DeclaredObject, Ident
 
 JOB = "egi-secrets-budgets"
-POLICIES = (JOB, STOPPED, STOPPED_VOS, PAUSED, PAUSED_VOS, PAUSED_LOCKERS, SUSPENDED)
+POLICIES = (JOB, STOPPED, STOPPED_VOS, PAUSED, PAUSED_VOS, PAUSED_LOCKERS, SUSPENDED, SUSPENDED_LOCKERS)
 _LOGIN = Ident("role", "approle/backup")
 
 
@@ -44,6 +45,7 @@ def added_to(declaration: Declaration) -> Declaration:
         PAUSED_VOS: _rules(STOPPED, _vos(PAUSED_VOS)),
         PAUSED_LOCKERS: _rules(STOPPED, lockers),
         SUSPENDED: _rules(SUSPENDED, [*own, *_vos(SUSPENDED), *lockers, "auth/token/lookup-self"]),
+        SUSPENDED_LOCKERS: _template(SUSPENDED_LOCKERS),
     }
     groups = [DeclaredObject(Ident("group", name), {"type": "internal", "policies": [name]}) for name in texts]
     default = next(declaration.templates[each.file] for each in declaration.policies if each.name == "default").strip()

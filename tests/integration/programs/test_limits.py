@@ -247,6 +247,23 @@ def test_a_flood_of_wrapped_answers_refuses_reads_for_a_day(node, own):
     node.client(owner).delete(path)
 
 
+def test_a_guessed_size_suspends_only_lockers(node):
+    folder, owner = node.person()
+    locker, own = node.service.locker(owner), f"secrets/{folder}/a"
+    assert node.writes(locker, "cubbyhole/a") and node.writes(owner, own)
+    node.become_active()
+    assert all(node.send(locker, "GET", "cubbyhole/a", wrap="1h").ok for _ in range(4))
+
+    assert node.check()[folder] == "wrapped"
+    assert node.send(locker, "GET", "cubbyhole/a", wrap="1h").status_code == 403
+    assert not node.writes(owner, "auth/token/create", LOCKER)
+    assert node.send(owner, "GET", own, wrap="1h").ok and node.writes(owner, own)
+    assert "egi-secrets-paused-lockers" in node.client(owner).read("auth/token/lookup-self")["identity_policies"]
+    assert any(f"The lockers of {folder} are suspended" in each.what for each in node.todo())
+    node.later(DAY)
+    assert (folder in node.check(), node.client(locker).read("cubbyhole/a")) == (False, SMALL)
+
+
 def test_no_stop_reaches_the_roles_of_an_operator(node):
     service, folder, shared = node.service, f"users/{OPERATOR}", f"secrets/vos/{VO}"
     _, personal = node.person(OPERATOR, VO)

@@ -48,6 +48,10 @@ _SHOWN = 5  # folders
 _STORED = "Writes to {folder} are refused: it stores {used}, and its budget is {budget}."
 _WRITTEN = "Writes of {folder} to {place} are refused: they count {used} {period}, and the limit is {budget}."
 _WRAPPED = "Reads and writes of {folder} are refused: wrapped answers count {used} {period}, and the limit is {budget}."
+_GUESSED = (
+    "The lockers of {folder} are suspended: wrapped answers of unknown size count {used} {period}, and the limit is "
+    "{budget}."
+)
 _REASONS = {"stored": _STORED, "written": _WRITTEN, "wrapped": _WRAPPED}
 _PERIODS = {"hour": "in the last hour", "day": "in the last day", "life": "until their TTLs are over"}
 
@@ -83,7 +87,8 @@ def _stops(host: str, budgets: Mapping[str, Any]) -> Iterator[Finding]:
         words = {name: size_text(stop[name]) for name in ("used", "budget")}
         words["place"] = "their own folder" if stop.get("place") in (None, stop["folder"]) else stop["place"]
         words["period"] = _PERIODS.get(stop.get("period"), "lately")
-        what = _REASONS[stop["reason"]].format(folder=stop["folder"], **words)
+        text = _GUESSED if stop.get("place") == "guessed" else _REASONS[stop["reason"]]
+        what = text.format(folder=stop["folder"], **words)
         yield OVER_BUDGET.found(what, folder=stop["folder"], reason=stop["reason"])
     if stopped[_SHOWN:]:
         yield OVER_BUDGET.found(f"More folders are over their budgets: {len(stopped) - _SHOWN}.")

@@ -304,3 +304,27 @@ def test_filling_a_vo_closes_no_other_folder(world):
         world.write("ada", "vos/a", name, 175_000)
     world.check()
     assert [place for person, place in places() if world.refuses(person, place)] == ["vos/a"]
+
+
+@pytest.mark.parametrize(("size", "suspended"), [(20, False), (BIG, True)])
+def test_reads_are_refused_only_after_a_guessed_size_was_measured(world, size, suspended):
+    world.secrets["users/ada", "x"] = size
+    world.log("ada", "update", "secrets/users/ada/x", size="")  # without Content-Length
+    seen = []
+    for _ in range(2):
+        for _ in range(3):
+            world.wrap("ada", "", "x", DAY)
+        world.check()
+        seen.append(world.refuses("ada", "wrapped"))
+    assert seen == [False, suspended]
+    assert world.refuses("ada", "users/ada"), "another write would make the size unknown again"
+
+
+@pytest.mark.parametrize(("length", "suspended"), [(10, False), (30_000, True)])
+def test_a_wrapped_list_counts_the_names_in_its_folder(world, length, suspended):
+    world.write("ada", "", "x" * length, 20)
+    for times in (1, 100):
+        for _ in range(times):
+            world.log("ada", "list", "secrets/users/ada/", response={"wrap_info": {"ttl": 60}})
+        world.check()
+    assert [place for person, place in places() if world.refuses(person, place)] == ["wrapped"] * suspended

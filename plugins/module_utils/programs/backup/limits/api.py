@@ -52,7 +52,9 @@ class Api:
 
     def secrets(self) -> Iterator[tuple[str, int]]:
         """Yield the API path and the size of each secret, from a snapshot. Its values are encrypted."""
-        prefix = f"logical/{self.ask('GET', 'sys/mounts')['secrets/']['uuid']}/"
+        if not (mount := self.ask("GET", "sys/mounts").get("secrets/")):
+            return  # it was deleted, so nobody stores anything
+        prefix = f"logical/{mount['uuid']}/"
         with cluster.request(self._settings, self._member, "GET", "sys/storage/raft/snapshot", token=self._token) as answer:
             for path, size in snapshots.streamed_sizes(answer):
                 if path.startswith(prefix):

@@ -25,7 +25,7 @@ from .api import Api
 from .rules import LIFE, Count, Sent
 from .settings import MB, Limits
 from .stops import VO_SLOTS, Stops
-from .tally import SMALL, Tally, key
+from .tally import SMALL, Tally, key, names_key
 
 JOB = "budgets"
 _RECOUNT, _RECOUNT_STOPPED = 3600, 300  # seconds between two counts without a write
@@ -123,6 +123,7 @@ class _Active:
         """Return whether to count now. A count reads all data, so it waits until it can change a decision."""
         age, grown = time.monotonic() - count.ended, self.tally.uncounted()
         doubt = any(count.stored.get(each, 0) + size > count.budget(self.limits, each) for each, size in grown.items())
+        doubt |= bool(self.tally.kept("unmeasured"))
         old = age > (_RECOUNT_STOPPED if stopping else _RECOUNT)
         return not count.ended or (age >= _REST * count.took and (doubt or old))
 
@@ -153,7 +154,7 @@ class _Active:
         told = [asdict(stop) for stop in broken]
         if self.tally.kept("applied") != (applied := {"count": count.ended, "stops": told}):  # each person takes requests
             people = [stop for stop in broken if stop.folder.startswith("users/")]
-            suspended = [stop.folder for stop in people if stop.reason == "wrapped"]
+            suspended = [stop.folder for stop in people if stop.place == rules.WRAPPED]
             self.stops.stop_people(people, self.tally.wrapped_from(suspended))
             self.tally.keep("applied", applied)
         over = [stop.folder.removeprefix("vos/") for stop in broken if stop.folder.startswith("vos/")]
@@ -181,10 +182,12 @@ class _Active:
 
 
 def _add_up(secrets: Iterable[tuple[str, int]]) -> tuple[dict[str, int], dict[str, int]]:
-    """Return the size of each folder, and that of each secret that is not small."""
-    folders, sizes = Counter[str](), {}
+    """Return the size of each folder; and by `key`, that of its names and of each secret that is not small."""
+    folders, sizes = Counter[str](), Counter[str]()
     for path, size in secrets:
-        folders[rules.folder_of(path)] += size
+        folder = rules.folder_of(path)
+        folders[folder] += size
+        sizes[names_key(folder)] += len(path.removeprefix(f"secrets/{folder}").encode())
         if size > SMALL:
             sizes[key(path)] = size
     return folders, sizes

@@ -9,6 +9,7 @@ from typing import NamedTuple
 from .settings import Limits
 
 LOCKERS, WRAPPED = "lockers", "wrapped"  # places to which a person sends, beside the folders
+GUESSED = "guessed"  # another place: wrapped responses of lockers whose size is not known
 # How long something counts. The last means until the TTL of its locker or wrapped answer is over.
 HOUR, DAY, LIFE = "hour", "day", "life"
 # Times the hourly limit, and times the person's budget. The bound in the docs is calculated from them.
@@ -54,7 +55,7 @@ class Stop:
         reason: `stored`, `written` or `wrapped`.
         used: the count.
         budget: its limit.
-        place: a folder, `LOCKERS` or `WRAPPED`.
+        place: a folder, `LOCKERS`, `WRAPPED` or `GUESSED`.
         period: empty for `stored`.
     """
 
@@ -68,19 +69,21 @@ class Stop:
 
 def periods(place: str) -> Iterable[str]:
     """Return the periods for which a place has a limit."""
-    return _OTHER_FACTORS if place in (LOCKERS, WRAPPED) else _FOLDER_FACTORS
+    return _OTHER_FACTORS if place in (LOCKERS, WRAPPED, GUESSED) else _FOLDER_FACTORS
 
 
 def decide(limits: Limits, count: Count, sent: Iterable[Sent]) -> list[Stop]:
     """Return the rules that are broken. Pure function."""
     found = [Stop(folder, "stored", size, count.budget(limits, folder), folder) for folder, size in count.stored.items()]
     for person, place, period, size in sent:
-        if place in (LOCKERS, WRAPPED):
+        if place in (LOCKERS, WRAPPED, GUESSED):
             limit = count.budget(limits, person) * _OTHER_FACTORS[period]
+        elif period == LIFE:  # wrapped responses from a folder, before a snapshot has measured them
+            limit = count.budget(limits, person)
         else:  # it grows with the budget of the person or of the folder
             grown = (limits.hourly * count.budget(limits, each) // limits.default(each) for each in (person, place))
             limit = max(limits.hourly, *grown) * _FOLDER_FACTORS[period]
-        found.append(Stop(person, "wrapped" if place == WRAPPED else "written", size, limit, place, period))
+        found.append(Stop(person, "wrapped" if place in (WRAPPED, GUESSED) else "written", size, limit, place, period))
     return sorted(each for each in found if each.used > each.budget)
 
 

@@ -8,7 +8,7 @@ from typing import Any
 
 from ..errors import BackupError
 from .api import Api
-from .rules import LOCKERS, WRAPPED, Stop
+from .rules import GUESSED, LOCKERS, WRAPPED, Stop
 
 # Each is a group, and its policy. The users' commands find the cause of a refusal by these names.
 STOPPED = "egi-secrets-stopped"  # writes to the own folder, which stores too much
@@ -17,6 +17,7 @@ PAUSED = "egi-secrets-paused"  # writes to the own folder, after too many of the
 PAUSED_VOS = "egi-secrets-paused-vos"  # the same for VOs
 PAUSED_LOCKERS = "egi-secrets-paused-lockers"  # new lockers, and writes to lockers
 SUSPENDED = "egi-secrets-suspended"  # reads too, after too many wrapped answers
+SUSPENDED_LOCKERS = "egi-secrets-suspended-lockers"  # reads of lockers, if the size of those answers is a guess
 BRAKE = (PAUSED_LOCKERS, STOPPED)  # the policy `default` ends with these while all users are stopped
 
 VO_SLOTS = 32  # VOs that a group can name at the same time
@@ -54,15 +55,17 @@ class Stops:
             stops: of people.
             wrapped_from: the VOs whose secrets suspended people may not read.
         """
-        members: dict[str, set[str]] = {name: set() for name in (STOPPED, PAUSED, PAUSED_VOS, PAUSED_LOCKERS, SUSPENDED)}
+        groups = (STOPPED, PAUSED, PAUSED_VOS, PAUSED_LOCKERS, SUSPENDED, SUSPENDED_LOCKERS)
+        members: dict[str, set[str]] = {name: set() for name in groups}
         vos = {PAUSED_VOS: [], SUSPENDED: list(wrapped_from)}
         for stop in stops:
             group = STOPPED if stop.reason == "stored" else PAUSED
             if stop.place != stop.folder:
-                group = {LOCKERS: PAUSED_LOCKERS, WRAPPED: SUSPENDED}.get(stop.place, PAUSED_VOS)
+                group = {LOCKERS: PAUSED_LOCKERS, WRAPPED: SUSPENDED, GUESSED: SUSPENDED_LOCKERS}.get(stop.place, PAUSED_VOS)
             if group == PAUSED_VOS:
                 vos[group].append(stop.place.removeprefix("vos/"))
             members[group] |= self._entities(self._aliases(stop.folder.removeprefix("users/")))
+        members[PAUSED_LOCKERS] |= members[SUSPENDED_LOCKERS]  # by this group, the users' commands name the cause
         for name, entities in members.items():
             spared = self._operators if entities and name not in (STOPPED, PAUSED) else set()
             self._set_group(name, entities - spared, vos.get(name, []))

@@ -17,7 +17,7 @@ from typing import Any
 
 from ...common import audit_files
 from . import rules
-from .rules import DAY, HOUR, LIFE, LOCKERS, WRAPPED, Sent
+from .rules import DAY, GUESSED, HOUR, LIFE, LOCKERS, WRAPPED, Sent
 from .settings import MB
 
 Json = Mapping[str, Any]
@@ -44,6 +44,11 @@ CREATE TABLE IF NOT EXISTS wrappers (vo, person, seen, PRIMARY KEY (vo, person))
 def key(path: str) -> str:
     """Return a short name for a path, whose length a user chooses."""
     return hashlib.sha256(path.encode(errors="replace")).hexdigest()[:20]
+
+
+def names_key(folder: str) -> str:
+    """Return the key under which the total length of the names in a folder is kept, like the size of a secret."""
+    return key(f"names in {folder}")
 
 
 class Tally:
@@ -110,10 +115,11 @@ class Tally:
     def start_count(self) -> None:
         """Call this before a snapshot is taken."""
         self._run("DELETE FROM uncounted")
+        self.keep("unmeasured", {})
 
     def end_count(self, began: float, sizes: Mapping[str, int]) -> None:
         """Take the sizes of secrets from a snapshot, by `key`. What was written after it began is newer."""
-        self._run("DELETE FROM sizes WHERE until < ?", [began])
+        self._run("DELETE FROM sizes WHERE until <= ?", [began])
         for path, size in sizes.items():
             self._run("INSERT OR IGNORE INTO sizes VALUES (?, ?, '', 0)", [path, size])
 
@@ -180,24 +186,43 @@ class Tally:
         self._run(f"{query} WHERE ?5 OR ?2 > size", [*row, not entry.get("error")])
 
     def _note_wrapped(self, entry: Json, when: float, life: float) -> None:
-        """Count a wrapped answer, which the server stores. The log does not have its size."""
+        """Count a wrapped answer, which the server stores. A guessed size never counts towards a refusal to read secrets."""
         request, auth, path = entry["request"], entry.get("auth") or {}, entry["request"].get("path", "")
-        person, size = self._person(auth), 0
-        if request["operation"] == "read" and path.startswith(("secrets/", "cubbyhole/")):
-            query = "SELECT size FROM sizes WHERE path = ? AND only_for IN ('', ?)"
-            unknown = 0 if path.startswith("secrets/") else self._largest  # a snapshot has the size of each secret
-            (size,) = self._run(query, [_stored_at(auth, path), person]).fetchone() or (unknown,)
-        elif request["operation"] != "read":  # an answer can repeat its request. Nothing tells the size of a list
-            size = self._largest if (length := _length(request)) is None or not _writes(request) else length
+        person = self._person(auth)
+        size, guessed = self._wrapped_size(request, auth, person)
+        if person and guessed and path.startswith("secrets/"):
+            # The next snapshot measures it. Only a write makes it unknown again, so it is enough to limit the writes.
+            self._count(person, rules.folder_of(path), guessed, when, life)
+            self.keep("unmeasured", {"wrapped": True})
+        elif guessed:
+            self._count(person, GUESSED, guessed, when, life)
         size += _OVERHEAD + _COPIES * len(path.encode(errors="replace")) + len(auth.get("display_name", ""))
         self._count(person, WRAPPED, size, when, life)
         if person and path.startswith("secrets/vos/"):
             self._run("REPLACE INTO wrappers VALUES (?, ?, ?)", [path.split("/")[2], person, when])
 
+    def _wrapped_size(self, request: Json, auth: Json, person: str) -> tuple[int, int]:
+        """Return the bytes of a wrapped answer that are known, and those that are guessed. The log does not have them."""
+        path, operation = request.get("path", ""), request["operation"]
+        query = "SELECT size, only_for FROM sizes WHERE path = ? AND only_for IN ('', ?)"
+        if _writes(request):  # an answer can repeat its request
+            return (0, self._largest) if (length := _length(request)) is None else (length, 0)
+        if operation != "read" and path.startswith("secrets/"):  # a list: at most all names in its owner's folder
+            folder = rules.folder_of(path)
+            names, _ = self._run(query, [names_key(folder), person]).fetchone() or (0, "")
+            (written,) = self._run("SELECT size FROM uncounted WHERE owner = ?", [folder]).fetchone() or (0,)
+            return min(names, self._largest), min(written, self._largest)
+        if operation != "read":
+            return 0, self._largest
+        if row := self._run(query, [_stored_at(auth, path), person]).fetchone():
+            size, is_guess = row
+            return (0, size) if is_guess else (size, 0)
+        return 0, self._largest if path.startswith("cubbyhole/") else 0  # a snapshot has the size of each secret
+
     def _count(self, person: str, place: str, size: int, when: float, life: float) -> None:
         # Each end is a row, so ends are rounded. A wrapped answer can have any TTL.
         lasting = (life, 3600) if life <= _LONGEST_LOGIN else (min(life, _TEN_YEARS) + _LONGEST_LOGIN, _LONGEST_LOGIN)
-        for period in rules.periods(place) if person else ():
+        for period in {*rules.periods(place), *([LIFE] if life else [])} if person else ():
             seconds, step = {HOUR: (3600, 60), DAY: (86400, 600), LIFE: lasting}[period]
             self.add(Sent(person, place, period, size), (when + seconds) // step * step)
 
