@@ -76,6 +76,7 @@ class ActionModule(Operation):
     def _report(self, block: blocks.Block, ended: tokens.Ended) -> Iterator[str]:
         yield f"{self.subject} is blocked. Verified: the server has closed the logins {', '.join(block.logins)}."
         yield f"Ended and verified. Logins: {ended.logins}, lockers: {ended.lockers}, wrapped answers: {ended.wrapped}."
+        yield from ended.warnings
         if not block.known:
             yield "WARNING: nobody has ever logged in with this subject. Check that it has no typing error."
         if not ended.still_open:
@@ -110,6 +111,7 @@ class ActionModule(Operation):
             f"The person stays blocked, until you run {_UNBLOCK}."
             if stays
             else f"The person can log in again. To prevent that, run {blocks.PLAYBOOK}.",
+            *ended.warnings,
         ]
         changed = bool(count) or block.changed or not stays
         return {"changed": changed, "state": "blocked" if stays else "removed", "messages": messages}

@@ -1429,7 +1429,7 @@
   promise: docs/runbooks/restore-secrets.md, secrets that exist are not changed
   file: plugins/module_utils/programs/backup/write_back.py
   old: if not writer.exists(target)
-  new: if not path
+  new: if target
   test: tests/integration/programs/test_backup.py::test_lost_secrets_of_one_folder_are_written_back
 
 - fault: A folder with a wildcard gives the login rights on other users' secrets.

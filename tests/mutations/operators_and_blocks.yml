@@ -53,3 +53,10 @@
   old: if before and after and not after & (before | tested)
   new: if False
   test: tests/integration/reconcile/test_operator_clients.py::test_a_wrong_list_of_users_clients_is_not_applied
+
+- fault: A broken token entry of one user stops the block of another.
+  promise: docs/runbooks/block-user.md, all other tokens were checked
+  file: plugins/module_utils/client/accessors.py
+  old: "if refused and not any(answers)"
+  new: "if refused"
+  test: tests/integration/users/test_people.py::test_a_broken_token_entry_of_another_user_is_reported_and_stops_nothing

@@ -193,6 +193,30 @@ class Server:
                 pool.shutdown(cancel_futures=True)
                 raise
 
+    def try_each(
+        self, items: Sequence[Item], call: Callable[[Item], Result]
+    ) -> tuple[list[Result], dict[Item, RefusedError]]:
+        """Do the same as `each`, but continue if the server refuses an item. Use it for entries that users control.
+
+        Returns:
+            The results of the calls that succeeded, and the error of each other item.
+
+        Raises:
+            SecretsError: the node does not answer, is sealed or not active, or limits the rate. That concerns all items.
+        """
+        refused: dict[Item, RefusedError] = {}
+
+        def attempt(item: Item) -> list[Result]:
+            try:
+                return [call(item)]
+            except RefusedError as error:
+                if error.redirected or error.status == TOO_MANY or error.status > SERVER_ERROR:
+                    raise
+                refused[item] = error
+                return []
+
+        return [result for results in self.each(items, attempt) for result in results], refused
+
 
 def _no_leader(status: int, text: bytes) -> bool:
     """Return whether a standby did nothing because it has no connection to an active node."""

@@ -12,10 +12,11 @@ from __future__ import annotations
 import ssl
 from dataclasses import dataclass
 from typing import Any
-from urllib.parse import quote, urlsplit
+from urllib.parse import urlsplit
 
 from ..errors import RefusedError, SecretsError, install_advice
 from ..node.pem import certificates_in
+from ..programs.common.http_client import api_path
 
 try:
     import requests
@@ -130,7 +131,7 @@ class Transport(RawAdapter):  # type: ignore[misc]  # hvac has no types
         """
         headers = {"X-Vault-Token": token.reveal()} if token else {}
         try:
-            answer: Response = self.request(method, "/v1/" + quote(path), headers, **options)
+            answer: Response = self.request(method, api_path(path), headers, **options)
         except (requests.exceptions.InvalidHeader, UnicodeError):  # the exception would show the token
             raise RefusedError(
                 self.node.name,

@@ -6,10 +6,11 @@ import time
 from collections.abc import Iterable, Mapping
 from typing import Any
 
+from ..client import accessors
 from ..client.login import temporary_approle
 from ..client.server import Server
 from ..client.transport import Secret
-from ..errors import MigrationError, RefusedError
+from ..errors import MigrationError
 from ..reconcile import ledger, older_folders
 from ..reconcile.objects import Ident, api_path
 from ..users import tokens
@@ -71,15 +72,6 @@ def close(server: Server, record: Record) -> list[str]:
     with temporary_approle(server, "close-old-access", _RIGHTS) as login:
         token = Secret(server.write("auth/approle/login", login)["auth"]["client_token"])
 
-        def ask(what: str, accessor: str) -> dict[str, Any]:
-            try:
-                answer = server.request("POST", f"auth/token/{what}-accessor", {"accessor": accessor}, token=token)
-            except RefusedError as error:
-                if not any(words in " ".join(error.reasons) for words in ("invalid accessor", "not found", "bad token")):
-                    raise
-                return {}
-            return (answer or {}).get("data") or {}
-
         def delete(*kinds: str) -> None:
             for kind, _, name in (each.partition(":") for each in old_access.read(server).objects):
                 if kind == "token-role" and kind in kinds:
@@ -91,20 +83,25 @@ def close(server: Server, record: Record) -> list[str]:
         unfinished = succession.replace_roles(server, recorded, record.default_roles)
         delete("auth")
         delete("role", "token-role")
-        server.each(old_access.accessors(server, record), lambda each: ask("revoke", each))
-        listed = (server.request("LIST", "auth/token/accessors", token=token) or {})["data"]["keys"]
+        left = accessors.revoke(server, old_access.accessors(server, record), token)
+        listing = accessors.look_up_all(server, token)
         revoked, spared = old_tokens.sort_out(
-            [each for each in server.each(listed, lambda each: ask("lookup", each)) if each],
+            listing.tokens,
             recorded.keys() - old_access.declared(ledger.read(server)),
             old_access.successors(server, record, [name[5:] for name in recorded if name.startswith("role:")]),
         )
-        server.each(revoked, lambda each: ask("revoke", each["accessor"]))
+        left += accessors.revoke(server, [each["accessor"] for each in revoked], token)
+        if left:
+            raise MigrationError(
+                f"{len(left)} old tokens could not be revoked, such as the accessor {left[0]}. Run this again."
+            )
         succession.replace_policies(server, recorded, record.groups)
         delete("policy", "group")
         server.request("POST", "auth/token/revoke-self", token=token)
     old_access.remove(server, record)
 
     said = [f"Also revoked: {len(revoked)} tokens that old roles and tokens have made since the move.", BATCH_TOKENS]
+    said += listing.warnings
     if spared:
         said.append(
             f"Still open, so that their users' lockers stay: {len(spared)} logins of declared clients since the move. They "

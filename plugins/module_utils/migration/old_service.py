@@ -2,11 +2,13 @@
 
 from __future__ import annotations
 
+import sys
 from collections.abc import Collection, Iterator, Mapping
 from contextlib import contextmanager
 from pathlib import Path
 from typing import Any
 
+from ..client import accessors
 from ..client.api import Api, in_parallel
 from ..client.server import FORBIDDEN, Server
 from ..client.transport import Secret
@@ -90,15 +92,6 @@ def logged_in(apis: list[Api], token: str) -> Iterator[Server]:
 
 def survey(server: Server, *, content: bool) -> dict[str, Any]:
     """Return the facts for the survey. `content`: also count secrets and tokens, which can take minutes."""
-
-    def look_up(accessor: str) -> Mapping[str, Any]:
-        try:
-            return dict(server.write("auth/token/lookup-accessor", {"accessor": accessor}).get("data") or {})
-        except RefusedError as error:
-            if "permission denied" in " ".join(error.reasons):
-                raise
-            return {}  # it has ended meanwhile
-
     seal = server.request("GET", "sys/seal-status") or {}
     found = facts.configuration(server) | {"seal": seal, "version": seal["version"]}
     found["audit"] = {path.rstrip("/"): each["type"] for path, each in (server.read("sys/audit") or {}).items()}
@@ -106,7 +99,12 @@ def survey(server: Server, *, content: bool) -> dict[str, Any]:
         found["members"] = [
             each["node_id"] for each in (server.read("sys/storage/raft/configuration") or {})["config"]["servers"]
         ]
-    return found | (facts.content(server, found, look_up) if content else {})
+    if not content:
+        return found
+    listing = accessors.look_up_all(server)
+    for warning in listing.warnings:
+        print(warning, file=sys.stderr)
+    return found | facts.content(server, found, listing.tokens)
 
 
 def take_snapshot(server: Server, target: Path) -> None:

@@ -7,9 +7,9 @@ from collections import Counter
 from collections.abc import Iterable
 from dataclasses import dataclass
 
+from ..client.erasure import erase
 from ..client.server import Server
 from ..errors import UserError
-from ..programs.backup.cluster import tree
 from ..values import size_text
 from .tokens import folders_of
 
@@ -70,8 +70,9 @@ def remove(server: Server, subject: str) -> int:
     Raises:
         UserError: some are left.
     """
-    paths = [path for own in folders_of(subject) for path in tree(own[:-1], lambda folder: server.names(f"{folder}/"))]
-    server.each(paths, server.delete)
-    if not is_empty(server, subject):
-        raise UserError(f"The folder of {subject} is not empty yet. The person stays blocked. Run this again.")
-    return len(paths)
+    count, problem = erase(server, folders_of(subject))
+    if problem or not is_empty(server, subject):
+        raise UserError(
+            f"The folder of {subject} is not empty yet. The person stays blocked. Run this again. {problem}".strip()
+        )
+    return count

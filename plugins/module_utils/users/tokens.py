@@ -6,13 +6,13 @@ answer also after a block, and only its path tells whose it can be.
 
 from __future__ import annotations
 
-from collections.abc import Collection, Mapping
+from collections.abc import Collection
 from dataclasses import dataclass
 from datetime import UTC, datetime
-from typing import Any
 
+from ..client import accessors
 from ..client.server import Server
-from ..errors import RefusedError, UserError
+from ..errors import UserError
 
 RIGHTS = """
 path "auth/token/accessors/*" { capabilities = ["list", "sudo"] }
@@ -20,8 +20,6 @@ path "auth/token/lookup-accessor" { capabilities = ["update"] }
 path "auth/token/revoke-accessor" { capabilities = ["update"] }
 """
 USERS = "secrets/users/"
-
-Token = Mapping[str, Any]
 
 
 @dataclass(frozen=True)
@@ -33,12 +31,14 @@ class Ended:
         lockers: number of revoked lockers.
         wrapped: number of revoked wrapped answers.
         still_open: `path`, `created` and `expires` of each wrapped answer that may be the person's, the newest first.
+        warnings: about entries that the server cannot read.
     """
 
     logins: int
     lockers: int
     wrapped: int
     still_open: list[dict[str, str]]
+    warnings: list[str]
 
 
 def folders_of(subject: str) -> tuple[str, ...]:
@@ -58,16 +58,19 @@ def end(server: Server, subject: str, entities: Collection[str], *, all_wrapped:
     Raises:
         UserError: a token is still valid.
     """
-    found = [each for each in server.each(server.names("auth/token/accessors"), lambda each: _look_up(server, each)) if each]
-    wrapped = [each for each in found if each["policies"] == ["response-wrapping"]]
-    own = [each for each in wrapped if each["path"].startswith(folders_of(subject)) or each.get("entity_id") in entities]
-    doubtful = [each for each in wrapped if not (each["path"].startswith(USERS) or each.get("entity_id") or each in own)]
+    listing = accessors.look_up_all(server)
+    tokens, own, doubtful = [], [], []
+    for each in listing.tokens:
+        if each["policies"] != ["response-wrapping"]:
+            if each.get("entity_id") in entities:
+                tokens.append(each)
+        elif each["path"].startswith(folders_of(subject)) or each.get("entity_id") in entities:
+            own.append(each)
+        elif not (each["path"].startswith(USERS) or each.get("entity_id")):
+            doubtful.append(each)
     if all_wrapped:
         own, doubtful = [*own, *doubtful], []
-    tokens = [each for each in found if each.get("entity_id") in entities and each not in own]
-    accessors = [each["accessor"] for each in (*tokens, *own)]
-    server.each(accessors, lambda each: _ask(server, "revoke-accessor", each))
-    if left := sum(map(bool, server.each(accessors, lambda each: _look_up(server, each)))):
+    if left := len(accessors.revoke(server, [each["accessor"] for each in (*tokens, *own)])):
         raise UserError(f"{subject} is blocked, but {left} of the tokens could not be revoked. Run this again.")
     lockers = sum(each["path"].startswith("auth/token/") for each in tokens)
     doubtful.sort(key=lambda each: each["creation_time"], reverse=True)
@@ -79,21 +82,7 @@ def end(server: Server, subject: str, entities: Collection[str], *, all_wrapped:
         }
         for each in doubtful
     ]
-    return Ended(len(tokens) - lockers, lockers, len(own), still_open)
-
-
-def _look_up(server: Server, accessor: str) -> Token:
-    return _ask(server, "lookup-accessor", accessor).get("data") or {}
-
-
-def _ask(server: Server, what: str, accessor: str) -> dict[str, Any]:
-    """Return the answer; empty if the token has ended meanwhile."""
-    try:
-        return server.write(f"auth/token/{what}", {"accessor": accessor})
-    except RefusedError as error:
-        if not any(words in " ".join(error.reasons) for words in ("invalid accessor", "not found", "bad token")):
-            raise
-        return {}
+    return Ended(len(tokens) - lockers, lockers, len(own), still_open, listing.warnings)
 
 
 def _time(seconds: float) -> str:

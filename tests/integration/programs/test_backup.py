@@ -60,8 +60,9 @@ from tests.integration.configured import OPERATOR, Configured
 from tests.integration.plugins import Result, run_plugin
 from tests.integration.servers import LOOPBACK, Authority, Cluster, free_ports, server_binary, wait_for
 from tests.pgp_homes import PgpHome
+from tests.system_programs import need
 
-PROGRAM = Path(__file__).resolve().parents[3] / "plugins/module_utils"
+PROGRAM = Path(__file__).resolve().parents[3] / "plugins"
 SSH = f"""#!/bin/sh
 # ssh … secrets-backup@<settings of the receiver> <request>
 for last; do before=$request; request=$last; done
@@ -69,7 +70,7 @@ export SSH_ORIGINAL_COMMAND="$request" PYTHONPATH={PROGRAM}
 exec {sys.executable} -c '
 import sys
 from pathlib import Path
-from programs.backup import main, settings
+from module_utils.programs.backup import main, settings
 known = settings.load(Path(sys.argv.pop().partition("@")[2]))
 settings.load = lambda: known
 sys.exit(main.main())' receive infn "$before"
@@ -90,7 +91,7 @@ UUID = "145594cf-5653-5759-d289-0ee63622647f"
 OPEN = """
 import sys
 from pathlib import Path
-from programs.backup import opened, settings
+from module_utils.programs.backup import opened, settings
 directory, state, name, folder, place = sys.argv[1:]
 with opened.opened(settings.load(Path(directory)), Path(state), name, folder) as copy:
     opened.serve(copy, Path(state), Path(place))
@@ -138,7 +139,7 @@ def service(tmp_path_factory: pytest.TempPathFactory) -> Iterator[Configured]:
     cluster = Cluster(directory, ["one"], Authority(directory))
     try:
         made = Configured.start(
-            cluster, Path(shutil.copytree(PROGRAM.parents[1] / "files/policies", directory / "policies"))
+            cluster, Path(shutil.copytree(PROGRAM.parent / "files/policies", directory / "policies"))
         )
         made.run().succeeded()
         yield made
@@ -206,7 +207,7 @@ def test_a_host_with_the_program_of_fc409a7_stores_and_verifies_a_backup(sites: 
     program = unpack("fc409a7", tmp_path / "fc409a7") / "plugins/module_utils"
     (tmp_path / "bin/ssh").write_text(
         SSH.replace(f"PYTHONPATH={PROGRAM}", f"PYTHONPATH={program}").replace(
-            "programs.backup import main", "backup import __main__ as main"
+            "module_utils.programs.backup import main", "backup import __main__ as main"
         )
     )
     assert sites.send() == ""
@@ -309,15 +310,14 @@ def remote(request: pytest.FixtureRequest, tmp_path: Path, monkeypatch: pytest.M
     place = tmp_path / "remote"
     (place / "backups").mkdir(parents=True)
     monkeypatch.delenv("AWS_CA_BUNDLE", raising=False)  # Debian's rclone does not support it
+    need("rclone")
     port, *others = free_ports(8)
     if request.param == "sftp":
         command = f"rclone serve sftp {place} --addr {LOOPBACK}:{port} --user egi --pass x"
         password = subprocess.run(["rclone", "obscure", "x"], capture_output=True, text=True, check=True).stdout
         config = f"[remote]\ntype = sftp\nhost = {LOOPBACK}\nport = {port}\nuser = egi\npass = {password}"
     else:
-        weed = Path(os.environ["VAULT_TEST_BINARY"]).parents[1] / "seaweedfs/bin/weed"
-        if not weed.exists():
-            pytest.skip("the S3 server comes from conda-forge, and micromamba is not installed")
+        weed = need("weed")
         rights = {"egi": ["Write:backups"], "admin": ["Admin"]}
         logins = [
             {"name": name, "credentials": [{"accessKey": name, "secretKey": "x"}], "actions": actions}
@@ -621,7 +621,7 @@ def test_any_secret_comes_back_with_its_bytes(service: Configured, opened_backup
     given = [b'{"v":1.10,"e":1E40,"z":-0}', json.dumps({"v": "я" * 200_000}, ensure_ascii=False).encode()]
     given += [b'{"data":{"}":"\\"data\\":{\\\\"}}']
     given += [json.dumps(each).encode() for each in secrets.examples(15)]
-    names = ["a b", "č%2F?#", "x/deep/er", '"', "x", *map(str, range(len(given)))]
+    names = ["a b", "č%2F?#", "x/deep/er", "y//z", '"', "x", *map(str, range(len(given)))]
     paths = [f"secrets/{folder}/{name}" for name, _ in zip(names, given, strict=False)]
     stored = {path: secrets.write(service, path, body) for path, body in zip(paths, given, strict=True)}
     assert b"1.10" in stored[paths[0]]
@@ -797,3 +797,20 @@ def test_a_receiver_with_another_ssh_port_is_named_at_once_and_until_it_works(si
     with mock.patch("resource.setrlimit"), mock.patch(f"{main.__name__}.metrics"):
         main.work(replace(sites.infn.settings, turns=0), sites.infn.state)
     assert todo() == []
+
+
+def test_a_request_during_a_backup_gets_a_backup_of_its_own(sites: Sites) -> None:
+    request, take, pending = sites.infn.state / main.REQUESTED, send.run, []
+    request.touch()
+
+    def take_and_request(*arguments: Any) -> dict[str, send.Sent]:
+        sent = take(*arguments)
+        request.touch()
+        return sent
+
+    with mock.patch("resource.setrlimit"), mock.patch(f"{main.__name__}.metrics"):
+        for run in (take_and_request, lambda *_: send.read_sent(sites.infn.state)):
+            with mock.patch.object(send, "run", run):
+                assert main.work(sites.infn.settings, sites.infn.state) == 0
+            pending.append(request.exists())
+    assert pending == [True, False]

@@ -7,9 +7,10 @@ import secrets
 
 import pytest
 
+from ansible_collections.egi.secrets.plugins.module_utils.client import accessors
 from ansible_collections.egi.secrets.plugins.module_utils.client.server import Server
-from ansible_collections.egi.secrets.plugins.module_utils.errors import RefusedError
-from ansible_collections.egi.secrets.plugins.module_utils.users import blocks
+from ansible_collections.egi.secrets.plugins.module_utils.errors import RefusedError, UserError
+from ansible_collections.egi.secrets.plugins.module_utils.users import blocks, folders
 from tests.integration import test_access
 from tests.integration.configured import OPERATOR
 from tests.integration.plugins import run_plugin
@@ -286,3 +287,47 @@ def test_the_playbooks(person, service, monkeypatch):
         assert len(done.stdout.splitlines()) < 20
         assert ("no verified backup has it yet" in done.stdout) == (playbook == "block_user")
     assert list(filter(person.works, tokens)) == []
+
+
+@pytest.mark.parametrize("state", ["blocked", "removed"])
+def test_a_broken_token_entry_of_another_user_is_reported_and_stops_nothing(person, service, state):
+    other, large = service.login("dan"), "secrets/users/dan@egi.eu/large"
+    service.server.client(other).write(large, {"value": json.dumps({f"k{number}": "v" for number in range(40_000)})})
+    with pytest.raises(KeyError, match="wrap_info"):  # the server answers `internal error`
+        person.wrap(other, large)
+    wrapped = person.wrap(person.use("jwt")[0], person.secret)
+
+    said = " ".join(person.change(state).succeeded()["messages"])
+
+    assert "token entries that the server cannot read were skipped" in said
+    with pytest.raises(RefusedError):
+        service.server.client(wrapped).write("sys/wrapping/unwrap", {})
+
+
+def with_policy(service: Service, policy: str) -> Server:
+    root = service.server.client()
+    root.write("sys/policies/acl/limited", {"policy": policy})
+    return service.server.client(root.write("auth/token/create", {"policies": ["limited"]})["auth"]["client_token"])
+
+
+def test_a_login_that_may_not_look_up_tokens_is_not_taken_for_broken_entries(service):
+    with pytest.raises(RefusedError, match="lookup-accessor: HTTP 403"):
+        accessors.look_up_all(with_policy(service, 'path "auth/token/accessors/*" { capabilities = ["list", "sudo"] }'))
+
+
+def test_secrets_with_unusual_names_are_removed(person, service):
+    token = person.use("jwt")[0]
+    send = service.server.client(token)._transport.request
+    for name, status in {"%FF": 500, "a%2F%2Fb": 204, "%2F%2F%2Fc": 204, "%252e": 204, "x" * 2000: 204}.items():
+        assert send("POST", f"/v1/{person.secret}{name}", {"X-Vault-Token": token}, json={"a": "b"}).status_code == status
+    assert "Deleted secrets: 5" in person.change("removed").succeeded()["messages"][0]
+
+
+def test_a_refused_entry_does_not_stop_the_removal_of_the_others(service):
+    root, folder = service.server.client(), "secrets/users/stuck@egi.eu/"
+    for name in ("a", "a/b", "c", "d/e"):
+        root.write(folder + name, {"a": "b"})
+    limited = with_policy(service, folders.rights("stuck@egi.eu") + f'path "{folder}a*" {{ capabilities = ["deny"] }}')
+    with pytest.raises(UserError, match=r"Deleted secrets: 2\. Entries that are left: 2"):
+        folders.remove(limited, "stuck@egi.eu")
+    assert root.names(folder) == ["a", "a/"]

@@ -101,15 +101,26 @@ class Opened:
         if not self.folder:
             self.server.ask("GET", _CANARY, token=token)
             return {}
-        paths = list(cluster.tree(self.folder, lambda path: self._names(path, token)))
+        unlisted = {}
+
+        def names(folder: str) -> list[str]:
+            try:
+                return self._names(folder, token)
+            except ServerError as error:  # the other folders are still restored
+                unlisted[f"{folder}/"] = str(error)
+                return []
+
+        paths = list(cluster.tree(self.folder, names))
         parent, _, name = self.folder.rpartition("/")
         if "/" in parent and name in self._names(parent, token):
             paths.append(self.folder)
         if places.has_versions(self.folder):  # such a mount also lists deleted secrets
             paths = [path for path in paths if self._read(path, token)[0] != http.client.NOT_FOUND]
-        return asdict(
-            write_back.create_missing(self.settings, login, sorted(paths), partial(self._stored, token=token), self.suffix)
+        outcome = write_back.create_missing(
+            self.settings, login, sorted(paths), partial(self._stored, token=token), self.suffix
         )
+        outcome.not_restored |= unlisted
+        return asdict(outcome)
 
     def _read(self, path: str, token: str) -> tuple[int, bytes]:
         return self.server.exchange_bytes("GET", places.data(path), token=token)

@@ -148,7 +148,8 @@ def request(
 
 def api_path(path: str) -> str:
     """Return the target for a path of the server's API. The name of a secret can have any character."""
-    return f"/v1/{quote(path)}"
+    # The server stores a name such as a//b, but redirects a request with a plain // to a/b.
+    return "/v1/" + quote(path).replace("//", "/%2F")
 
 
 def json_object(content: bytes) -> dict[str, Any]:

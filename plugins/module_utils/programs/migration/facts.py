@@ -95,16 +95,15 @@ def configuration(server: Reader) -> dict[str, Any]:
     }
 
 
-def content(server: Reader, found: Mapping[str, Any], look_up: Callable[[str], Mapping[str, Any]]) -> dict[str, Any]:
+def content(server: Reader, found: Mapping[str, Any], tokens: Sequence[Mapping[str, Any]]) -> dict[str, Any]:
     """Return the numbers of `secrets` and `tokens`, and the `paths`, `subjects`, `vo_folders`, and mounts with `leases`.
 
     Args:
         server: the API.
         found: result of `configuration`.
-        look_up: returns the token with an accessor; empty if it has ended meanwhile.
+        tokens: all that are valid.
     """
     stores = {path: mount for path, mount in found["mounts"].items() if mount["type"] == "kv"}
-    tokens = [token for token in server.each(server.names("auth/token/accessors"), look_up) if token]
     logins = {entry["accessor"] for entry in (server.read("sys/auth") or {}).values() if entry["type"] in ("jwt", "oidc")}
     aliases: Mapping[str, Any] = {}
     if server.names("identity/entity-alias/id"):

@@ -94,7 +94,8 @@ class Holder:
                 return {}
 
             found = facts.configuration(copy)
-            found |= facts.content(copy, found, look_up)
+            tokens = [token for token in copy.each(copy.names("auth/token/accessors"), look_up) if token]
+            found |= facts.content(copy, found, tokens)
         seal = {"type": "shamir", "t": self.threshold, "n": self.shares, "storage_type": "raft"}
         return {"facts": found | {"seal": seal, "version": snapshots.version(self.snapshot), "audit": None, "quotas": None}}
 

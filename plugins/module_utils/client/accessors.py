@@ -1,0 +1,78 @@
+"""Looks up and revokes tokens by their accessors. One bad entry does not stop the work on the others.
+
+Any user can create such an entry. If the server fails to wrap a response, it keeps listing the accessor of a token that does
+not exist, and answers its look-up with `permission denied`.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Sequence
+from dataclasses import dataclass
+from typing import Any
+
+from ..errors import RefusedError
+from .server import Server
+from .transport import Secret
+
+_ENDED = ("invalid accessor", "not found", "bad token")
+_SHOWN = 3
+
+
+@dataclass(frozen=True)
+class Listing:
+    """All tokens of a server. `unreadable` has the server's error for each accessor that it cannot look up."""
+
+    tokens: list[dict[str, Any]]
+    unreadable: dict[str, RefusedError]
+
+    @property
+    def warnings(self) -> list[str]:
+        """A message about the unreadable entries, if there are any."""
+        if not self.unreadable:
+            return []
+        shown = ", ".join(f"{name} (HTTP {error.status})" for name, error in list(self.unreadable.items())[:_SHOWN])
+        return [
+            f"WARNING: token entries that the server cannot read were skipped: {len(self.unreadable)}, such as {shown}. "
+            "See docs/runbooks/block-user.md#what-can-go-wrong."
+        ]
+
+
+def look_up_all(server: Server, token: Secret | None = None) -> Listing:
+    """Look up every token.
+
+    Args:
+        server: the API.
+        token: the login for these requests, if it is not that of `server`.
+
+    Raises:
+        RefusedError: the login may not look up tokens, or has ended.
+    """
+    answers, refused = server.try_each(_listed(server, token), lambda each: _ask(server, "lookup", each, token))
+    if refused and not any(answers):  # not even the login's own token
+        raise next(iter(refused.values()))
+    # The second list fails if the login has ended meanwhile, which also gives `permission denied`.
+    unreadable = {each: refused[each] for each in _listed(server, token) if each in refused} if refused else {}
+    return Listing(list(filter(None, answers)), unreadable)
+
+
+def revoke(server: Server, accessors: Sequence[str], token: Secret | None = None) -> list[str]:
+    """Revoke tokens, and verify it. Return the accessors of those that may still be valid. See `look_up_all`."""
+    _, refused = server.try_each(accessors, lambda each: _ask(server, "revoke", each, token))
+    answers, _ = server.try_each(accessors, lambda each: _ask(server, "lookup", each, token))
+    return sorted({*refused, *(each["accessor"] for each in answers if each)})
+
+
+def _listed(server: Server, token: Secret | None) -> list[str]:
+    answer = server.request("LIST", "auth/token/accessors", token=token, missing_ok=True) or {}
+    return list((answer.get("data") or {}).get("keys") or ())
+
+
+def _ask(server: Server, what: str, accessor: str, token: Secret | None) -> dict[str, Any]:
+    """Return the data of the answer; empty if the token has ended meanwhile."""
+    try:
+        answer = server.request("POST", f"auth/token/{what}-accessor", {"accessor": accessor}, token=token)
+    except RefusedError as error:
+        if not any(words in " ".join(error.reasons) for words in _ENDED):
+            raise
+        return {}
+    return (answer or {}).get("data") or {}
