@@ -92,6 +92,7 @@ class ActionModule(Operation):
             "vault_config_vo_max_ttl": ("10m", self.variable("vault_config_locker_max_ttl")),
             "vault_config_web_max_ttl": (self.variable("vault_config_login_ttl"), "24h"),
             "vault_config_locker_max_ttl": ("1h", "768h"),
+            "vault_config_secrets_lease_ttl": ("10s", "768h"),
         }
         lifetimes = [(name, self.variable(name), *limits) for name, limits in bounds.items()]
         of_programs = programs.problems(

@@ -2,17 +2,19 @@
 
 from __future__ import annotations
 
+import math
 import re
 from collections import defaultdict
 from collections.abc import Iterable, Iterator, Mapping
 from dataclasses import dataclass
+from fnmatch import fnmatchcase
 from functools import cache
 from itertools import product
 from typing import Any
 
 from ..client.login import CLIENT_CLAIMS
 from ..errors import DeclarationError
-from . import policies
+from . import compare, policies
 from .objects import DeclaredObject, Ident
 from .operator_clients import listed
 from .plan import Plan, Step
@@ -25,6 +27,12 @@ _CHECK_IN = ("jwt", "oidc", "vo")  # a person is the same at each of these login
 _USERS = Ident("role", "jwt/personal")
 _OWN_ID = re.compile(r"\{\{identity\.entity\.aliases\.[^}]*\.name\}\}")
 _FOR_ONE_GROUP = re.compile(r"\{\{identity\.groups\.names\.([^.}]+)\.metadata\.folder\}\}")  # see programs.py
+_SERVER_TTL = 768 * 3600  # seconds; the lifetime of a token if its role sets none
+_NAMED = 4  # roles or policies in a message
+_END_LOGINS = (
+    "To end a person's logins now, run egi.secrets.operate.block_user, and then egi.secrets.operate.unblock_user. For a "
+    "program or a whole VO, see docs/security.md#when-a-right-is-taken-away."
+)
 
 
 @dataclass(frozen=True)
@@ -40,10 +48,7 @@ class Change:
 
 def changes(declared: Iterable[DeclaredObject], plan: Plan) -> list[Change]:
     """Return the changes of access, gains first."""
-    after = {each.ident: each.content for each in declared}
-    before = dict(after)
-    for step in plan.steps:
-        before[step.ident] = {} if step.action == "create" else {**after.get(step.ident, {}), **step.before}
+    before, after = _states(declared, plan)
     (old, old_known), (new, new_known) = _holders(before), _holders(after)
     found = []
     for who in sorted(who for who in {*old, *new} if old[who] != new[who]):
@@ -62,6 +67,69 @@ def closed_logins(plan: Plan) -> list[Step]:
     ]
 
 
+def lasting_rights(declared: Iterable[DeclaredObject], plan: Plan) -> list[str]:
+    """Return messages about the rights that a plan takes from a role, but not from its existing logins.
+
+    A token keeps the names of the policies that it got at the login. Only changes of a policy or a group apply at once.
+    """
+    before, after = _states(declared, plan)
+    closed, removed = {step.ident for step in closed_logins(plan)}, plan.removed
+    found: dict[float, dict[str, set[str]]] = defaultdict(dict)  # seconds → role → policies
+    for role in (step.ident for step in plan.steps if step.ident.kind == "role"):
+        if Ident("auth", role.name.partition("/")[0]) in removed:  # the server revokes its tokens
+            continue
+        old, new = before[role], after.get(role, {})
+        lost = _policies(old) - (set() if role in closed else _policies(new))
+        if any(is_user for _, is_user in _logins(role.name, old)):  # they keep their own folder anyway
+            lost -= {*_policies(after.get(_USERS, {})), "personal-vo"}
+        if kept := {name for name in lost if Ident("policy", name) not in removed}:
+            found[max(_lifetime(each, before) for each in (old, new) if each)][role.name] = kept
+    notes = [
+        f"Existing logins with the role {_some(roles)} keep the policy {_some(set().union(*roles.values()))} "
+        f"{_span(seconds)}."
+        for seconds, roles in sorted(found.items())
+    ]
+    return [*notes, _END_LOGINS] if notes else []
+
+
+def _states(declared: Iterable[DeclaredObject], plan: Plan) -> tuple[Objects, Objects]:
+    """Return the objects before and after a plan."""
+    after = {each.ident: each.content for each in declared}
+    before = dict(after)
+    for step in plan.steps:
+        before[step.ident] = {} if step.action == "create" else {**after.get(step.ident, {}), **step.before}
+    return before, after
+
+
+def _policies(content: Mapping[str, Any]) -> set[str]:
+    return {*listed(content.get("token_policies")), *listed(content.get("policies"))}
+
+
+def _lifetime(role: Mapping[str, Any], objects: Objects) -> float:
+    """Return for how many seconds a token of a role can be valid, with renewals if one of its policies allows them."""
+    ttl, longest, limit, period = (
+        compare.seconds(str(role.get(f"token_{name}") or 0)) for name in ("ttl", "max_ttl", "explicit_max_ttl", "period")
+    )
+    texts = {name: objects.get(Ident("policy", name), {}).get("policy", "") for name in {"default", *_policies(role)}}
+    paths = [path.partition(" (")[0].replace("+", "*") for each in texts.items() for path, _ in _read(*each)]
+    if any(fnmatchcase("auth/token/renew-self", path) for path in paths):
+        seconds = math.inf if period else longest or _SERVER_TTL
+    else:
+        seconds = period or ttl or longest or _SERVER_TTL
+    return min(seconds, limit or math.inf)
+
+
+def _span(seconds: float) -> str:
+    if math.isinf(seconds):
+        return "for as long as they are renewed"
+    return f"for up to {math.ceil(seconds / 60)} min" if seconds % 3600 else f"for up to {seconds / 3600:.0f} h"
+
+
+def _some(names: Iterable[str]) -> str:
+    ordered = sorted(names)
+    return ", ".join(ordered[:_NAMED]) + (f" and {len(ordered) - _NAMED} more" if ordered[_NAMED:] else "")
+
+
 def _accepts_fewer(step: Step) -> bool:
     old, new = (fields.get("bound_claims") or {} for fields in (step.before, step.after))
     return step.action == "update" and any(
@@ -73,8 +141,7 @@ def _holders(objects: Objects) -> tuple[dict[str, Texts], dict[str, Texts]]:
     """Return who has which policies; and for members of VOs, the policies that they have as users anyway."""
 
     def texts(content: Mapping[str, Any]) -> Texts:
-        names = [*listed(content.get("token_policies")), *listed(content.get("policies"))]
-        return {(name, objects.get(Ident("policy", name), {}).get("policy", "")) for name in names}
+        return {(name, objects.get(Ident("policy", name), {}).get("policy", "")) for name in _policies(content)}
 
     held: dict[str, Texts] = defaultdict(set, {EVERY_TOKEN: texts({"policies": "default"})})
     anyway: dict[str, Texts] = defaultdict(set)

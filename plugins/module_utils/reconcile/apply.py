@@ -8,11 +8,11 @@ from contextlib import suppress
 from dataclasses import dataclass, replace
 from typing import Any
 
+from ..client.erasure import erase
 from ..client.server import Server
 from ..client.transport import Secret
 from ..errors import DeclarationError, ReconcileError, RefusedError, SecretsError
-from ..programs.backup.cluster import tree
-from . import budgets, guards, policies
+from . import access, budgets, guards, policies
 from . import ledger as ledgers
 from . import live as lives
 from . import plan as plans
@@ -94,6 +94,7 @@ class Run:
             notes.append(reason)
         plan = self._with_removed_content(plan)
         notes += [f"{ident} existed before it was declared. This project manages it from now on." for ident in plan.adopted]
+        notes += access.lasting_rights(declared, plan)
         notes += self._unknown_removals(live, stored)
         managed = plans.with_names(ledger.managed, [each.ident for each in declared], vos)
         changed = plan.changes or plans.without_removed(managed, plan) != stored.managed
@@ -277,6 +278,6 @@ class Run:
             self.server.each(
                 [ident for ident in idents if ident.kind == kind], lambda ident: self.server.delete(api_path(ident))
             )
-        for name in vos:
-            for key in tree(f"{self.declaration.vo_folder}/{name}", lambda folder: self.server.names(f"{folder}/")):
-                self.server.delete(key)
+        _, problem = erase(self.server, [f"{self.declaration.vo_folder}/{name}/" for name in vos])
+        if problem:
+            raise ReconcileError(f"The folder of a removed VO is not empty yet. Run this again. {problem}")

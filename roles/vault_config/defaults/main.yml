@@ -52,6 +52,7 @@ vault_config_vo_max_ttl: 24h  # the same for a login with the role of a VO, also
 vault_config_web_max_ttl: 12h  # the same for a login on the web page
 vault_config_operator_ttl: 8h
 vault_config_configurator_ttl: 20m
+vault_config_secrets_lease_ttl: 5m  # `bao agent` reads a secret again within this time. The secret does not expire
 vault_config_login_rate: 20  # logins a second for each client address on each node
 vault_config_request_rate: 200  # requests a second for secrets, and as many for lockers, for each client address on each node
 

@@ -283,6 +283,12 @@ argument_specs:
         type: str
         default: 20m
         description: Lifetime of a login with the role C(configurator). Playbooks revoke theirs when they end.
+      vault_config_secrets_lease_ttl:
+        type: str
+        default: 5m
+        description: >-
+          Time within which C(bao agent) and similar tools read a secret again: the C(default_lease_ttl) of the mount C(secrets).
+          Secrets and wrapped responses do not expire with it.
       vault_config_login_rate:
         type: int
         default: 20

@@ -87,6 +87,7 @@ __vault_config_base_mounts:
     type: kv
     description: "{{ __vault_config_first_secret if __vault_config_browse else 'Secrets of people (users/) and of VOs (vos/)' }}"
     options: { version: "1" }
+    tune: { default_lease_ttl: "{{ vault_config_secrets_lease_ttl }}" }
   - path: operations
     type: kv
     description: What operators and their services keep; no user has access
