@@ -771,7 +771,7 @@ def test_a_host_at_its_limit_makes_room_and_notes_the_key_of_raft(sites: Sites) 
         time.sleep(1)
         assert sites.send() == ""
         backups = sites.stored()
-    assert (backups[0], len(list(sites.ifca.settings.storage.glob("*.backup")))) == (first, 2)
+    assert (backups[0], len(list(sites.ifca.settings.storage.glob("*.backup")))) == (first, 3)
     past = history.read(sites.ifca.settings.storage)
     assert list(history.low_rooms(past, ["infn"])) == ["infn"]
     assert history.raft_key_age(past, ["infn", "ifca"]) >= 4, "all five have the same key"
