@@ -63,7 +63,7 @@
             undo: >-
               The backup of {{ '%Y-%m-%d %H:%M:%S' | strftime(backup_taken.taken, utc=true) }} UTC ({{ backup_taken.name }})
               has the secrets of that time.
-              Later ones are lost. To get those of the backup back:
+              Later ones are lost. To get those of the backup back, run this within a day, before that backup expires:
               egi.secrets.operate.restore_secrets -e folder=users/{{ vault_config_person_changed.subject }}
               -e before={{ '%Y-%m-%dT%H:%M:%S' | strftime(backup_taken.received + 1, utc=true) }}
             space: The database uses the free space again, but does not shrink. See docs/runbooks/remove-user.md.
