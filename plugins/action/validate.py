@@ -153,7 +153,7 @@ class ActionModule(Operation):
             return [*problems, "No server was changed."]
         self.warned += server_settings.warnings(wanted, states)
         if not values.boolean(self.variable("vault_server_members_changing")):
-            declared = [address for host in hosts for address in host["vault_peer_addresses"]]
+            declared = {host["vault_node_id"]: host["vault_peer_addresses"] for host in hosts}
             if kept := server_settings.addresses_to_keep(wanted.name, states, declared):
                 self.returned["kept_addresses"] = kept
                 self.warned.append(

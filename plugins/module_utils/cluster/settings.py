@@ -8,6 +8,7 @@ from __future__ import annotations
 import ipaddress
 from collections.abc import Iterable, Iterator, Mapping, Sequence
 from dataclasses import dataclass
+from itertools import chain
 from typing import Any
 
 from ..node.members import Member
@@ -45,6 +46,7 @@ class Wanted:
         return {
             each["name"]: {"type": each["type"], "options": {key: str(value) for key, value in each["options"].items()}}
             for each in self.audit_devices
+            if {"name", "type"} <= set(each) and isinstance(each.get("options"), Mapping)  # the role refuses others later
         }
 
 
@@ -73,7 +75,7 @@ def warnings(wanted: Wanted, states: States) -> list[str]:
     ]
 
 
-def addresses_to_keep(name: str, states: States, declared: Iterable[str]) -> list[str]:
+def addresses_to_keep(name: str, states: States, declared: Mapping[str, Sequence[str]]) -> list[str]:
     """Return the addresses that the firewall of a node must still admit, although no member has them in the inventory.
 
     An address is closed only if the active node shows that no voter needs it.
@@ -81,19 +83,23 @@ def addresses_to_keep(name: str, states: States, declared: Iterable[str]) -> lis
     Args:
         name: Raft node id of the node.
         states: states of all nodes of the inventory.
-        declared: their vault_peer_addresses.
+        declared: their vault_peer_addresses, by Raft node id.
     """
     own = states[name]
     if not own.get("has_raft_data") or not own.get("settings"):
         return []
-    dropped = _normalised(own["settings"]["admitted"]) - _normalised(declared)
+    dropped = _normalised(own["settings"]["admitted"]) - _normalised(chain(*declared.values()))
     members = [Member.from_node_state(each, state) for each, state in states.items()]
     voters = next((each.autopilot.nodes for each in members if each.active and each.autopilot), {})
     if not voters or not set(voters) <= set(states):
         return sorted(dropped)
-    if not all(voters.values()):  # a connection to a host that has moved stays open until the firewall ends it
+    used = {address for state in states.values() for address in state.get("cluster_peers", ())}
+    healthy = [voter for voter, is_healthy in voters.items() if is_healthy]
+    # A connection to a host that has moved stays open until the firewall ends it. That is safe only if the healthy voters
+    # use their addresses from the inventory.
+    if len(healthy) < len(voters) and all(used & _normalised(declared.get(voter, ())) for voter in healthy):
         return []
-    return sorted(dropped & {address for state in states.values() for address in state.get("cluster_peers", ())})
+    return sorted(dropped & used)
 
 
 def _normalised(addresses: Iterable[str]) -> set[str]:

@@ -70,6 +70,11 @@ def test_another_log_dir_needs_another_name_of_the_device(host):
     assert host.problems(log_dir="/srv", audit_devices=devices("/srv", "file-2")) == ""
 
 
+@pytest.mark.parametrize("device", [{"name": "new", "type": "syslog"}, {"options": {}}, SYSLOG | {"options": None}])
+def test_an_incomplete_device_is_left_to_the_validation_of_the_role(host, device):
+    assert host.problems(audit_devices=[*devices(LOGS), device]) == ""
+
+
 def test_a_new_host_needs_the_devices_of_the_cluster(host):
     wanted = replace(host.wanted, name="new", log_dir="/srv", audit_devices=devices("/srv"))
     assert "new could not become active" in settings.problems(wanted, {"a": host.state(), "new": {"settings": None}})[0]
@@ -149,12 +154,14 @@ def test_the_api_port_must_be_open_already(host):
         pytest.param(None, [], [OLD], id="the active node was not reached"),
         pytest.param({"a": True, "b": True, "leaving": False}, [], [OLD], id="a voter is not in the inventory"),
         pytest.param({"a": True, "b": True}, [OLD], [OLD], id="the inventory has a wrong address"),
-        pytest.param({"a": False, "b": True}, [OLD], [], id="a host has moved"),
+        pytest.param({"a": False, "b": True}, [OLD, OTHERS[1]], [], id="a host has moved"),
+        pytest.param({"a": False, "b": True}, [OLD], [OLD], id="a wrong address while another voter is down"),
         pytest.param({"a": True, "b": True}, OTHERS, [], id="no member uses it"),
     ],
 )
 def test_an_address_is_closed_only_if_no_voter_needs_it(host, voters, connected, kept):
     active = host.state(active=True) | {"cluster_peers": connected}
     active["server"]["autopilot"] = {"healthy": True, "failure_tolerance": 1, "nodes": voters}
+    declared = {"a": OTHERS[:1], "b": OTHERS[1:]}
 
-    assert settings.addresses_to_keep("a", {"a": host.state(), "b": active if voters else {}}, OTHERS) == kept
+    assert settings.addresses_to_keep("a", {"a": host.state(), "b": active if voters else {}}, declared) == kept
