@@ -7,6 +7,8 @@ import secrets
 import stat
 
 import pytest
+from egi_secrets_client.base.service import UncertainError
+from egi_secrets_client.store.folder import Folder
 from egi_secrets_client.store.undo_copies import fingerprint
 from hypothesis import HealthCheck, settings
 from hypothesis import strategies as st
@@ -198,3 +200,30 @@ def test_a_write_goes_on_if_the_journal_cannot_be_written(user):
     with user.audited() as requests:
         done = user.tries("put", "db", "k=v")
     assert (done.code, "cannot be undone" in done.said, ("update", "auth/token/create") in requests) == (0, True, False)
+
+
+@pytest.mark.parametrize("carried_out", [False, True])
+def test_an_undo_whose_answer_is_lost_can_be_repeated(user, monkeypatch, carried_out):
+    user.runs("delete", "db")
+    store = Folder.store
+
+    def lose_the_answer(*arguments):
+        if carried_out:
+            store(*arguments)
+        raise UncertainError("the active node did not answer")
+
+    with monkeypatch.context() as patch:
+        patch.setattr(Folder, "store", lose_the_answer)
+        assert user.tries("undo", "db").code == 1
+    user.runs("undo", "db")
+    assert user.stored("db") == DB
+
+
+def test_a_secret_with_too_many_levels_for_a_copy_can_be_replaced(user):
+    try:
+        user.store("db", json.loads('{"k":' * 600 + "1" + "}" * 600))
+    except RefusedError:
+        pytest.skip("This server stores no secret with so many levels.")
+    done = user.tries("put", "db", "k=v")
+    assert (done.code, "cannot be undone" in done.said) == (0, True), done.said
+    assert user.stored("db") == {"k": "v"}

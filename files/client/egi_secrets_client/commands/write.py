@@ -225,7 +225,7 @@ def undo(*, path: str, force: bool, **options: str | None) -> None:
         return
     if fingerprint(current) != saved.after and not force:
         raise ProblemError(f"{path} was changed again after {when}. To overwrite that later change, add --force")
-    changes.exchange(folder, path, current, saved.before)
+    changes.exchange(folder, path, current, saved.before, is_undo=True)
     tell(
         f"Deleted {path}, which did not exist before {when}"
         if saved.before is None

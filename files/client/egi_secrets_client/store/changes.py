@@ -30,19 +30,19 @@ def overwrite(folder: Folder, path: str, after: Values | None) -> Values | None:
             before = folder.find(path)
         except (DeniedError, RefusedError, RecursionError):  # a secret that cannot be read can still be replaced
             problem = "the old secret could not be read"
-    with _undoable(folder, path, before, after, problem):
+    with _undoable(folder, path, before, after, problem=problem):
         folder.store(path, after)
     return before
 
 
-def exchange(folder: Folder, path: str, before: Values | None, after: Values | None) -> float:
+def exchange(folder: Folder, path: str, before: Values | None, after: Values | None, *, is_undo: bool = False) -> float:
     """Replace a secret that still has the values `before`. Raises ChangedError.
 
     Returns:
         The seconds from the comparison to the end of the write. KV version 1 has no check-and-set, so another write in
         that time is lost.
     """
-    with _undoable(folder, path, before, after):
+    with _undoable(folder, path, before, after, is_undo=is_undo):
         began = time.monotonic()
         if folder.find(path) != before:
             raise ChangedError(f"Somebody has just changed {path}. Nothing was written. Look at it, and try again")
@@ -66,8 +66,13 @@ def update(folder: Folder, path: str, current: Values, patched: Callable[[Values
 
 
 @contextmanager
-def _undoable(folder: Folder, path: str, before: Values | None, after: Values | None, problem: str = "") -> Iterator[None]:
-    """Record a change before it is written, so that it can be undone even if the command is killed."""
+def _undoable(
+    folder: Folder, path: str, before: Values | None, after: Values | None, *, problem: str = "", is_undo: bool = False
+) -> Iterator[None]:
+    """Record a change before it is written, so that it can be undone even if the command is killed.
+
+    An undo is recorded only after it is written. If it fails, the next undo must find the same copy again.
+    """
     login, is_on = folder.login, undo_is_on(folder.login)
     if not login.cached or (is_on and not problem and before == after):  # a repeated command keeps the first copy
         yield
@@ -80,13 +85,22 @@ def _undoable(folder: Folder, path: str, before: Values | None, after: Values | 
             copy = save_copy(login, journal, before, after)
         except ProblemError as error:
             problem = str(error)
+        except RecursionError:
+            problem = "the secret has too many levels for a copy"
     older = last_change(login.cached, full_path)
     now = max(time.time(), older[1].time + 0.001 if older else 0)  # also if the clock was set back
-    if copy or older:  # a change without a copy hides the older copy
-        try:
-            journal.append(time=now, path=full_path, copy=copy)
-        except OSError as error:
-            problem = f"{journal.file} cannot be written: {error.strerror}"
+
+    def record() -> str:
+        """Add the change to the journal. Return why it cannot be undone, or nothing."""
+        if copy or older:  # a change without a copy hides the older copy
+            try:
+                journal.append(time=now, path=full_path, copy=copy)
+            except OSError as error:
+                return f"{journal.file} cannot be written: {error.strerror}"
+        return problem
+
+    if not is_undo:
+        problem = record()
     try:
         yield
     except ProblemError as error:
@@ -95,5 +109,7 @@ def _undoable(folder: Folder, path: str, before: Values | None, after: Values | 
             with suppress(OSError):
                 journal.append(cancel=now)
         raise
+    if is_undo:
+        problem = record()
     if is_on and problem:
         warn(f"This change cannot be undone: {problem}")
