@@ -25,7 +25,7 @@ import click
 
 from bench.rounds import Run, alternate
 from bench.service import PROJECT, Service, declaration, service
-from tests.integration.broken_network import link
+from tests.integration.broken_network import link, silent
 
 SUBJECT = "bench@egi.eu"
 BASE = "a Python that sets up TLS"
@@ -50,16 +50,16 @@ def install(source: Path, home: Path) -> Commands:
     }
 
 
-def run(one: Service, command: list[str], round_trip: float) -> Run:
-    """Run a command with an access token, over a link with a round trip in ms."""
-    with link(int(one.url.rpartition(":")[2]), round_trip / 1000) as slow:
-        url = f"https://localhost:{slow.port}"
+def run(one: Service, command: list[str], round_trip: float, failover: bool) -> Run:
+    """Run a command with an access token, over a link with a round trip in ms. `failover`: only a node answers."""
+    with link(int(one.url.rpartition(":")[2]), round_trip / 1000) as slow, silent() as dead:
+        url = f"https://localhost:{dead if failover else slow.port}"
         variables = {
             "HOME": str(one.directory),
             "PATH": os.defpath,
             "SSL_CERT_FILE": str(one.directory / "all.crt"),
             "VAULT_ADDR": url,
-            "EGI_SECRETS_NODES": f"{url}={url}",
+            "EGI_SECRETS_NODES": f"{url}=https://localhost:{slow.port}",
             "OIDC_ACCESS_TOKEN": one.configured.provider.token(SUBJECT),
         }
         before, began = resource.getrusage(resource.RUSAGE_CHILDREN), time.monotonic()
@@ -69,9 +69,11 @@ def run(one: Service, command: list[str], round_trip: float) -> Run:
     return {"cpu_ms": 1000 * cpu, "seconds": took, "connections": slow.connections}
 
 
-def medians(one: Service, commands: Commands, rounds: int, round_trip: float = 0) -> dict[str, Run]:
+def medians(
+    one: Service, commands: Commands, rounds: int, round_trip: float = 0, *, failover: bool = False
+) -> dict[str, Run]:
     """Run the commands in turns, and return the median of each figure."""
-    runs = alternate({name: partial(run, one, command, round_trip) for name, command in commands.items()}, rounds)
+    runs = alternate({name: partial(run, one, command, round_trip, failover) for name, command in commands.items()}, rounds)
     return {
         name: {key: round(statistics.median(each[key] for each in own), 2) for key in own[0]} for name, own in runs.items()
     }
@@ -111,8 +113,9 @@ def main() -> None:
             print(f"{took:6} ms of CPU{took / cpu[BASE]:6.2f} x  {name}")
 
         slow = {}
-        for name in ("get", "secrets-for-vm", "usage"):
-            slow[name] = medians(one, {"release": old[name], "checkout": new[name]}, options.slow_runs, options.round_trip)
+        for command, failover in (("get", False), ("get", True), ("secrets-for-vm", False), ("usage", False)):
+            name, both = command + ", with failover" * failover, {"release": old[command], "checkout": new[command]}
+            slow[name] = medians(one, both, options.slow_runs, options.round_trip, failover=failover)
             then, now = slow[name].values()
             print(
                 f"{name}: {then['connections']} -> {now['connections']} connections, "
