@@ -1,4 +1,4 @@
-"""systemd gives a oneshot service no time limit. A job that hangs would never fail, and its timer would never run it again."""
+"""systemd gives a oneshot service no time limit. A job that hangs would never fail, and would never run again."""
 
 from __future__ import annotations
 

@@ -138,9 +138,7 @@ def service(tmp_path_factory: pytest.TempPathFactory) -> Iterator[Configured]:
     directory = tmp_path_factory.mktemp("service")
     cluster = Cluster(directory, ["one"], Authority(directory))
     try:
-        made = Configured.start(
-            cluster, Path(shutil.copytree(PROGRAM.parent / "files/policies", directory / "policies"))
-        )
+        made = Configured.start(cluster, Path(shutil.copytree(PROGRAM.parent / "files/policies", directory / "policies")))
         made.run().succeeded()
         yield made
     finally:
