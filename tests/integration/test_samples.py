@@ -13,8 +13,8 @@ from cryptography.hazmat.primitives import serialization
 from ansible_collections.egi.secrets.plugins.module_utils.cluster import lock
 from ansible_collections.egi.secrets.plugins.module_utils.failover import holds
 from ansible_collections.egi.secrets.plugins.module_utils.keys import bundle as bundles
-from ansible_collections.egi.secrets.plugins.module_utils.keys import root_record
 from ansible_collections.egi.secrets.plugins.module_utils.keys.unseal import OperatorShares
+from ansible_collections.egi.secrets.plugins.module_utils.node import root_record
 from ansible_collections.egi.secrets.plugins.module_utils.programs.backup import (
     audit,
     opened,

@@ -35,7 +35,8 @@ def output(command, **options):
 def test_a_program_has_all_that_it_imports(tmp_path, program):
     install_program(program, tmp_path / "library")
     (tmp_path / "library/dns").symlink_to(Path(dns.__file__).parent)
-    modules = {file.stem for file in (ROOT / "plugins/module_utils/programs" / program).glob("*.py")} - {"main"}
+    modules = {file.stem for file in (ROOT / "plugins/module_utils/programs" / program).glob("*.py")}
+    modules -= {"main", "wake"}  # the first is installed as __main__; only the module host_report uses the second
     imports = f"from secrets_node.programs.{program} import {', '.join(['__main__', *modules])}"
 
     assert output([sys.executable, "-BSE", "-c", imports], cwd=tmp_path / "library") == ""
