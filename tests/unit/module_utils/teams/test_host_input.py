@@ -14,6 +14,7 @@ from cryptography.hazmat.primitives.asymmetric import ec, rsa
 from ansible_collections.egi.secrets.plugins.module_utils.programs.common.outcome import Outcome
 from ansible_collections.egi.secrets.plugins.module_utils.programs.teams import certificates, root_password
 from ansible_collections.egi.secrets.plugins.module_utils.programs.teams.api import TeamError
+from tests.system_programs import need
 
 NOW = datetime.now(UTC).replace(microsecond=0)
 KEY, OTHER = (ec.generate_private_key(ec.SECP256R1()) for _ in range(2))
@@ -54,6 +55,7 @@ def install(directory, chain, key, day=0):
 
 @pytest.mark.parametrize("new", [certificate(begins=7), certificate() + certificate(OTHER, 7)], ids=["own", "of the CA"])
 def test_a_certificate_of_next_week_waits(tmp_path, capsys, new):
+    need("openssl")
     old = install(tmp_path, certificate(), pem())
     assert (install(tmp_path, new, pem()), len(list(tmp_path.glob(".*/key.pem")))) == (old, 1)
     assert f"begins at {NOW + timedelta(7):%Y-%m-%d}" in capsys.readouterr().out
@@ -62,6 +64,7 @@ def test_a_certificate_of_next_week_waits(tmp_path, capsys, new):
 
 @pytest.mark.parametrize("new", [certificate(begins=7), certificate() + certificate(OTHER, -99)], ids=["early", "old CA"])
 def test_a_first_certificate_is_installed(tmp_path, new):
+    need("openssl")
     assert install(tmp_path, new, pem()) == new
 
 
@@ -88,6 +91,7 @@ FAULTS = [
 
 @pytest.mark.parametrize(("cause", "chain", "key"), FAULTS, ids=[each[0] for each in FAULTS])
 def test_each_fault_of_a_pair_has_its_own_message(tmp_path, cause, chain, key):
+    need("openssl")
     with pytest.raises(TeamError) as refused:
         install(tmp_path, chain, key)
     assert ({each for each, *_ in FAULTS if each in str(refused.value)}, list(tmp_path.iterdir())) == ({cause}, [])
