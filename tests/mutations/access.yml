@@ -45,7 +45,7 @@
   test: tests/integration/test_access.py::test_access_matrix[locker]
 - fault: A locker for a day ends after an hour, however often its owner's login is renewed
   promise: docs/client.md, "at most 768"
-  file: roles/vault_config/vars/main.yml
+  file: roles/vault_config/vars/main/roles.yml
   old: 'token_max_ttl: "{{ vault_config_locker_max_ttl }}"'
   new: 'token_max_ttl: "{{ vault_config_login_ttl }}"'
   test: tests/integration/test_access.py::test_lifetimes_of_logins
@@ -83,7 +83,7 @@
   test: tests/integration/test_access.py::test_roles_of_others_are_refused
 - fault: Who has left a VO goes on for a month with the login of before
   promise: docs/security.md, Known limits
-  file: roles/vault_config/vars/main.yml
+  file: roles/vault_config/vars/main/roles.yml
   old: ", 'token_max_ttl': vault_config_vo_max_ttl}"
   new: "}"
   test: tests/integration/test_access.py::test_lifetimes_of_logins
@@ -109,19 +109,19 @@
 # --- logins with Check-in
 - fault: An access token that was given to another service opens its owner's secrets here
   promise: docs/security.md, Known limits
-  file: roles/vault_config/vars/main.yml
+  file: roles/vault_config/vars/main/claims.yml
   old: "vault_config_client_claim: (vault_config_client_ids + __vault_config_program_clients) | unique(true),"
   new: ""
   test: tests/integration/test_access.py::test_access_tokens_for_others_are_refused
 - fault: An access token works for an hour after it expired
   promise: docs/security.md, Known limits
-  file: roles/vault_config/vars/main.yml
+  file: roles/vault_config/vars/main/roles.yml
   old: "clock_skew_leeway: 10"
   new: "clock_skew_leeway: 3600"
   test: tests/integration/test_access.py::test_access_tokens_for_others_are_refused
 - fault: Everybody can log in as an operator
   promise: docs/access.md
-  file: roles/vault_config/vars/main.yml
+  file: roles/vault_config/vars/main/claims.yml
   old: vault_config_operators | map(attribute='subject')
   new: __vault_config_subjects
   test: tests/integration/test_access.py::test_roles_of_others_are_refused
@@ -225,19 +225,19 @@
   test: tests/integration/test_access.py::test_access_matrix[dan-web]
 - fault: People do not see their VOs in the web page
   promise: docs/web-ui.md, "You have access to all your VOs at the same time"
-  file: roles/vault_config/vars/main.yml
+  file: roles/vault_config/vars/main/roles.yml
   old: "combine({'groups_claim': vault_config_claim})"
   new: combine({})
   test: tests/integration/test_access.py::test_access_matrix[ada-web]
 - fault: An account that is in no VO cannot sign in to the web page at all
   promise: docs/web-ui.md
-  file: roles/vault_config/vars/main.yml
+  file: roles/vault_config/vars/main/roles.yml
   old: 'settings: "{{ __vault_config_web_settings }}"'
   new: "settings: \"{{ __vault_config_web_settings | combine({'groups_claim': 'entitlements'}) }}\""
   test: tests/integration/test_access.py::test_account_without_entitlements
 - fault: A login in the web page can be kept for a month
   promise: docs/web-ui.md, "after twelve hours in any case"
-  file: roles/vault_config/vars/main.yml
+  file: roles/vault_config/vars/main/roles.yml
   old: 'token_max_ttl: "{{ vault_config_web_max_ttl }}"'
   new: "token_max_ttl: 768h"
   test: tests/integration/test_access.py::test_lifetimes_of_logins
@@ -403,7 +403,7 @@
   test: tests/integration/test_access.py::test_show_drift_fails_for_a_difference
 - fault: show-drift says nothing of what others made
   promise: docs/runbooks/show-drift.md, "read this list"
-  file: roles/vault_config/vars/main.yml
+  file: roles/vault_config/vars/main/internal.yml
   old: if vault_config_outcome.foreign else []
   new: if false else []
   test: tests/integration/test_access.py::test_show_drift_fails_for_a_difference

@@ -1,7 +1,7 @@
 ---
 - fault: Whoever runs a client of users can log in as an operator who signs in there
   promise: docs/access.md
-  file: roles/vault_config/vars/main.yml
+  file: roles/vault_config/vars/main/claims.yml
   old: vault_config_operator_client_ids or vault_config_client_ids
   new: vault_config_operator_client_ids + vault_config_client_ids
   test: tests/integration/reconcile/test_operator_clients.py::test_an_operators_token_of_a_users_client_gets_no_role_of_operators

@@ -22,8 +22,9 @@ def told(text: object, *, check_mode: bool = False, role: str = "vault_cluster",
 
 def variables_of(role: str) -> dict[str, Any]:
     """Return a role's own variables, not rendered yet."""
-    own: dict[str, Any] = DataLoader().load_from_file(str(ROLES / role / "vars/main.yml"), trusted_as_template=True)
-    return own
+    files = sorted((ROLES / role / "vars").rglob("*.yml"))
+    loaded = [DataLoader().load_from_file(str(file), trusted_as_template=True) for file in files]
+    return {name: value for each in loaded for name, value in each.items()}
 
 
 def message_of(file: str) -> object:
