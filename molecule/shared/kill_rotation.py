@@ -33,8 +33,8 @@ def main() -> int:
 
     for owner, name in (
         (import_module("secrets_node.programs.teams.api").Api, "request"),
-        (import_module("secrets_node.programs.common.files"), "write"),
-        (import_module("secrets_node.programs.common.commands"), "run"),
+        (import_module("secrets_node.common.files"), "write"),
+        (import_module("secrets_node.common.commands"), "run"),
     ):
         setattr(owner, name, watched(getattr(owner, name)))
     return int(import_module("secrets_node.programs.teams.__main__").main())

@@ -6,9 +6,10 @@ import datetime as dt
 from pathlib import Path
 from typing import Any
 
+from ansible_collections.egi.secrets.plugins.module_utils.backup_base import snapshots
+from ansible_collections.egi.secrets.plugins.module_utils.backup_base.errors import BackupError
 from ansible_collections.egi.secrets.plugins.module_utils.keys import bundle as bundles
-from ansible_collections.egi.secrets.plugins.module_utils.programs.backup import package, snapshots
-from ansible_collections.egi.secrets.plugins.module_utils.programs.backup.errors import BackupError
+from ansible_collections.egi.secrets.plugins.module_utils.programs.backup import package
 from ansible_collections.egi.secrets.plugins.module_utils.recovery import plain_snapshot
 from ansible_collections.egi.secrets.plugins.plugin_utils.operation import Operation
 

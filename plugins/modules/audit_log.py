@@ -13,8 +13,8 @@ from pathlib import Path
 
 from ansible.module_utils.basic import AnsibleModule
 
+from ansible_collections.egi.secrets.plugins.module_utils.common import audit_files
 from ansible_collections.egi.secrets.plugins.module_utils.node import audit_log
-from ansible_collections.egi.secrets.plugins.module_utils.programs.common import audit_files
 
 DOCUMENTATION = r"""
 ---

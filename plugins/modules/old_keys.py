@@ -7,8 +7,8 @@ from __future__ import annotations
 
 from ansible.module_utils.basic import AnsibleModule
 
-from ansible_collections.egi.secrets.plugins.module_utils.programs.backup.errors import BackupError
-from ansible_collections.egi.secrets.plugins.module_utils.programs.backup.opened import ask
+from ansible_collections.egi.secrets.plugins.module_utils.backup_base.control_socket import ask
+from ansible_collections.egi.secrets.plugins.module_utils.backup_base.errors import BackupError
 from ansible_collections.egi.secrets.plugins.module_utils.programs.migration.holder import SOCKET
 
 DOCUMENTATION = r"""

@@ -7,8 +7,9 @@ from __future__ import annotations
 
 from ansible.module_utils.basic import AnsibleModule
 
+from ansible_collections.egi.secrets.plugins.module_utils.backup_base import control_socket
+from ansible_collections.egi.secrets.plugins.module_utils.backup_base.errors import BackupError
 from ansible_collections.egi.secrets.plugins.module_utils.programs.backup import opened
-from ansible_collections.egi.secrets.plugins.module_utils.programs.backup.errors import BackupError
 
 DOCUMENTATION = r"""
 module: opened_backup
@@ -55,7 +56,7 @@ def main() -> None:
     )
     request = {} if module.check_mode else {name: value for name, value in module.params.items() if value}
     try:
-        answer = opened.ask(opened.SOCKET, request)
+        answer = control_socket.ask(opened.SOCKET, request)
     except (BackupError, OSError, ValueError) as error:
         module.fail_json(msg=str(error))
     if answer is None:

@@ -9,6 +9,7 @@ from contextlib import AbstractContextManager, contextmanager
 from typing import Any
 
 from ansible_collections.egi.secrets.plugins.module_utils import values
+from ansible_collections.egi.secrets.plugins.module_utils.backup_base.errors import BackupError
 from ansible_collections.egi.secrets.plugins.module_utils.client.nodes import active_node
 from ansible_collections.egi.secrets.plugins.module_utils.client.server import Server
 from ansible_collections.egi.secrets.plugins.module_utils.errors import MigrationError
@@ -18,7 +19,6 @@ from ansible_collections.egi.secrets.plugins.module_utils.keys.initialise import
 from ansible_collections.egi.secrets.plugins.module_utils.migration import old_service
 from ansible_collections.egi.secrets.plugins.module_utils.migration.target import Target
 from ansible_collections.egi.secrets.plugins.module_utils.products import product_named
-from ansible_collections.egi.secrets.plugins.module_utils.programs.backup.errors import BackupError
 from ansible_collections.egi.secrets.plugins.plugin_utils import arguments
 from ansible_collections.egi.secrets.plugins.plugin_utils.operation import Operation
 

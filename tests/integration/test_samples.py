@@ -10,6 +10,7 @@ from dataclasses import asdict, replace
 import pytest
 from cryptography.hazmat.primitives import serialization
 
+from ansible_collections.egi.secrets.plugins.module_utils.backup_base.settings import Settings
 from ansible_collections.egi.secrets.plugins.module_utils.cluster import lock
 from ansible_collections.egi.secrets.plugins.module_utils.failover import holds
 from ansible_collections.egi.secrets.plugins.module_utils.keys import bundle as bundles
@@ -23,7 +24,6 @@ from ansible_collections.egi.secrets.plugins.module_utils.programs.backup import
     storage,
     verify,
 )
-from ansible_collections.egi.secrets.plugins.module_utils.programs.backup.settings import Settings
 from ansible_collections.egi.secrets.plugins.module_utils.programs.endpoint_failover import move_requests, state
 from ansible_collections.egi.secrets.plugins.module_utils.programs.endpoint_failover.cluster import ClusterClient
 from ansible_collections.egi.secrets.plugins.module_utils.programs.endpoint_failover.https import tls_context

@@ -1054,7 +1054,7 @@
 
 - fault: An incomplete snapshot is accepted.
   promise: docs/runbooks/upgrade-cluster.md, what it does
-  file: plugins/module_utils/programs/backup/snapshots.py
+  file: plugins/module_utils/backup_base/snapshots.py
   old: or any(sums.get(name) != digest
   new: or any(name not in sums and not digest
   test: tests/unit/module_utils/recovery/test_snapshot.py::test_an_incomplete_snapshot_is_refused
@@ -1093,14 +1093,14 @@
 
 - fault: A killed run leaves a temporary server, which may be unsealed.
   promise: An interrupted test of a snapshot leaves no server running
-  file: plugins/module_utils/programs/backup/trial.py
+  file: plugins/module_utils/backup_base/trial.py
   old: _LIBC.prctl(_PR_SET_PDEATHSIG, signal.SIGKILL)
   new: _LIBC.prctl(_PR_SET_PDEATHSIG, 0)
   test: tests/integration/cluster/test_rolling.py::test_a_killed_run_leaves_no_server_and_the_next_run_cleans_up
 
 - fault: Each test of a snapshot leaves a copy of the cluster's data in /tmp of the controller.
   promise: A test of a snapshot leaves no data in /tmp
-  file: plugins/module_utils/programs/backup/trial.py
+  file: plugins/module_utils/backup_base/trial.py
   old: '"TMPDIR": str(self.directory)'
   new: '"LANG": "C"'
   test: tests/integration/cluster/test_rolling.py::test_a_snapshot_is_restored_and_unsealed_as_a_test
@@ -1392,10 +1392,10 @@
 
 - fault: One run with a wrong clock deletes the audit files.
   promise: docs/runbooks/wrong-clock.md, no audit file is deleted early
-  file: plugins/module_utils/programs/backup/clocks.py
+  file: plugins/module_utils/common/clocks.py
   old: "min(step, _LONGEST)"
   new: step
-  test: tests/unit/module_utils/programs/backup/test_audit_days.py::test_a_clock_that_jumps_ahead_deletes_nothing
+  test: tests/unit/module_utils/budgets/test_audit_days.py::test_a_clock_that_jumps_ahead_deletes_nothing
 
 - fault: A backup with keys of a stranger is restored, who then knows the keys of the service.
   promise: docs/runbooks/restore-cluster.md, the keys in the backup are compared

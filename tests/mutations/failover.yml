@@ -485,7 +485,7 @@
   test: tests/unit/module_utils/programs/endpoint_failover/test_status.py::test_a_name_at_a_site_that_does_not_serve_is_critical
 - fault: The node exporter cannot read the monitoring text file.
   promise: docs/failover.md, Alarms
-  file: plugins/module_utils/programs/common/metrics.py
+  file: plugins/module_utils/common/metrics.py
   old: 0o644, durable
   new: 0o600, durable
   test: tests/unit/module_utils/programs/endpoint_failover/test_status.py::test_metrics_are_complete_and_readable
@@ -813,7 +813,7 @@
   test: tests/unit/module_utils/programs/endpoint_failover/simulation/test_trials.py::test_a_trial_is_not_sent_if_the_name_has_just_moved
 - fault: A request through a tunnel on a node passes for one of the node's programs
   promise: docs/security.md, "logins of the nodes' programs"
-  file: plugins/module_utils/programs/common/own_server.py
+  file: plugins/module_utils/common/own_server.py
   old: SOURCE = "127.82.0.1"
   new: SOURCE = "127.0.0.1"
   test: tests/integration/programs/test_own_server.py::test_no_other_request_passes_for_a_local_one

@@ -37,7 +37,7 @@
   test: tests/integration/teams/test_hosts.py::test_a_locked_root_stays_locked_and_is_reported_until_it_is_unlocked
 - fault: The watch of teams skips a damaged audit file silently
   promise: docs/teams.md, "a rotated audit file that is cut or damaged"
-  file: plugins/module_utils/programs/common/audit_files.py
+  file: plugins/module_utils/common/audit_files.py
   old: damaged.append(str(path))
   new: continue
   test: tests/unit/module_utils/programs/test_damaged_audit_files.py::test_the_watch_of_teams
@@ -64,25 +64,25 @@
   file: files/policies/egi-secrets-budgets.hcl
   old: policy = ${default_texts}
   new: policy = []
-  test: tests/integration/programs/test_limits.py::test_the_job_can_give_no_right
+  test: tests/integration/budgets/test_limits.py::test_the_job_can_give_no_right
 - fault: The lockers of a stopped person can read that person's secrets
   promise: docs/budgets.md, "cannot give a right"
   file: files/policies/egi-secrets-stopped.hcl
   old: capabilities      = []
   new: capabilities      = ["read"]
-  test: tests/integration/programs/test_limits.py::test_a_person_is_stopped_with_each_login_and_writes_again_after_a_deletion
+  test: tests/integration/budgets/test_limits.py::test_a_person_is_stopped_with_each_login_and_writes_again_after_a_deletion
 - fault: A flood of an operator's personal login refuses the roles of that operator
   promise: docs/budgets.md, "never affect the roles of operators"
-  file: plugins/module_utils/programs/backup/limits/stops.py
+  file: plugins/module_utils/budgets/stops.py
   old: entities - spared
   new: entities
-  test: tests/integration/programs/test_limits.py::test_no_stop_reaches_the_roles_of_an_operator
+  test: tests/integration/budgets/test_limits.py::test_no_stop_reaches_the_roles_of_an_operator
 - fault: A node with a low disk steps down during a rekey
   promise: docs/budgets.md, "no lock and no rekey"
-  file: plugins/module_utils/programs/backup/limits/disks.py
+  file: plugins/module_utils/budgets/disks.py
   old: rekey.get("started") is False
   new: rekey
-  test: tests/integration/programs/test_low_disk.py::test_it_stays_during_a_rekey
+  test: tests/integration/budgets/test_low_disk.py::test_it_stays_during_a_rekey
 
 - fault: One sender of backups can use the whole disk.
   promise: docs/backup.md, each node gets an equal share
@@ -100,7 +100,7 @@
 
 - fault: A guessed size blocks the reads of secrets.
   promise: docs/budgets.md, such a guess never blocks reads
-  file: plugins/module_utils/programs/backup/limits/tally.py
+  file: plugins/module_utils/budgets/tally.py
   old: "person, GUESSED, guessed"
   new: "person, WRAPPED, guessed"
-  test: tests/integration/programs/test_limits.py::test_a_guessed_size_suspends_only_lockers
+  test: tests/integration/budgets/test_limits.py::test_a_guessed_size_suspends_only_lockers

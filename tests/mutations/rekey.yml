@@ -71,7 +71,7 @@
   test: tests/unit/module_utils/programs/test_auto_unseal.py::test_the_shares_that_a_node_tries
 - fault: Auto-unseal takes a damaged file for a missing one
   promise: docs/auto-unseal.md, "A damaged file"
-  file: plugins/module_utils/programs/common/files.py
+  file: plugins/module_utils/common/files.py
   old: "except FileNotFoundError:"
   new: "except (FileNotFoundError, ValueError):"
   test: tests/integration/auto_unseal/test_damage.py::test_a_damaged_file_keeps_the_node_sealed_and_is_named

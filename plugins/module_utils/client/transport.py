@@ -14,9 +14,9 @@ from dataclasses import dataclass
 from typing import Any
 from urllib.parse import urlsplit
 
+from ..common.http_client import api_path
 from ..errors import RefusedError, SecretsError, install_advice
 from ..node.pem import certificates_in
-from ..programs.common.http_client import api_path
 
 try:
     import requests

@@ -14,8 +14,8 @@ import re
 import urllib.request
 import zlib
 
+from ..common.http_client import FAILURES
 from ..node.version import numbers
-from ..programs.common.http_client import FAILURES
 
 _TIMEOUT = 3  # s. The status is also read during an incident.
 _LATEST = re.compile(r"(https://api\.github\.com/repos/[^/]+/[^/]+/releases)/latest/?")

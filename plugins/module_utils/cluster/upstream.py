@@ -10,7 +10,7 @@ import tempfile
 from dataclasses import dataclass, replace
 from pathlib import Path
 
-from ..programs.common import files
+from ..common import files
 from .releases import Release, ReleaseError, download, gpg_verify, private_directory
 
 

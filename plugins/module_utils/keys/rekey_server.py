@@ -23,12 +23,12 @@ from dataclasses import dataclass, replace
 from pathlib import Path
 from typing import Any, BinaryIO, cast
 
+from ..backup_base import snapshots
+from ..backup_base.errors import BackupError
 from ..client.server import Server
 from ..client.transport import Secret
 from ..errors import CeremonyError, RefusedError
 from ..products import Product
-from ..programs.backup import snapshots
-from ..programs.backup.errors import BackupError
 from .shares import Holder, Numbers, RecordedAttempt
 from .unseal import is_wrong_key
 

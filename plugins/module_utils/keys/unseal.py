@@ -29,9 +29,9 @@ from dataclasses import dataclass, field, replace
 from ..client.api import Api, Result, SealStatus, in_parallel
 from ..client.nodes import NodeState, mixed_products, observe_nodes, wedged_sentence
 from ..client.transport import Secret
+from ..common import clock_guard
 from ..errors import WRONG_BUNDLE, CeremonyError, NodeError, PgpError, RefusedError, SecretsError, UnreachableError
 from ..node import damage
-from ..programs.common import clock_guard
 from ..waiting import Wait
 from . import stored_numbers
 from .bundle import Bundle, shares_of

@@ -8,12 +8,12 @@ from contextlib import contextmanager
 from pathlib import Path
 from typing import Any
 
+from ..backup_base import snapshots
 from ..client import accessors
 from ..client.api import Api, in_parallel
 from ..client.server import FORBIDDEN, Server
 from ..client.transport import Secret
 from ..errors import MigrationError, RefusedError, SecretsError
-from ..programs.backup import snapshots
 from ..programs.migration import facts
 from ..programs.migration.opening import LEFT_OUT
 from ..recovery.snapshot import draft

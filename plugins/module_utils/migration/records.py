@@ -13,9 +13,9 @@ from collections.abc import Mapping
 from dataclasses import dataclass
 from pathlib import Path
 
+from ..backup_base import snapshots
 from ..client.server import Server
 from ..errors import MigrationError, RefusedError
-from ..programs.backup import snapshots
 from ..programs.migration import facts
 from ..reconcile.ledger import MOUNT
 from ..recovery.snapshot import draft

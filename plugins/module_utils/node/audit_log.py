@@ -22,7 +22,7 @@ from itertools import islice
 from pathlib import Path
 from typing import Any
 
-from ..programs.common import audit_files
+from ..common import audit_files
 from ..values import SHORTENED
 
 Json = Mapping[str, Any]

@@ -23,7 +23,7 @@ from dataclasses import dataclass
 from pathlib import Path
 from typing import Any
 
-from ..programs.common import commands
+from ..common import commands
 
 FILE, DIRECTORY, LINK, ABSENT = "file", "directory", "link", "absent"
 HIDDEN = "(secret content is not shown)\n"

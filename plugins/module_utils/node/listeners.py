@@ -12,7 +12,7 @@ from collections.abc import Sequence
 from contextlib import suppress
 from dataclasses import dataclass, field
 
-from ..programs.common import http_client
+from ..common import http_client
 from . import certificates
 from .certificates import Certificate
 

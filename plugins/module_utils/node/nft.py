@@ -11,7 +11,7 @@ import subprocess
 from collections.abc import Callable, Sequence
 from dataclasses import dataclass
 
-from ..programs.common import commands
+from ..common import commands
 
 Runner = Callable[[Sequence[str], str], "subprocess.CompletedProcess[str]"]
 

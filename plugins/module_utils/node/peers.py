@@ -10,7 +10,7 @@ from dataclasses import dataclass
 from typing import Any
 from urllib.parse import urlsplit
 
-from ..programs.common import http_client
+from ..common import http_client
 
 _TIMEOUT = 3.0  # s
 _REQUESTS, _PAUSE = 10, 0.1  # together a second, in which the server's time changes

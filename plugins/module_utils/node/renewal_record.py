@@ -9,7 +9,7 @@ from contextlib import suppress
 from pathlib import Path
 from typing import Any
 
-from ..programs.common import files
+from ..common import files
 
 SETTINGS = "renewal.json"  # the role node_certificate writes it first, and removes it last
 RESULT = "renewal-result.json"

@@ -10,7 +10,7 @@ from functools import partial
 from pathlib import Path
 from typing import Any
 
-from ..programs.common import commands
+from ..common import commands
 from . import member_state, program_versions, state, system_services, units, updates
 
 Json = dict[str, Any]

@@ -17,9 +17,9 @@ from dataclasses import dataclass, field
 from pathlib import Path
 from typing import Any, TypeVar
 
+from ..common import http_client
 from ..errors import WRONG_BUNDLE, NodeError, RefusedError, UnreachableError
 from ..products import AUDIT_LOG
-from ..programs.common import http_client
 from ..raft import ELECTION
 
 MAX_ATTEMPTS = 5  # attempts that one run starts while somebody else replaces them

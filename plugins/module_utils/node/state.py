@@ -22,8 +22,8 @@ from dataclasses import dataclass
 from pathlib import Path
 from typing import Any
 
+from ..common import commands, http_client
 from ..errors import PemError
-from ..programs.common import commands, http_client
 from . import certificates, damage, listeners, nft, pem, raft_key, renewal_record, settings, version
 from . import ports as tcp_ports
 from .listeners import Listener

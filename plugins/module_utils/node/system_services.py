@@ -9,7 +9,7 @@ import time
 from contextlib import suppress
 from pathlib import Path
 
-from ..programs.common import commands
+from ..common import commands
 from . import units
 
 _TIME_SERVICES = ("systemd-timesyncd.service", "chrony.service", "ntpsec.service", "openntpd.service")

@@ -14,7 +14,7 @@ from dataclasses import dataclass
 from datetime import UTC, datetime
 from pathlib import Path
 
-from ..programs.common import commands, files
+from ..common import commands, files
 from . import units
 from .units import Properties
 

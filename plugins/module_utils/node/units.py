@@ -11,7 +11,7 @@ from collections.abc import Iterable, Mapping
 from pathlib import Path
 from typing import Any
 
-from ..programs.common import commands
+from ..common import commands
 from . import nft
 
 REGISTER = Path("/var/lib/egi-secrets-units")

@@ -1,1 +1,1 @@
-"""Programs that run on hosts without Ansible. Each imports itself, `common`, `node` and `errors`."""
+"""Programs that run on hosts without Ansible, one in each folder. No program imports another one."""

@@ -1,4 +1,4 @@
-"""The groups and policies with which programs/backup/limits stops writes. The groups' members are no configuration."""
+"""The groups and policies with which budgets/stops.py blocks writes. The groups' members are no configuration."""
 
 from __future__ import annotations
 
@@ -7,7 +7,7 @@ import re
 from collections.abc import Iterable
 from dataclasses import replace
 
-from ..programs.backup.limits.stops import (
+from ..budgets.stops import (
     BRAKE,
     LOGINS,
     PAUSED,

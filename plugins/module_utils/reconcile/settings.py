@@ -7,9 +7,9 @@ from collections.abc import Iterable, Mapping, Sequence
 from ipaddress import ip_network
 from typing import Any
 
+from ..common import own_server
 from ..errors import DeclarationError
 from ..products import Product
-from ..programs.common import own_server
 from .compare import seconds
 
 _SUBJECTS = re.compile(r"\*@[A-Za-z0-9.-]+|\*(-\*){4}")  # the server knows only *, so the second one stands for a UUID

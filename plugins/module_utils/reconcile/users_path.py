@@ -8,8 +8,9 @@ from __future__ import annotations
 
 from collections.abc import Iterator, Mapping
 
+from ..backup_base.api import packed, unpacked
 from ..client.server import Server
-from ..programs.users_path.api import EXPECTED, packed, unpacked
+from ..programs.users_path.records import EXPECTED
 from . import budgets, ledger
 from .declare import Declaration
 from .objects import Ident

@@ -7,9 +7,10 @@ import tarfile
 from pathlib import Path
 from typing import Any
 
+from ..backup_base import snapshots
+from ..backup_base.errors import BackupError
 from ..keys import bundle as bundles
-from ..programs.backup import package, snapshots
-from ..programs.backup.errors import BackupError
+from ..programs.backup import package
 
 _GZIP = b"\x1f\x8b"  # RFC 1952. A backup is an OpenPGP message
 

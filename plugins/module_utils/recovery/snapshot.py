@@ -13,13 +13,13 @@ from contextlib import contextmanager, suppress
 from dataclasses import dataclass
 from pathlib import Path
 
+from ..backup_base import snapshots
+from ..backup_base.errors import BackupError
+from ..backup_base.trial import sweep, trial_server
 from ..client.server import Server
 from ..errors import WRONG_BUNDLE, SecretsError
 from ..keys.bundle import Bundle
 from ..keys.unseal import OperatorShares
-from ..programs.backup import snapshots
-from ..programs.backup.errors import BackupError
-from ..programs.backup.trial import sweep, trial_server
 
 SUFFIX = ".snap"
 

@@ -6,9 +6,9 @@ from dataclasses import dataclass
 from typing import Any
 
 from .. import values
+from ..backup_base.errors import BackupError
 from ..health.checks.backups import Reports, arrival, dated, last_rehearsal, median_time, newest_age
 from ..programs.backup import places
-from ..programs.backup.errors import BackupError
 
 
 @dataclass(frozen=True)

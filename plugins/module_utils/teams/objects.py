@@ -12,7 +12,7 @@ from collections.abc import Iterator, Mapping, Sequence
 from dataclasses import dataclass, field
 from typing import Any
 
-from ..programs.common import own_server
+from ..common import own_server
 from .declaration import RESERVED, Names, Team
 
 AUTH, SECRETS, KEYS = "team", "teams", "team_keys"  # paths of the auth method and the mounts

@@ -1,4 +1,4 @@
-"""What the users' commands say of a budget. tests/integration/programs/test_limits.py has who gets into which group."""
+"""What the users' commands say of a budget. tests/integration/budgets/test_limits.py has who gets into which group."""
 
 from __future__ import annotations
 
@@ -9,8 +9,8 @@ from contextlib import contextmanager
 
 import pytest
 
-from ansible_collections.egi.secrets.plugins.module_utils.programs.backup import snapshots
-from ansible_collections.egi.secrets.plugins.module_utils.programs.backup.limits import stops
+from ansible_collections.egi.secrets.plugins.module_utils.backup_base import snapshots
+from ansible_collections.egi.secrets.plugins.module_utils.budgets import stops
 from tests.integration.checkin import WITH_ENTITLEMENTS
 from tests.integration.plugins import REPOSITORY
 from tests.integration.test_access import MEMBER, READER, VO

@@ -11,6 +11,7 @@ from types import SimpleNamespace
 import pytest
 
 from ansible_collections.egi.secrets.plugins.module_utils import products
+from ansible_collections.egi.secrets.plugins.module_utils.backup_base.local import LocalServer
 from ansible_collections.egi.secrets.plugins.module_utils.client.api import Api
 from ansible_collections.egi.secrets.plugins.module_utils.client.server import Server
 from ansible_collections.egi.secrets.plugins.module_utils.client.transport import Secret
@@ -22,7 +23,6 @@ from ansible_collections.egi.secrets.plugins.module_utils.migration import (
     new_keys,
     old_service,
 )
-from ansible_collections.egi.secrets.plugins.module_utils.programs.backup.local import LocalServer
 from ansible_collections.egi.secrets.plugins.module_utils.programs.migration.holder import Holder
 from shared import old_vault
 from tests.integration.ceremony import Ceremony

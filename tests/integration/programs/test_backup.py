@@ -27,6 +27,9 @@ from unittest import mock
 
 import pytest
 
+from ansible_collections.egi.secrets.plugins.module_utils.backup_base import control_socket, snapshots
+from ansible_collections.egi.secrets.plugins.module_utils.backup_base.errors import BackupError
+from ansible_collections.egi.secrets.plugins.module_utils.backup_base.settings import SSH_KEY, Member, Settings, load
 from ansible_collections.egi.secrets.plugins.module_utils.client.transport import Secret
 from ansible_collections.egi.secrets.plugins.module_utils.errors import CeremonyError, RefusedError
 from ansible_collections.egi.secrets.plugins.module_utils.health.checks.backups import backups_todo
@@ -45,12 +48,9 @@ from ansible_collections.egi.secrets.plugins.module_utils.programs.backup import
     receive,
     recipients,
     send,
-    snapshots,
     storage,
     verify,
 )
-from ansible_collections.egi.secrets.plugins.module_utils.programs.backup.errors import BackupError
-from ansible_collections.egi.secrets.plugins.module_utils.programs.backup.settings import SSH_KEY, Member, Settings, load
 from ansible_collections.egi.secrets.plugins.module_utils.recovery import lost_secrets
 from ansible_collections.egi.secrets.plugins.module_utils.status.backups import to_open
 from ansible_collections.egi.secrets.plugins.plugin_utils.operation import Operation
@@ -70,7 +70,8 @@ export SSH_ORIGINAL_COMMAND="$request" PYTHONPATH={PROGRAM}
 exec {sys.executable} -c '
 import sys
 from pathlib import Path
-from module_utils.programs.backup import main, settings
+from module_utils.programs.backup import main
+settings = main.settings  # its module differs between releases
 known = settings.load(Path(sys.argv.pop().partition("@")[2]))
 settings.load = lambda: known
 sys.exit(main.main())' receive infn "$before"
@@ -91,7 +92,8 @@ UUID = "145594cf-5653-5759-d289-0ee63622647f"
 OPEN = """
 import sys
 from pathlib import Path
-from module_utils.programs.backup import opened, settings
+from module_utils.backup_base import settings
+from module_utils.programs.backup import opened
 directory, state, name, folder, place = sys.argv[1:]
 with opened.opened(settings.load(Path(directory)), Path(state), name, folder) as copy:
     opened.serve(copy, Path(state), Path(place))
@@ -508,7 +510,7 @@ def opened_backup(
         wait_for(place.exists, 60, lambda: "the backup is not open")
 
         def ask(**request: Any) -> dict[str, Any]:
-            answer = opened.ask(place, request)
+            answer = control_socket.ask(place, request)
             assert answer is not None
             return answer
 

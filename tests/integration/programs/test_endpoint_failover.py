@@ -546,7 +546,7 @@ def test_an_operator_tries_a_wrong_host_secret_and_then_the_right_one(
     def problems() -> list[str]:
         return [each["text"] for each in status.report(given)["alarms"] if each["key"].startswith("dyndns") and each["told"]]
 
-    command = [sys.executable, "-m", "programs.endpoint_failover.main", *arguments, "check"]
+    command = [sys.executable, "-m", "module_utils.programs.endpoint_failover.main", *arguments, "check"]
     with subprocess.Popen(command, cwd=PROGRAM, stdout=subprocess.DEVNULL) as checker:
         try:
             eventually(lambda: status.report(given)["running"] and status.report(given)["names"][NAME]["last_accepted"])
@@ -574,7 +574,7 @@ def test_after_a_refusal_each_request_of_an_operator_is_tried_once(
     made, settings = zone
     made.at, made.refuses, given = "192.0.2.99", True, settings("iisas")
     arguments = ["--settings", str(write(tmp_path, given))]
-    command = [sys.executable, "-m", "programs.endpoint_failover.main", *arguments, "check"]
+    command = [sys.executable, "-m", "module_utils.programs.endpoint_failover.main", *arguments, "check"]
     with subprocess.Popen(command, cwd=PROGRAM, stdout=subprocess.DEVNULL) as checker:
         try:
             eventually(lambda: any(each.blocked for each in StateFile(given.state_dir).load()[0].names.values()))

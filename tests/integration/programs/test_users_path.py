@@ -13,14 +13,15 @@ from pathlib import Path
 
 import pytest
 
+from ansible_collections.egi.secrets.plugins.module_utils.backup_base import cluster
+from ansible_collections.egi.secrets.plugins.module_utils.backup_base.api import Api
+from ansible_collections.egi.secrets.plugins.module_utils.backup_base.errors import BackupError
+from ansible_collections.egi.secrets.plugins.module_utils.backup_base.settings import Member, Settings
+from ansible_collections.egi.secrets.plugins.module_utils.common.own_server import SOURCE
 from ansible_collections.egi.secrets.plugins.module_utils.errors import RefusedError
 from ansible_collections.egi.secrets.plugins.module_utils.migration import succession
-from ansible_collections.egi.secrets.plugins.module_utils.programs.backup import cluster
-from ansible_collections.egi.secrets.plugins.module_utils.programs.backup.errors import BackupError
-from ansible_collections.egi.secrets.plugins.module_utils.programs.backup.settings import Member, Settings
-from ansible_collections.egi.secrets.plugins.module_utils.programs.common.own_server import SOURCE
 from ansible_collections.egi.secrets.plugins.module_utils.programs.users_path import logins, main, provider
-from ansible_collections.egi.secrets.plugins.module_utils.programs.users_path.api import EXPECTED, RESULT, Api
+from ansible_collections.egi.secrets.plugins.module_utils.programs.users_path.records import EXPECTED, RESULT
 from ansible_collections.egi.secrets.plugins.module_utils.reconcile import postponed
 from tests.integration.plugins import REPOSITORY
 from tests.integration.servers import Authority, wait_for

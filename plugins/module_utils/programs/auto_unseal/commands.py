@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Mapping
 
-from ..common import commands
+from ...common import commands
 from .errors import UnsealError
 
 _SECONDS = 60.0  # each needs less than a second, unless the host is busy with its boot

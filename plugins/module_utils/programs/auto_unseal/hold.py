@@ -8,7 +8,7 @@ from __future__ import annotations
 
 from pathlib import Path
 
-from ..common.files import sync
+from ...common.files import sync
 
 NEW = "new"
 REMOTE = "remote"

@@ -17,7 +17,7 @@ from dataclasses import asdict, dataclass, replace
 from pathlib import Path
 from typing import Any
 
-from ..common import files
+from ...common import files
 from . import commands, stored
 from .errors import DamagedError, UnsealError
 from .settings import Settings

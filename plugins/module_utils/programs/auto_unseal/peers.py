@@ -11,7 +11,7 @@ from dataclasses import dataclass, field
 from functools import partial
 from http import HTTPStatus
 
-from ..common import clock_guard, http_client
+from ...common import clock_guard, http_client
 from .settings import Settings
 
 _SECONDS = 3.0

@@ -9,7 +9,7 @@ import logging
 from concurrent.futures import ThreadPoolExecutor
 from pathlib import Path
 
-from ..common.files import sync
+from ...common.files import sync
 from . import hold, peers
 from .errors import UnsealError
 from .settings import Settings

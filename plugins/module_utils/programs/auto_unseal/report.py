@@ -6,7 +6,7 @@ import json
 import time
 from contextlib import suppress
 
-from ..common import files, metrics
+from ...common import files, metrics
 from . import hold, node_key, peers, server, shares, stored
 from .errors import DamagedError, UnsealError
 from .settings import Settings

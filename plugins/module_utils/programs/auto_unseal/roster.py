@@ -8,7 +8,7 @@ from __future__ import annotations
 import json
 import time
 
-from ..common import files
+from ...common import files
 from . import server, stored
 from .errors import DamagedError
 from .settings import Settings

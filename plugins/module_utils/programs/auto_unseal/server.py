@@ -10,7 +10,7 @@ from http import HTTPStatus
 from pathlib import Path
 from typing import Any
 
-from ..common import http_client
+from ...common import http_client
 from .errors import UnsealError
 
 _SECONDS = 60.0  # the last share takes long on a host that is busy with its boot

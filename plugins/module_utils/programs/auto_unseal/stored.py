@@ -5,7 +5,7 @@ from __future__ import annotations
 from pathlib import Path
 from typing import Any
 
-from ..common import files
+from ...common import files
 from .errors import DamagedError
 
 

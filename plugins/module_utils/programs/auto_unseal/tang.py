@@ -11,7 +11,7 @@ from http import HTTPStatus
 from pathlib import Path
 from typing import Any
 
-from ..common.files import sync
+from ...common.files import sync
 from . import commands
 from .errors import UnsealError
 from .settings import Settings

@@ -11,8 +11,8 @@ import time
 from collections import Counter
 from contextlib import suppress
 
+from ...common import files
 from ...node import damage
-from ..common import files
 from . import hold, node_key, peers, remote_hold, report, server, shares, stored
 from .errors import DamagedError, UnsealError
 from .server import Seen

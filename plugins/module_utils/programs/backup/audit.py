@@ -12,10 +12,9 @@ from collections.abc import Mapping
 from pathlib import Path
 from typing import NamedTuple
 
-from ..common import audit_files
-from . import json_files
-from .clocks import DAY
-from .errors import BackupError
+from ...backup_base.errors import BackupError
+from ...common import audit_files, json_files
+from ...common.clocks import DAY
 
 _ROTATED = re.compile(r".+-\d{8}-(\d{10})")  # logrotate's name, with the time of the rotation; without .gz
 _CHANGING = 300.0  # seconds after a change in which the server or logrotate may still write to the file

@@ -7,9 +7,9 @@ import time
 from collections.abc import Iterable
 from dataclasses import replace
 
-from ..common import commands
+from ...backup_base.settings import Settings
+from ...common import commands
 from . import storage
-from .settings import Settings
 from .storage import Stored
 
 RCLONE_CONFIG = "rclone.conf"  # in the settings' directory

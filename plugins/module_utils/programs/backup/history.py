@@ -9,8 +9,8 @@ from collections.abc import Collection, Mapping
 from dataclasses import asdict, dataclass, field
 from pathlib import Path
 
-from . import json_files
-from .clocks import Elapsed
+from ...common import json_files
+from ...common.clocks import Elapsed
 
 FILE = "history.json"
 FORMAT = 1

@@ -4,8 +4,8 @@ from __future__ import annotations
 
 from pathlib import Path
 
-from ..common import commands
-from .errors import BackupError
+from ...backup_base.errors import BackupError
+from ...common import commands
 
 _SECONDS = 300.0  # for a command
 _SSHD_KEY = Path("/etc/ssh/ssh_host_ed25519_key.pub")

@@ -15,24 +15,11 @@ from dataclasses import asdict
 from pathlib import Path
 from typing import Any
 
-from . import (
-    audit,
-    copies,
-    history,
-    host_keys,
-    metrics,
-    opened,
-    package,
-    receive,
-    recipients,
-    send,
-    settings,
-    storage,
-    verify,
-)
-from .errors import BackupError
-from .limits import audit_log, budgets
-from .limits import settings as limits
+from ...backup_base import settings
+from ...backup_base.errors import BackupError
+from ...budgets import audit_log, budgets
+from ...budgets import settings as limits
+from . import audit, copies, history, host_keys, metrics, opened, package, receive, recipients, send, storage, verify
 
 STATE = Path("/var/lib/secrets-backup")
 REQUESTED = "requested"  # a playbook creates this file in STATE. Then each run takes a backup, until a host has received one

@@ -7,11 +7,11 @@ from collections.abc import Iterable, Mapping
 from pathlib import Path
 from typing import Any
 
+from ...backup_base.settings import SSH_KEY, Settings
+from ...common import metrics
 from ...node.backup_dates import dates, is_future
-from ..common import metrics
 from . import audit, history
 from .recipients import OperatorKey
-from .settings import SSH_KEY, Settings
 from .storage import Stored
 
 _FILE = Path("/var/lib/secrets-metrics/backup/backup.prom")  # for the textfile collector

@@ -25,10 +25,12 @@ from functools import partial
 from pathlib import Path
 from typing import Any
 
-from . import cluster, json_files, package, places, snapshots, storage, write_back
-from .errors import BackupError, ServerError
-from .settings import Settings
-from .trial import TrialServer, trial_server
+from ...backup_base import cluster, snapshots
+from ...backup_base.errors import BackupError, ServerError
+from ...backup_base.settings import Settings
+from ...backup_base.trial import TrialServer, trial_server
+from ...common import json_files
+from . import package, places, storage, write_back
 
 SOCKET = Path("/run/secrets-backup-open/socket")
 _COPY = "copy.json"  # beside the socket: what is open. systemd removes both when the program ends
@@ -255,28 +257,3 @@ def _notify_systemd() -> None:
     if address := os.environ.get("NOTIFY_SOCKET"):
         with socket.socket(socket.AF_UNIX, socket.SOCK_DGRAM) as notify:
             notify.sendto(b"READY=1", address.replace("@", "\0", 1))
-
-
-def ask(path: Path, request: Mapping[str, Any]) -> dict[str, Any] | None:
-    """Send a request to the program on this host. Return its answer; None if no copy is open.
-
-    Args:
-        path: of the socket.
-        request: see Opened.answer.
-
-    Raises:
-        ServerError: it ended before it answered.
-    """
-    with socket.socket(socket.AF_UNIX, socket.SOCK_STREAM) as connection:
-        try:
-            connection.connect(str(path))
-        except OSError:
-            return None
-        with connection.makefile("rw") as stream:
-            stream.write(json.dumps(request) + "\n")
-            stream.flush()
-            line = stream.readline()
-    if not line:
-        raise ServerError("The temporary server ended: read `journalctl -u secrets-backup-open`")
-    answer: dict[str, Any] = json.loads(line)
-    return answer

@@ -14,8 +14,8 @@ from collections.abc import Mapping, Sequence
 from pathlib import Path
 from typing import Any
 
-from ..common import commands
-from .errors import BackupError
+from ...backup_base.errors import BackupError
+from ...common import commands
 
 FORMAT = 1  # `format` in the manifest. A manifest without it has format 1
 SNAPSHOT, MANIFEST, BUNDLE = "snapshot.snap", "manifest.json", "unseal-bundle.json"

@@ -15,12 +15,12 @@ from collections.abc import Sequence
 from pathlib import Path
 from typing import BinaryIO
 
-from ..common import files
+from ...backup_base.errors import BackupError
+from ...backup_base.settings import Settings
+from ...backup_base.trial import sweep
+from ...common import files
 from . import retention, storage
-from .errors import BackupError
-from .settings import Settings
 from .storage import Stored
-from .trial import sweep
 
 _CHUNK = 1 << 20
 _WAITING = 2  # backups of one sender that may wait for their verification

@@ -5,8 +5,8 @@ from __future__ import annotations
 import tempfile
 from dataclasses import dataclass
 
-from ..common import commands
-from .settings import Settings
+from ...backup_base.settings import Settings
+from ...common import commands
 
 _SECONDS = 300.0  # for gpg; the unit gets the disk only while it is idle
 _UNUSABLE = {"r": "is revoked", "e": "has expired", "i": "is invalid", "d": "is disabled"}  # GnuPG's doc/DETAILS

@@ -5,9 +5,9 @@ from __future__ import annotations
 from collections.abc import Collection, Sequence
 from dataclasses import dataclass, field
 
-from .clocks import DAY, HOUR
+from ...backup_base.settings import Settings
+from ...common.clocks import DAY, HOUR
 from .history import History, Room
-from .settings import Settings
 from .storage import Stored
 
 _MONTH = 365.25 * DAY / 12

@@ -11,10 +11,11 @@ from collections.abc import Iterable, Mapping
 from dataclasses import asdict, dataclass, replace
 from pathlib import Path
 
-from ..common import commands
-from . import audit, cluster, json_files, package, recipients
-from .errors import BackupError
-from .settings import SSH_KEY, Receiver, Settings
+from ...backup_base import cluster
+from ...backup_base.errors import BackupError
+from ...backup_base.settings import SSH_KEY, Receiver, Settings
+from ...common import commands, json_files
+from . import audit, package, recipients
 from .storage import Stored
 
 _LATE = 1.25  # intervals without any backup after which another host takes it

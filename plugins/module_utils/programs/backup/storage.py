@@ -9,7 +9,8 @@ from contextlib import suppress
 from dataclasses import asdict, dataclass, replace
 from pathlib import Path
 
-from . import history, json_files
+from ...common import json_files
+from . import history
 
 SUFFIX = ".backup"
 _FREE = 0.1  # part of the filesystem that is left free

@@ -15,12 +15,13 @@ from collections.abc import Iterable
 from dataclasses import replace
 from pathlib import Path
 
-from . import audit, history, package, retention, snapshots, storage
-from .errors import BackupError, ServerError
+from ...backup_base import snapshots
+from ...backup_base.errors import BackupError, ServerError
+from ...backup_base.settings import Settings
+from ...backup_base.trial import trial_server
+from . import audit, history, package, retention, storage
 from .history import History
-from .settings import Settings
 from .storage import Stored
-from .trial import trial_server
 
 RESTORED = "restored"  # file in the state directory: time of the last restore of the cluster, which began a new Raft log
 _TRY_AGAIN = 3600.0  # seconds

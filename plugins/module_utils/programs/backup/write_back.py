@@ -10,10 +10,11 @@ from collections.abc import Callable, Iterable, Mapping
 from dataclasses import dataclass, field
 from functools import partial
 
-from ..common import approle
-from . import cluster, places
-from .errors import BackupError
-from .settings import Settings
+from ...backup_base import cluster
+from ...backup_base.errors import BackupError
+from ...backup_base.settings import Settings
+from ...common import approle
+from . import places
 
 _ATTEMPTS = 6  # of a request; they outlast a rate limit and an election
 _PART = re.compile(rb'"[^"\\]*(?:\\.[^"\\]*)*":?|[{}]')  # a text in JSON, or a brace outside of one

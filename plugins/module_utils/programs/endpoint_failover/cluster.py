@@ -18,7 +18,7 @@ from ssl import SSLContext
 from typing import Any, TypeVar
 from urllib.parse import quote
 
-from ..common import files, own_server
+from ...common import files, own_server
 from . import bookings
 from .cycle import SharedState
 from .errors import IdentityError, UnreachableError

@@ -15,7 +15,7 @@ from datetime import UTC, datetime
 from pathlib import Path
 from urllib.parse import urlsplit
 
-from ..common import files
+from ...common import files
 from . import dyndns
 from .errors import UnreachableError
 from .https import tls_context

@@ -21,7 +21,7 @@ from contextlib import ExitStack, suppress
 from dataclasses import dataclass
 from typing import Any, TypeVar
 
-from ..common import own_server
+from ...common import own_server
 from .errors import UnreachableError
 
 T = TypeVar("T")

@@ -6,7 +6,7 @@ import time
 from collections.abc import Iterator, Mapping
 from pathlib import Path
 
-from ..common import metrics
+from ...common import metrics
 from . import handshakes, trials
 from .cycle import Memory
 from .downtimes import OLD_HOLD, OUTAGE

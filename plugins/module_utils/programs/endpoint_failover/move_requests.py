@@ -10,7 +10,7 @@ from contextlib import suppress
 from dataclasses import asdict, dataclass
 from pathlib import Path
 
-from ..common import files
+from ...common import files
 from .errors import FailoverError
 from .lock import Lock
 from .state import boot_id

@@ -15,7 +15,7 @@ from enum import Enum
 from pathlib import Path
 from typing import Any, TypeVar
 
-from ..common import files
+from ...common import files
 from .cycle import Memory
 from .model import DnsAnswer
 from .settings import Settings

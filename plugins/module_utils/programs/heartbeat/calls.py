@@ -9,7 +9,7 @@ import re
 import urllib.request
 from urllib.parse import parse_qsl, urlencode, urlsplit
 
-from ..common import http_client
+from ...common import http_client
 
 KUMA_PATIENCE = 600  # s. Uptime Kuma takes a reason only with `down`, which it reports at once: a reboot must fit in
 _TIMEOUT = 10.0  # s

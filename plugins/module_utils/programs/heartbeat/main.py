@@ -10,10 +10,10 @@ from collections.abc import Mapping
 from pathlib import Path
 from typing import Any
 
+from ...common import files
 from ...health import local
 from ...health.facts import Facts
 from ...health.model import NODE, Finding
-from ..common import files
 from . import calls, routing, sharing
 
 SETTINGS = Path("/etc/secrets-heartbeat/settings.json")

@@ -6,10 +6,10 @@ from collections.abc import Iterable, Mapping
 from pathlib import Path
 from typing import Any
 
-from ..backup import settings
-from ..backup.errors import BackupError
-from ..users_path import background
-from ..users_path.api import Api
+from ...backup_base import settings
+from ...backup_base.api import Api
+from ...backup_base.errors import BackupError
+from ...common import background
 from .routing import Alarm, Record
 
 _RECORDS = "operations/data/health/nodes"

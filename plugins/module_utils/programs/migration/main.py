@@ -7,8 +7,8 @@ import getpass
 import sys
 from pathlib import Path
 
-from ..backup.errors import BackupError
-from ..backup.opened import ask
+from ...backup_base.control_socket import ask
+from ...backup_base.errors import BackupError
 from . import holder, uses
 
 

@@ -9,9 +9,9 @@ from contextlib import contextmanager
 from pathlib import Path
 from typing import Any, TypeVar
 
-from ..backup import snapshots
-from ..backup.local import LocalServer
-from ..backup.trial import trial_server
+from ...backup_base import snapshots
+from ...backup_base.local import LocalServer
+from ...backup_base.trial import trial_server
 
 # Records that a copy must not have: audit devices that cannot be opened here or have the name of ours, and quotas, which
 # refuse requests through a Unix socket.

@@ -10,7 +10,7 @@ from contextlib import suppress
 from pathlib import Path
 from typing import Any
 
-from ..common import files
+from ...common import files
 
 LOCKERS, LOGINS = "lockers", "logins"
 SUBJECT = "old_subject"

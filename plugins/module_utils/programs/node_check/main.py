@@ -12,13 +12,13 @@ from collections.abc import Iterator, Mapping
 from pathlib import Path
 from typing import Any
 
+from ...common.metrics import line
 from ...health import catalogue, local
 from ...health.checks import certificates, keys, units, updates
 from ...health.facts import Facts
 from ...health.model import METRIC, Finding
 from ...node import renewal_record
 from ...node.certificates import served_by, soonest
-from ..common.metrics import line
 
 _APT_CACHE = Path("/var/lib/secrets-metrics/node/updates")
 

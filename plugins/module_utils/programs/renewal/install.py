@@ -10,13 +10,13 @@ import time
 from collections.abc import Sequence
 from pathlib import Path
 
+from ...common import commands
+from ...common.outcome import Outcome
 from ...errors import PemError
 from ...node import certificates, host_files, listeners, pem, tls_rollback
 from ...node.host_files import FILE, Entry
 from ...node.state import local_address, text_of
 from ...node.tls_rollback import Pair
-from ..common import commands
-from ..common.outcome import Outcome
 from . import check
 from .settings import RenewalError, Settings
 

@@ -11,9 +11,9 @@ from collections.abc import Iterator
 from contextlib import contextmanager
 from pathlib import Path
 
+from ...common.outcome import Outcome
 from ...node import renewal_record
 from ...node.host_files import HostFileError
-from ..common.outcome import Outcome
 from . import check, install, order, revoke
 from .settings import RenewalError, Settings, read
 

@@ -17,11 +17,11 @@ from contextlib import suppress
 from pathlib import Path
 from urllib.parse import urlsplit
 
+from ...common import commands
+from ...common.outcome import Outcome
 from ...node import certificates, tls_rollback
 from ...node.state import text_of
 from ...node.tls_rollback import Pair
-from ..common import commands
-from ..common.outcome import Outcome
 from .settings import RenewalError, Settings
 
 SHARE_LEFT = (

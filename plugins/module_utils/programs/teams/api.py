@@ -11,7 +11,7 @@ from pathlib import Path
 from typing import Any
 from urllib.parse import urlsplit
 
-from ..common import approle, http_client
+from ...common import approle, http_client
 
 _TIMEOUT = 20.0  # seconds to connect, and to wait for an answer
 

@@ -11,7 +11,7 @@ from collections.abc import Collection, Iterator, Mapping
 from pathlib import Path
 from typing import Any
 
-from ..common import audit_files
+from ...common import audit_files
 
 Json = Mapping[str, Any]
 

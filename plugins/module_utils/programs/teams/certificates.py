@@ -10,8 +10,8 @@ import shutil
 from collections.abc import Mapping
 from pathlib import Path
 
-from ..common import commands, files
-from ..common.outcome import Outcome
+from ...common import commands, files
+from ...common.outcome import Outcome
 from . import pairs
 from .api import Api, TeamError
 

@@ -12,7 +12,7 @@ from functools import cache, partial
 from pathlib import Path
 from typing import Any
 
-from ..common.outcome import Outcome
+from ...common.outcome import Outcome
 from . import certificates, root_password, watch
 from .api import Api, TeamError
 

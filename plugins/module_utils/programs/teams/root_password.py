@@ -17,8 +17,8 @@ from datetime import datetime, timedelta
 from pathlib import Path
 from typing import Any
 
-from ..common import commands, files
-from ..common.outcome import Outcome
+from ...common import commands, files
+from ...common.outcome import Outcome
 from .api import Api, TeamError
 
 KEPT_VERSIONS = 10  # as the server keeps by default

@@ -14,7 +14,7 @@ from datetime import UTC, date, datetime, timedelta
 from pathlib import Path
 from typing import Any
 
-from ..common import files, metrics
+from ...common import files, metrics
 from . import audit, root_password
 from .api import Api, TeamError
 

@@ -21,11 +21,11 @@ from functools import cache, partial
 from http import HTTPStatus
 from typing import Any
 
-from ..backup.errors import BackupError
-from ..common import http_client
+from ...backup_base.api import Api
+from ...backup_base.errors import BackupError
+from ...common import http_client
+from ...common.background import start
 from . import provider
-from .api import Api
-from .background import start
 from .provider import ProbeError
 
 Login = Mapping[str, str]  # `path`, `kind`, `role`, `redirect_uri`, `issuer` and `ca`

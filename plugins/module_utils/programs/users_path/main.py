@@ -13,12 +13,13 @@ from collections.abc import Callable, Mapping
 from pathlib import Path
 from typing import Any
 
-from ..backup import settings
-from ..backup.errors import BackupError
-from ..common import files
+from ...backup_base import settings
+from ...backup_base.api import Api
+from ...backup_base.errors import BackupError
+from ...common import files
+from ...common.background import start
 from . import logins
-from .api import EXPECTED, RESULT, Api
-from .background import start
+from .records import EXPECTED, RESULT
 
 REPORT = Path("/var/lib/secrets-users-path/report.json")
 _SECONDS = 180.0  # for a run; less than the time limit of its unit

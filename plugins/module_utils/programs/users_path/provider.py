@@ -13,8 +13,8 @@ from urllib.error import HTTPError, URLError
 from urllib.parse import urlsplit
 from urllib.request import Request, urlopen
 
-from ..common import commands, http_client
-from .background import start
+from ...common import commands, http_client
+from ...common.background import start
 
 DEVICE_ENDPOINT = "device_authorization_endpoint"
 _STEP_SECONDS, _SECONDS = 10.0, 40.0  # for one address or one read, and for a whole request

@@ -13,9 +13,9 @@ from typing import Any
 
 import pytest
 
+from ansible_collections.egi.secrets.plugins.module_utils.common import audit_files
 from ansible_collections.egi.secrets.plugins.module_utils.node import audit_log
 from ansible_collections.egi.secrets.plugins.module_utils.node.audit_log import Search
-from ansible_collections.egi.secrets.plugins.module_utils.programs.common import audit_files
 from ansible_collections.egi.secrets.plugins.module_utils.status import audit_answer
 
 NOW = datetime(2026, 12, 2, 12, tzinfo=UTC)

@@ -12,9 +12,9 @@ from typing import Any
 
 import pytest
 
+from ansible_collections.egi.secrets.plugins.module_utils.common import audit_files
 from ansible_collections.egi.secrets.plugins.module_utils.node import audit_log
 from ansible_collections.egi.secrets.plugins.module_utils.programs.backup import audit as backup_audit
-from ansible_collections.egi.secrets.plugins.module_utils.programs.common import audit_files
 from ansible_collections.egi.secrets.plugins.module_utils.programs.teams import watch
 from ansible_collections.egi.secrets.plugins.module_utils.programs.teams.api import Api, TeamError
 

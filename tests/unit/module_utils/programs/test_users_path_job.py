@@ -9,7 +9,8 @@ from unittest.mock import Mock
 
 import pytest
 
-from ansible_collections.egi.secrets.plugins.module_utils.programs.users_path import api, logins, main, provider
+from ansible_collections.egi.secrets.plugins.module_utils.backup_base import api
+from ansible_collections.egi.secrets.plugins.module_utils.programs.users_path import logins, main, provider
 
 
 @pytest.mark.parametrize("error", [KeyError("mounts"), ssl.SSLError("no certificate")])

@@ -6,8 +6,8 @@ from typing import Any
 
 import pytest
 
+from ansible_collections.egi.secrets.plugins.module_utils.backup_base.errors import BackupError
 from ansible_collections.egi.secrets.plugins.module_utils.health.checks.backups import backups_todo
-from ansible_collections.egi.secrets.plugins.module_utils.programs.backup.errors import BackupError
 from ansible_collections.egi.secrets.plugins.module_utils.status.backups import newest_backup, to_open
 
 NOW, HOUR = 1_800_000_000.0, 3600.0  # 2027-01-15 08:00 UTC

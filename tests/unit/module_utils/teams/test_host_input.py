@@ -11,7 +11,7 @@ from cryptography import x509
 from cryptography.hazmat.primitives import hashes, serialization
 from cryptography.hazmat.primitives.asymmetric import ec, rsa
 
-from ansible_collections.egi.secrets.plugins.module_utils.programs.common.outcome import Outcome
+from ansible_collections.egi.secrets.plugins.module_utils.common.outcome import Outcome
 from ansible_collections.egi.secrets.plugins.module_utils.programs.teams import certificates, root_password
 from ansible_collections.egi.secrets.plugins.module_utils.programs.teams.api import TeamError
 from tests.system_programs import need

@@ -11,12 +11,12 @@ from pathlib import Path
 
 import pytest
 
+from ansible_collections.egi.secrets.plugins.module_utils.budgets.audit_ages import Ages
+from ansible_collections.egi.secrets.plugins.module_utils.budgets.audit_log import Rotated, to_delete
+from ansible_collections.egi.secrets.plugins.module_utils.common.clocks import DAY, HOUR, Elapsed
 from ansible_collections.egi.secrets.plugins.module_utils.health.checks.limits import limits_todo
 from ansible_collections.egi.secrets.plugins.module_utils.programs.backup import send
-from ansible_collections.egi.secrets.plugins.module_utils.programs.backup.clocks import DAY, HOUR, Elapsed
 from ansible_collections.egi.secrets.plugins.module_utils.programs.backup.history import low_rooms
-from ansible_collections.egi.secrets.plugins.module_utils.programs.backup.limits.audit_ages import Ages
-from ansible_collections.egi.secrets.plugins.module_utils.programs.backup.limits.audit_log import Rotated, to_delete
 from ansible_collections.egi.secrets.plugins.module_utils.programs.backup.receive import refusal
 from ansible_collections.egi.secrets.plugins.module_utils.programs.backup.storage import Stored
 from ansible_collections.egi.secrets.plugins.module_utils.programs.endpoint_failover.model import Hold

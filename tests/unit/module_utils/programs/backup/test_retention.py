@@ -7,8 +7,8 @@ from unittest import mock
 
 import pytest
 
+from ansible_collections.egi.secrets.plugins.module_utils.common.clocks import DAY, HOUR, Elapsed
 from ansible_collections.egi.secrets.plugins.module_utils.programs.backup import history, storage
-from ansible_collections.egi.secrets.plugins.module_utils.programs.backup.clocks import DAY, HOUR, Elapsed
 from tests.inventories import ROOT
 from tests.unit.module_utils.programs.backup.receiver import GB, MB, YEAR, Host
 

@@ -9,11 +9,11 @@ from contextlib import contextmanager
 from pathlib import Path
 from typing import IO
 
-PROGRAM = str(Path(__file__).resolve().parents[5] / "plugins/module_utils")
+PROGRAM = str(Path(__file__).resolve().parents[5] / "plugins")
 _RUN = """
 import signal, sys
 from pathlib import Path
-from programs.endpoint_failover.lock import Lock
+from module_utils.programs.endpoint_failover.lock import Lock
 signal.pthread_sigmask(signal.SIG_BLOCK, [signal.SIGUSR1])
 last, Lock._wait_for_holder = Lock(Path(sys.argv[1])), lambda *_: (
     last.__exit__(), print("between", flush=True), print(signal.sigtimedwait([signal.SIGUSR1], 20) is not None)

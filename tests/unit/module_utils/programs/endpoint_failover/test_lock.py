@@ -19,12 +19,12 @@ from ansible_collections.egi.secrets.plugins.module_utils.programs.endpoint_fail
 from tests.unit.module_utils.programs.endpoint_failover.servers import PATIENT, eventually, full_disk, in_time
 
 PACKAGE = "ansible_collections.egi.secrets.plugins.module_utils.programs.endpoint_failover"
-PROGRAM = str(Path(__file__).resolve().parents[5] / "plugins/module_utils")
+PROGRAM = str(Path(__file__).resolve().parents[5] / "plugins")
 # A run that takes the lock, writes that to a file, and ends on SIGTERM.
 RUN = """
     import signal, sys, threading
     from pathlib import Path
-    from programs.endpoint_failover.lock import Lock
+    from module_utils.programs.endpoint_failover.lock import Lock
     directory, journal, patience = Path(sys.argv[1]), Path(sys.argv[2]), float(sys.argv[3])
     def say(word):
         with journal.open("a") as file:

@@ -30,7 +30,7 @@ from tests.unit.module_utils.programs.endpoint_failover.servers import PATIENT, 
 from tests.unit.module_utils.programs.endpoint_failover.sites import NAME, SECOND, SITES, Sites, name_of, settings_of
 
 PACKAGE = "ansible_collections.egi.secrets.plugins.module_utils.programs.endpoint_failover"
-PROGRAM = str(Path(__file__).resolve().parents[5] / "plugins/module_utils")
+PROGRAM = str(Path(__file__).resolve().parents[5] / "plugins")
 # The shortest valid intervals.
 QUICK = replace(Rules(), interval=0.4, retry=0.2, timeout=2.0, dns_timeout=1.5, shared_interval=1.0)
 
@@ -206,7 +206,15 @@ def test_root_becomes_the_checkers_user(file: Path, tmp_path: Path, monkeypatch:
 
 @contextmanager
 def started(file: Path, *arguments: str) -> Iterator[subprocess.Popen[str]]:
-    command = [sys.executable, "-m", "programs.endpoint_failover.main", "--settings", str(file), "check", *arguments]
+    command = [
+        sys.executable,
+        "-m",
+        "module_utils.programs.endpoint_failover.main",
+        "--settings",
+        str(file),
+        "check",
+        *arguments,
+    ]
     process = subprocess.Popen(
         command, env={"PYTHONPATH": PROGRAM}, stdout=subprocess.PIPE, stderr=subprocess.PIPE, text=True
     )
@@ -355,8 +363,8 @@ def test_an_error_at_the_start_is_in_the_journal(
     damage(file)
     text = """
 import sys
-from programs.endpoint_failover import journal
-from programs.endpoint_failover.main import main
+from module_utils.programs.endpoint_failover import journal
+from module_utils.programs.endpoint_failover.main import main
 journal.SOCKET = sys.argv[2]
 sys.exit(main(["--settings", sys.argv[1], "check", "--once"]))
 """
@@ -378,8 +386,8 @@ def test_a_signal_during_the_start_does_not_end_the_run(file: Path) -> None:
     """A new run starts every minute, and the sender of the signal does not know that."""
     text = """
 import os, signal, sys
-from programs.endpoint_failover import loop
-from programs.endpoint_failover.main import main
+from module_utils.programs.endpoint_failover import loop
+from module_utils.programs.endpoint_failover.main import main
 begin, nudge = loop.Run.__init__, loop.Run.trigger_check
 def nudged(self, *given, **named):
     os.kill(os.getpid(), signal.SIGUSR1)

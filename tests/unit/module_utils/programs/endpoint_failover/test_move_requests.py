@@ -75,7 +75,7 @@ def test_a_request_wakes_the_running_checker(tmp_path: Path) -> None:
     run = """
 import signal, sys
 from pathlib import Path
-from programs.endpoint_failover.lock import Lock
+from module_utils.programs.endpoint_failover.lock import Lock
 signal.pthread_sigmask(signal.SIG_BLOCK, [signal.SIGUSR1])
 with Lock(Path(sys.argv[1])) as lock:
     lock.take()

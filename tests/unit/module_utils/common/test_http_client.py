@@ -10,7 +10,7 @@ from socketserver import TCPServer, UnixStreamServer
 
 import pytest
 
-from ansible_collections.egi.secrets.plugins.module_utils.programs.common import approle, commands, http_client
+from ansible_collections.egi.secrets.plugins.module_utils.common import approle, commands, http_client
 from tests.system_programs import need
 
 NAME = "node.invalid"

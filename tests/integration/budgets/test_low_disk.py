@@ -8,13 +8,13 @@ from dataclasses import dataclass
 
 import pytest
 
+from ansible_collections.egi.secrets.plugins.module_utils.backup_base.settings import Member, Settings
+from ansible_collections.egi.secrets.plugins.module_utils.budgets import budgets, settings
+from ansible_collections.egi.secrets.plugins.module_utils.budgets.api import Api
+from ansible_collections.egi.secrets.plugins.module_utils.budgets.settings import MB, Limits
 from ansible_collections.egi.secrets.plugins.module_utils.client.server import Server as Client
 from ansible_collections.egi.secrets.plugins.module_utils.client.transport import Secret
 from ansible_collections.egi.secrets.plugins.module_utils.health.checks.limits import limits_todo
-from ansible_collections.egi.secrets.plugins.module_utils.programs.backup.limits import budgets, settings
-from ansible_collections.egi.secrets.plugins.module_utils.programs.backup.limits.api import Api
-from ansible_collections.egi.secrets.plugins.module_utils.programs.backup.limits.settings import MB, Limits
-from ansible_collections.egi.secrets.plugins.module_utils.programs.backup.settings import Member, Settings
 from tests.integration.configured import Configured, declared
 from tests.integration.plugins import REPOSITORY
 from tests.integration.servers import LOOPBACK, Authority, Cluster, wait_for

@@ -10,8 +10,8 @@ from dataclasses import dataclass
 from pathlib import Path
 from typing import Any
 
-from .. import json_files
-from ..errors import BackupError
+from ..backup_base.errors import BackupError
+from ..common import json_files
 
 FILE = "limits.json"  # beside the settings of the backups
 MB = 1_000_000

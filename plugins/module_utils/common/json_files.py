@@ -1,4 +1,4 @@
-"""Small files in which the program keeps its state."""
+"""Small files in which a program keeps its state."""
 
 from __future__ import annotations
 
@@ -7,11 +7,11 @@ from collections.abc import Mapping
 from pathlib import Path
 from typing import Any
 
-from ..common import files
+from . import files
 
 
 def read(path: Path) -> dict[str, Any]:
-    """Return the content of a file; empty if it is missing, damaged or unreadable. That must not stop the backups."""
+    """Return the content of a file; empty if it is missing, damaged or unreadable. That must not stop a job."""
     try:
         return files.read_or_empty(path)
     except OSError:

@@ -8,7 +8,7 @@ from concurrent.futures import ThreadPoolExecutor
 
 import pytest
 
-from ansible_collections.egi.secrets.plugins.module_utils.programs.common import audit_files, files, metrics
+from ansible_collections.egi.secrets.plugins.module_utils.common import audit_files, files, metrics
 
 
 @pytest.fixture

@@ -6,7 +6,7 @@ from collections.abc import Iterable, Mapping, Sequence
 from functools import cached_property
 from typing import Any
 
-from ..errors import BackupError
+from ..backup_base.errors import BackupError
 from .api import Api
 from .rules import GUESSED, LOCKERS, WRAPPED, Stop
 

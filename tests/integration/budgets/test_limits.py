@@ -11,14 +11,14 @@ from dataclasses import dataclass, replace
 import pytest
 import requests
 
+from ansible_collections.egi.secrets.plugins.module_utils.backup_base.settings import Member, Settings
+from ansible_collections.egi.secrets.plugins.module_utils.budgets import audit_log, budgets, settings, tally
+from ansible_collections.egi.secrets.plugins.module_utils.budgets.api import Api
+from ansible_collections.egi.secrets.plugins.module_utils.budgets.settings import MB, Limits
+from ansible_collections.egi.secrets.plugins.module_utils.budgets.stops import Stops
+from ansible_collections.egi.secrets.plugins.module_utils.common import audit_files
 from ansible_collections.egi.secrets.plugins.module_utils.errors import RefusedError
 from ansible_collections.egi.secrets.plugins.module_utils.health.checks.limits import limits_todo
-from ansible_collections.egi.secrets.plugins.module_utils.programs.backup.limits import audit_log, budgets, settings, tally
-from ansible_collections.egi.secrets.plugins.module_utils.programs.backup.limits.api import Api
-from ansible_collections.egi.secrets.plugins.module_utils.programs.backup.limits.settings import MB, Limits
-from ansible_collections.egi.secrets.plugins.module_utils.programs.backup.limits.stops import Stops
-from ansible_collections.egi.secrets.plugins.module_utils.programs.backup.settings import Member, Settings
-from ansible_collections.egi.secrets.plugins.module_utils.programs.common import audit_files
 from ansible_collections.egi.secrets.plugins.module_utils.reconcile.budgets import POLICIES
 from tests.integration.checkin import WITH_ENTITLEMENTS
 from tests.integration.configured import OPERATOR

@@ -6,8 +6,8 @@ from collections.abc import Iterable
 from dataclasses import asdict, dataclass, field
 from pathlib import Path
 
-from .. import json_files
-from ..clocks import DAY, Elapsed
+from ..common import json_files
+from ..common.clocks import DAY, Elapsed
 
 FILE = "ages.json"
 FORMAT = 1

@@ -5,7 +5,7 @@ from __future__ import annotations
 import time
 from typing import Any
 
-from ..errors import BackupError
+from ..backup_base.errors import BackupError
 from . import settings
 from .api import Api
 from .settings import Limits

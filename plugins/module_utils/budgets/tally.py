@@ -15,7 +15,7 @@ from datetime import datetime
 from pathlib import Path
 from typing import Any
 
-from ...common import audit_files
+from ..common import audit_files
 from . import rules
 from .rules import DAY, GUESSED, HOUR, LIFE, LOCKERS, WRAPPED, Sent
 from .settings import MB

@@ -2,7 +2,7 @@ from __future__ import annotations
 
 import pytest
 
-from ansible_collections.egi.secrets.plugins.module_utils.programs.common.own_server import SOURCE, Route, route
+from ansible_collections.egi.secrets.plugins.module_utils.common.own_server import SOURCE, Route, route
 
 
 @pytest.mark.parametrize(

@@ -1,4 +1,4 @@
-"""The program's settings, which the role `backup` writes."""
+"""The settings of `secrets-backup`, which the role `backup` writes."""
 
 from __future__ import annotations
 

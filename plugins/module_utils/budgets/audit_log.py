@@ -17,10 +17,9 @@ from contextlib import closing, suppress
 from dataclasses import dataclass
 from pathlib import Path
 
-from ....node.backup_dates import is_future
-from ...common import files, http_client, metrics
-from .. import json_files
-from ..clocks import DAY, Elapsed
+from ..common import files, http_client, json_files, metrics
+from ..common.clocks import DAY, Elapsed
+from ..node.backup_dates import is_future
 from . import audit_ages, settings
 from .settings import MB, Limits
 

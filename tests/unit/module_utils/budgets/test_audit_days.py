@@ -6,9 +6,10 @@ import time
 
 import pytest
 
-from ansible_collections.egi.secrets.plugins.module_utils.programs.backup import audit, json_files
-from ansible_collections.egi.secrets.plugins.module_utils.programs.backup.clocks import DAY, HOUR
-from ansible_collections.egi.secrets.plugins.module_utils.programs.backup.limits import audit_ages, audit_log, settings
+from ansible_collections.egi.secrets.plugins.module_utils.budgets import audit_ages, audit_log, settings
+from ansible_collections.egi.secrets.plugins.module_utils.common import json_files
+from ansible_collections.egi.secrets.plugins.module_utils.common.clocks import DAY, HOUR
+from ansible_collections.egi.secrets.plugins.module_utils.programs.backup import audit
 from tests.inventories import ROOT
 from tests.unit.module_utils.programs.backup.receiver import BEGIN, GB, MB, YEAR
 

@@ -1,4 +1,4 @@
-"""Take a snapshot from the active node.
+"""Send requests to the members with the login of the backups, and take a snapshot from the active node.
 
 A standby of OpenBao answers a snapshot request from its own disk, even when it is cut off from the others. So the request
 goes to the node that says it is active, and the snapshot must contain all entries that were committed before.

@@ -8,9 +8,9 @@ from functools import cached_property, partial
 from http import HTTPStatus
 from typing import Any
 
-from ...common import approle, http_client
-from .. import cluster, snapshots
-from ..settings import Member, Settings
+from ..backup_base import cluster, snapshots
+from ..backup_base.settings import Member, Settings
+from ..common import approle, http_client
 
 _RECORDS = "operations/data/budgets"
 

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import pytest
 
-from ansible_collections.egi.secrets.plugins.module_utils.programs.common.clock_guard import objection
+from ansible_collections.egi.secrets.plugins.module_utils.common.clock_guard import objection
 
 NOW = 1_800_000_000
 

@@ -8,13 +8,10 @@ from functools import cached_property, partial
 from http import HTTPStatus
 from typing import Any
 
-from ..backup import cluster
-from ..backup.errors import BackupError
-from ..backup.settings import Settings
 from ..common import approle, http_client
-
-EXPECTED = "operations/data/ledger/users-path"  # what to check; reconcile/users_path.py writes it
-RESULT = "operations/data/health/users-path"  # what the active node has found
+from . import cluster
+from .errors import BackupError
+from .settings import Settings
 
 
 class Api:
@@ -43,7 +40,7 @@ class Api:
             return http_client.json_object(answer.read()).get("data") or {}
 
     def record(self, path: str) -> dict[str, Any]:
-        """Return `EXPECTED` or `RESULT`; empty if it does not exist."""
+        """Return a stored record; empty if it does not exist."""
         return unpacked(self.read(path))
 
     def store(self, path: str, record: Mapping[str, Any]) -> None:

@@ -16,10 +16,9 @@ from contextlib import closing
 from dataclasses import asdict, dataclass
 from typing import Any
 
-from ...common import metrics
-from .. import json_files
-from ..errors import BackupError
-from ..settings import Settings
+from ..backup_base.errors import BackupError
+from ..backup_base.settings import Settings
+from ..common import json_files, metrics
 from . import disks, rules
 from .api import Api
 from .rules import LIFE, Count, Sent

@@ -6,7 +6,7 @@ import subprocess
 
 import pytest
 
-from ansible_collections.egi.secrets.plugins.module_utils.programs.common import commands
+from ansible_collections.egi.secrets.plugins.module_utils.common import commands
 
 
 def test_a_failure_and_output_that_is_not_utf8_are_returned():

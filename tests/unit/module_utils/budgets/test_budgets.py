@@ -15,10 +15,10 @@ import pytest
 from hypothesis import given, settings
 from hypothesis import strategies as st
 
-from ansible_collections.egi.secrets.plugins.module_utils.programs.backup.limits import budgets, disks, stops, tally
-from ansible_collections.egi.secrets.plugins.module_utils.programs.backup.limits.api import Api
-from ansible_collections.egi.secrets.plugins.module_utils.programs.backup.limits.settings import MB, Limits
-from ansible_collections.egi.secrets.plugins.module_utils.programs.backup.settings import Member, Settings
+from ansible_collections.egi.secrets.plugins.module_utils.backup_base.settings import Member, Settings
+from ansible_collections.egi.secrets.plugins.module_utils.budgets import budgets, disks, stops, tally
+from ansible_collections.egi.secrets.plugins.module_utils.budgets.api import Api
+from ansible_collections.egi.secrets.plugins.module_utils.budgets.settings import MB, Limits
 
 HOUR, DAY = 3600, 86400
 YEAR = 365 * DAY
@@ -78,7 +78,7 @@ class World:
         self.checked = True
 
     def refuses(self, person, place):
-        """As the policies do: tests/integration/programs/test_limits.py tries them."""
+        """As the policies do: tests/integration/budgets/test_limits.py tries them."""
 
         def has(name):
             group = self.groups[name]

@@ -1,0 +1,36 @@
+"""Sends a request to the program that runs a temporary server: `secrets-backup open`, or that of the migration."""
+
+from __future__ import annotations
+
+import json
+import socket
+from collections.abc import Mapping
+from pathlib import Path
+from typing import Any
+
+from .errors import ServerError
+
+
+def ask(path: Path, request: Mapping[str, Any]) -> dict[str, Any] | None:
+    """Send a request to the program on this host. Return its answer; None if no copy is open.
+
+    Args:
+        path: of the socket.
+        request: see `Opened.answer` of the backups, or `Holder.answer` of the migration.
+
+    Raises:
+        ServerError: it ended before it answered.
+    """
+    with socket.socket(socket.AF_UNIX, socket.SOCK_STREAM) as connection:
+        try:
+            connection.connect(str(path))
+        except OSError:
+            return None
+        with connection.makefile("rw") as stream:
+            stream.write(json.dumps(request) + "\n")
+            stream.flush()
+            line = stream.readline()
+    if not line:
+        raise ServerError("The temporary server ended: read `journalctl -u secrets-backup-open`")
+    answer: dict[str, Any] = json.loads(line)
+    return answer

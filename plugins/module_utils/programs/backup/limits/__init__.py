@@ -1,1 +1,0 @@
-"""Keeps users' data and the audit log from filling a disk: docs/budgets.md."""

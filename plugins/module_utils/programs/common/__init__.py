@@ -1,1 +1,0 @@
-"""What the programs on hosts share. It imports only the standard library."""
