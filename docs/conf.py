@@ -11,8 +11,12 @@ exclude_patterns = [
     ".*",
     "collections",  # contains a link to the root of the repository
     "docs/*.intro.md",  # parts of generated pages
-    "roles/*/README.md",  # for readers of the code; tests/unit/test_role_readmes.py checks their links
     "tests",
+    # These READMEs are for readers of the code.
+    "molecule/README.md",
+    "playbooks/operate/README.md",
+    "plugins/modules/README.md",
+    "roles/*/README.md",
 ]
 
 myst_heading_anchors = 6  # headings have the same anchors as on GitHub
