@@ -118,7 +118,7 @@ def test_pages_and_anchors_in_messages_exist() -> None:
 
 
 def test_the_map_of_the_code_names_files_and_functions_that_exist():
-    section = (ROOT / "docs/architecture.md").read_text().partition("## Components")[0]
+    section = (ROOT / "docs/architecture.md").read_text().partition("## Map of the code")[2]
     named = re.findall(r"`([\w/-]+/[\w.-]*)`(?: \(`(\w+)`\))?", section)
 
     assert len(named) > 40
@@ -128,7 +128,7 @@ def test_the_map_of_the_code_names_files_and_functions_that_exist():
 
 
 def test_the_map_of_the_code_has_every_role_and_folder():
-    section = (ROOT / "docs/architecture.md").read_text().partition("## Components")[0]
+    section = (ROOT / "docs/architecture.md").read_text().partition("## Map of the code")[2]
     roles = {file.parents[1].name for file in ROOT.glob("roles/*/tasks/main.yml")}
     folders = {f"`{file.parent.name}/" for file in ROOT.glob("plugins/module_utils/*/__init__.py")}
 
