@@ -47,3 +47,10 @@ class Inventory:
             return {name: value for each in loaded for name, value in each.items()}
 
         return Templar(self._loader, variables=of_role("defaults") | self.variables(host) | of_role("vars"))
+
+    def preflight_problems(self, host: str, role: str) -> list[str]:
+        """Return the mistakes in the settings that the first task of a role's preflight.yml finds."""
+        task = self._loader.load_from_file(str(ROOT / "roles" / role / "tasks/preflight.yml"), trusted_as_template=True)[0]
+        templar = self.templar(host, role)
+        templar.available_variables = {**templar.available_variables, **task["vars"]}
+        return list(templar.template(task["vars"][f"__{role}_problems"]))

@@ -10,7 +10,7 @@ from ansible.template import trust_as_template
 
 from ansible_collections.egi.secrets.plugins.plugin_utils import tls_rotation
 from tests.integration.servers import Authority
-from tests.inventories import ROOT, Inventory
+from tests.inventories import Inventory
 from tests.unit.test_role_variables import value
 from tests.unit.test_tls_rotation import host, new, old, seen
 
@@ -30,15 +30,18 @@ OWN = {"vault_server_tls_source": "node", "node_certificate_file": "/a/crt", "no
         (ACME | {"node_certificate_acme_email": "operators"}, "must be one mail address"),
         (ACME | {"node_certificate_acme_eab_kid": "kid-1"}, "Set both"),
         (ACME | {"node_certificate_acme_eab_kid": "kid-1", "node_certificate_acme_eab_key": "a\nserver=b"}, "base64url"),
+        (ACME | {"node_certificate_acme_eab_kid": "kid 1", "node_certificate_acme_eab_key": "a"}, "must have no spaces"),
+        (ACME | {"node_certificate_acme_eab_kid": 1234, "node_certificate_acme_eab_key": "a"}, "Put them in quotes"),
+        (OWN | {"node_certificate_acme_eab_key": trust_as_template("{{ defined_only_for_other_nodes }}")}, ""),
         (ACME | {"node_certificate_interval": "0"}, "must be 10 to 86400"),
+        (OWN | {"node_certificate_interval": 86400}, ""),
+        (OWN | {"node_certificate_interval": 86401}, "must be 10 to 86400"),
         ({"vault_server_tls_source": "node"}, "must be absolute paths"),
         (OWN | {"node_certificate_key_file": "/etc/openbao/tls/server.key"}, "must not be in /etc/openbao/tls"),
     ],
 )
-def test_mistakes_in_the_inventory(variables: dict[str, str], says: str) -> None:
-    template = trust_as_template((ROOT / "roles/node_certificate/templates/problems.j2").read_text())
-    templar = Inventory("lab", **variables).templar("vault-infn", "node_certificate")
-    found = (templar.template(template, escape_backslashes=False) or "").strip()
+def test_mistakes_in_the_inventory(variables: dict[str, Any], says: str) -> None:
+    found = " ".join(Inventory("lab", **variables).preflight_problems("vault-infn", "node_certificate"))
     assert says in found if says else found == ""
 
 

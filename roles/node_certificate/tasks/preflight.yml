@@ -2,10 +2,21 @@
 - name: Validate the settings of the renewal
   ansible.builtin.assert:
     that: __node_certificate_problems | length == 0
-    fail_msg: "{{ inventory_hostname }}: {{ __node_certificate_problems }} See docs/acme.md. Nothing was changed."
+    fail_msg: "{{ inventory_hostname }}: {{ __node_certificate_problems | join(' ') }} See docs/acme.md. Nothing was changed."
     quiet: true
   vars:
-    __node_certificate_problems: "{{ lookup('ansible.builtin.template', 'problems.j2') | default('', true) | split | join(' ') }}"
+    __node_certificate_problems: "{{ __node_certificate_to_validate | egi.secrets.node_certificate_problems }}"
+    __node_certificate_to_validate:
+      source: "{{ vault_server_tls_source }}"
+      interval: "{{ node_certificate_interval | egi.secrets.integer }}"
+      directory: "{{ node_certificate_acme_directory }}"
+      email: "{{ node_certificate_acme_email }}"
+      eab_kid: "{{ node_certificate_acme_eab_kid }}"
+      eab_key: "{{ node_certificate_acme_eab_key }}"
+      has_ca_file: "{{ __node_certificate_has_ca }}"
+      ca: "{{ __node_certificate_ca }}"
+      files: ["{{ node_certificate_file }}", "{{ node_certificate_key_file }}"]
+      tls_dir: "{{ __node_certificate_tls_dir }}"
   any_errors_fatal: true
 
 - name: Check that port 80 is free

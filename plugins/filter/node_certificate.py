@@ -1,0 +1,24 @@
+"""The filter that validates the settings of the role node_certificate."""
+
+from __future__ import annotations
+
+from collections.abc import Callable
+
+from ansible_collections.egi.secrets.plugins.module_utils.tls import renewal_settings
+
+DOCUMENTATION = """
+name: node_certificate_problems
+author: EGI Cloud secret management
+version_added: 1.3.0
+short_description: Internal. Validate the settings of the role node_certificate
+description:
+  - Internal to the roles of this collection. A release may change it.
+"""
+
+
+class FilterModule:
+    """Filters for the role node_certificate."""
+
+    def filters(self) -> dict[str, Callable[..., object]]:
+        """Return the filters by name."""
+        return {"node_certificate_problems": renewal_settings.problems}

@@ -1,0 +1,24 @@
+"""The filter that validates the settings of the role user_dns."""
+
+from __future__ import annotations
+
+from collections.abc import Callable
+
+from ansible_collections.egi.secrets.plugins.module_utils.users import dns_settings
+
+DOCUMENTATION = """
+name: user_dns_problems
+author: EGI Cloud secret management
+version_added: 1.3.0
+short_description: Internal. Validate the settings of the role user_dns
+description:
+  - Internal to the roles of this collection. A release may change it.
+"""
+
+
+class FilterModule:
+    """Filters for the role user_dns."""
+
+    def filters(self) -> dict[str, Callable[..., object]]:
+        """Return the filters by name."""
+        return {"user_dns_problems": dns_settings.problems}
