@@ -20,13 +20,13 @@
   test: tests/unit/module_utils/programs/endpoint_failover/test_decide.py::test_failed_writes_at_all_sites_are_not_counted
 - fault: A checker that stood still sends an update for what it saw before.
   promise: docs/failover.md, Up and down
-  file: plugins/module_utils/programs/endpoint_failover/cycle.py
+  file: plugins/module_utils/programs/endpoint_failover/checker.py
   old: return began is None or self.clock() - began > self.settings.rules.view_ttl
   new: return False
   test: tests/unit/module_utils/programs/endpoint_failover/test_cycle.py::test_the_last_checker_sends_nothing_after_it_was_frozen
 - fault: A checker that was away goes on counting where it stopped.
   promise: docs/failover.md, Up and down
-  file: plugins/module_utils/programs/endpoint_failover/cycle.py
+  file: plugins/module_utils/programs/endpoint_failover/steps/observe.py
   old: if not 0 <= pause <= rules.view_ttl
   new: if False
   test: tests/unit/module_utils/programs/endpoint_failover/test_cycle.py::test_after_a_pause_the_checker_starts_to_count_again
@@ -106,14 +106,14 @@
   test: tests/unit/module_utils/programs/endpoint_failover/test_decide.py::test_a_lease_that_expires_soon_is_taken_again_before_an_update
 - fault: A name is moved to a site that stopped committing writes a moment ago.
   promise: docs/failover.md, The lease
-  file: plugins/module_utils/programs/endpoint_failover/cycle.py
+  file: plugins/module_utils/programs/endpoint_failover/steps/move.py
   old: decision.cas, decision.target)
-  new: decision.cas, self._usable_sites()[0])
+  new: decision.cas, checker.usable_sites()[0])
   test: tests/unit/module_utils/programs/endpoint_failover/test_cycle.py::test_the_lease_is_written_through_the_target
 - fault: A name is moved to a site that an operator held while the lease was taken.
   promise: docs/failover.md, The lease
-  file: plugins/module_utils/programs/endpoint_failover/cycle.py
-  old: "self._cluster_read = False\n        yield from self._read_cluster()\n        return self._cluster_read"
+  file: plugins/module_utils/programs/endpoint_failover/steps/move.py
+  old: "checker.cluster_read = False\n    yield from checker.read_cluster()\n    return checker.cluster_read"
   new: return True
   test: tests/unit/module_utils/programs/endpoint_failover/test_cycle.py::test_nothing_is_sent_when_the_target_is_held_meanwhile
 
@@ -219,7 +219,7 @@
   test: tests/unit/module_utils/programs/endpoint_failover/test_cycle.py::test_the_pause_after_an_update_depends_on_the_answer
 - fault: After dnserr for one name, another name of the locked domain is updated.
   promise: docs/failover.md, Answers of the DynDNS server
-  file: plugins/module_utils/programs/endpoint_failover/cycle.py
+  file: plugins/module_utils/programs/endpoint_failover/steps/move.py
   old: (other.dyndns.url, other.servers) == (name.dyndns.url, name.servers)
   new: 'False'
   test: tests/unit/module_utils/programs/endpoint_failover/test_cycle.py::test_a_lock_applies_to_all_names_of_the_domain
@@ -269,19 +269,19 @@
 # --- The fence
 - fault: A leader with a full disk is not stopped, and the whole cluster stalls.
   promise: docs/failover.md, Fencing
-  file: plugins/module_utils/programs/endpoint_failover/cycle.py
+  file: plugins/module_utils/programs/endpoint_failover/steps/fence.py
   old: if memory.stalled < settings.rules.fence_after
   new: if True
   test: tests/unit/module_utils/programs/endpoint_failover/test_cycle.py::test_an_active_node_that_cannot_write_is_stopped
 - fault: A leader is stopped although the other nodes have no quorum.
   promise: docs/failover.md, Fencing
-  file: plugins/module_utils/programs/endpoint_failover/cycle.py
+  file: plugins/module_utils/programs/endpoint_failover/steps/fence.py
   old: if standbys < len(settings.sites) // 2 + 1
   new: if False
   test: tests/unit/module_utils/programs/endpoint_failover/test_cycle.py::test_an_active_node_is_not_stopped_if_the_others_are_no_quorum
 - fault: An election that takes long stops all nodes of the cluster.
   promise: docs/failover.md, Fencing
-  file: plugins/module_utils/programs/endpoint_failover/cycle.py
+  file: plugins/module_utils/programs/endpoint_failover/steps/fence.py
   old: and each.role == "active"
   new: ''
   test: tests/unit/module_utils/programs/endpoint_failover/test_cycle.py::test_no_node_is_stopped_during_an_election
@@ -289,25 +289,25 @@
 # --- Alarms
 - fault: One lost datagram raises an alarm.
   promise: docs/failover.md, Alarms
-  file: plugins/module_utils/programs/endpoint_failover/cycle.py
+  file: plugins/module_utils/programs/endpoint_failover/steps/alarms.py
   old: ALARM_CHECKS = 3
   new: ALARM_CHECKS = 1
   test: tests/unit/module_utils/programs/endpoint_failover/test_cycle.py::test_short_faults_raise_no_alarm
 - fault: Nobody is told that an alarm is over.
   promise: docs/failover.md, Alarms
-  file: plugins/module_utils/programs/endpoint_failover/cycle.py
+  file: plugins/module_utils/programs/endpoint_failover/steps/alarms.py
   old: if old.told_at is not None
   new: if False
   test: tests/unit/module_utils/programs/endpoint_failover/test_cycle.py::test_the_end_of_an_alarm_is_reported_after_three_checks
 - fault: An alarm that lasts is reported only once.
   promise: docs/failover.md, Settings (alarm_repeat)
-  file: plugins/module_utils/programs/endpoint_failover/cycle.py
-  old: not 0 <= now - new.told_at < self.settings.rules.alarm_repeat
+  file: plugins/module_utils/programs/endpoint_failover/steps/alarms.py
+  old: not 0 <= now - new.told_at < checker.settings.rules.alarm_repeat
   new: 'False'
   test: tests/unit/module_utils/programs/endpoint_failover/test_cycle.py::test_a_lasting_alarm_is_repeated
 - fault: A checker that the cluster refuses (403) raises no alarm.
   promise: docs/failover.md, Alarms
-  file: plugins/module_utils/programs/endpoint_failover/cycle.py
+  file: plugins/module_utils/programs/endpoint_failover/steps/alarms.py
   old: "if memory.identity:"
   new: "if False:"
   test:
@@ -320,14 +320,14 @@
   test: tests/integration/programs/test_endpoint_failover.py::test_a_destroyed_secret_id_gives_a_message
 - fault: A silent checker raises no alarm at the others.
   promise: docs/failover.md, Alarms
-  file: plugins/module_utils/programs/endpoint_failover/cycle.py
+  file: plugins/module_utils/programs/endpoint_failover/steps/alarms.py
   old: if decide.is_stale(watched, settings.rules, watched.read_at)
   new: if False
   test: tests/unit/module_utils/programs/endpoint_failover/test_cycle.py::test_a_checker_that_does_not_report_raises_an_alarm
 - fault: No alarm is raised while no site takes a write.
   promise: docs/failover.md, Alarms
-  file: plugins/module_utils/programs/endpoint_failover/cycle.py
-  old: elif self._outcomes and not self._usable_sites()
+  file: plugins/module_utils/programs/endpoint_failover/steps/alarms.py
+  old: elif checker.outcomes and not checker.usable_sites()
   new: elif False
   test: tests/unit/module_utils/programs/endpoint_failover/test_cycle.py::test_an_outage_of_all_sites_raises_an_alarm
 - fault: A name that cannot leave a site that is down raises no alarm.
@@ -401,15 +401,15 @@
   test: tests/integration/programs/test_endpoint_failover.py::test_a_checker_logs_in_once_and_renews_its_token
 - fault: While all is well, each check writes through every site, and the audit logs grow three times as fast.
   promise: docs/failover.md, Settings (idle_interval)
-  file: plugins/module_utils/programs/endpoint_failover/cycle.py
+  file: plugins/module_utils/programs/endpoint_failover/steps/observe.py
   old: or site in with_name
   new: or True
   test:
     tests/unit/module_utils/programs/endpoint_failover/test_cycle.py::test_without_faults_only_the_site_with_the_name_is_probed_in_each_check
 - fault: A site that was repaired or upgraded is a candidate only after half a minute, so names move twice in an upgrade.
   promise: docs/failover.md, Settings (interval)
-  file: plugins/module_utils/programs/endpoint_failover/cycle.py
-  old: or any(self._status(name.name, site) is SiteStatus.DOWN for name in self.settings.probed)
+  file: plugins/module_utils/programs/endpoint_failover/steps/observe.py
+  old: or any(checker.status(name.name, site) is SiteStatus.DOWN for name in checker.settings.probed)
   new: ""
   test: tests/unit/module_utils/programs/endpoint_failover/test_cycle.py::test_a_site_that_is_down_is_probed_in_each_check
 - fault: A checker may place and release holds.
@@ -768,22 +768,22 @@
   test: tests/integration/programs/test_endpoint_failover.py::test_a_drain_ignores_old_reports
 - fault: The checkers fill the audit log with test writes.
   promise: docs/failover.md
-  file: plugins/module_utils/programs/endpoint_failover/cycle.py
-  old: ping = self._may_ping(now)
+  file: plugins/module_utils/programs/endpoint_failover/steps/observe.py
+  old: ping = _may_ping(checker, now)
   new: ping = False
   test: tests/unit/module_utils/programs/endpoint_failover/test_cycle.py::test_without_faults_a_standbys_checker_writes_in_each_third_check
 - fault: An active node that cannot write is stopped late, because it answers pings.
   promise: docs/failover.md
-  file: plugins/module_utils/programs/endpoint_failover/cycle.py
+  file: plugins/module_utils/programs/endpoint_failover/steps/observe.py
   old: return not standby or
   new: return
   test:
     tests/unit/module_utils/programs/endpoint_failover/test_cycle.py::test_pings_do_not_delay_the_stop_of_an_active_node_that_cannot_write
 - fault: A site that cannot write is up again, because it answers pings.
   promise: docs/failover.md
-  file: plugins/module_utils/programs/endpoint_failover/cycle.py
-  old: is SiteStatus.UP and not self._is_write_due
-  new: and not self._is_write_due
+  file: plugins/module_utils/programs/endpoint_failover/steps/observe.py
+  old: is SiteStatus.UP and not _is_write_due
+  new: and not _is_write_due
   test: tests/unit/module_utils/programs/endpoint_failover/test_cycle.py::test_a_site_that_only_answers_pings_goes_down_and_stays_down
 
 - fault: A slow restart causes an alert at the moment when its site is released.
@@ -807,7 +807,7 @@
   test: tests/unit/module_utils/programs/endpoint_failover/test_aliases.py::test_updates_without_effect_end_until_an_operator_acts
 - fault: A trial update is sent although the name has moved since the last lookup
   promise: docs/failover.md, "it does not cross a move"
-  file: plugins/module_utils/programs/endpoint_failover/cycle.py
+  file: plugins/module_utils/programs/endpoint_failover/steps/trial_update.py
   old: if in_time and memory.places[name.name] == place
   new: if in_time
   test: tests/unit/module_utils/programs/endpoint_failover/simulation/test_trials.py::test_a_trial_is_not_sent_if_the_name_has_just_moved

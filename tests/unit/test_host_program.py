@@ -35,9 +35,10 @@ def output(command, **options):
 def test_a_program_has_all_that_it_imports(tmp_path, program):
     install_program(program, tmp_path / "library")
     (tmp_path / "library/dns").symlink_to(Path(dns.__file__).parent)
-    modules = {file.stem for file in (ROOT / "plugins/module_utils/programs" / program).glob("*.py")}
+    folder = ROOT / "plugins/module_utils/programs" / program
+    modules = {".".join(file.relative_to(folder).with_suffix("").parts) for file in folder.rglob("[a-z]*.py")}
     modules -= {"main", "wake"}  # the first is installed as __main__; only the module host_report uses the second
-    imports = f"from secrets_node.programs.{program} import {', '.join(['__main__', *modules])}"
+    imports = "; ".join(f"import secrets_node.programs.{program}.{module}" for module in ["__main__", *modules])
 
     assert output([sys.executable, "-BSE", "-c", imports], cwd=tmp_path / "library") == ""
 

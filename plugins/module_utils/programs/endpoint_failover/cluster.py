@@ -20,7 +20,7 @@ from urllib.parse import quote
 
 from ...common import files, own_server
 from . import bookings
-from .cycle import SharedState
+from .effects import SharedState
 from .errors import IdentityError, UnreachableError
 from .https import Connection, Response, printable
 from .model import Hold, Lease, Phase, SiteStatus, Trial, View

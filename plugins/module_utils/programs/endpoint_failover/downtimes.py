@@ -3,15 +3,12 @@
 from __future__ import annotations
 
 from collections.abc import Iterable
-from typing import TYPE_CHECKING
 
 from .bookings import WARN_AHEAD, Booking, shown
 from .decide import BOOKED, is_held
+from .memory import Memory
 from .model import Alarm, NameMemory, Score
 from .settings import Settings
-
-if TYPE_CHECKING:
-    from .cycle import Memory
 
 OUTAGE = "outage"  # first word of the alarm's key; the second is the site
 MOVE_TIME = 30.0  # s. A name that has not left its site after this time is stuck.

@@ -14,10 +14,11 @@ from pathlib import Path
 from ssl import SSLContext
 from typing import Any
 
-from . import dns_lookup, dyndns, journal, metrics, move_requests, try_dyndns
+from . import cycle, dns_lookup, dyndns, journal, metrics, move_requests, try_dyndns
+from .checker import Checker
 from .cluster import ClusterClient, commit_time
-from .cycle import (
-    Checker,
+from .decide import after_retry_request
+from .effects import (
     Effect,
     Fence,
     Notify,
@@ -30,7 +31,6 @@ from .cycle import (
     StepDown,
     WriteLease,
 )
-from .decide import after_retry_request
 from .errors import FailoverError, SettingsError
 from .handshakes import Handshakes
 from .https import tls_context
@@ -148,7 +148,7 @@ class Run:
         checker.may_try = self.handshakes.reached()
         self._take_trial_request()
         before = self._reported_state()
-        wait = self._carry_out(checker.check())
+        wait = self._carry_out(cycle.check(checker))
         self._remove_completed_requests()
         changed = before != self._reported_state()
         self._save(force=changed or triggered)  # the caller of `trigger_check` reads the file

@@ -298,10 +298,10 @@ def _try_dyndns(given: argparse.Namespace) -> int:
 
 
 def _simulate(given: argparse.Namespace) -> int:
-    from . import simulate  # noqa: PLC0415
+    from .simulation import command  # noqa: PLC0415
 
     rules = Rules() if given.default_rules or not given.settings.exists() else load(given.settings).rules
-    simulate.run(simulate.changed_rules(rules, given.set), given.history, given.seed, given.duration, given.svg)
+    command.run(command.changed_rules(rules, given.set), given.history, given.seed, given.duration, given.svg)
     return 0
 
 

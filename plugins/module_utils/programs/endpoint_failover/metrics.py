@@ -8,8 +8,8 @@ from pathlib import Path
 
 from ...common import metrics
 from . import handshakes, trials
-from .cycle import Memory
 from .downtimes import OLD_HOLD, OUTAGE
+from .memory import Memory
 from .model import DnsAnswer, Score
 from .settings import Settings
 

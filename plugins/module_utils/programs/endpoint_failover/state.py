@@ -16,7 +16,7 @@ from pathlib import Path
 from typing import Any, TypeVar
 
 from ...common import files
-from .cycle import Memory
+from .memory import Memory
 from .model import DnsAnswer
 from .settings import Settings
 

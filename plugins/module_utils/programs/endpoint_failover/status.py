@@ -10,10 +10,10 @@ from typing import Any
 
 from . import handshakes, trials
 from .bookings import Booking
-from .cycle import AlarmState, Memory
 from .decide import is_fresh, is_stale
 from .https import printable
 from .lock import Lock
+from .memory import AlarmState, Memory
 from .model import CNAME_TO, MAX_TIME, NEVER, DnsAnswer, Score
 from .settings import Name, Settings
 from .state import StateFile

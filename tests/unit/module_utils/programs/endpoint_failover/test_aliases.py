@@ -12,15 +12,15 @@ from ansible_collections.egi.secrets.plugins.module_utils.failover import moves
 from ansible_collections.egi.secrets.plugins.module_utils.health.checks import names as status_names
 from ansible_collections.egi.secrets.plugins.module_utils.node.checker_reports import Report
 from ansible_collections.egi.secrets.plugins.module_utils.programs.endpoint_failover import metrics, status
-from ansible_collections.egi.secrets.plugins.module_utils.programs.endpoint_failover.cycle import (
-    Checker,
+from ansible_collections.egi.secrets.plugins.module_utils.programs.endpoint_failover.checker import Checker
+from ansible_collections.egi.secrets.plugins.module_utils.programs.endpoint_failover.decide import MAX_FUTILE
+from ansible_collections.egi.secrets.plugins.module_utils.programs.endpoint_failover.effects import (
     Observation,
     Observe,
     ReadSharedState,
     SendUpdate,
     SharedState,
 )
-from ansible_collections.egi.secrets.plugins.module_utils.programs.endpoint_failover.decide import MAX_FUTILE
 from ansible_collections.egi.secrets.plugins.module_utils.programs.endpoint_failover.model import (
     DnsAnswer,
     Hold,
@@ -33,7 +33,7 @@ from ansible_collections.egi.secrets.plugins.module_utils.programs.endpoint_fail
     Settings,
     problems,
 )
-from ansible_collections.egi.secrets.plugins.module_utils.programs.endpoint_failover.simulated_faults import SITES
+from ansible_collections.egi.secrets.plugins.module_utils.programs.endpoint_failover.simulation.faults import SITES
 from ansible_collections.egi.secrets.plugins.module_utils.programs.endpoint_failover.state import StateFile
 from tests.unit.module_utils.programs.endpoint_failover.test_cycle import DEAD, GOOD, NAME, FakeEnvironment, only, reported
 

@@ -8,15 +8,11 @@ from typing import Any
 
 import pytest
 
-from ansible_collections.egi.secrets.plugins.module_utils.programs.endpoint_failover.cycle import (
-    ALARM_CHECKS,
-    ALERT_DURATION,
-    FENCE_REPEAT,
-    POLLS,
-    Checker,
+from ansible_collections.egi.secrets.plugins.module_utils.programs.endpoint_failover import cycle
+from ansible_collections.egi.secrets.plugins.module_utils.programs.endpoint_failover.checker import ALERT_DURATION, Checker
+from ansible_collections.egi.secrets.plugins.module_utils.programs.endpoint_failover.effects import (
     Effect,
     Fence,
-    Memory,
     Notify,
     Observation,
     Observe,
@@ -27,6 +23,7 @@ from ansible_collections.egi.secrets.plugins.module_utils.programs.endpoint_fail
     SharedState,
     WriteLease,
 )
+from ansible_collections.egi.secrets.plugins.module_utils.programs.endpoint_failover.memory import Memory
 from ansible_collections.egi.secrets.plugins.module_utils.programs.endpoint_failover.model import (
     Alarm,
     DnsAnswer,
@@ -41,10 +38,13 @@ from ansible_collections.egi.secrets.plugins.module_utils.programs.endpoint_fail
     View,
 )
 from ansible_collections.egi.secrets.plugins.module_utils.programs.endpoint_failover.settings import Settings
-from ansible_collections.egi.secrets.plugins.module_utils.programs.endpoint_failover.simulated_faults import (
+from ansible_collections.egi.secrets.plugins.module_utils.programs.endpoint_failover.simulation.faults import (
     SITES,
     default_settings,
 )
+from ansible_collections.egi.secrets.plugins.module_utils.programs.endpoint_failover.steps.alarms import ALARM_CHECKS
+from ansible_collections.egi.secrets.plugins.module_utils.programs.endpoint_failover.steps.fence import FENCE_REPEAT
+from ansible_collections.egi.secrets.plugins.module_utils.programs.endpoint_failover.steps.move import POLLS
 
 NAME, SECOND = "vault.services.test", "secrets.test"
 EPOCH = 1_800_000_000.0
@@ -61,7 +61,7 @@ GOOD = UpdateReply(UpdateStatus.SENT, "good")
 class FakeEnvironment:
     """Returns configured results for effects, and records the effects.
 
-    The results do not depend on each other, in contrast to simulated_service.py.
+    The results do not depend on each other, in contrast to simulation/service.py.
 
     Args:
         outcomes: site → result of its probe.
@@ -105,7 +105,7 @@ class FakeEnvironment:
     def check(self, checker: Checker) -> float:
         """Make one check, and return its result. `effects` has its effects."""
         self.effects = []
-        running, result = checker.check(), None
+        running, result = cycle.check(checker), None
         while True:
             try:
                 effect = running.send(result)

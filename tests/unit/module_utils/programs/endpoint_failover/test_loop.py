@@ -22,12 +22,7 @@ from ansible_collections.egi.secrets.plugins.module_utils.programs.endpoint_fail
     move_requests,
     probe,
 )
-from ansible_collections.egi.secrets.plugins.module_utils.programs.endpoint_failover.cycle import (
-    ALARM_CHECKS,
-    Fence,
-    Notify,
-    SendUpdate,
-)
+from ansible_collections.egi.secrets.plugins.module_utils.programs.endpoint_failover.effects import Fence, Notify, SendUpdate
 from ansible_collections.egi.secrets.plugins.module_utils.programs.endpoint_failover.errors import SettingsError
 from ansible_collections.egi.secrets.plugins.module_utils.programs.endpoint_failover.loop import Run
 from ansible_collections.egi.secrets.plugins.module_utils.programs.endpoint_failover.model import (
@@ -37,6 +32,7 @@ from ansible_collections.egi.secrets.plugins.module_utils.programs.endpoint_fail
 )
 from ansible_collections.egi.secrets.plugins.module_utils.programs.endpoint_failover.settings import Settings, Site
 from ansible_collections.egi.secrets.plugins.module_utils.programs.endpoint_failover.state import FILE, StateFile
+from ansible_collections.egi.secrets.plugins.module_utils.programs.endpoint_failover.steps.alarms import ALARM_CHECKS
 from tests.unit.module_utils.programs.endpoint_failover import servers
 from tests.unit.module_utils.programs.endpoint_failover.servers import (
     PATIENT,

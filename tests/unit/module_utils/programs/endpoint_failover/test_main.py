@@ -20,8 +20,8 @@ from typing import Any
 import pytest
 
 from ansible_collections.egi.secrets.plugins.module_utils.programs.endpoint_failover import move_requests
-from ansible_collections.egi.secrets.plugins.module_utils.programs.endpoint_failover.cycle import Memory
 from ansible_collections.egi.secrets.plugins.module_utils.programs.endpoint_failover.main import main
+from ansible_collections.egi.secrets.plugins.module_utils.programs.endpoint_failover.memory import Memory
 from ansible_collections.egi.secrets.plugins.module_utils.programs.endpoint_failover.model import DnsAnswer, Place, Score
 from ansible_collections.egi.secrets.plugins.module_utils.programs.endpoint_failover.settings import Rules, Settings
 from ansible_collections.egi.secrets.plugins.module_utils.programs.endpoint_failover.state import StateFile

@@ -6,9 +6,11 @@ import pytest
 
 from ansible_collections.egi.secrets.plugins.module_utils.programs.endpoint_failover import downtimes, metrics
 from ansible_collections.egi.secrets.plugins.module_utils.programs.endpoint_failover.bookings import Booking
-from ansible_collections.egi.secrets.plugins.module_utils.programs.endpoint_failover.cycle import AlarmState, Memory
+from ansible_collections.egi.secrets.plugins.module_utils.programs.endpoint_failover.memory import AlarmState, Memory
 from ansible_collections.egi.secrets.plugins.module_utils.programs.endpoint_failover.model import Hold
-from ansible_collections.egi.secrets.plugins.module_utils.programs.endpoint_failover.simulated_faults import default_settings
+from ansible_collections.egi.secrets.plugins.module_utils.programs.endpoint_failover.simulation.faults import (
+    default_settings,
+)
 
 SETTINGS = default_settings(1)["infn"]
 NOW, HOUR, DAY = 1_800_000_000, 3600, 86400

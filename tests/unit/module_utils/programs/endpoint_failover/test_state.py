@@ -12,7 +12,7 @@ import pytest
 
 from ansible_collections.egi.secrets.plugins.module_utils.programs.endpoint_failover import state
 from ansible_collections.egi.secrets.plugins.module_utils.programs.endpoint_failover.bookings import Booking
-from ansible_collections.egi.secrets.plugins.module_utils.programs.endpoint_failover.cycle import AlarmState, Memory
+from ansible_collections.egi.secrets.plugins.module_utils.programs.endpoint_failover.memory import AlarmState, Memory
 from ansible_collections.egi.secrets.plugins.module_utils.programs.endpoint_failover.model import (
     NEVER,
     CompletedMove,

@@ -9,8 +9,8 @@ from typing import Any
 import pytest
 
 from ansible_collections.egi.secrets.plugins.module_utils.programs.endpoint_failover import metrics, status
-from ansible_collections.egi.secrets.plugins.module_utils.programs.endpoint_failover.cycle import AlarmState, Memory
 from ansible_collections.egi.secrets.plugins.module_utils.programs.endpoint_failover.lock import Lock
+from ansible_collections.egi.secrets.plugins.module_utils.programs.endpoint_failover.memory import AlarmState, Memory
 from ansible_collections.egi.secrets.plugins.module_utils.programs.endpoint_failover.model import (
     DnsAnswer,
     Hold,

@@ -6,7 +6,7 @@ import random
 from collections.abc import Callable
 from dataclasses import dataclass, field
 
-from ansible_collections.egi.secrets.plugins.module_utils.programs.endpoint_failover.simulated_faults import Fault
+from ansible_collections.egi.secrets.plugins.module_utils.programs.endpoint_failover.simulation.faults import Fault
 
 SITES = ("infn", "ifca")
 ALL = ("iisas", *SITES)

@@ -8,11 +8,11 @@ from collections.abc import Sequence
 from dataclasses import dataclass, field
 
 from ansible_collections.egi.secrets.plugins.module_utils.programs.endpoint_failover.bookings import Booking
-from ansible_collections.egi.secrets.plugins.module_utils.programs.endpoint_failover.cycle import Notify
+from ansible_collections.egi.secrets.plugins.module_utils.programs.endpoint_failover.effects import Notify
 from ansible_collections.egi.secrets.plugins.module_utils.programs.endpoint_failover.model import UpdateStatus
 from ansible_collections.egi.secrets.plugins.module_utils.programs.endpoint_failover.settings import Settings
-from ansible_collections.egi.secrets.plugins.module_utils.programs.endpoint_failover.simulated_faults import Fault, apply
-from ansible_collections.egi.secrets.plugins.module_utils.programs.endpoint_failover.simulated_service import (
+from ansible_collections.egi.secrets.plugins.module_utils.programs.endpoint_failover.simulation.faults import Fault, apply
+from ansible_collections.egi.secrets.plugins.module_utils.programs.endpoint_failover.simulation.service import (
     SimulatedService,
 )
 

@@ -9,13 +9,9 @@ from dataclasses import dataclass, replace
 from typing import Any
 from unittest import mock
 
-from ansible_collections.egi.secrets.plugins.module_utils.programs.endpoint_failover import decide
-from ansible_collections.egi.secrets.plugins.module_utils.programs.endpoint_failover.cycle import (
-    Checker,
-    Fence,
-    Notify,
-    WriteLease,
-)
+from ansible_collections.egi.secrets.plugins.module_utils.programs.endpoint_failover import cycle, decide
+from ansible_collections.egi.secrets.plugins.module_utils.programs.endpoint_failover.checker import Checker
+from ansible_collections.egi.secrets.plugins.module_utils.programs.endpoint_failover.effects import Fence, Notify, WriteLease
 from ansible_collections.egi.secrets.plugins.module_utils.programs.endpoint_failover.model import (
     NEVER,
     Action,
@@ -27,6 +23,7 @@ from ansible_collections.egi.secrets.plugins.module_utils.programs.endpoint_fail
     SiteStatus,
 )
 from ansible_collections.egi.secrets.plugins.module_utils.programs.endpoint_failover.settings import Rules
+from ansible_collections.egi.secrets.plugins.module_utils.programs.endpoint_failover.steps import move
 from tests.unit.module_utils.programs.endpoint_failover.simulation import directed
 from tests.unit.module_utils.programs.endpoint_failover.simulation.invariants import (
     BOUND,
@@ -152,14 +149,14 @@ def _respects_leases_for_ever(s: decide.Situation, target: str, why: str, lease:
     return _next_step(replace(s, rules=replace(s.rules, lease_time=1e9)), target, why, lease, alarms)
 
 
-def _takes_anywhere(self: Checker, name: Any, decision: Decision, lease: Any) -> Generator[Any, Any, bool]:
+def _takes_anywhere(checker: Checker, name: Any, decision: Decision, lease: Any) -> Generator[Any, Any, bool]:
     """Write the lease through any site, so that it does not prove that the target accepts writes."""
-    memory, asked_at = self.memory, self.clock()
-    version: int = yield WriteLease(name.name, lease, decision.cas, self._usable_sites()[0])
+    memory, asked_at = checker.memory, checker.clock()
+    version: int = yield WriteLease(name.name, lease, decision.cas, checker.usable_sites()[0])
     memory.names[name.name] = decide.after_lease(memory.names[name.name], lease, version, asked_at)
-    self._cluster_read = False
-    yield from self._read_cluster()
-    return self._cluster_read
+    checker.cluster_read = False
+    yield from checker.read_cluster()
+    return checker.cluster_read
 
 
 def _waits_for_all_servers(s: decide.Situation) -> tuple[str, str]:
@@ -192,23 +189,23 @@ def _never_too_many(s: decide.Situation) -> str:
     return _obstacle(replace(s, memory=replace(s.memory, sends=())))
 
 
-def _never_fences(self: Checker) -> Generator[Any, Any, list[Any]]:
+def _never_fences(checker: Checker) -> Generator[Any, Any, list[Any]]:
     yield from ()
     return []
 
 
-def _fences_anyway(self: Checker) -> Generator[Any, Any, list[Any]]:
+def _fences_anyway(checker: Checker) -> Generator[Any, Any, list[Any]]:
     """Stop an active node that cannot write, also if the others are no quorum."""
-    own = self._outcomes.get(self.settings.names[0].name, {}).get(self.settings.observer)
+    own = checker.outcomes.get(checker.settings.names[0].name, {}).get(checker.settings.observer)
     stalled = own is not None and own.kind is ProbeStatus.WRITE_FAILED and own.role == "active"
-    self.memory.stalled = self.memory.stalled + 1 if stalled else 0
-    if self.memory.stalled == self.settings.rules.fence_after:
+    checker.memory.stalled = checker.memory.stalled + 1 if stalled else 0
+    if checker.memory.stalled == checker.settings.rules.fence_after:
         yield Fence()
         yield Notify("fence", "Stopped.")
     return []
 
 
-def _never_late(self: Checker) -> bool:
+def _never_late(checker: Checker) -> bool:
     return False
 
 
@@ -220,7 +217,7 @@ MUTANTS = (
         decide,
         "_target",
         _any_candidate,
-        also=((Checker, "_take_lease", _takes_anywhere),),
+        also=((move, "_take_lease", _takes_anywhere),),
         history=directed.both_expire,
     ),
     Mutant("moves to a site that is not a candidate", CANDIDATE, decide, "_target", _everywhere),
@@ -284,17 +281,17 @@ MUTANTS = (
     Mutant(
         "fences without a quorum of others",
         FENCE,
-        Checker,
-        "_fence",
+        cycle,
+        "fence",
         _fences_anyway,
         history=directed.leader_stalls_and_another_is_off,
     ),
-    Mutant("never fences", STALLED, Checker, "_fence", _never_fences, history=directed.leader_stalls),
+    Mutant("never fences", STALLED, cycle, "fence", _never_fences, history=directed.leader_stalls),
     Mutant(
         "acts on outdated observations",
         NEEDED,
         Checker,
-        "_is_outdated",
+        "is_outdated",
         _never_late,
         history=directed.frozen_alone,
     ),

@@ -6,14 +6,14 @@ from dataclasses import replace
 import pytest
 
 from ansible_collections.egi.secrets.plugins.module_utils.programs.endpoint_failover import metrics
-from ansible_collections.egi.secrets.plugins.module_utils.programs.endpoint_failover.simulated_faults import (
+from ansible_collections.egi.secrets.plugins.module_utils.programs.endpoint_failover.simulation.faults import (
     SITES,
     Fault,
     apply,
     default_settings,
     random_history,
 )
-from ansible_collections.egi.secrets.plugins.module_utils.programs.endpoint_failover.simulated_service import (
+from ansible_collections.egi.secrets.plugins.module_utils.programs.endpoint_failover.simulation.service import (
     DOWNTIME,
     DRAIN_AHEAD,
     SimulatedService,

@@ -13,7 +13,7 @@ import pytest
 from hypothesis import HealthCheck, given, settings
 from hypothesis import strategies as st
 
-from ansible_collections.egi.secrets.plugins.module_utils.programs.endpoint_failover.simulated_faults import (
+from ansible_collections.egi.secrets.plugins.module_utils.programs.endpoint_failover.simulation.faults import (
     SITES,
     WHAT,
     Fault,

@@ -11,7 +11,7 @@ import pytest
 
 from ansible_collections.egi.secrets.plugins.module_utils.programs.endpoint_failover.main import main
 from ansible_collections.egi.secrets.plugins.module_utils.programs.endpoint_failover.settings import problems
-from ansible_collections.egi.secrets.plugins.module_utils.programs.endpoint_failover.simulated_faults import (
+from ansible_collections.egi.secrets.plugins.module_utils.programs.endpoint_failover.simulation.faults import (
     SITES,
     WHAT,
     Fault,
@@ -19,7 +19,7 @@ from ansible_collections.egi.secrets.plugins.module_utils.programs.endpoint_fail
     default_settings,
     random_history,
 )
-from ansible_collections.egi.secrets.plugins.module_utils.programs.endpoint_failover.simulated_service import (
+from ansible_collections.egi.secrets.plugins.module_utils.programs.endpoint_failover.simulation.service import (
     SimulatedService,
 )
 

@@ -5,19 +5,20 @@ from dataclasses import dataclass, field, replace
 
 import pytest
 
-from ansible_collections.egi.secrets.plugins.module_utils.programs.endpoint_failover import cycle, metrics, trials
+from ansible_collections.egi.secrets.plugins.module_utils.programs.endpoint_failover import metrics, trials
 from ansible_collections.egi.secrets.plugins.module_utils.programs.endpoint_failover.model import Lease, Phase, Trial
-from ansible_collections.egi.secrets.plugins.module_utils.programs.endpoint_failover.simulated_faults import (
+from ansible_collections.egi.secrets.plugins.module_utils.programs.endpoint_failover.simulation.faults import (
     SITES,
     Fault,
     apply,
     default_settings,
     random_history,
 )
-from ansible_collections.egi.secrets.plugins.module_utils.programs.endpoint_failover.simulated_service import (
+from ansible_collections.egi.secrets.plugins.module_utils.programs.endpoint_failover.simulation.service import (
     EPOCH,
     SimulatedService,
 )
+from ansible_collections.egi.secrets.plugins.module_utils.programs.endpoint_failover.steps import trial_update
 from ansible_collections.egi.secrets.plugins.module_utils.programs.endpoint_failover.trials import DAY
 from tests.unit.module_utils.programs.endpoint_failover.simulation.test_histories import HISTORIES
 
@@ -159,7 +160,7 @@ def test_a_failed_move_keeps_the_date():
 def test_no_trial_crosses_a_move(monkeypatch):
     """A trial is due at all times, while sites fail and names move."""
     monkeypatch.setattr(trials, "is_due", lambda *_: True)
-    monkeypatch.setattr(cycle, "TRIAL_REPEAT", 0.0)
+    monkeypatch.setattr(trial_update, "TRIAL_REPEAT", 0.0)
     sent = moves = 0
     for seed in range(HISTORIES // 2):
         service = started(seed=seed)

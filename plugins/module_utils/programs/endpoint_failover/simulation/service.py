@@ -12,12 +12,12 @@ from collections.abc import Callable, Generator, Iterable
 from dataclasses import dataclass, field, fields, replace
 from typing import Any, Protocol
 
-from .bookings import Booking
-from .cycle import (
-    Checker,
+from .. import cycle
+from ..bookings import Booking
+from ..checker import Checker
+from ..effects import (
     Effect,
     Fence,
-    Memory,
     Notify,
     Observation,
     Observe,
@@ -29,16 +29,9 @@ from .cycle import (
     StepDown,
     WriteLease,
 )
-from .model import (
-    DnsAnswer,
-    Hold,
-    ProbeResult,
-    ProbeStatus,
-    UpdateReply,
-    UpdateStatus,
-    View,
-)
-from .settings import Settings
+from ..memory import Memory
+from ..model import DnsAnswer, Hold, ProbeResult, ProbeStatus, UpdateReply, UpdateStatus, View
+from ..settings import Settings
 
 # Start of the cluster's clock, s since the epoch.
 EPOCH = 1_800_000_000.0
@@ -340,7 +333,7 @@ class SimulatedService:
             process.waiting = lambda: self._start(process)
             return
         process.began = self.now
-        process.running = process.checker.check()
+        process.running = cycle.check(process.checker)
         self._resume(process, process.life, None)
 
     def _resume(self, process: Process, life: int, result: Any) -> None:  # depends on the effect  # noqa: ANN401

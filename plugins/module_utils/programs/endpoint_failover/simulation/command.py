@@ -12,12 +12,12 @@ from dataclasses import asdict, replace
 from functools import partial
 from pathlib import Path
 
-from .cycle import Notify
-from .errors import SettingsError
-from .model import UpdateStatus
-from .settings import Rules
-from .simulated_faults import SITES, Fault, apply, default_settings, random_history
-from .simulated_service import SimulatedService
+from ..effects import Notify
+from ..errors import SettingsError
+from ..model import UpdateStatus
+from ..settings import Rules
+from .faults import SITES, Fault, apply, default_settings, random_history
+from .service import SimulatedService
 
 # What → (time in s, state), at each change.
 States = dict[str, list[tuple[float, str]]]

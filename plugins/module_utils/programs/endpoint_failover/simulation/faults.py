@@ -8,21 +8,8 @@ import random
 from dataclasses import dataclass
 from pathlib import Path
 
-from .settings import (
-    ClusterLogin,
-    DnsServer,
-    Dyndns,
-    Name,
-    Rules,
-    Settings,
-    Site,
-)
-from .simulated_service import (
-    DYNDNS,
-    NAMESERVERS,
-    SERVERS,
-    SimulatedService,
-)
+from ..settings import ClusterLogin, DnsServer, Dyndns, Name, Rules, Settings, Site
+from .service import DYNDNS, NAMESERVERS, SERVERS, SimulatedService
 
 SITES = ("iisas", "infn", "ifca")
 

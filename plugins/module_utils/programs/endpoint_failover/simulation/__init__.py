@@ -1,0 +1,1 @@
+"""Runs the real checkers in a simulated service, for the command `simulate` and for the tests."""

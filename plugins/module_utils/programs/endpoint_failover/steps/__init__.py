@@ -1,0 +1,1 @@
+"""The steps of one check. cycle.py shows their order."""

@@ -1,0 +1,41 @@
+"""Exchanges reports with the other checkers, through the cluster."""
+
+from __future__ import annotations
+
+from collections.abc import Generator
+from typing import Any
+
+from ..checker import Checker
+from ..effects import Effect, PublishView
+from ..model import SiteStatus
+
+
+def exchange_views(checker: Checker) -> Generator[Effect, Any, None]:
+    """Publish this checker's report and read the others', if something is unclear, and otherwise once in a while."""
+    now = checker.clock()
+    if not checker.usable_sites() or checker.is_outdated():
+        return
+    if checker.is_unclear():
+        # The cluster has the report from before this check.
+        checker.record_write((yield PublishView(checker.view(), checker.usable_sites())))
+    elif now - checker.memory.shared_at < _shared_interval(checker):
+        return
+    yield from checker.read_cluster()
+
+
+def _shared_interval(checker: Checker) -> float:
+    """Return how often reports are read while nothing is unclear, s.
+
+    While a name may have to move, the reports must stay fresh. After a refusal of the DynDNS server this takes longer
+    than the frequent checks (ALERT_DURATION).
+    """
+    memory, rules = checker.memory, checker.settings.rules
+    views = [checker.view(), *(watched.value for watched in memory.views.values() if watched.value is not None)]
+    move_pending = any(
+        view.status(each, site) is SiteStatus.DOWN
+        for name, place in memory.places.items()
+        for each in (name, *checker.settings.aliases_of(name))
+        for site in place.places
+        for view in views
+    ) or any(each.trouble for each in memory.names.values())
+    return min(rules.shared_interval, rules.view_ttl / 2) if move_pending else rules.shared_interval

@@ -1,0 +1,43 @@
+"""Stops an active node that cannot write, so that another node becomes active."""
+
+from __future__ import annotations
+
+from collections.abc import Generator
+from dataclasses import replace
+from typing import Any
+
+from ..checker import Checker
+from ..effects import Effect, Fence, Notify
+from ..model import Alarm, ProbeStatus
+
+# s. A stopped node stays down until an operator repairs it. So the request is not repeated earlier.
+FENCE_REPEAT = 600.0
+
+
+def fence(checker: Checker) -> Generator[Effect, Any, list[Alarm]]:
+    """Request the stop of this site's server if it is active, no site accepts a write, and the others are a quorum."""
+    memory, settings = checker.memory, checker.settings
+    reasons = [
+        each.why
+        for site, each in checker.results()
+        if site == settings.observer and each.kind is ProbeStatus.WRITE_FAILED and each.role == "active"
+    ]
+    memory.stalled = memory.stalled + 1 if reasons and not checker.usable_sites() else 0
+    if memory.stalled < settings.rules.fence_after:
+        return []
+    text = f"This node is active and cannot write ({reasons[0]}). Check whether its audit devices are full."
+    alarm = Alarm("stalled", text)
+    if not settings.fence_file:
+        return [alarm]
+    standbys = len({site for site, each in checker.results() if site in settings.others and each.role == "standby"})
+    if standbys < len(settings.sites) // 2 + 1:
+        return [replace(alarm, text=f"{text} It is not stopped, because the other standbys ({standbys}) are no quorum.")]
+    if memory.fenced_at is not None and 0 <= checker.clock() - memory.fenced_at < FENCE_REPEAT:
+        return [alarm]
+    memory.fenced_at = checker.clock()
+    if checker.dry_run:
+        yield Notify("would", f"Would stop this node's server. {text}")
+    else:
+        yield Fence()
+        yield Notify("fence", f"{text} Its server is being stopped, so that another node becomes active.")
+    return [alarm]

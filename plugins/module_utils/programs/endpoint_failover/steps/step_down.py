@@ -1,0 +1,27 @@
+"""Makes this site's node step down for a booked downtime."""
+
+from __future__ import annotations
+
+from collections.abc import Generator
+from typing import Any
+
+from ..checker import Checker
+from ..effects import Effect, Notify, StepDown
+
+# s between two attempts to step down before a downtime. For 10 s, OpenBao does not let the node become active again.
+STEP_DOWN_REPEAT = 10.0
+
+
+def step_down(checker: Checker) -> Generator[Effect, Any, None]:
+    """Keep the leadership away from this site during its booking, but only while the other sites are a quorum."""
+    settings = checker.settings
+    if (
+        settings.observer not in checker.booked()
+        or checker.dry_run
+        or checker.clock() - checker.step_down_at < STEP_DOWN_REPEAT
+    ):
+        return
+    checker.step_down_at = checker.clock()
+    yield from checker.look(settings.others, ())
+    if 2 * len(set(checker.usable_sites()) & set(settings.others)) > len(settings.sites) and (yield StepDown()):
+        yield Notify("step-down", f"The node at {settings.observer} has stepped down for its booked downtime.")

@@ -1,0 +1,79 @@
+"""Sends the trial updates that test the DynDNS accounts. trials.py has their rules."""
+
+from __future__ import annotations
+
+from collections.abc import Generator
+from typing import Any
+
+from .. import decide, trials
+from ..checker import Checker
+from ..effects import Effect, SendUpdate, WriteLease
+from ..model import Alarm, NameMemory, SiteStatus, UpdateReply
+from ..settings import Name
+
+# s between two attempts to take the lease for a trial update.
+TRIAL_REPEAT = 5.0
+
+
+def try_updates(checker: Checker) -> Generator[Effect, Any, list[Alarm]]:
+    """Send a trial update that is due, one in a check. Return the alarms about those that have failed."""
+    memory, names = checker.memory, checker.settings.names
+    for name, account in checker.accounts.items():
+        if memory.accounts.get(name, account) != account:
+            memory.trials_wanted[name] = checker.clock()
+    memory.accounts = dict(checker.accounts)
+    for each in names:
+        if _is_trial_due(checker, each) and _is_at_rest(checker, each) and not checker.dry_run:
+            yield from _try_update(checker, each)
+            break
+    return [alarm for each in names for alarm in trials.alarms(each.name, trials.of(memory.lease(each.name)))]
+
+
+def _is_trial_due(checker: Checker, name: Name) -> bool:
+    memory, now = checker.memory, checker.clock()
+    if name.name not in checker.may_try or name.name not in memory.leases or memory.cluster_offset is None:
+        return False
+    last, wanted = trials.of(memory.lease(name.name)), memory.trials_wanted.get(name.name)
+    if wanted is not None and wanted <= last.tried - memory.cluster_offset <= now:  # another checker has sent one since
+        del memory.trials_wanted[name.name]
+    return (
+        (name.name in memory.trials_wanted or trials.is_due(last, now + memory.cluster_offset))
+        and trials.is_free(memory.leases[name.name], checker.settings.rules, now)
+        and now - checker.trial_at.get(name.name, float("-inf")) >= TRIAL_REPEAT
+    )
+
+
+def _is_at_rest(checker: Checker, name: Name) -> bool:
+    """Whether all DNS servers have the name at a site that serves, and nothing suggests a move of any name."""
+    place, known = checker.memory.places.get(name.name), checker.memory.names.get(name.name, NameMemory())
+    return (
+        place is not None
+        and not place.silent
+        and place.agreed in checker.usable_sites()
+        and checker.status(name.name, place.agreed) is SiteStatus.UP
+        and not (known.trouble or checker.clock() < known.not_before or checker.is_unclear() or checker.is_outdated())
+    )
+
+
+def _try_update(checker: Checker, name: Name) -> Generator[Effect, Any, None]:
+    """Send an update to the name's present address. It has the lease meanwhile, so it cannot undo a move."""
+    memory, rules, asked_at = checker.memory, checker.settings.rules, checker.clock()
+    old, place = memory.leases[name.name], memory.places[name.name]
+    site, checker.trial_at[name.name] = place.places[0], asked_at
+    taken = trials.begun(old.value, checker.settings.observer, site, asked_at + (memory.cluster_offset or 0.0))
+    version: int = yield WriteLease(name.name, taken, old.version, site)
+    if not version:
+        yield from checker.read_cluster()
+        return
+    memory.leases[name.name] = decide.watch(old, taken, version, asked_at)
+    yield from checker.look((), (name.name,))  # a move may have ended since the last lookup
+    reply: UpdateReply | None = None
+    in_time = checker.clock() - asked_at < rules.lease_time - rules.dyndns_timeout - decide.LEASE_MARGIN
+    if in_time and memory.places[name.name] == place:
+        reply = yield SendUpdate(name.name, site)
+        memory.trials_wanted.pop(name.name, None)
+    back = trials.ended(old.value, taken, reply, rules)
+    for via in checker.usable_sites():
+        if released := (yield WriteLease(name.name, back, version, via)):
+            memory.leases[name.name] = decide.watch(memory.leases[name.name], back, released, checker.clock())
+            return
