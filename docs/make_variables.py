@@ -112,7 +112,7 @@ def section(role: Role, told: set[str]) -> str:
     if description := main.get("description"):
         lines += [_text(description), ""]
     if known := sorted(role.options.keys() & told):
-        lines += [f"Reads from above: {', '.join(f'`{name}`' for name in known)}.", ""]
+        lines += [f"The role also uses these shared variables: {', '.join(f'`{name}`' for name in known)}.", ""]
     lines += ["| Variable | Type | Default | Description |", "| --- | --- | --- | --- |"]
     from_plugin = _read(PLUGIN_DEFAULTS)
     for name in sorted(role.options.keys() - told):
@@ -146,7 +146,7 @@ def rows(name: str, option: Mapping[str, Any], default: object, required: str = 
     yield Row(name, kind, shown, description)
     below = f"{name}[]" if option.get("type") == "list" else name
     for inner, nested in option.get("options", {}).items():
-        yield from rows(f"{below}.{inner}", nested, nested.get("default"), "needed in each entry")
+        yield from rows(f"{below}.{inner}", nested, nested.get("default"), "required in each entry")
 
 
 def _sentence(point: Mapping[str, Any]) -> str:

@@ -1,5 +1,11 @@
-# Nodes that unseal themselves after a restart: docs/auto-unseal.md. Set these for the whole group vault.
-auto_unseal_enabled: false  # a change takes effect with egi.secrets.operate.rekey
-auto_unseal_risk_accepted: false  # root on one node can make a root token and open backups: docs/security.md
-auto_unseal_port: 8210  # of tang, between the members
-auto_unseal_patience: 10  # seconds to wait for a member that does not answer
+# The full descriptions of these variables are in docs/variables.md#auto_unseal.
+# Set these variables for the whole group vault. See docs/auto-unseal.md.
+
+# Whether each node holds enough unseal key shares to unseal itself. A change takes effect when you run egi.secrets.operate.rekey.
+auto_unseal_enabled: false
+# Confirms that the operators accept the risk of auto-unseal: root on a single node can generate a root token and decrypt backups.
+auto_unseal_risk_accepted: false
+# TCP port of the tang server on each node.
+auto_unseal_port: 8210
+# Seconds that a sealed node waits for an unresponsive member before it unseals itself.
+auto_unseal_patience: 10

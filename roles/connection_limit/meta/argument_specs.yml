@@ -3,13 +3,13 @@ argument_specs:
   main:
     short_description: Limits the TCP connections of each client address
     description:
-      - Installs a separate nftables table, which refuses more connections from an address at its limit. Used by the roles
-        C(dns_server), C(dyndns_server) and C(monitoring).
+      - Installs a separate nftables table, which rejects new connections from an address that has reached its limit. The roles
+        C(dns_server), C(dyndns_server) and C(monitoring) use this role.
     options:
       connection_limit_service:
         type: str
         required: true
-        description: Name of the service, such as C(dns). The table and the unit contain it.
+        description: Name of the service, such as C(dns). It becomes part of the names of the nftables table and the systemd unit.
       connection_limit_port:
         type: int
         required: true
@@ -19,12 +19,11 @@ argument_specs:
         elements: str
         default: []
         description: >-
-          Addresses and networks without a limit. List the clients that the service must always answer. Otherwise an attacker could use up
-          their connections too, with packets that have their source address.
+          Addresses and networks that are exempt from the limit. List the clients that must always reach the service, because an
+          attacker could otherwise use up their connections by spoofing their source address.
       connection_limit_connections:
         type: int
         default: 50
         description: >-
-          Largest number of open connections of an address that is not exempt, or of an IPv6 /64 network. With 0,
-          only C(connection_limit_exempt) can
-          connect.
+          Maximum number of open connections from one IPv4 address or one IPv6 /64 network that is not exempt. If 0, only the addresses
+          in C(connection_limit_exempt) can connect.

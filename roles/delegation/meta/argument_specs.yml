@@ -3,8 +3,8 @@ argument_specs:
   main:
     short_description: Makes delegated tasks connect to their target
     description:
-      - In a delegated task, C(inventory_hostname) is the host that delegates. An C(ansible_host) that is derived from it would connect
-        to that host. Other roles use this one before they delegate.
+      - In a delegated task, C(inventory_hostname) is the delegating host. If C(ansible_host) is derived from that variable, the task
+        would connect to the delegating host instead of its target. Other roles import this role to prevent that.
     options:
       delegation_targets:
         type: list

@@ -1,4 +1,9 @@
-# Kind, address, name, zones and keys have no default: set them in the inventory.
-dns_server_rate_limit: 20  # equal answers a second to one network
+# The full descriptions of these variables are in docs/variables.md#dns_server.
+# You must set the kind, address, name, zones and keys in the inventory, because they have no default.
+
+# Response rate limit: the maximum number of identical responses per second to one network.
+dns_server_rate_limit: 20
+# Addresses and networks that are exempt from the rate and connection limits.
 dns_server_rate_limit_exempt: "{{ groups['vault'] | map('extract', hostvars, 'vault_peer_addresses') | flatten }}"
-dns_server_begin_afresh: false  # true: create empty zones if a secondary that could have them is not reachable
+# Whether a new primary creates empty zones even if it cannot reach a secondary that may have a copy of them.
+dns_server_begin_afresh: false

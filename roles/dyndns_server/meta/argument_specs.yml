@@ -1,16 +1,16 @@
 ---
 argument_specs:
   main:
-    short_description: Installs nsupdate.info, the DynDNS server of the generic names
+    short_description: Installs nsupdate.info as the DynDNS server for the generic names
     description:
-      - Runs nsupdate.info with gunicorn and PostgreSQL behind nginx, whose configuration belongs to this role. Only C(/nic/update) is
-        available. Domains, hosts and host secrets come from the inventory; there is no web page.
-      - The jobs of nsupdate.info that flag or delete hosts do not run. The database is dumped every day.
+      - Runs nsupdate.info with gunicorn and PostgreSQL behind nginx. The role manages the configuration of nginx, and exposes only
+        C(/nic/update). There is no web UI, because domains, hosts and host secrets come from the inventory.
+      - The maintenance jobs of nsupdate.info that flag or delete hosts are not run. The database is dumped every day.
     options: &options
       dyndns_server_name:
         type: str
         required: true
-        description: Fully qualified name of the server. Its certificate must have this name.
+        description: Fully qualified domain name of the DynDNS server. The TLS certificate must be valid for this name.
       dyndns_server_certificate_file:
         type: path
         required: true
@@ -22,33 +22,33 @@ argument_specs:
       dyndns_server_port:
         type: int
         default: 443
-        description: TCP port.
+        description: TCP port on which the DynDNS server accepts HTTPS requests.
       dyndns_server_ttl:
         type: int
         default: 10
         description: >-
-          TTL of the generic names in seconds. Resolvers can send users to the old site for so long after a name has moved.
+          TTL of the generic names in seconds. After a failover, resolvers can still send users to the old site for this time.
       dyndns_server_rate_limit_exempt:
         type: list
         elements: str
         default: "{{ groups['vault'] | map('extract', hostvars, 'vault_peer_addresses') | flatten }}"
         description: >-
-          Addresses and networks without limits: the checkers. Any other address can have 50 connections at a time and send one request
-          a second.
+          Addresses and networks that are exempt from the rate and connection limits. List the failover checkers. Any other address is
+          limited to 50 simultaneous connections and one request per second.
       dyndns_server_domains:
         type: list
         elements: dict
         required: true
-        description: Zones of the generic names.
+        description: DNS zones that contain the generic names.
         options:
-          name: {type: str, required: true, description: The zone.}
-          primary: {type: str, required: true, description: IP address of the primary DNS server for the updates.}
+          name: {type: str, required: true, description: Name of the zone.}
+          primary: {type: str, required: true, description: "IP address of the primary DNS server, which receives the updates."}
           secondary:
             type: str
             default: ""
             description: >-
-              IP address of the DNS server from which the current address is read. Empty for the primary, which is always up to
-              date. EGI's service uses a secondary.
+              IP address of the DNS server that is queried for the current address of a name. If empty, the primary is queried, which is
+              always up to date. EGI's service queries a secondary.
           hosts:
             type: list
             elements: str
@@ -58,16 +58,18 @@ argument_specs:
         type: dict
         required: true
         no_log: true
-        description: Secret of the TSIG key for each zone, in base64. The key has the name of the zone.
+        description: Maps each zone to the secret of its TSIG key, in base64. The key has the same name as the zone.
       dyndns_server_secrets:
         type: dict
         required: true
         no_log: true
-        description: Host secret for each generic name.
+        description: Maps each generic name to its host secret, which is the password for updates of that name.
       dyndns_server_clear_flags:
         type: bool
         default: false
-        description: Unblock declared hosts that nsupdate.info has flagged for abuse or as not available. Otherwise they are only reported.
+        description: >-
+          Whether to unblock declared hosts that nsupdate.info has flagged for abuse or as unavailable. Otherwise the role only reports
+          them.
       dyndns_server_install_dir:
         type: path
         default: /opt/dyndns
@@ -77,11 +79,11 @@ argument_specs:
         default: >-
           {{ vault_cache_dir
              | default((lookup('ansible.builtin.env', 'XDG_CACHE_HOME') or '~/.cache' | expanduser) ~ '/egi-secrets') }}/dyndns_server
-        description: Directory on the controller for verified packages.
+        description: Directory on the controller in which verified packages are cached.
       dyndns_server_dumps:
         type: int
         default: 14
-        description: Number of daily dumps of the database to keep.
+        description: Number of daily database dumps to keep.
   preflight:
-    short_description: Validates the settings, and changes nothing
+    short_description: Validates the settings without changing anything
     options: *options

@@ -1,7 +1,7 @@
 ---
 argument_specs:
   main:
-    short_description: Surveys a running Vault, and changes nothing
+    short_description: Surveys a running Vault before its migration, without changing anything
     description:
       - The other entry points are internal steps of the playbooks C(egi.secrets.migrate.*). See docs/migration.md.
     options:
@@ -10,33 +10,41 @@ argument_specs:
         elements: str
         default: []
         description: >-
-          IP addresses or networks of the operators' controllers, as the hosts see them. Only they reach a closed service, so no user may
-          have one of them.
+          IP addresses or networks of the operators' controllers, as the hosts see them. Only these addresses can reach a service that
+          is closed for the migration, so no user may share one of them. The list is required from C(egi.secrets.migrate.prepare)
+          onwards.
       migration_until:
         type: raw
         default: ""
-        description: The day on which the old logins, policies and groups will be closed, such as C(2027-03-01). After it, the status fails.
+        description: >-
+          Date by which you will close the old auth methods, policies and groups, such as C(2027-03-01). The playbook
+          C(egi.secrets.migrate.move) requires this date. If they are still open after it, C(show_status) fails.
       migration_old_ca_file:
         type: path
-        description: On the controller, the CA of the old servers' certificates. Default is C(vault_cluster_ca_file).
+        description: PEM file on the controller with the CA certificate of the old servers. The default is C(vault_cluster_ca_file).
       migration_old_ports:
         type: list
         elements: int
-        description: TCP ports at which users reach an old host, also through a proxy. Default is 443, and the ports of the new service.
+        description: >-
+          TCP ports at which users reach an old host, directly or through a proxy. The default is 443 and the ports of the new service.
       migration_old_hosts_down:
         type: list
         elements: str
         default: []
-        description: Hosts of the group C(old_vault) that are off. The move does not close them, so nobody may unseal them again.
+        description: >-
+          Hosts of the group C(old_vault) that are switched off and will stay off. Nobody may unseal them again, because the migration
+          does not close them to users.
       migration_old_script_paths:
         type: list
         elements: str
         default: [/etc, /home, /opt, /root, /usr/local, /var/spool/cron]
-        description: Where the move searches the old hosts for a script that could move the generic names back.
+        description: Directories on the old hosts that are searched for an old cron script that could move the generic names back.
       migration_wait:
         type: int
         default: 600
-        description: Seconds that the move waits for the shares of other operators, before it opens the old service again.
+        description: Seconds that C(egi.secrets.migrate.move) waits for the shares of other operators before it reopens the old service.
       migration_snapshot_file:
         type: path
-        description: The old service's last snapshot, on the controller. Default is C(snapshots/migration.snap) beside the unseal bundle.
+        description: >-
+          File on the controller for the final snapshot of the old service. The default is C(snapshots/migration.snap) in the directory
+          of the unseal bundle.

@@ -1,42 +1,44 @@
 ---
 argument_specs:
   main:
-    short_description: Prometheus, Alertmanager and a status page on one host
+    short_description: Installs Prometheus, Alertmanager and a status page on one host
     description:
-      - For sites without a monitoring system. Others can use the alert rules in C(files/alerts) with their own Prometheus. See
-        docs/monitoring.md.
+      - Use this role if you have no monitoring system. If you already run Prometheus, load the alert rules in C(files/alerts) there
+        instead. See docs/monitoring.md.
     options: &options
       monitoring_server_address:
         type: str
         default: 127.0.0.1
         description: >-
-          IP address on which Prometheus (9090) and Alertmanager (9093) listen. They have no login, so use an SSH tunnel, or a proxy with a
-          login.
+          IP address on which Prometheus (port 9090) and Alertmanager (port 9093) listen, without authentication. Reach them through an
+          SSH tunnel or an authenticating proxy.
       monitoring_server_mail_to:
         type: str
         default: ""
-        description: Recipient of the alerts. Empty for no mail.
+        description: Email address that is notified of alerts. If empty, no email is sent.
       monitoring_server_mail_from:
         type: str
         default: "secrets-monitoring@{{ ansible_host }}"
-        description: Sender of the mail.
+        description: Sender address of the email notifications.
       monitoring_server_smtp:
         type: str
         default: localhost:25
-        description: Mail server, with its port. It must accept mail from this host without a login.
+        description: SMTP server in the form C(host:port). It must accept mail from this host without authentication.
       monitoring_server_webhook:
         type: str
         default: ""
         no_log: true
         description: >-
-          URL to which Alertmanager posts the alerts as JSON. Empty for none. If it contains a token, encrypt it with C(ansible-vault).
+          Webhook URL to which Alertmanager posts the alerts as JSON, for example at a chat or incident system. If empty, no webhook is
+          called. If the URL contains a token, encrypt it with C(ansible-vault).
       monitoring_server_heartbeat_url:
         type: str
         default: ""
         no_log: true
         description: >-
-          URL at a service such as Healthchecks or Uptime Kuma. Alertmanager posts to it each minute while it and Prometheus work, and
-          alerts can be sent. Encrypt it with C(ansible-vault).
+          Heartbeat URL at a service such as Healthchecks or Uptime Kuma, which notifies you if the monitoring itself fails.
+          Alertmanager posts to the URL every minute while Prometheus and Alertmanager work and notifications can be sent. Encrypt it
+          with C(ansible-vault).
       monitoring_server_heartbeat_proxy:
         type: str
         default: ""
@@ -45,14 +47,16 @@ argument_specs:
       monitoring_server_retention:
         type: str
         default: 90d
-        description: How long Prometheus keeps its data.
+        description: Retention time of the data in Prometheus.
       monitoring_server_interval:
         type: int
         default: 15
-        description: Seconds between two readings of the metrics. The alert rules need 30 or less.
+        description: Scrape interval of Prometheus in seconds. The alert rules require 30 or less.
       monitoring_server_rules_file:
         type: path
-        description: Alert rules on the controller. Default is C(files/alerts/secrets.yml). For other limits, use a copy of that file.
+        description: >-
+          File on the controller with the alert rules. The default is C(files/alerts/secrets.yml). To change a threshold in the rules,
+          use an edited copy of that file.
   preflight:
-    short_description: Validates the settings, and changes nothing
+    short_description: Validates the settings without changing anything
     options: *options

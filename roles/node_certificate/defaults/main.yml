@@ -1,17 +1,33 @@
-# vault_server_tls_source selects where a node gets its certificate: docs/acme.md.
+# The full descriptions of these variables are in docs/variables.md#node_certificate.
+# vault_server_tls_source selects where a node gets its certificate. See docs/acme.md.
 
-# The source `acme`
-node_certificate_acme_directory: ""  # https://…; with it, you accept the CA's terms
+# --- The source acme
+
+# URL of the CA's ACME directory, for the source acme. By setting it, you accept the CA's terms of service.
+node_certificate_acme_directory: ""
+# Contact email address for a new ACME account.
 node_certificate_acme_email: ""
-node_certificate_acme_eab_kid: ""  # external account binding
+# Key ID for external account binding (EAB), if the CA requires it.
+node_certificate_acme_eab_kid: ""
+# HMAC key for external account binding, in base64url. Encrypt it with ansible-vault.
 node_certificate_acme_eab_key: ""
-node_certificate_acme_ca_file: ""  # on the controller: CAs of the directory's URL; empty: the nodes' system CAs
-node_certificate_take_names: false  # true: a new cluster takes the generic names even from a host that answers
+# PEM file on the controller with the CA certificates for the connection to the ACME server. If empty, the nodes use their system trust
+# store.
+node_certificate_acme_ca_file: ""
+# Whether a new cluster points the generic names at itself to order its first certificates, even if another host responds at those
+# names.
+node_certificate_take_names: false
 
-# The source `node`: files of the site's own client, on the node
+# --- The source node, which uses the files of the site's own certificate client
+
+# File on the node with the certificate and its intermediate certificates, for the source node.
 node_certificate_file: ""
+# File on the node with the private key, for the source node.
 node_certificate_key_file: ""
 
-# Whether the node answers HTTP-01 on port 80. The generic names can point at any member.
+# --- Both sources
+
+# Whether the node responds to HTTP-01 challenges on port 80.
 node_certificate_http: "{{ 'acme' in groups['vault'] | map('extract', hostvars) | map(attribute='vault_server_tls_source', default='') }}"
-node_certificate_interval: 3600  # seconds between two runs of the timer
+# Seconds between two checks whether the certificate must be renewed, from 10 to 86400.
+node_certificate_interval: 3600

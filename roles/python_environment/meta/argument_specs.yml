@@ -3,14 +3,15 @@ argument_specs:
   main:
     short_description: Installs pinned Python packages into a separate environment on a host
     description:
-      - Downloads and verifies the packages on the controller, so the host needs no package index and no compiler. The
-        environment is complete when it contains the file C(complete). Used by other roles.
-      - Sets C(python_environment_home), C(python_environment_python), C(python_environment_others) and C(python_environment_check).
+      - Downloads and verifies the packages on the controller, so that the host needs neither a package index nor a compiler. A file
+        named C(complete) marks a fully installed environment. Other roles include this role.
+      - It sets the variables C(python_environment_home), C(python_environment_python), C(python_environment_others) and
+        C(python_environment_check).
     options:
       python_environment_dir:
         type: path
         required: true
-        description: Directory with one environment for each version of the packages and of Python.
+        description: Directory on the host that holds one environment for each combination of package versions and Python version.
       python_environment_requirements:
         type: path
         required: true
@@ -18,11 +19,11 @@ argument_specs:
       python_environment_older_requirements:
         type: path
         default: ""
-        description: The same for a host with Python 3.9 or 3.10. If it is empty, such a host is refused.
+        description: Requirements file for hosts with Python 3.9 or 3.10. If empty, the role fails on such a host.
       python_environment_cache_dir:
         type: path
         required: true
-        description: Directory on the controller for the archives with the verified packages.
+        description: Directory on the controller in which the archives of verified packages are cached.
       python_environment_source_packages:
         type: list
         elements: str

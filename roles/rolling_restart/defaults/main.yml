@@ -1,6 +1,10 @@
 ---
-# vault_version and vault_server_* say what the nodes should run.
+# The full descriptions of these variables are in docs/variables.md#rolling_restart.
+# vault_version and vault_server_* define the version and configuration that the nodes should run.
 
-rolling_restart_hold: 2h  # the site of the node in progress is held for this time at most
-rolling_restart_min_free: 5  # percent that must be free in each filesystem of each node
-rolling_restart_playbook: egi.secrets.operate.upgrade_cluster  # what messages tell the operator to run again
+# Maximum time for which a site is held while its node is restarted.
+rolling_restart_hold: 2h
+# Percentage of disk space that must be free in each filesystem of each node before any node is restarted.
+rolling_restart_min_free: 5
+# The playbook that messages tell the operator to run again.
+rolling_restart_playbook: egi.secrets.operate.upgrade_cluster

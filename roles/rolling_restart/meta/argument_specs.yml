@@ -1,24 +1,29 @@
 ---
 argument_specs:
   main:
-    short_description: Restart nodes one at a time, until all run what the inventory asks for
+    short_description: Restarts the nodes one at a time, until all run the version and configuration in the inventory
     description:
-      - Does what C(egi.secrets.operate.upgrade_cluster) does, for a new version, configuration or unit. Run it on the group C(vault),
-        with C(become). Needs the variables of vault_server and vault_cluster, and those of endpoint_failover if there are generic names.
-      - Standbys are restarted first, those without a generic name at their site before the others. The active node is restarted last.
+      - The role does the same as C(egi.secrets.operate.upgrade_cluster), which applies a new version, configuration or systemd unit.
+        Run it on the group C(vault) with C(become). It needs the variables of the roles C(vault_server) and C(vault_cluster), and those
+        of C(endpoint_failover) if there are generic names.
+      - The standbys are restarted first, beginning with those that no generic name points to. The active node is restarted last.
     options: &options
       rolling_restart_hold:
         type: str
         default: 2h
-        description: Maximum time for which the site of the node in progress is held, if nobody continues an interrupted run.
+        description: >-
+          Maximum time for which a site is held while its node is restarted. If a run is interrupted and nobody continues it, the hold
+          expires after this time.
       rolling_restart_min_free:
         type: float
         default: 5
-        description: Percent that must be free in each filesystem of each node before any node is restarted.
+        description: Percentage of disk space that must be free in each filesystem of each node before any node is restarted.
       rolling_restart_playbook:
         type: str
         default: egi.secrets.operate.upgrade_cluster
-        description: The playbook that messages tell the operator to run again. Set by C(egi.secrets.operate.update_hosts).
+        description: >-
+          The playbook that messages tell the operator to run again. The playbook C(egi.secrets.operate.update_hosts) sets this
+          variable.
   preflight:
-    short_description: Check members, versions and free disk space
+    short_description: Checks the members, their versions and their free disk space
     options: *options

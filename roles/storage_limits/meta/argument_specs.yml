@@ -1,37 +1,44 @@
 ---
 argument_specs:
   main:
-    short_description: Keep users' data and the audit log from filling the disks of the nodes
-    description: The role C(backup) calls this, because its program does the work.
+    short_description: Enforces storage quotas and limits the audit log, so that the disks of the nodes do not fill up
+    description: >-
+      Commands and alerts call a storage quota a budget. The role C(backup) includes this role, because the backup program enforces the
+      limits. See docs/budgets.md.
     options:
       storage_limits_person:
         type: int
         default: 100
-        description: MB that one person may store in their folder. They may send as much a day to lockers, and wrap as much.
+        description: >-
+          Storage quota in MB for the folder of each user. A user may also write this amount per day to lockers, and create this amount
+          per day of wrapped responses.
       storage_limits_vo:
         type: int
         default: 500
-        description: MB that one VO may store.
+        description: Storage quota in MB for the folder of each VO.
       storage_limits_exceptions:
         type: dict
         default: {}
-        description: Individual budgets in MB, by folder. A folder is C(users/<subject>) or C(vos/<name>).
+        description: Maps a folder (C(users/<subject>) or C(vos/<name>)) to an individual storage quota in MB.
       storage_limits_hourly:
         type: int
         default: 1000
         description: >-
-          MB that the writes of one person to one folder may count in an hour, and a quarter of what they may count in a day.
-          It grows with the budget of the person or the folder.
+          Limit in MB per hour for the writes of one user to one folder. The daily limit is four times as much. A write counts as six
+          times its size, up to 1 MB, so the default allows about 160 MB per hour. The limit grows with the storage quota of the user or
+          the folder.
       storage_limits_reserve:
         type: int
         default: 2000
         description: >-
-          MB of free space in the filesystem of Raft, below which the writes of all users stop. At most a third of the filesystem.
+          Free disk space in MB that is reserved in the filesystem of the Raft data. If less is free, the writes of all users are
+          blocked. At most a third of the filesystem is reserved.
       storage_limits_audit:
         type: int
         default: 10000
-        description: MB that the audit files of a node may take. Above it, files are deleted before their time.
+        description: >-
+          Disk space in MB that all audit files of a node may use. Above this limit, files are deleted before their retention time ends.
       storage_limits_interval:
         type: int
         default: 15
-        description: Seconds between two checks, from 1 to 300.
+        description: Seconds between two checks of the limits, from 1 to 300.

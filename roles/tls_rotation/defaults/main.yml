@@ -1,4 +1,7 @@
 ---
-# The certificates themselves are in the inventory: vault_server_tls_*.
+# The full descriptions of these variables are in docs/variables.md#tls_rotation.
+# The variables vault_server_tls_* in the inventory select the certificates.
 
-tls_rotation_older: false  # true: also install certificates that are older than the served ones. For one run, with -e
+# Whether to install a certificate even if it is older than the one that the node serves. Set this for one run only, with -e
+# tls_rotation_older=true.
+tls_rotation_older: false

@@ -3,93 +3,98 @@ argument_specs:
   main:
     short_description: Initialises the Raft cluster, joins and unseals its members, and verifies them
     description:
-      - Initialises the cluster with the operators' PGP keys, writes the unseal bundle to the controller and every node, submits
-        the shares that the operator's keyrings can decrypt, and verifies that all members are healthy voters.
-      - If shares are missing, the run ends normally and says who must run the playbook next.
+      - Initialises the cluster with the operators' PGP keys, and writes the unseal bundle to the controller and to every node. The role
+        then submits the unseal key shares that the operator's keyrings can decrypt, and verifies that all members are healthy voters.
+      - If more shares are needed, the run ends without an error and says who must run the playbook next.
     options: &cluster_options
       vault_cluster_name:
         type: str
         required: true
-        description: Name of the cluster, in the unseal bundle and in the server's status.
+        description: Name of the cluster, which appears in the unseal bundle and in the server's status.
       vault_cluster_hosts:
         type: list
         elements: str
-        description: "Inventory names of the members. While members are replaced: the hosts of the present step. Default: the group vault."
+        description: >-
+          Inventory names of the cluster members. The default is the group C(vault). While members are being replaced, the list contains
+          the hosts of the current step.
       vault_cluster_ca_file:
         type: path
         required: true
-        description: On the controller, the file with the CA of the nodes' certificates.
+        description: PEM file on the controller with the CA certificate of the nodes.
       vault_cluster_bundle_file:
         type: path
         required: true
-        description: On the controller, the file for the unseal bundle. It contains only PGP ciphertext.
+        description: Path of the unseal bundle on the controller. All secrets in the bundle are encrypted with PGP.
       vault_cluster_operators:
         type: list
         elements: dict
         required: true
-        description: The share-holders.
+        description: The operators who hold unseal key shares (the share-holders).
         options:
           name:
             type: str
             required: true
-            description: Name in messages and in the unseal bundle.
+            description: Name that identifies the operator in messages and in the unseal bundle.
           pgp_key_file:
             type: path
             required: true
-            description: On the controller, the file with the operator's PGP public key.
+            description: File on the controller with the operator's PGP public key.
           shares:
             type: int
             default: 1
-            description: Number of shares of this operator.
+            description: Number of shares that this operator holds.
       vault_cluster_threshold:
         type: int
         default: 2
-        description: Number of shares that unseal a node.
+        description: Number of shares that are required to unseal a node.
       vault_cluster_root_token_operator:
         type: str
         required: true
-        description: The operator to whom the first root token is encrypted.
+        description: Name of the operator to whose PGP key the first root token is encrypted.
       vault_cluster_gnupg_homes:
         type: list
         elements: str
         default: [""]
         description: >-
-          GnuPG homes with the operators' secret keys. An empty string is that of the current user, with its agent and smart card.
-          Add more to use the keys of several operators on one controller.
+          GnuPG home directories that contain the operators' secret keys. An empty string selects the current user's directory
+          (C(GNUPGHOME)), with its agent and smart card. Add more directories to use the keys of several operators on one controller.
       vault_cluster_key_min_days:
         type: int
         default: 90
-        description: Days that an operator's PGP key must stay valid.
+        description: Minimum number of days for which an operator's PGP key must still be valid.
       vault_cluster_max_clock_offset:
         type: float
         default: 1.0
-        description: Seconds that the clocks of two members may differ.
+        description: Maximum difference in seconds between the clocks of two members.
       vault_cluster_ignore_clocks:
         type: bool
         default: false
         description: >-
-          Also unseal a node whose clock is more than an hour ahead of all others. Give it with C(-e) for one run. In the inventory, it
-          applies to auto-unseal too.
+          Whether to unseal a node even if its clock is more than an hour ahead of all others. Set this for one run only, with C(-e). If
+          you set it in the inventory, it also applies to auto-unseal.
       vault_cluster_request_timeout:
         type: float
         default: 5.0
-        description: Seconds to wait for the answer to a request to a node.
+        description: Seconds to wait for a node to respond to a request.
       vault_cluster_join_timeout:
         type: int
         default: 300
-        description: Seconds to wait until a node has joined the cluster.
+        description: Seconds to wait for a node to join the cluster. A busy host can need all of this time.
       vault_cluster_voter_timeout:
         type: int
         default: 300
         description: >-
-          Seconds to wait until every member is a voter. Autopilot needs ten. For a member that does not serve, at most a minute.
+          Seconds to wait until every member is a voter. Autopilot needs ten seconds to promote a member. If a member does not serve
+          requests, the wait is limited to one minute.
       vault_cluster_tolerance:
         type: int
         default: 1
-        description: Members that the cluster must be able to lose before a node is restarted. With 0, a restart can stop the service.
+        description: >-
+          Failure tolerance that is required before a node is restarted: the number of members that the cluster must be able to lose. If
+          0, a restart can cause an outage.
   preflight:
     short_description: Checks the operators, their PGP keys, the threshold and the files on the controller
-    description: Changes nothing, and needs no running node.
+    description: It changes nothing, and does not need a running node.
     options: *cluster_options
   unseal:
     short_description: Submits the operator's shares to sealed nodes, and verifies the members
@@ -100,33 +105,35 @@ argument_specs:
     description: Used by C(egi.secrets.operate.revoke_root).
     options: *cluster_options
   start-root-attempt:
-    short_description: Starts or continues an attempt to make a root token from a threshold of shares
+    short_description: Starts or continues the generation of a root token from a threshold of shares
     description:
-      - Used by C(egi.secrets.operate.generate_root). Works through the Unix socket of the active node.
-      - If shares are missing, the run ends normally and says who must run the playbook next.
+      - Used by C(egi.secrets.operate.generate_root). It connects to the Unix socket of the active node.
+      - If more shares are needed, the run ends without an error and says who must run the playbook next.
     options: &root_options
       <<: *cluster_options
       vault_cluster_root_for:
         type: str
         default: ""
-        description: The operator who gets a root token made from shares. They must have a share, and submit it last.
+        description: >-
+          Name of the operator who receives the generated root token. This operator must hold a share, and must submit it last.
       vault_cluster_root_token_ttl:
         type: int
         default: 1800
-        description: Seconds until a root token made from shares expires.
+        description: Lifetime of a generated root token in seconds.
       vault_cluster_root_token_file:
         type: path
-        description: "On the controller, the file for the encrypted root token. Default: root-token.asc beside the unseal bundle."
+        description: >-
+          File on the controller for the encrypted root token. The default is C(root-token.asc) in the directory of the unseal bundle.
   discard-root:
-    short_description: Cancels an attempt to make a root token, and removes the records of a revoked one
+    short_description: Cancels the generation of a root token, and removes the records of a revoked root token
     description: Used by C(egi.secrets.operate.discard_root).
     options: *root_options
   compare-bundles:
     short_description: Copies the newest unseal bundle to the controller and to every node
     options: *cluster_options
   lock:
-    short_description: Takes or renews the lock that a run has while it changes the service
-    description: Fails if another run has the lock, or has taken it since. The message says who that is.
+    short_description: Acquires or renews the lock that a run holds while it changes the service
+    description: It fails if another run holds the lock, or has acquired it in the meantime. The error message identifies that run.
     options:
       vault_cluster_lock_lease:
         type: int
@@ -136,23 +143,24 @@ argument_specs:
         type: bool
         default: true
         description: >-
-          Whether to fail if the lock cannot be taken because there is no login or no active node. A lock of another run is always
-          an error.
+          Whether to fail if the lock cannot be acquired because the operator is not logged in or no node is active. If another run
+          holds the lock, the run always fails.
       vault_cluster_lock_take_over:
         type: str
         description: >-
-          Label of another run's lock, from the message about it, to take that lock because the run is dead. Default: C(-e take_over=…).
+          Label of a lock to take over from a run that has died. The error message about the lock shows the label. The default is the
+          value of C(-e take_over=…).
   require-all-members:
-    short_description: Fails if a member is missing. Also validates the variables of the following steps
+    short_description: Fails if a member is missing, and validates the variables of the following steps
     options: *cluster_options
   status:
-    short_description: Reads clocks and lock, and combines them with the results of the other tasks of show-status
+    short_description: Reads the clocks and the lock, and combines them with the other results of C(show_status)
     options:
       vault_cluster_status_file:
         type: path
         description: >-
-          On the controller, the file that show-status writes with C(-e output=json). Default: C(-e output_file=…), or
-          status.json beside the unseal bundle.
+          File on the controller that C(show_status) writes with C(-e output=json). The default is the value of C(-e output_file=…), or
+          else C(status.json) in the directory of the unseal bundle.
   rekey-step:
     short_description: Runs one step of a rekey with the operator's shares
     description: Used by C(egi.secrets.operate.rekey). The options of C(main) apply here too.
@@ -160,13 +168,14 @@ argument_specs:
       vault_cluster_rekey_anew:
         type: bool
         default: false
-        description: Whether to make new shares even if operators, keys and threshold match the inventory.
+        description: >-
+          Whether a rekey generates new shares even if the operators, their keys and the threshold already match the inventory.
       vault_cluster_rekey_backup:
         type: bool
         default: true
         description: Whether a rekey requires a new verified backup, if the nodes take backups.
   rotate-encryption-key:
-    short_description: Encrypts new data with a new key
+    short_description: Rotates the encryption key, so that new data is encrypted with a new key
     description: Used by C(egi.secrets.operate.rotate_encryption_key).
   snapshot:
     short_description: Stores a snapshot on the controller, and tests it by restoring it to a temporary server there
@@ -174,12 +183,12 @@ argument_specs:
       vault_cluster_proof_binary:
         type: path
         required: true
-        description: "On the controller, the server's binary that restores a snapshot as a test."
-      vault_cluster_snapshot_label: {type: str, required: true, description: First part of a snapshot's file name.}
+        description: Server binary on the controller that is used for the test restore of a snapshot.
+      vault_cluster_snapshot_label: {type: str, required: true, description: Prefix of the snapshot's file name.}
       vault_cluster_snapshot_dir:
         type: path
-        description: "On the controller, the directory for snapshots. Default: snapshots/ beside the unseal bundle."
+        description: Directory for snapshots on the controller. The default is C(snapshots/) in the directory of the unseal bundle.
       vault_cluster_snapshots_kept:
         type: int
         default: 10
-        description: Number of snapshots of each label that are kept.
+        description: Number of snapshots to keep for each label.

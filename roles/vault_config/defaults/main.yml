@@ -1,60 +1,116 @@
 ---
-# Logins and rights. Types: docs/variables.md. Policies: files/policies/.
+# The full descriptions of these variables are in docs/variables.md#vault_config.
+# The policies are in files/policies/.
 
-# EGI Check-in.
-vault_config_issuer: ""  # https://…; empty: nobody can log in, and nothing is configured
-vault_config_issuer_ca_file: ""  # on the controller: CA of the issuer's certificate; empty: the CAs of the nodes' operating system
-vault_config_client_ids: []  # clients whose access tokens are accepted on the command line
-vault_config_operator_client_ids: []  # the same for the roles of operators; empty: all of vault_config_client_ids, and the status warns
-vault_config_audiences: []  # accepted audiences (claim aud), for tokens that have this claim
-vault_config_subjects: "*@egi.eu"  # pattern of the subjects, or a list of patterns; a subject is the name of the user's folder
-vault_config_client_claim: azp  # claim with the client; client_id at INDIGO IAM (docs/other-providers.md)
-vault_config_user_claim: sub  # claim with the subject; it cannot be changed on a running service
+# --- EGI Check-in
+
+# OIDC issuer URL (https) of the identity provider. If empty, nothing is configured and nobody can log in.
+vault_config_issuer: ""
+# PEM file on the controller with the CA certificate of the issuer. If empty, the nodes use their system trust store.
+vault_config_issuer_ca_file: ""
+# OIDC clients whose access tokens are accepted for command-line logins.
+vault_config_client_ids: []
+# OIDC clients whose access tokens are accepted for the operators' roles, such as [oidc-agent]. Do not list a portal, because whoever
+# runs a listed client can act as any operator who signs in to it. If empty, all clients in vault_config_client_ids are accepted, and
+# the status shows a warning.
+vault_config_operator_client_ids: []
+# Accepted audiences (claim aud), for tokens that have this claim.
+vault_config_audiences: []
+# Glob pattern, or list of patterns, that a user's subject must match.
+vault_config_subjects: "*@egi.eu"
+# Claim of an access token that identifies its OIDC client.
+vault_config_client_claim: azp
+# Claim that contains the user's subject. You cannot change it on a running service, because the users' folders are named after it.
+vault_config_user_claim: sub
+# Signature algorithms that are accepted for tokens of the identity provider.
 vault_config_signing_algorithms: [RS256]
-vault_config_claim: entitlements  # claim with the user's entitlements; its older name is eduperson_entitlement
-vault_config_web_client_id: ""  # the service's client at Check-in; empty: no login on the web page, and none with a device code
+# Claim that contains the user's entitlements.
+vault_config_claim: entitlements
+# OIDC client ID of this service, which is used for logins to the web UI and for logins with a device code. If empty, neither kind of
+# login is available.
+vault_config_web_client_id: ""
+# Client secret of vault_config_web_client_id.
 vault_config_web_client_secret: ""
+# Scopes that the web client requests.
 vault_config_web_scopes: >-
   {{ ['openid', 'eduperson_entitlement' if vault_config_claim == 'eduperson_entitlement' else 'entitlements']
      + ([] if vault_config_user_claim == 'sub' else [vault_config_user_claim]) }}
+# Allowed redirect URIs of the web UI.
 vault_config_web_redirect_uris: "{{ groups['vault'] | map('extract', hostvars) | egi.secrets.web_redirect_uris }}"
 
-# Users and services.
-vault_config_operators: []  # name, subject
-vault_config_vos: []  # name, entitlement, members (write or read), writers (entitlements)
-vault_config_portals: []  # name, client_id: programs that log in with a person's access token (docs/runbooks/programs.md)
-vault_config_service_accounts: []  # name, client_id, subject, vos: programs that log in with their own access token
-vault_config_plain_subjects: false  # you know that no subject has /, * or + (docs/other-providers.md)
-vault_config_older_folders: false  # users also have secrets/<subject>/, and the role demo (docs/migration.md)
-vault_config_services: "{{ __vault_config_default_services }}"  # backup, monitoring and checker, from the nodes' addresses only
-vault_config_orchestrators: []  # name, secrets, addresses (docs/orchestrators.md)
+# --- Users and services
 
-# The job of GitHub Actions that prints the plan of a pull request: docs/runbooks/pull-request.md.
-vault_config_review_repository_id: ""  # the number of the inventory's repository; empty: the job has no login
+# Users who can log in with the operators' roles.
+vault_config_operators: []
+# Virtual organisations (VOs) whose members share a folder of secrets.
+vault_config_vos: []
+# Portals, which are programs that log in with a user's access token.
+vault_config_portals: []
+# Service accounts, which are programs that log in with their own access token.
+vault_config_service_accounts: []
+# Confirms that the identity provider never issues a subject that contains /, * or +.
+vault_config_plain_subjects: false
+# Whether users also get the folder secrets/<subject>/ and the role demo, which fedcloudclient 1.3.1 and earlier use.
+vault_config_older_folders: false
+# Services that log in with AppRole.
+vault_config_services: "{{ __vault_config_default_services }}"
+# Orchestrators, which are services that start VMs or containers.
+vault_config_orchestrators: []
+
+# --- The GitHub Actions job that prints the plan of a pull request (docs/runbooks/pull-request.md)
+
+# Numeric ID of the GitHub repository whose jobs may read the configuration, normally the repository of your inventory. If empty, no job
+# can log in.
+vault_config_review_repository_id: ""
+# Issuer of the ID tokens for the jobs that review pull requests.
 vault_config_review_issuer: https://token.actions.githubusercontent.com
-vault_config_review_issuer_ca_file: ""  # on the controller; empty: the CAs of the nodes' operating system
+# PEM file on the controller with the CA certificate of vault_config_review_issuer. If empty, the nodes use their system trust store.
+vault_config_review_issuer_ca_file: ""
 
-# Additional objects. Those of the service itself are in vars/.
+# --- Additional objects. The built-in objects of the service are defined in vars/
+
+# Additional secrets engines, with the keys path, type, description, options and tune.
 vault_config_mounts: []
+# Additional auth methods, with the keys path, type, description, tune, settings and secret_settings.
 vault_config_auth_methods: []
+# Additional policies, with the keys name, file (relative to vault_config_policy_dir) and variables.
 vault_config_policies: []
+# Additional roles of auth methods, with the keys auth, name and settings.
 vault_config_roles: []
+# Additional rate limit quotas, with the keys name and settings.
 vault_config_quotas: []
-vault_config_remove: []  # objects with users' data or logins to remove for good: mount:<path>, auth:<path>, vo:<name>
-vault_config_accepted_grants: []  # rights outside the inventory that show_drift does not report, such as entity:<id>
-vault_config_accept_mount: ""  # with -e: accessor of a new mount that replaces a deleted one (docs/runbooks/lost-mount.md)
-vault_config_lock_out_all_vos: false  # true for one run, with -e: allow a plan that removes a login of each VO
+# Objects with users' data or logins to delete permanently, written as mount:<path>, auth:<path> or vo:<name>.
+vault_config_remove: []
+# Objects outside the inventory that grant permissions, and that show_drift and show_status should not report.
+vault_config_accepted_grants: []
+# Accessor of a new mount that you accept as the replacement for a deleted mount, which clears the alarm. Set this for one run only,
+# with -e.
+vault_config_accept_mount: ""
+# Whether to allow a plan in which every VO loses one of its ways to log in. Set this for one run only, with -e.
+vault_config_lock_out_all_vos: false
 
-# Lifetimes and limits.
-vault_config_login_ttl: 1h  # a login, unless it is renewed
-vault_config_locker_max_ttl: 768h  # a user's login can be renewed for so long, and its lockers live for so long
-vault_config_vo_max_ttl: 24h  # the same for a login with the role of a VO, also after its user has left the VO
-vault_config_web_max_ttl: 12h  # the same for a login on the web page
+# --- Token lifetimes and rate limits
+
+# Lifetime (TTL) of a user's token, unless the token is renewed.
+vault_config_login_ttl: 1h
+# Maximum lifetime of a user's token, including renewals.
+vault_config_locker_max_ttl: 768h
+# Maximum lifetime of a token with the role of a VO.
+vault_config_vo_max_ttl: 24h
+# Maximum lifetime of a token from a login to the web UI.
+vault_config_web_max_ttl: 12h
+# Lifetime of a token with the role operator, which operators use for daily work.
 vault_config_operator_ttl: 8h
+# Lifetime of a token with the role configurator.
 vault_config_configurator_ttl: 20m
-vault_config_secrets_lease_ttl: 5m  # `bao agent` reads a secret again within this time. The secret does not expire
-vault_config_login_rate: 20  # logins a second for each client address on each node
-vault_config_request_rate: 200  # requests a second for secrets, and as many for lockers, for each client address on each node
+# Time within which bao agent and similar tools read a secret again.
+vault_config_secrets_lease_ttl: 5m
+# Rate limit in logins per second, for each client address on each node.
+vault_config_login_rate: 20
+# Rate limit in requests per second, for each client address on each node.
+vault_config_request_rate: 200
 
-vault_config_policy_dir: "{{ role_path }}/../../files/policies"  # on the controller; the collection has the other files
-vault_config_concurrency: 32  # parallel requests
+# Directory on the controller with your own policy files.
+vault_config_policy_dir: "{{ role_path }}/../../files/policies"
+# Number of requests that the role sends to the server in parallel.
+vault_config_concurrency: 32
