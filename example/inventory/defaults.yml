@@ -1,2 +1,2 @@
-# Keep this file. It gives defaults to the names, addresses and files of the service: docs/variables.md.
+# Keep this file. It provides the defaults for the names, addresses and files of the service. See docs/variables.md.
 plugin: egi.secrets.defaults

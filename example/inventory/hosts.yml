@@ -1,12 +1,13 @@
-# The members of the cluster, one at each site. The site of vault-infn is infn, and its DNS name is vault-infn.<service_zone>.
+# The members of the cluster, one at each site. For example, vault-infn is at the site infn, and has the DNS name
+# vault-infn.<service_zone>.
 vault:
   hosts:
     vault-iisas:
     vault-infn:
     vault-ifca:
-# Hosts that are not members. To remove a site, move its host here, so that its server can be stopped.
+# Hosts that are not members. To remove a site, move its host here, so that the playbook can stop its server.
 spare:
-# Hosts that only store backups. The members store those of the others in any case.
+# Optional hosts that only store backups. The members always store each other's backups.
 backup:
-# A host for Prometheus and its alerts, if you have no monitoring system: docs/monitoring.md.
+# An optional host for Prometheus and Alertmanager, if you have no monitoring system. See docs/monitoring.md.
 monitoring:

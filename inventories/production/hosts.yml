@@ -1,15 +1,15 @@
-# The three sites of the production service. Settings of a site are in host_vars/, common ones in group_vars/.
+# The three sites of the production service. Put the settings of one site into host_vars/, and shared settings into group_vars/.
 all:
   children:
-    # Members of this group are the members of the Raft cluster.
+    # The hosts of this group are the members of the Raft cluster.
     vault:
       hosts:
         vault-iisas:
         vault-infn:
         vault-ifca:
-    # Hosts that are not members. To remove a site, move its host here, so that its server can be stopped.
+    # Hosts that are not members. To remove a site, move its host here, so that the playbook can stop its server.
     spare:
-    # Hosts that only store backups. The members store those of the others in any case.
+    # Optional hosts that only store backups. The members always store each other's backups.
     backup:
-    # A host for Prometheus and its alerts, if you have no monitoring system: docs/monitoring.md.
+    # An optional host for Prometheus and Alertmanager, if you have no monitoring system. See docs/monitoring.md.
     monitoring:

@@ -1,9 +1,13 @@
-# Applies changes of logins, policies, VOs and quotas through the API. Runbook: docs/runbooks/pull-request.md
+# Applies changes to auth methods, policies, VOs and rate limits through the API.
+# Runbook: docs/runbooks/pull-request.md
 #
-# What it needs  an operator's access token in OIDC_ACCESS_TOKEN. The password of ansible-vault only for logins with a secret.
-#                SSH and sudo only for the backup after a login was removed: without them, it warns. -e new_backup=false skips it
-# What it refuses  an invalid inventory; a change that locks operators out; to run during the move from an old Vault
-# When it stops halfway  run it again
+# Requirements    You need an operator's access token in OIDC_ACCESS_TOKEN. The ansible-vault password is needed only for auth methods
+#                 that have a secret. SSH and sudo are needed only for the backup that follows the removal of a login. Without them,
+#                 the playbook prints a warning.
+# Options         -e new_backup=false skips that backup.
+# Safety checks   The playbook rejects an invalid inventory, and any change that would lock the operators out. It does not run during
+#                 the migration from an old Vault.
+# If interrupted  Run the playbook again.
 ---
 - name: Apply the changes of the configuration
   hosts: "{{ lookup('egi.secrets.hosts', 'vault') }}"

@@ -1,17 +1,19 @@
-# Answers questions from the audit logs of all nodes. Runbook: docs/runbooks/ask-audit.md
+# Searches the audit logs of all nodes.
+# Runbook: docs/runbooks/ask-audit.md
 #
-# What it does   searches the audit file and its rotated files on each node, and prints a summary, the period that the files cover, and
-#                the newest lines. It shows no secrets and changes nothing
-# What it needs  SSH to the nodes, and one of these questions:
-#                -e path=<path>              who used this path, or a path below it; -e changes=true leaves out reads,
-#                                            -e refused=true shows only requests that failed
-#                -e person=<subject or name> what this person did; -e rotate=true lists each secret that they have read or written
-#                -e policy=<name>            who changed this policy
-#                -e tokens=true              lockers and wrapped answers that were opened twice, late or never
-#                -e since=2026-12-01 -e before=2026-12-02T12:00, in UTC; otherwise the last 24 hours
-#                -e lines=200 shows more than the newest 15 lines, and -e page=2 those before them
-# What it refuses  no question, or an invalid time. A node that cannot be reached is named, and is no error.
-#                A log that cannot be understood is an error
+# What it does    It searches the current and the rotated audit files on each node, and prints a summary, the period that the files
+#                 cover, and the newest matching entries. It shows no secrets and changes nothing.
+# Requirements    You need SSH access to the nodes, and one of the first four options.
+# Options         -e path=<path> shows who accessed this path or a path below it. Add -e changes=true to omit reads, or
+#                 -e refused=true to show only failed requests.
+#                 -e person=<subject or name> shows what this user did. Add -e rotate=true to list each secret that the user has read
+#                 or written.
+#                 -e policy=<name> shows who changed this policy.
+#                 -e tokens=true shows lockers and wrapped responses that were opened twice, too late or never.
+#                 -e since=2026-12-01 -e before=2026-12-02T12:00 set the period, in UTC. The default is the last 24 hours.
+#                 -e lines=200 shows more than the newest 15 entries, and -e page=2 shows the entries before them.
+# Safety checks   The run fails if the query is missing, a time is invalid, or a log cannot be parsed. An unreachable node is
+#                 reported, but is not an error.
 ---
 - name: Ask the audit logs
   hosts: "{{ lookup('egi.secrets.hosts', 'vault') }}"

@@ -1,13 +1,17 @@
-# Blocks a person whose account, laptop or VM was stolen. Runbook: docs/runbooks/block-user.md
+# Blocks a user whose account, laptop or VM was compromised.
+# Runbook: docs/runbooks/block-user.md
 #
-# What it does     closes every login of the person; ends their tokens and lockers for good; verifies both; names wrapped answers that
-#                  are still open. Their secrets stay. Then blocks them and their hosts in the Dynamic DNS for users, if there is one.
-#                  Last, takes a backup that has the block, unless you add -e new_backup=false
-# What it needs    -e person=<subject at Check-in>; -e why='…' for the status; an operator's access token in OIDC_ACCESS_TOKEN.
-#                  SSH and sudo on the host of the Dynamic DNS. Without them, the cluster has the block, and the run fails.
-#                  Without SSH and sudo on the nodes, the run only warns that no backup was taken
-# What it refuses  your own login; a person that is not one subject
-# If interrupted   run it again
+# What it does    It disables all logins of the user, permanently revokes their tokens and lockers, and verifies both. It lists
+#                 wrapped responses that can still be unwrapped. The user's secrets are kept. If you run the Dynamic DNS for users, it
+#                 then blocks the user and their hosts there. Finally, it takes a backup that includes the block.
+# Requirements    You need an operator's access token in OIDC_ACCESS_TOKEN. Without SSH and sudo on the Dynamic DNS host, the user is
+#                 blocked in the cluster, but the run fails. Without SSH and sudo on the nodes, the run only warns that no backup was
+#                 taken.
+# Options         -e person=<subject at Check-in> selects the user (required).
+#                 -e why='…' gives a reason, which the status shows.
+#                 -e new_backup=false skips the backup.
+# Safety checks   You cannot block yourself. The value of person must identify exactly one subject.
+# If interrupted  Run the playbook again.
 ---
 - name: Block a person
   hosts: "{{ lookup('egi.secrets.hosts', 'vault') }}"

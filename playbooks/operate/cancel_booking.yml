@@ -1,9 +1,11 @@
-# Cancels a booked downtime. Runbook: docs/runbooks/book-downtime.md
+# Cancels a booked downtime.
+# Runbook: docs/runbooks/book-downtime.md
 #
-# What it does   removes the booking, also one that has started; names stay where they are
-# What it needs  -e site=<site>; -e start=<time> if the site has several bookings; an operator's access token in OIDC_ACCESS_TOKEN,
-#                or a VAULT_TOKEN
-# When it stops halfway  egi.secrets.operate.show_status lists the bookings
+# What it does    It removes the booking, even if the downtime has already started. It does not move any generic name.
+# Requirements    You need an operator's access token in OIDC_ACCESS_TOKEN or a token in VAULT_TOKEN.
+# Options         -e site=<site> selects the site (required).
+#                 -e start=<time> selects the booking if the site has several.
+# If interrupted  Run egi.secrets.operate.show_status to see whether the booking still exists.
 ---
 - name: Cancel a booked downtime
   hosts: "{{ lookup('egi.secrets.hosts', 'vault') }}"

@@ -1,11 +1,12 @@
-# Revokes the root token that generate-root.yml made, or cancels an attempt. Runbook: docs/runbooks/discard-root.md
+# Revokes the root token that generate_root created, or cancels an unfinished attempt to generate one.
+# Runbook: docs/runbooks/discard-root.md
 #
-# What it does   decrypts the token in memory, revokes it, and verifies that the server refuses it; cancels the attempt in progress, no
-#                matter who started it; removes the records on the nodes and the file on the controller
-# What it needs  the PGP key of the token's operator, on the controller that has the token; SSH to the nodes. No key to cancel an
-#                attempt
-# What it refuses  to remove the record of a token that is still valid
-# When it stops halfway  run it again
+# What it does    It decrypts the token in memory, revokes it, and verifies that the server rejects it. It cancels any attempt in
+#                 progress, whoever started it. It then removes the records on the nodes and the token file on the controller.
+# Requirements    You need SSH access to the nodes. To revoke a token, run the playbook on the controller that has the token, with the
+#                 PGP key of the operator who received it. Cancelling an attempt needs no key.
+# Safety checks   The record of a token is not removed while the token is still valid.
+# If interrupted  Run the playbook again.
 ---
 - name: Revoke the root token
   hosts: "{{ lookup('egi.secrets.hosts', 'vault') }}"

@@ -1,13 +1,16 @@
-# Drains a site before maintenance. Runbook: docs/runbooks/drain-site.md
+# Drains a site before maintenance.
+# Runbook: docs/runbooks/drain-site.md
 #
-# What it does   holds the site, so that no name is moved there; waits until the names have left it and their TTL has passed; steps
-#                down if the site's node is active; reports that the site can be stopped
-#                With -e start=<time>, it only books that, and the checkers do it: docs/runbooks/book-downtime.md
-# What it needs  -e site=<site>; -e for=2h (30m, 1d …), otherwise it is held until it is released; -e why='…' for other operators;
-#                an operator's access token in OIDC_ACCESS_TOKEN, or a VAULT_TOKEN
-# What it refuses  to leave a name without a site that serves, or the cluster without a quorum; to replace another operator's hold
-#                  to run without a DynDNS service; to meet the booked downtime of another site
-# When it stops halfway  run it again; this never shortens the hold
+# What it does    It holds the site, so that no generic name is moved there, and waits until the names have moved away and their TTL
+#                 has passed. If the site's node is active, the node steps down. The playbook then reports that you can stop the site.
+# Requirements    You need an operator's access token in OIDC_ACCESS_TOKEN or a token in VAULT_TOKEN, and a DynDNS service.
+# Options         -e site=<site> selects the site (required).
+#                 -e for=2h (or 30m, 1d …) limits the hold. Otherwise the site is held until you release it.
+#                 -e why='…' gives a reason for other operators.
+#                 -e start=<time> only books a downtime, for which the checkers drain the site. See docs/runbooks/book-downtime.md.
+# Safety checks   The run fails if a generic name would have no working site, or the cluster would lose its quorum. It also fails if
+#                 another operator holds the site, or the hold would overlap a booked downtime of another site.
+# If interrupted  Run the playbook again. This never shortens the hold.
 ---
 - name: Drain a site
   hosts: "{{ lookup('egi.secrets.hosts', 'vault') }}"

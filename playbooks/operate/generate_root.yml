@@ -1,13 +1,16 @@
-# Makes a root token from a threshold of shares, if nobody can log in. Runbook: docs/runbooks/generate-root.md
+# Generates a root token from a threshold of unseal key shares, for an emergency in which nobody can log in.
+# Runbook: docs/runbooks/generate-root.md
 #
-# What it does   starts an attempt on the active node's Unix socket, or continues the one that a playbook started; submits the shares
-#                that you can decrypt; says how many are missing, and who has them. After the last share, replaces the token by one
-#                that expires, encrypted to its operator, and revokes the first one
-# What it needs  -e operator=<who gets the token>, the same for all operators; your PGP key (GNUPGHOME, agent, smart card); SSH to
-#                the nodes. The operator who gets the token runs it last
-# What it refuses  an operator without a share; a second token while one is valid. It cancels and reports an attempt that no playbook
-#                started, and sends no share to it
-# When it stops halfway  run it again. It revokes tokens that a killed run left. When you have finished: discard-root.yml
+# What it does    It starts an attempt through the Unix socket of the active node, or continues the attempt that a playbook started.
+#                 It submits the shares that you can decrypt, and says how many are missing and who holds them. After the last share,
+#                 it creates an expiring root token, encrypts it to its operator, and revokes the non-expiring one. When you no longer
+#                 need the token, run egi.secrets.operate.discard_root.
+# Requirements    You need your PGP key (GNUPGHOME, agent or smart card) and SSH access to the nodes. The operator who receives the
+#                 token must run the playbook last.
+# Options         -e operator=<name> says who receives the token (required). All operators must give the same name.
+# Safety checks   That operator must hold a share. No second token is generated while one is valid. An attempt that was not started by
+#                 a playbook receives no share: it is cancelled and reported.
+# If interrupted  Run the playbook again. It revokes any token that the interrupted run left behind.
 ---
 - name: Make a root token from shares
   hosts: "{{ lookup('egi.secrets.hosts', 'vault') }}"

@@ -1,11 +1,13 @@
-# Moves the generic names to a site. Runbook: docs/runbooks/move-endpoint.md
+# Moves the generic names to a site.
+# Runbook: docs/runbooks/move-endpoint.md
 #
-# What it does   asks a checker to move each name that has the site among its candidates, with the same checks as an automatic
-#                failover; waits until every DNS server has the new address; sends a request to each name
-# What it needs  -e to=<site>, and -e name=<name> to move only one name; SSH to the nodes; no token and no key
-# What it refuses  a site that is not a candidate, does not serve, or is held
-#                  to run without a DynDNS service
-# When it stops halfway  run it again
+# What it does    It makes a failover checker move each name that has the site among its candidates, with the same checks as in an
+#                 automatic failover. It waits until every DNS server has the new address, and then sends a test request to each name.
+# Requirements    You need SSH access to the nodes, and a DynDNS service. You need no token and no PGP key.
+# Options         -e to=<site> selects the target site (required).
+#                 -e name=<name> moves only this name.
+# Safety checks   The run fails if the site is not a candidate, does not serve requests, or is held.
+# If interrupted  Run the playbook again.
 ---
 - name: Move the generic names
   hosts: "{{ lookup('egi.secrets.hosts', 'vault') }}"

@@ -1,9 +1,11 @@
-# Prints what apply_config would change, as Markdown. Runbook: docs/runbooks/pull-request.md
+# Prints what apply_config would change, as Markdown.
+# Runbook: docs/runbooks/pull-request.md
 #
-# What it does   says who gains or loses access to what; -e plan_file=plan.md also writes it to a file. Changes nothing in the service
-# What it needs  an operator's access token in OIDC_ACCESS_TOKEN; with -e as_job=true, the ID token of a job of GitHub Actions there.
-#                No SSH, and no password of ansible-vault
-# Exit code      0; with -e fail_on_drift=true, 2 if the service differs from the inventory
+# What it does    It shows who would gain or lose which permissions. It changes nothing in the service.
+# Requirements    You need an operator's access token in OIDC_ACCESS_TOKEN. You need neither SSH nor the ansible-vault password.
+# Options         -e plan_file=plan.md also writes the plan to a file.
+#                 -e as_job=true logs in as a GitHub Actions job, whose ID token must be in OIDC_ACCESS_TOKEN.
+# Exit code       The exit code is 0. With -e fail_on_drift=true, it is 2 if the service differs from the inventory.
 ---
 - name: Plan the changes of the configuration
   hosts: "{{ lookup('egi.secrets.hosts', 'vault') }}"

@@ -1,11 +1,14 @@
-# Lets the rest of the cluster serve again after most of its members are lost for good. Runbook: docs/runbooks/recover-quorum.md
+# Recovers the quorum after a majority of the members was permanently lost.
+# Runbook: docs/runbooks/recover-quorum.md
 #
-# What it does     stops the server of each member that is left; copies its data; makes these members the whole Raft cluster; closes
-#                  their cluster port to the lost hosts; sends your shares
-# What it needs    the lost hosts in the group spare, and named in -e lost=<host>[,<host>]; your PGP key. If the nodes unseal
-#                  themselves: lost hosts that are wiped or fenced, and named in -e fenced=<host>[,<host>]
-# What it refuses  lost hosts that still have their data, or whose server answers; a cluster with an active node
-# If interrupted   run it again. If shares are missing, the next operator runs egi.secrets.operate.unseal
+# What it does    It stops the server on each surviving member, and makes a copy of its data. It then makes the survivors the only
+#                 members of the Raft cluster, closes their cluster port to the lost hosts, and submits your shares.
+# Requirements    Move the lost hosts to the group spare. You need your PGP key. With auto-unseal, the lost hosts must be wiped or
+#                 isolated.
+# Options         -e lost=<host>[,<host>] names the lost hosts (required).
+#                 -e fenced=<host>[,<host>] confirms that they are wiped or isolated (required with auto-unseal).
+# Safety checks   The run fails if a lost host still has its data, if its server responds, or if the cluster has an active node.
+# If interrupted  Run the playbook again. If more shares are needed, the next operator runs egi.secrets.operate.unseal.
 ---
 # A play of its own, because the next one would end if a host is unreachable.
 - name: Look for data on the lost hosts

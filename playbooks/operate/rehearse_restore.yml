@@ -1,10 +1,12 @@
-# Opens the newest backup with the operators' key shares, to show that it can be restored. Runbook: docs/runbooks/rehearse-restore.md
+# Tests that the newest backup can be restored and unsealed with the operators' shares.
+# Runbook: docs/runbooks/rehearse-restore.md
 #
-# What it does     restores the backup to a temporary server on a node, without tokens and without users' secrets; sends your shares.
-#                  With enough shares it reads the data, ends the server and records the date for show-status
-# What it needs    your PGP key (GNUPGHOME, agent, smart card); SSH to the nodes; a threshold of operators within a day.
-#                  -e record=recovery-tests.md adds a dated entry to that file, in the run that sends the last share
-# If interrupted   run it again
+# What it does    It restores the backup, without tokens and users' secrets, to a temporary server on a node, and submits your shares.
+#                 When the threshold is reached, it reads the data, stops the temporary server, and records the date for show_status.
+# Requirements    You need your PGP key (GNUPGHOME, agent or smart card) and SSH access to the nodes. Enough operators to reach the
+#                 threshold must run the playbook within one day.
+# Options         -e record=recovery-tests.md appends a dated entry to that file. Use it in the run that submits the last share.
+# If interrupted  Run the playbook again.
 ---
 - name: Rehearse a restore
   hosts: "{{ lookup('egi.secrets.hosts', 'vault') }}"

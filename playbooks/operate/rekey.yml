@@ -1,18 +1,22 @@
-# Replaces the key shares, so that they match the inventory. Runbook: docs/runbooks/rekey.md
+# Replaces the unseal key shares, so that they match the inventory.
+# Runbook: docs/runbooks/rekey.md
 #
-# What it does   if share-holders, PGP keys or the threshold differ from the unseal bundle: the server makes new shares, each
-#                encrypted to its operator. Submits the shares that you can decrypt, first old ones, then new ones to verify them;
-#                says how many are missing, and who has them. Writes the unseal bundle to every node after each step
-#                First takes a verified backup, if the nodes take backups, and makes a node active that was started with its data
-#                With auto_unseal_enabled, the nodes get shares too. This turns auto-unseal on or off: docs/auto-unseal.md
-# What it needs  your PGP key (GNUPGHOME, agent, smart card); an operator's access token in OIDC_ACCESS_TOKEN, or a VAULT_TOKEN;
-#                SSH to every node; as many operators as the threshold, first with old shares, then with new ones. To make new shares
-#                for the same operators, add -e vault_cluster_rekey_anew=true
-# What it refuses  a PGP key that cannot encrypt or expires soon; a host without SSH; another rekey while a node may still need the
-#                shares from before the last one; a cluster in which no such node becomes active, until you restart the one that it
-#                names; a failed backup, unless you add -e vault_cluster_rekey_backup=false.
-#                It cancels and reports a rekey that no playbook started
-# When it stops halfway  run it again. The old shares are valid until the new ones are verified
+# What it does    If the share-holders, their PGP keys or the threshold differ from the unseal bundle, the server generates new
+#                 shares, each encrypted to its operator. The playbook first takes a verified backup, if the nodes take backups, and
+#                 makes sure that the active node is one that already had its data when it started.
+#                 It then submits the shares that you can decrypt: first the old ones, and then the new ones to verify them. It says
+#                 how many are missing and who holds them, and writes the unseal bundle to every node after each step.
+#                 With auto_unseal_enabled, the nodes get shares too, so a rekey turns auto-unseal on or off. See docs/auto-unseal.md.
+# Requirements    You need your PGP key (GNUPGHOME, agent or smart card), SSH access to every node, and an operator's access token in
+#                 OIDC_ACCESS_TOKEN or a token in VAULT_TOKEN. Enough operators to reach the threshold must run the playbook, first
+#                 with old shares and then with new ones.
+# Options         -e vault_cluster_rekey_anew=true generates new shares for the same operators.
+#                 -e vault_cluster_rekey_backup=false does not require the backup.
+# Safety checks   The run fails if a PGP key cannot encrypt or expires soon, a host is unreachable by SSH, or the backup fails. It
+#                 also fails while a node may still need the shares from before the previous rekey. If no suitable node becomes
+#                 active, it names the node that you must restart. A rekey that was not started by a playbook is cancelled and
+#                 reported.
+# If interrupted  Run the playbook again. The old shares stay valid until the new ones are verified.
 ---
 - name: Replace the key shares
   hosts: "{{ lookup('egi.secrets.hosts', 'vault') }}"

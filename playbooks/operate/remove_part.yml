@@ -1,9 +1,13 @@
-# Removes an optional part from hosts. Runbook: docs/runbooks/remove-part.md
+# Removes an optional part from hosts.
+# Runbook: docs/runbooks/remove-part.md
 #
-# What it does     stops the part's services, and deletes its programs and logins. Data and keys stay, unless you add -e wipe=true
-# What it needs    -e part=<heartbeat, monitoring, monitoring_server, team_host or user_dns> -e host=<host or group>; SSH and sudo
-# What it refuses  a host for which the inventory still declares the part
-# If interrupted   run it again
+# What it does    It stops the services of the part, and deletes its programs and credentials. Data and keys are kept.
+# Requirements    You need SSH and sudo on the hosts.
+# Options         -e part=<heartbeat, monitoring, monitoring_server, team_host or user_dns> selects the part (required).
+#                 -e host=<host or group> selects the hosts (required).
+#                 -e wipe=true also deletes the data and keys.
+# Safety checks   The run fails if the inventory still declares the part for one of these hosts.
+# If interrupted  Run the playbook again.
 ---
 - name: Check the options
   hosts: localhost

@@ -1,12 +1,14 @@
-# Removes the folder and the entities of a person who has left, or abuses the service. Runbook: docs/runbooks/remove-user.md
+# Removes the folder and the entities of a user who has left or who abuses the service.
+# Runbook: docs/runbooks/remove-user.md
 #
-# What it does     takes a backup, and waits until another host has verified it; ends the person's tokens; deletes their secrets without
-#                  reading one. A person who was blocked stays blocked, also in the Dynamic DNS for users. Their hosts there are
-#                  not deleted. Last, takes a second backup, which has the removal
-# What it needs    -e person=<whole subject at Check-in>; an operator's access token in OIDC_ACCESS_TOKEN; SSH to the nodes, and to the
-#                  host of the Dynamic DNS. -e new_backup=false takes neither backup, and accepts the newest verified one
-# What it refuses  to delete without a verified backup; a shortened subject; your own login
-# If interrupted   run it again. Until then, the person may be blocked
+# What it does    It takes a backup, and waits until another host has verified it. It then revokes the user's tokens, and deletes
+#                 their secrets without reading them. A blocked user stays blocked, also in the Dynamic DNS for users, where their
+#                 hosts are not deleted. Finally, it takes a second backup that includes the removal.
+# Requirements    You need an operator's access token in OIDC_ACCESS_TOKEN, and SSH access to the nodes and the Dynamic DNS host.
+# Options         -e person=<full subject at Check-in> selects the user (required).
+#                 -e new_backup=false skips both backups, and relies on the newest verified backup.
+# Safety checks   Nothing is deleted without a verified backup. A shortened subject is rejected, and you cannot remove yourself.
+# If interrupted  Run the playbook again. Until then, the user may be blocked.
 ---
 - name: Remove a person
   hosts: "{{ lookup('egi.secrets.hosts', 'vault', 'backup') }}"

@@ -1,16 +1,20 @@
-# Makes the Raft members match the inventory: after a host was lost or moved, or to add or remove one.
+# Makes the Raft members match the inventory. Use it after a host was lost or moved, or to add or remove a host.
 # Runbook: docs/runbooks/replace-site.md
 #
-# What it does   prints the plan; takes a snapshot and tests it; removes dead members; adds missing hosts, one at a time, until each
-#                is a voter that has caught up; removes running members last, and stops and disables their servers
-# What it needs  the new inventory; -e remove=<node>[,<node>] for each member to remove; an operator's access token in
-#                OIDC_ACCESS_TOKEN, or a VAULT_TOKEN; your PGP key (GNUPGHOME, agent, smart card). -e wipe=true also
-#                deletes the server's data, TLS files and unseal bundles on removed hosts, and -e wipe_backups=true their backups.
-#                --check only prints the plan
-# What it refuses  a removal that costs the quorum; the removal of a running member if the rest could not lose another one. While a
-#                member is unhealthy, it only removes dead ones. A member that is in the group vault and has its data stays
-# When it stops halfway  the cluster is still running. Run it again with the same options. If shares of other operators are missing,
-#                it ends without an error and says who must continue
+# What it does    It prints the plan, takes and tests a snapshot, and removes dead members. It then adds missing hosts one at a time,
+#                 and waits until each is a voter that has caught up. Finally, it removes running members, and stops and disables
+#                 their servers.
+# Requirements    You need the updated inventory, your PGP key (GNUPGHOME, agent or smart card), and an operator's access token in
+#                 OIDC_ACCESS_TOKEN or a token in VAULT_TOKEN.
+# Options         -e remove=<node>[,<node>] names the members to remove.
+#                 -e wipe=true also deletes the server's data, TLS files and unseal bundles on removed hosts.
+#                 -e wipe_backups=true deletes the backups on removed hosts.
+#                 --check only prints the plan.
+# Safety checks   No member is removed if the cluster would lose its quorum. A running member is removed only if the remaining cluster
+#                 can tolerate another failure. While any member is unhealthy, the playbook only removes dead members. It never
+#                 removes a member that is in the group vault and has its data.
+# If interrupted  The cluster keeps running. Run the playbook again with the same options. If more shares are needed, the run ends
+#                 without an error and says who must continue.
 ---
 # The play below ends if a host is unreachable, so this one finds the reachable hosts.
 - name: Find the hosts that can be reached

@@ -1,11 +1,16 @@
-# Restores the service from a backup to new hosts, after all sites were lost. Runbook: docs/runbooks/restore-cluster.md
+# Restores the service from a backup to new hosts after all sites were lost (disaster recovery).
+# Runbook: docs/runbooks/restore-cluster.md
 #
-# What it does     decrypts the backup on this controller; says from when the data is; restores it on one node, and points the
-#                  generic names at that; installs the others; sends your shares of that time. All tokens end, since revoked ones
-#                  would be valid again. Last, says which revocations you must repeat
-# What it needs    -e backup=<backup or plain snapshot on this controller>; your PGP key; new hosts in the group vault
-# What it refuses  hosts with Raft data or another server; a backup of a newer version than vault_version
-# If interrupted   run it again with the same backup. If shares are missing, the next operator runs egi.secrets.operate.unseal
+# What it does    It decrypts the backup on this controller, and prints the date of its data. It restores the backup on one node,
+#                 points the generic names at that node, installs the other nodes, and submits the shares that you held when the
+#                 backup was taken. It revokes all tokens, because tokens that were revoked after the backup would be valid again.
+#                 Finally, it says which revocations you must repeat.
+# Requirements    You need your PGP key, and new hosts in the group vault.
+# Options         -e backup=<file> selects a backup or a plain snapshot on this controller (required).
+# Safety checks   The run fails if a host has Raft data or another server, or if the backup is from a newer version than
+#                 vault_version.
+# If interrupted  Run the playbook again with the same backup. If more shares are needed, the next operator runs
+#                 egi.secrets.operate.unseal.
 ---
 - name: Restore the cluster from a backup
   hosts: "{{ lookup('egi.secrets.hosts', 'vault') }}"

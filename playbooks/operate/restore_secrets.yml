@@ -1,12 +1,15 @@
-# Writes deleted secrets of one user or VO back from a backup. Runbook: docs/runbooks/restore-secrets.md
+# Restores deleted secrets of one user or VO from a backup.
+# Runbook: docs/runbooks/restore-secrets.md
 #
-# What it does     restores that folder, and no other secrets, to a temporary server on a node; sends your shares. With enough shares it
-#                  creates the secrets that are missing in the service. Secrets that exist are not changed, and no value is shown
-# What it needs    -e folder=users/<subject> or vos/<name>, or a folder or one secret in these; your PGP key; an operator's access token
-#                  in OIDC_ACCESS_TOKEN; a threshold of operators within a day. -e before=2026-12-18T12:00 takes the newest backup from
-#                  before that time, in UTC. -e folder=teams/<team>/… restores secrets of a team. -e beside=true restores an overwritten
-#                  secret as <name>.restored-<time>
-# If interrupted   run it again
+# What it does    It restores only the selected folder to a temporary server on a node, and submits your shares. When the threshold is
+#                 reached, it creates the secrets that are missing in the service. It changes no existing secret, and shows no value.
+# Requirements    You need your PGP key, and an operator's access token in OIDC_ACCESS_TOKEN. Enough operators to reach the threshold
+#                 must run the playbook within one day.
+# Options         -e folder=users/<subject> or vos/<name> selects what to restore (required). You can also name a subfolder or a
+#                 single secret. For the secrets of a team, use -e folder=teams/<team>/….
+#                 -e before=2026-12-18T12:00 uses the newest backup from before that time, in UTC.
+#                 -e beside=true restores an overwritten secret as <name>.restored-<time>.
+# If interrupted  Run the playbook again.
 ---
 - name: Restore the secrets of a user or VO
   hosts: "{{ lookup('egi.secrets.hosts', 'vault') }}"

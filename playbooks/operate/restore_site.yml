@@ -1,10 +1,13 @@
-# Releases a drained site. Runbook: docs/runbooks/restore-site.md
+# Releases a drained site after maintenance.
+# Runbook: docs/runbooks/restore-site.md
 #
-# What it does   waits until the other sites see the site serve, checks that its node has caught up, and releases it; names stay
-#                where they are
-# What it needs  -e site=<site>; an operator's access token in OIDC_ACCESS_TOKEN, or a VAULT_TOKEN
-# What it refuses  a site that does not serve or lags behind; a site that was removed from the inventory is released without checks
-# When it stops halfway  run it again
+# What it does    It waits until the other sites report that the site serves requests, checks that its node has caught up, and removes
+#                 the hold. It does not move any generic name back.
+# Requirements    You need an operator's access token in OIDC_ACCESS_TOKEN or a token in VAULT_TOKEN.
+# Options         -e site=<site> selects the site (required).
+# Safety checks   The run fails if the site does not serve requests or lags behind. A site that is no longer in the inventory is
+#                 released without these checks.
+# If interrupted  Run the playbook again.
 ---
 - name: Release a drained site
   hosts: "{{ lookup('egi.secrets.hosts', 'vault') }}"

@@ -1,10 +1,12 @@
-# Restores the users' hosts of the Dynamic DNS from a dump. Runbook: docs/runbooks/user-dns.md
+# Restores the database of the Dynamic DNS for users from a dump.
+# Runbook: docs/runbooks/user-dns.md
 #
-# What it does     dumps the present database, and replaces it. Hosts keep the addresses that they have in DNS; missing records are
-#                  written again. The service stops for some seconds, but the names resolve
-# What it needs    a host on which egi.secrets.deploy.user_dns has run; -e dump=<name of a dump, or a file on the controller>
-# What it refuses  a dump that is not complete. Without -e dump=, it lists the dumps
-# If interrupted   run it again
+# What it does    It dumps the current database, and then replaces it. Hosts keep the addresses that they have in DNS, and missing
+#                 records are recreated. The service is down for a few seconds, but the names still resolve.
+# Requirements    egi.secrets.deploy.user_dns must have run on the host.
+# Options         -e dump=<name of a dump, or a file on the controller> selects the dump. Without it, the playbook lists the dumps.
+# Safety checks   An incomplete dump is rejected.
+# If interrupted  Run the playbook again.
 ---
 - name: Restore the users' hosts
   hosts: "{{ lookup('egi.secrets.hosts', 'user_dns', expected=true) }}"

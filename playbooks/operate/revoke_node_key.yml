@@ -1,10 +1,12 @@
-# Makes the key on a stolen disk useless, if the nodes unseal themselves. Runbook: docs/runbooks/stolen-disk.md
+# Revokes the auto-unseal key of a node, so that the copy on a stolen disk is useless.
+# Runbook: docs/runbooks/stolen-disk.md
 #
-# What it does     on each other member, deletes the keys of tang that open the node's key. On the node itself, if it is a member and
-#                  can be reached, deletes its key and the keys of its tang. No server is sealed or restarted
-# What it needs    -e node=<host>; SSH to the other members. No login, no PGP key and no lock
-# What it refuses  a host that is not in the group vault or spare; nodes without auto-unseal
-# If interrupted   run it again. It fails until it has reached every other member
+# What it does    On every other member, it deletes the tang keys that can decrypt the node's key. If the node is still a member and
+#                 is reachable, it also deletes the node's own key and tang keys. No server is sealed or restarted.
+# Requirements    You need SSH access to the other members. You need no token and no PGP key, and the playbook does not take the lock.
+# Options         -e node=<host> selects the node (required).
+# Safety checks   The run fails if the host is not in the group vault or spare, or if the nodes do not use auto-unseal.
+# If interrupted  Run the playbook again. It fails until it has reached every other member.
 ---
 - name: Revoke the key of a node
   hosts: "{{ lookup('egi.secrets.hosts', 'vault') }}"

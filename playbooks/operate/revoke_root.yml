@@ -1,10 +1,11 @@
-# Revokes the first root token. Runbook: docs/runbooks/revoke-root.md
+# Revokes the first root token.
+# Runbook: docs/runbooks/revoke-root.md
 #
-# What it does   decrypts the first root token in memory, revokes it, verifies that the server refuses it, and records this in every
-#                copy of the unseal bundle
-# What it needs  the PGP key of the operator in vault_cluster_root_token_operator; an active node
-# What it refuses  keyrings that cannot decrypt the token
-# When it stops halfway  run it again
+# What it does    It decrypts the first root token in memory, revokes it, verifies that the server rejects it, and records the
+#                 revocation in every copy of the unseal bundle.
+# Requirements    You need the PGP key of the operator in vault_cluster_root_token_operator. A node must be active.
+# Safety checks   The run fails if your keyrings cannot decrypt the token.
+# If interrupted  Run the playbook again.
 ---
 - name: Revoke the first root token
   hosts: "{{ lookup('egi.secrets.hosts', 'vault') }}"

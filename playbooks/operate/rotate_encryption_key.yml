@@ -1,10 +1,11 @@
-# Encrypts new data with a new key. Runbook: docs/runbooks/rotate-encryption-key.md
+# Rotates the encryption key, so that new data is encrypted with a new key.
+# Runbook: docs/runbooks/rotate-encryption-key.md
 #
-# What it does   adds a key to the keyring that encrypts the stored data; shows the previous and the new key, and when the server
-#                rotates the key automatically. Stored data stays readable, no share changes, and no node is sealed
-# What it needs  an operator's access token in OIDC_ACCESS_TOKEN, or a VAULT_TOKEN; an active node
-# What it refuses  nothing. Each run adds a key
-# When it stops halfway  run it again, or leave it. One more key does no harm
+# What it does    Each run adds a key to the keyring that encrypts the stored data. The playbook shows the previous and the new key,
+#                 and when the server will rotate the key automatically. Existing data stays readable, no share changes, and no node
+#                 is sealed.
+# Requirements    You need an operator's access token in OIDC_ACCESS_TOKEN or a token in VAULT_TOKEN. A node must be active.
+# If interrupted  You can run the playbook again, because an additional key does no harm.
 ---
 - name: Rotate the encryption key
   hosts: "{{ lookup('egi.secrets.hosts', 'vault') }}"

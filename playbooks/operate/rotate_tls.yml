@@ -1,12 +1,16 @@
-# Renews certificates, or replaces the CA. Runbook: docs/runbooks/rotate-tls.md
+# Renews certificates, or replaces the CA.
+# Runbook: docs/runbooks/rotate-tls.md
 #
-# What it does   takes one step in each run, and says what remains: updates the CA files of nodes, checkers and users' VMs; or
-#                installs new certificates, one node after the other, by a reload. Then checks all listeners with all their names
-# What it needs  the new files in the inventory; all members; for new certificates, an operator's access token in
-#                OIDC_ACCESS_TOKEN, or a VAULT_TOKEN
-# What it refuses  invalid files; to remove a CA that a listener still needs; a certificate whose CA a node, a checker, a user's VM
-#                or this controller does not trust yet; an older certificate than the served one (-e tls_rotation_older=true)
-# When it stops halfway  run it again. If a listener does not serve its new certificate, the old one is restored
+# What it does    Each run performs one step, and says which steps remain. A step either updates the CA files of the nodes, the
+#                 checkers and users' VMs, or installs new certificates and reloads one node at a time. The playbook then checks every
+#                 listener with each of its names.
+# Requirements    The new files must be in the inventory, and all members must be reachable. To install certificates, you need an
+#                 operator's access token in OIDC_ACCESS_TOKEN or a token in VAULT_TOKEN.
+# Options         -e tls_rotation_older=true allows a certificate that is older than the one that the node serves.
+# Safety checks   The playbook rejects invalid files and older certificates. It does not remove a CA that a listener still needs. It
+#                 installs a certificate only after the nodes, the checkers, users' VMs and this controller all trust its CA.
+# Rollback        If a listener does not serve its new certificate, the old certificate is restored.
+# If interrupted  Run the playbook again.
 ---
 - name: Read the CAs that users' VMs trust
   hosts: "{{ lookup('egi.secrets.hosts', 'clients') }}"

@@ -1,10 +1,11 @@
-# Compares the service with the inventory. Runbook: docs/runbooks/show-drift.md
+# Compares the service with the inventory.
+# Runbook: docs/runbooks/show-drift.md
 #
-# What it does   reads logins, roles, policies, mounts, VOs and quotas with the role `operator`; prints as a diff what site.yml
-#                would change, and lists what it would keep. Changes nothing
-# What it needs  an operator's access token in OIDC_ACCESS_TOKEN, or a VAULT_TOKEN; an active node
-# What it refuses  invalid declarations
-# Exit code      0 if nothing differs, otherwise 2
+# What it does    It reads the auth methods, roles, policies, mounts, VOs and rate limits with the role `operator`. It prints a diff
+#                 of what site.yml would change, and lists what site.yml would keep. It changes nothing.
+# Requirements    You need an operator's access token in OIDC_ACCESS_TOKEN or a token in VAULT_TOKEN. A node must be active.
+# Safety checks   The run fails if the configuration in the inventory is invalid.
+# Exit code       The exit code is 0 if nothing differs, and 2 otherwise.
 ---
 - name: Compare the service with the inventory
   hosts: "{{ lookup('egi.secrets.hosts', 'vault') }}"

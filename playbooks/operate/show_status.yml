@@ -1,15 +1,16 @@
-# Shows the state of the service and its problems. Runbook: docs/runbooks/show-status.md
+# Shows the state of the service and its problems.
+# Runbook: docs/runbooks/show-status.md
 #
-# What it does   reads the state of each node through its Unix socket, the reports of the checkers, the backups, and the nodes' clocks.
-#                Changes nothing
-# What it needs  SSH to the nodes; no token and no key. With OIDC_ACCESS_TOKEN or VAULT_TOKEN it also compares the configuration with
-#                the inventory, as show_drift does, and says who is changing the service
-# What it refuses  an output other than screen or json. A host that cannot be reached is shown, and is no error
-# Exit code      0 if nothing needs doing, otherwise 2
-# For scripts    -e output=json writes the status to a file instead and prints its path: status.json beside the unseal bundle, or
-#                -e output_file=<path>
+# What it does    It reads the state of each node through its Unix socket, the reports of the failover checkers, the backups, and the
+#                 nodes' clocks. It changes nothing. An unreachable host is reported, and does not abort the run.
+# Requirements    You need SSH access to the nodes, but no token and no PGP key. If OIDC_ACCESS_TOKEN or VAULT_TOKEN is set, the
+#                 playbook also compares the configuration with the inventory, as show_drift does, and says who is changing the
+#                 service.
+# Options         -e output=json writes the status to a file for scripts, and prints its path. The only other value is screen.
+#                 -e output_file=<path> selects that file. The default is status.json in the directory of the unseal bundle.
+# Exit code       The exit code is 0 if no action is needed, and 2 otherwise.
 #
-# Each task costs time, also one that is skipped. bench/status.py measures it.
+# Add tasks sparingly, because even a skipped task takes time. bench/status.py measures the run time.
 ---
 - name: Read all hosts at the same time
   hosts: "{{ lookup('egi.secrets.hosts', 'vault', 'backup', 'dns', 'dyndns', 'user_dns', 'monitoring', 'team_hosts') }}"

@@ -1,8 +1,11 @@
-# Shows who stores the most. Runbook: docs/runbooks/remove-user.md
+# Shows which users and VOs use the most storage.
+# Runbook: docs/runbooks/remove-user.md
 #
-# What it does     adds up the sizes in a snapshot, and prints the largest folders of users and VOs. Reads no value, and changes nothing
-# What it needs    an operator's access token in OIDC_ACCESS_TOKEN, or a VAULT_TOKEN; space for the snapshot in TMPDIR. No SSH.
-#                  -e lines=50 shows more folders
+# What it does    It adds up the sizes of the records in a snapshot, and prints the largest folders. It reads no value and changes
+#                 nothing.
+# Requirements    You need an operator's access token in OIDC_ACCESS_TOKEN or a token in VAULT_TOKEN, and disk space for the snapshot
+#                 in TMPDIR. You do not need SSH.
+# Options         -e lines=50 shows more folders.
 ---
 - name: Show who stores the most
   hosts: "{{ lookup('egi.secrets.hosts', 'vault') }}"

@@ -1,9 +1,12 @@
-# Causes an alarm, to see that it arrives. Runbook: docs/runbooks/test-alarm.md
+# Raises a test alarm, so that you can check that notifications arrive.
+# Runbook: docs/runbooks/test-alarm.md
 #
-# What it does     lets one node report a problem for a while. Its heartbeat stops, and Prometheus raises SecretsTestAlarm.
-# What it needs    SSH and sudo on that node. -e node=<host>, default: the first one; -e for=30m, the default
-# What it refuses  a node that has neither a heartbeat nor metrics
-# If interrupted   the alarm ends by itself
+# What it does    It makes one node report a problem for a limited time. The node's heartbeat stops, and Prometheus fires
+#                 SecretsTestAlarm.
+# Requirements    You need SSH and sudo on that node. The node must have a heartbeat or publish metrics.
+# Options         -e node=<host> selects the node. The default is the first node.
+#                 -e for=30m sets the duration of the alarm. The default is 30 minutes.
+# If interrupted  No action is needed, because the alarm expires.
 ---
 - name: Cause a test alarm
   hosts: "{{ lookup('egi.secrets.hosts', 'vault') }}"

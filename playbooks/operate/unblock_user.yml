@@ -1,9 +1,11 @@
-# Lets a blocked person log in again. Runbook: docs/runbooks/block-user.md
+# Lets a blocked user log in again.
+# Runbook: docs/runbooks/block-user.md
 #
-# What it does     removes the block, also in the Dynamic DNS for users. Tokens, lockers and secrets of hosts from before it stay invalid
-# What it needs    -e person=<subject at Check-in>; an operator's access token in OIDC_ACCESS_TOKEN. SSH and sudo only on the host of
-#                  the Dynamic DNS
-# If interrupted   run it again
+# What it does    It removes the block, also in the Dynamic DNS for users. Tokens, lockers and host secrets from before the block stay
+#                 invalid.
+# Requirements    You need an operator's access token in OIDC_ACCESS_TOKEN. You need SSH and sudo only on the Dynamic DNS host.
+# Options         -e person=<subject at Check-in> selects the user (required).
+# If interrupted  Run the playbook again.
 ---
 - name: Unblock a person
   hosts: "{{ lookup('egi.secrets.hosts', 'vault') }}"

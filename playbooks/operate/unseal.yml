@@ -1,12 +1,13 @@
-# Unseals sealed nodes, for example after a reboot or during the first key ceremony. Runbook: docs/runbooks/unseal.md
+# Unseals sealed nodes, for example after a reboot or during the first key ceremony.
+# Runbook: docs/runbooks/unseal.md
 #
-# What it does   submits the shares that you can decrypt; says how many are missing for each node, and who has them. When all nodes
-#                are unsealed, verifies that every member is a healthy voter
-# What it needs  your PGP key (GNUPGHOME, agent, smart card), SSH to the nodes, HTTPS to their API
-# What it refuses  a cluster that was never initialised; copies of the unseal bundle that differ; a member with an empty disk;
-#                nodes that recover_quorum has declared lost; a node whose clock is more than an hour ahead of all others. A node
-#                that cannot use its data gets no share
-# When it stops halfway  run it again. A share does not count twice
+# What it does    It submits the unseal key shares that you can decrypt, and says how many each node still needs and who holds them.
+#                 When all nodes are unsealed, it verifies that every member is a healthy voter.
+# Requirements    You need your PGP key (GNUPGHOME, agent or smart card), SSH access to the nodes, and HTTPS access to their API.
+# Safety checks   The run fails if the cluster was never initialised, or if the copies of the unseal bundle differ. A node is not
+#                 unsealed if it is a member with an empty disk, recover_quorum has declared it lost, its clock is more than an hour
+#                 ahead of all others, or it cannot use its data.
+# If interrupted  Run the playbook again. A share that you submit twice counts only once.
 ---
 - name: Unseal the nodes
   hosts: "{{ lookup('egi.secrets.hosts', 'vault') }}"

@@ -1,11 +1,14 @@
-# Installs Debian's updates on the nodes and reboots them, one after the other. Runbook: docs/runbooks/update-hosts.md
+# Installs Debian's updates on the nodes, and reboots them one at a time.
+# Runbook: docs/runbooks/update-hosts.md
 #
-# What it does     drains, updates, reboots and unseals each host that has updates or needs a reboot, standbys first. It also
-#                  applies what upgrade-cluster.yml would: a new vault_version or configuration of the inventory
-# What it needs    all members; an operator's access token in OIDC_ACCESS_TOKEN, or a VAULT_TOKEN; your PGP key
-# What it refuses  a reboot while the cluster cannot lose a node, or while another operator has drained a site
-# If interrupted   run it again. It finishes the host in progress and continues. If shares of other operators are missing, it ends
-#                  without an error and says who must continue
+# What it does    It drains, updates, reboots and unseals each host that has pending updates or needs a reboot, beginning with the
+#                 standbys. Like upgrade_cluster, it also applies a new vault_version or server configuration from the inventory.
+# Requirements    All members must be reachable. You need your PGP key, and an operator's access token in OIDC_ACCESS_TOKEN or a token
+#                 in VAULT_TOKEN.
+# Safety checks   No host is rebooted while the cluster cannot tolerate the loss of a node, or while another operator has drained a
+#                 site.
+# If interrupted  Run the playbook again. It finishes the current host, and then continues. If more shares are needed, the run ends
+#                 without an error and says who must continue.
 ---
 - name: Install Debian's updates, and reboot the hosts
   hosts: "{{ lookup('egi.secrets.hosts', 'vault') }}"

@@ -1,16 +1,17 @@
-# Restarts the servers one after the other, until all run what the inventory asks for. The hosts are not rebooted.
+# Restarts the servers one at a time, until all run the version and configuration in the inventory. The hosts are not rebooted.
 # Runbook: docs/runbooks/upgrade-cluster.md
 #
-# What it does   installs the release beside the old one; takes a snapshot and restores it to a temporary server on this controller,
-#                as a test. Then for each node, standbys first: moves DNS names and leadership away, restarts the server, which seals
-#                it, submits your shares, and waits until the node is a healthy voter that has caught up
-# What it needs  vault_version and other changes in the inventory; all members; an operator's access token in OIDC_ACCESS_TOKEN, or a
-#                VAULT_TOKEN; your PGP key (GNUPGHOME, agent, smart card)
-# What it refuses  an older or another major version; a restart while the cluster cannot lose a node, or while another operator
-#                has drained a site; a member without Raft data
-# When a server does not start  its previous release and configuration are restored, and no other node is restarted
-# When it stops halfway  the cluster is still running. Run it again: it finishes the node in progress and continues. If shares of
-#                other operators are missing, it ends without an error and says who must continue
+# What it does    It installs the new release next to the old one, takes a snapshot, and tests the snapshot on a temporary server on
+#                 this controller. Then, for each node and beginning with the standbys, it moves the generic names and the leadership
+#                 away, restarts the server (which seals it), submits your shares, and waits until the node is a healthy voter that
+#                 has caught up.
+# Requirements    Set vault_version and any other changes in the inventory. All members must be reachable. You need your PGP key
+#                 (GNUPGHOME, agent or smart card), and an operator's access token in OIDC_ACCESS_TOKEN or a token in VAULT_TOKEN.
+# Safety checks   The playbook rejects a downgrade, a different major version, and a member without Raft data. No server is restarted
+#                 while the cluster cannot tolerate the loss of a node, or while another operator has drained a site.
+# Rollback        If a server does not start, it is rolled back to its previous release and configuration. No other node is restarted.
+# If interrupted  The cluster keeps running. Run the playbook again. It finishes the current node, and then continues. If more shares
+#                 are needed, the run ends without an error and says who must continue.
 ---
 - name: Restart servers until all run what the inventory asks for
   hosts: "{{ lookup('egi.secrets.hosts', 'vault') }}"

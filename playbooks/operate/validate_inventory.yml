@@ -1,8 +1,9 @@
-# Validates the inventory. Runbook: docs/runbooks/pull-request.md
+# Validates the inventory.
+# Runbook: docs/runbooks/pull-request.md
 #
-# What it does   checks the names and values of variables, logins, policies, VOs, teams, the operators' PGP keys, generic names and
-#                budgets. egi.secrets.deploy.check also checks secrets, TLS files, addresses and hosts
-# What it needs  no host, no DNS, no login and no password of ansible-vault
+# What it does    It checks the names and values of variables, auth methods, policies, VOs, teams, the operators' PGP keys, generic
+#                 names and storage quotas. To check secrets, TLS files, addresses and hosts too, run egi.secrets.deploy.check.
+# Requirements    The playbook works offline. It needs no host, no DNS, no token and no ansible-vault password.
 ---
 - name: Validate the inventory
   hosts: "{{ lookup('egi.secrets.hosts', 'vault') }}"

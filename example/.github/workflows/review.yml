@@ -1,8 +1,8 @@
-# Comments on a pull request with its plan, and looks for drift each night. It changes nothing in the service.
-# Set it up as docs/runbooks/pull-request.md says, or delete this file.
+# Posts the plan of each pull request as a comment, and checks for drift every night. It changes nothing in the service.
+# To set it up, follow docs/runbooks/pull-request.md. If you do not need it, delete this file.
 name: Review
 on:
-  pull_request:  # never pull_request_target: an inventory can run code
+  pull_request:  # never use pull_request_target, because an inventory can run code
   schedule:
     - cron: "17 4 * * *"
   workflow_dispatch:
@@ -14,7 +14,7 @@ jobs:
   review:
     runs-on: ubuntu-24.04
     timeout-minutes: 15
-    permissions:  # GitHub gives a pull request from a fork only `read`, and so no ID token
+    permissions:  # a pull request from a fork gets only `read` permissions, and therefore no ID token
       contents: read
       id-token: write
       pull-requests: write

@@ -1,5 +1,6 @@
-service_zone: services.fedcloud.eu  # a node's name is <host>.<service_zone>
-vault_files_dir: "{{ inventory_dir }}/files"  # tls/ and pgp/
+service_zone: services.fedcloud.eu  # the DNS name of a node is <host>.<service_zone>
+vault_files_dir: "{{ inventory_dir }}/files"  # contains tls/ and pgp/
 vault_cluster_bundle_file: "{{ inventory_dir }}/.state/unseal-bundle.json"  # ignored by git; every node keeps a copy
-# Who is told of a problem: docs/monitoring.md. Give each node its own URL, encrypted with ansible-vault, or add a monitoring host.
+# To be notified of problems, give each node its own heartbeat URL, encrypted with ansible-vault, or add a monitoring host.
+# See docs/monitoring.md.
 # monitoring_heartbeat_urls: {vault-iisas: …, vault-infn: …, vault-ifca: …}

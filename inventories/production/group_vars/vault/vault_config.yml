@@ -1,10 +1,10 @@
 vault_config_issuer: https://aai.egi.eu/auth/realms/egi
-# Clients of EGI Check-in whose access tokens are accepted. Tokens of other clients are refused.
+# OIDC clients at EGI Check-in whose access tokens are accepted. Tokens of other clients are rejected.
 vault_config_client_ids: [token-portal, oidc-agent, mytoken]
-# Clients whose tokens give an operator's rights. Whoever runs such a client can act as each operator who signs in there.
+# Clients whose tokens are accepted for the operators' roles. Whoever runs such a client can act as any operator who signs in to it.
 vault_config_operator_client_ids: [oidc-agent]
-# Client id of the web UI, which is a confidential client at Check-in. Its secret is encrypted with ansible-vault
-# (docs/runbooks/stand-up.md). Without them, users cannot log in to the web UI, and members of VOs cannot at the command line.
+# ID and secret of this service's confidential client at Check-in. Encrypt the secret with ansible-vault (docs/runbooks/stand-up.md).
+# Without this client, users cannot log in to the web UI, and VO members cannot log in to their VO at the command line.
 vault_config_web_client_id: ""
 vault_config_web_client_secret: ""
 # Operators, with the subject from their Check-in profile.

@@ -1,3 +1,4 @@
-# OpenBao's own release; its signature is checked. For HashiCorp Vault, see vault_server_source and vault_product in docs/variables.md.
+# Installs OpenBao's official release, and verifies its signature. For HashiCorp Vault, see vault_server_source and vault_product in
+# docs/variables.md.
 vault_version: 2.7.2
 vault_server_source: upstream
