@@ -17,8 +17,9 @@ TEAMS = ROOT / "files/teams/access-matrix.yml"
 TEAMS_INTRODUCTION = """
 ## Teams
 
-These exist only if the inventory declares a [team](teams.md). The personas above have no right on these paths. Those below
-have none on the paths above, except that members and jobs have those of a locker.
+The following personas and paths exist only if the inventory declares a [team](teams.md). The personas above have no
+permissions on these paths. The personas below have no permissions on the paths above, except that team members and jobs
+have the same permissions as a locker.
 
 """
 

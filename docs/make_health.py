@@ -23,18 +23,25 @@ PAGE = """\
 
 <!-- `make docs` generates this page from plugins/module_utils/health/checks/. -->
 
-Look up here the check that the [status](runbooks/show-status.md), a [heartbeat](monitoring.md#heartbeats) or an
-[alert](monitoring.md#alerts) names. Each name links to its runbook, and stays the same in later releases.
+This page lists every health check of the service. For troubleshooting, search it for the name that you see in the
+[status](runbooks/show-status.md), a [heartbeat](monitoring.md#heartbeats) or an [alert](monitoring.md#alerts), and follow
+the link to the runbook. The names of the checks stay the same in later releases.
 
-| Column | Meaning |
-| --- | --- |
-| Severity | *critical*: users are affected, or a node does not serve. *warning*: act before that happens |
-| Scope | whether the problem concerns one *host* or the whole *service* |
-| Heartbeat | [which URL](monitoring.md#which-url-stops) is no longer called, or why a node cannot evaluate the check |
-| Alert | its name, its delay, and its label `severity` if that differs. Without an alert, only the status reports it |
+The tables have these columns:
 
-Only nodes evaluate their own checks. On other hosts, such as the DNS servers, only the status finds a failed unit or an
-unsynchronised clock.
+- **Severity** is *critical* if users are affected or a node does not serve requests. A *warning* means that you should act
+  before that happens.
+- **Scope** says whether the problem concerns one *host* or the whole *service*.
+- **Heartbeat** says [which heartbeat URL](monitoring.md#which-url-stops) is no longer called: that of the affected *node*,
+  the *service* URL or the *warning* URL. A *routine* problem can last for days in a healthy service, so it stops only the
+  warning URL, and never the URL of a node. *none* means that no heartbeat reports the problem, and is followed by the reason
+  why a node cannot evaluate the check.
+- **Alert** gives the name of the Prometheus alert, and how long the problem must last before the alert fires. If the alert's
+  label `severity` differs from the severity of the check, the label follows the word "as". If a check has no alert, only the
+  status reports it.
+
+Only the nodes of the cluster run health checks on themselves. On other hosts, such as the DNS servers, you must run the
+status to find a failed systemd unit or an unsynchronised clock.
 """
 
 

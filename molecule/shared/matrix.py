@@ -90,7 +90,7 @@ class Matrix:
 
     def page(self) -> str:
         """Return the tables of docs/access.md."""
-        lines = ["| Persona | Who that is |", "| --- | --- |"]
+        lines = ["| Persona | Description |", "| --- | --- |"]
         lines += [f"| {name} | {who} |" for name, who in self.personas.items()]
         lines += ["", "| What | Path | " + " | ".join(self.personas) + " |", "| --- | --- |" + " --- |" * len(self.personas)]
         for row in self.rows:

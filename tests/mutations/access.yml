@@ -8,13 +8,13 @@
   new: "*"
   test: tests/integration/test_access.py::test_access_matrix[ben]
 - fault: A person reaches the folder of another whose subject begins with theirs
-  promise: docs/access.md, "a folder whose name starts as ada's"
+  promise: docs/access.md, "a folder whose name has ada's folder name as a prefix"
   file: files/policies/personal.hcl
   old: .name}}/*
   new: .name}}*
   test: tests/integration/test_access.py::test_access_matrix[ada]
 - fault: People make tokens with policies of their own choice
-  promise: docs/access.md, "make any other token"
+  promise: docs/access.md, "create any other token"
   file: files/policies/personal.hcl
   old: '[["default"]]'
   new: "[]"
@@ -70,7 +70,7 @@
   new: '[vo.entitlement], "write")'
   test: tests/integration/test_access.py::test_access_matrix[ben-reader]
 - fault: Members of a VO reach the folder of another whose name begins with theirs
-  promise: docs/access.md, "a folder whose name starts as a VO's"
+  promise: docs/access.md, "a folder with a VO's name as a prefix"
   file: files/policies/vo-write.hcl
   old: ${vo}/*
   new: ${vo}*
@@ -292,13 +292,13 @@
   new: '["create", "update", "delete", "sudo"]'
   test: tests/integration/test_access.py::test_access_matrix[configurator]
 - fault: The backup service can do more than take a snapshot
-  promise: docs/access.md, "Each has the rights for one task"
+  promise: docs/access.md, "Each has the permissions for one task"
   file: files/policies/service-backup.hcl
   old: sys/storage/raft/snapshot
   new: sys/storage/raft/*
   test: tests/integration/test_access.py::test_access_matrix[backup]
 - fault: The monitoring service reads the configuration
-  promise: docs/access.md, "Each has the rights for one task"
+  promise: docs/access.md, "Each has the permissions for one task"
   file: files/policies/service-monitoring.hcl
   old: sys/metrics
   new: sys/*
@@ -310,7 +310,7 @@
   new: "data/holds/*\" {\n  capabilities = [\"read\", \"update\"]"
   test: tests/integration/test_access.py::test_access_matrix[checker]
 - fault: Services can do what every person's token can
-  promise: docs/access.md, "Each has the rights for one task"
+  promise: docs/access.md, "Each has the permissions for one task"
   file: plugins/module_utils/reconcile/settings.py
   old: '"token_no_default_policy": True'
   new: '"token_no_default_policy": False'
