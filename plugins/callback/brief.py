@@ -29,10 +29,11 @@ author: EGI Cloud secret management
 version_added: 1.0.0
 short_description: Show the current task, messages, changes and problems
 description:
-  - A terminal gets one line with the current task. A file or a pipe gets such a line every 20 seconds.
-  - The playbooks in C(operate) and C(migrate) report their own result, so their changes are only listed with C(--check) or
+  - On a terminal, one line shows the current task. If the output goes to a file or a pipe, this line is printed every 20
+    seconds.
+  - The playbooks in C(operate) and C(migrate) report their own result, so their changes are listed only with C(--check) or
     C(--diff).
-  - With C(-v), the output is that of Ansible's default callback. The recap and the exit code are always the same.
+  - With C(-v), the output is that of Ansible's default callback. This callback never changes the recap or the exit code.
 extends_documentation_fragment: [default_callback, result_format_callback]
 requirements: ["stdout_callback = egi.secrets.brief in ansible.cfg"]
 """

@@ -18,8 +18,8 @@ options:
     type: path
     required: true
   timeout:
-    description: Seconds to connect, and seconds to wait for each answer. C(vault_cluster_request_timeout) changes the
-      default.
+    description: >-
+      Timeout in seconds for connecting and for each response. C(vault_cluster_request_timeout) changes the default.
     type: float
     default: 5.0
 notes:
@@ -45,8 +45,9 @@ options:
     required: true
   gnupg_homes:
     description:
-      - GnuPG homes with the operator's secret keys. An empty string is the operator's own, with its agent and smart cards.
-      - The agent's pinentry asks for a passphrase or PIN. In a terminal it needs C(export GPG_TTY=$(tty)).
+      - GnuPG home directories with the operator's secret keys. An empty string selects the current user's directory, with
+        its agent and smart cards.
+      - The agent's pinentry asks for a passphrase or PIN. In a terminal, it needs C(export GPG_TTY=$(tty)).
       - C(vault_cluster_gnupg_homes) changes the default.
     type: list
     elements: str
@@ -71,10 +72,13 @@ options:
     required: true
     suboptions:
       name: {description: Name of the operator., type: str, required: true}
-      pgp_key_file: {description: "File on the controller with this one public PGP key.", type: path, required: true}
+      pgp_key_file:
+        description: File on the controller that contains only this operator's PGP public key.
+        type: path
+        required: true
       shares: {description: Number of shares that this operator holds., type: int, default: 1}
   threshold:
-    description: Shares needed to unseal. Default is C(vault_cluster_threshold).
+    description: Number of shares that are required to unseal a node. The default is C(vault_cluster_threshold).
     type: int
     required: true
 """

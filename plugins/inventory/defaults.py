@@ -14,8 +14,9 @@ name: defaults
 version_added: 1.0.0
 short_description: Defaults for the names, addresses and files of the service
 description:
-  - Hosts read these variables of each other, so they cannot be defaults of a role. See C(docs/variables.md).
-  - They belong to the group C(all). Each value of your inventory has priority.
+  - Provides defaults for the variables that hosts read from each other, and that therefore cannot be role defaults. See
+    C(docs/variables.md).
+  - The defaults belong to the group C(all). Any value in your inventory overrides them.
 options:
   plugin: {description: Name of this plugin., type: str, required: true, choices: [egi.secrets.defaults]}
 author: EGI Cloud secret management

@@ -12,9 +12,10 @@ DOCUMENTATION = """
 name: has_login
 author: EGI Cloud secret management
 version_added: 1.0.0
-short_description: Tell whether the operations on the cluster have a login
+short_description: Check whether a token is set for operations on the cluster
 description:
-  - True if C(VAULT_TOKEN) or C(OIDC_ACCESS_TOKEN) is set, or one of the old variables for them. The login is not tested.
+  - Returns true if C(VAULT_TOKEN), C(OIDC_ACCESS_TOKEN) or one of the older variables for them is set. The lookup does not
+    test whether the token is valid.
 """
 
 EXAMPLES = """
@@ -25,7 +26,7 @@ EXAMPLES = """
 """
 
 RETURN = """
-_raw: {description: Whether there is a login., type: list, elements: bool}
+_raw: {description: Whether a token is set., type: list, elements: bool}
 """
 
 

@@ -16,12 +16,12 @@ from ansible_collections.egi.secrets.plugins.plugin_utils import ansible_options
 DOCUMENTATION = r"""
 name: hosts
 version_added: 1.1.0
-short_description: The hosts of a play, in an inventory that must have members
+short_description: Return the host pattern for a play, and check that the inventory has members
 description:
-  - Fails if the group C(vault) is empty. Ansible only warns of an inventory that it cannot read, and ends with success.
-    A play for other groups does not need members if it has hosts.
-  - Fails for options of Ansible that would skip tasks, such as C(--tags). See C(docs/input.md).
-  - Leaves out optional groups that the inventory does not have. Ansible would warn of each.
+  - Fails if the group C(vault) is empty, because Ansible itself only warns about an unreadable inventory and then exits
+    successfully. A play for other groups does not need members if those groups have hosts.
+  - Fails if an Ansible option such as C(--tags) would skip tasks. See C(docs/input.md).
+  - Omits optional groups that the inventory does not define, because Ansible would warn about each of them.
 options:
   _terms: {description: Names of groups., type: list, elements: str, required: true}
   expected: {description: "Warn if the groups have no host, except in C(site.yml).", type: bool, default: false}

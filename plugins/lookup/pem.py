@@ -18,8 +18,9 @@ author: EGI Cloud secret management
 version_added: 1.0.0
 short_description: Read certificates or a private key from PEM files
 description:
-  - Accepts every variant of PEM, and returns the form that all programs accept, without text around the certificates.
-  - Fails if the file contains none, or a damaged one. The message contains the variable with the path.
+  - Accepts every variant of PEM, and returns a normalised form without any text around the certificates.
+  - Fails if the file contains no certificate or key, or a damaged one. The error message names the variable that holds the
+    path.
 options:
   _terms: {description: Paths on the controller. A private key may be encrypted with ansible-vault., required: true}
   variable: {description: "Variable with the path, for messages.", type: str, required: true}

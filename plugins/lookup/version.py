@@ -12,7 +12,7 @@ DOCUMENTATION = """
 name: version
 author: EGI Cloud secret management
 version_added: 1.1.0
-short_description: Tell the version of this collection
+short_description: Return the version of this collection
 description: [It works in a clone and in an installed collection.]
 """
 

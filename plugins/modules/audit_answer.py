@@ -7,12 +7,12 @@ from __future__ import annotations
 DOCUMENTATION = r"""
 module: audit_answer
 version_added: 1.0.0
-short_description: Combine what the nodes found in their audit logs
+short_description: Combine the results of an audit log search on all nodes
 description:
   - Reads the result of M(egi.secrets.audit_log), which each node has registered as C(audit_log). Contacts no host.
 options:
-  search: {description: From M(egi.secrets.audit_question)., type: dict, required: true}
-  lines: {description: As in the question., type: int, default: 200}
+  search: {description: The search that M(egi.secrets.audit_question) returned., type: dict, required: true}
+  lines: {description: Number of entries per page as in the query., type: int, default: 200}
   people: {description: C(name) and C(subject) of each operator., type: list, elements: dict, default: []}
 attributes:
   check_mode: {support: full}

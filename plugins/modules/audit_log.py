@@ -25,16 +25,23 @@ description:
   - Finds requests in the audit file and its rotated files. Changes nothing.
   - Returns no tokens, no values, and no HMACs of them.
 options:
-  file: {description: Path of the current audit file. Rotated files are beside it., type: path, required: true}
+  file:
+    description: Path of the current audit file. The rotated files are in the same directory.
+    type: path
+    required: true
   since: {description: "Start of the period in UTC, such as C(2026-12-01T12:00:00).", type: str, required: true}
   until: {description: End of the period., type: str, required: true}
-  paths: {description: "Paths, with everything below them. Empty means all.", type: list, elements: str, default: []}
+  paths:
+    description: Paths to search for, including everything below them. If empty, all paths match.
+    type: list
+    elements: str
+    default: []
   person: {description: "Find requests of this subject, entity id or service. Empty means all.", type: str, default: ""}
   changes: {description: Leave out reads and logins., type: bool, default: false}
   refused: {description: Find only requests that failed., type: bool, default: false}
   rotate: {description: Find only the first read or write of each secret., type: bool, default: false}
   tokens: {description: Find uses of lockers and wrapping tokens instead of requests., type: bool, default: false}
-  limit: {description: Return only the newest requests., type: int, default: 200}
+  limit: {description: Maximum number of requests to return. The newest are returned., type: int, default: 200}
 attributes:
   check_mode: {support: full}
 author: EGI Cloud secret management
@@ -57,7 +64,7 @@ requests:
   type: list
   elements: dict
 count:
-  description: Number of requests that match, also of those beyond O(limit).
+  description: Number of matching requests, including those beyond O(limit).
   returned: success
   type: int
 totals:
@@ -69,12 +76,13 @@ begins:
   returned: success
   type: str
 damaged:
-  description: The first ten places that could not be read. Files with a cut or damaged gzip come before single lines.
+  description: >-
+    The first ten locations that could not be read. Truncated or damaged gzip files are listed before single lines.
   returned: success
   type: list
   elements: str
 unreadable:
-  description: The log could not be read or understood.
+  description: Whether the log could not be read or parsed.
   returned: failure
   type: bool
 token_uses:

@@ -7,21 +7,24 @@ from __future__ import annotations
 DOCUMENTATION = r"""
 module: audit_question
 version_added: 1.0.0
-short_description: Turn a question into a search of the audit log
+short_description: Build a search of the audit log from the options of a query
 description:
-  - Fails if there is no question, or if a time is invalid. Contacts no host.
+  - Fails if no query is given, or if a time is invalid. The task contacts no host.
 options:
-  path: {description: Who used this path or a path below it., type: str, default: ""}
-  person: {description: What this subject or operator did., type: str, default: ""}
-  policy: {description: Who changed this policy., type: str, default: ""}
-  tokens: {description: "Which lockers were opened twice, late or never.", type: bool, default: false}
+  path: {description: Find who accessed this path or a path below it., type: str, default: ""}
+  person: {description: Find the requests of this subject or operator., type: str, default: ""}
+  policy: {description: Find who changed this policy., type: str, default: ""}
+  tokens: {description: "Find lockers that were opened twice, too late or never.", type: bool, default: false}
   changes: {description: Leave out reads., type: bool, default: false}
-  refused: {description: Only requests that failed., type: bool, default: false}
-  rotate: {description: "The secrets that O(person) has read or written, in all audit files.", type: bool, default: false}
-  since: {description: "Start in UTC. Empty: a day before the end.", type: str, default: ""}
-  before: {description: "End in UTC. Empty: now.", type: str, default: ""}
-  page: {description: "Which page: 1 has the newest lines.", type: int, default: 1}
-  lines: {description: Lines of a page., type: int, default: 200}
+  refused: {description: Find only requests that failed., type: bool, default: false}
+  rotate:
+    description: List the secrets that O(person) has read or written, from all audit files.
+    type: bool
+    default: false
+  since: {description: "Start of the period in UTC. If empty, it starts one day before its end.", type: str, default: ""}
+  before: {description: "End of the period in UTC. If empty, it ends now.", type: str, default: ""}
+  page: {description: Page to show. Page 1 has the newest entries., type: int, default: 1}
+  lines: {description: Number of entries per page., type: int, default: 200}
   people: {description: C(name) and C(subject) of each operator., type: list, elements: dict, default: []}
 attributes:
   check_mode: {support: full}

@@ -9,11 +9,11 @@ module: backup_shares
 version_added: 1.0.0
 short_description: Submit an operator's shares to a temporary server with a backup
 description:
-  - Decrypts the operator's shares on the controller, in memory, and has M(egi.secrets.opened_backup) send them to
-    C(secrets-backup open) on the host, through standard input. This needs SSH pipelining.
-  - With the last share, that program shows that the backup can be read, or writes the missing secrets of one folder to the
-    cluster. For that it gets a login that can only create secrets in this folder, and that is removed afterwards.
-  - Too few shares is no failure. RV(message) says how many are missing, and who holds them.
+  - Decrypts the operator's shares in memory on the controller. M(egi.secrets.opened_backup) then sends them through standard
+    input to C(secrets-backup open) on the host, which requires SSH pipelining.
+  - After the last share, that program either verifies that the backup can be read, or restores the missing secrets of one
+    folder to the cluster. For the restore, it gets temporary credentials that can only create secrets in this folder.
+  - The task does not fail if more shares are needed. RV(message) says how many are missing and who holds them.
 options:
   bundle_file:
     description: The controller's unseal bundle, which must have the keys of the backup. Default is
@@ -25,14 +25,17 @@ options:
     type: list
     elements: str
     default: [""]
-  playbook: {description: What the next operator runs., type: str, default: ""}
+  playbook: {description: The playbook that the next operator is told to run., type: str, default: ""}
   record:
-    description: "File on the controller. When the last share of a rehearsal was tried, a dated entry is added. Empty: none."
+    description: >-
+      File on the controller to which a dated entry is appended after the last share of a rehearsal was tried. If empty, no
+      entry is written.
     type: str
     default: ""
     version_added: 1.2.0
   beside:
-    description: Restore a secret that exists as C(NAME.restored-TIME), in the same folder. The current one is not changed.
+    description: >-
+      If a secret still exists, restore it as C(NAME.restored-TIME) in the same folder. The current secret is not changed.
     type: bool
     default: false
     version_added: 1.3.0

@@ -7,10 +7,11 @@ from __future__ import annotations
 DOCUMENTATION = r"""
 module: blocked_people
 version_added: 1.1.0
-short_description: List the people who are blocked
+short_description: List the blocked users
 description:
-  - Finds the blocks of M(egi.secrets.person), and entities that were disabled by hand. This takes a request for each entity.
-  - Leaves out a person who is only blocked while their folder is being removed.
+  - Finds the users that M(egi.secrets.person) has blocked, and entities that were disabled manually. This takes one request
+    for each entity.
+  - A user who is blocked only for as long as their folder is being removed is omitted.
 extends_documentation_fragment: [egi.secrets.operation, egi.secrets.operation.login]
 attributes:
   check_mode: {support: full}
@@ -24,5 +25,5 @@ EXAMPLES = r"""
 """
 
 RETURN = r"""
-subjects: {description: Their subjects at Check-in., returned: success, type: list, elements: str}
+subjects: {description: Check-in subjects of the blocked users., returned: success, type: list, elements: str}
 """

@@ -9,12 +9,17 @@ module: ceremony_settings
 version_added: 1.0.0
 short_description: Check the settings of the key ceremony before a node runs
 description:
-  - Checks the operators, their PGP keys, the threshold, the CA file and the place of the unseal bundle. Changes nothing.
-  - Accepts a key that expires soon if the cluster exists, so if the controller has its bundle or a node is initialised.
+  - Checks the operators, their PGP keys, the threshold, the CA file and the location of the unseal bundle. The task changes
+    nothing.
+  - A key that expires soon is accepted if the cluster already exists, which means that the controller has its unseal bundle
+    or a node is initialised.
 options:
   cluster_name: {description: Name of the cluster., type: str, required: true}
   root_token_operator: {description: The operator who gets the first root token., type: str, required: true}
-  bundle_file: {description: Default is C(vault_cluster_bundle_file)., type: path, required: true}
+  bundle_file:
+    description: Path of the unseal bundle. The default is C(vault_cluster_bundle_file).
+    type: path
+    required: true
   key_min_days:
     description: Days that an operator's key must stay valid. C(vault_cluster_key_min_days) changes the default.
     type: float

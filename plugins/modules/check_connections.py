@@ -7,7 +7,7 @@ from __future__ import annotations
 DOCUMENTATION = r"""
 module: check_connections
 version_added: 1.1.0
-short_description: Name the ports of the service that a firewall blocks
+short_description: Report the ports of the service that a firewall blocks
 description:
   - Connects from the controller to the node, and from the node to the other members. No server has to listen.
   - Fails if a new node could not join. Everything else is a warning, so that repairs work while a site is cut off.

@@ -9,9 +9,9 @@ module: check_input
 version_added: 1.0.0
 short_description: Check the options and the variables of a run, before anything changes
 description:
-  - Fails for a misspelt variable or option, a value that Ansible has cut at a space, a key of ours that stands twice, and a
-    boolean, number, duration, time or path that cannot be read. Warns of other unknown names, and of files of the
-    inventory that Ansible ignores. See C(docs/input.md).
+  - Fails if a variable or option is misspelled, Ansible has truncated a value at a space, or a key of this collection
+    appears twice. It also fails for an invalid boolean, number, duration, time or path.
+  - Warns about other unknown names, and about inventory files that Ansible ignores. See C(docs/input.md).
 options:
   options:
     description: The playbook's C(-e) options, each with its type - C(str), C(bool), C(int), C(float), C(duration), C(time)

@@ -11,10 +11,15 @@ short_description: Choose the backup that operators open with their shares
 description:
   - Reads the state of the backups, which an earlier task has registered. Fails if there is none. Changes nothing.
 options:
-  folder: {description: "The folder or secret to write back. Empty: a rehearsal.", type: str, default: ""}
-  before: {description: "Time of the backup in UTC. Empty: the newest.", type: str, default: ""}
+  folder: {description: "The folder or secret to restore. If empty, the restore is only rehearsed.", type: str, default: ""}
+  before:
+    description: Selects the newest backup before this time, in UTC. If empty, the newest backup is used.
+    type: str
+    default: ""
   record:
-    description: "File on the controller for the record of a rehearsal. Fails if it cannot be written. Empty: none."
+    description: >-
+      File on the controller for the record of a rehearsal. The task fails if it cannot be written. If empty, there is no
+      record.
     type: str
     default: ""
     version_added: 1.2.0

@@ -9,8 +9,8 @@ module: clocks
 version_added: 1.0.0
 short_description: Compare the clocks of the nodes with the controller's
 description:
-  - Asks each node for its time. Takes about a second.
-  - Leaves out a node that does not answer. Needs no login and changes nothing.
+  - Requests the time from each node, which takes about a second.
+  - Nodes that do not respond are omitted. The task needs no token and changes nothing.
 extends_documentation_fragment: [egi.secrets.operation]
 attributes:
   check_mode: {support: full}
@@ -24,7 +24,8 @@ EXAMPLES = r"""
 
 RETURN = r"""
 clocks:
-  description: "Of each node: seconds that its clock is ahead of the controller's, and the error of that in seconds."
+  description: >-
+    Maps each node to two numbers in seconds: how far its clock is ahead of the controller's, and the measurement error.
   returned: always
   type: dict
   sample: {vault-infn: [0.012, 0.031]}

@@ -7,17 +7,17 @@ from __future__ import annotations
 DOCUMENTATION = r"""
 module: configure
 version_added: 1.0.0
-short_description: Make mounts, logins, policies, VOs and quotas as declared
+short_description: Make mounts, auth methods, policies, VOs and rate limits match a declaration
 description:
-  - Reads the server's configuration, compares it with O(declared), and applies the difference. Operators can log in at any
-    moment in between.
-  - Removes objects that this operation created and that are no longer declared. Objects with users' data or logins are
-    removed only if O(remove) names them. Objects that others created are not changed, and returned as RV(foreign). A ledger
-    in the mount C(operations) lists the objects that this operation created.
-  - Tests each change of the operators' login on a copy, and does not make it if that login fails.
+  - Reads the server's configuration, compares it with O(declared), and applies the difference. Operators can log in
+    throughout the run.
+  - Removes objects that this module created and that are no longer declared. Objects with users' data or logins are removed
+    only if O(remove) names them. Objects that were created in another way are not changed, and are returned as RV(foreign).
+    A ledger in the mount C(operations) lists the objects that this module created.
+  - Tests each change to the operators' login on a copy first, and does not apply the change if the test login fails.
 options:
-  concurrency: {description: Requests at the same time., type: int, default: 32}
-  timeout: {description: Seconds to connect and seconds to wait for each answer., type: float, default: 10.0}
+  concurrency: {description: Number of parallel requests., type: int, default: 32}
+  timeout: {description: Timeout in seconds for connecting and for each response., type: float, default: 10.0}
   bundle:
     description: The unseal bundle as JSON. If it is set, the first root token in it is used instead of the operator's
       login.
@@ -46,7 +46,8 @@ options:
     type: bool
     default: false
   lock_out_all_vos:
-    description: Allow a plan that removes a login of each VO. C(vault_config_lock_out_all_vos) changes the default.
+    description: >-
+      Allow a plan in which every VO loses one of its ways to log in. C(vault_config_lock_out_all_vos) changes the default.
     type: bool
     default: false
   accept_mount:
@@ -54,40 +55,49 @@ options:
     type: str
     default: ""
   find_grants:
-    description: Also search entities, groups, aliases, token roles and logins for rights that are not declared.
+    description: Also search entities, groups, aliases, token roles and auth methods for undeclared permissions.
     type: bool
     default: false
   review:
     description: Return RV(markdown), and read no entities. A secret setting that is null is kept as it is on the server.
     type: bool
     default: false
-  accepted_grants: {description: Ids of such objects that are not reported., type: list, elements: str, default: []}
-  most_entities: {description: "With more entities, their policies are not read. 0: no limit.", type: int, default: 0}
+  accepted_grants:
+    description: IDs of objects that O(find_grants) should not report.
+    type: list
+    elements: str
+    default: []
+  most_entities:
+    description: If the server has more entities than this, their policies are not read. If 0, there is no limit.
+    type: int
+    default: 0
   declared:
     description: The declared configuration.
     type: dict
     required: true
     suboptions:
       audit:
-        description: Audit devices, for servers that have them in their API. Missing ones are enabled, none is disabled.
+        description: >-
+          Audit devices, for servers that manage them through the API. Missing devices are enabled, but no device is
+          disabled.
         type: list
         elements: dict
         default: []
         suboptions:
-          name: {description: Its name., type: str, required: true}
-          type: {description: Its type., type: str, required: true}
+          name: {description: Name of the device., type: str, required: true}
+          type: {description: Type of the device., type: str, required: true}
           options: {description: Its options., type: dict, default: {}}
       mounts:
-        description: Secret engines.
+        description: Secrets engines.
         type: list
         elements: dict
         default: []
         suboptions:
-          path: {description: Where it is mounted., type: str, required: true}
-          type: {description: Its type., type: str, required: true}
-          description: {description: For users., type: str, default: ""}
+          path: {description: Mount path., type: str, required: true}
+          type: {description: Type of the secrets engine., type: str, required: true}
+          description: {description: Description that users see., type: str, default: ""}
           options: {description: Its options., type: dict, default: {}}
-          tune: {description: Its tuning., type: dict, default: {}}
+          tune: {description: Tuning parameters of the mount., type: dict, default: {}}
           access: {description: Whether operators need it to log in., type: bool, default: false}
       auth:
         description: Auth methods.
@@ -95,13 +105,15 @@ options:
         elements: dict
         default: []
         suboptions:
-          path: {description: Where it is mounted., type: str, required: true}
-          type: {description: Its type., type: str, required: true}
-          description: {description: For users., type: str, default: ""}
-          tune: {description: Its tuning., type: dict, default: {}}
+          path: {description: Mount path., type: str, required: true}
+          type: {description: Type of the auth method., type: str, required: true}
+          description: {description: Description that users see., type: str, default: ""}
+          tune: {description: Tuning parameters of the mount., type: dict, default: {}}
           settings: {description: "Written to C(auth/<path>/config).", type: dict, default: {}}
           secret_settings:
-            description: The same, for secret fields, which the server does not return. In check mode, null is not compared.
+            description: >-
+              Secret fields for C(auth/<path>/config), which the server does not return. In check mode, a null value is not
+              compared.
             type: dict
             default: {}
           access: {description: Whether operators need it to log in., type: bool, default: false}
@@ -111,7 +123,7 @@ options:
         elements: dict
         default: []
         suboptions:
-          name: {description: Its name., type: str, required: true}
+          name: {description: Name of the policy., type: str, required: true}
           file: {description: File in O(policy_dir)., type: str, required: true}
           variables: {description: Values of the variables in the file., type: dict, default: {}}
           access: {description: Whether operators need it to log in., type: bool, default: false}
@@ -122,18 +134,21 @@ options:
         default: []
         suboptions:
           auth: {description: Path of the auth method., type: str, required: true}
-          name: {description: Its name., type: str, required: true}
-          settings: {description: Its fields. Others are reset to their defaults., type: dict, required: true}
+          name: {description: Name of the role., type: str, required: true}
+          settings:
+            description: Fields of the role. All other fields are reset to their defaults.
+            type: dict
+            required: true
           access: {description: Whether operators need it to log in., type: bool, default: false}
       groups:
-        description: External groups, beside those of VOs.
+        description: External identity groups, in addition to the groups of VOs.
         type: list
         elements: dict
         default: []
         suboptions:
-          name: {description: Its name., type: str, required: true}
+          name: {description: Name of the group., type: str, required: true}
           auth: {description: Path of the auth method., type: str, required: true}
-          alias: {description: Value of the role's C(groups_claim) that makes a member., type: str, required: true}
+          alias: {description: Value of the role's C(groups_claim) that makes a user a member., type: str, required: true}
           policies: {description: Policies of its members., type: list, elements: str, default: []}
       services:
         description: Services and orchestrators. Each gets an AppRole and its policies.
@@ -141,7 +156,7 @@ options:
         elements: dict
         default: []
         suboptions:
-          name: {description: Its name., type: str, required: true}
+          name: {description: Name of the service., type: str, required: true}
           addresses: {description: IP addresses or CIDR blocks that it logs in from., type: list, elements: str}
           secrets: {description: Paths that an orchestrator delivers to VMs., type: list, elements: str}
       program_clients:
@@ -151,7 +166,9 @@ options:
         default: []
       older_folders: {description: Users also have the folder C(secrets/<subject>/)., type: bool, default: false}
       budgets:
-        description: Add the groups and policies with which the AppRole C(backup) stops writes. Needs the policy C(default).
+        description: >-
+          Add the groups and policies with which the AppRole C(backup) enforces storage quotas. This requires the policy
+          C(default).
         type: bool
         default: false
       service_accounts:
@@ -160,9 +177,9 @@ options:
         elements: dict
         default: []
         suboptions:
-          name: {description: Its name., type: str, required: true}
-          client_id: {description: "Its client, which that role must accept.", type: str}
-          subject: {description: Its subject., type: str}
+          name: {description: Name of the service account., type: str, required: true}
+          client_id: {description: "Client ID of the account, which the role C(jwt/personal) must accept.", type: str}
+          subject: {description: Subject of the account., type: str}
           vos:
             description: VOs whose folders it uses.
             type: list
@@ -170,25 +187,29 @@ options:
             default: []
             suboptions:
               name: {description: Name of the VO., type: str, required: true}
-              access: {description: Whether it only reads., type: str, choices: [read, write], default: read}
+              access: {description: Permission on the VO's secrets., type: str, choices: [read, write], default: read}
       quotas:
         description: Rate limits.
         type: list
         elements: dict
         default: []
         suboptions:
-          name: {description: Its name., type: str, required: true}
-          settings: {description: Its fields., type: dict, required: true}
+          name: {description: Name of the rate limit., type: str, required: true}
+          settings: {description: Fields of the rate limit., type: dict, required: true}
       vos:
         description: Virtual organisations.
         type: list
         elements: dict
         default: []
         suboptions:
-          name: {description: Its name and that of its folder., type: str, required: true}
+          name: {description: Name of the VO and of its folder., type: str, required: true}
           entitlement: {description: Entitlement of each member., type: str, required: true}
           members: {description: Whether members write or only read., type: str, choices: [write, read], default: write}
-          writers: {description: Entitlements that write if members only read., type: list, elements: str, default: []}
+          writers:
+            description: Entitlements that grant write access if members have read-only access.
+            type: list
+            elements: str
+            default: []
       vo_template:
         description: Settings for the roles, policies and groups of all VOs.
         type: dict
@@ -196,7 +217,10 @@ options:
         suboptions:
           folder: {description: Folder that contains the VOs' folders., type: str, required: true}
           cli_auth: {description: Path of the auth method for the command line., type: str, required: true}
-          web_auth: {description: "The same for the web UI. Empty: no groups are created.", type: str, default: ""}
+          web_auth:
+            description: Path of the auth method for the web UI. If empty, no groups are created.
+            type: str
+            default: ""
           claim: {description: Claim with the entitlements., type: str, required: true}
           read_policy: {description: Policy file for entitlements that read., type: str, required: true}
           write_policy: {description: Policy file for entitlements that write., type: str, required: true}
@@ -208,7 +232,7 @@ options:
             elements: dict
             default: []
             suboptions:
-              cli_auth: {description: Its path., type: str, required: true}
+              cli_auth: {description: Path of the auth method., type: str, required: true}
               role_policies: {description: Further policies of each role., type: list, elements: str, required: true}
               role_settings: {description: Further fields of each role., type: dict, required: true}
   policy_dir:
@@ -216,8 +240,8 @@ options:
     type: path
     required: true
   remove:
-    description: Objects with users' data or logins that may be removed for good, as C(mount:<path>), C(auth:<path>) or
-      C(vo:<name>).
+    description: >-
+      Objects with users' data or logins that may be deleted permanently, as C(mount:<path>), C(auth:<path>) or C(vo:<name>).
     type: list
     elements: str
     default: []
@@ -259,7 +283,7 @@ not_compared:
   returned: always
   type: list
   elements: str
-grants: {description: A message for each right that is not declared., returned: always, type: list, elements: str}
+grants: {description: A message for each undeclared permission., returned: always, type: list, elements: str}
 blocked:
   description: C(subject), C(by), C(since) and C(why) of each blocked person.
   returned: always
@@ -271,6 +295,9 @@ revokes:
   returned: always
   type: bool
   version_added: 1.3.0
-moved: {description: "Unix time of a move from an old Vault whose access is open, or 0.", returned: always, type: int}
+moved:
+  description: Unix time of the migration from an old Vault if its old access is still open, or else 0.
+  returned: always
+  type: int
 acted_as: {description: The login that was used., returned: always, type: str, sample: role configurator}
 """

@@ -19,7 +19,9 @@ short_description: Try TCP connections from a node
 description: [The part of M(egi.secrets.check_connections) that runs on the node. It sends no data.]
 options:
   targets:
-    description: Each has C(addresses), C(port), and C(only_new), which leaves it out on a host that has O(config_file).
+    description: >-
+      The targets, each with C(addresses), C(port) and C(only_new). A target with C(only_new) is skipped on a host that has
+      O(config_file).
     type: list
     elements: dict
     required: true

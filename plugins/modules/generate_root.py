@@ -9,12 +9,12 @@ module: generate_root
 version_added: 1.0.0
 short_description: Generate a root token with key shares
 description:
-  - Decrypts the operator's shares on the controller, in memory, and has M(egi.secrets.root_attempt) submit them on the
-    active node. They are sent through standard input, which needs SSH pipelining.
-  - Too few shares is no failure. RV(missing) says how many are missing, and who holds them.
+  - Decrypts the operator's shares in memory on the controller. M(egi.secrets.root_attempt) then submits them on the active
+    node. They are sent through standard input, which requires SSH pipelining.
+  - The task does not fail if more shares are needed. RV(missing) says how many are missing and who holds them.
 options:
   operator: {description: Recipient of the token., type: str, required: true}
-  records: {description: "What the nodes recorded, as JSON.", type: list, elements: str, default: []}
+  records: {description: "The nodes' records of the attempt, as JSON.", type: list, elements: str, default: []}
   now: {description: "Time of the active node, in seconds since the epoch.", type: float, required: true}
 extends_documentation_fragment:
   - egi.secrets.operation.keys
@@ -40,8 +40,8 @@ EXAMPLES = r"""
 """
 
 RETURN = r"""
-record: {description: What the nodes must record as JSON., returned: success, type: str}
-complete: {description: Whether the server has made the token., returned: success, type: bool}
-missing: {description: "What is missing, and who holds it.", returned: success, type: str}
-messages: {description: What was found of attempts of others., returned: success, type: list, elements: str}
+record: {description: "The record that the nodes must store, as JSON.", returned: success, type: str}
+complete: {description: Whether the server has generated the token., returned: success, type: bool}
+missing: {description: Which shares are missing and who holds them., returned: success, type: str}
+messages: {description: Messages about attempts that somebody else started., returned: success, type: list, elements: str}
 """

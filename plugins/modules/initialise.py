@@ -9,16 +9,19 @@ module: initialise
 version_added: 1.0.0
 short_description: Initialise a cluster with PGP-encrypted shares, or compare the copies of its unseal bundle
 description:
-  - Where no node is initialised and no copy of an unseal bundle exists, initialises the first node. Every share and the
-    first root token are encrypted to an operator's PGP key. The bundle is written on the controller before the operation
+  - If no node is initialised and no copy of an unseal bundle exists, the task initialises the first node. Every share and
+    the first root token are encrypted to an operator's PGP key. The bundle is written on the controller before the task
     returns.
-  - Where the cluster is initialised, compares all copies of the bundle. A missing or older copy on the controller is written
-    again.
-  - Refuses everything that would lose or mix up keys, and says what to do.
+  - If the cluster is already initialised, the task compares all copies of the bundle, and replaces a missing or older copy
+    on the controller.
+  - It refuses any action that would lose or mix up keys, and says what to do.
 options:
   cluster_name: {description: Name of the cluster in the bundle., type: str, required: true}
   root_token_operator: {description: The operator whom the first root token is encrypted to., type: str, required: true}
-  node_bundles: {description: Text of each node's copy of the bundle. Empty where it has none., type: dict, default: {}}
+  node_bundles:
+    description: Content of each node's copy of the bundle. Empty if the node has none.
+    type: dict
+    default: {}
 extends_documentation_fragment:
   - egi.secrets.operation
   - egi.secrets.operation.keys
@@ -40,9 +43,9 @@ EXAMPLES = r"""
 RETURN = r"""
 bundle:
   description:
-    - The unseal bundle as JSON, to be kept on every node. It holds nothing in clear. Empty in check mode before there is
-      one.
-    - Also returned on failure where it could not be written, because this is the only copy then.
+    - The unseal bundle as JSON, which you must store on every node. It contains no secret in clear text. In check mode, it
+      is empty if no bundle exists yet.
+    - It is also returned if the task fails to write it, because the result is then the only copy.
   returned: always
   type: str
 bundle_id: {description: SHA-256 of threshold and shares., returned: always, type: str}
@@ -51,6 +54,6 @@ root_token:
   returned: always
   type: dict
   sample: {operator: alice, fingerprint: 3F8E…, state: valid, revoked_at: null}
-initialised: {description: The node that this task has initialised. Empty where there is none., returned: always, type: str}
+initialised: {description: The node that this task has initialised. Empty if there is none., returned: always, type: str}
 messages: {description: What was done., returned: always, type: list, elements: str}
 """

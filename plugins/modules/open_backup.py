@@ -23,7 +23,7 @@ options:
         with other keys. Default is C(vault_cluster_bundle_file).
     type: path
     required: true
-  bundle_id: {description: Id of keys that an operator has compared., type: str, default: ""}
+  bundle_id: {description: ID of an unseal bundle whose keys an operator has compared., type: str, default: ""}
   gnupg_homes:
     description: GnuPG homes to decrypt with. C(vault_cluster_gnupg_homes) changes the default.
     type: list
@@ -51,7 +51,9 @@ bundles: {description: Files with the unseal bundles by name., returned: success
 taken: {description: "When it was taken, in UTC.", returned: success, type: str, sample: 2026-12-18 12:00:07}
 index: {description: Last entry of the Raft log in it., returned: success, type: int}
 approles:
-  description: Names of the AppRoles in it. After a restore, their credentials of that time are valid again.
+  description: >-
+    Names of the AppRoles in the backup. After a restore, the credentials that they had at the time of the backup are valid
+    again.
   returned: success
   type: list
   elements: str

@@ -20,7 +20,11 @@ description:
 options:
   shares: {description: The shares by their index., type: dict}
   login: {description: "An AppRole that can write to the folder: C(role_id) and C(secret_id).", type: dict}
-  beside: {description: Restore secrets that exist under another name., type: bool, default: false, version_added: 1.3.0}
+  beside:
+    description: If a secret still exists, restore it under another name.
+    type: bool
+    default: false
+    version_added: 1.3.0
 attributes:
   check_mode: {support: full}
   diff_mode: {support: none}
@@ -35,13 +39,17 @@ EXAMPLES = r"""
 
 RETURN = r"""
 backup: {description: Name of the backup., returned: success, type: str}
-folder: {description: "Folder of the secrets that are written back, or empty.", returned: success, type: str}
-suffix: {description: "With O(beside), the ending of those names.", returned: success, type: str, version_added: 1.3.0}
+folder: {description: Folder of the secrets that are restored. Empty for a rehearsal., returned: success, type: str}
+suffix:
+  description: With O(beside), the suffix of the restored secrets' names.
+  returned: success
+  type: str
+  version_added: 1.3.0
 bundle: {description: The backup's unseal bundle as JSON., returned: success, type: str}
-threshold: {description: Number of shares that open it., returned: success, type: int}
-given: {description: Indexes of the shares that it has., returned: success, type: list, elements: int}
-done: {description: Whether it was used., returned: success, type: bool}
-problem: {description: Why that failed. Empty if it did not., returned: success, type: str}
+threshold: {description: Number of shares that unseal the backup., returned: success, type: int}
+given: {description: Indexes of the shares that were submitted., returned: success, type: list, elements: int}
+done: {description: Whether the backup was used for the restore or the rehearsal., returned: success, type: bool}
+problem: {description: Why the restore or the rehearsal failed. Empty if it did not fail., returned: success, type: str}
 """
 
 

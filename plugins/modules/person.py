@@ -7,24 +7,27 @@ from __future__ import annotations
 DOCUMENTATION = r"""
 module: person
 version_added: 1.0.0
-short_description: Block, unblock or remove a person
+short_description: Block, unblock or remove a user
 description:
-  - A block closes every login of the person, also those that they have never used. It ends their tokens and lockers.
-  - Works with a temporary AppRole, which cannot read secrets. The login must be allowed to create it.
+  - A block disables every login of the user, including auth methods that they have never used, and revokes their tokens and
+    lockers.
+  - The task uses a temporary AppRole that cannot read secrets. Your token must have permission to create that AppRole.
 options:
   person:
-    description: Subject at Check-in, or name of an operator. Except for a removal, also a shortened subject or the id of an
-      entity.
+    description: >-
+      Subject at Check-in, or the name of an operator. To block or unblock, you can also give a shortened subject or an
+      entity ID.
     type: str
     required: true
   state:
-    description: V(removed) deletes the folder and the entities. A person who was blocked before stays blocked.
+    description: >-
+      New state of the user. V(removed) deletes the user's folder and entities. A user who was blocked stays blocked.
     type: str
     required: true
     choices: [blocked, unblocked, removed]
-  why: {description: "Reason of a block, for the status.", type: str, default: ""}
+  why: {description: "Reason for a block, which the status shows.", type: str, default: ""}
   all_wrapped:
-    description: Also revoke wrapped answers that only may be the person's, such as those from the folders of VOs.
+    description: Also revoke wrapped responses that may or may not belong to the user, such as those from the folders of VOs.
     type: bool
     default: false
   subjects: {description: Patterns of the subjects that can log in., type: list, elements: str, default: ["*"]}
@@ -47,11 +50,11 @@ EXAMPLES = r"""
 """
 
 RETURN = r"""
-subject: {description: The whole subject., returned: success, type: str}
-state: {description: "O(state), or V(blocked) if a removed person stays blocked.", returned: success, type: str}
+subject: {description: The user's full subject., returned: success, type: str}
+state: {description: "O(state), or V(blocked) if a removed user stays blocked.", returned: success, type: str}
 messages: {description: "What was done, and what to do next.", returned: success, type: list, elements: str}
 still_open:
-  description: C(path), C(created) and C(expires) (UTC) of each wrapped answer that may be the person's.
+  description: The C(path), C(created) and C(expires) (UTC) of each wrapped response that may belong to the user.
   returned: after a block
   type: list
   elements: dict

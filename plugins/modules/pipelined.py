@@ -14,7 +14,8 @@ description:
   - The result, check mode and diff are those of the module.
 options:
   module:
-    description: Full name of a module that works without an action plugin. So not C(copy) or C(template).
+    description: >-
+      Fully qualified name of a module that works without an action plugin, which excludes C(copy) and C(template).
     type: str
     required: true
   options: {description: Options of the module., type: dict, required: true}

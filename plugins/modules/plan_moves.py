@@ -12,10 +12,15 @@ description:
   - Reads the checkers' reports, which an earlier task has registered. Needs no login, and changes nothing.
 options:
   to: {description: The new site. The task fails if it cannot take the names., type: str, default: ""}
-  names: {description: "Names for O(to). Empty: all that have it as a candidate.", type: list, elements: str, default: []}
+  names:
+    description: Names to move to O(to). If empty, all names that have this site as a candidate are moved.
+    type: list
+    elements: str
+    default: []
   away_from:
-    description: Instead of O(to), sites that are stopped in this order. The names at the first one move to none of them.
-      Names without another candidate are left out.
+    description: >-
+      As an alternative to O(to), the sites that will be stopped, in order. The names that point to the first site move to a
+      site that is not in this list. Names without such a candidate are omitted.
     type: list
     elements: str
     default: []
@@ -32,6 +37,6 @@ EXAMPLES = r"""
 """
 
 RETURN = r"""
-moves: {description: Names by their new site., returned: success, type: dict}
+moves: {description: Maps each target site to the names that move there., returned: success, type: dict}
 checker: {description: The host whose checker has the most reliable report., returned: with O(to), type: str}
 """

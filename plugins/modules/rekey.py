@@ -9,13 +9,16 @@ module: rekey
 version_added: 1.0.0
 short_description: Replace the key shares of a cluster, one step at a time
 description:
-  - Where O(operators), their keys or O(threshold) differ from the unseal bundle, the server makes new shares, encrypted to
-    the operators, and verifies them. The old shares stay valid until the last step.
-  - Submits the shares that the keyrings can decrypt, and only to a rekey that this operation started. Any other is cancelled
-    and reported. Too few shares is no failure. RV(messages) says how many are missing, and whose.
-  - Keep the returned bundle on every node after each step. A step that is not the next one does nothing.
-  - Fails if the cluster does not store the numbers of the new shares. RV(bundle) must be kept on every node even then.
-  - With O(auto_unseal), each node gets a threshold of shares, for the key that the role C(auto_unseal) has read from it.
+  - If O(operators), their keys or O(threshold) differ from the unseal bundle, the server generates new shares, encrypts them
+    to the operators, and verifies them. The old shares stay valid until the last step.
+  - The task submits the shares that the keyrings can decrypt, but only to a rekey that this module started. Any other rekey
+    is cancelled and reported. The task does not fail if more shares are needed. RV(messages) says how many are missing and
+    who holds them.
+  - Store the returned bundle on every node after each step. A step that is out of order does nothing.
+  - The task fails if the cluster does not store the new threshold and number of shares. You must store RV(bundle) on every
+    node even then.
+  - With O(auto_unseal), each node gets a threshold of shares, encrypted to the key that the role C(auto_unseal) has read
+    from the node.
 options:
   step:
     description:
@@ -35,7 +38,7 @@ options:
       - The entry point C(rekey-step) of the role C(vault_cluster) finds them. Without this option, any active node is used.
     type: list
     elements: str
-  anew: {description: Make new shares even where the bundle is as declared., type: bool, default: false}
+  anew: {description: Generate new shares even if the bundle matches the declaration., type: bool, default: false}
 extends_documentation_fragment:
   - egi.secrets.operation
   - egi.secrets.operation.keys
@@ -59,15 +62,20 @@ bundle: {description: "The unseal bundle as JSON, to be kept on every node.", re
 bundle_id: {description: SHA-256 of threshold and shares., returned: always, type: str}
 retired:
   description:
-    - The replaced bundle as JSON, to be kept on the nodes before RV(bundle), which does not hold its shares. Empty where
-      none was replaced.
-    - The step V(begin) returns the one that was replaced last, in case that run was interrupted.
+    - The replaced bundle as JSON, or empty if none was replaced. Store it on the nodes before RV(bundle), which does not
+      contain the old shares.
+    - The step V(begin) returns the most recently replaced bundle, in case that run was interrupted.
   returned: always
   type: str
 root_token: {description: As M(egi.secrets.initialise) returns it., returned: always, type: dict}
 replaces_keys:
-  description: Whether this run may replace the keys, so that a backup is due. Ask for it with V(begin) in check mode.
+  description: >-
+    Whether this run may replace the keys, so that you should take a backup first. To find out, run V(begin) in check mode.
   returned: always
   type: bool
-messages: {description: What is missing and from whom., returned: always, type: list, elements: str}
+messages:
+  description: Messages that say which shares are missing and who holds them.
+  returned: always
+  type: list
+  elements: str
 """

@@ -9,22 +9,31 @@ module: release
 version_added: 1.0.0
 short_description: Download a server release to the controller, and verify it
 description:
-  - Downloads a release of OpenBao or HashiCorp Vault, verifies its checksum and, where declared, its signature, and unpacks
-    the server's binary into a cache. Nothing is unpacked before it is verified.
+  - Downloads a release of OpenBao or HashiCorp Vault, verifies its checksum and any declared signature, and unpacks the
+    server's binary into a cache. Nothing is unpacked before it is verified.
 options:
   product: {description: Name of the product., type: str, choices: [openbao, vault], required: true}
   version: {description: Version of the release., type: str, required: true}
   binary: {description: Name of the binary in the release., type: str, required: true}
   source: {description: Type of O(location)., type: str, choices: [upstream, pypi, archive, deb, file], required: true}
-  location: {description: Package name, URL, or path of a binary., type: str, required: true}
+  location: {description: "Package name, URL, or path of a binary.", type: str, required: true}
   checksum: {description: SHA-256 of the release in hexadecimal. May be empty for V(upstream)., type: str, required: true}
   signature_url: {description: Detached OpenPGP signature. Empty for none., type: str, default: ""}
-  signed_url: {description: The signed list of checksums where the release itself is not signed., type: str, default: ""}
+  signed_url: {description: URL of the signed list of checksums if the release itself is not signed., type: str, default: ""}
   signing_key_file: {description: Public key that must have made the signature., type: path}
   key_url: {description: "For the source V(upstream): URL of the public key.", type: str, default: ""}
-  fingerprint: {description: "For the source V(upstream): the key that must have signed.", type: str, default: ""}
-  architecture: {description: "For the source V(upstream): as in the file's name.", type: str, default: amd64}
-  newest_url: {description: "As C(vault_newest_release_url). If it has a newer release, warn.", type: str, default: ""}
+  fingerprint:
+    description: For the source V(upstream), the fingerprint of the key that must have signed the release.
+    type: str
+    default: ""
+  architecture:
+    description: For the source V(upstream), the CPU architecture as it appears in the file name.
+    type: str
+    default: amd64
+  newest_url:
+    description: URL as in C(vault_newest_release_url). The task warns if it reports a newer release.
+    type: str
+    default: ""
   cache_dir: {description: Directory for verified releases. Created with mode 0700., type: path, required: true}
 notes: [Runs on the controller and needs no cluster.]
 attributes:

@@ -9,9 +9,10 @@ module: revoke_root
 version_added: 1.0.0
 short_description: Revoke the first root token, and verify that it is gone
 description:
-  - Decrypts the first root token in memory, revokes it, verifies that the server does not know it any more, and marks it as
-    revoked in the bundle.
-  - Needs the keyring of the operator whom the token is encrypted to. Does nothing where the bundle says that it is revoked.
+  - Decrypts the first root token in memory, revokes it, verifies that the server rejects it, and marks it as revoked in the
+    unseal bundle.
+  - The task needs the keyring of the operator to whom the token is encrypted. It does nothing if the bundle already marks
+    the token as revoked.
 extends_documentation_fragment: [egi.secrets.operation, egi.secrets.operation.keys, egi.secrets.operation.bundle]
 attributes:
   check_mode: {support: full}

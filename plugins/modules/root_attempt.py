@@ -24,7 +24,7 @@ options:
   socket: {description: Path of the server's Unix socket., type: path, required: true}
   attempt_path: {description: "Path of the endpoint of attempts, below /v1/.", type: str, required: true}
   update_path: {description: "Path of the endpoint that accepts shares, below /v1/.", type: str, required: true}
-  timeout: {description: Seconds to wait for each answer., type: float, default: 5.0}
+  timeout: {description: Seconds to wait for each response., type: float, default: 5.0}
   cancel: {description: Only cancel the current attempt., type: bool, default: false}
   operator: {description: Recipient of the token., type: str, default: ""}
   fingerprint: {description: Fingerprint of the recipient's PGP key., type: str, default: ""}
@@ -59,9 +59,9 @@ EXAMPLES = r"""
 
 RETURN = r"""
 nonce: {description: Nonce of the attempt., returned: success, type: str}
-given: {description: Indexes of the shares that it has., returned: success, type: list, elements: int}
+given: {description: Indexes of the shares that were submitted., returned: success, type: list, elements: int}
 message: {description: "The token, base64 of PGP ciphertext.", returned: success, type: str}
-messages: {description: Reports on attempts of others., returned: success, type: list, elements: str}
+messages: {description: Messages about attempts that somebody else started., returned: success, type: list, elements: str}
 now: {description: The node's time in seconds since the epoch., returned: success, type: float}
 """
 

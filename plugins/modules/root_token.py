@@ -7,15 +7,16 @@ from __future__ import annotations
 DOCUMENTATION = r"""
 module: root_token
 version_added: 1.0.0
-short_description: Replace a root token made of key shares by one that expires, or revoke it
+short_description: Replace a generated root token with one that expires, or revoke it
 description:
-  - V(present) decrypts in memory the root token that the server made, creates with it a root token that expires, writes that
-    to O(token_file) encrypted to its operator, and revokes the first one and those that killed runs left behind.
-  - V(absent) revokes the token that was handed over and verifies that it is gone. O(token_file) stays until no node records
-    the token any more.
+  - V(present) decrypts in memory the root token that the server generated, and uses it to create a root token that expires.
+    The task encrypts the new token to its operator, and writes it to O(token_file). It then revokes the generated token, and
+    any tokens that interrupted runs left behind.
+  - V(absent) revokes the operator's token and verifies that it is invalid. O(token_file) is kept until no node has a record
+    of the token.
 options:
   state: {description: Whether there should be a token., type: str, choices: [present, absent], default: present}
-  records: {description: "What the nodes recorded, as JSON.", type: list, elements: str, required: true}
+  records: {description: "The nodes' records of the token, as JSON.", type: list, elements: str, required: true}
   token_file: {description: File on the controller for the encrypted token., type: path, required: true}
   ttl: {description: Seconds for which the token is valid., type: int, default: 1800}
 extends_documentation_fragment: [egi.secrets.operation, egi.secrets.operation.keys, egi.secrets.operation.operators]
@@ -32,6 +33,6 @@ EXAMPLES = r"""
 """
 
 RETURN = r"""
-record: {description: What the nodes must record as JSON. Empty for nothing., returned: always, type: str}
+record: {description: "The record that the nodes must store, as JSON. Empty if there is none.", returned: always, type: str}
 messages: {description: What was done., returned: always, type: list, elements: str}
 """

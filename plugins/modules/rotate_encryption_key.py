@@ -25,7 +25,7 @@ EXAMPLES = r"""
 
 RETURN = r"""
 before: {description: "Term, time and number of encryptions of the previous key.", returned: always, type: dict}
-after: {description: The same of the present key., returned: always, type: dict}
+after: {description: "Term, time and number of encryptions of the current key.", returned: always, type: dict}
 automatic:
   description: Whether the server rotates the key by itself (C(enabled)), after C(max_operations) or each C(interval).
   returned: always

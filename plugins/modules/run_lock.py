@@ -9,11 +9,11 @@ module: run_lock
 version_added: 1.0.0
 short_description: Take, renew or release the lock of a run that changes the service
 description:
-  - The lock is a lease in the cluster. It keeps two operators from changing the service at the same time. A run is
-    identified by the process of its C(ansible-playbook).
-  - A lock is taken over, with a message, where it expired or its process on this controller has ended.
-  - A lock whose content cannot be read counts as held. Only O(take_over) takes it.
-  - Writes nothing in check mode, but fails where another run holds the lock.
+  - The lock is a lease in the cluster, which prevents two operators from changing the service at the same time. A run is
+    identified by its C(ansible-playbook) process.
+  - If a lock has expired, or its process on this controller has ended, the task takes the lock over and prints a message.
+  - A lock whose content cannot be read counts as held. You can take it only with O(take_over).
+  - In check mode, the task writes nothing, but still fails if another run holds the lock.
 options:
   state:
     description: V(held) takes or renews the lock. V(released) releases it and never fails. V(read) only says who holds it.
@@ -22,20 +22,22 @@ options:
     default: held
   lease: {description: Seconds after which the lock expires unless it is renewed., type: int, default: 600}
   kept:
-    description: The RV(version) that this run was given last. The operation fails where another run held the lock since. 0
-      takes the lock for the first time.
+    description: >-
+      The RV(version) that this run last received, or 0 to take the lock for the first time. The task fails if another run
+      has held the lock since that version.
     type: int
     default: 0
   required:
-    description: Whether to fail where the lock cannot be taken because there is no login or no active node. A lock of
-      another run is always a failure.
+    description: >-
+      Whether to fail if the lock cannot be taken because the operator is not logged in or no node is active. If another run
+      holds the lock, the task always fails.
     type: bool
     default: true
   take_over:
-    description: Label of another run's lock, as the failure names it, to be taken over because that run has died.
+    description: Label of a lock to take over from a run that has died. The error message about the lock shows the label.
     type: str
     default: ""
-  people: {description: Name of each operator by the subject of their login., type: dict, default: {}}
+  people: {description: Maps the subject of each operator to their name., type: dict, default: {}}
 extends_documentation_fragment: [egi.secrets.operation, egi.secrets.operation.login]
 attributes:
   check_mode: {support: full}
@@ -49,7 +51,10 @@ EXAMPLES = r"""
 
 RETURN = r"""
 held: {description: "Whether this run holds the lock, or may still hold it after a failure.", returned: always, type: bool}
-version: {description: The value for O(kept) next time. 0 without the lock., returned: always, type: int}
+version:
+  description: The value to pass as O(kept) next time, or 0 if this run does not hold the lock.
+  returned: always
+  type: int
 until: {description: "Expiry in seconds since the epoch by the cluster's clock, or 0.", returned: always, type: int}
-messages: {description: "What the operator should know, a sentence each.", returned: always, type: list, elements: str}
+messages: {description: Messages for the operator., returned: always, type: list, elements: str}
 """

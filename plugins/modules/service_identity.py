@@ -9,13 +9,13 @@ module: service_identity
 version_added: 1.0.0
 short_description: Give each host of a service its AppRole credentials
 description:
-  - Creates a secret id of the service's AppRole for each host that has none, or one that the cluster does not know any more.
-    Revokes those that no host has.
-  - Returns the new secret ids, for the hosts to store.
+  - Creates a secret ID of the service's AppRole for each host that has no valid secret ID, and revokes the secret IDs that
+    no host has.
+  - Returns the new secret IDs, so that the hosts can store them.
 options:
   service: {description: Name of the AppRole., type: str, required: true}
   held:
-    description: Accessor of the secret id that each host has. Empty where it has none.
+    description: Maps each host to the accessor of its secret ID, which is empty if the host has none.
     type: dict
     required: true
   complete: {description: Whether O(held) has all hosts. Otherwise nothing is revoked., type: bool, default: false}
@@ -34,9 +34,9 @@ EXAMPLES = r"""
 """
 
 RETURN = r"""
-role_id: {description: Id of the AppRole. Empty where RV(not_yet) says why., returned: always, type: str}
+role_id: {description: "Role ID of the AppRole. If it is empty, RV(not_yet) gives the reason.", returned: always, type: str}
 issued: {description: New C(secret_id) and C(accessor) by host., returned: always, type: dict}
 missing: {description: Hosts that had no valid secret id., returned: always, type: list, elements: str}
 revoked: {description: Accessors of the revoked secret ids., returned: always, type: list, elements: str}
-not_yet: {description: Why nothing can be done yet. Empty where it could., returned: always, type: str}
+not_yet: {description: Why no credentials can be issued yet. Empty if they can., returned: always, type: str}
 """

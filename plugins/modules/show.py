@@ -9,7 +9,8 @@ module: show
 version_added: 1.0.0
 short_description: Print text that has several lines
 description:
-  - Prints each line as a line. With Ansible's default settings, M(ansible.builtin.debug) prints all in one line of JSON.
+  - Prints text with its line breaks. With Ansible's default settings, M(ansible.builtin.debug) would print the whole text as
+    one line of JSON.
   - Control characters are printed as escape sequences.
 options:
   msg: {description: A text or a list of lines., type: raw, required: true}

@@ -9,8 +9,8 @@ module: site_hold
 version_added: 1.0.0
 short_description: Hold a site for maintenance, or release it
 description:
-  - A held site gets no users. The failover checkers move the DNS names of the service to other sites, and move none back.
-    The hold is stored in the cluster, where all checkers read it.
+  - While a site is held, the failover checkers move the generic names to other sites, and move none to this site. The hold
+    is stored in the cluster, where all checkers read it.
 options:
   site:
     description: Name of the site, such as V(ifca). Not needed with O(state=read).
@@ -18,18 +18,24 @@ options:
     default: ""
   state:
     description:
-      - V(held) holds the site. Holding it again extends the hold, or gives an end to a hold without one.
-        If another operator holds it, the
-        task fails and names that operator. It also fails if the hold would meet a booked downtime of another site.
-      - V(released) removes the hold, also that of another operator.
-      - V(read) changes nothing, and returns the holds of all sites. With O(duration), it fails if a downtime is booked
+      - V(held) holds the site. Holding it again extends the hold, or sets an expiry time for a hold that has none. If
+        another operator holds the site, the task fails and names that operator. It also fails if the hold would overlap a
+        booked downtime of another site.
+      - V(released) removes the hold, even if another operator created it.
+      - V(read) returns the holds of all sites, and changes nothing. With O(duration), the task fails if a downtime is booked
         within that time.
     type: str
     choices: [held, released, read]
     default: held
-  duration: {description: "Such as 30m, 2h or 1d. If empty, the hold has no end.", type: str, default: ""}
-  by: {description: "Who holds it. If empty, the display name of the login.", type: str, default: ""}
-  why: {description: Reason., type: str, default: ""}
+  duration:
+    description: Duration of the hold, such as 30m, 2h or 1d. If empty, the hold does not expire.
+    type: str
+    default: ""
+  by:
+    description: Name of the operator who holds the site. If empty, the display name of the token is used.
+    type: str
+    default: ""
+  why: {description: Reason for the hold., type: str, default: ""}
 extends_documentation_fragment: [egi.secrets.operation, egi.secrets.operation.login]
 attributes:
   check_mode: {support: full}
@@ -52,9 +58,10 @@ EXAMPLES = r"""
 
 RETURN = r"""
 hold:
-  description: "With O(state=held), the hold: C(until) in seconds since the epoch (0: no end), C(by), C(why)."
+  description: >-
+    With O(state=held), the hold with the keys C(by), C(why) and C(until) (a Unix time, or 0 if it does not expire).
   returned: always
   type: dict
-holds: {description: All present holds by site., returned: always, type: dict}
+holds: {description: Maps each held site to its hold., returned: always, type: dict}
 now: {description: The cluster's clock in seconds since the epoch., returned: always, type: int}
 """

@@ -9,16 +9,16 @@ module: snapshot
 version_added: 1.0.0
 short_description: Take a snapshot of the cluster, and verify it by restoring it
 description:
-  - Takes a snapshot from the active node, stores it on the controller with mode 0600, and restores it there to a temporary
-    server on loopback, which is always removed. Where enough shares can be decrypted, that server is unsealed and must be
-    the same cluster.
-  - A snapshot that fails is removed, and the older ones stay.
-  - The server encrypts its snapshots. They are opened with a threshold of key shares.
+  - Takes a snapshot from the active node, and stores it on the controller with mode 0600. The task then restores it to a
+    temporary server on the controller's loopback interface, and always removes that server afterwards. If enough shares can
+    be decrypted, it also unseals the temporary server, and verifies that it is the same cluster.
+  - A snapshot that fails this test is deleted, and the older snapshots are kept.
+  - The server encrypts its snapshots, so reading one requires a threshold of unseal key shares.
 options:
   binary: {description: The server's binary on the controller., type: path, required: true}
   directory: {description: Directory for snapshots., type: path, required: true}
-  label: {description: First part of the file's name., type: str, required: true}
-  keep: {description: Number of snapshots of this label that are kept., type: int, default: 10}
+  label: {description: Prefix of the file name., type: str, required: true}
+  keep: {description: Number of snapshots with this label to keep., type: int, default: 10}
 extends_documentation_fragment:
   - egi.secrets.operation
   - egi.secrets.operation.keys
@@ -38,10 +38,13 @@ EXAMPLES = r"""
 
 RETURN = r"""
 path: {description: File on the controller., returned: outside check mode, type: str}
-size: {description: Its size in bytes., returned: outside check mode, type: int}
-index: {description: Last entry of the Raft log in it., returned: outside check mode, type: int}
-sha256: {description: Its checksum., returned: outside check mode, type: str}
+size: {description: Size of the snapshot in bytes., returned: outside check mode, type: int}
+index: {description: Index of the last Raft log entry in the snapshot., returned: outside check mode, type: int}
+sha256: {description: SHA-256 checksum of the snapshot., returned: outside check mode, type: str}
 opened: {description: Whether the restored server was unsealed too., returned: outside check mode, type: bool}
-missing: {description: Shares that were missing to unseal it., returned: outside check mode, type: int}
+missing:
+  description: Number of shares that were missing to unseal the temporary server.
+  returned: outside check mode
+  type: int
 seconds: {description: Duration of the restore., returned: outside check mode, type: float}
 """

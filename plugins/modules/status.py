@@ -28,5 +28,5 @@ EXAMPLES = r"""
 RETURN = r"""
 screen: {description: The status for operators., returned: always, type: str}
 json: {description: The status for scripts., returned: always, type: str}
-todo: {description: "The problems, a sentence each.", returned: always, type: list, elements: str}
+todo: {description: One message for each problem., returned: always, type: list, elements: str}
 """

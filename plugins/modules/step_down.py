@@ -9,8 +9,8 @@ module: step_down
 version_added: 1.0.0
 short_description: Make the active node step down
 description:
-  - Where O(node) is the active node, asks it to step down, and waits until another one is active. Asks again where the same
-    node wins the election. Does nothing where another node is active.
+  - If O(node) is the active node, the task makes it step down, and waits until another node is active. It repeats the
+    request if the same node wins the election. It does nothing if another node is already active.
 options:
   node: {description: Raft node id of the node that must not be active., type: str, required: true}
 extends_documentation_fragment: [egi.secrets.operation, egi.secrets.operation.login]
@@ -28,5 +28,5 @@ EXAMPLES = r"""
 RETURN = r"""
 leader: {description: The active node afterwards., returned: always, type: str}
 attempts: {description: Number of requests to step down., returned: always, type: int}
-seconds: {description: From the first request until another node was active., returned: always, type: float}
+seconds: {description: Seconds from the first request until another node was active., returned: always, type: float}
 """

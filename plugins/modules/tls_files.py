@@ -9,23 +9,23 @@ module: tls_files
 version_added: 1.0.0
 short_description: Check certificates, keys and CA files before they are installed
 description:
-  - Returns a sentence for each problem. It does not fail for them, because a task with a private key has C(no_log), which
-    would hide the reason.
+  - Returns a message for each problem instead of failing, because a task with a private key has C(no_log), which would hide
+    the reason for a failure.
 options:
   certificate_file:
     description: PEM file, with the server's own certificate first. If it is empty, only the CA file is checked.
     type: str
     required: true
   ca_file: {description: "PEM file with the clients' CAs. Empty for the system's CAs.", type: str, required: true}
-  key_file: {description: File of the key for messages., type: str, required: true}
+  key_file: {description: Path of the key file. It is used only in messages., type: str, required: true}
   names: {description: DNS names that the certificate must have., type: list, elements: str, required: true}
   key: {description: The key from the lookup P(egi.secrets.pem#lookup)., type: str, required: true}
   variables:
-    description: Variables of the certificate, key and CA files for messages.
+    description: Names of the variables for the certificate, key and CA files, which are used in messages.
     type: list
     elements: str
     default: [vault_server_tls_certificate_file, vault_server_tls_key_file, vault_server_tls_ca_file]
-  warn_days: {description: Warn where a certificate expires within these days., type: int, default: 30}
+  warn_days: {description: Warn if a certificate expires within this number of days., type: int, default: 30}
 notes: [Runs on the controller and needs no cluster.]
 attributes:
   check_mode: {support: full}
@@ -50,12 +50,16 @@ EXAMPLES = r"""
 """
 
 RETURN = r"""
-problems: {description: "What is wrong and what to do, a sentence each.", returned: always, type: list, elements: str}
+problems:
+  description: One message for each problem, which says what is wrong and what to do.
+  returned: always
+  type: list
+  elements: str
 certificate:
   description:
-    - C(sha256), C(serial), C(issuer), C(not_before), C(not_after) and C(days_left) of the server's certificate, or null
-      where it cannot be read. C(trust) has the CA file's certificates, C(authorities) the SHA-256 of those that the
-      certificate is valid with.
+    - The C(sha256), C(serial), C(issuer), C(not_before), C(not_after) and C(days_left) of the server's certificate, or null
+      if it cannot be read. C(trust) lists the certificates in the CA file, and C(authorities) the SHA-256 of those that
+      verify the server's certificate.
   returned: always
   type: dict
 """

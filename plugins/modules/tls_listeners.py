@@ -45,7 +45,7 @@ options:
     description: SHA-256 of the certificate that all listeners of a node must serve, by node.
     type: dict
     default: {}
-  patience: {description: "Time limit in seconds, within which a problem can disappear.", type: float, default: 0}
+  patience: {description: Seconds to wait for the problems to clear., type: float, default: 0}
 attributes:
   check_mode: {support: full}
 author: EGI Cloud secret management

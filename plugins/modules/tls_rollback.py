@@ -18,10 +18,10 @@ module: tls_rollback
 version_added: 1.0.0
 short_description: Back up the certificate and key that a node serves, and restore them
 description:
-  - Saves the pair on disk if the listeners serve it. Otherwise an existing backup stays, if it is the served pair or if an
-    interrupted run had started to restore it.
-  - An interruption at any point loses neither the certificate nor the key.
-  - Contents appear in no argument, result or log.
+  - Backs up the certificate and key on disk if the listeners serve them. Otherwise an existing backup is kept if it is the
+    pair that the listeners serve, or if an interrupted run had started to restore it.
+  - Neither the certificate nor the key is lost if the task is interrupted at any point.
+  - The contents of the files never appear in an argument, a result or a log.
 options:
   state: {description: Whether to back up or to restore the pair., type: str, choices: [saved, restored], required: true}
   certificate:

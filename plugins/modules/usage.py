@@ -9,8 +9,8 @@ module: usage
 version_added: 1.0.0
 short_description: Find the largest folders of users and VOs
 description:
-  - Downloads a snapshot to a temporary file, and adds up its records. Their paths and sizes are in clear text, their values
-    are encrypted.
+  - Downloads a snapshot to a temporary file, and adds up the sizes of its records. This works without reading any secret,
+    because a snapshot has the paths and sizes in clear text, and only the values are encrypted.
 options:
   shown: {description: Number of folders in RV(screen)., type: int, default: 10}
 extends_documentation_fragment: [egi.secrets.operation, egi.secrets.operation.login]
@@ -27,9 +27,13 @@ EXAMPLES = r"""
 
 RETURN = r"""
 folders:
-  description: C(folder), C(records) and C(size) in bytes, the largest first.
+  description: The folders, largest first, each with C(folder), C(records) and C(size) in bytes.
   returned: success
   type: list
   elements: dict
-screen: {description: The total and a table., returned: success, type: list, elements: str}
+screen:
+  description: Lines of text with the total size and a table of the folders.
+  returned: success
+  type: list
+  elements: str
 """

@@ -17,19 +17,21 @@ options:
     choices: [members, declared_members, logins, checker, records, limits, ports, settings, ca, versions, restart, cluster,
               recovery]
     description:
-      - "V(members): Names, addresses, ports and audit devices of the members in the inventory."
-      - "V(declared_members): What of the members and candidates can be checked without DNS."
-      - "V(logins): Settings and lifetimes of the role C(vault_config)."
-      - "V(checker): O(settings) of a failover checker."
-      - "V(records): The same, and no name in them is a CNAME. This asks their DNS servers."
-      - "V(limits): Settings of the role C(storage_limits)."
-      - "V(ports): No other process uses a port of this host's server."
-      - "V(settings): The same, and this host's server can change to the paths, ports and audit devices of the inventory."
-      - "V(ca): This host does not get a certificate of a CA that clients do not trust yet."
-      - "V(versions): The hosts of the play can change to C(vault_version)."
-      - "V(restart): The same, and they have the free disk space of C(rolling_restart_min_free)."
-      - "V(cluster): The hosts of the play are one cluster, with the members of the inventory as healthy voters."
-      - "V(recovery): No node has data from before the last recovery of the quorum."
+      - V(members) checks the names, addresses, ports and audit devices of the members in the inventory.
+      - V(declared_members) checks the members and candidates as far as that is possible without DNS.
+      - V(logins) checks the settings and token lifetimes of the role C(vault_config).
+      - V(checker) checks the O(settings) of a failover checker.
+      - V(records) does the same as V(checker), and queries the DNS servers to check that no name is a CNAME.
+      - V(limits) checks the settings of the role C(storage_limits).
+      - V(ports) checks that no other process uses a port of this host's server.
+      - V(settings) does the same as V(ports), and checks that this host's server can change to the paths, ports and audit
+        devices of the inventory.
+      - V(ca) checks that this host would not get a certificate from a CA that clients do not trust yet.
+      - V(versions) checks that the hosts of the play can change to C(vault_version).
+      - V(restart) does the same as V(versions), and checks the free disk space against C(rolling_restart_min_free).
+      - V(cluster) checks that the hosts of the play form one cluster, in which the members of the inventory are healthy
+        voters.
+      - V(recovery) checks that no node has data from before the last recovery of the quorum.
   settings: {description: Content of the checker's settings file., type: dict}
   note: {description: Last sentence of the error message., type: str, default: ""}
 attributes:

@@ -9,14 +9,14 @@ module: wait_until_healthy
 version_added: 1.0.0
 short_description: Wait until the cluster is healthy enough to restart the next node
 description:
-  - The cluster is healthy when every member is unsealed, autopilot reports each as a healthy voter that is up to date, Raft
-    has no other member, and the cluster survives the loss of O(tolerance) members.
-  - Fails with all problems where this takes longer than O(voter_timeout). Changes nothing.
+  - The cluster is healthy when every member is unsealed, autopilot reports each member as a healthy voter that is up to
+    date, Raft has no other peers, and the cluster can tolerate the loss of O(tolerance) members.
+  - If the cluster is not healthy within O(voter_timeout), the task fails and lists all problems. It changes nothing.
 options:
-  versions: {description: Version that each of these nodes must run., type: dict, default: {}}
-  voter_timeout: {description: Time limit in s. Default is C(vault_cluster_voter_timeout)., type: float, default: 300}
+  versions: {description: Maps a node to the server version that it must run., type: dict, default: {}}
+  voter_timeout: {description: Timeout in seconds. The default is C(vault_cluster_voter_timeout)., type: float, default: 300}
   tolerance:
-    description: Members that the cluster must be able to lose. C(vault_cluster_tolerance) changes the default.
+    description: Number of members that the cluster must be able to lose. C(vault_cluster_tolerance) changes the default.
     type: int
     default: 1
 extends_documentation_fragment: [egi.secrets.operation, egi.secrets.operation.login]
@@ -33,6 +33,6 @@ EXAMPLES = r"""
 
 RETURN = r"""
 leader: {description: The active node., returned: success, type: str}
-waited: {description: Seconds that it took., returned: always, type: float}
-problems: {description: "What is wrong, a sentence each.", returned: on failure, type: list, elements: str}
+waited: {description: Seconds that the task waited., returned: always, type: float}
+problems: {description: One message for each problem., returned: on failure, type: list, elements: str}
 """
