@@ -206,8 +206,8 @@
 - fault: Whoever guesses access tokens is not slowed down
   promise: docs/variables.md, vault_config_login_rate
   file: roles/vault_config/defaults/main.yml
-  old: "vault_config_login_rate: 20 "
-  new: "vault_config_login_rate: 20000 "
+  old: "vault_config_login_rate: 20\n"
+  new: "vault_config_login_rate: 20000\n"
   test: tests/integration/test_access.py::test_rate_limit_of_logins
 
 # --- the web page

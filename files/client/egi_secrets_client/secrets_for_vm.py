@@ -117,22 +117,24 @@ def certificates(path: str) -> str:
 def arguments() -> argparse.Namespace:
     """Return the options of the command line."""
     parser = argparse.ArgumentParser(
-        description="Make the user data that gives secrets to a VM. It contains no secret, only tokens that work once.",
-        epilog="Login: FEDCLOUD_LOCKER_TOKEN, VAULT_TOKEN, VAULT_ROLE_ID with VAULT_SECRET_ID, or OIDC_ACCESS_TOKEN, the "
-        "first that is set; otherwise that of `fedcloud secret`, such as FEDCLOUD_VAULT_TOKEN or its cached login. "
-        "Service: VAULT_ADDR, or else FEDCLOUD_VAULT_ENDPOINT. Its nodes: EGI_SECRETS_NODES=ADDRESS=NODE,NODE.",
+        description="Create cloud-init user data that delivers secrets to a VM. The user data contains no secret, only "
+        "single-use tokens.",
+        epilog="To authenticate, the command uses the first of these that is set: FEDCLOUD_LOCKER_TOKEN, VAULT_TOKEN, "
+        "VAULT_ROLE_ID with VAULT_SECRET_ID, OIDC_ACCESS_TOKEN. Otherwise it uses the credentials of `fedcloud secret`, "
+        "such as FEDCLOUD_VAULT_TOKEN or the cached token. The URL of the service is VAULT_ADDR, or else "
+        "FEDCLOUD_VAULT_ENDPOINT. To set the fallback nodes, use EGI_SECRETS_NODES=ADDRESS=NODE,NODE.",
     )
     add = parser.add_argument
-    place = "path as for `fedcloud secret`, or secrets/vos/VO/PATH. NAME: its name on the VM. Default: the last part"
+    place = "path as in `fedcloud secret`, or secrets/vos/VO/PATH. NAME is its name on the VM (default: last part of PATH)"
     add("secrets", nargs="*", type=named, metavar="[NAME=]PATH", help=place)
-    add("--within", type=duration, default="1h", metavar="TIME", help="for the VM to open the secrets. Default: %(default)s")
+    add("--within", type=duration, default="1h", metavar="TIME", help="lifetime of the tokens. Default: %(default)s")
     add("--service", action="append", default=[], type=unit, help="a systemd service on the VM that gets the secrets")
-    add("--cloud-config", type=content, metavar="FILE", help="your own user data, which is included")
-    add("--ca-file", type=certificates, metavar="FILE", help="CA of the service. Default: the system's CAs")
-    add("--max-size", type=int, default=MAX_USER_DATA, metavar="BYTES", help="of the user data. Default: OpenStack's")
-    add("--tokens", action="store_true", help="only make new tokens, for `open-secrets -` on a VM that has this user data")
-    add("--wait", type=content, metavar="FILE", help="wait until the secrets in this user data were opened")
-    add("--login", metavar="VO", help="only log in as a member of a VO, without a browser here, and print the VAULT_TOKEN")
+    add("--cloud-config", type=content, metavar="FILE", help="include your own user data from this file")
+    add("--ca-file", type=certificates, metavar="FILE", help="CA certificate of the service. Default: system trust store")
+    add("--max-size", type=int, default=MAX_USER_DATA, metavar="BYTES", help="size limit. Default: OpenStack's limit")
+    add("--tokens", action="store_true", help="only create new tokens, for `open-secrets -` on a VM with this user data")
+    add("--wait", type=content, metavar="FILE", help="wait until the VM has fetched the secrets of this user data")
+    add("--login", metavar="VO", help="only log in to this VO with a device code, and print the VAULT_TOKEN")
     add("--version", action="version", version=f"secrets-for-vm, version {VERSION}")
     options = parser.parse_args()
     if [bool(options.secrets), options.wait is not None, bool(options.login)].count(True) != 1:

@@ -48,7 +48,7 @@ def metrics(found: dict[str, Any]) -> str:
 def main() -> int:
     """Print the result, or write the metrics."""
     parser = argparse.ArgumentParser(prog="user-dns-status", description=__doc__)
-    parser.add_argument("--metrics", type=Path, metavar="FILE", help="write them to this file, and end with 0")
+    parser.add_argument("--metrics", type=Path, metavar="FILE", help="write the metrics to this file, and exit with 0")
     file, found = parser.parse_args().metrics, read()
     if file:
         file.with_suffix(".part").write_text(metrics(found), encoding="utf-8")

@@ -31,12 +31,12 @@ def locker() -> None:
 
 
 @locker.command()
-@click.option("--ttl", metavar="TIME", help="Lifetime, such as 90m or 8h. Default: until your login ends, at most a day")
-@click.option("--num-uses", default=10, metavar="NUMBER", help="How many requests it allows; 0 sets no limit. Default: 10")
+@click.option("--ttl", metavar="TIME", help="Lifetime, such as 90m or 8h. Default: until your login expires, up to a day")
+@click.option("--num-uses", default=10, metavar="NUMBER", help="Maximum number of requests; 0 for no limit. Default: 10")
 @click.option("--verbose", is_flag=True, help="Print the details of the token")
 @format_option()
 @access_token_options
-@click.option("--mytoken-server", metavar="URL", help="Address of mytoken")
+@click.option("--mytoken-server", metavar="URL", help="URL of the mytoken server")
 def create(*, ttl: str | None, num_uses: int, verbose: bool, output_format: str, **options: str | None) -> None:
     """Create a locker, and print its token."""
     with destination() as file:
@@ -86,7 +86,7 @@ def _hours(seconds: int) -> str:
 @click.argument("token", required=False)
 @format_option()
 def check(token: str | None, output_format: str) -> None:
-    """Show the time and uses that are left. This is a use."""
+    """Show a locker's remaining time and uses (costs one use)."""
     login = _login_of(token)
     with destination() as file, _refusal_explained(login):
         file.write(output.formatter(output_format)(login.service.look_up(login.token)).encode())
@@ -95,7 +95,7 @@ def check(token: str | None, output_format: str) -> None:
 @locker.command()
 @click.argument("token", required=False)
 def revoke(token: str | None) -> None:
-    """End a locker, and delete its content."""
+    """Revoke a locker, and delete its content."""
     login = _login_of(token)
     with _refusal_explained(login):
         login.service.ask("POST", "auth/token/revoke-self", login.token, {})

@@ -29,9 +29,9 @@ NO_OWN_LOGIN = "This service has no such login. Set OIDC_ACCESS_TOKEN, or ask it
 
 
 @click.command()
-@click.option("--vo", metavar="VO", help="Also open the folder of this VO. For its writers: VO.writers")
+@click.option("--vo", metavar="VO", help="Also get access to this VO's folder. For the VO's writers role, use VO.writers")
 def login(vo: str | None) -> None:
-    """Log in with any browser, for at most 24 hours."""
+    """Log in with a browser; the token is cached for up to 24 hours."""
     check_vo(vo)
     vo, service = vo or "", connect()
     causes = (
@@ -66,7 +66,7 @@ def login(vo: str | None) -> None:
 
 @click.command()
 def logout() -> None:
-    """End your logins, with their lockers and undo copies."""
+    """Revoke your cached tokens, with their lockers and undo copies."""
     service = connect()
     url, found = service.url.lower(), cached_logins()
     here = [each for each in found if each.service == url]

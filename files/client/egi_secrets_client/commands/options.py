@@ -30,18 +30,18 @@ def together(*decorators: Callable[[Any], Any]) -> Callable[[Function], Function
 def format_option(*more: str) -> Callable[[Function], Function]:
     """Return the option --output-format, with further formats."""
     formats = click.Choice(["text", "yaml", "json", *more], case_sensitive=False)
-    return click.option("--output-format", "-f", type=formats, default="text", help="Default: text, a table")
+    return click.option("--output-format", "-f", type=formats, default="text", help="Output format. Default: text (a table)")
 
 
 access_token_options = together(
     click.option("--oidc-agent-account", metavar="ACCOUNT", help="Get an access token from oidc-agent. Default: egi"),
-    click.option("--oidc-access-token", metavar="TOKEN", help="An access token. Better: the variable OIDC_ACCESS_TOKEN"),
-    click.option("--mytoken", metavar="TOKEN", help="Get an access token from mytoken. Better: FEDCLOUD_MYTOKEN"),
+    click.option("--oidc-access-token", metavar="TOKEN", help="Log in with this token. Safer: set OIDC_ACCESS_TOKEN"),
+    click.option("--mytoken", metavar="TOKEN", help="Get an access token from mytoken. Safer: set FEDCLOUD_MYTOKEN"),
 )
 folder_options = together(
     click.option("--vo", metavar="VO", help="Use the folder of this VO"),
-    click.option("--locker-token", metavar="TOKEN", help="Use this locker. Better: FEDCLOUD_LOCKER_TOKEN"),
-    click.option("--vault-token", metavar="TOKEN", help="A token of the service. Better: FEDCLOUD_VAULT_TOKEN"),
+    click.option("--locker-token", metavar="TOKEN", help="Use this locker. Safer: set FEDCLOUD_LOCKER_TOKEN"),
+    click.option("--vault-token", metavar="TOKEN", help="Use this OpenBao/Vault token. Safer: set FEDCLOUD_VAULT_TOKEN"),
     access_token_options,
 )
 decrypt_options = together(

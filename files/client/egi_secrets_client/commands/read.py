@@ -28,7 +28,7 @@ from .options import connect, decrypt_options, folder_options, format_option, pa
     "-o",
     type=click.Path(readable=False),
     metavar="FILE",
-    help="Write to a file. Only you can read a new one",
+    help="Write to this file. A new file is readable only by you",
 )
 @folder_options
 def get(
@@ -78,7 +78,7 @@ def _binary(value: object, name: str) -> bytes:
 
 @click.command("list")
 @click.argument("path", default="")
-@click.option("--recursive", "-r", is_flag=True, help="Print the path of each secret. In a locker, each folder is a use")
+@click.option("--recursive", "-r", is_flag=True, help="Include subfolders. In a locker, each folder costs one use")
 @folder_options
 def list_(*, path: str, recursive: bool, **options: str | None) -> None:
     """List the secrets and folders in a folder."""

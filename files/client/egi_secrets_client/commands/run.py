@@ -1,4 +1,4 @@
-"""`run`: starts a command with the values of secrets as its variables."""
+"""`run`: starts a command with secrets as environment variables."""
 
 from __future__ import annotations
 
@@ -46,13 +46,13 @@ class RunCommand(click.Command):
 def run(
     *, words: tuple[str, ...], command: list[str], decrypt_key: str | None, ask_passphrase: bool, **options: str | None
 ) -> None:
-    """Run a command with the values of secrets as its variables.
+    """Run a command with secrets as environment variables.
 
     \b
     PATH           each value of the secret, as SECRET_<KEY>
     NAME=PATH:KEY  one value, as the variable NAME
 
-    The command does not get your tokens as variables. This is no sandbox: it can read your files.
+    Your tokens are removed from the command's environment. This is not a sandbox: the command can still read your files.
     """
     import shutil
     import signal

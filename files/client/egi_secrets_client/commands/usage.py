@@ -25,7 +25,7 @@ _ESCAPED = re.compile("[<>&\u2028\u2029]")  # the server stores each in six byte
 @click.command()
 @folder_options
 def usage(**options: str | None) -> None:
-    """Show the size of a folder, and its largest secrets."""
+    """Show the storage usage of a folder, and its largest secrets."""
     with destination() as file:
         folder = Folder(connect(), options)
         if folder.login.is_locker:

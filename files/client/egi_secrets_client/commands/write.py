@@ -61,14 +61,14 @@ def put(
     force: bool,
     **options: str | None,
 ) -> None:
-    """Store a secret, in place of the whole secret at this path.
+    """Store a secret, replacing all keys of an existing secret.
 
     \b
     KEY=VALUE    one value
     KEY=@FILE    the content of a file as one value
-    KEY=-        standard input as one value; also for a value that begins with @
+    KEY=-        standard input as one value (use this if it begins with @)
     @FILE        all values of a JSON, YAML or .env file
-    -            the same from standard input
+    -            all values from standard input, in the same formats
     """
     from ..formats import reading
 
@@ -170,8 +170,8 @@ def delete(*, path: str, force: bool, **options: str | None) -> None:
 @click.command()
 @click.argument("source")
 @click.argument("target")
-@click.option("--from-vo", metavar="VO", help="Only SOURCE is in the folder of this VO")
-@click.option("--to-vo", metavar="VO", help="Only TARGET is in the folder of this VO")
+@click.option("--from-vo", metavar="VO", help="Read SOURCE from the folder of this VO")
+@click.option("--to-vo", metavar="VO", help="Write TARGET to the folder of this VO")
 @click.option("--force", is_flag=True, help="Replace a secret that exists at TARGET")
 @folder_options
 def copy(*, source: str, target: str, from_vo: str | None, to_vo: str | None, force: bool, **options: str | None) -> None:
@@ -200,13 +200,13 @@ def copy(*, source: str, target: str, from_vo: str | None, to_vo: str | None, fo
 
 @click.command()
 @click.argument("path")
-@click.option("--force", is_flag=True, help="Also overwrite a change that was made later")
+@click.option("--force", is_flag=True, help="Undo even if the secret has changed again since your change")
 @folder_options
 def undo(*, path: str, force: bool, **options: str | None) -> None:
-    """Take back your last change of a secret.
+    """Undo your last change to a secret.
 
-    This works on the machine where you made the change, until the login of `fedcloud secret login` ends. A second `undo`
-    takes back the first.
+    This works only on the machine where you made the change, and only while the cached token from `fedcloud secret login`
+    is valid. A second `undo` reverses the first.
     """
     check_path(path)
     folder, restore = Folder(connect(), options), "The operators of the service can restore a secret from a backup"

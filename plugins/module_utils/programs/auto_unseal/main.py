@@ -24,22 +24,26 @@ _WAIT = 120.0  # seconds
 
 def arguments() -> argparse.Namespace:
     """Read the command line."""
-    parser = argparse.ArgumentParser(prog="auto-unseal", description="Unseals this node: docs/auto-unseal.md.")
-    parser.add_argument("--settings", type=Path, required=True, help="the file with the settings")
+    parser = argparse.ArgumentParser(
+        prog="auto-unseal", description="Unseal this node automatically. See docs/auto-unseal.md."
+    )
+    parser.add_argument("--settings", type=Path, required=True, help="path of the settings file")
     commands = parser.add_subparsers(dest="command", required=True)
-    commands.add_parser("status", help="say what would keep this node sealed after a restart")
-    held = commands.add_parser("hold", help="stay sealed after the next start, until operators unseal the server")
-    held.add_argument("--fenced", action="store_true", help="for the unit that stops the server at its checker's request")
-    commands.add_parser("release", help="end a hold while the server is unsealed")
-    commands.add_parser("test", help="open the key, and decrypt the node's shares without sending them")
-    commands.add_parser("watch", help="for its unit: unseal the server after each start")
-    commands.add_parser("serve", help="for its unit: answer the other members with tang")
-    commands.add_parser("wait", help="for playbooks: wait until the server is unsealed, if the node can do that")
-    commands.add_parser("advertise", help="for playbooks: keep keys of tang for exactly the members; print the public ones")
+    commands.add_parser("status", help="show why this node is sealed, or would stay sealed after a restart")
+    held = commands.add_parser("hold", help="pause auto-unseal: after its next start, operators must unseal the server")
+    held.add_argument(
+        "--fenced", action="store_true", help="used by the systemd unit with which the checker stops the server"
+    )
+    commands.add_parser("release", help="resume auto-unseal; the server must be unsealed")
+    commands.add_parser("test", help="decrypt the node's key and shares as a test, without submitting them")
+    commands.add_parser("watch", help="for systemd: unseal the server after each start")
+    commands.add_parser("serve", help="for systemd: run the tang server for the other members")
+    commands.add_parser("wait", help="for playbooks: wait until the server is unsealed, if auto-unseal is possible")
+    commands.add_parser("advertise", help="for playbooks: sync the tang keys with the members; print the public keys")
     commands.add_parser("bind", help="for playbooks: encrypt the node's key with the public keys on standard input")
     commands.add_parser("public-key", help="for playbooks: print the node's public key, if it has one")
-    revoke = commands.add_parser("revoke", help="for playbooks: delete the keys that open a node's key, or that it has")
-    revoke.add_argument("node", help="its Raft node id")
+    revoke = commands.add_parser("revoke", help="for playbooks: delete a node's keys and the tang keys that decrypt them")
+    revoke.add_argument("node", help="Raft ID of that node")
     return parser.parse_args()
 
 

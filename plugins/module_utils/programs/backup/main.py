@@ -1,4 +1,4 @@
-"""The program `secrets-backup`. Its unit runs `secrets-backup run` every few minutes."""
+"""Take, store and verify backups of the cluster. A systemd timer runs `secrets-backup run` every few minutes."""
 
 from __future__ import annotations
 
@@ -31,14 +31,14 @@ def main() -> int:
     commands = parser.add_subparsers(dest="command", required=True)
     commands.add_parser("run", help="send a backup if one is due, verify received ones, and copy them if a remote is set")
     commands.add_parser("status", help="print the state of the backups as JSON")
-    commands.add_parser("reach", help="log in at each host that stores backups, and print a line for each that fails")
-    commands.add_parser("budgets", help="for its unit: stop and allow the writes of users")
-    commands.add_parser("limit-audit", help="for its unit: keep the audit files within their limit")
-    commands.add_parser("receive", help="for sshd").add_argument("sender")
+    commands.add_parser("reach", help="test the SSH login at each host that stores backups, and print any failures")
+    commands.add_parser("budgets", help="for systemd: enforce the storage quotas by blocking and unblocking writes")
+    commands.add_parser("limit-audit", help="for systemd: keep the audit files within their disk space limit")
+    commands.add_parser("receive", help="for sshd: receive a backup from another node").add_argument("sender")
     copy = commands.add_parser("open", help="restore a backup to a temporary server, and wait for the operators' shares")
     copy.add_argument("backup")
-    copy.add_argument("folder", nargs="?", default="", help="of the secrets to write back; none: only rehearse a restore")
-    copy.add_argument("before", nargs="?", default="", help="the time that the operators gave; only shown by `status`")
+    copy.add_argument("folder", nargs="?", default="", help="folder of the secrets to restore; omit it for a rehearsal")
+    copy.add_argument("before", nargs="?", default="", help="time that the operators selected; only shown by `status`")
     keys = commands.add_parser("keys", help="print this host's public keys as JSON")
     keys.add_argument("host")
     keys.add_argument("--create", action="store_true", help="create missing keys first")

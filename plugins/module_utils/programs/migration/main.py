@@ -1,4 +1,4 @@
-"""Helps to take over an old Vault: docs/migration.md."""
+"""Support the migration from an old Vault. See docs/migration.md."""
 
 from __future__ import annotations
 
@@ -31,11 +31,13 @@ def main() -> None:
     parser = argparse.ArgumentParser(prog="secrets-migration", description=__doc__)
     parser.add_argument("--socket", type=Path, default=holder.SOCKET, help=argparse.SUPPRESS)
     commands = parser.add_subparsers(dest="command", required=True)
-    commands.add_parser("key", help="give one unseal key of the old service; it is asked for")
-    hold = commands.add_parser("hold", help="for the playbooks: keep the keys in memory")
+    commands.add_parser("key", help="prompt for one unseal key share of the old service, and submit it")
+    hold = commands.add_parser("hold", help="for playbooks: keep the submitted shares in memory")
     hold.add_argument("binary", type=Path)
     hold.add_argument("snapshot", type=Path)
-    watch = commands.add_parser("watch", help="for the playbooks: note the last uses in the audit log on standard input")
+    watch = commands.add_parser(
+        "watch", help="for playbooks: read the audit log from stdin, and record each login's last use"
+    )
     watch.add_argument("file", type=Path)
     watch.add_argument("moved", type=float)
     options, rest = parser.parse_known_args()

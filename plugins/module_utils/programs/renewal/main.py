@@ -23,12 +23,14 @@ NO_PAIR = 3
 
 def arguments() -> argparse.Namespace:
     """Read the command line."""
-    parser = argparse.ArgumentParser(prog="secrets-certificate", description="The certificate of this node: docs/acme.md.")
+    parser = argparse.ArgumentParser(
+        prog="secrets-certificate", description="Manage this node's TLS certificate. See docs/acme.md."
+    )
     parser.add_argument("--settings", type=Path, required=True, help=argparse.SUPPRESS)
     commands = parser.add_subparsers(dest="command", required=True)
-    renew = commands.add_parser("renew", help="order a certificate if that is due, and install a new one, as the timer does")
-    renew.add_argument("--now", action="store_true", help="order a new key and certificate also if that is not due")
-    renew.add_argument("--json", action="store_true", help="print the lists changes, warnings and notes as JSON")
+    renew = commands.add_parser("renew", help="renew and install the certificate if a renewal is due, as the timer does")
+    renew.add_argument("--now", action="store_true", help="order a new key and certificate even if no renewal is due")
+    renew.add_argument("--json", action="store_true", help="print the changes, warnings and notes as JSON")
     commands.add_parser("account", help="print the URL of this node's ACME account, for CAA records")
     stolen = commands.add_parser("revoke", help="after a theft: revoke this node's certificate, and deactivate its account")
     stolen.add_argument("--certificate", type=Path, metavar="FILE", help="only revoke this earlier certificate of the node")

@@ -19,16 +19,18 @@ from .api import Api, TeamError
 
 def arguments() -> argparse.Namespace:
     """Read the command line."""
-    parser = argparse.ArgumentParser(prog="team-host", description="Root password and TLS keys of this host: docs/teams.md.")
-    parser.add_argument("--settings", type=Path, required=True, help="directory with settings.json and the login")
+    parser = argparse.ArgumentParser(
+        prog="team-host", description="Manage the root password and the TLS keys of this host. See docs/teams.md."
+    )
+    parser.add_argument("--settings", type=Path, required=True, help="directory with settings.json and the credentials")
     commands = parser.add_subparsers(dest="command", required=True)
-    run = commands.add_parser("run", help="do all that is due, as the timer does")
-    run.add_argument("--json", action="store_true", help="print the lists changes, warnings and notes as JSON")
+    run = commands.add_parser("run", help="run all tasks that are due, as the timer does")
+    run.add_argument("--json", action="store_true", help="print the changes, warnings and notes as JSON")
     commands.add_parser("certificates", help="install new TLS keys, and reload their services")
     rotate = commands.add_parser("root-password", help="rotate the root password if it is due")
-    rotate.add_argument("--now", action="store_true", help="also if it is not due")
-    follow = commands.add_parser("watch", help="on a node: note reads of root passwords, and report problems")
-    follow.add_argument("--now", action="store_true", help="also read the dates, which is otherwise done every ten minutes")
+    rotate.add_argument("--now", action="store_true", help="rotate the password even if it is not due")
+    follow = commands.add_parser("watch", help="on a node: record reads of root passwords, and report problems")
+    follow.add_argument("--now", action="store_true", help="check the rotation dates now, not only every ten minutes")
     parser.set_defaults(now=False, json=False)
     return parser.parse_args()
 

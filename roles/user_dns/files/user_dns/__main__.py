@@ -1,4 +1,4 @@
-"""The operators' command for the users' hosts. Runbook: docs/runbooks/user-dns.md."""
+"""Manage the hosts and users of the Dynamic DNS for users. Runbook: docs/runbooks/user-dns.md."""
 
 from __future__ import annotations
 
@@ -106,21 +106,25 @@ def main() -> int:
     reporting = argparse.ArgumentParser(add_help=False)
     reporting.add_argument("--json", action="store_true", help="print changed, notes and errors as JSON")
     checking = argparse.ArgumentParser(add_help=False, parents=[reporting])
-    checking.add_argument("--check", action="store_true", help="only say what would change")
-    text = "apply blocks and expiry, and write missing or wrong records to DNS"
+    checking.add_argument("--check", action="store_true", help="only show what would change")
+    text = "apply blocks and expiry, and correct missing or wrong DNS records"
     command = commands.add_parser("repair", parents=[reporting], help=text)
     command.add_argument("--remove-unknown", action="store_true", help="also remove records of names without an owner")
     command.set_defaults(run=_repair)
-    text = "refuse people and their hosts at once. `repair` then removes their records"
+    text = "block users and their hosts immediately; `repair` then removes their DNS records"
     command = commands.add_parser("block", parents=[checking], help=text)
-    command.add_argument("subjects", nargs="*", type=_subject, help="at Check-in")
-    command.add_argument("--all-of-cluster", action="store_true", help="the cluster has no other blocks: name those here")
+    command.add_argument("subjects", nargs="*", type=_subject, help="the users' subjects at Check-in")
+    command.add_argument(
+        "--all-of-cluster",
+        action="store_true",
+        help="the subjects are all users that the cluster blocks; report any other user who is blocked here",
+    )
     command.set_defaults(run=_block)
-    command = commands.add_parser("unblock", parents=[checking], help="end the block of a person")
-    command.add_argument("subject", type=_subject, help="at Check-in")
+    command = commands.add_parser("unblock", parents=[checking], help="unblock a user")
+    command.add_argument("subject", type=_subject, help="the user's subject at Check-in")
     command.set_defaults(run=_unblock)
-    command = commands.add_parser("kept", parents=[reporting], help="say what a person keeps here after remove_user")
-    command.add_argument("subject", type=_subject, help="at Check-in")
+    command = commands.add_parser("kept", parents=[reporting], help="show what a user keeps here after remove_user")
+    command.add_argument("subject", type=_subject, help="the user's subject at Check-in")
     command.set_defaults(run=_kept)
     command = commands.add_parser("show", help="show the owner of a host, and all hosts of that owner")
     command.add_argument("name", help="a host's full name, or a subject at Check-in")
