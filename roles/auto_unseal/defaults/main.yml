@@ -1,4 +1,4 @@
-# The full descriptions of these variables are in docs/variables.md#auto_unseal.
+# The full descriptions of these variables are in docs/variables.md.
 # Set these variables for the whole group vault. See docs/auto-unseal.md.
 
 # Whether each node holds enough unseal key shares to unseal itself. A change takes effect when you run egi.secrets.operate.rekey.

@@ -1,5 +1,5 @@
 ---
-# The full descriptions of these variables are in docs/variables.md#backup.
+# The full descriptions of these variables are in docs/variables.md.
 # The nodes take backups in turn, and store them on all other hosts of the groups vault and backup.
 
 # Seconds between two backups.

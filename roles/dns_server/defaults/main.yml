@@ -1,4 +1,4 @@
-# The full descriptions of these variables are in docs/variables.md#dns_server.
+# The full descriptions of these variables are in docs/variables.md.
 # You must set the kind, address, name, zones and keys in the inventory, because they have no default.
 
 # Response rate limit: the maximum number of identical responses per second to one network.

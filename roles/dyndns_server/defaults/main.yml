@@ -1,4 +1,4 @@
-# The full descriptions of these variables are in docs/variables.md#dyndns_server.
+# The full descriptions of these variables are in docs/variables.md.
 # You must set the name, certificate, domains, keys and secrets in the inventory, because they have no default.
 
 # TCP port on which the DynDNS server accepts HTTPS requests.

@@ -1,4 +1,4 @@
-# The full descriptions of these variables are in docs/variables.md#endpoint_failover.
+# The full descriptions of these variables are in docs/variables.md.
 # If you use a DynDNS service, you must also set the host secrets and the DNS servers in the inventory.
 
 # The generic names and their aliases.

@@ -1,4 +1,4 @@
-# The full descriptions of these variables are in docs/variables.md#fedcloud_client.
+# The full descriptions of these variables are in docs/variables.md.
 # The users' guide to the client is docs/client.md.
 
 # URL of the service in the form https://name:port, without a path or a trailing slash.

@@ -1,5 +1,5 @@
 ---
-# The full descriptions of these variables are in docs/variables.md#membership.
+# The full descriptions of these variables are in docs/variables.md.
 # egi.secrets.operate.replace_site sets the first four from its options. A member is removed only if the operator names it.
 
 # Raft node IDs of the members to remove.

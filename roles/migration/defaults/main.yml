@@ -1,4 +1,4 @@
-# The full descriptions of these variables are in docs/variables.md#migration.
+# The full descriptions of these variables are in docs/variables.md.
 # The hosts of the Vault that you migrate are in the group old_vault. See docs/migration.md.
 
 # IP addresses or networks of the operators' controllers, as the hosts see them.

@@ -1,4 +1,4 @@
-# The full descriptions of these variables are in docs/variables.md#monitoring.
+# The full descriptions of these variables are in docs/variables.md.
 
 # --- Metrics and probes
 

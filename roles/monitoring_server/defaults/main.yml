@@ -1,4 +1,4 @@
-# The full descriptions of these variables are in docs/variables.md#monitoring_server.
+# The full descriptions of these variables are in docs/variables.md.
 
 # IP address on which Prometheus (port 9090) and Alertmanager (port 9093) listen, without authentication.
 monitoring_server_address: 127.0.0.1

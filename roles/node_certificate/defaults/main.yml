@@ -1,4 +1,4 @@
-# The full descriptions of these variables are in docs/variables.md#node_certificate.
+# The full descriptions of these variables are in docs/variables.md.
 # vault_server_tls_source selects where a node gets its certificate. See docs/acme.md.
 
 # --- The source acme

@@ -1,5 +1,5 @@
 ---
-# The full descriptions of these variables are in docs/variables.md#rolling_restart.
+# The full descriptions of these variables are in docs/variables.md.
 # vault_version and vault_server_* define the version and configuration that the nodes should run.
 
 # Maximum time for which a site is held while its node is restarted.

@@ -1,4 +1,4 @@
-# The full descriptions of these variables are in docs/variables.md#storage_limits.
+# The full descriptions of these variables are in docs/variables.md.
 # Commands and alerts call a storage quota a budget. See docs/budgets.md.
 
 # Storage quota in MB for the folder of each user.

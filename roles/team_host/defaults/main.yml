@@ -1,4 +1,4 @@
-# The full descriptions of these variables are in docs/variables.md#team_host.
+# The full descriptions of these variables are in docs/variables.md.
 # See also docs/teams.md.
 
 # Whether the host rotates its root password.

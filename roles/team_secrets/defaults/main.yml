@@ -1,4 +1,4 @@
-# The full descriptions of these variables are in docs/variables.md#team_secrets.
+# The full descriptions of these variables are in docs/variables.md.
 # See also docs/teams.md.
 
 # The teams, which you must define for all hosts (in group_vars/all). If empty, nothing is installed for teams.

@@ -1,4 +1,4 @@
-# The full descriptions of these variables are in docs/variables.md#user_dns.
+# The full descriptions of these variables are in docs/variables.md.
 # You must set the name, certificate, domains, keys, web client and storage for dumps in the inventory, because they have no default.
 
 # TCP port on which the service accepts HTTPS requests.

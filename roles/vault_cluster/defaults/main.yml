@@ -1,5 +1,5 @@
 ---
-# The full descriptions of these variables are in docs/variables.md#vault_cluster.
+# The full descriptions of these variables are in docs/variables.md.
 # The name, the CA file, the bundle file and the operators are required. The inventory plugin normally sets them.
 
 # Name of the cluster, which appears in the unseal bundle and in the server's status.

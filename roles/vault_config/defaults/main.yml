@@ -1,5 +1,5 @@
 ---
-# The full descriptions of these variables are in docs/variables.md#vault_config.
+# The full descriptions of these variables are in docs/variables.md.
 # The policies are in files/policies/.
 
 # --- EGI Check-in

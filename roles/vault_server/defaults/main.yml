@@ -1,4 +1,4 @@
-# The full descriptions of these variables are in docs/variables.md#vault_server.
+# The full descriptions of these variables are in docs/variables.md.
 
 # --- Release. The controller verifies its checksum before anything is installed
 
