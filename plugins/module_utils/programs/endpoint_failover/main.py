@@ -42,51 +42,57 @@ def main(arguments: Sequence[str] | None = None) -> int:
 def _parser() -> argparse.ArgumentParser:
     parser = argparse.ArgumentParser(
         prog="endpoint-failover",
-        description="Keeps the service's generic host names at a site that serves. How it decides: docs/failover.md.",
+        description="The failover checker, which keeps the generic names pointed at a working site. See docs/failover.md.",
     )
     parser.add_argument("--settings", type=Path, default=SETTINGS, help="settings file (default: %(default)s)")
     commands = parser.add_subparsers(required=True, metavar="COMMAND")
 
-    check = commands.add_parser("check", help="start the checker; cron does this every minute, and the previous run ends")
+    check = commands.add_parser("check", help="start the checker, replacing the running one; cron does this every minute")
     check.add_argument(
-        "--dry-run", action="store_true", help="make one check and send no updates; the running checker stays"
+        "--dry-run", action="store_true", help="check once without sending updates or replacing the running checker"
     )
-    check.add_argument("--once", action="store_true", help="make only one check")
+    check.add_argument("--once", action="store_true", help="check once, and then exit")
     check.set_defaults(command=_check)
 
-    status = commands.add_parser("status", help="show sites, names and alarms")
+    status = commands.add_parser("status", help="show the state of the sites, where the generic names point, and alarms")
     form = status.add_mutually_exclusive_group()
-    form.add_argument("--json", action="store_true", help="as JSON, for scripts")
-    form.add_argument("--nagios", action="store_true", help="as a Nagios plugin: one line, and its exit status")
-    status.add_argument("--now", action="store_true", help="let the running checker check everything first")
+    form.add_argument("--json", action="store_true", help="print JSON, for scripts")
+    form.add_argument("--nagios", action="store_true", help="print one line and set the exit code, as a Nagios plugin")
+    status.add_argument("--now", action="store_true", help="make the running checker perform a full check first")
     status.set_defaults(command=_status)
 
     move = commands.add_parser("move", help="move names to a site, after the same checks as for an automatic failover")
-    move.add_argument("--to", required=True, metavar="SITE", help="the new site")
+    move.add_argument("--to", required=True, metavar="SITE", help="the target site")
     move.add_argument("--name", action="append", metavar="NAME", help="move only this name; can be repeated")
-    move.add_argument("--timeout", type=_seconds, default=45.0, metavar="SECONDS", help="(default: %(default)g)")
+    move.add_argument("--timeout", type=_seconds, default=45.0, metavar="SECONDS", help="time limit (default: %(default)g)")
     move.set_defaults(command=_move)
 
-    nudge = commands.add_parser("nudge", help="let the running checker check everything now, holds included")
+    nudge = commands.add_parser("nudge", help="make the running checker perform a full check now, and reread the holds")
     nudge.set_defaults(command=_nudge)
 
-    reach = commands.add_parser("reach", help="send a request to each name, and show which site answers")
+    reach = commands.add_parser("reach", help="send a request to each generic name, and show which site responds")
     reach.set_defaults(command=_reach)
 
-    trial = commands.add_parser("try-dyndns", help="make the daily TLS handshake now, and repeat a trial update that failed")
-    trial.add_argument("--update", action="store_true", help="send a trial update in any case; the server counts them")
+    trial = commands.add_parser("try-dyndns", help="test TLS to the DynDNS server now, and repeat a failed test update")
+    trial.add_argument("--update", action="store_true", help="always send a test update; the DynDNS server counts updates")
     trial.set_defaults(command=_try_dyndns)
 
     validate = commands.add_parser("validate", help="validate the settings")
     validate.set_defaults(command=lambda given: 0 if load(given.settings) else 1)
 
     simulate = commands.add_parser("simulate", help="show what the checkers would do during faults; changes nothing")
-    simulate.add_argument("--history", type=Path, metavar="FILE", help="JSON list of {at, what, who, to} (default: random)")
+    simulate.add_argument(
+        "--history", type=Path, metavar="FILE", help="faults as a JSON list of {at, what, who, to} (default: random)"
+    )
     simulate.add_argument("--seed", type=int, default=1, help="seed of the random numbers (default: %(default)s)")
-    simulate.add_argument("--duration", type=float, default=180.0, metavar="SECONDS", help="(default: %(default)g)")
-    simulate.add_argument("--svg", type=Path, metavar="FILE", help="write a drawing to this file")
+    simulate.add_argument(
+        "--duration", type=float, default=180.0, metavar="SECONDS", help="simulated time (default: %(default)g)"
+    )
+    simulate.add_argument("--svg", type=Path, metavar="FILE", help="write a diagram to this file")
     simulate.add_argument("--default-rules", action="store_true", help="use the default rules, not those of the settings")
-    simulate.add_argument("--set", action="append", default=[], metavar="RULE=VALUE", help="such as fall=2; can be repeated")
+    simulate.add_argument(
+        "--set", action="append", default=[], metavar="RULE=VALUE", help="override a rule, such as fall=2; can be repeated"
+    )
     simulate.set_defaults(command=_simulate)
     return parser
 
