@@ -155,7 +155,7 @@ def main() -> None:
             lab.install(":".join(lab.nodes))
             homes = json.dumps({"vault_cluster_gnupg_homes": [str(lab.state / "gpg" / name) for name in ("alice", "bob")]})
             began = time.monotonic()
-            lab.play("operate/restore-cluster.yml", "-e", homes, "-e", f"backup={file}")
+            lab.play("operate/restore_cluster.yml", "-e", homes, "-e", f"backup={file}")
             read = lab.api(lab.active(), "GET", f"{folder}/000007", token=personas.fresh("ada"))
             restored = time.monotonic() - began
             assert read.body["data"] == VALUE, read

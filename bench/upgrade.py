@@ -68,7 +68,7 @@ def measure(lab: Lab, jwt: str, level: str, *, loaded: bool = True) -> Upgrade:
     homes = json.dumps({"vault_cluster_gnupg_homes": [str(lab.state / "gpg" / name) for name in ("alice", "bob")]})
     with Load(lab, rate=10, keep="bench-upgrade.json") if loaded else nullcontext() as load:
         began = time.monotonic()
-        run = lab.play("operate/upgrade-cluster.yml", "-e", homes, "-e", f"vault_server_log_level={level}", jwt=jwt)
+        run = lab.play("operate/upgrade_cluster.yml", "-e", homes, "-e", f"vault_server_log_level={level}", jwt=jwt)
         took = time.monotonic() - began
     waited = sum(int(match[1]) for match in WAITED.finditer(run.text))
     return Upgrade(round(took, 1), waited, load.assert_sound() if load else None)

@@ -182,7 +182,7 @@ CEREMONY = Walk(
 )
 UPGRADE = Walk(
     "upgrade-cluster",
-    (Step("operate/upgrade-cluster.yml", ("alice", "bob")),),
+    (Step("operate/upgrade_cluster.yml", ("alice", "bob")),),
     other_level,
     upgraded,
     fewest=5,
@@ -202,7 +202,7 @@ REKEY = Walk(
 )
 REPLACE = Walk(
     "replace-site",
-    (Step("operate/replace-site.yml", ("alice", "bob")),),
+    (Step("operate/replace_site.yml", ("alice", "bob")),),
     lost_host,
     replaced,
     fewest=6,

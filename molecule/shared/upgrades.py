@@ -1,4 +1,4 @@
-"""Run upgrade-cluster.yml in the lab, and see what the nodes run."""
+"""Run upgrade_cluster.yml in the lab, and see what the nodes run."""
 
 from __future__ import annotations
 
@@ -8,7 +8,7 @@ import re
 from shared.lab import Lab, Run
 
 OLD, NEW = "2.7.1", "2.7.2"
-PLAYBOOK = "operate/upgrade-cluster.yml"
+PLAYBOOK = "operate/upgrade_cluster.yml"
 CHANGE_OF_CONFIGURATION = "vault_server_log_level=debug"  # needs a restart
 
 

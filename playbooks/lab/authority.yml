@@ -25,7 +25,7 @@
         that: trust in ['both', 'new']
         fail_msg: >-
           trust is '{{ trust }}', but must be 'both' or 'new'. Run this playbook with -e trust=both first, and with -e trust=new after
-          rotate-tls.yml has installed the new certificates.
+          rotate_tls.yml has installed the new certificates.
         quiet: true
 
     - name: Create a new CA

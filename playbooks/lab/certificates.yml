@@ -1,4 +1,4 @@
-# Creates new keys and certificates for the lab's hosts, with the newest CA. Changes only files on this machine. rotate-tls.yml,
+# Creates new keys and certificates for the lab's hosts, with the newest CA. Changes only files on this machine. rotate_tls.yml,
 # deploy/dyndns.yml and checkin.yml install them. -e only=vault selects hosts; LAB_HOSTS works as for create.yml.
 ---
 - name: Create new certificates

@@ -1,4 +1,4 @@
-"""Combine the results of the tasks of show-status.yml."""
+"""Combine the results of the tasks of show_status.yml."""
 
 from __future__ import annotations
 

@@ -62,7 +62,7 @@ def newest_recovery(hosts: Iterable[HostVars]) -> str:
 
 
 def root_records(hosts: Iterable[HostVars]) -> list[str]:
-    """Return the hosts' records of generate-root, as read by read-member-state.yml."""
+    """Return the hosts' records of generate_root, as read by read-member-state.yml."""
     texts = [str((host.get("vault_cluster_member", {}).get("root") or {}).get("record") or "") for host in hosts]
     return [text for text in texts if text]
 

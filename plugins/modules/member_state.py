@@ -26,7 +26,7 @@ options:
   bundle: {description: Path of the node's copy of the unseal bundle., type: path, required: true}
   expected: {description: Raft node ids of the members., type: list, elements: str, required: true}
   timeout: {description: Time limit in seconds., type: float, default: 60}
-  root_record: {description: "Path of the record of generate-root. Empty: do not read it.", type: str, default: ""}
+  root_record: {description: "Path of the record of generate_root. Empty: do not read it.", type: str, default: ""}
   attempt_path:
     description: "Path of the endpoint of root token attempts, below /v1/. Empty: do not read the attempt."
     type: str
@@ -49,7 +49,7 @@ server: {description: "Health, seal, leader, autopilot's gauges, applied index."
 bundle: {description: Content of the copy. Empty if there is none., type: str, returned: always}
 settled: {description: Whether the node is settled., type: bool, returned: always}
 root:
-  description: The record of generate-root, the attempt in progress, and the node's time.
+  description: The record of generate_root, the attempt in progress, and the node's time.
   type: dict
   returned: always
 waited: {description: Seconds waited., type: float, returned: always}

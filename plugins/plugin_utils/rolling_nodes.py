@@ -38,7 +38,7 @@ def rolling_nodes(hosts: Iterable[HostVars], report: Mapping[str, Any] | None = 
 
 
 def _host_updates(host: HostVars) -> tuple[str, ...]:
-    """Return why update-hosts.yml must update and reboot a host. Other playbooks do not look for updates."""
+    """Return why update_hosts.yml must update and reboot a host. Other playbooks do not look for updates."""
     updates = HostUpdates.from_simulation(host.get("rolling_restart_updates", {}).get("stdout_lines", []))
     packages = f"updates of Debian packages: {updates.packages}"
     return ((packages,) if updates.packages else ()) + (("the last updates need a reboot",) if updates.reboot else ())

@@ -1,4 +1,4 @@
-"""Combines the results of the tasks of show-status.yml."""
+"""Combines the results of the tasks of show_status.yml."""
 
 from __future__ import annotations
 

@@ -252,8 +252,8 @@
   new: if any(chain[:1] != disk[:1] for
   test: tests/unit/module_utils/node/test_state.py::test_a_reload_is_pending_until_all_listeners_serve_the_certificate_on_disk
 
-- fault: rotate-tls.yml --diff shows a private key.
-  promise: rotate-tls.yml --diff shows no private key
+- fault: rotate_tls.yml --diff shows a private key.
+  promise: rotate_tls.yml --diff shows no private key
   file: plugins/module_utils/node/tls_rollback.py
   old: (source.key, target.key, True, key)
   new: (source.key, target.key, False, key)
@@ -669,7 +669,7 @@
   new: "if policies:"
   test: tests/integration/keys/test_ceremony.py::test_first_root_token_is_revoked_once
 
-- fault: show-status does not mention that the first root token is still valid.
+- fault: show_status does not mention that the first root token is still valid.
   promise: docs/key-ceremony.md, the first ceremony
   file: plugins/module_utils/status/report.py
   old: "elif root_token.revoked_at is None:"
@@ -743,7 +743,7 @@
   new: if error.status in _EXPIRED and any(
   test: tests/unit/module_utils/keys/test_generate_root.py::test_a_token_that_expires_during_the_search_is_skipped
 
-- fault: discard-root removes the record of a valid root token on a controller with the file of an earlier one.
+- fault: discard_root removes the record of a valid root token on a controller with the file of an earlier one.
   promise: docs/runbooks/discard-root.md, what it refuses
   file: plugins/module_utils/keys/root_grant.py
   old: record.digest not in ("", _digest(content))
@@ -792,8 +792,8 @@
   new: "return "
   test: tests/unit/module_utils/client/test_server.py::test_requests_wait_for_an_election
 
-- fault: With --check, discard-root.yml reports changes that it did not make.
-  promise: With --check, discard-root.yml reports only what it would do
+- fault: With --check, discard_root.yml reports changes that it did not make.
+  promise: With --check, discard_root.yml reports only what it would do
   file: roles/vault_cluster/vars/main.yml
   old: "{{ 'would be' if ansible_check_mode else 'is' }}"
   new: is
@@ -1023,7 +1023,7 @@
   test: tests/unit/test_role_variables.py::test_only_holds_of_others_on_present_sites_stop_a_restart
 
 - fault: A server process that does not answer is neither waited for nor rolled back.
-  promise: upgrade-cluster.yml waits for a server process that does not answer, or rolls it back
+  promise: upgrade_cluster.yml waits for a server process that does not answer, or rolls it back
   file: roles/rolling_restart/vars/main.yml
   old: "(vault_server_state.server or {}).get('health') is mapping"
   new: "vault_server_state.running"
@@ -1078,14 +1078,14 @@
   test: tests/integration/cluster/test_rolling.py::test_a_snapshot_that_fails_the_test_replaces_no_older_one
 
 - fault: A backup that was not verified is shown as the newest one.
-  promise: show-status shows the age of the newest verified backup
+  promise: show_status shows the age of the newest verified backup
   file: plugins/module_utils/health/checks/backups.py
   old: 'dated(report, report["now"]) if each["verified"]]'
   new: 'dated(report, report["now"])]'
   test: tests/unit/module_utils/status/test_backups.py::test_a_backup_that_was_not_verified_does_not_count
 
 - fault: The status hides a backup that cannot be restored.
-  promise: show-status tells a damaged or old backup
+  promise: show_status tells a damaged or old backup
   file: plugins/module_utils/health/checks/backups.py
   old: if failed and not failed["verified"]
   new: if failed is None
@@ -1157,14 +1157,14 @@
   test: tests/unit/module_utils/cluster/test_membership.py::test_problems_stop_the_plan
 
 - fault: A member is removed as dead after a short network failure.
-  promise: replace-site.yml removes a member as dead only when it does not answer either
+  promise: replace_site.yml removes a member as dead only when it does not answer either
   file: plugins/module_utils/cluster/membership.py
   old: if peer.answers and peer.voter
   new: if peer.answers and not peer.voter
   test: tests/unit/module_utils/cluster/test_membership.py::test_a_site_that_answers_is_not_dead
 
 - fault: A member that seems dead is removed without a second check.
-  promise: replace-site.yml checks twice before it removes a dead member
+  promise: replace_site.yml checks twice before it removes a dead member
   file: plugins/module_utils/cluster/membership_server.py
   old: if step == Step(Kind.REMOVE, name, DEAD)
   new: if step == Step(Kind.WAIT, name, DEAD)
@@ -1198,9 +1198,9 @@
   new: and autopilot.failure_tolerance > tolerance
   test: tests/unit/module_utils/node/test_members.py::test_each_problem_is_reported
 
-# What show-status says
+# What show_status says
 
-- fault: show-status says that nothing needs doing after somebody has changed a policy.
+- fault: show_status says that nothing needs doing after somebody has changed a policy.
   promise: docs/runbooks/show-status.md
   file: plugins/module_utils/health/checks/configuration.py
   old: 'if drift := facts.drift:'
@@ -1214,42 +1214,42 @@
   new: ''
   test: tests/unit/module_utils/status/test_report.py::test_a_sealed_node
 
-- fault: show-status says to unseal a member with an empty disk.
+- fault: show_status says to unseal a member with an empty disk.
   promise: docs/runbooks/show-status.md
   file: plugins/module_utils/health/checks/cluster.py
   old: for name in members_without_data(members, empty)
   new: for name in members_without_data(members, full)
   test: tests/unit/module_utils/status/test_report.py::test_a_member_with_an_empty_disk_is_replaced_not_unsealed
 
-- fault: show-status says to start or unseal a host that has never joined.
+- fault: show_status says to start or unseal a host that has never joined.
   promise: docs/runbooks/show-status.md
   file: plugins/module_utils/health/checks/cluster.py
   old: "        if has_leader:"
   new: "        if has_leader and name not in found and running[name] is None:"
   test: tests/unit/module_utils/status/test_report.py::test_a_new_host_is_added_not_started_or_unsealed
 
-- fault: show-status says to unseal a node that was removed from Raft.
+- fault: show_status says to unseal a node that was removed from Raft.
   promise: docs/runbooks/show-status.md
   file: plugins/module_utils/health/checks/cluster.py
   old: for name in removed_members(members, full)
   new: for name in removed_members(members, [])
   test: tests/unit/module_utils/status/test_report.py::test_a_removed_member_with_old_data_is_wiped_not_unsealed
 
-- fault: show-status does not report a cluster port that is open to other hosts.
+- fault: show_status does not report a cluster port that is open to other hosts.
   promise: docs/runbooks/show-status.md
   file: plugins/module_utils/health/checks/node.py
   old: 'state["firewall_correct"] is False'
   new: 'False'
   test: tests/unit/module_utils/status/test_report.py::test_a_wrong_firewall_and_a_disabled_unit_are_reported
 
-- fault: show-status does not report another process on the cluster port.
+- fault: show_status does not report another process on the cluster port.
   promise: docs/runbooks/show-status.md
   file: plugins/module_utils/health/checks/node.py
   old: 'yield PORT.found(what, name)'
   new: 'yield from ()'
   test: tests/unit/module_utils/status/test_report.py::test_ports_on_which_the_server_does_not_listen
 
-- fault: show-status does not report an audit file that the active node does not write.
+- fault: show_status does not report an audit file that the active node does not write.
   promise: docs/runbooks/show-status.md
   file: plugins/module_utils/health/checks/audit.py
   old: 'if facts.members[name].active:'
@@ -1270,14 +1270,14 @@
   new: '"missing": "unreachable"'
   test: tests/unit/test_filters.py::test_the_reason_for_a_missing_report_is_shown
 
-- fault: After a refused login, show-status says that nobody is changing the service.
+- fault: After a refused login, show_status says that nobody is changing the service.
   promise: docs/runbooks/show-status.md
   file: plugins/plugin_utils/service_status.py
   old: if not result or result.get("skipped") or result.get("messages")
   new: if result is not None
   test: tests/unit/test_filters.py::test_an_unreadable_lock_does_not_count_as_free
 
-- fault: show-status does not report generic names without any working checker.
+- fault: show_status does not report generic names without any working checker.
   promise: docs/runbooks/show-status.md
   file: plugins/module_utils/health/checks/names.py
   old: expected = (names or any(reports)) and
@@ -1298,7 +1298,7 @@
   new: 'str(asdict'
   test: tests/integration/status/test_show_status.py::test_json_is_written_to_the_given_file
 
-- fault: show-status ends with status 0 although something needs doing.
+- fault: show_status ends with status 0 although something needs doing.
   promise: docs/runbooks/show-status.md, for scripts
   file: playbooks/operate/show_status.yml
   old: "when: vault_cluster_status.todo | length > 0"
@@ -1454,7 +1454,7 @@
   test: tests/integration/test_delivery_input.py::test_a_key_is_named_before_there_is_a_token_or_else_on_the_vm[tls_key]
 
 - fault: Nobody is told that a restore was not rehearsed since a rekey.
-  promise: docs/backup.md, show-status asks for a rehearsal after a rekey
+  promise: docs/backup.md, show_status asks for a rehearsal after a rekey
   file: plugins/module_utils/health/checks/backups.py
   old: 'if last and newest and newest["seal"] != last["seal"]:'
   new: "if not known:"

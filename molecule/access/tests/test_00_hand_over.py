@@ -104,4 +104,4 @@ def test_second_run_changes_nothing(lab: Lab, jwt: str) -> None:
 def test_check_mode(lab: Lab, jwt: str) -> None:
     run = lab.play(*NODES, "--check", "-e", '{"vault_config_login_ttl": "2h"}', jwt=jwt)
     assert run.recap("changed") == 1
-    assert lab.play("operate/show-drift.yml", jwt=jwt).returncode == 0
+    assert lab.play("operate/show_drift.yml", jwt=jwt).returncode == 0

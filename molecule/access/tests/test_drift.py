@@ -41,7 +41,7 @@ def test_drift_is_shown_and_corrected(lab: Lab, personas: Personas, jwt: str, by
     assert lab.api(NODE, "PUT", group, {"policies": ["operator"]}, token=by_hand).status < 300
     assert lab.api(NODE, "PUT", "sys/policies/acl/by-hand", {"policy": NARROW}, token=by_hand).status == 204
 
-    shown = lab.run("operate/show-drift.yml", jwt=jwt)
+    shown = lab.run("operate/show_drift.yml", jwt=jwt)
     assert shown.returncode == 2
     for what in ("update policy:personal", "update role:jwt/personal", "update group:vo-vo.access.egi.eu"):
         assert what in shown.text
@@ -49,7 +49,7 @@ def test_drift_is_shown_and_corrected(lab: Lab, personas: Personas, jwt: str, by
     assert "token_period: 360000" in shown.text
 
     assert lab.play("deploy/config.yml", jwt=jwt).recap("changed") == 1
-    clean = lab.run("operate/show-drift.yml", jwt=jwt, password=False)
+    clean = lab.run("operate/show_drift.yml", jwt=jwt, password=False)
     assert (clean.returncode, "was not compared" in clean.text) == (0, True), clean.text
     assert "policy:by-hand" in clean.text
     assert lab.api(NODE, "GET", "sys/policies/acl/by-hand", token=by_hand).status == 200
@@ -62,7 +62,7 @@ def test_vo_is_added_and_removed_but_keeps_its_secrets(lab: Lab, personas: Perso
     new = {"name": "new.egi.eu", "entitlement": "urn:mace:egi.eu:group:new.egi.eu:role=member#aai.egi.eu"}
     stays = {key: value.replace("new.egi.eu", "vo.access.egi.eu") for key, value in new.items()}
     declared = extra(vault_config_vos=[stays, new])  # a run that takes the login from all VOs is refused
-    shown = lab.run("operate/show-drift.yml", *declared, jwt=jwt)
+    shown = lab.run("operate/show_drift.yml", *declared, jwt=jwt)
     assert "create role:jwt/new.egi.eu" in shown.text
     assert "remove role:jwt/training.egi.eu" in shown.text
     had = personas.checkin.set_entitlements("dan", [new["entitlement"]])
@@ -83,7 +83,7 @@ def test_vo_is_added_and_removed_but_keeps_its_secrets(lab: Lab, personas: Perso
     finally:
         personas.checkin.set_entitlements("dan", had)
         lab.play("deploy/config.yml", *extra(vault_config_remove=["vo:new.egi.eu"]), jwt=jwt)
-    assert lab.play("operate/show-drift.yml", jwt=jwt).returncode == 0
+    assert lab.play("operate/show_drift.yml", jwt=jwt).returncode == 0
 
 
 # Only a login shows that these are wrong. tests/unit/module_utils/reconcile has the settings that are invalid in themselves.
@@ -100,7 +100,7 @@ def test_settings_that_would_lock_people_out_change_nothing(lab: Lab, jwt: str) 
     for variables in LOCKING_OUT:
         run = lab.run("deploy/config.yml", *extra(**variables), jwt=jwt)
         assert (run.returncode, "so it was not changed" in run.text) == (2, True), f"{variables}\n{run.output[-3000:]}"
-    assert lab.play("operate/show-drift.yml", jwt=jwt).returncode == 0
+    assert lab.play("operate/show_drift.yml", jwt=jwt).returncode == 0
 
 
 def test_role_operator_cannot_change_the_configuration(lab: Lab, personas: Personas) -> None:

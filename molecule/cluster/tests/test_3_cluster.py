@@ -229,7 +229,7 @@ def test_manual_changes_are_found_and_corrected(lab: Lab) -> None:
     """The next test shows that a further run has none of them left to correct."""
     for by_hand, _ in DRIFT.values():
         lab.ssh("vault-infn", by_hand)
-    status = lab.run("operate/show-status.yml").text
+    status = lab.run("operate/show_status.yml").text
     assert "The firewall of vault-infn does not admit exactly the members to the cluster port" in status
     assert "The server on vault-infn will not start at the next boot" in status
     run = lab.play("deploy/vault.yml", "--diff")
@@ -245,7 +245,7 @@ def test_a_damaged_copy_of_the_bundle_is_found(lab: Lab) -> None:
     assert run.returncode != 0
     assert "unseal bundle on vault-infn" in run.text
     assert run.changes == []
-    assert "vault-infn" in lab.run("operate/show-status.yml").text
+    assert "vault-infn" in lab.run("operate/show_status.yml").text
     lab.ssh("vault-infn", "rm /etc/openbao/unseal-bundle.json")
     assert lab.play("deploy/vault.yml").recap("changed") == 1
 
@@ -256,7 +256,7 @@ def test_a_changed_configuration_needs_a_restart_but_causes_none(lab: Lab) -> No
     run = lab.play("deploy/vault.yml", "-e", "vault_server_log_level=debug")
     assert "restart pending" in run.text.lower()
     assert {node: lab.ssh(node, "systemctl show -p MainPID --value openbao") for node in lab.nodes} == pids
-    status = lab.run("operate/show-status.yml")
+    status = lab.run("operate/show_status.yml")
     assert "restart" in status.text
     lab.play("deploy/vault.yml")
 
@@ -280,10 +280,10 @@ def test_a_lost_member_is_found(lab: Lab, token: str) -> None:
 @pytest.mark.long
 def test_the_first_root_token_is_revoked_on_purpose(lab: Lab) -> None:
     token = lab.root_token()
-    wrong = lab.run("operate/revoke-root.yml", operator="bob")
+    wrong = lab.run("operate/revoke_root.yml", operator="bob")
     assert wrong.returncode != 0
     assert "alice" in wrong.output
-    lab.play("operate/revoke-root.yml", operator="alice")
+    lab.play("operate/revoke_root.yml", operator="alice")
     assert all(lab.api(node, "GET", "auth/token/lookup-self", token=token).status == 403 for node in lab.nodes)
     again = lab.play("operate/unseal.yml")
     assert "root token is still valid" not in again.text

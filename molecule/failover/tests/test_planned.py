@@ -47,26 +47,26 @@ def test_names_are_moved_there_and_back(stage: Stage) -> None:
 
 def move_there_and_back(stage: Stage) -> None:
     for site in ("infn", "ifca"):
-        run = play(stage, "move-endpoint", f"to={site}")
+        run = play(stage, "move_endpoint", f"to={site}")
         assert f"vault.services.lab.test:8200 is answered by {site}" in run.text
         assert {stage.site_of(name) for name in stage.names} == {site}
     assert stage.ttl == TTL, "the DynDNS server gives a name that it moves another TTL"
-    assert play(stage, "move-endpoint", "to=ifca").recap("changed") == 0
-    one = play(stage, "move-endpoint", "to=infn", "name=secrets.egi.lab.test")
+    assert play(stage, "move_endpoint", "to=ifca").recap("changed") == 0
+    one = play(stage, "move_endpoint", "to=infn", "name=secrets.egi.lab.test")
     assert [stage.site_of(name) for name in stage.names] == ["ifca", "infn"], one.text[-500:]
 
 
 def test_impossible_requests_are_refused(stage: Stage, jwt: str) -> None:
     stage.ready()
     before = [stage.site_of(name) for name in stage.names]
-    assert "site is 'mars'" in refused(stage, "drain-site", "site=mars", jwt=jwt)
-    assert "No login found" in refused(stage, "drain-site", "site=ifca", "for=1h")
+    assert "site is 'mars'" in refused(stage, "drain_site", "site=mars", jwt=jwt)
+    assert "No login found" in refused(stage, "drain_site", "site=ifca", "for=1h")
     with stage.faults.killed("vault-infn"):
-        text = refused(stage, "drain-site", "site=ifca", "for=1h", jwt=jwt)
+        text = refused(stage, "drain_site", "site=ifca", "for=1h", jwt=jwt)
         assert "Without ifca only 1 of 3 members would be left, and 2 are needed" in text
         assert "No other site could take" in text
-        assert "infn does not serve" in refused(stage, "move-endpoint", "to=infn")
-        assert "infn does not serve" in refused(stage, "restore-site", "site=infn", jwt=jwt)
+        assert "infn does not serve" in refused(stage, "move_endpoint", "to=infn")
+        assert "infn does not serve" in refused(stage, "restore_site", "site=infn", jwt=jwt)
     stage.ready()
     assert {stage.site_of(name) for name in stage.names} <= {*before, "ifca"}
 
@@ -78,34 +78,34 @@ def test_sites_are_drained_stopped_started_and_released_in_turn(stage: Stage, jw
 
 
 def drain_stop_start_and_release(stage: Stage, site: str, jwt: str) -> None:
-    run = play(stage, "drain-site", f"site={site}", "for=2h", 'why="new disks"', "by=alice", jwt=jwt)
+    run = play(stage, "drain_site", f"site={site}", "for=2h", 'why="new disks"', "by=alice", jwt=jwt)
     assert f"{site} is drained" in run.text
     assert site not in {stage.site_of(name) for name in stage.names}
     assert stage.lab.active() != f"vault-{site}"
     if site == "infn":
-        again = play(stage, "drain-site", f"site={site}", "for=1h", "by=alice", jwt=jwt)
+        again = play(stage, "drain_site", f"site={site}", "for=1h", "by=alice", jwt=jwt)
         assert again.recap("changed") == 0
-        assert "is already held by alice" in refused(stage, "drain-site", f"site={site}", "for=1h", "by=bob", jwt=jwt)
-        assert "infn is held by alice (new disks)" in refused(stage, "move-endpoint", "to=infn")
+        assert "is already held by alice" in refused(stage, "drain_site", f"site={site}", "for=1h", "by=bob", jwt=jwt)
+        assert "infn is held by alice (new disks)" in refused(stage, "move_endpoint", "to=infn")
     with stage.faults.host_stopped(f"vault-{site}") as struck:
         stage.user.await_success(time.monotonic(), 60)
         assert stage.address(site) not in {each.address for each in stage.user.operations if each.at >= struck}
-    assert f"{site} is released" in play(stage, "restore-site", f"site={site}", jwt=jwt).text
+    assert f"{site} is released" in play(stage, "restore_site", f"site={site}", jwt=jwt).text
 
 
 def test_a_hold_with_a_time_limit_expires(stage: Stage, jwt: str) -> None:
     stage.ready()
     here = stage.site_of(stage.names[0])
     other = {"infn": "ifca", "ifca": "infn"}[here]
-    play(stage, "drain-site", f"site={other}", "for=5s", "by=alice", jwt=jwt)
+    play(stage, "drain_site", f"site={other}", "for=5s", "by=alice", jwt=jwt)
     time.sleep(6)  # longer than the hold
     stage.lab.ssh(f"vault-{here}", "runuser -u endpoint-failover -- endpoint-failover nudge")
-    assert f"is answered by {other}" in play(stage, "move-endpoint", f"to={other}").text
+    assert f"is answered by {other}" in play(stage, "move_endpoint", f"to={other}").text
 
 
 def test_a_site_is_drained_and_released_without_ssh(stage: Stage, jwt: str) -> None:
     stage.ready()
     site = stage.site_of(stage.names[0])
-    play(stage, "drain-site", f"site={site}", "ansible_port=1", jwt=jwt)
+    play(stage, "drain_site", f"site={site}", "ansible_port=1", jwt=jwt)
     assert site not in {stage.site_of(name) for name in stage.names}
-    assert f"{site} is released" in play(stage, "restore-site", f"site={site}", "ansible_port=1", jwt=jwt).text
+    assert f"{site} is released" in play(stage, "restore_site", f"site={site}", "ansible_port=1", jwt=jwt).text

@@ -13,7 +13,7 @@ import pytest
 
 from shared.lab import Lab, Run, leaks
 
-GENERATE, DISCARD = "operate/generate-root.yml", "operate/discard-root.yml"
+GENERATE, DISCARD = "operate/generate_root.yml", "operate/discard_root.yml"
 FOR_ALICE = ("-e", "operator=alice")
 ATTEMPT, UPDATE = "sys/generate-root/attempt", "sys/generate-root/update"
 RECORD = "/etc/openbao/root-attempt.json"
@@ -81,7 +81,7 @@ def story(lab: Lab) -> Story:
     """Runs with a high verbosity: an unknown attempt, Bob, another unknown attempt, Alice, Bob, Alice."""
     unknown = [unknown_attempt(lab)]
     turns = [lab.play(GENERATE, *FOR_ALICE, "-vvv", "--diff", operator="bob")]
-    status = lab.run("operate/show-status.yml")
+    status = lab.run("operate/show_status.yml")
     recorded = records(lab)
     unknown.append(unknown_attempt(lab))
     turns += [lab.play(GENERATE, *FOR_ALICE, "-vvv", "--diff", operator=operator) for operator in ("alice", "bob", "alice")]

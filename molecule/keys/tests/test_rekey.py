@@ -154,8 +154,8 @@ def test_attempts_without_a_login_on_a_standby_have_no_effect(lab: Lab) -> None:
 
 
 def test_the_encryption_key_is_rotated(lab: Lab, jwt: str) -> None:
-    first = lab.play("operate/rotate-encryption-key.yml", jwt=jwt)
-    second = lab.play("operate/rotate-encryption-key.yml", jwt=jwt)
+    first = lab.play("operate/rotate_encryption_key.yml", jwt=jwt)
+    second = lab.play("operate/rotate_encryption_key.yml", jwt=jwt)
     term = int(first.text.partition("New data is now encrypted with key ")[2].partition(".")[0])
     assert f"Encryption key {term} of" in second.text
     assert "operations" in second.text

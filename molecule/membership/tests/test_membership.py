@@ -17,7 +17,7 @@ from shared.lab import NODES, PROJECT, Lab, Run, happens_within, wait_for
 from shared.load import Load
 from shared.upgrades import checksums, server_pids
 
-REPLACE = "operate/replace-site.yml"
+REPLACE = "operate/replace_site.yml"
 THREE = ("vault-iisas", "vault-infn", "vault-ifca")
 SPARE = ("vault-cesnet", "vault-lip")
 MOVED = 52  # last octet of a moved host's new address
@@ -273,13 +273,13 @@ def restart_after(lab: Lab, node: str, command: str) -> None:
 
 
 def assert_empty_disk_is_refused(lab: Lab, jwt: str, node: str, both: str) -> None:
-    for playbook in ("operate/unseal.yml", "deploy/vault.yml", "operate/upgrade-cluster.yml"):
+    for playbook in ("operate/unseal.yml", "deploy/vault.yml", "operate/upgrade_cluster.yml"):
         run = lab.run(playbook, "-e", both, jwt=jwt)
         assert run.returncode != 0, f"{playbook}\n{run.output[-3000:]}"
         assert f"replace_site -e remove={node}" in run.text, f"{playbook}\n{run.output[-3000:]}"
         assert lab.api(node, "GET", "sys/health").status in (501, 503)
     assert "again without --limit" in lab.run("operate/unseal.yml", "-e", both, "--limit", node).text
-    assert f"replace_site -e remove={node}" in lab.run("operate/show-status.yml").text
+    assert f"replace_site -e remove={node}" in lab.run("operate/show_status.yml").text
 
 
 def assert_told(run: Run, node: str, *reasons: str) -> None:
@@ -298,19 +298,19 @@ def test_a_damaged_member_is_not_unsealed_and_the_runbook_replaces_its_data(lab:
 
     restart_after(lab, node, f"rm -r /var/lib/openbao/*; cp -a /srv/kept/* /var/lib/openbao; chown root: {DATABASE}")
     wait_for(lambda: lab.ssh(node, "systemctl is-active openbao", check=False) == "failed\n", 120, "systemd to give up")
-    for playbook in ("operate/show-status.yml", "deploy/vault.yml"):
+    for playbook in ("operate/show_status.yml", "deploy/vault.yml"):
         assert_told(lab.run(playbook, jwt=jwt), node, "crashes, or fails to start", "vault.db: permission denied")
     lab.ssh(node, f"set -e\n{printed('Start it again')[0]}")
     wait_for(lambda: lab.api(node, "GET", "sys/health").status == 503, 60, "a sealed server")
 
     restart_after(lab, node, f"rm {DATABASE}")
-    for playbook in ("operate/unseal.yml", "operate/upgrade-cluster.yml"):
+    for playbook in ("operate/unseal.yml", "operate/upgrade_cluster.yml"):
         assert_told(lab.run(playbook, jwt=jwt), node, f"cannot use its data: {DATABASE} is missing")
     assert lab.api(node, "GET", "sys/seal-status").body["progress"] == 0
 
     restart_after(lab, node, f"cp -a /srv/kept/vault.db {DATABASE}; rm -r /srv/kept; truncate -s 64K {DATABASE}")
     cut = f"cannot use its data: {DATABASE} is cut off"
-    assert_told(lab.run("operate/show-status.yml"), node, cut)
+    assert_told(lab.run("operate/show_status.yml"), node, cut)
     assert_told(lab.run("operate/restore_site.yml", "-e", f"site={node.removeprefix('vault-')}", jwt=jwt), node, cut)
     assert_told(sites.replace(jwt, "-e", f"remove={node}", "-e", "wipe=true"), node, cut)
 
@@ -350,7 +350,7 @@ def test_a_host_moves_to_another_address_while_the_old_one_runs(lab: Lab, sites:
 @pytest.mark.long
 def test_two_sites_join_and_leave_again(lab: Lab, sites: Sites, jwt: str) -> None:
     sites.name(*THREE, *SPARE)
-    status = lab.run("operate/show-status.yml").text
+    status = lab.run("operate/show_status.yml").text
     for name in SPARE:
         assert f"{name} has not joined the cluster. Run egi.secrets.operate.replace_site" in status
     # The first new host has the floating address of a machine that is gone.
@@ -371,7 +371,7 @@ def test_two_sites_join_and_leave_again(lab: Lab, sites: Sites, jwt: str) -> Non
         sites.assert_members(jwt, *THREE, *SPARE)
         assert run.text.index("install vault-cesnet") < run.text.index("install vault-lip")
 
-        hold(sites, jwt, "lip")  # as drain-site.yml does before a site leaves
+        hold(sites, jwt, "lip")  # as drain_site.yml does before a site leaves
         book(sites, jwt, "lip", "infn")
         sites.name(*THREE)
         make_active(lab, sites, jwt, SPARE)

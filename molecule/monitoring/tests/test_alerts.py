@@ -59,7 +59,7 @@ def test_only_the_monitoring_host_can_read_the_metrics(lab: Lab) -> None:
 
 def test_planned_work_causes_no_alert(lab: Lab, quiet) -> None:
     with quiet.alerts.watched() as sent:
-        quiet.play("operate/drain-site.yml", "-e", "site=infn")
+        quiet.play("operate/drain_site.yml", "-e", "site=infn")
         lab.ssh("vault-infn", "systemctl stop openbao")
         quiet.play("operate/block_user.yml", "-e", "person=mallory@egi.eu")
         assert lab.api(lab.active(), "PUT", "sys/policies/acl/refused", {"policy": ""}).status == 403
@@ -68,7 +68,7 @@ def test_planned_work_causes_no_alert(lab: Lab, quiet) -> None:
         assert "vault-infn is under maintenance" in quiet.play("operate/show_status.yml").text
         lab.ssh("vault-infn", "systemctl stop secrets-metrics; systemctl start openbao")  # so its metrics come late
         quiet.play("operate/unseal.yml")
-        quiet.play("operate/restore-site.yml", "-e", "site=infn")
+        quiet.play("operate/restore_site.yml", "-e", "site=infn")
         lab.ssh("vault-infn", "systemctl start secrets-metrics")
         quiet.play("operate/unblock_user.yml", "-e", "person=mallory@egi.eu")
         wait_for(lambda: time.sleep(1) or not quiet.alerts.query("ALERTS{alertname='SecretsSiteHeld'}"), 300, "its end")
@@ -140,11 +140,11 @@ def test_what_only_the_audit_log_shows_and_what_fills_disks(lab: Lab, quiet, und
         wrapped = lab.api(active, "GET", "auth/token/lookup-self", token=token, wrap="60s").body["wrap_info"]["token"]
         assert [lab.api(active, "POST", "sys/wrapping/unwrap", token=wrapped).status for _ in range(2)] == [200, 400]
         lab.api(active, "DELETE", policy, token=token)
-        lab.play("operate/generate-root.yml", "-e", "operator=alice", operator="bob")
+        lab.play("operate/generate_root.yml", "-e", "operator=alice", operator="bob")
         wait_for(lambda: "SecretsCeremonyOpen" in sent, 300, "the alert for the attempt that lacks a share")
-        lab.play("operate/generate-root.yml", "-e", "operator=alice")
+        lab.play("operate/generate_root.yml", "-e", "operator=alice")
         wait_for(lambda: "SecretsRootTokenUsed" in sent, 180, "the alert for the token that is valid")
-        quiet.play("operate/discard-root.yml")
+        quiet.play("operate/discard_root.yml")
         expected = {
             "SecretsCeremonyOpen",
             "SecretsRootTokenUsed",
@@ -168,7 +168,7 @@ def test_what_takes_days_and_what_stops_beside_the_server(lab: Lab, quiet, undo)
     def certificate(days: int) -> None:
         lab.play("lab/certificates.yml", "-e", f"only={one}", "-e", f"lab_certificate_days={days}")
         # With a VM that does not trust the CA yet, the first run would only add the CA there.
-        assert f"{days} days left" in quiet.play("operate/rotate-tls.yml", "--limit", "!clients").text
+        assert f"{days} days left" in quiet.play("operate/rotate_tls.yml", "--limit", "!clients").text
 
     def cause(host: str, command: str, repair: str) -> None:
         undo.callback(lab.ssh, host, repair)

@@ -95,12 +95,12 @@ def test_the_operators_policy_has_the_paths_of_vault(lab: Lab, product: tuple[st
         "sys/rotate",
         "sys/rotate/config",
     }
-    assert lab.play("operate/rotate-encryption-key.yml", *product, jwt=jwt).recap("changed") > 0
+    assert lab.play("operate/rotate_encryption_key.yml", *product, jwt=jwt).recap("changed") > 0
 
 
 def test_a_configuration_change_is_rolled_out(lab: Lab, product: tuple[str, str], homes: tuple[str, str], jwt: str) -> None:
     change = ("-e", "vault_server_log_level=debug")
-    run = lab.play("operate/upgrade-cluster.yml", *product, *homes, *change, jwt=jwt)
+    run = lab.play("operate/upgrade_cluster.yml", *product, *homes, *change, jwt=jwt)
     assert len(re.findall(r"Restart the server, which seals it\] \*+\nchanged", run.output)) == len(lab.nodes)
     assert all("debug" in lab.ssh(node, "grep log_level /etc/vault.d/vault.hcl") for node in lab.nodes)
 
@@ -114,12 +114,12 @@ def test_certificates_are_renewed(lab: Lab, product: tuple[str, str], homes: tup
     new = [x509.load_pem_x509_certificate((lab.state / f"tls/{node}.crt").read_bytes()) for node in lab.nodes]
     assert set(served()).isdisjoint(new)
 
-    lab.play("operate/rotate-tls.yml", *product, *homes, "--limit", "!clients", jwt=jwt)
+    lab.play("operate/rotate_tls.yml", *product, *homes, "--limit", "!clients", jwt=jwt)
 
     assert served() == new
 
 
 def test_the_status_shows_all_members_and_the_configuration(lab: Lab, product: tuple[str, str], jwt: str) -> None:
-    run = lab.run("operate/show-status.yml", *product, jwt=jwt)
+    run = lab.run("operate/show_status.yml", *product, jwt=jwt)
     assert "members, all healthy" in run.text
     assert "Configuration: as in the inventory." in run.text

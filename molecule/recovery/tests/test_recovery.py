@@ -25,7 +25,7 @@ from shared.dyndns import update
 from shared.lab import NODES, PROJECT, Lab, Run, leaks, wait_for
 from shared.personas import Personas
 
-BACKUP, RESTORE, RECOVER = "deploy/backup.yml", "operate/restore-cluster.yml", "operate/recover-quorum.yml"
+BACKUP, RESTORE, RECOVER = "deploy/backup.yml", "operate/restore_cluster.yml", "operate/recover_quorum.yml"
 UNSEAL, REHEARSE = "operate/unseal.yml", "operate/rehearse_restore.yml"
 APPLY = "operate/apply_config.yml"
 SURVIVOR, *LOST = "vault-infn", "vault-iisas", "vault-ifca"
@@ -278,7 +278,7 @@ def test_two_operators_restore_a_deleted_secret(lab: Lab, personas: Personas) ->
     path, token, jwt = f"{folder(personas)}/vm", personas.fresh("ada"), personas.checkin.token("alice")
     assert lab.api(lab.active(), "DELETE", path, token=token).status == 204
     now = time.strftime("%Y-%m-%d %H:%M:%S UTC", time.gmtime(time.time() + 1))
-    lost = ("operate/restore-secrets.yml", "-e", f"folder={folder(personas)}/vm", "-e", f"before='{now}'")
+    lost = ("operate/restore_secrets.yml", "-e", f"folder={folder(personas)}/vm", "-e", f"before='{now}'")
     runs = [lab.play(*lost, "-vvv", "--diff", jwt=jwt, operator=operator) for operator in ("bob", "alice")]
     assert "needs 1 more share of 2: alice or carol" in runs[0].text
     assert "1 secret of secrets/users/" in runs[1].text
@@ -421,9 +421,9 @@ def test_new_sites_join_the_remaining_one(lab: Lab, inventory: Path, keyrings: s
     lab.install(LOST[1])  # the other one has returned with its old data
     with lab.brief():
         options = ("-e", keyrings, "-e", f"remove={LOST[0]}", "-e", "wipe=true")
-        replaced = lab.play("operate/replace-site.yml", *options, jwt=Checkin(lab).token("alice"))
+        replaced = lab.play("operate/replace_site.yml", *options, jwt=Checkin(lab).token("alice"))
     assert len(replaced.printed) <= 40, replaced.output
-    status = lab.run("operate/show-status.yml", jwt=Checkin(lab).token("alice"))
+    status = lab.run("operate/show_status.yml", jwt=Checkin(lab).token("alice"))
     assert "Autopilot reports 3 members, all healthy" in status.text
     lab.ssh(LOST[0], "systemctl restart openbao")  # it has the name of a lost host, but new data
     assert "All nodes are unsealed" in lab.play(UNSEAL, "-e", keyrings).text

@@ -20,7 +20,7 @@ from shared.lab import Lab, Run, at_task
 from shared.load import Load, assert_served
 from tests.odd_keys import unreadable_key
 
-ROTATE = "operate/rotate-tls.yml"
+ROTATE = "operate/rotate_tls.yml"
 NAME = "vault.services.lab.test"
 PORTS = (8200, 443)
 # Connects with the CAs of the user's VM: from one file, like the EGI client, and from the directory of OpenSSL.
@@ -240,7 +240,7 @@ def test_no_server_is_restarted_with_an_untested_certificate(lab: Lab) -> None:
             f"cat > /etc/openbao/tls/server.{suffix}",
             stdin=lab.secret(f"tls/vault-infn.{suffix}"),
         )
-    run = lab.run("operate/upgrade-cluster.yml", "-e", "vault_server_log_level=debug", jwt=alice(lab))
+    run = lab.run("operate/upgrade_cluster.yml", "-e", "vault_server_log_level=debug", jwt=alice(lab))
     assert run.returncode != 0
     assert "Run egi.secrets.operate.rotate_tls first" in run.text
     assert started(lab) == processes
@@ -309,6 +309,6 @@ def test_new_node_joins_with_the_new_ca(lab: Lab) -> None:
     node = next(each for each in lab.nodes if each != lab.active())
     lab.ssh(node, "systemctl stop openbao && rm -rf /var/lib/openbao/*")
     homes = json.dumps({"vault_cluster_gnupg_homes": [str(lab.state / "gpg" / name) for name in ("alice", "bob")]})
-    lab.play("operate/replace-site.yml", "-e", homes, "-e", f"remove={node}", jwt=alice(lab))
+    lab.play("operate/replace_site.yml", "-e", homes, "-e", f"remove={node}", jwt=alice(lab))
     assert lab.api(node, "GET", "sys/health").status == 429
     assert rotated(lab).changes == []

@@ -14,10 +14,10 @@ import pytest
 from shared.checkin import Checkin
 from shared.lab import ANSI, Lab, kill_tree
 
-UPGRADE = "operate/upgrade-cluster.yml"
+UPGRADE = "operate/upgrade_cluster.yml"
 OLD = ("-e", "vault_version=2.7.1")  # test_5_upgrade.py changes to the next version
 pytestmark = [pytest.mark.long, pytest.mark.usefixtures("with_checkers")]
-DRAIN = ("operate/drain-site.yml", "-e", "site=iisas", "-e", "why='a test'")
+DRAIN = ("operate/drain_site.yml", "-e", "site=iisas", "-e", "why='a test'")
 LOCK = "operations/data/lock/run"
 
 

@@ -8,7 +8,7 @@ import pytest
 
 from shared.lab import Lab
 
-UPDATE = "operate/update-hosts.yml"
+UPDATE = "operate/update_hosts.yml"
 OLD = ("-e", "vault_version=2.7.1")
 pytestmark = [pytest.mark.long, pytest.mark.usefixtures("with_checkers")]
 
@@ -23,7 +23,7 @@ def test_a_host_that_needs_a_reboot_is_updated_although_the_first_run_was_killed
     lab.play(UPDATE, "-e", homes, *OLD, jwt=jwt)  # the images of the hosts may be old
     before, standby = boots(lab), next(node for node in lab.nodes if node != lab.active())
     lab.ssh(standby, "touch /boot/vmlinuz-6.99.0")  # somebody has installed a kernel
-    status = lab.run("operate/show-status.yml", password=False)
+    status = lab.run("operate/show_status.yml", password=False)
     assert f"A reboot is needed on {standby}. Run egi.secrets.operate.update_hosts." in status.text
     plan = lab.play(UPDATE, "--check", *OLD, jwt=jwt)
     assert f"1. {standby}: the last updates need a reboot" in plan.text

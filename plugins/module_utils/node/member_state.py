@@ -57,7 +57,7 @@ def root_attempt(socket: Path, path: str, record: str) -> dict[str, Any]:
     Args:
         socket: the server's Unix socket.
         path: path of the endpoint, below /v1/. Empty: do not read the attempt.
-        record: path of the record of generate-root. Empty: do not read it.
+        record: path of the record of generate_root. Empty: do not read it.
 
     Returns:
         `record`: text of the record. `attempt`: the server's answer, or None. `now`: the node's time in whole seconds since

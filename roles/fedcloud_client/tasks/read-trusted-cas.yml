@@ -1,4 +1,4 @@
-# For rotate-tls, which continues if a VM is not reachable.
+# For rotate_tls, which continues if a VM is not reachable.
 - name: Read the CA files of this role
   ansible.builtin.command:
     argv: [find, "{{ __fedcloud_client_ca_dir }}", -name, "{{ __fedcloud_client_ca_prefix }}*.crt", -exec, cat, "{}", +]

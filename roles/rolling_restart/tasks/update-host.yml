@@ -1,5 +1,5 @@
 ---
-# The steps of update-hosts.yml for one host, rolling_restart_node.
+# The steps of update_hosts.yml for one host, rolling_restart_node.
 - name: Check that the cluster can lose the node
   ansible.builtin.import_tasks: check-node.yml
 

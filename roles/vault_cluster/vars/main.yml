@@ -38,7 +38,7 @@ __vault_cluster_lock_messages: "{{ vault_cluster_lock.messages | default([]) }}"
 __vault_cluster_people: >-
   {{ vault_config_operators | default([]) | items2dict(key_name='subject', value_name='name') }}
 
-# For show-status.yml. Reading the configuration needs a login and an active node.
+# For show_status.yml. Reading the configuration needs a login and an active node.
 vault_cluster_can_ask: "{{ lookup('egi.secrets.has_login') and groups['vault'] | map('extract', hostvars) | egi.secrets.has_active_node }}"
 
 # Messages at the end of each run.

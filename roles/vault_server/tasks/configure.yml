@@ -56,7 +56,7 @@
       - path: "/etc/apt/apt.conf.d/20{{ vault_product }}"
         content: "{{ lookup('ansible.builtin.template', 'apt.conf.j2') }}"
 
-# This task runs on all nodes at once. rotate-tls.yml installs a new certificate on one node at a time, and can roll it back.
+# This task runs on all nodes at once. rotate_tls.yml installs a new certificate on one node at a time, and can roll it back.
 - name: Report that rotate_tls must install the certificate
   ansible.builtin.debug:
     msg: >-

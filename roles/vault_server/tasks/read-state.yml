@@ -1,4 +1,4 @@
-# Changes nothing. Other roles and show-status read vault_server_state, or the error in vault_server_state_result.
+# Changes nothing. Other roles and show_status read vault_server_state, or the error in vault_server_state_result.
 - name: Read the state of the node
   egi.secrets.run_module: {module: egi.secrets.node_state, options: "{{ __vault_server_read_options }}"}
   register: vault_server_state_result
@@ -6,4 +6,4 @@
 - name: Set the state of the node
   ansible.builtin.set_fact:
     vault_server_state: "{{ vault_server_state_result.state }}"
-  when: vault_server_state_result.state is defined  # undefined if show-status continues without an unreachable host
+  when: vault_server_state_result.state is defined  # undefined if show_status continues without an unreachable host

@@ -48,7 +48,7 @@ def continue_attempt(given, run_on_node, *, check_mode):
 
 @dataclass
 class Turns:
-    """Operators who run generate-root one after the other. `record`: the record on the nodes."""
+    """Operators who run generate_root one after the other. `record`: the record on the nodes."""
 
     ceremony: Ceremony
     record: str = ""
@@ -143,12 +143,12 @@ class Turns:
         return result
 
     def generate_root(self) -> None:
-        """Do what generate-root.yml does for alice, with enough keyrings."""
+        """Do what generate_root.yml does for alice, with enough keyrings."""
         assert self.turn("alice", "bob")["complete"]
         self.token("alice").succeeded()
 
     def discard_root(self) -> None:
-        """Do what discard-root.yml does. It writes the record only after it has cancelled the attempt."""
+        """Do what discard_root.yml does. It writes the record only after it has cancelled the attempt."""
         before = self.record
         self.token("alice", state="absent").succeeded()
         left, self.record = self.record, before
@@ -422,7 +422,7 @@ def test_generate_root_is_repeated_after_each_interruption(turns: Turns) -> None
 
 @pytest.mark.parametrize("generated", range(1, GENERATE_CHANGES + 2))
 def test_discard_root_is_repeated_after_each_interruption(turns: Turns, generated: int) -> None:
-    """Before it, generate-root was interrupted after `generated` changes, or has finished."""
+    """Before it, generate_root was interrupted after `generated` changes, or has finished."""
     before = root_accessors(turns)
     for changes in itertools.count(1):
         interrupt_generate_root(turns, generated)

@@ -1,4 +1,4 @@
-"""Questions to the audit log of a real server: the playbook ask-audit.yml, and what it runs."""
+"""Questions to the audit log of a real server: the playbook ask_audit.yml, and what it runs."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""The whole playbook show-status.yml, with the inventory of the lab and hosts that cannot be reached."""
+"""The whole playbook show_status.yml, with the inventory of the lab and hosts that cannot be reached."""
 
 from __future__ import annotations
 

@@ -109,7 +109,7 @@ __vault_server_expected_tls_files:
   - {sha256: "{{ __vault_server_certificate | hash('sha256') }}", owner: root, group: root, mode: "0644"}
   - {sha256: "{{ __vault_server_key | hash('sha256') }}", owner: root, group: "{{ __vault_server_user }}", mode: "0640"}
 __vault_server_tls_installed: "{{ not __vault_server_owns_pair and vault_server_state.tls_files == __vault_server_expected_tls_files }}"
-# For rotate-tls.yml: whether the node needs the certificate of the inventory, or must reload it.
+# For rotate_tls.yml: whether the node needs the certificate of the inventory, or must reload it.
 vault_server_certificate_pending: >-
   {{ not __vault_server_owns_pair
      and (vault_server_state.tls_files[1:] != __vault_server_expected_tls_files[1:] or vault_server_state.reload_pending | length > 0
@@ -125,7 +125,7 @@ __vault_server_tls_pair:
     secret_content: "{{ __vault_server_key }}"
     group: "{{ __vault_server_user }}"
     mode: "0640"
-# Whether rotate-tls.yml has to install the new certificate, one node at a time: the node serves another one that clients accept, or its
+# Whether rotate_tls.yml has to install the new certificate, one node at a time: the node serves another one that clients accept, or its
 # server runs but did not answer.
 __vault_server_pair_deferred: >-
   {{ false if __vault_server_owns_pair else
