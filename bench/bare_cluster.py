@@ -56,11 +56,15 @@ def bare_cluster(lab: Lab) -> Iterator[Server]:
             lab.ssh(node, f"mkdir {_HOME} && cat > {_HOME}/a.hcl && {start}", stdin=text)
         keys = client(lab, first, PORT).write("sys/init", {"secret_shares": 1, "secret_threshold": 1})
         root = client(lab, first, PORT, keys["root_token"])
+        without_share = list(lab.nodes)
 
         def is_ready() -> bool:
             with suppress(SecretsError):
-                for node in lab.nodes:
-                    client(lab, node, PORT).write("sys/unseal", {"key": keys["keys"][0]})
+                # A node refuses the share until it has found the cluster. If it gets the share again while it joins, it
+                # later ignores every step-down.
+                while without_share:
+                    client(lab, without_share[0], PORT).write("sys/unseal", {"key": keys["keys"][0]})
+                    del without_share[0]
                 return len((root.read("sys/storage/raft/autopilot/state") or {})["voters"]) == 3
             return False
 
