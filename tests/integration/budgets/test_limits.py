@@ -22,7 +22,6 @@ from ansible_collections.egi.secrets.plugins.module_utils.health.checks.limits i
 from ansible_collections.egi.secrets.plugins.module_utils.reconcile.budgets import POLICIES
 from tests.integration.checkin import WITH_ENTITLEMENTS
 from tests.integration.configured import OPERATOR
-from tests.integration.plugins import REPOSITORY
 from tests.integration.test_access import LOCKER, MEMBER, VO, Service, running
 
 pytestmark = pytest.mark.long
@@ -30,7 +29,6 @@ pytestmark = pytest.mark.long
 LARGE, SMALL = {"value": "x" * 600_000}, {"value": "x"}
 OLD, DAY = "users/old@egi.eu", 86400
 NAMES = (f"user{number}@egi.eu" for number in itertools.count())
-NO_VAULT = pytest.mark.skipif(not (REPOSITORY / ".cache/vault/bin/vault").exists(), reason="needs HashiCorp Vault")
 
 
 class Clock:
@@ -94,7 +92,7 @@ class Node:
         return True
 
 
-@pytest.fixture(scope="module", params=["openbao", pytest.param("vault", marks=NO_VAULT)])
+@pytest.fixture(scope="module", params=["openbao", "vault"])
 def node(request, tmp_path_factory):
     """Budgets of 1 MB. The folder OLD has more before the job first runs."""
     home = tmp_path_factory.mktemp("limits")

@@ -29,10 +29,10 @@ from tests.integration.ceremony import Ceremony
 from tests.integration.configured import ISSUER, Configured, Provider
 from tests.integration.plugins import REPOSITORY
 from tests.integration.servers import Cluster, server_binary, wait_for
+from tests.system_programs import need
 
 POLICIES = REPOSITORY / "files/policies"
-VAULT = REPOSITORY / ".cache/vault/bin/vault"
-OLD_BINARY = Path(os.environ.get("OLD_VAULT_BINARY", VAULT))  # for other releases
+OLD_BINARY = os.environ.get("OLD_VAULT_BINARY")  # for other releases
 
 
 @contextmanager
@@ -72,9 +72,7 @@ class Old:
 
 @contextmanager
 def old_server(directory, authority, provider, login, secrets):
-    if not OLD_BINARY.exists():
-        pytest.skip(f"{OLD_BINARY} is missing. `make test-programs` installs it where there is micromamba")
-    with running(directory, authority, OLD_BINARY, ["old"]) as cluster:
+    with running(directory, authority, Path(OLD_BINARY or need("vault")), ["old"]) as cluster:
         first = client(cluster, "none").write("sys/init", {"secret_shares": 5, "secret_threshold": 3})
         root = client(cluster, first["root_token"])
         for key in first["keys"][:3]:
@@ -97,7 +95,7 @@ def opened(old, snapshot):
 def restored(snapshot, product, directory, authority):
     """Yield a cluster of one sealed node that has the data of a snapshot."""
     log = directory / "new-audit.log"
-    with running(directory, authority, VAULT if product == products.VAULT else server_binary()) as cluster:
+    with running(directory, authority, need("vault") if product == products.VAULT else server_binary()) as cluster:
         node = cluster.servers[0]
         wait_for(node.socket.exists, 20)
         LocalServer(node.socket, node.directory / "raft", 60).replace_data(snapshot)

@@ -33,7 +33,6 @@ from tests.unit.module_utils.health.service import FIRST, status
 pytestmark = pytest.mark.long
 
 DISCOVERY, SECRET = "/.well-known/openid-configuration", "secrets/users/ada@egi.eu/db"
-NO_VAULT = pytest.mark.skipif(not (REPOSITORY / ".cache/vault/bin/vault").exists(), reason="needs HashiCorp Vault")
 ROOT = pytest.mark.skipif(os.geteuid() != 0, reason="only root can close the connection of another process")
 
 
@@ -173,7 +172,7 @@ def test_without_the_device_grant_the_secret_is_not_checked(node):
 
 @pytest.mark.parametrize(
     ("product", "variables", "not_checked"),
-    [("openbao", {"vault_config_web_client_id": ""}, []), pytest.param("vault", {}, ["client secret"], marks=NO_VAULT)],
+    [("openbao", {"vault_config_web_client_id": ""}, []), ("vault", {}, ["client secret"])],
 )
 def test_a_login_that_is_not_offered_is_no_failure(tmp_path, product, variables, not_checked):
     with started(tmp_path, product, **variables) as other:
