@@ -1,0 +1,41 @@
+"""The READMEs of three large folders list exactly what the folders contain. Sphinx does not read these pages."""
+
+from __future__ import annotations
+
+import re
+from pathlib import Path
+
+import pytest
+
+ROOT = Path(__file__).resolve().parents[2]
+
+
+def listed(folder, column):
+    """Return the names in one column of the README's tables."""
+    rows = [line.split("|")[1:] for line in (ROOT / folder / "README.md").read_text().splitlines() if line.startswith("|")]
+    return sorted(name for row in rows for name in re.findall(r"`(.+?)`", row[column]))
+
+
+def test_each_playbook_is_listed_by_its_current_name():
+    playbooks = [file.stem for file in ROOT.glob("playbooks/operate/*.yml") if not file.is_symlink()]
+
+    assert listed("playbooks/operate", 1) == sorted(playbooks)
+
+
+@pytest.mark.parametrize(("column", "on_a_host"), [(1, False), (2, True)])
+def test_each_module_is_listed_where_it_runs(column, on_a_host):
+    modules = [file.stem for file in ROOT.glob("plugins/modules/*.py") if ("\ndef main(" in file.read_text()) == on_a_host]
+
+    assert listed("plugins/modules", column) == sorted(modules)
+
+
+def test_each_scenario_is_listed():
+    assert listed("molecule", 0) == sorted(file.parent.name for file in ROOT.glob("molecule/*/molecule.yml"))
+
+
+@pytest.mark.parametrize("folder", ["playbooks/operate", "plugins/modules", "molecule"])
+def test_the_links_lead_to_files(folder):
+    links = re.findall(r"\]\(([^)#]+)", (ROOT / folder / "README.md").read_text())
+
+    assert links
+    assert [link for link in links if not (ROOT / folder / link).exists()] == []
