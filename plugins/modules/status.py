@@ -7,7 +7,7 @@ from __future__ import annotations
 DOCUMENTATION = r"""
 module: status
 version_added: 1.0.0
-short_description: Combine the results of the tasks of show-status.yml
+short_description: Combine the results of the tasks of show_status.yml
 description:
   - Reads the results that these tasks have registered for each host. Contacts no host, and changes nothing.
 options:

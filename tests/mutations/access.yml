@@ -395,19 +395,19 @@
   old: salt = os.urandom(16)
   new: salt = bytes(16)
   test: tests/unit/module_utils/reconcile/test_plan.py::test_hash_of_a_secret
-- fault: show-drift ends well although the service is not what the inventory declares
+- fault: show_drift ends well although the service is not what the inventory declares
   promise: docs/runbooks/show-drift.md, "exit code 2"
   file: roles/vault_config/tasks/show-drift.yml
   old: "when: __vault_config_drift | length > 0"
   new: "when: false"
   test: tests/integration/test_access.py::test_show_drift_fails_for_a_difference
-- fault: show-drift says nothing of what others made
+- fault: show_drift says nothing of what others made
   promise: docs/runbooks/show-drift.md, "read this list"
   file: roles/vault_config/vars/main/internal.yml
   old: if vault_config_outcome.foreign else []
   new: if false else []
   test: tests/integration/test_access.py::test_show_drift_fails_for_a_difference
-- fault: show-status says that nothing needs doing after somebody changed a policy
+- fault: show_status says that nothing needs doing after somebody changed a policy
   promise: docs/runbooks/show-status.md
   file: plugins/module_utils/health/checks/configuration.py
   old: 'if drift := facts.drift:'
@@ -593,7 +593,7 @@
   old: "  register: __fedcloud_client_store\n"
   new: "  register: __fedcloud_client_store\n  when: __fedcloud_client_old_cas.matched > 0\n"
   test: tests/integration/test_vm.py::test_a_vm_trusts_the_declared_cas_also_after_an_interrupted_run
-- fault: rotate-tls ends where a user's VM is down
+- fault: rotate_tls ends where a user's VM is down
   promise: docs/runbooks/rotate-tls.md
   file: roles/fedcloud_client/tasks/read-trusted-cas.yml
   old: "ignore_unreachable: true"

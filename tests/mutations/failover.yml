@@ -521,19 +521,19 @@
   old: and now < request.until
   new: ''
   test: tests/unit/module_utils/programs/endpoint_failover/test_move_requests.py::test_a_request_expires_and_ends_with_a_reboot
-- fault: move-endpoint.yml tries to move a name to a held site.
+- fault: move_endpoint.yml tries to move a name to a held site.
   promise: docs/runbooks/move-endpoint.md, What can go wrong
   file: plugins/module_utils/failover/moves.py
   old: "if hold:"
   new: "if False:"
   test: tests/unit/module_utils/failover/test_moves.py::test_names_are_not_moved_to_unsuitable_sites
-- fault: move-endpoint.yml tries to move a name to a site that does not serve.
+- fault: move_endpoint.yml tries to move a name to a site that does not serve.
   promise: docs/runbooks/move-endpoint.md, What can go wrong
   file: plugins/module_utils/failover/moves.py
   old: if not serves(report, site, name)
   new: if False
   test: tests/unit/module_utils/failover/test_moves.py::test_names_are_not_moved_to_unsuitable_sites
-- fault: move-endpoint.yml tries to move a name to a site that is no candidate.
+- fault: move_endpoint.yml tries to move a name to a site that is no candidate.
   promise: docs/runbooks/move-endpoint.md, What can go wrong
   file: plugins/module_utils/failover/moves.py
   old: if refused or not movable
@@ -551,43 +551,43 @@
   old: return not report.get("identity", True), _unknown(report)
   new: return False, _unknown(report)
   test: tests/unit/module_utils/failover/test_moves.py::test_the_report_of_a_refused_checker_is_used_last
-- fault: drain-site.yml takes the site that the cluster needs for its quorum.
+- fault: drain_site.yml takes the site that the cluster needs for its quorum.
   promise: docs/runbooks/drain-site.md, What can go wrong
   file: plugins/module_utils/failover/drain.py
   old: 'if remaining < quorum'
   new: 'if False'
   test: tests/unit/module_utils/failover/test_drain.py::test_a_site_that_is_needed_cannot_be_drained
-- fault: drain-site.yml counts a node that is cut off from the leader as ready to take over.
+- fault: drain_site.yml counts a node that is cut off from the leader as ready to take over.
   promise: docs/runbooks/drain-site.md, What it refuses
   file: plugins/module_utils/failover/drain.py
   old: 'peer and peer.healthy'
   new: 'peer'
   test: tests/unit/module_utils/failover/test_drain.py::test_a_site_that_is_needed_cannot_be_drained
-- fault: drain-site.yml drains the only site that can serve a name.
+- fault: drain_site.yml drains the only site that can serve a name.
   promise: docs/runbooks/drain-site.md, What can go wrong
   file: plugins/module_utils/failover/drain.py
   old: 'all(obstacles.values())'
   new: 'False'
   test: tests/unit/module_utils/failover/test_drain.py::test_a_site_that_is_needed_cannot_be_drained
-- fault: drain-site.yml takes a name of which no DNS server says anything for one that has left.
+- fault: drain_site.yml takes a name of which no DNS server says anything for one that has left.
   promise: docs/runbooks/drain-site.md, What it does
   file: plugins/module_utils/failover/drain.py
   old: 'return _dns_problems(service, site) + ['
   new: 'return ['
   test: tests/unit/module_utils/failover/test_drain.py::test_a_name_has_left_if_no_dns_server_has_it_at_the_site
-- fault: drain-site.yml does not wait for a DNS server that is slow to answer.
+- fault: drain_site.yml does not wait for a DNS server that is slow to answer.
   promise: docs/runbooks/drain-site.md, What it does
   file: plugins/plugin_utils/site_operation.py
   old: 'if not missing'
   new: 'if not errors'
   test: tests/integration/programs/test_endpoint_failover.py::test_a_drain_waits_for_a_dns_server_that_is_slow
-- fault: drain-site.yml does not name a DNS server that may still send users to the drained site.
+- fault: drain_site.yml does not name a DNS server that may still send users to the drained site.
   promise: docs/runbooks/drain-site.md, What it does
   file: plugins/module_utils/failover/drain.py
   old: 'if answer is None}'
   new: 'if False}'
   test: tests/unit/module_utils/failover/test_drain.py::test_a_name_has_left_if_no_dns_server_has_it_at_the_site
-- fault: drain-site.yml says that a site may be stopped while resolvers still send users there.
+- fault: drain_site.yml says that a site may be stopped while resolvers still send users there.
   promise: docs/runbooks/drain-site.md, What it does
   file: plugins/module_utils/failover/drain.py
   old: 'each.last_move["phase"] == "done"'
@@ -605,19 +605,19 @@
   old: if other not in excluded and
   new: if other != site and
   test: tests/unit/module_utils/failover/test_moves.py::test_names_move_to_a_site_that_is_not_stopped_next
-- fault: restore-site.yml releases a site that does not serve.
+- fault: restore_site.yml releases a site that does not serve.
   promise: docs/runbooks/restore-site.md, What can go wrong
   file: plugins/module_utils/failover/drain.py
   old: 'if checker != site'
   new: 'if checker'
   test: tests/unit/module_utils/failover/test_drain.py::test_a_site_is_only_released_if_it_serves_and_has_caught_up
-- fault: restore-site.yml releases a site whose node lags behind the leader.
+- fault: restore_site.yml releases a site whose node lags behind the leader.
   promise: docs/runbooks/restore-site.md, What can go wrong
   file: plugins/module_utils/failover/drain.py
   old: 'newest - own > BEHIND'
   new: 'False'
   test: tests/unit/module_utils/failover/test_drain.py::test_a_site_is_only_released_if_it_serves_and_has_caught_up
-- fault: A second run of drain-site.yml with a shorter time cuts the hold short.
+- fault: A second run of drain_site.yml with a shorter time cuts the hold short.
   promise: docs/runbooks/drain-site.md, If a run is interrupted
   file: plugins/module_utils/failover/holds.py
   old: (before.until == hold.until or 0 < hold.until <= before.until)
@@ -629,13 +629,13 @@
   old: and before.by != hold.by
   new: and False
   test: tests/integration/test_operate.py::test_a_hold_lasts_and_is_not_cut_short
-- fault: With --check, drain-site.yml holds the site.
-  promise: With --check, drain-site.yml and restore-site.yml change nothing
+- fault: With --check, drain_site.yml holds the site.
+  promise: With --check, drain_site.yml and restore_site.yml change nothing
   file: plugins/module_utils/failover/holds.py
   old: "if not check_mode:"
   new: "if True:"
   test: tests/integration/test_operate.py::test_a_hold_lasts_and_is_not_cut_short
-- fault: The hold of a site that was removed keeps upgrade-cluster.yml from running.
+- fault: The hold of a site that was removed keeps upgrade_cluster.yml from running.
   promise: docs/runbooks/replace-site.md, When it stops halfway
   file: roles/rolling_restart/vars/main.yml
   old: " | selectattr('key', 'in', __rolling_restart_sites)"
@@ -754,7 +754,7 @@
   new: "ExecStartPre=/usr/bin/false\nExecStart=/usr/bin/systemctl stop"
   test: molecule/failover/tests/test_faults.py::test_an_active_node_with_a_full_disk_is_stopped_and_the_name_leaves_it
   playbook: egi.secrets.deploy.failover
-- fault: drain-site.yml does not wait for the TTL, and users meet the stopped site.
+- fault: drain_site.yml does not wait for the TTL, and users meet the stopped site.
   promise: docs/runbooks/drain-site.md, What it does
   file: plugins/action/wait_for_site.py
   old: 'time.sleep(seconds)'

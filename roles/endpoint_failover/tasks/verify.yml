@@ -29,7 +29,7 @@
   vars: { ansible_ssh_use_tty: false }
   register: __endpoint_failover_joined_status
   changed_when: false
-  failed_when: false  # a checker that does not report must not stop the deployment of the others; show-status lists it
+  failed_when: false  # a checker that does not report must not stop the deployment of the others; show_status lists it
   until: >-
     (__endpoint_failover_joined_status | egi.secrets.checker_report).alarms | default([]) | map(attribute='key')
     | intersect(ansible_play_hosts | map('extract', hostvars, 'site_name') | map('regex_replace', '^', 'observer ')) | length == 0
