@@ -9,7 +9,7 @@ from collections.abc import Callable, Iterator
 import pytest
 
 from shared.checkin import Checkin
-from shared.lab import Lab, Run, leaks, wait_for
+from shared.lab import RECAP, Lab, Run, leaks, wait_for
 from shared.personas import Personas
 
 MOST_LINES = 40
@@ -32,7 +32,9 @@ def operate(lab: Lab, personas: Personas) -> Iterator[Operate]:
         variables = [word for each in options for word in ("-e", each)]
         done = lab.run(f"operate/{playbook}.yml", *variables, jwt=personas.checkin.token("alice"), operator=operator)
         assert code in (None, done.returncode), done.output
-        assert len(done.printed) <= MOST_LINES, done.output
+        # The status reads every host of the inventory, and Ansible's recap has a line for each.
+        lines = [line for line in done.printed if playbook != "show_status" or not RECAP.match(line)]
+        assert len(lines) <= MOST_LINES, done.output
         return done
 
     with lab.brief():
@@ -88,7 +90,8 @@ def test_a_user_who_fills_the_disks(lab: Lab, personas: Personas, operate: Opera
 
 
 def test_a_node_whose_ssh_hangs_still_works(lab: Lab, operate: Operate) -> None:
-    signal = ("exec", f"{lab.resource}-vault-ifca", "systemctl", "kill", "--kill-whom=main", "ssh", "--signal")
+    standby = "vault-infn" if lab.active() == "vault-ifca" else "vault-ifca"  # only the active node reports on the members
+    signal = ("exec", f"{lab.resource}-{standby}", "systemctl", "kill", "--kill-whom=main", "ssh", "--signal")
     lab.podman(*signal, "STOP")
     try:
         status = operate("show_status", code=2).text
@@ -97,7 +100,8 @@ def test_a_node_whose_ssh_hangs_still_works(lab: Lab, operate: Operate) -> None:
     assert ("all healthy" in status, "Repair SSH" in status, "unseal it" in status) == (True, True, False), status
 
 
-def test_a_power_cut_at_one_site(lab: Lab, operate: Operate) -> None:
+def test_a_power_cut_at_one_site(lab: Lab, operate: Operate, monkeypatch: pytest.MonkeyPatch) -> None:
+    monkeypatch.delenv("USER", raising=False)  # the hold then has alice's subject, which the status must show as her name
     lab.podman("kill", f"{lab.resource}-vault-ifca")
     try:
         wait_for(lambda: bool(lab.active()), 30, "an active node")
