@@ -32,14 +32,23 @@ def unpack(commit: str, directory: Path) -> None:
         (directory / name).symlink_to(PROJECT / name)
 
 
-def nodes_cpu(lab: Lab) -> float:
-    """Return the CPU seconds of all SSH sessions on the nodes so far. The kernel adds a session to sshd when it ends."""
+def close_connections(lab: Lab) -> None:
+    """Close the SSH connections that Ansible has kept, so that each run opens its own."""
     for control in (lab.state / "cp").iterdir():
         subprocess.run(["ssh", "-O", "exit", "-o", f"ControlPath={control}", "lab"], capture_output=True, check=False)
     sessions = f'grep -ls "^PPid:.{SSHD}$" /proc/[0-9]*/status | wc -l'
     wait_for(lambda: all(int(lab.ssh(node, sessions)) == 1 for node in lab.nodes), 60, "the end of other SSH sessions")
-    stats = [lab.ssh(node, f"cat /proc/{SSHD}/stat").rpartition(")")[2].split() for node in lab.nodes]
-    return sum(int(each[13]) + int(each[14]) for each in stats) / os.sysconf("SC_CLK_TCK")  # cutime and cstime
+
+
+def nodes_cpu(lab: Lab) -> float:
+    """Return the CPU seconds of sshd and its descendants on the nodes so far.
+
+    Ansible's connections must still be open. The sshd of Debian 12 does not wait for the session of a user other than root,
+    so the time of a closed one is lost.
+    """
+    tree = f"tree() {{ cat /proc/$1/stat; for child in $(pgrep --parent $1); do tree $child; done; }}; tree {SSHD}"
+    stats = [line.rpartition(")")[2].split() for node in lab.nodes for line in lab.ssh(node, tree).splitlines()]
+    return sum(int(ticks) for each in stats for ticks in each[11:15]) / os.sysconf("SC_CLK_TCK")  # utime to cstime
 
 
 def controller_cpu() -> float:
@@ -60,6 +69,7 @@ def measure(checkout: Path, *, names: bool) -> dict[str, float]:
     playbook, jwt = checkout / "playbooks/operate/upgrade_cluster.yml", Checkin(lab).token("alice")
     settings = {"ANSIBLE_CONFIG": str(checkout / "ansible.cfg")}
 
+    close_connections(lab)
     nodes, controller = nodes_cpu(lab), controller_cpu()
     process = lab.start(str(playbook), "-e", json.dumps(options), jwt=jwt, variables=settings)
     output = process.communicate()[0]
