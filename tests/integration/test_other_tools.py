@@ -14,7 +14,7 @@ from ansible.template import trust_as_template
 from tests.integration.checkin import checkin
 from tests.integration.configured import OPERATOR, Configured
 from tests.integration.plugins import REPOSITORY
-from tests.integration.servers import LOOPBACK, Authority, Cluster, free_ports, server_binary
+from tests.integration.servers import LOOPBACK, Authority, Cluster, free_ports, server_binary, wait_for
 from tests.inventories import Inventory
 
 pytestmark = pytest.mark.long
@@ -107,12 +107,54 @@ def test_another_job_cannot_log_in(server, tmp_path, claims):
     assert ("error validating" in done.stderr, (tmp_path / "password").read_text()) == (True, ""), done.stderr
 
 
-def test_the_approle_reads_only_its_folder(server):
+def credentials(server):
+    """Return the role id and a new secret id of the runbook's AppRole."""
     operator, role = server.log_in("configurator"), "auth/approle/role/my-project"
+    return operator.read(f"{role}/role-id")["role_id"], operator.write(f"{role}/secret-id", {})["data"]["secret_id"]
+
+
+def approle_client(server):
     client = hvac.Client(url=address(server), token="", verify=str(server.cluster.ca_file))
-    client.auth.approle.login(
-        operator.read(f"{role}/role-id")["role_id"], operator.write(f"{role}/secret-id", {})["data"]["secret_id"]
-    )
+    client.auth.approle.login(*credentials(server))
+    return client
+
+
+def test_the_approle_reads_only_its_folder(server):
+    client = approle_client(server)
     assert client.read(f"{FOLDER}/ci/db")["data"] == {"password": "of the VO"}
     with pytest.raises(hvac.exceptions.Forbidden):
         client.read(f"{FOLDER}/other")
+
+
+def test_ansible_gives_the_secret_to_all_hosts_without_printing_it(server, tmp_path):
+    (task,) = yaml.safe_load(examples("other-tools.md", "yaml")[-1])
+    check = {"ansible.builtin.assert": {"that": "db_password == 'of the VO'"}}
+    play = yaml.safe_dump([{"hosts": "all", "connection": "local", "gather_facts": False, "tasks": [task, check]}])
+    program = ["sh", "-c", 'printf %s "$1" > play.yml && "$0" -m ansible playbook -v -i a,b play.yml', sys.executable]
+
+    done = run(server, program, play, tmp_path, VAULT_TOKEN=approle_client(server).token, LC_ALL="C.UTF-8")
+
+    assert done.stdout.count("All assertions passed") == 2, done.stdout + done.stderr
+    assert "of the VO" not in done.stdout + done.stderr
+
+
+def test_the_agent_keeps_a_private_file_up_to_date(server, tmp_path):
+    settings = examples("other-tools.md", "hcl")[-1]
+    assert PRODUCTION in settings
+    for old, new in ((PRODUCTION, address(server)), ("/etc/bao", tmp_path), ("/etc/app", tmp_path), ("ci/db", "ci/agent")):
+        settings = settings.replace(old, str(new))
+    for name, text in zip(("agent.hcl", "role-id", "secret-id"), (settings, *credentials(server)), strict=True):
+        (tmp_path / name).write_text(text)
+    root, file = server.client(server.root), tmp_path / "db-password"
+    root.write(f"{FOLDER}/ci/agent", {"password": "old", "ttl": "1s"})
+    environment = {"HOME": str(tmp_path), "VAULT_CACERT": str(server.cluster.ca_file)}
+
+    with subprocess.Popen([server_binary(), "agent", "-config=agent.hcl"], cwd=tmp_path, env=environment) as agent:
+        try:
+            wait_for(file.exists, 60, lambda: "The agent has written no file")
+            root.write(f"{FOLDER}/ci/agent", {"password": "new"})
+            wait_for(lambda: file.read_text() == "new", 60, file.read_text)
+        finally:
+            agent.kill()
+
+    assert (file.stat().st_mode & 0o777, (tmp_path / "secret-id").exists()) == (0o600, True)
