@@ -570,7 +570,7 @@
   new: name
   test: tests/integration/fedcloud_client/test_run.py::test_values_get_a_prefix_and_tokens_are_taken_out
 - fault: The VM's settings win over the user's own
-  promise: docs/client.md, "A user's own settings win"
+  promise: docs/runbooks/install-client.md, Installed files
   file: roles/fedcloud_client/templates/profile.sh.j2
   old: "+set}\" ] || export"
   new: "+set}\" ]; export"
@@ -582,13 +582,13 @@
   new: "[]"
   test: tests/integration/fedcloud_client/test_wrapper.py::test_tokens_are_refused_as_settings
 - fault: A VM goes on trusting a CA that is declared no longer
-  promise: docs/client.md, What the role puts on a VM
+  promise: docs/runbooks/install-client.md
   file: roles/fedcloud_client/tasks/trust.yml
   old: "state: absent"
   new: "state: file"
   test: tests/integration/test_vm.py::test_a_vm_trusts_the_declared_cas_also_after_an_interrupted_run
 - fault: A run that was cut off while it changed a VM's CAs is taken for one that was done
-  promise: docs/client.md, What the role puts on a VM
+  promise: docs/runbooks/install-client.md
   file: roles/fedcloud_client/tasks/trust.yml
   old: "  register: __fedcloud_client_store\n"
   new: "  register: __fedcloud_client_store\n  when: __fedcloud_client_old_cas.matched > 0\n"
@@ -620,7 +620,7 @@
   new: if not path
   test: tests/integration/test_delivery.py::test_new_values_for_a_running_vm
 - fault: The user is told that a secret was opened, and no VM has come
-  promise: docs/vm-secrets.md, "that nobody did"
+  promise: docs/vm-secrets.md, "has expired unused"
   file: files/delivery/secrets-for-vm
   old: '%Y-%m-%dT%H:%M:%SZ}" < until'
   new: '%Y-%m-%dT%H:%M:%SZ}" != until'

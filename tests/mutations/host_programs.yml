@@ -36,7 +36,7 @@
   new: if late else None
   test: tests/integration/teams/test_hosts.py::test_a_locked_root_stays_locked_and_is_reported_until_it_is_unlocked
 - fault: The watch of teams skips a damaged audit file silently
-  promise: docs/teams.md, "a rotated audit file that is cut or damaged"
+  promise: docs/teams.md, "a rotated audit file that is truncated or damaged"
   file: plugins/module_utils/common/audit_files.py
   old: damaged.append(str(path))
   new: continue
@@ -60,13 +60,13 @@
   new: certificate
   test: tests/unit/module_utils/node/test_tls_rollback.py::test_a_certificate_file_with_a_key_is_not_restored_for_all_to_read
 - fault: The job of the budgets can write any text into the policy default
-  promise: docs/budgets.md, "cannot give a right"
+  promise: docs/budgets.md, How it works
   file: files/policies/egi-secrets-budgets.hcl
   old: policy = ${default_texts}
   new: policy = []
   test: tests/integration/budgets/test_limits.py::test_the_job_can_give_no_right
 - fault: The lockers of a stopped person can read that person's secrets
-  promise: docs/budgets.md, "cannot give a right"
+  promise: docs/budgets.md, How it works
   file: files/policies/egi-secrets-stopped.hcl
   old: capabilities      = []
   new: capabilities      = ["read"]
@@ -78,7 +78,7 @@
   new: entities
   test: tests/integration/budgets/test_limits.py::test_no_stop_reaches_the_roles_of_an_operator
 - fault: A node with a low disk steps down during a rekey
-  promise: docs/budgets.md, "no lock and no rekey"
+  promise: docs/budgets.md, When disk space is low
   file: plugins/module_utils/budgets/disks.py
   old: rekey.get("started") is False
   new: rekey
@@ -99,7 +99,7 @@
   test: tests/unit/module_utils/programs/backup/test_retention.py::test_nothing_is_pruned_if_the_next_backup_cannot_fit_anyway
 
 - fault: A guessed size blocks the reads of secrets.
-  promise: docs/budgets.md, such a guess never blocks reads
+  promise: docs/budgets.md, "estimates never block reads"
   file: plugins/module_utils/budgets/tally.py
   old: "person, GUESSED, guessed"
   new: "person, WRAPPED, guessed"

@@ -18,7 +18,7 @@
   new: more = set()
   test: tests/integration/teams/test_approvals.py::test_a_right_that_a_group_got_by_its_id_is_reported_when_it_is_used
 - fault: A host reads its root password
-  promise: docs/teams.md, "write its own password and read none"
+  promise: docs/teams.md, "cannot read any password"
   file: files/policies/team-host.hcl
   old: '["create", "update"]'
   new: '["create", "read", "update"]'
