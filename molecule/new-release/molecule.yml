@@ -1,11 +1,11 @@
 ---
 # The release fc409a7 creates its own lab and deploys the service. Today's playbooks upgrade it, with that release's inventory.
-# Needs the history of the repository. OLD_RELEASE=44462a64 selects another release.
+# Needs the history of the repository. OLD_RELEASE=cd0d1bbc selects another release, whose version must be lower than today's.
 prerun: false
 ansible:
   env:
     ANSIBLE_CONFIG: ${MOLECULE_PROJECT_DIRECTORY}/ansible.cfg
-    LAB_HOSTS: vault,identity_provider,dns,dyndns,monitoring
+    LAB_HOSTS: vault,identity_provider,dns,dyndns,monitoring,clients
   executor:
     args:
       ansible_playbook:

@@ -7,6 +7,7 @@ import os
 import subprocess
 import sys
 import time
+from collections.abc import Callable, Iterator
 from dataclasses import dataclass
 from pathlib import Path
 
@@ -15,20 +16,26 @@ import yaml
 
 from shared import backups, history
 from shared.checkin import COMMAND_LINE, WITH_ENTITLEMENTS, Checkin
+from shared.heartbeats import Receiver, receiving
 from shared.lab import PROJECT, Lab, Run, wait_for
 from shared.personas import Personas
 from shared.upgrades import CHANGE_OF_CONFIGURATION, sealed_nodes, server_pids
+from shared.user_vm import Account
 
 VERSION = yaml.safe_load((PROJECT / "galaxy.yml").read_text())["version"]
 RELEASE = os.environ.get("OLD_RELEASE") or os.environ.get("TAKEOVER_FROM", "fc409a7")  # the second is its earlier name
 ENCRYPTS = RELEASE != "fc409a7"  # its lab has a password of ansible-vault
 BOOKS = RELEASE not in ("fc409a7", "b4b323e9")  # it can book a downtime, and records its version on the hosts
+SINCE_1_2 = BOOKS and RELEASE != "44462a64"  # it has heartbeats and `fedcloud secret login`
 CLIENT = WITH_ENTITLEMENTS if ENCRYPTS else COMMAND_LINE  # whose tokens have the entitlements in that lab
 VO = "vo.access.egi.eu"
 VO_SECRET = f"secrets/vos/{VO}/shared"
 SECRET = {"password": f"written with {RELEASE}"}
 NAME = "vault.services.lab.test"
 STATUS = "runuser -u endpoint-failover -- endpoint-failover status --json --now"
+# The user's VM has no resolver for the generic names.
+AT_A_NODE = {"FEDCLOUD_VAULT_ENDPOINT": "https://vault-ifca.lab.test:8200"}
+INSTALL_CLIENT = ("deploy/client.yml", "-e", json.dumps({"fedcloud_client_verify_service": False}))
 
 
 @dataclass
@@ -42,6 +49,12 @@ class Before:
     bookings: list[dict]
     pids: dict[str, str]
     time: str
+
+
+def since_1_2(test: Callable[..., None]) -> Callable[..., None]:
+    """Leave a test out for older releases. It cannot be skipped, because `make test-full` fails on a skipped test."""
+    vars(test)["__test__"] = SINCE_1_2
+    return test
 
 
 def keyrings(lab: Lab) -> tuple[str, str]:
@@ -106,10 +119,35 @@ def read(lab: Lab, path: str, token: str) -> dict | None:
     return lab.api(lab.active(), "GET", path, token=token).body.get("data")
 
 
+def wait_for_heartbeats(lab: Lab, receiver: Receiver) -> None:
+    """Wait until each node has called its own URL again."""
+    began, wanted = time.monotonic(), {(node, lab.addresses[node]) for node in lab.nodes}
+    try:
+        wait_for(
+            lambda: wanted <= {(each.check, each.caller) for each in receiver.calls if each.at > began}, 420, "heartbeats"
+        )
+    finally:
+        for node in lab.nodes:
+            print(node, lab.ssh(node, "cat /var/lib/secrets-heartbeat/report.json", check=False))
+
+
+def use_the_client(lab: Lab, release: Path) -> str:
+    """Ben logs in with the client of the release, stores an encrypted secret, and fills a locker. Return its token."""
+    play_release(lab, release, *INSTALL_CLIENT)
+    ben = Account(lab, "vm", "ben")
+    done = ben.try_device_login("fedcloud secret login", "ben", AT_A_NODE)
+    assert done.code == 0, done.output
+    ben.run("fedcloud secret put app k=in-folder -e phrase", AT_A_NODE)
+    locker = ben.run("fedcloud secret locker create --ttl 8h", AT_A_NODE).strip()
+    ben.run("fedcloud secret put job k=in-locker", AT_A_NODE | {"FEDCLOUD_LOCKER_TOKEN": locker})
+    return locker
+
+
 @pytest.fixture(scope="module")
 def release(lab: Lab) -> Path:
     """The code of the release, after it has created its lab and deployed the service."""
     code = history.unpack(RELEASE, lab.state / RELEASE)  # removed with the lab
+    assert yaml.safe_load((code / "galaxy.yml").read_text())["version"] != VERSION, "raise the version in galaxy.yml first"
     (PROJECT / ".cache").mkdir(exist_ok=True)
     (code / ".cache").symlink_to(PROJECT / ".cache")  # images and downloads
     (code / ".lab").symlink_to(lab.state.parent)  # inventory plugins do not see lab_state_dir of the command line
@@ -123,7 +161,19 @@ def release(lab: Lab) -> Path:
 
 
 @pytest.fixture(scope="module")
-def before(lab: Lab, release: Path) -> Before:
+def receiver(lab: Lab, release: Path) -> Iterator[Receiver]:
+    """The receiver of the heartbeats. If the release has heartbeats, its inventory has the URLs and its nodes call them."""
+    with receiving(f"{lab.subnet}.1", lab.nodes) as running:
+        if SINCE_1_2:
+            settings = yaml.safe_dump({"monitoring_heartbeat_urls": running.urls})
+            (release / "inventories/lab/group_vars/all/heartbeats.yml").write_text(settings)
+            play_release(lab, release, "deploy/monitoring.yml")
+            wait_for_heartbeats(lab, running)
+        yield running
+
+
+@pytest.fixture(scope="module")
+def before(lab: Lab, release: Path, receiver: Receiver) -> Before:
     """Users work with the service of the release, and an operator drains a site. Then today's site.yml runs."""
     if BOOKS:
         booking = f"site=iisas start={time.strftime('%Y-%m-%d', time.gmtime(time.time() + 30 * 86400))}T08:00Z for=4h by=bob"
@@ -132,7 +182,8 @@ def before(lab: Lab, release: Path) -> Before:
     play_release(lab, release, "operate/drain-site.yml", *drain, jwt=Checkin(lab).token("alice"))
     personas, node = Personas(lab), lab.active()
     own_secret = f"secrets/users/{personas.checkin.people['ada']}/app"
-    tokens = {"own": personas.login("ada", "personal"), "vo": personas.login("ada", VO, CLIENT)}
+    tokens = {"client's locker": use_the_client(lab, release)} if SINCE_1_2 else {}
+    tokens |= {"own": personas.login("ada", "personal"), "vo": personas.login("ada", VO, CLIENT)}
     tokens["locker"] = personas.locker(tokens["own"])
     for path, token in ((own_secret, "own"), (VO_SECRET, "vo"), ("cubbyhole/job", "locker")):
         assert lab.api(node, "PUT", path, SECRET, token=tokens[token]).status == 204
@@ -223,7 +274,27 @@ def test_the_site_is_released_and_a_name_moves_back(lab: Lab) -> None:
 
 @pytest.mark.usefixtures("before")
 def test_the_configuration_is_as_in_the_inventory(lab: Lab) -> None:
-    play(lab, "operate/show-drift.yml")
+    play(lab, "operate/show-drift.yml")  # it fails unless the plan is empty
+
+
+@since_1_2
+@pytest.mark.usefixtures("before")
+def test_each_node_still_calls_its_heartbeat_url(lab: Lab, receiver: Receiver) -> None:
+    """No site is held any more, so a problem on any node would stop a heartbeat."""
+    wait_for_heartbeats(lab, receiver)
+
+
+@since_1_2
+def test_no_restart_is_pending_and_no_old_program_is_left(lab: Lab, before: Before, tmp_path: Path) -> None:
+    file = tmp_path / "status.json"
+    # The run can fail because of an alert: the monitoring host has no resolver for the generic names.
+    run = lab.run("operate/show_status.yml", "-e", json.dumps({"output": "json", "output_file": str(file)}))
+
+    assert file.exists(), run.output[-3000:]
+    status = json.loads(file.read_text())
+    assert [(node["deployed_with"], node["restart_pending"]) for node in status["nodes"]] == [(VERSION, [])] * 3
+    assert [each["what"] for each in status["todo"] if each["check"] in ("ReloadPending", "ProgramsDiffer")] == []
+    assert server_pids(lab) == before.pids
 
 
 def test_a_playbook_with_the_roles_of_3a9f7d2_checks_the_members_and_restarts_the_servers(lab: Lab, before: Before) -> None:
@@ -233,3 +304,22 @@ def test_a_playbook_with_the_roles_of_3a9f7d2_checks_the_members_and_restarts_th
     assert not set(server_pids(lab).values()) & set(before.pids.values())
     assert sealed_nodes(lab) == []
     assert read(lab, VO_SECRET, before.tokens["vo"]) == SECRET
+
+
+@since_1_2
+def test_a_cached_login_and_its_locker_work_with_the_old_client_and_with_todays(lab: Lab, before: Before) -> None:
+    """This test is last, because the tokens of the other tests expire after an hour."""
+    ben, in_locker = Account(lab, "vm", "ben"), AT_A_NODE | {"FEDCLOUD_LOCKER_TOKEN": before.tokens["client's locker"]}
+
+    def values() -> list[str]:
+        return [ben.run("fedcloud secret get app k -d phrase", AT_A_NODE), ben.run("fedcloud secret get job k", in_locker)]
+
+    assert values() == ["in-folder", "in-locker"]
+
+    play(lab, *INSTALL_CLIENT)
+
+    assert f"egi-secrets-client, version {VERSION}" in ben.run("fedcloud --version")
+    assert values() == ["in-folder", "in-locker"]
+    ben.run("fedcloud secret delete app; fedcloud secret undo app", AT_A_NODE)
+    assert values() == ["in-folder", "in-locker"]
+    assert "and the locker" in ben.run("fedcloud secret logout", AT_A_NODE)
