@@ -326,8 +326,9 @@ def _completed(s: Situation) -> Decision:
         last = s.lease.value
         if last is not None and (last.holder, last.phase, last.target) == (s.observer, Phase.FAILED, memory.target):
             version = s.lease.version  # no other checker has had the lease since, so this move succeeded late
-    # Without the lease, another checker moved it there.
-    move = CompletedMove(memory.source, memory.target, memory.why, s.cluster_now) if version and memory.sends else None
+    # Without the lease, or without an update of its own, another checker moved it there.
+    has_sent = memory.sent_at is not None or memory.tries > 0
+    move = CompletedMove(memory.source, memory.target, memory.why, s.cluster_now) if version and has_sent else None
     cleared = NameMemory(lease=memory.lease, sends=memory.sends, last=move or memory.last)
     if not version:
         return Decision(Action.STAY, "", cleared, completed=move)

@@ -9,7 +9,7 @@ from typing import Any
 from .. import decide, trials
 from ..checker import Checker
 from ..effects import Effect, Notify, Pause, SendUpdate, WriteLease
-from ..model import Action, Decision, Lease, NameMemory, Place, UpdateReply, UpdateStatus
+from ..model import Action, Decision, Lease, NameMemory, Phase, Place, UpdateReply, UpdateStatus
 from ..settings import Name
 
 # Number of DNS lookups after an update in the same check, and the pause between them in s.
@@ -85,8 +85,13 @@ def _step(checker: Checker, name: Name, decision: Decision) -> Generator[Effect,
 
 
 def _take_lease(checker: Checker, name: Name, decision: Decision, lease: Lease) -> Generator[Effect, Any, bool]:
-    memory, asked_at = checker.memory, checker.clock()
-    lease = trials.carried(lease, memory.lease(name.name))
+    memory, last = checker.memory, checker.memory.lease(name.name)
+    # Another checker may have made this move since DNS was read. A new lease would replace its record of the move.
+    if last is not None and (last.phase, last.target) == (Phase.DONE, decision.target):
+        yield from checker.look((), (name.name,))
+        if memory.places[name.name].agreed == decision.target:
+            return True
+    lease, asked_at = trials.carried(lease, last), checker.clock()
     # Written through the new site, the lease proves that this site accepts writes now.
     version: int = yield WriteLease(name.name, lease, decision.cas, decision.target)
     memory.names[name.name] = decide.after_lease(memory.names[name.name], lease, version, asked_at)

@@ -433,6 +433,40 @@ def test_nothing_is_sent_when_another_has_moved_it_meanwhile() -> None:
     assert not only(SendUpdate, effects) + only(Notify, effects)
 
 
+class Overtaken(FakeEnvironment):
+    """DNS gets the update of a completed move only after this checker's first lookup."""
+
+    def shared(self, settings: Settings, effect: ReadSharedState) -> SharedState:
+        if last := self.lease[0]:
+            self.place = dict.fromkeys(self.place, last.target)
+        return super().shared(settings, effect)
+
+
+MOVED_BY_IFCA = (Lease("ifca", Phase.DONE, "infn", "ifca", "infn is down", at=EPOCH), 2)
+
+
+def test_the_record_of_a_move_keeps_the_checker_that_made_it() -> None:
+    env = Overtaken()
+    checker = env.checker()
+    env.pass_checks(checker, 20)
+    kill(env)
+    env.pass_checks(checker, 2)
+    env.lease = MOVED_BY_IFCA
+
+    effects = env.pass_checks(checker, 3)
+
+    assert env.lease == MOVED_BY_IFCA
+    assert not only(SendUpdate, effects)
+    assert not reported(effects, "moved")
+
+
+def test_a_recorded_move_is_repeated_if_dns_does_not_have_it(env: FakeEnvironment, checker: Checker) -> None:
+    kill(env)
+    env.lease = MOVED_BY_IFCA
+
+    assert only(SendUpdate, env.pass_checks(checker, 3)) == [SendUpdate(NAME, "ifca")]
+
+
 def test_nothing_is_sent_when_the_others_report_the_site_as_up_meanwhile() -> None:
     effects = meanwhile(lambda env: env.views.clear())
 

@@ -756,6 +756,12 @@ def test_a_move_by_another_checker_is_not_reported() -> None:
     assert (decision.completed, decision.action, decision.memory.target) == (None, Action.STAY, "")
 
 
+def test_the_update_of_an_earlier_move_is_no_reason_to_report_this_one() -> None:
+    decision = decide.decide(situation(["infn"], memory=moving(sends=(NOW - 300,)), lease=OURS, place=at("ifca")))
+
+    assert (decision.completed, decision.action) == (None, Action.RELEASE_LEASE)
+
+
 FAILED = lease(Phase.FAILED, "iisas", version=6)
 GIVEN_UP = {"sends": (NOW - 20,), "lease": 0, "tries": 1, "not_before": NOW + 5}
 
