@@ -37,8 +37,9 @@ The tables have these columns:
   warning URL, and never the URL of a node. *none* means that no heartbeat reports the problem, and is followed by the reason
   why a node cannot evaluate the check.
 - **Alert** gives the name of the Prometheus alert, and how long the problem must last before the alert fires. If the alert's
-  label `severity` differs from the severity of the check, the label follows the word "as". If a check has no alert, only the
-  status reports it.
+  label `severity` differs from the severity of the check, the label follows the word "as". "Through another check" means
+  that the check has no rule of its own, so the delay of another check with the same alert applies. If a check has no alert,
+  only the status reports it.
 
 Only the nodes of the cluster run health checks on themselves. On other hosts, such as the DNS servers, you must run the
 status to find a failed systemd unit or an unsynchronised clock.
@@ -57,6 +58,8 @@ def alert(check: model.Check) -> str:
     if not check.alert:
         return "none"
     delay, label = "" if check.delay == "0m" else f" after {check.delay}", alerts.severity_label(check)
+    if not check.expression:
+        delay = ", through another check"
     return f"`{check.alert}`{delay}" + ("" if label == check.severity else f", as `{label}`")
 
 

@@ -133,7 +133,7 @@ def arguments() -> argparse.Namespace:
     add("--ca-file", type=certificates, metavar="FILE", help="CA certificate of the service. Default: system trust store")
     add("--max-size", type=int, default=MAX_USER_DATA, metavar="BYTES", help="size limit. Default: OpenStack's limit")
     add("--tokens", action="store_true", help="only create new tokens, for `open-secrets -` on a VM with this user data")
-    add("--wait", type=content, metavar="FILE", help="wait until the VM has fetched the secrets of this user data")
+    add("--wait", type=content, metavar="FILE", help="wait until the tokens in this user data are used or expire")
     add("--login", metavar="VO", help="only log in to this VO with a device code, and print the VAULT_TOKEN")
     add("--version", action="version", version=f"secrets-for-vm, version {VERSION}")
     options = parser.parse_args()

@@ -55,7 +55,7 @@ argument_specs:
       monitoring_server_rules_file:
         type: path
         description: >-
-          File on the controller with the alert rules. The default is C(files/alerts/secrets.yml). To change a threshold in the rules,
+          File on the controller with the alert rules. The default is C(files/alerts/secrets.yml). To change the delay of an alert,
           use an edited copy of that file.
   preflight:
     short_description: Validates the settings without changing anything

@@ -25,7 +25,7 @@ argument_specs:
         default: 1000
         description: >-
           Limit in MB per hour for the writes of one user to one folder. The daily limit is four times as much. A write counts as six
-          times its size, up to 1 MB, so the default allows about 160 MB per hour. The limit grows with the storage quota of the user or
+          times its size (at most 1 MB), plus 1 kB. The limit grows with the storage quota of the user or
           the folder.
       storage_limits_reserve:
         type: int

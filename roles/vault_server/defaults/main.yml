@@ -73,7 +73,7 @@ vault_server_log_dir: "{{ __vault_server_paths.log_dir }}"
 vault_server_log_level: info
 # Unix group that can read the audit files.
 vault_server_log_group: adm
-# Whether standbys serve read requests themselves, with data that can be up to 100 ms stale.
+# Whether standbys serve read requests themselves. A read can then miss a write that has just succeeded.
 vault_server_standby_reads: false
 # Retention time of the Prometheus metrics in the server.
 vault_server_telemetry_retention: 60s
@@ -81,7 +81,7 @@ vault_server_telemetry_retention: 60s
 # --- Audit log
 
 # Audit devices, which must be the same on all members. Put them on different media, because a server that cannot write to any audit
-# device rejects all requests.
+# device rejects all requests. To change a device, give it a new name.
 vault_server_audit_devices:
   - name: file
     type: file

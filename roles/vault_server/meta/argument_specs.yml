@@ -188,7 +188,7 @@ argument_specs:
       vault_server_standby_reads:
         type: bool
         default: false
-        description: Whether standbys serve read requests themselves, with data that can be up to 100 ms stale.
+        description: Whether standbys serve read requests themselves. A read can then miss a write that has just succeeded.
       vault_server_telemetry_retention:
         type: str
         default: 60s
