@@ -166,16 +166,19 @@ class _Active:
     def _hand_over(self, sent: Iterable[Sent]) -> None:
         """Store the counts that last for days. Otherwise each change of the active node would allow as much again."""
         largest = sorted((each for each in sent if each.period == LIFE), key=lambda each: -each.size)[:_HANDED_OVER]
-        rows, now = json.dumps([[each.person, each.place, self.tally.parts(each)] for each in largest]), time.monotonic()
-        if self.tally.kept("lasting") != (stored := {"rows": rows, "hour": now // 3600}):
-            self.api.store("lasting", {"rows": rows, "monotonic": now, "date": time.time()})
+        rows: dict[str, list[object]] = {"rows": [], "guesses": []}
+        for each in largest:
+            rows["guesses" if each.is_guess else "rows"].append([each.person, each.place, self.tally.parts(each)])
+        fields, now = {name: json.dumps(each) for name, each in rows.items()}, time.monotonic()
+        if self.tally.kept("lasting") != (stored := {**fields, "hour": now // 3600}):
+            self.api.store("lasting", {**fields, "monotonic": now, "date": time.time()})
             self.tally.keep("lasting", stored)
 
     def _take_over(self) -> None:
         """Read what `_hand_over` has stored. A wrong date can end these counts early, or prolong them by an hour."""
         if found := self.api.record("lasting"):
             shift = time.monotonic() - found["monotonic"] - max(0, time.time() - found["date"])
-            for person, place, parts in json.loads(found["rows"]):
+            for person, place, parts in json.loads(found["rows"]) + json.loads(found.get("guesses", "[]")):
                 for until, size in parts:
                     self.tally.add(Sent(person, place, LIFE, size), until + shift)
 

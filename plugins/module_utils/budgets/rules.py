@@ -24,6 +24,11 @@ class Sent(NamedTuple):
     period: str
     size: int
 
+    @property
+    def is_guess(self) -> bool:
+        """Whether it counts only guessed sizes. Such counts are stored apart, because release 1.2.0 fails on them."""
+        return self.place == GUESSED or (self.period == LIFE and self.place not in (LOCKERS, WRAPPED))
+
 
 @dataclass(frozen=True)
 class Count:

@@ -34,6 +34,8 @@ _TABLES = """
 CREATE TABLE IF NOT EXISTS kept (name PRIMARY KEY, json);
 CREATE TABLE IF NOT EXISTS people (entity PRIMARY KEY, folder);
 CREATE TABLE IF NOT EXISTS sent (person, place, period, until, size, PRIMARY KEY (person, place, period, until));
+CREATE TABLE IF NOT EXISTS guesses (person, place, period, until, size, PRIMARY KEY (person, place, period, until));
+CREATE VIEW IF NOT EXISTS counts AS SELECT * FROM sent UNION ALL SELECT * FROM guesses;
 CREATE TABLE IF NOT EXISTS uncounted (owner PRIMARY KEY, size);  -- by how much a folder can have grown since the last count
 CREATE TABLE IF NOT EXISTS sizes (path PRIMARY KEY, size, only_for, until);  -- of what can be wrapped
 CREATE TABLE IF NOT EXISTS writers (vo, entity, seen, PRIMARY KEY (vo, entity));
@@ -94,18 +96,20 @@ class Tally:
 
     def add(self, sent: Sent, until: float) -> None:
         """Count something until a time."""
-        query = "INSERT INTO sent VALUES (?, ?, ?, ?, ?) ON CONFLICT DO UPDATE SET size = size + excluded.size"
+        insert = "INSERT INTO guesses" if sent.is_guess else "INSERT INTO sent"
+        query = f"{insert} VALUES (?, ?, ?, ?, ?) ON CONFLICT DO UPDATE SET size = size + excluded.size"
         self._run(query, [sent.person, sent.place, sent.period, int(until), sent.size])
 
     def sent(self) -> list[Sent]:
         """Return the counts that are above the smallest possible limit."""
         self._run("DELETE FROM sent WHERE until <= ?", [time.monotonic()])
-        query = "SELECT person, place, period, sum(size) FROM sent GROUP BY 1, 2, 3 HAVING sum(size) > ?"
+        self._run("DELETE FROM guesses WHERE until <= ?", [time.monotonic()])
+        query = "SELECT person, place, period, sum(size) FROM counts GROUP BY 1, 2, 3 HAVING sum(size) > ?"
         return [Sent(*row) for row in self._run(query, [MB])]
 
     def parts(self, sent: Sent) -> list[list[int]]:
         """Return each part of a count: until when it counts, and its bytes."""
-        query = "SELECT until, size FROM sent WHERE person = ? AND place = ? AND period = ?"
+        query = "SELECT until, size FROM counts WHERE person = ? AND place = ? AND period = ?"
         return [list(row) for row in self._run(query, [sent.person, sent.place, sent.period])]
 
     def uncounted(self) -> dict[str, int]:

@@ -8,6 +8,7 @@ import tempfile
 from collections import defaultdict
 from contextlib import ExitStack
 from datetime import UTC, datetime
+from importlib import import_module
 from pathlib import Path
 from typing import NamedTuple
 
@@ -19,6 +20,7 @@ from ansible_collections.egi.secrets.plugins.module_utils.backup_base.settings i
 from ansible_collections.egi.secrets.plugins.module_utils.budgets import budgets, disks, stops, tally
 from ansible_collections.egi.secrets.plugins.module_utils.budgets.api import Api
 from ansible_collections.egi.secrets.plugins.module_utils.budgets.settings import MB, Limits
+from shared import history
 
 HOUR, DAY = 3600, 86400
 YEAR = 365 * DAY
@@ -328,3 +330,51 @@ def test_a_wrapped_list_counts_the_names_in_its_folder(world, length, suspended)
             world.log("ada", "list", "secrets/users/ada/", response={"wrap_info": {"ttl": 60}})
         world.check()
     assert [place for person, place in places() if world.refuses(person, place)] == ["wrapped"] * suspended
+
+
+def send_all_that_lasts(world):
+    """Exceed three limits until the TTLs end: Ada and Ben with wrapped responses of a guessed size, Cleo with lockers."""
+    world.log("ada", "update", "secrets/users/ada/x", size="")
+    for _ in range(20):
+        for person, path in (("ada", "secrets/users/ada/x"), ("ben", "cubbyhole/x")):
+            world.log(person, "read", path, response={"wrap_info": {"ttl": 30 * DAY}})
+        world.fill_locker("cleo", BIG, 30 * DAY)
+    world.check()
+
+
+def refused(world):
+    return [each for each in places() if world.refuses(*each)]
+
+
+LASTING = [("ada", "users/ada"), ("ben", "lockers"), ("cleo", "lockers")]
+
+
+def test_the_next_active_node_counts_guessed_sizes_until_their_ttls_end(world):
+    send_all_that_lasts(world)
+    world.change_active_node("two")
+    seen = []
+    for days in (2, 29):
+        world.wait(days * DAY)
+        world.check()
+        seen.append(refused(world))
+    assert seen == [LASTING, []]
+
+
+@pytest.mark.long
+@pytest.mark.parametrize("other_node", [False, True], ids=["rollback", "partial upgrade"])
+def test_the_job_of_release_1_2_continues_with_the_counts_that_it_knows(world, other_node, tmp_path, monkeypatch):
+    send_all_that_lasts(world)
+    world.wait(2 * HOUR)
+    monkeypatch.syspath_prepend(history.unpack("cd0d1bbc", tmp_path / "old") / "plugins")
+    old = {name: import_module(f"module_utils.programs.backup.limits.{name}") for name in ("budgets", "disks", "tally")}
+    for module in old.values():
+        monkeypatch.setattr(module, "time", world)
+    monkeypatch.setattr(old["budgets"], "Api", budgets.Api)
+    monkeypatch.setattr(budgets, "run", old["budgets"].run)
+    if other_node:
+        world.change_active_node("two")
+
+    world.check()
+
+    stopped = json.loads((world.home / world.active / "budgets/report.json").read_text())["stopped"]
+    assert ("users/cleo" in stopped, "users/ben" in stopped) == (True, False)
