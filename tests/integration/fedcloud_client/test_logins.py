@@ -233,3 +233,29 @@ def test_secrets_for_vm_prefers_its_own_variables_and_sends_no_token_to_another_
     said = for_vm(user, **other)
     assert (said.count("Warning"), "can be opened once" in said, "horse" in said) == (2, True, False), said
     assert "No login found" in for_vm(user, OIDC_ACCESS_TOKEN="", **other)
+
+
+@pytest.mark.parametrize("names", ["VAULT_ROLE_ID VAULT_SECRET_ID", "VAULT_TOKEN", "FEDCLOUD_LOCKER_TOKEN"])
+def test_secrets_for_vm_warns_if_the_cached_token_replaces_an_empty_variable(user, names):
+    user.store("db", {"k": "v"})
+    user.caches_login()
+    warning, result = for_vm(user, **dict.fromkeys(names.split(), "")).splitlines()
+    assert warning == f"Warning: {names.split()[0]} is empty, so this command uses the cached token of {user.subject}"
+    assert "can be opened once" in result
+
+
+@pytest.mark.parametrize(
+    ("words", "variable", "warns"),
+    [
+        ("put x k=v", "FEDCLOUD_VAULT_TOKEN", True),
+        ("locker create --ttl 1m", "FEDCLOUD_MYTOKEN", True),
+        (f"put --vo {VO} empty-variable k=v", "VAULT_TOKEN", True),
+        ("put x k=v", "VAULT_TOKEN", False),  # it is used only with --vo
+        ("put x k=v --vault-token=", "FEDCLOUD_VAULT_TOKEN", False),
+        ("put x k=v", "OIDC_ACCESS_TOKEN", False),
+    ],
+)
+def test_fedcloud_warns_if_the_cached_token_replaces_an_empty_variable(user, words, variable, warns):
+    user.caches_login(VO, [MEMBER])
+    done = user.tries(*words.split(), **{variable: ""})
+    assert (done.code, f"Warning: {variable} is empty" in done.said) == (0, warns), done.said

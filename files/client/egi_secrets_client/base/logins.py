@@ -53,7 +53,7 @@ def login_for_folder(service: Service, options: Options) -> Login:
     vo = options.get("vo")
     if vo and given_token(options, "locker_token"):
         raise UsageError("A locker cannot open the folder of a VO. Unset FEDCLOUD_LOCKER_TOKEN")
-    if login := _from_settings(service, options, vo or "") or _from_cache(service, vo or ""):
+    if login := _from_settings(service, options, vo or "") or _from_cache(service, options, vo or ""):
         return login
     if not vo:
         raise ProblemError(NO_LOGIN)
@@ -74,7 +74,7 @@ def login_for_new_locker(service: Service, options: Options) -> Login:
         return login
     if token := given_token(options, "vault_token"):
         return Login(service, token)
-    if login := _from_cache(service, ""):
+    if login := _from_cache(service, options, ""):
         return login
     raise ProblemError("No login found. Run `fedcloud secret login`, or set OIDC_ACCESS_TOKEN")
 
@@ -87,7 +87,7 @@ def login_for_vm(service: Service, vo: str) -> Login:
         return _from_vm_variable(service, variable, vo)
     options = {"oidc_agent_account": ""}  # oidc-agent needs a library, which a copy of secrets-for-vm does not have
     login = _from_settings(service, options, vo) if is_service_of_fedcloud(service.url) else None
-    if login := login or _from_cache(service, vo):
+    if login := login or _from_cache(service, options, vo, ("FEDCLOUD_LOCKER_TOKEN", "VAULT_TOKEN", "VAULT_ROLE_ID")):
         return login
     member = f". For the VO, run: {LOG_IN.format(role=vo)}" if vo else ", or run: fedcloud secret login"
     raise ProblemError(f"No login found. Set OIDC_ACCESS_TOKEN, VAULT_TOKEN or FEDCLOUD_LOCKER_TOKEN{member}")
@@ -118,9 +118,16 @@ def _from_settings(service: Service, options: Options, vo: str) -> Login | None:
     return _from_access_token(service, options)
 
 
-def _from_cache(service: Service, vo: str) -> Login | None:
+def _from_cache(service: Service, options: Options, vo: str, own_variables: tuple[str, ...] = ()) -> Login | None:
+    """Return the cached login. Warn if it replaces an empty variable, which was probably meant to hold another login.
+
+    An empty option or an empty OIDC_ACCESS_TOKEN is a way to turn that login off, and causes no warning.
+    """
     if not (cached := cached_login(service.url, vo)):
         return None
+    for variable in sorted({*own_variables, "FEDCLOUD_VAULT_TOKEN", "VAULT_TOKEN" if vo else "FEDCLOUD_MYTOKEN"}):
+        if os.environ.get(variable) == "" and options.get(variable.removeprefix("FEDCLOUD_").lower()) is None:
+            warn(f"{variable} is empty, so this command uses the cached token of {cached.subject}")
     service.unlimited.add(cached.token)  # the roles of auth/vo set no limit
     return Login(service, cached.token, cached.subject, cached=cached)
 
