@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import json
 import time
 from types import SimpleNamespace
 
@@ -10,6 +11,7 @@ import pytest
 from ansible_collections.egi.secrets.plugins.module_utils.health.checks.clocks import CLOCK_SECONDS, clock_todo
 from ansible_collections.egi.secrets.plugins.module_utils.node import peers
 from ansible_collections.egi.secrets.plugins.module_utils.programs.heartbeat import sharing
+from tests.integration.plugins import REPOSITORY
 from tests.integration.programs.test_users_path import started
 
 pytestmark = pytest.mark.long
@@ -42,3 +44,15 @@ def test_the_clock_of_a_peer_is_judged_as_by_the_status(node, monkeypatch, offse
     member = {"api": node.known.members[0].url, "address": "127.0.0.1"}
     peer = peers.ask(member, str(node.known.directory / "ca.crt"), CLOCK_SECONDS)
     assert len(clock_todo({"own": (0, 0), "peer": peer.clock})) == problems
+
+
+def test_the_records_of_the_sample_are_read(node, monkeypatch):
+    monkeypatch.setattr(sharing.settings, "load", lambda _: node.known)
+    for path, data in json.loads((REPOSITORY / "tests/samples/74e14aeb/heartbeat/operations.json").read_text()).items():
+        node.root.write(path, {"data": data})
+
+    alarms = {"UpdatesOverdue on vault-iisas": {"channel": "warning", "since": 1_800_000_180}}
+    assert sharing.exchange("vault-ifca", RECORD, ["vault-iisas", "vault-infn"]) == {
+        "vault-iisas": {"time": 1_800_000_240, "alarms": alarms},
+        "vault-infn": {"time": 1_800_000_240, "alarms": {}},
+    }

@@ -33,6 +33,7 @@ from tests.unit.module_utils.health.service import FIRST, status
 pytestmark = pytest.mark.long
 
 DISCOVERY, SECRET = "/.well-known/openid-configuration", "secrets/users/ada@egi.eu/db"
+SAMPLE = REPOSITORY / "tests/samples/74e14aeb/users-path"
 ROOT = pytest.mark.skipif(os.geteuid() != 0, reason="only root can close the connection of another process")
 
 
@@ -108,6 +109,32 @@ def test_a_new_installation_is_healthy_and_the_check_can_read_no_secret(node):
     for forbidden in (lambda api: api.read(SECRET), lambda api: api.store(EXPECTED, {})):
         with pytest.raises(BackupError, match="403"):
             forbidden(Api(node.known))
+
+
+def test_the_report_and_the_result_of_the_sample_are_read(node, monkeypatch):
+    node.file.write_text((SAMPLE / "report.json").read_text())
+    assert node.critical() == ["LoginMethodFails"]
+
+    node.file.unlink()
+    node.root.write(RESULT, {"data": json.loads((SAMPLE / "operations.json").read_text())[RESULT]})
+    monkeypatch.setattr(Api, "active_since", lambda _: None)
+    node.check()
+    assert node.critical() == ["LoginMethodFails"]
+
+
+def test_the_check_continues_with_the_records_of_the_sample(node, request):
+    own, records = node.root.read(EXPECTED)["data"], json.loads((SAMPLE / "operations.json").read_text())
+    request.addfinalizer(lambda: node.root.write(EXPECTED, {"data": own}))
+    expected, here = json.loads(records[EXPECTED]["record"]), json.loads(own["record"])["logins"]
+    for login, current in zip(expected["logins"], here, strict=True):  # the servers of the sample no longer exist
+        login.update({key: current[key] for key in ("issuer", "ca", "redirect_uri")})
+    for path, data in (records | {EXPECTED: {"record": json.dumps(expected)}}).items():
+        node.root.write(path, {"data": data})
+
+    found = node.check()
+
+    assert (found["missing_policies"], found["logins"]["failures"], found["logins"]["not_checked"]) == ([], [], [])
+    assert (list(found["lost_mounts"]), found["intact"]) == (["secrets"], 1798748668.1845536), "this mount is another one"
 
 
 def test_the_provider_is_probed_once_in_an_interval_and_only_by_the_active_node(node, monkeypatch):

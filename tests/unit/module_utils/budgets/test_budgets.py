@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import json
 import os
+import shutil
 import tempfile
 from collections import defaultdict
 from contextlib import ExitStack
@@ -378,3 +379,23 @@ def test_the_job_of_release_1_2_continues_with_the_counts_that_it_knows(world, o
 
     stopped = json.loads((world.home / world.active / "budgets/report.json").read_text())["stopped"]
     assert ("users/cleo" in stopped, "users/ben" in stopped) == (True, False)
+
+
+@pytest.mark.parametrize("source", ["database", "cluster"])
+@pytest.mark.parametrize(
+    ("commit", "expected"),
+    [("cd0d1bbc", [("ada", "wrapped"), ("ben", "wrapped"), ("cleo", "lockers")]), ("74e14aeb", LASTING)],
+)
+def test_the_counts_of_a_sample_still_apply(world, commit, expected, source):
+    sample = Path(__file__).parents[3] / "samples" / commit / "budgets"
+    world.wait(2 * DAY)
+    if source == "database":
+        for name in ("tally.db", "report.json"):
+            shutil.copyfile(sample / name, world.home / "one/budgets" / name)
+    else:
+        world.records = {path: {"data": data} for path, data in json.loads((sample / "operations.json").read_text()).items()}
+        world.change_active_node("two")
+
+    world.check()
+
+    assert refused(world) == expected

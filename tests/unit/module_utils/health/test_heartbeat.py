@@ -3,8 +3,10 @@
 from __future__ import annotations
 
 import json
+import shutil
 import threading
 from http.server import BaseHTTPRequestHandler, HTTPServer
+from pathlib import Path
 
 import pytest
 
@@ -15,6 +17,7 @@ from tests.unit.module_utils.health import service
 from tests.unit.module_utils.health.cases import CASES, on_node
 from tests.unit.module_utils.health.service import FIRST, LAST, NODES, NOW, SECOND, Heartbeats
 
+SAMPLES = Path(__file__).parents[3] / "samples"
 WARNING, OF_SERVICE, STOPPED = CASES["UpdatesOverdue"], CASES["WritesStopped"], on_node("ServerStopped")[1]
 MISSED = [{"key": "site ifca vault.example", "text": "ifca does not serve."}, {"key": "observer ifca", "text": "Silent."}]
 
@@ -199,3 +202,18 @@ def test_uptime_kuma_is_told_down_only_after_a_problem_has_lasted(nodes, server)
         nodes.beat(FIRST)
         assert len(server.asked) == requests
     assert server.asked[-1].endswith(f"status=down&msg=ServerStopped+on+{FIRST}")
+
+
+def test_the_sample_report_of_release_1_2_shows_that_the_receiver_watches_the_node(new):
+    new.everywhere = STOPPED
+    shutil.copyfile(SAMPLES / "cd0d1bbc/heartbeat-report.json", new.home / SECOND)
+    assert [new.beat(node) for node in (FIRST, SECOND)] == [1, 0]
+
+
+def test_the_sample_report_keeps_the_alarm_of_another_node_during_an_election(new):
+    shutil.copyfile(SAMPLES / "74e14aeb/heartbeat/report.json", new.home / LAST)
+    new.now, new.refused = json.loads((new.home / LAST).read_text())["time"], {LAST}
+    for _ in range(2):  # the first run calls each URL, because this receiver is new
+        new.now += 60
+        new.beat(LAST)
+    assert "UpdatesOverdue on vault-iisas" in new.receiver.reasons[url_of("warning", new)]

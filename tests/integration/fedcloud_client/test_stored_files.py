@@ -1,0 +1,54 @@
+"""The client opens the cached token and the undo data in tests/samples. Only the address and the tokens are replaced."""
+
+from __future__ import annotations
+
+import json
+import re
+from types import SimpleNamespace
+
+import pytest
+from egi_secrets_client.base import cached_logins
+from egi_secrets_client.store import undo_journal
+
+from tests.integration.plugins import REPOSITORY
+
+SAMPLES = REPOSITORY / "tests/samples"
+WRITTEN = 1_798_748_700  # shortly after the samples were written, in seconds since the epoch
+TOKEN = re.compile(r"s\.\w{24}")
+OLD = {"password": "old", "port": 5432}
+
+
+@pytest.fixture
+def user(quick_user, monkeypatch):
+    quick_user.subject = "ada@egi.eu"
+    for module in (cached_logins, undo_journal):
+        monkeypatch.setattr(module, "time", SimpleNamespace(time=lambda: WRITTEN))
+    return quick_user
+
+
+def test_a_token_that_release_1_2_has_cached_is_used(user):
+    user.store("sample", OLD)
+    file = user.caches_login()
+    sample = (SAMPLES / "cd0d1bbc/login.jsonl").read_text().replace("https://localhost:11249", user.variables["VAULT_ADDR"])
+    file.write_text(TOKEN.sub(json.loads(file.read_text())["token"], sample))
+
+    assert user.values("sample") == OLD
+    assert [each.lockers for each in cached_logins.cached_logins()] == [[1798752253.6075966]]
+
+
+@pytest.mark.parametrize(("name", "before"), [("replaced", OLD), ("deleted", OLD), ("created", None)])
+def test_a_change_in_the_sample_is_undone(user, name, before):
+    sample, login = SAMPLES / "74e14aeb/undo", user.caches_login()
+    locker = user.service.locker(json.loads(login.read_text())["token"], num_uses=0)
+    for path, copy in json.loads((sample / "copies.json").read_text()).items():
+        user.service.server.client(locker).write(path, copy)
+    for path, values in json.loads((sample / "secrets.json").read_text()).items():
+        user.store(path, values)
+    journal = user.home / ".config/fedcloud/undo" / login.name
+    journal.parent.mkdir(0o700)
+    journal.touch(0o600)
+    journal.write_text(TOKEN.sub(locker, (sample / "journal.jsonl").read_text()))
+
+    user.runs("undo", name)
+
+    assert user.stored(name) == before
