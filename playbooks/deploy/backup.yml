@@ -1,5 +1,8 @@
-# Takes encrypted backups on each site, stores them on the others and verifies them there. Hosts of the group `backup` only store them.
-# Set OIDC_ACCESS_TOKEN to an operator's access token if a member has no credentials yet.
+# Installs the backups, the storage quotas and the size limit for the audit log.
+# Guide: docs/backup.md
+#
+# The nodes take encrypted backups in turn, and the other hosts store and verify them. Hosts in the group `backup` take no backups
+# themselves. All hosts must be reachable. If a node has no credentials yet, you need an operator's access token in OIDC_ACCESS_TOKEN.
 ---
 - name: Deploy the backups
   hosts: "{{ lookup('egi.secrets.hosts', 'vault', 'backup') }}"

@@ -1,6 +1,8 @@
-# Validates the whole inventory, its files and its hosts, and changes nothing. site.yml begins with it.
-# The later playbooks of site.yml do not repeat these checks, so each must run here on all hosts of its role.
-# A mistake on one host stops the run for all (max_fail_percentage). A host that is down does not.
+# Validates the whole inventory, its files and its hosts, and changes nothing. This is the first step of egi.secrets.site.
+# Guide: docs/runbooks/stand-up.md
+#
+# The later steps do not repeat these checks, so each check must run here on all hosts of its role. An error on one host stops the run
+# for all hosts (max_fail_percentage), but an unreachable host does not.
 ---
 - name: Check the controller
   hosts: localhost

@@ -1,4 +1,5 @@
-# Installs EGI's command-line client on users' VMs. The controller downloads each release from PyPI once.
+# Installs the command-line client `fedcloud` on users' VMs. The controller downloads each release from PyPI once.
+# Guide: docs/runbooks/install-client.md
 ---
 - name: Deploy EGI's client on users' VMs
   hosts: "{{ lookup('egi.secrets.hosts', 'clients', expected=true) }}"

@@ -1,4 +1,5 @@
-# Configures logins, policies, VOs and quotas. Revokes the first root token once operators can log in.
+# Configures auth methods, policies, VOs and rate limits, and revokes the first root token when operators can log in.
+# Guide: docs/runbooks/stand-up.md
 ---
 - name: Configure the service
   hosts: "{{ lookup('egi.secrets.hosts', 'vault') }}"

@@ -1,5 +1,7 @@
-# Installs BIND for the zones of the generic names: a primary, which the DynDNS server updates, and secondaries. Not needed if
-# EGI's own DNS servers have these zones.
+# Installs BIND for the zones of the generic names: a primary, which the DynDNS server updates, and its secondaries.
+# Guide: docs/dns.md
+#
+# You do not need this playbook if EGI's DNS servers host these zones.
 ---
 - name: Deploy the DNS servers
   hosts: "{{ lookup('egi.secrets.hosts', 'dns', expected=true) }}"

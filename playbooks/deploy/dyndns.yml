@@ -1,4 +1,7 @@
-# Installs nsupdate.info, the DynDNS server of the generic names. Not needed if EGI's own DynDNS service has them.
+# Installs nsupdate.info as the DynDNS server for the generic names.
+# Guide: docs/dns.md
+#
+# You do not need this playbook if the names are registered at EGI's Dynamic DNS.
 ---
 - name: Deploy the DynDNS server
   hosts: "{{ lookup('egi.secrets.hosts', 'dyndns', expected=true) }}"

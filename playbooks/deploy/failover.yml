@@ -1,5 +1,8 @@
-# Deploys the failover checker on each site. Set OIDC_ACCESS_TOKEN to an operator's access token if a checker has no credentials
-# yet. Without endpoint_failover_dyndns_url it installs nothing, and removes installed checkers.
+# Installs the failover checker on each node.
+# Guide: docs/failover.md
+#
+# If a checker has no credentials yet, you need an operator's access token in OIDC_ACCESS_TOKEN. If endpoint_failover_dyndns_url is
+# not set, the playbook installs nothing, and removes any installed checkers.
 ---
 - name: Deploy the failover checkers
   hosts: "{{ lookup('egi.secrets.hosts', 'vault') }}"

@@ -1,7 +1,9 @@
-# Publishes the metrics of nodes and backup hosts, and installs Prometheus on the hosts of the group `monitoring`. Without such hosts, set
-# monitoring_clients to the addresses of your own Prometheus: docs/monitoring.md.
-# With monitoring_heartbeat_urls, each node calls a URL while it sees no problem.
-# With monitoring_audit_host, it also sends the audit log to a central host: docs/audit.md.
+# Installs the login probes, and the metrics, alerts and heartbeats that the inventory configures.
+# Guide: docs/monitoring.md
+#
+# Nodes and backup hosts publish metrics, and the hosts in the group `monitoring` get Prometheus. To use your own Prometheus instead,
+# put its addresses into monitoring_clients. If monitoring_heartbeat_urls is set, the nodes send heartbeats. If monitoring_audit_host
+# is set, they send the audit log to that host (see docs/audit.md).
 ---
 - name: Publish the nodes' metrics
   hosts: "{{ lookup('egi.secrets.hosts', 'vault', 'backup', 'user_dns') }}"

@@ -1,5 +1,7 @@
-# Installs what the teams in team_secrets_teams need on the nodes, and on their own hosts in the group `team_hosts`: docs/teams.md.
-# egi.secrets.deploy.config comes first: it writes their mounts, logins and policies.
+# Installs the programs for the teams in team_secrets_teams, on the nodes and on the hosts in the group `team_hosts`.
+# Guide: docs/teams.md
+#
+# Run egi.secrets.deploy.config first, because it creates the teams' mounts, roles and policies.
 ---
 - name: Install the watch of the teams' secrets
   hosts: "{{ 'vault' if groups['team_hosts'] | default([]) else lookup('egi.secrets.hosts', 'vault') }}"  # a team needs no members

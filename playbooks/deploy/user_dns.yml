@@ -1,5 +1,8 @@
-# Installs Dynamic DNS for users' VMs, if the group user_dns has a host: docs/runbooks/user-dns.md.
-# With an operator's access token in OIDC_ACCESS_TOKEN, it also copies the blocks of the cluster to that host.
+# Installs the Dynamic DNS for users, if the group `user_dns` has a host.
+# Guide: docs/runbooks/user-dns.md
+#
+# If OIDC_ACCESS_TOKEN contains an operator's access token, the playbook also copies the list of blocked users from the cluster to
+# that host.
 ---
 - name: Deploy the Dynamic DNS for users
   hosts: "{{ lookup('egi.secrets.hosts', 'user_dns', expected=true) }}"

@@ -1,4 +1,7 @@
-# Deploys the servers of group `vault`, and makes them one cluster. Restarts only a server that is stuck in joining.
+# Installs the servers on the hosts in the group `vault`, and joins them into one cluster.
+# Guide: docs/runbooks/stand-up.md
+#
+# The playbook restarts a server only if that server hangs while it is joining the cluster.
 ---
 - name: Deploy the nodes and the cluster
   hosts: "{{ lookup('egi.secrets.hosts', 'vault') }}"

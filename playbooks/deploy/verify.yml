@@ -1,5 +1,8 @@
-# Runs each job once, such as backups and budgets, and fails if a unit does not work. It is the last step of site.yml, so that a job that
-# fails keeps nothing else from being repaired. A node that does not serve is left out.
+# Runs each scheduled job once, such as those for backups and storage quotas, and fails if a systemd unit does not work.
+# Guide: docs/runbooks/show-status.md
+#
+# This is the last step of egi.secrets.site, so that a failing job does not prevent other repairs. Nodes that do not serve requests
+# are skipped.
 ---
 - name: Verify the jobs and the services
   hosts: "{{ lookup('egi.secrets.hosts', 'vault', 'backup', 'dns', 'dyndns', 'user_dns', 'monitoring', 'team_hosts') }}"

@@ -1,11 +1,12 @@
-# Closes everything that the old service has left open. Guide: docs/migration.md
+# Removes the access that is left from the old service after a migration.
+# Guide: docs/migration.md
 #
-# What it does     revokes the old tokens and lockers; deletes the old logins, roles, policies and groups that the
-#                  inventory does not declare. --check lists them. Secrets stay
-# What it needs    an operator's access token in OIDC_ACCESS_TOKEN
-# What it refuses  a service on which egi.secrets.site has not run; to shut out clients that have logged in since the move, or the
-#                  owners of older folders, unless you add -e shut_out=true
-# If interrupted   run it again
+# What it does    It revokes the old tokens and lockers, and deletes the old auth methods, roles, policies and groups that the
+#                 inventory does not declare. It deletes no secrets from the mounts. With --check, it only lists what it would remove.
+# Requirements    Run egi.secrets.site first. You need an operator's access token in OIDC_ACCESS_TOKEN.
+# Safety checks   The run fails if it would lock out clients that have logged in since the cutover, or the owners of folders in the
+#                 older layout. To accept that, add -e shut_out=true.
+# If interrupted  Run the playbook again.
 ---
 - name: Close the old service's logins
   hosts: "{{ lookup('egi.secrets.hosts', 'vault') }}"

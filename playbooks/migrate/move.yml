@@ -1,11 +1,13 @@
-# Moves a running Vault to the new hosts, with its secrets, tokens and lockers. Guide: docs/migration.md
+# Performs the cutover: migrates a running Vault to the new hosts, with its secrets, tokens and lockers.
+# Guide: docs/migration.md
 #
-# What it does     closes the old service to users, restores its last snapshot, replaces its keys, proves that every secret is there, opens
-#                  the new service, and points the generic names at it
-# What it needs    what the rehearsal needs; migration_until; SSH and root on the old hosts; new host secrets for the names
-# What it refuses  an old host that cannot be closed; an old script that has a valid host secret
-# If it fails      before the new service is open, it opens the old one again
-# If interrupted   users may be locked out. Run it again, or run egi.secrets.migrate.roll_back
+# What it does    It closes the old service to users, restores a final snapshot on the new hosts, replaces the unseal keys, and
+#                 verifies that all secrets were copied. It then opens the new service, and points the generic names at it.
+# Requirements    You need everything that egi.secrets.migrate.rehearse needs, and SSH access with sudo to the old hosts. Set
+#                 migration_until, and put a new host secret for each generic name into endpoint_secrets.
+# Safety checks   The run fails if an old host cannot be closed to users, or if a script on an old host has a valid host secret.
+# Rollback        If the run fails before the new service is open, it opens the old service again.
+# If interrupted  Users may be locked out. Run the playbook again, or run egi.secrets.migrate.roll_back.
 ---
 - name: Prepare the old hosts
   hosts: "{{ lookup('egi.secrets.hosts', 'old_vault') }}"

@@ -1,9 +1,13 @@
-# Prepares new hosts for a rehearsal or the move. Guide: docs/migration.md
+# Prepares the new hosts for the rehearsal or the cutover of a migration.
+# Guide: docs/migration.md
 #
-# What it does     installs the servers, closes them to users, and starts the program that takes the old keys. The old service is only read
-# What it needs    migration_operator_addresses; OLD_VAULT_TOKEN, or -e snapshot=<file on this controller>
-# What it refuses  hosts with Raft data that is not a copy; an old service that cannot move
-# If interrupted   run it again. Keys that were given are forgotten
+# What it does    It installs the servers, closes them to users, and starts the program in which the key holders enter the old unseal
+#                 keys. It does not change the old service.
+# Requirements    Set migration_operator_addresses. You need a token of the old service in OLD_VAULT_TOKEN.
+# Options         -e snapshot=<file> uses a snapshot on this controller, so that you need no token.
+# Safety checks   The run fails if the old service cannot be migrated, or if a new host has Raft data other than the copy from an
+#                 earlier migration run.
+# If interrupted  Run the playbook again. The key holders must then enter the old unseal keys again.
 ---
 - name: Prepare the new hosts
   hosts: "{{ lookup('egi.secrets.hosts', 'vault') }}"

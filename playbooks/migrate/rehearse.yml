@@ -1,10 +1,12 @@
-# Rehearses the move on the new hosts, while the old service runs. Guide: docs/migration.md
+# Rehearses the migration on the new hosts, while the old service keeps running unchanged.
+# Guide: docs/migration.md
 #
-# What it does     restores a snapshot, replaces its keys, and proves that every secret is there. Then it deletes the copy, and forgets the
-#                  old keys. The copy is closed to users, and cannot reach other systems. The old service is only read
-# What it needs    egi.secrets.migrate.prepare and the old keys; OLD_VAULT_TOKEN; your PGP key; other operators who run submit_shares
-# What it refuses  hosts that serve users
-# If interrupted   run it again. The copy stays closed until then
+# What it does    It restores a snapshot, replaces the unseal keys, and verifies that all secrets were copied. It then deletes the
+#                 copy, and erases the old unseal keys from memory. The copy is closed to users, and cannot connect to other systems.
+# Requirements    Run egi.secrets.migrate.prepare, and have the key holders enter the old unseal keys. You need your PGP key, and a
+#                 token of the old service in OLD_VAULT_TOKEN. The other operators must run egi.secrets.migrate.submit_shares.
+# Safety checks   The run fails if the new hosts already serve users.
+# If interrupted  Run the playbook again. Until then, the copy stays closed to users.
 ---
 - name: Rehearse the move
   hosts: "{{ lookup('egi.secrets.hosts', 'vault') }}"

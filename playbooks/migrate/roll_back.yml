@@ -1,9 +1,13 @@
-# Gives the users the old service back. Guide: docs/migration.md
+# Rolls a migration back, so that users connect to the old service again.
+# Guide: docs/migration.md
 #
-# What it does     closes the new service, opens the old one, points the generic names back, and deletes the copy
-# What it needs    old servers that still run; the controller that ran the move; your PGP key, or an access token after site.yml
-# What it refuses  to lose writes of users, unless you add -e lose_writes=true. Then the new hosts keep their data
-# If interrupted   run it again
+# What it does    It closes the new service, opens the old one, points the generic names back at it, and deletes the data on the new
+#                 hosts.
+# Requirements    The old servers must still be running. Use the controller that ran the cutover. You need your PGP key or, if
+#                 egi.secrets.site has run since the cutover, an operator's access token in OIDC_ACCESS_TOKEN.
+# Safety checks   The run fails if users have written to the new service. To accept the loss of these writes, add -e lose_writes=true.
+#                 The data then stays on the new hosts.
+# If interrupted  Run the playbook again.
 ---
 - name: Roll the move back
   hosts: "{{ lookup('egi.secrets.hosts', 'vault') }}"

@@ -1,9 +1,11 @@
-# Submits your new key shares while another operator runs the rehearsal or the move. Guide: docs/migration.md
+# Submits your new unseal key shares while another operator runs the rehearsal or the cutover of a migration.
+# Guide: docs/migration.md
 #
-# What it does     waits until the new shares exist, and submits yours to the nodes that join. Start it before the other run. It ends after
-#                that run has succeeded
-# What it needs    your PGP key; SSH to the first new node; your address in migration_operator_addresses
-# If interrupted   run it again
+# What it does    It waits until the new shares exist, and submits yours to the nodes that join the cluster. It ends when the other
+#                 operator's run has succeeded.
+# Requirements    Start this playbook before the other operator's run. You need your PGP key, and SSH access to the first new node.
+#                 The address of your controller must be in migration_operator_addresses.
+# If interrupted  Run the playbook again.
 ---
 - name: Submit the new shares
   hosts: "{{ lookup('egi.secrets.hosts', 'vault') }}"

@@ -1,9 +1,12 @@
-# Describes a running Vault: what it has, what becomes of it, and what its users will notice. Guide: docs/migration.md
+# Reports what a running Vault contains, what a migration would change, and what users would notice.
+# Guide: docs/migration.md
 #
-# What it does   reads its configuration, and counts secrets and tokens. Changes nothing, and reads no secret
-# What it needs  its hosts in the group old_vault, and its token in OLD_VAULT_TOKEN. Or -e from_snapshot=true, after
-#                egi.secrets.migrate.prepare -e snapshot=<file> and the old keys
-# Exit code      2 if something stops the move
+# What it does    It reads the configuration of the old service, and counts its secrets and tokens. It changes nothing, and reads no
+#                 secret.
+# Requirements    Put the old hosts into the group old_vault. You need a token of the old service in OLD_VAULT_TOKEN.
+# Options         -e from_snapshot=true surveys a snapshot instead. First run egi.secrets.migrate.prepare -e snapshot=<file>, and have
+#                 the key holders enter the old unseal keys.
+# Exit code       The exit code is 2 if something blocks the migration.
 ---
 - name: Survey the old service
   hosts: "{{ lookup('egi.secrets.hosts', 'vault') }}"
