@@ -68,7 +68,7 @@ groups:
           check: TokenProblem
         annotations:
           summary: '{{ with $labels.instance }}{{ . }}: {{ end }}A locker or a
-            wrapped secret was opened twice, too late, never, or after a block.
+            wrapped response was used twice, too late, never, or after a block.
             It may be stolen. To see whose it is, run egi.secrets.operate.ask_audit
             -e tokens=true.'
           runbook: docs/runbooks/ask-audit.md
@@ -79,8 +79,8 @@ groups:
           severity: critical
           check: RootTokenUsed
         annotations:
-          summary: '{{ with $labels.instance }}{{ . }}: {{ end }}Somebody uses
-            a root token. Make sure that it is an operator.'
+          summary: '{{ with $labels.instance }}{{ . }}: {{ end }}A root token
+            was used. Check that an operator used it.'
           runbook: docs/runbooks/revoke-root.md
       - alert: SecretsAutoUnsealStopped
         expr: max without (check, severity, scope) (secrets_health_check{job="secrets",
@@ -182,7 +182,7 @@ groups:
           check: RestoreNotRehearsed
         annotations:
           summary: '{{ with $labels.instance }}{{ . }}: {{ end }}No restore was
-            rehearsed for 35 days, or since the key shares were replaced.'
+            rehearsed for 35 days, or since the last rekey.'
           runbook: docs/runbooks/rehearse-restore.md
       - alert: SecretsOperatorKeyExpires
         expr: max by (operator) (secrets_health_check{job="secrets", check="OperatorKeyExpires"})
@@ -343,7 +343,7 @@ groups:
           check: HostUnreachable
         annotations:
           summary: '{{ with $labels.instance }}{{ . }}: {{ end }}The host, or
-            its node exporter, does not answer.'
+            its node exporter, does not respond.'
           runbook: docs/runbooks/index.md
       - alert: SecretsServerStopped
         expr: up{job="secrets"} == 1 unless on (instance) vault_core_unsealed{job="secrets"}
@@ -353,7 +353,7 @@ groups:
           check: ServerStopped
         annotations:
           summary: '{{ with $labels.instance }}{{ . }}: {{ end }}The server is
-            stopped or does not answer.'
+            stopped or does not respond.'
           runbook: docs/runbooks/index.md
       - alert: SecretsNodeSealed
         expr: max by (instance, site) (vault_core_unsealed{job="secrets"}) ==
@@ -364,7 +364,7 @@ groups:
           check: NodeSealed
         annotations:
           summary: '{{ with $labels.instance }}{{ . }}: {{ end }}The node is sealed.
-            Operators must submit their key shares.'
+            Operators must submit their unseal key shares.'
           runbook: docs/runbooks/unseal.md
       - alert: SecretsServerStopped
         expr: max without (check, severity, scope) (secrets_health_check{job="secrets",
@@ -439,8 +439,8 @@ groups:
           severity: warning
           check: ChangedByHand
         annotations:
-          summary: '{{ with $labels.instance }}{{ . }}: {{ end }}Logins, policies
-            or mounts were changed without a playbook.'
+          summary: '{{ with $labels.instance }}{{ . }}: {{ end }}Auth methods,
+            roles, policies or mounts were changed without a playbook.'
           runbook: docs/runbooks/show-drift.md
       - alert: SecretsOldLoginsOpen
         expr: time() > min(secrets_old_logins_until_timestamp_seconds{job="secrets"})
@@ -448,8 +448,8 @@ groups:
           severity: warning
           check: OldLoginsOpen
         annotations:
-          summary: '{{ with $labels.instance }}{{ . }}: {{ end }}The logins of
-            the old service are still open.'
+          summary: '{{ with $labels.instance }}{{ . }}: {{ end }}Access from before
+            the migration is still open.'
           runbook: docs/migration.md
       - alert: SecretsRootTokenUsed
         expr: max by () (secrets_health_check{job="secrets", check="RootTokenValid"})
@@ -470,7 +470,7 @@ groups:
           check: RootAttemptOpen
         annotations:
           summary: '{{ with $labels.instance }}{{ . }}: {{ end }}An attempt to
-            make a root token is not finished.'
+            generate a root token is not finished.'
           runbook: docs/runbooks/generate-root.md
       - alert: SecretsCeremonyOpen
         expr: max by (what) (secrets_ceremony_open{job="secrets", what="rekey"})
@@ -524,9 +524,8 @@ groups:
           severity: critical
           check: WritesStopped
         annotations:
-          summary: '{{ with $labels.instance }}{{ . }}: {{ end }}The writes of
-            all users are refused, because disks of nodes are nearly full. Make
-            space.'
+          summary: '{{ with $labels.instance }}{{ . }}: {{ end }}Writes are blocked
+            for all users, because disks of nodes are nearly full. Free disk space.'
           runbook: docs/budgets.md
       - alert: SecretsOverBudget
         expr: max by (folder, reason) (secrets_health_check{job="secrets", check="OverBudget"})
@@ -535,9 +534,10 @@ groups:
           severity: warning
           check: OverBudget
         annotations:
-          summary: '{{ with $labels.instance }}{{ . }}: {{ end }}A person or VO
-            is over the budget, and cannot write.{{ with $labels.folder }} ({{
-            . }}){{ end }}{{ with $labels.reason }} ({{ . }}){{ end }}'
+          summary: '{{ with $labels.instance }}{{ . }}: {{ end }}A user or VO
+            exceeds a storage quota (budget), so their writes are blocked.{{ with
+            $labels.folder }} ({{ . }}){{ end }}{{ with $labels.reason }} ({{
+            . }}){{ end }}'
           runbook: docs/budgets.md
       - alert: SecretsLimitsFail
         expr: max without (check, severity, scope) (secrets_health_check{job="secrets",
@@ -570,8 +570,8 @@ groups:
           check: AuditDeleted
         annotations:
           summary: '{{ with $labels.instance }}{{ . }}: {{ end }}Audit files were
-            deleted early in the last 3 days. Somebody may flood the log to hide
-            something.'
+            deleted early in the last 3 days. Somebody may be flooding the log
+            on purpose.'
           runbook: docs/audit.md
       - alert: SecretsDataGrows
         expr: min(secrets_data_bytes{job="secrets"} - min_over_time(secrets_data_bytes{job="secrets"}[1h]))
@@ -593,7 +593,7 @@ groups:
           check: DataLarge
         annotations:
           summary: '{{ with $labels.instance }}{{ . }}: {{ end }}The data takes
-            more than 500 MB and 25 % of a node''s space for it. Run egi.secrets.operate.show_usage.'
+            more than 500 MB and 25 % of its disk space on a node. Run egi.secrets.operate.show_usage.'
           runbook: docs/runbooks/remove-user.md
       - alert: SecretsMetricsMissing
         expr: up{job="secrets"} == 1 unless on (instance) (secrets_logins_failed_total{job="secrets"}
@@ -639,8 +639,8 @@ groups:
           severity: warning
           check: FailoverStuck
         annotations:
-          summary: '{{ with $labels.instance }}{{ . }}: {{ end }}A name must move
-            but cannot, or no site accepts a write.'
+          summary: '{{ with $labels.instance }}{{ . }}: {{ end }}A generic name
+            must move but cannot, or no site accepts a write.'
           runbook: docs/failover.md
       - alert: SecretsFailoverProblem
         expr: max without (check, severity, scope) (secrets_health_check{job="secrets",
@@ -673,7 +673,7 @@ groups:
           check: DnsServerSilent
         annotations:
           summary: '{{ with $labels.instance }}{{ . }}: {{ end }}A DNS server
-            does not answer the failover checker.'
+            does not respond to the failover checker.'
           runbook: docs/dns.md
       - alert: SecretsNameIsCname
         expr: max by (name) (secrets_health_check{job="secrets", check="NameIsCname"})
@@ -697,8 +697,8 @@ groups:
           check: DynDnsFails
         annotations:
           summary: '{{ with $labels.instance }}{{ . }}: {{ end }}The DynDNS server
-            cannot move a name, or soon cannot.{{ with $labels.name }} ({{ . }}){{
-            end }}'
+            cannot update a generic name, or its certificate expires soon.{{ with
+            $labels.name }} ({{ . }}){{ end }}'
           runbook: docs/failover.md
       - alert: SecretsHoldTooLong
         expr: avg by (site) (endpoint_failover_hold_too_long{job="secrets"} and
@@ -709,8 +709,8 @@ groups:
           severity: warning
           check: HoldTooLong
         annotations:
-          summary: '{{ with $labels.instance }}{{ . }}: {{ end }}A site is held
-            for too long. If its maintenance is over, run egi.secrets.operate.restore_site.{{
+          summary: '{{ with $labels.instance }}{{ . }}: {{ end }}A site has been
+            held for too long. If its maintenance is over, run egi.secrets.operate.restore_site.{{
             with $labels.site }} ({{ . }}){{ end }}'
           runbook: docs/runbooks/restore-site.md
       - alert: SecretsDowntimeIsOutage
@@ -722,7 +722,8 @@ groups:
           check: DowntimeIsOutage
         annotations:
           summary: '{{ with $labels.instance }}{{ . }}: {{ end }}A booked downtime
-            will be an outage.{{ with $labels.site }} ({{ . }}){{ end }}'
+            of a site will make the service unavailable.{{ with $labels.site }}
+            ({{ . }}){{ end }}'
           runbook: docs/runbooks/book-downtime.md
       - alert: SecretsDiskFull
         expr: node_filesystem_avail_bytes{job=~"secrets|secrets-backup|secrets-user-dns"}
@@ -892,8 +893,9 @@ groups:
           severity: warning
           check: UnitFailed
         annotations:
-          summary: '{{ with $labels.instance }}{{ . }}: {{ end }}A service or
-            a job does not work.{{ with $labels.unit }} ({{ . }}){{ end }}'
+          summary: '{{ with $labels.instance }}{{ . }}: {{ end }}A systemd service
+            or a scheduled job does not work.{{ with $labels.unit }} ({{ . }}){{
+            end }}'
           runbook: docs/runbooks/show-status.md
       - alert: SecretsTestAlarm
         expr: max without (check, severity, scope) (secrets_health_check{job="secrets",
@@ -937,7 +939,7 @@ groups:
           check: ReleaseUnknown
         annotations:
           summary: '{{ with $labels.instance }}{{ . }}: {{ end }}vault_newest_release_url
-            does not answer.'
+            does not respond.'
           runbook: docs/monitoring.md
       - alert: SecretsUserDnsProblem
         expr: secrets_user_dns_problem{job="secrets-user-dns"} == 1
@@ -967,7 +969,7 @@ groups:
           severity: critical
           check: LoginMethodFails
         annotations:
-          summary: '{{ with $labels.instance }}{{ . }}: {{ end }}A login method
+          summary: '{{ with $labels.instance }}{{ . }}: {{ end }}An auth method
             has failed 2 probes in a row: Check-in is unreachable or untrusted,
             it refuses the client secret, or logins hang.'
           runbook: docs/runbooks/logins-fail.md
@@ -989,7 +991,7 @@ groups:
           check: UsersPolicyMissing
         annotations:
           summary: '{{ with $labels.instance }}{{ . }}: {{ end }}A policy that
-            gives users their secrets is missing.'
+            gives users access to their secrets is missing.'
           runbook: docs/runbooks/show-drift.md
       - alert: SecretsUsersPathNotChecked
         expr: max without (check, severity, scope) (secrets_health_check{job="secrets",
@@ -999,8 +1001,8 @@ groups:
           severity: warning
           check: UsersPathNotChecked
         annotations:
-          summary: '{{ with $labels.instance }}{{ . }}: {{ end }}Logins, mounts
-            and policies were not checked for 15 minutes.'
+          summary: '{{ with $labels.instance }}{{ . }}: {{ end }}Auth methods,
+            mounts and policies were not checked for 15 minutes.'
           runbook: docs/runbooks/logins-fail.md
       - alert: SecretsSiteHeld
         expr: max by (site) (max_over_time(endpoint_failover_site_held{job="secrets"}[2m])

@@ -46,13 +46,13 @@ LOGINS = Check("LoginsFail", WARNING, SERVICE, pages.ASK_AUDIT,
     f"More than {FAILED_LOGINS} logins failed in 10 minutes. Check-in may have changed its keys, or somebody is guessing.",
     unseen=HISTORY, promql=f"sum(increase(secrets_logins_failed_total[10m])) > {FAILED_LOGINS}")
 TOKEN = Check("TokenProblem", WARNING, SERVICE, pages.ASK_AUDIT,
-    "A locker or a wrapped secret was opened twice, too late, never, or after a block. It may be stolen. To see whose it "
+    "A locker or a wrapped response was used twice, too late, never, or after a block. It may be stolen. To see whose it "
     "is, run egi.secrets.operate.ask_audit -e tokens=true.",
     unseen=HISTORY, promql="""increase(secrets_tokens_refused_total[10m]) > 0
     or (time() - last_over_time(secrets_wrapped_expires_timestamp_seconds[1d]) > 0) < 3600
         unless on (token) last_over_time(secrets_wrapped_opened[1d])""")
 ROOT_USED = Check("RootTokenUsed", CRITICAL, SERVICE, pages.REVOKE_ROOT,
-    "Somebody uses a root token. Make sure that it is an operator.",
+    "A root token was used. Check that an operator used it.",
     unseen=HISTORY, promql="increase(secrets_root_token_requests_total[10m]) > 0")
 # fmt: on
 

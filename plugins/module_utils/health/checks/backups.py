@@ -52,7 +52,7 @@ FUTURE = Check("BackupFromFuture", WARNING, HOST, pages.CLOCK, "Backups have a d
 ROOM_LOW = Check("BackupRoomLow", WARNING, HOST, pages.BACKUP, "Disk space for backups is low, so older ones are pruned.",
     routine=True, promql=f"{FOUND} or secrets_backup_room_low{_STORE} > 0")
 NOT_REHEARSED = Check("RestoreNotRehearsed", WARNING, SERVICE, pages.REHEARSE,
-    f"No restore was rehearsed for {REHEARSAL / _DAY:g} days, or since the key shares were replaced.", unseen=COMPARISON,
+    f"No restore was rehearsed for {REHEARSAL / _DAY:g} days, or since the last rekey.", unseen=COMPARISON,
     promql=f"""time() - max(secrets_backup_rehearsed_timestamp_seconds{_ANY}) > {REHEARSAL:.0f}
     or count(topk(1, secrets_backup_keys_timestamp_seconds) unless on (seal) secrets_backup_rehearsed_keys)
         and max(secrets_backup_ever_rehearsed) == 1""")

@@ -24,7 +24,7 @@ _DAY = 86_400.0
 
 # fmt: off
 UNTRUSTED = node_problem("CertificateUntrusted", CRITICAL, pages.STAND_UP, "Clients do not trust the certificate.")
-LISTENER = node_problem("ListenerSilent", CRITICAL, pages.INDEX, "The server runs, but does not answer on a port.")
+LISTENER = node_problem("ListenerSilent", CRITICAL, pages.INDEX, "The server is running, but does not respond on a port.")
 EXPIRES = Check("CertificateExpires", WARNING, HOST, pages.ROTATE,
     f"The certificate expires within {TLS_DAYS} days, and is in the last {100 * WARNING_SHARE:g} % of its lifetime.")
 CA_EXPIRES = node_problem("CaExpires", WARNING, pages.ROTATE, f"The CA of the certificate expires within {CA_DAYS} days.")

@@ -36,18 +36,19 @@ MIN_MEMBERS = 3  # fewer cannot lose one
 # fmt: off
 NO_ACTIVE = Check("NoActiveNode", CRITICAL, SERVICE, pages.STATUS, "No node is active, so nobody can read or write secrets.",
     delay="1m", unseen=SILENCE, promql="absent(vault_core_active == 1)")
-NO_QUORUM = Check("NoQuorum", CRITICAL, SERVICE, pages.RECOVER, "Most nodes cannot be reached.",
+NO_QUORUM = Check("NoQuorum", CRITICAL, SERVICE, pages.RECOVER, "A majority of the nodes is unreachable.",
     alert_name="SecretsNoActiveNode", unseen=SILENCE)
 NOT_INSTALLED = Check("NotInstalled", CRITICAL, SERVICE, pages.STAND_UP, "No node has Raft data.",
     alert_name="SecretsNoActiveNode", unseen=SILENCE)
 TWO_CLUSTERS = Check("TwoClusters", CRITICAL, SERVICE, pages.RECOVER, "The nodes are not in the same cluster.",
     delay="5m", alert_name="SecretsMembersWrong", unseen=COMPARISON, promql="count(vault_core_active == 1) > 1")
-UNREACHABLE = Check("HostUnreachable", CRITICAL, HOST, pages.INDEX, "The host, or its node exporter, does not answer.",
+UNREACHABLE = Check("HostUnreachable", CRITICAL, HOST, pages.INDEX, "The host, or its node exporter, does not respond.",
     delay="2m", unseen=SILENCE, promql='up{job="secrets"} == 0')
 # The server's own metrics are newer than the node's check, so a short restart causes neither of the next two alerts.
-STOPPED = Check("ServerStopped", CRITICAL, HOST, pages.INDEX, "The server is stopped or does not answer.",
+STOPPED = Check("ServerStopped", CRITICAL, HOST, pages.INDEX, "The server is stopped or does not respond.",
     delay="1m", promql='up{job="secrets"} == 1 unless on (instance) vault_core_unsealed')
-SEALED = Check("NodeSealed", CRITICAL, HOST, pages.UNSEAL, "The node is sealed. Operators must submit their key shares.",
+SEALED = Check("NodeSealed", CRITICAL, HOST, pages.UNSEAL,
+    "The node is sealed. Operators must submit their unseal key shares.",
     delay="1m", promql="max by (instance, site) (vault_core_unsealed) == 0")
 CRASHED = Check("ServerCrashed", CRITICAL, HOST, pages.DAMAGED_NODE, "The server fails to start.",
     delay="5m", alert_name="SecretsServerStopped")

@@ -18,15 +18,16 @@ from .users_path import without_symptoms
 _SHOWN = 5  # differences that are listed
 
 # fmt: off
-DRIFT = Check("ChangedByHand", WARNING, SERVICE, pages.DRIFT, "Logins, policies or mounts were changed without a playbook.",
+DRIFT = Check("ChangedByHand", WARNING, SERVICE, pages.DRIFT,
+    "Auth methods, roles, policies or mounts were changed without a playbook.",
     unseen=CONTROLLER, promql="increase(secrets_configuration_changes_by_hand_total[10m]) > 0")
 NOT_COMPARED = Check("ConfigurationNotCompared", WARNING, SERVICE, pages.DRIFT, "The comparison with the inventory failed.",
     unseen=CONTROLLER)
-OPEN_BLOCK = Check("BlockIncomplete", WARNING, SERVICE, pages.BLOCK, "A blocked person still has some access.",
+OPEN_BLOCK = Check("BlockIncomplete", WARNING, SERVICE, pages.BLOCK, "A blocked user still has some access.",
     unseen=CONTROLLER)
 ADDRESSES = Check("AddressUnknown", WARNING, SERVICE, pages.STAND_UP, "The name of a member does not resolve.",
     unseen=CONTROLLER)
-OLD_LOGINS = Check("OldLoginsOpen", WARNING, SERVICE, pages.MIGRATION, "The logins of the old service are still open.",
+OLD_LOGINS = Check("OldLoginsOpen", WARNING, SERVICE, pages.MIGRATION, "Access from before the migration is still open.",
     unseen=CONTROLLER, promql="time() > min(secrets_old_logins_until_timestamp_seconds)")
 # fmt: on
 

@@ -26,7 +26,7 @@ _OPEN = 'max by (what) (secrets_ceremony_open{{what="{}"}}) == 1'
 ROOT_VALID = Check("RootTokenValid", WARNING, SERVICE, pages.GENERATE_ROOT, "An operator has a valid root token.",
     alert_name="SecretsRootTokenUsed")
 ROOT_ATTEMPT = Check("RootAttemptOpen", WARNING, SERVICE, pages.GENERATE_ROOT,
-    "An attempt to make a root token is not finished.", delay="1d", alert_name="SecretsCeremonyOpen",
+    "An attempt to generate a root token is not finished.", delay="1d", alert_name="SecretsCeremonyOpen",
     promql=_OPEN.format("attempt to make a root token"))
 REKEY = Check("RekeyOpen", WARNING, SERVICE, pages.REKEY, "A rekey is not finished.",
     delay="1d", alert_name="SecretsCeremonyOpen", promql=_OPEN.format("rekey"))

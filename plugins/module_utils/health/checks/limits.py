@@ -24,8 +24,9 @@ _DELETED = 3 * 86400  # seconds
 
 # fmt: off
 WRITES_STOPPED = Check("WritesStopped", CRITICAL, SERVICE, pages.BUDGETS,
-    "The writes of all users are refused, because disks of nodes are nearly full. Make space.")
-OVER_BUDGET = Check("OverBudget", WARNING, SERVICE, pages.BUDGETS, "A person or VO is over the budget, and cannot write.",
+    "Writes are blocked for all users, because disks of nodes are nearly full. Free disk space.")
+OVER_BUDGET = Check("OverBudget", WARNING, SERVICE, pages.BUDGETS,
+    "A user or VO exceeds a storage quota (budget), so their writes are blocked.",
     labels=("folder", "reason"), routine=True)
 JOB_FAILS = Check("LimitsFail", WARNING, HOST, pages.BUDGETS,
     f"A job that limits disk usage has not worked for {_STALE // 60} min.", delay="5m", labels=("part",),
@@ -33,13 +34,13 @@ JOB_FAILS = Check("LimitsFail", WARNING, HOST, pages.BUDGETS,
 AUDIT_LARGE = Check("AuditLarge", WARNING, HOST, pages.AUDIT,
     f"The audit log has reached {100 * _AUDIT_SHARE:g} % of the size at which files are deleted. Copy those that you need.")
 AUDIT_DELETED = Check("AuditDeleted", WARNING, HOST, pages.AUDIT,
-    f"Audit files were deleted early in the last {_DELETED // 86400} days. Somebody may flood the log to hide something.")
+    f"Audit files were deleted early in the last {_DELETED // 86400} days. Somebody may be flooding the log on purpose.")
 # Users' data is on all nodes. A single node also grows when it joins.
 DATA_GROWS = Check("DataGrows", WARNING, SERVICE, pages.REMOVE_USER,
     "The data has grown by more than 200 MB in an hour. Run egi.secrets.operate.show_usage.",
     unseen=HISTORY, promql="min(secrets_data_bytes - min_over_time(secrets_data_bytes[1h])) > 200e6")
 DATA_LARGE = Check("DataLarge", WARNING, SERVICE, pages.REMOVE_USER,
-    "The data takes more than 500 MB and 25 % of a node's space for it. Run egi.secrets.operate.show_usage.",
+    "The data takes more than 500 MB and 25 % of its disk space on a node. Run egi.secrets.operate.show_usage.",
     delay="5m", unseen="only the exporter measures the data",
     promql="max(secrets_data_bytes / (secrets_data_bytes + secrets_data_free_bytes) and secrets_data_bytes > 500e6) > 0.25")
 # fmt: on

@@ -25,7 +25,7 @@ NOT_SENT = Check("AlertsNotSent", CRITICAL, SERVICE, pages.TEST_ALARM,
     "Alertmanager cannot send notifications. See `journalctl -u prometheus-alertmanager` on its host.",
     delay="15m", labels=("integration",), unseen=ELSEWHERE,
     promql='sum by (integration) (increase(alertmanager_notifications_failed_total{job="secrets-alertmanager"}[10m])) > 0')
-NOT_READ = Check("AlertsNotRead", WARNING, HOST, pages.MONITORING, "The controller cannot ask Alertmanager.",
+NOT_READ = Check("AlertsNotRead", WARNING, HOST, pages.MONITORING, "The controller cannot query Alertmanager.",
     unseen=CONTROLLER)
 NO_HEARTBEAT = Check("HeartbeatMissing", WARNING, HOST, pages.MONITORING, "The heartbeat is declared, but has never run.",
     unseen=CONTROLLER)

@@ -31,26 +31,31 @@ _RUNNING = "and on (instance) time() - endpoint_failover_last_check_timestamp_se
 # fmt: off
 NOT_SERVED = Check("NameNotServed", CRITICAL, SERVICE, pages.FAILOVER, "Users cannot reach a generic name.", delay="2m",
     promql=f'probe_success{{job="secrets-https", generic_name="yes"}} == 0 or on () {FOUND}')
-STUCK = Check("FailoverStuck", CRITICAL, SERVICE, pages.FAILOVER, "A name must move but cannot, or no site accepts a write.",
+STUCK = Check("FailoverStuck", CRITICAL, SERVICE, pages.FAILOVER,
+    "A generic name must move but cannot, or no site accepts a write.",
     delay="3m", alert_name="SecretsFailoverProblem")
 PROBLEM = Check("FailoverProblem", WARNING, HOST, pages.FAILOVER,
     "The failover checker reports a problem. `endpoint-failover status` lists it.", delay="3m")
 SILENT = Check("CheckerSilent", WARNING, HOST, pages.FAILOVER, f"The failover checker has made no check for {FRESH:g} s.",
     delay="2m", caused_by=("cron.service",))
-DNS_SILENT = Check("DnsServerSilent", WARNING, HOST, pages.DNS, "A DNS server does not answer the failover checker.",
+DNS_SILENT = Check("DnsServerSilent", WARNING, HOST, pages.DNS, "A DNS server does not respond to the failover checker.",
     delay="3m", alert_name="SecretsFailoverProblem", caused_by=("named.service",))
 CNAME = Check("NameIsCname", WARNING, SERVICE, pages.DNS, "A generic name is a CNAME, so it cannot be moved.",
     delay="1m", labels=("name",))
-DYNDNS = Check("DynDnsFails", WARNING, SERVICE, pages.FAILOVER, "The DynDNS server cannot move a name, or soon cannot.",
+DYNDNS = Check("DynDnsFails", WARNING, SERVICE, pages.FAILOVER,
+    "The DynDNS server cannot update a generic name, or its certificate expires soon.",
     delay="3m", labels=("name",), promql=f"max by (name) (endpoint_failover_dyndns_problem {_RUNNING}) == 1")
 OLD_HOLD = Check("HoldTooLong", WARNING, SERVICE, pages.RESTORE_SITE,
-    "A site is held for too long. If its maintenance is over, run egi.secrets.operate.restore_site.",
+    "A site has been held for too long. If its maintenance is over, run egi.secrets.operate.restore_site.",
     delay="1m", labels=("site",), promql=f"avg by (site) (endpoint_failover_hold_too_long {_RUNNING}) >= 0.5")
-OUTAGE = Check("DowntimeIsOutage", WARNING, SERVICE, pages.BOOKING, "A booked downtime will be an outage.",
+OUTAGE = Check("DowntimeIsOutage", WARNING, SERVICE, pages.BOOKING,
+    "A booked downtime of a site will make the service unavailable.",
     delay="1m", labels=("site",), promql="avg by (site) (endpoint_failover_downtime_is_outage) >= 0.5")
-UNKNOWN_NAME = Check("NameNotDeployed", WARNING, SERVICE, pages.FAILOVER, "A checker does not know a name of the inventory.",
+UNKNOWN_NAME = Check("NameNotDeployed", WARNING, SERVICE, pages.FAILOVER,
+    "A generic name in the inventory is not deployed to a failover checker.",
     unseen=CONTROLLER)
-DNS_HOST = Check("DnsHostUnreachable", WARNING, HOST, pages.DNS, "The controller cannot read a DNS or DynDNS host.",
+DNS_HOST = Check("DnsHostUnreachable", WARNING, HOST, pages.DNS,
+    "The controller cannot read the state of a DNS or DynDNS host.",
     unseen=CONTROLLER)
 # fmt: on
 

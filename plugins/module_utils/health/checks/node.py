@@ -29,7 +29,7 @@ DISK_FULL = Check("DiskFull", CRITICAL, HOST, pages.FULL_DISK,
     f" / node_filesystem_size_bytes{{{ALL_HOSTS}}} < {DISK_PERCENT / 100} or on (instance) {FOUND}")
 DISK_MISSING = node_problem("DiskUnreadable", CRITICAL, pages.INDEX, "A filesystem of the server cannot be read.")
 PORT = node_problem("PortClosed", CRITICAL, pages.UNSEAL, "The server does not listen on one of its ports.")
-FIREWALL = node_problem("FirewallWrong", WARNING, pages.STAND_UP, "The firewall does not admit exactly the members.")
+FIREWALL = node_problem("FirewallWrong", WARNING, pages.STAND_UP, "The firewall's list of cluster members is wrong.")
 DISABLED = node_problem("ServerDisabled", WARNING, pages.STAND_UP, "The server will not start at the next boot.")
 RELOAD = node_problem("ReloadPending", WARNING, pages.ROTATE, "The server has not loaded the certificate on its disk.")
 RESTART = Check("RestartPending", WARNING, HOST, pages.RESTART, "The server runs with an old configuration or release.",

@@ -27,12 +27,13 @@ DUE = Check("TeamSecretDue", WARNING, SERVICE, pages.TEAMS, "A team's secret mus
 ROOT = Check("TeamRootPasswordOld", WARNING, SERVICE, pages.TEAMS, "A team's host does not rotate its root password.",
     delay="15m", labels=("what",))
 RIGHTS = Check("TeamRightsChanged", WARNING, SERVICE, pages.TEAMS,
-    "A team's rights were changed, or an approval was bypassed, in the last hour.", labels=("what",))
+    "A team's permissions were changed, or an approval was bypassed, in the last hour.", labels=("what",))
 STOPPED = Check("TeamWatchStopped", WARNING, HOST, pages.TEAMS, f"team-watch has not worked for {_FRESH // 60} min.",
     delay="5m", caused_by=(SOURCE.unit, "team-watch.service"), promql=f"""{FOUND} or on (instance)
     (up{{job="secrets"}} == 1 unless on (instance) secrets_team_watch_timestamp_seconds)
     and on () secrets_team_watch_timestamp_seconds""")
-BYPASS = Check("TeamBypassPossible", WARNING, SERVICE, pages.TEAMS, "A policy allows a way around a team's approval.",
+BYPASS = Check("TeamBypassPossible", WARNING, SERVICE, pages.TEAMS,
+    "A policy makes it possible to bypass a team's approval.",
     unseen=CONTROLLER)
 # fmt: on
 

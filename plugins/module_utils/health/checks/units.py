@@ -24,7 +24,8 @@ from ..nodes import NOT_ASKED
 
 # fmt: off
 # The delay is long enough for the next run of a job that has failed during an election, or while another node was away.
-FAILED = Check("UnitFailed", WARNING, HOST, pages.STATUS, "A service or a job does not work.", delay="15m", labels=("unit",))
+FAILED = Check("UnitFailed", WARNING, HOST, pages.STATUS,
+    "A systemd service or a scheduled job does not work.", delay="15m", labels=("unit",))
 TEST = Check("TestAlarm", CRITICAL, HOST, pages.TEST_ALARM, "This is a test alarm. Nothing is wrong.")
 # fmt: on
 

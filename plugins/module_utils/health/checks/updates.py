@@ -26,9 +26,10 @@ RELEASE_BEHIND = Check("ReleaseBehind", WARNING, SERVICE, pages.UPGRADE,
     "vault_version is not the newest release. OpenBao fixes security bugs only in its newest release.", unseen=ELSEWHERE,
     promql='last_over_time((probe_failed_due_to_regex{job="secrets-release"}'
     ' and probe_http_status_code{job="secrets-release"} == 200)[1d:1m]) == 1')
-RELEASE_UNKNOWN = Check("ReleaseUnknown", WARNING, SERVICE, pages.MONITORING, "vault_newest_release_url does not answer.",
+RELEASE_UNKNOWN = Check("ReleaseUnknown", WARNING, SERVICE, pages.MONITORING, "vault_newest_release_url does not respond.",
     delay="1d", unseen=ELSEWHERE, promql='probe_http_status_code{job="secrets-release"} != 200')
-OTHER_PROGRAMS = Check("ProgramsDiffer", WARNING, HOST, pages.UPGRADING, "The host has programs of another release.",
+OTHER_PROGRAMS = Check("ProgramsDiffer", WARNING, HOST, pages.UPGRADING,
+    "The host has programs from another release of this collection.",
     unseen=CONTROLLER)
 # fmt: on
 

@@ -19,12 +19,13 @@ _FIRST_RUN = 300.0  # s after a start or an election, in which an old result is 
 
 # fmt: off
 LOGIN = Check("LoginMethodFails", CRITICAL, SERVICE, pages.LOGINS,
-    f"A login method has failed {FAILED_PROBES} probes in a row: Check-in is unreachable or untrusted, it refuses the "
+    f"An auth method has failed {FAILED_PROBES} probes in a row: Check-in is unreachable or untrusted, it refuses the "
     "client secret, or logins hang.")
 MOUNT = Check("MountLost", CRITICAL, SERVICE, pages.LOST_MOUNT, "A mount was deleted with all its secrets.")
-POLICY = Check("UsersPolicyMissing", CRITICAL, SERVICE, pages.DRIFT, "A policy that gives users their secrets is missing.")
+POLICY = Check("UsersPolicyMissing", CRITICAL, SERVICE, pages.DRIFT,
+    "A policy that gives users access to their secrets is missing.")
 OLD = Check("UsersPathNotChecked", WARNING, HOST, pages.LOGINS,
-    f"Logins, mounts and policies were not checked for {OLD_MINUTES} minutes.",
+    f"Auth methods, mounts and policies were not checked for {OLD_MINUTES} minutes.",
     delay="5m", caused_by=("secrets-users-path.timer", "secrets-users-path.service"))
 # fmt: on
 
