@@ -506,7 +506,7 @@
   new: except UnicodeError
   test: tests/integration/reconcile/test_vault_config.py::test_invalid_token_is_not_shown
 - fault: Others on the controller read the unseal bundle
-  promise: docs/security.md, What is where
+  promise: docs/security.md, Where secrets are stored
   file: plugins/module_utils/keys/bundle.py
   old: DIRECTORY_MODE = 0o700
   new: DIRECTORY_MODE = 0o755

@@ -6,7 +6,7 @@
   new: inventory_hostname if '.' in inventory_hostname else inventory_hostname ~
   test: tests/integration/test_delegation.py::test_with_our_inventories
 - fault: A wrong DNS record leads to the wipe of another node
-  promise: docs/runbooks/replace-site.md, "Hosts"
+  promise: docs/runbooks/replace-site.md, "Host requirements"
   file: plugins/module_utils/node/identity.py
   old: return found
   new: return ""

@@ -734,14 +734,14 @@
   test: molecule/dns/tests/test_dns.py::test_rate_limit_of_equal_answers
   playbook: egi.secrets.deploy.dns
 - fault: A primary that is rebuilt begins with empty zones.
-  promise: docs/dns.md, When something is lost
+  promise: docs/dns.md, Troubleshooting
   file: roles/dns_server/tasks/create-zone.yml
   old: 'when: __dns_server_holders | length > 0'
   new: 'when: false'
   test: molecule/dns/tests/test_dns.py::test_new_primary_copies_the_zones_from_the_secondary
   playbook: egi.secrets.deploy.dns
 - fault: A rebuilt primary replaces the records of a secondary that is out of reach.
-  promise: docs/dns.md, When something is lost
+  promise: docs/dns.md, Troubleshooting
   file: roles/dns_server/tasks/preflight.yml
   old: or __dns_server_unreachable | length == 0
   new: or true

@@ -22,19 +22,19 @@
   new: "! test -e"
   test: tests/integration/keys/test_stored_numbers.py::test_the_drop_in_marks_only_a_start_with_data
 - fault: A rekey reports success although the cluster stores the old numbers
-  promise: docs/runbooks/rekey.md, "The cluster stores old numbers"
+  promise: docs/runbooks/rekey.md, "The cluster stores an outdated threshold"
   file: plugins/module_utils/keys/rekey.py
   old: "if stored != new.numbers:"
   new: "if False:"
   test: tests/integration/keys/test_stored_numbers.py::test_shares_that_do_not_fit_are_no_success_and_the_backup_is_named
 - fault: The right bundle is called foreign because the cluster stores the old numbers
-  promise: docs/runbooks/rekey.md, "The cluster stores old numbers"
+  promise: docs/runbooks/rekey.md, "The cluster stores an outdated threshold"
   file: plugins/module_utils/keys/bundle.py
   old: "and keys.fits(numbers)"
   new: "and False"
   test: tests/integration/keys/test_stored_numbers.py::test_shares_that_fit_the_old_numbers_unseal_and_a_rekey_repairs_them
 - fault: Old stored numbers count as proof that the new shares are valid
-  promise: docs/runbooks/rekey.md, "The cluster stores old numbers"
+  promise: docs/runbooks/rekey.md, "The cluster stores an outdated threshold"
   file: plugins/module_utils/keys/rekey_plan.py
   old: " and numbers not in earlier:"
   new: ":"
@@ -52,19 +52,19 @@
   new: ".blocked = False"
   test: tests/integration/keys/test_stored_numbers.py::test_a_node_that_a_wrong_share_blocks_is_named_for_a_restart
 - fault: The status does not mention old stored numbers
-  promise: docs/runbooks/rekey.md, "The cluster stores old numbers"
+  promise: docs/runbooks/rekey.md, "The cluster stores an outdated threshold"
   file: plugins/plugin_utils/service_status.py
   old: "stored_numbers.problems(kept, _stored(known))"
   new: "[]"
   test: tests/unit/module_utils/keys/test_stored_numbers.py::test_the_status_says_what_to_do
 - fault: A migration goes on with a copy that stores the old numbers
-  promise: docs/runbooks/rekey.md, "The cluster stores old numbers"
+  promise: docs/runbooks/rekey.md, "The cluster stores an outdated threshold"
   file: plugins/module_utils/migration/new_keys.py
   old: "            _check_numbers(states, bundle)\n"
   new: ""
   test: tests/unit/module_utils/keys/test_stored_numbers.py::test_the_copy_of_a_migration_must_show_the_new_numbers
 - fault: Auto-unseal refuses shares that fit the old numbers
-  promise: docs/runbooks/rekey.md, "The cluster stores old numbers"
+  promise: docs/runbooks/rekey.md, "The cluster stores an outdated threshold"
   file: plugins/module_utils/programs/auto_unseal/shares.py
   old: "return same + others"
   new: "return same"

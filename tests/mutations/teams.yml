@@ -12,7 +12,7 @@
   new: "ttl = \"${ttl}\"\n    self_auth_allowed = true"
   test: tests/integration/teams/test_approvals.py::test_nobody_approves_their_own_request_by_any_login
 - fault: A right that a member got through a changed group is not reported
-  promise: docs/teams.md, "Who can go around an approval"
+  promise: docs/teams.md, "Who can bypass an approval"
   file: plugins/module_utils/programs/teams/audit.py
   old: more = used - set(declared)
   new: more = set()
@@ -42,7 +42,7 @@
   new: ()
   test: tests/integration/teams/test_approvals.py::test_a_former_member_loses_all_rights_and_tokens_and_their_secrets_are_listed
 - fault: An incomplete entry of pass is imported as an empty password
-  promise: docs/teams.md, "Move in from pass"
+  promise: docs/teams.md, "Migrate from pass"
   file: files/teams/team-secrets
   old: ' or ("--decrypt" in words and "[GNUPG:] DECRYPTION_OKAY" not in lines)'
   new: ''

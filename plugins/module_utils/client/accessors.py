@@ -33,7 +33,7 @@ class Listing:
         shown = ", ".join(f"{name} (HTTP {error.status})" for name, error in list(self.unreadable.items())[:_SHOWN])
         return [
             f"WARNING: token entries that the server cannot read were skipped: {len(self.unreadable)}, such as {shown}. "
-            "See docs/runbooks/block-user.md#what-can-go-wrong."
+            "See docs/runbooks/block-user.md#troubleshooting."
         ]
 
 

@@ -31,7 +31,7 @@ _SERVER_TTL = 768 * 3600  # seconds; the lifetime of a token if its role sets no
 _NAMED = 4  # roles or policies in a message
 _END_LOGINS = (
     "To end a person's logins now, run egi.secrets.operate.block_user, and then egi.secrets.operate.unblock_user. For a "
-    "program or a whole VO, see docs/security.md#when-a-right-is-taken-away."
+    "program or a whole VO, see docs/security.md#when-a-permission-is-removed."
 )
 
 

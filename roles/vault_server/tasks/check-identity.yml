@@ -26,9 +26,9 @@
       {{ __vault_server_host }} has files of a server that this collection did not install:
       {{ __vault_server_others.refused | join(', ') }}.
       A new server would overwrite them, or take their names without their secrets. Use another host, or archive these files and move them
-      away. See docs/runbooks/replace-site.md#hosts. Nothing was changed.
+      away. See docs/runbooks/replace-site.md#host-requirements. Nothing was changed.
     __vault_server_other_node: >-
       The SSH connection to {{ __vault_server_host }} ({{ hostvars[__vault_server_host].ansible_host | default(__vault_server_host) }})
       has reached the node {{ __vault_server_others.another_node }}. Correct its ansible_host, its DNS record or your ~/.ssh/config. If its
       address now belongs to that node, delete {{ __vault_server_host }} from the inventory. To give a host another name,
-      see docs/runbooks/replace-site.md#hosts. Nothing was changed on this host.
+      see docs/runbooks/replace-site.md#host-requirements. Nothing was changed on this host.

@@ -1,4 +1,4 @@
 """Failover checker: keeps the service's generic host names at a site that serves.
 
-It needs only Debian's python3 and python3-dnspython. How it decides: docs/failover.md.
+It needs only Debian's python3 and python3-dnspython. How the checkers decide: docs/failover.md.
 """
