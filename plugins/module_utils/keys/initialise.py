@@ -21,7 +21,7 @@ from ..errors import BundleError, BundleNotWrittenError, CeremonyError, NodeErro
 from . import bundle as bundles
 from . import node_holders, rekey_progress, stored_numbers
 from .bundle import Bundle, RootToken
-from .pgp import PublicKey
+from .pgp import PublicKey, fingerprints_in
 from .preflight import Operator, check_membership, check_shares, load_key
 from .shares import Share
 
@@ -141,18 +141,29 @@ def _check_numbers(states: list[NodeState], kept: Bundle, bundle_file: str) -> N
 
 
 def compare_with_inventory(kept: Bundle, plan: Plan) -> list[str]:
-    """Return a message if the bundle differs from the inventory."""
+    """Return a message for each difference between the bundle and the inventory."""
     present = {name: sum(share.operator == name for share in kept.shares) for name in kept.keys.operators}
     declared = {operator.name: operator.shares for operator in plan.operators}
     if kept.pending is not None:
         return rekey_progress.todo(kept)
     if (present, kept.threshold) == (declared, plan.threshold):
-        return node_holders.differences(kept.keys, plan.nodes)
+        return [*_replaced_keys(kept, plan), *node_holders.differences(kept.keys, plan.nodes)]
     return [
         f"The inventory declares {plan.threshold} of {_shares_text(declared)}, but the cluster has {kept.threshold} of "
         f"{_shares_text(present)}. Run egi.secrets.operate.rekey, or correct vault_cluster_operators and "
         "vault_cluster_threshold."
     ]
+
+
+def _replaced_keys(kept: Bundle, plan: Plan) -> Iterator[str]:
+    """Yield a message for each operator who has a new PGP key. The preflight checks report files without a key."""
+    for operator in plan.operators:
+        old, declared = kept.keys.operator_keys[operator.name], fingerprints_in(operator.pgp_key_file)
+        if declared and old not in declared:
+            yield (
+                f"The pgp_key_file of {operator.name} has a new key, but their shares are encrypted for the key {old}. "
+                "Run egi.secrets.operate.rekey, and keep the old secret key."
+            )
 
 
 def make_bundle(

@@ -132,8 +132,7 @@ def load_public_key(path: str, now: datetime.datetime) -> PublicKey:
             f"cannot be read{where} ({error.strerror}). Write the operator's public key to this file (gpg --armor --export)"
         ) from None
     with tempfile.TemporaryDirectory(prefix=_HOME_PREFIX) as home:
-        shown = _gpg(["--show-keys", "--with-colons", "--with-subkey-fingerprint"], home=home, stdin=content)
-        keys = parse_listing(shown.stdout.decode(errors="replace"))
+        keys = _keys_in(content, home)
         _check_usable(keys, now)
         key = keys[0]
         _gpg(["--import"], home=home, stdin=content)
@@ -145,6 +144,20 @@ def load_public_key(path: str, now: datetime.datetime) -> PublicKey:
             raise PgpError(f"cannot be read by gpg ({_last_line(exported.stderr)}). Ask the operator to export it again")
     expiries = [each.expires for each in (key, key.encryption_key(now)) if each is not None and each.expires is not None]
     return PublicKey(key.fingerprint, key.user_id, exported.stdout, min(expiries, default=None))
+
+
+def fingerprints_in(path: str) -> list[str]:
+    """Return the primary fingerprints of the keys in a file, usable or not. Empty: the file cannot be read."""
+    try:
+        with tempfile.TemporaryDirectory(prefix=_HOME_PREFIX) as home:
+            return [key.fingerprint for key in _keys_in(_normalised(Path(path).read_bytes()), home)]
+    except (OSError, PgpError):
+        return []
+
+
+def _keys_in(content: bytes, home: str) -> list[Key]:
+    shown = _gpg(["--show-keys", "--with-colons", "--with-subkey-fingerprint"], home=home, stdin=content)
+    return parse_listing(shown.stdout.decode(errors="replace"))
 
 
 def _normalised(content: bytes) -> bytes:

@@ -497,6 +497,10 @@ class _Run:
         self.result.messages.append(
             f"The new shares are valid: {new.threshold} of {len(new.shares)} unseal the cluster from now on."
         )
+        if old.operator_keys != new.operator_keys:
+            self.result.messages.append(
+                "Run egi.secrets.deploy.backup, so that new backups are encrypted for the operators' current PGP keys."
+            )
         self.result.messages += node_holders.after_rekey(old, new)
         self.result.messages += [*messages, *warnings]
 

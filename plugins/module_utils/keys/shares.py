@@ -79,6 +79,11 @@ class KeySet:
         return list(dict.fromkeys(share.operator for share in self.shares if not share.of_node))
 
     @property
+    def operator_keys(self) -> dict[str, str]:
+        """Operator → fingerprint of the PGP key for which their shares are encrypted."""
+        return {share.operator: share.fingerprint for share in self.shares if not share.of_node}
+
+    @property
     def nodes(self) -> list[str]:
         """The Raft node ids of the nodes that hold shares, in order and without duplicates."""
         return list(dict.fromkeys(share.operator.removeprefix(NODE_PREFIX) for share in self.shares if share.of_node))

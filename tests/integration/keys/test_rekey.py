@@ -206,6 +206,17 @@ def test_an_operator_is_replaced(rekey: Rekey, tmp_path: Path) -> None:
         dora.destroy()
 
 
+def test_a_new_key_of_the_same_operator_needs_a_rekey_and_new_backup_keys(rekey: Rekey) -> None:
+    alice, bob, carol = rekey.operators
+    rekey.operators = [alice, bob | {"pgp_key_file": carol["pgp_key_file"]}, carol | {"pgp_key_file": bob["pgp_key_file"]}]
+
+    warnings = rekey.compare().warnings
+
+    assert [name for name in ("alice", "bob", "carol") if f"of {name} has a new key" in warnings] == ["bob", "carol"]
+    assert "Run egi.secrets.deploy.backup" in rekey.run("alice", "bob")
+    assert "has a new key" not in rekey.compare().warnings
+
+
 def test_a_key_that_cannot_encrypt_is_refused_before_the_rekey(rekey: Rekey, tmp_path: Path) -> None:
     eve = PgpHome.create()
     try:

@@ -108,7 +108,10 @@ def _key_todo(reports: Reports) -> list[Finding]:
                 what = f"expires on {dt.datetime.fromtimestamp(key['expires'], dt.UTC):%Y-%m-%d}"
             else:
                 continue
-            what = f"The PGP key of {name} {what}. Put an extended or new key into pgp_key_file. {_DEPLOY}"
+            what = (
+                f"The PGP key of {name} {what}. Put an extended or new key into pgp_key_file. {_DEPLOY} "
+                "A new key also needs egi.secrets.operate.rekey."
+            )
             found.append((KEY_UNUSABLE if key["problem"] else KEY_EXPIRES).found(what, operator=name))
     return list(dict.fromkeys(found))
 
