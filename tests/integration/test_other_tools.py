@@ -139,7 +139,7 @@ def test_ansible_gives_the_secret_to_all_hosts_without_printing_it(server, tmp_p
 
 
 def test_the_agent_keeps_a_private_file_up_to_date(server, tmp_path):
-    settings = examples("other-tools.md", "hcl")[-1]
+    settings = examples("other-tools.md", "text")[-1]
     assert PRODUCTION in settings
     for old, new in ((PRODUCTION, address(server)), ("/etc/bao", tmp_path), ("/etc/app", tmp_path), ("ci/db", "ci/agent")):
         settings = settings.replace(old, str(new))
