@@ -80,6 +80,18 @@ def test_the_explanation_takes_no_use_of_a_locker(user):
     assert (user.tries("usage", **locker).code, user.about(locker["FEDCLOUD_LOCKER_TOKEN"])["num_uses"]) == (2, 9)
 
 
+def test_a_refused_read_of_a_locker_names_the_budget_and_takes_one_use(user):
+    locker = user.locker()
+    user.runs(*PUT, **locker)
+    command = [sys.executable, REPOSITORY / "files/delivery/secrets-for-vm", "a"]
+    with in_group(user, stops.SUSPENDED_LOCKERS):
+        got = user.tries("get", "a", **locker)
+        wrapped = subprocess.run(command, env=user.variables | locker, capture_output=True, text=True, check=False)
+    assert (got.code, "budget for lockers" in got.said) == (1, True), got.said
+    assert (wrapped.returncode, "budget for lockers" in wrapped.stderr) == (1, True), wrapped.stderr
+    assert user.about(locker["FEDCLOUD_LOCKER_TOKEN"])["num_uses"] == 7
+
+
 def test_secrets_for_vm_names_the_budget(user):
     user.runs(*PUT)
     command = [sys.executable, REPOSITORY / "files/delivery/secrets-for-vm", "a"]

@@ -23,6 +23,7 @@ MAX_REQUEST = 1 << 20  # bytes
 TOO_LARGE = "The secret is too large. A request can have 1 MiB, so a binary file can have 750 kB"
 REVOKE_WAIT = 5  # s that a finished command waits for the revocation of its logins
 RATE_LIMITED = "Too many requests come from your IP address. Start fewer commands at once, or try again later"
+LOCKER_BUDGET = "Or its owner is over their budget for lockers"  # to find out would take a use of the locker
 SUSPENDED = (
     "You are over your budget of wrapped answers, so your reads and writes are refused. Stop the program that wraps "
     "secrets, and wait a day. If that does not help, ask the operators of the service"

@@ -3,15 +3,17 @@
 from __future__ import annotations
 
 from ..base.logins import Login
+from ..base.service import LOCKER_BUDGET
 from . import budget
 
 ENDED_LOCKER = "The locker has expired, has no use left, or was revoked, also by the end of the login that created it"
+_REFUSED_LOCKER = f"{ENDED_LOCKER}. {LOCKER_BUDGET}"
 
 
 def of_write(login: Login, vo: str, *, new_locker: bool = False) -> str:
     """Explain a refused `put` or `locker create`. A locker must get no further request, because each is a use."""
     if login.is_locker:
-        return f"{ENDED_LOCKER}. Or its owner is over their budget for lockers"
+        return _REFUSED_LOCKER
     if cause := budget.of_write(login, vo, new_locker=new_locker):
         return cause
     reader = f"Members of {vo} may only be allowed to read; its writers log in with --vo {vo}.writers. " if vo else ""
@@ -21,7 +23,7 @@ def of_write(login: Login, vo: str, *, new_locker: bool = False) -> str:
 def of_other(login: Login) -> str:
     """Explain any other refused request."""
     if login.is_locker:
-        return ENDED_LOCKER
+        return _REFUSED_LOCKER
     return budget.of_read(login) or f"Your login does not allow this. {_ended(login)}".rstrip(". ")
 
 

@@ -11,7 +11,7 @@ from typing import NamedTuple
 
 from ..base.logins import Login, login_for_vm, subject_of
 from ..base.messages import ProblemError, tell
-from ..base.service import SUSPENDED, RefusedError, Service
+from ..base.service import LOCKER_BUDGET, SUSPENDED, RefusedError, Service
 from ..base.values import as_text
 
 USED = 400  # the server's answer for a token that was used or has expired
@@ -70,7 +70,9 @@ class Wrapper:
         try:
             made = self._service.ask("GET", full_path, login.token, part="wrap_info", wrap_ttl=within)
         except RefusedError as error:
-            if error.status == HTTPStatus.FORBIDDEN and not login.is_locker and self._service.is_suspended(login.token):
+            if error.status == HTTPStatus.FORBIDDEN and login.is_locker:
+                raise ProblemError(f"{path}: the locker's token cannot read it, or has ended. {LOCKER_BUDGET}") from None
+            if error.status == HTTPStatus.FORBIDDEN and self._service.is_suspended(login.token):
                 raise ProblemError(f"{path}: {SUSPENDED}") from None
             raise _unreadable(path, error) from None
         # The server gives its local time with the offset, and nanoseconds, which Python cannot read.
