@@ -7,6 +7,7 @@ import email
 import gzip
 import json
 import os
+import socket
 import ssl
 import subprocess
 import sys
@@ -237,3 +238,35 @@ def test_other_input_than_tokens_is_one_line(service, tmp_path: Path, tokens):
     on_vm = Vm(tmp_path, user_data(service, "app/db")).start("-", tokens=tokens)
 
     assert (done.returncode, done.stderr) == on_vm == (1, "Standard input is not the output of `secrets-for-vm --tokens`\n")
+
+
+# Runs a program without its pauses, and prints the first 30.
+PRINT_PAUSES = """
+import runpy, sys, time
+pauses = []
+def sleep(seconds):
+    pauses.append(seconds)
+    if len(pauses) == 30:
+        print(pauses)
+        sys.exit()
+time.sleep = sleep
+del sys.argv[0]
+runpy.run_path(sys.argv[0], run_name="__main__")
+"""
+
+
+@pytest.mark.parametrize(("on_vm", "shortest", "longest"), [(True, 0.5, 60), (False, 2.5, 7.5)])
+def test_the_pauses_between_attempts_are_random(service, tmp_path: Path, on_vm, shortest, longest):
+    vm, settings = Vm(tmp_path, user_data(service, "app/db")), tmp_path / "etc/egi-secrets.json"
+    tokens = (tmp_path / "etc/egi-secrets.tokens").read_text()
+    program = vm.command[1:] if on_vm else [REPOSITORY / "files/delivery/run-with-secrets", tmp_path / "run", "true"]
+    with socket.socket() as refusing:
+        refusing.bind(("127.0.0.1", 0))
+        url = f"https://127.0.0.1:{refusing.getsockname()[1]}"
+        settings.write_text(json.dumps(json.loads(settings.read_text()) | {"service": url, "nodes": []}))
+        command = [sys.executable, "-c", PRINT_PAUSES, *program]
+        output = subprocess.check_output(command, input=tokens, env={"VAULT_ADDR": url}, text=True, timeout=120)
+
+    pauses = json.loads(output.splitlines()[-1])
+    assert len(set(pauses)) == 30
+    assert shortest <= min(pauses) < max(pauses) <= longest

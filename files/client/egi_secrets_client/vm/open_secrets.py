@@ -8,7 +8,7 @@ egi-secrets.service runs this program. `open-secrets -` reads new tokens from st
 
 from __future__ import annotations
 
-import atexit, email.utils, http.client, json, os, pathlib, queue, re, shlex, shutil, ssl, sys, threading, time
+import atexit, email.utils, http.client, json, os, pathlib, queue, random, re, shlex, shutil, ssl, sys, threading, time
 import urllib.parse, urllib.request
 from typing import Any, NoReturn
 
@@ -77,7 +77,7 @@ def fetch(name: str, secret: dict[str, str], unwrap: bool) -> Any:  # noqa: ANN4
 
     An unwrap without an answer may have used up the token. So each one follows a lookup, which shows that it has not.
     """
-    pause, lost = 1, False
+    pause, lost = 1.0, False
     while True:
         sent = False
         try:
@@ -101,9 +101,10 @@ def fetch(name: str, secret: dict[str, str], unwrap: bool) -> Any:  # noqa: ANN4
                 fail(name, "SOMEBODY ELSE HAS OPENED THIS SECRET. Change it at once")
             if sent:  # a URLError without a code comes before the request
                 lost |= code not in (429, 503) if code else not isinstance(error, urllib.error.URLError)
-            print("<4>{}: {}. Next attempt in {} s".format(SETTINGS["service"], error, pause), flush=True)
+            pause *= random.uniform(0.5, 1.5)  # noqa: S311 - jitter
+            print("<4>{}: {}. Next attempt in {:.0f} s".format(SETTINGS["service"], error, pause), flush=True)
         time.sleep(pause)
-        pause = min(2 * pause, 60)
+        pause = min(2 * pause, 40)
 
 
 def as_json(value: object) -> str:
