@@ -20,6 +20,7 @@ ALL_HOSTS = 'job=~"secrets|secrets-backup|secrets-user-dns"'  # in `Check.promql
 SILENCE = "the heartbeat stops by itself"
 CONTROLLER = "needs the inventory, SSH or an operator's login"
 COMPARISON = "compares several hosts"
+NO_METRIC = "compares settings of several hosts, which are in no metric"
 HISTORY = "needs the history of a metric"
 ELSEWHERE = "concerns another host or service"
 

@@ -22,6 +22,7 @@ from ..model import (
     CONTROLLER,
     CRITICAL,
     HOST,
+    NO_METRIC,
     SERVICE,
     SILENCE,
     WARNING,
@@ -67,7 +68,7 @@ LAG = Check("MemberBehind", WARNING, HOST, pages.INDEX, f"The node is more than 
 NO_REDUNDANCY = Check("NoRedundancy", WARNING, SERVICE, pages.REPLACE, "The service stops if one more node fails.",
     delay="5m", routine=True, promql="vault_autopilot_failure_tolerance == 0 and on (instance) vault_core_active == 1")
 NO_TAKEOVER = Check("AuditDevicesDiffer", WARNING, SERVICE, pages.CHANGE_AUDIT,
-    "A standby cannot become active, because its audit device differs from that of the active node.", unseen=COMPARISON)
+    "A standby cannot become active, because its audit device differs from that of the active node.", unseen=NO_METRIC)
 NOT_READ = Check("NodeNotRead", WARNING, HOST, pages.INDEX, "The controller cannot read the state of the node.",
     unseen=CONTROLLER)
 # fmt: on

@@ -13,6 +13,7 @@ from ..model import (
     COMPARISON,
     HISTORY,
     HOST,
+    NO_METRIC,
     SERVICE,
     WARNING,
     Check,
@@ -39,7 +40,7 @@ DIFFER = Check("BundlesDiffer", WARNING, SERVICE, pages.CEREMONY,
     delay="1h", unseen=COMPARISON,
     promql='count(count by (digest) (secrets_unseal_bundle)) > 1 or count(secrets_unseal_bundle{digest="none"})')
 OLD_NUMBERS = Check("ThresholdOutdated", WARNING, SERVICE, pages.REKEY,
-    "The cluster stores the threshold or the number of shares from before a rekey.", unseen=COMPARISON)
+    "The cluster stores the threshold or the number of shares from before a rekey.", unseen=NO_METRIC)
 # fmt: on
 
 

@@ -8,7 +8,7 @@ import sys
 
 import pytest
 
-from ansible_collections.egi.secrets.plugins.module_utils.health import catalogue
+from ansible_collections.egi.secrets.plugins.module_utils.health import catalogue, model
 from ansible_collections.egi.secrets.plugins.module_utils.status.screen import screen
 from ansible_collections.egi.secrets.plugins.plugin_utils import program_imports
 from shared.heartbeats import receiving
@@ -24,6 +24,7 @@ ON_NODES = [name for name, check in CHECKS.items() if not check.unseen]
 def test_each_check_has_an_example_or_says_why_only_the_controller_sees_it():
     assert set(CASES) == {name for name, check in CHECKS.items() if check.expression}
     assert all(check.unseen for name, check in CHECKS.items() if name not in CASES)
+    assert {check.unseen for check in CHECKS.values() if not check.alert} <= {model.CONTROLLER, model.NO_METRIC}
 
 
 def test_each_check_has_a_name_of_its_own_and_a_runbook():
