@@ -289,6 +289,15 @@ def test_the_playbooks(person, service, monkeypatch):
     assert list(filter(person.works, tokens)) == []
 
 
+def test_a_block_with_new_backup_false_attempts_no_backup(person, service, monkeypatch):
+    monkeypatch.setenv("LAB_HOSTS", "vault")
+    monkeypatch.setenv("ANSIBLE_SSH_EXECUTABLE", "false")  # so an attempt would end with a warning
+    tokens = person.use("jwt")
+    done = play(service, "egi.secrets.operate.block_user", "-e", f"person={person.subject}", "-e", "new_backup=false")
+    assert (done.returncode, "no verified backup has it yet" in done.stdout) == (0, False), done.stdout + done.stderr
+    assert list(filter(person.works, tokens)) == []
+
+
 @pytest.mark.parametrize("state", ["blocked", "removed"])
 def test_a_broken_token_entry_of_another_user_is_reported_and_stops_nothing(person, service, state):
     other, large = service.login("dan"), "secrets/users/dan@egi.eu/large"

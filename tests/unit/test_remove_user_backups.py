@@ -1,0 +1,22 @@
+"""The conditions for the two backups of remove_user, evaluated by Ansible. The playbook itself needs hosts."""
+
+from __future__ import annotations
+
+import pytest
+from ansible.parsing.dataloader import DataLoader
+
+from tests.inventories import ROOT, Inventory
+
+
+@pytest.mark.parametrize(
+    ("options", "taken"), [({}, True), ({"new_backup": "true"}, True), ({"new_backup": "false"}, False)]
+)
+def test_new_backup_decides_on_both_backups(options, taken):
+    removal, afterwards = DataLoader().load_from_file(
+        str(ROOT / "playbooks/operate/remove_user.yml"), trusted_as_template=True
+    )
+    (first,) = (task for task in removal["tasks"][-1]["block"] if "backup_take_new" in task.get("vars", {}))
+    templar = Inventory("lab", ansible_check_mode=False, **options).templar("vault-iisas")
+
+    assert templar.template(first["vars"]["backup_take_new"]) is taken
+    assert all(map(templar.evaluate_conditional, afterwards["tasks"][-1]["when"])) is taken
