@@ -48,9 +48,12 @@
           ansible.builtin.assert:
             that: backup_taken | length > 0
             fail_msg: >-
-              There is no {{ 'new ' if new_backup | default(true) | egi.secrets.boolean else '' }}verified backup. {{ backup_problem }}
-              To use the newest one that exists, add -e new_backup=false. Nothing was removed.
+              There is no {{ 'new ' if wants_new else '' }}verified backup. {{ backup_problem }}
+              {{ 'If an older one exists, add -e new_backup=false to rely on it.' if wants_new else 'Repair the backups first.' }}
+              To lock the user out now, run egi.secrets.operate.block_user. Nothing was removed.
             quiet: true
+          vars:
+            wants_new: "{{ new_backup | default(true) | egi.secrets.boolean }}"
           run_once: true
 
         - name: End the person's tokens, and delete the folder and the entities

@@ -20,3 +20,8 @@ def test_new_backup_decides_on_both_backups(options, taken):
 
     assert templar.template(first["vars"]["backup_take_new"]) is taken
     assert all(map(templar.evaluate_conditional, afterwards["tasks"][-1]["when"])) is taken
+
+    (guard,) = (task for task in removal["tasks"][-1]["block"] if "ansible.builtin.assert" in task)
+    templar = Inventory("lab", backup_problem="", **guard["vars"], **options).templar("vault-iisas")
+    refusal = templar.template(guard["ansible.builtin.assert"]["fail_msg"])
+    assert ("new_backup=false" in refusal) is taken, "do not advise an option that is already set"
