@@ -8,6 +8,7 @@ from __future__ import annotations
 
 import codecs
 import datetime as dt
+import ipaddress
 import json
 import re
 import shlex
@@ -159,6 +160,23 @@ def subject(value: object) -> str:
     text = str(value).strip()
     short = _SHORT_SUBJECT.fullmatch(text)
     return short[1] + SHORTENED if short else text
+
+
+def is_ip_address(value: object, *, or_network: bool = False) -> bool:
+    """Return whether a value is an IPv4 or IPv6 address, without a port or an interface.
+
+    Args:
+        value: the text to check.
+        or_network: also accept a prefix length, as in 192.0.2.0/24.
+    """
+    text = re.sub(r"\b0{1,2}(?=[0-7]\b)", "", str(value).removesuffix("\n"))  # nftables reads 007 as 7, but 010 as 8
+    if not re.fullmatch("[0-9a-fA-F:.]+" + ("(/[0-9]+)?" if or_network else ""), text):
+        return False
+    try:
+        ipaddress.ip_interface(text)
+    except ValueError:
+        return False
+    return True
 
 
 def text_file(content: bytes) -> str:

@@ -24,6 +24,7 @@ OWN = {"vault_server_tls_source": "node", "node_certificate_file": "/a/crt", "no
     [
         (ACME, ""),
         (OWN, ""),
+        (ACME | {"node_certificate_acme_email": None}, ""),
         (ACME | {"node_certificate_acme_eab_kid": "kid-1", "node_certificate_acme_eab_key": "a-b_c="}, ""),
         ({"vault_server_tls_source": "acme"}, "must be the https:// URL"),  # no CA is the default
         (ACME | {"node_certificate_acme_directory": "http://ca.test/directory"}, "must be the https:// URL"),

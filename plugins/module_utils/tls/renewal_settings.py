@@ -27,11 +27,11 @@ def problems(settings: Mapping[str, Any]) -> list[str]:
 
 
 def _acme_problems(settings: Mapping[str, Any]) -> Iterator[str]:
-    directory, email = settings["directory"] or "", settings["email"]
+    directory, email = settings["directory"] or "", settings["email"] or ""
     if not re.match(r"https://[^/\s]+/\S*$", str(directory)):
         yield f"node_certificate_acme_directory is '{directory}', but must be the https:// URL of the CA's ACME directory."
     if not re.match(r"([^@\s,]+@[^@\s,]+)?$", str(email)):
-        yield f"node_certificate_acme_email is '{email or ''}', but must be one mail address, or empty."
+        yield f"node_certificate_acme_email is '{email}', but must be one mail address, or empty."
     yield from _binding_problems(settings["eab_kid"], settings["eab_key"])
     if settings["has_ca_file"] and not settings["ca"]:
         yield "node_certificate_acme_ca_file has no certificate."

@@ -13,7 +13,6 @@ from typing import Any
 from .. import values
 
 _DNS_NAME = re.compile("([a-z0-9]([a-z0-9-]*[a-z0-9])?[.])+[a-z][a-z0-9-]*$")
-_IP_ADDRESS = re.compile("([0-9]{1,3}([.][0-9]{1,3}){3}|[0-9a-fA-F.]*:[0-9a-fA-F:.]+)$")
 _TSIG_KEY = re.compile("([A-Za-z0-9+/]{4}){10,}([A-Za-z0-9+/]{2}==|[A-Za-z0-9+/]{3}=)?$")  # base64 of 30 bytes or more
 
 
@@ -73,7 +72,7 @@ def _domain_problems(name: str, domain: Mapping[str, Any], update_key: object) -
     if not _TSIG_KEY.match(str(update_key)):
         yield f"user_dns_update_keys needs a key for {name}. Create one with `head -c 32 /dev/urandom | base64`."
     primary, secondaries = domain["primary"], domain["secondaries"]
-    if not _has_entries(secondaries) or not all(_IP_ADDRESS.match(str(server)) for server in [primary, *secondaries]):
+    if not _has_entries(secondaries) or not all(values.is_ip_address(server) for server in [primary, *secondaries]):
         yield f"The domain {name} needs an IP address as primary, and a list of at least one as secondaries."
     if "entitlements" in domain and not _has_entries(domain["entitlements"]):
         yield f"The entitlements of {name} must be a list of at least one. Leave them out to open the domain to everybody."

@@ -28,6 +28,6 @@
         "vault_node_id is '%s', but auto-unseal needs letters, digits, '.', '_' and '-'." % vault_node_id
           if vault_node_id is not match('[A-Za-z0-9][A-Za-z0-9._-]*$') else '',
         "vault_server_listen_address is '%s', but auto-unseal needs an IP address." % __auto_unseal_address
-          if __auto_unseal_address is not match('([0-9]{1,3}([.][0-9]{1,3}){3}|[0-9a-fA-F.]*:[0-9a-fA-F:.]+)$') else '',
+          if not __auto_unseal_address | egi.secrets.is_ip_address else '',
       ] | select | list }}
   any_errors_fatal: true

@@ -5,7 +5,6 @@
     fail_msg: "{{ __monitoring_problems | join(' ') }} See docs/monitoring.md and docs/audit.md. Nothing was changed."
     quiet: true
   vars:
-    __monitoring_address: '([0-9]{1,3}([.][0-9]{1,3}){3}|[0-9a-fA-F.]*:[0-9a-fA-F:.]+)(/[0-9]{1,3})?$'
     __monitoring_url: 'https?://([\w.-]+|\[[0-9a-fA-F:]+\])(:[0-9]{1,5})?(/[!-~]*)?$'
     __monitoring_urls: >-
       {{ monitoring_heartbeat_urls.values() | map('string') | map('trim') if monitoring_heartbeat_urls is mapping else [] }}
@@ -13,7 +12,7 @@
     __monitoring_problems: >-
       {{ [
         "monitoring_clients is %s, but must be a list of IP addresses or networks." % (monitoring_clients | to_json)
-          if monitoring_clients is string or monitoring_clients | reject('match', __monitoring_address) | list else '',
+          if monitoring_clients is string or monitoring_clients | map('egi.secrets.is_ip_address', or_network=true) is not all else '',
         "monitoring_audit_host is '%s', but must be a host name without a port." % monitoring_audit_host
           if monitoring_audit_host is not match('[A-Za-z0-9._-]*$') else '',
         "monitoring_interval is '%s', but must be 1 to 30 seconds." % monitoring_interval

@@ -92,6 +92,7 @@ def test_the_status(report, alerts):
         ({"vault_peer_addresses": ["192.0.2.1"]}, "shares 192.0.2.1 with another member"),
         ({"vault_node_id": "../x"}, "vault_node_id is '../x'"),
         ({"vault_server_listen_address": "a.name"}, "needs an IP address"),
+        ({"vault_server_listen_address": "192.0.2.1:8200"}, "needs an IP address"),
     ],
 )
 def test_the_preflight_of_the_role(variables, says):
