@@ -29,5 +29,4 @@ class FilterModule:
             "integer": _filter(values.integer),
             "number": _filter(values.number),
             "duration": _filter(values.duration_text),
-            "is_ip_address": values.is_ip_address,
         }
