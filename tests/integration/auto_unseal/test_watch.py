@@ -250,6 +250,16 @@ def test_a_new_member_that_restarts_before_it_is_listed_unseals_itself(service):
     service.await_unsealed(new)
 
 
+def test_a_member_list_from_before_a_reboot_keeps_no_node_sealed(service):
+    """Without the two new members there is no quorum, so no active node would ever correct the list."""
+    service.power_off("n1", "n2", "n3")
+    (service.sites["n1"].state / "raft.json").write_text(json.dumps({"time": time.time(), "members": ["n1"]}))
+
+    service.boot("n1", "n2", "n3")
+
+    service.await_unsealed("n1", "n2", "n3")
+
+
 def test_operators_unseal_while_no_tang_answers(service):
     for name in ("n1", "n2"):
         service.sites[name].stop("serve")

@@ -43,6 +43,7 @@ class Gate(socketserver.ThreadingTCPServer):
 
     def __init__(self, file: Path) -> None:
         self.file, self._logged = file, -_QUIET
+        self.started = time.monotonic()
         settings = Settings.load(file)
         self.address_family = socket.AF_INET6 if ":" in settings.address else socket.AF_INET
         super().__init__((settings.address, settings.port), _Handler)
@@ -95,7 +96,7 @@ class _Handler(BaseHTTPRequestHandler):
         if hold.reason(settings.state) == hold.EXCLUDED:  # the caller may have been left behind too, and not know it
             return HTTPStatus.SERVICE_UNAVAILABLE, b""
         if (self.command, self.path) == ("GET", "/member"):
-            listed = roster.lists(settings, member)
+            listed = roster.lists(settings, member, time.monotonic() - self.server.started)
             answer = {
                 "recovered": settings.recovered(),
                 "ids": tang.key_ids(settings, member),

@@ -22,17 +22,26 @@ def write(settings: Settings) -> None:
         files.write(settings.state / "raft.json", json.dumps({"time": time.time(), "members": members}), 0o644)
 
 
-def lists(settings: Settings, member: str) -> bool | None:
+def lists(settings: Settings, member: str, uptime: float) -> bool | None:
     """Return whether the member is in the cluster; None unless this node is active. A new one can be missing for 25 s.
+
+    Args:
+        settings: the settings of this node.
+        member: a Raft node id.
+        uptime: the seconds since the caller started. An older list may be from before a reboot, so it does not count.
 
     Raises:
         DamagedError: the list is damaged, and so new that it would count.
     """
+
+    def counts(written: float) -> bool:
+        return -_FRESH < time.time() - written < min(_FRESH, uptime)
+
     file = settings.state / "raft.json"
     try:
         known = stored.read_json(file, time=(int, float), members=list)
     except DamagedError:
-        if abs(time.time() - file.stat().st_mtime) < _FRESH:
+        if counts(file.stat().st_mtime):
             raise
         return None
-    return member in known["members"] if known and abs(time.time() - known["time"]) < _FRESH else None
+    return member in known["members"] if known and counts(known["time"]) else None
