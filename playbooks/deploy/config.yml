@@ -38,7 +38,7 @@
             name: vault_cluster
             tasks_from: unlock
 
-    - name: Note the use of an old Vault's logins on nodes that have joined since the move
+    - name: Record the use of old logins on nodes that have joined since the migration
       ansible.builtin.include_role:
         name: migration
         tasks_from: watch-new-nodes

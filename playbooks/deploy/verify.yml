@@ -15,7 +15,7 @@
       run_once: true
       when: not __site_checked | default(false)  # site.yml begins with all checks
 
-    - name: Warn if nobody would be told of a problem
+    - name: Warn if no notifications are configured
       egi.secrets.warn_untold:
       run_once: true
 

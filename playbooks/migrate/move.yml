@@ -63,7 +63,7 @@
         name: migration
         tasks_from: require-old-hosts
 
-    - name: Read the state of the move
+    - name: Read the state of the migration
       ansible.builtin.import_role:
         name: migration
         tasks_from: read-state
@@ -144,7 +144,7 @@
             name: migration
             tasks_from: wipe
 
-        - name: End the move
+        - name: Report the failed cutover
           ansible.builtin.fail:
             msg: The service has not moved, and the old one is open again. Correct the error above, and run this again.
           run_once: true

@@ -43,7 +43,7 @@
         name: migration
         tasks_from: require-addresses
 
-    - name: Read the state of the move
+    - name: Read the state of the migration
       ansible.builtin.import_role:
         name: migration
         tasks_from: read-state

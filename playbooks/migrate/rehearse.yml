@@ -8,7 +8,7 @@
 # Safety checks   The run fails if the new hosts already serve users.
 # If interrupted  Run the playbook again. Until then, the copy stays closed to users.
 ---
-- name: Rehearse the move
+- name: Rehearse the migration
   hosts: "{{ lookup('egi.secrets.hosts', 'vault') }}"
   strategy: linear
   gather_facts: false
@@ -24,7 +24,7 @@
         name: migration
         tasks_from: require-old-hosts
 
-    - name: Read the state of the move
+    - name: Read the state of the migration
       ansible.builtin.import_role:
         name: migration
         tasks_from: read-state

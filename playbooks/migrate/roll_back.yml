@@ -9,7 +9,7 @@
 #                 The data then stays on the new hosts.
 # If interrupted  Run the playbook again.
 ---
-- name: Roll the move back
+- name: Roll back the migration
   hosts: "{{ lookup('egi.secrets.hosts', 'vault') }}"
   strategy: linear
   gather_facts: false
@@ -28,7 +28,7 @@
         name: migration
         tasks_from: require-old-hosts
 
-    - name: Read the state of the move
+    - name: Read the state of the migration
       ansible.builtin.import_role:
         name: migration
         tasks_from: read-state

@@ -21,7 +21,7 @@
         options: { new_backup: bool }
       run_once: true
 
-    - name: Refuse to run during the move from an old Vault
+    - name: Refuse to run during the migration from an old Vault
       ansible.builtin.fail:
         msg: The inventory has the group old_vault. Run egi.secrets.deploy.config, which asks the hosts how far the move is.
       run_once: true

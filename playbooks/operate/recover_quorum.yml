@@ -250,7 +250,7 @@
         vault_server_members_changing: true
 
 # Before the cluster is active, so that a repeated run does this too. The node that is left may be behind the backups.
-- name: Tell the hosts that store backups
+- name: Update the hosts that store backups
   hosts: "{{ lookup('egi.secrets.hosts', 'vault', 'backup') }}"
   strategy: linear
   gather_facts: false

@@ -219,7 +219,7 @@
       ansible.builtin.include_role:
         name: vault_cluster
 
-- name: Tell the hosts that store backups
+- name: Update the hosts that store backups
   hosts: "{{ lookup('egi.secrets.hosts', 'vault', 'backup') }}"
   strategy: linear
   gather_facts: false

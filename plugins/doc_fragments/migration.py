@@ -1,4 +1,4 @@
-"""Options that the operations of the move from an old Vault share."""
+"""Options that the modules for the migration from an old Vault share."""
 
 from __future__ import annotations
 

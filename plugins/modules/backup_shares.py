@@ -25,7 +25,7 @@ options:
     type: list
     elements: str
     default: [""]
-  playbook: {description: The playbook that the next operator is told to run., type: str, default: ""}
+  playbook: {description: The playbook that the next operator must run., type: str, default: ""}
   record:
     description: >-
       File on the controller to which a dated entry is appended after the last share of a rehearsal was tried. If empty, no

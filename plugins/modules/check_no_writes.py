@@ -9,7 +9,7 @@ module: check_no_writes
 version_added: 1.1.0
 short_description: Internal. Refuse a rollback to the old Vault that would lose writes of users
 description:
-  - Internal to the move from an old Vault, which docs/migration.md describes.
+  - Internal to the migration from an old Vault, which docs/migration.md describes.
   - It uses the root token in O(bundle) until that is revoked, and then the operator's login.
 options:
   bundle: {description: Content of the new unseal bundle., type: str, required: true}

@@ -7,9 +7,9 @@ from __future__ import annotations
 DOCUMENTATION = r"""
 module: check_old_keys
 version_added: 1.1.0
-short_description: Internal. Check that the old keys were given
+short_description: Internal. Check that enough unseal keys of the old Vault were submitted
 description:
-  - Internal to the move from an old Vault, which docs/migration.md describes.
+  - Internal to the migration from an old Vault, which docs/migration.md describes.
   - It also checks that this operator can decrypt the new root token.
   - Delegate it to the first new node, which it contacts over SSH.
 options:
@@ -26,7 +26,7 @@ author: EGI Cloud secret management
 """
 
 EXAMPLES = r"""
-- name: Check that the old keys were given
+- name: Check that enough unseal keys of the old Vault were submitted
   egi.secrets.check_old_keys:
     cluster_name: "{{ vault_cluster_name }}"
     root_token_operator: alice

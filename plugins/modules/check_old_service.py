@@ -7,14 +7,14 @@ from __future__ import annotations
 DOCUMENTATION = r"""
 module: check_old_service
 version_added: 1.1.0
-short_description: Internal. Check that an old Vault serves, can move, and has not changed
+short_description: Internal. Check that an old Vault is available, can be migrated, and has not changed
 description:
-  - Internal to the move from an old Vault, which docs/migration.md describes.
+  - Internal to the migration from an old Vault, which docs/migration.md describes.
   - It always requires an active node. Only the checks of O(target) and O(unchanged_since) need a token.
 options:
-  target: {description: Require that it can move to this service. See M(egi.secrets.survey_old_service)., type: dict}
+  target: {description: Require that it can be migrated to this service. See M(egi.secrets.survey_old_service)., type: dict}
   down: {description: Old hosts that are expected to be down., type: list, elements: str, default: []}
-  until: {description: "With O(target), require that this day for closing the old logins has not passed.", type: str}
+  until: {description: "With O(target), fail if this deadline for closing the old access is past.", type: str}
   unchanged_since: {description: Require the same secrets and lockers as in this snapshot on the controller., type: path}
 attributes:
   check_mode: {support: full}
@@ -25,7 +25,7 @@ extends_documentation_fragment:
 """
 
 EXAMPLES = r"""
-- name: Check that an old Vault serves, can move, and has not changed
+- name: Check that an old Vault is available, can be migrated, and has not changed
   egi.secrets.check_old_service:
     members: "{{ groups['old_vault'] }}"
     ca_file: "{{ migration_old_ca_file }}"

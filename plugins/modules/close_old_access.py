@@ -7,13 +7,13 @@ from __future__ import annotations
 DOCUMENTATION = r"""
 module: close_old_access
 version_added: 1.1.0
-short_description: Internal. Revoke the old Vault's tokens, and delete its logins, roles, policies and groups
+short_description: Internal. Revoke the old Vault's tokens, and delete its auth methods, roles, policies and groups
 description:
-  - Internal to the move from an old Vault, which docs/migration.md describes.
-  - What the inventory declares stays. It logs in with the role C(configurator).
+  - Internal to the migration from an old Vault, which docs/migration.md describes.
+  - It keeps the objects that the inventory declares. It logs in with the role C(configurator).
 options:
-  uses: {description: The last uses of old logins that each node has noted., type: list, elements: dict, default: []}
-  shut_out: {description: Close the old access although users need it., type: bool, default: false}
+  uses: {description: Each node's record of when old logins were last used., type: list, elements: dict, default: []}
+  shut_out: {description: Close the old access even if users still need it., type: bool, default: false}
 attributes:
   check_mode: {support: full}
   diff_mode: {support: none}
@@ -22,12 +22,12 @@ extends_documentation_fragment:
 """
 
 EXAMPLES = r"""
-- name: Revoke the old Vault's tokens, and delete its logins, roles, policies and groups
+- name: Revoke the old Vault's tokens, and delete its auth methods, roles, policies and groups
   egi.secrets.close_old_access:
     uses: "{{ __migration_known_uses }}"
   run_once: true
 """
 
 RETURN = r"""
-message: {description: What was closed and who is shut out., returned: success, type: str}
+message: {description: What was closed and who has lost access., returned: success, type: str}
 """

@@ -1,7 +1,7 @@
 #!/usr/bin/python
 # Copyright: EGI Foundation and contributors
 # SPDX-License-Identifier: Apache-2.0
-"""Tell what is left on a former member, and delete its backups."""
+"""List the data that is left on a former member, and delete its backups."""
 
 from __future__ import annotations
 
@@ -13,17 +13,17 @@ from ansible_collections.egi.secrets.plugins.module_utils.products import produc
 DOCUMENTATION = r"""
 ---
 module: former_member
-short_description: Internal. Tell what is left on a former member, and delete its backups
+short_description: Internal. List the data that is left on a former member, and delete its backups
 version_added: 1.2.0
 description:
   - Internal to the roles of this collection. A release may change it.
 options:
   name: {description: Name of the host in the inventory., type: str, required: true}
   product: {description: The product of its server., type: str, choices: [openbao, vault], required: true}
-  backup_dirs: {description: Directories that may have backups., type: list, elements: path, required: true}
-  unlisted_dirs: {description: Those that a later run will not find., type: list, elements: path, default: []}
+  backup_dirs: {description: Directories that may contain backups., type: list, elements: path, required: true}
+  unlisted_dirs: {description: Backup directories that a later run will not find., type: list, elements: path, default: []}
   wiped: {description: The operator has asked to wipe the host., type: bool, default: false}
-  delete_backups: {description: Delete the backups and the key that opens them., type: bool, default: false}
+  delete_backups: {description: Delete the backups and the key that decrypts them., type: bool, default: false}
 attributes:
   check_mode: {support: full}
   diff_mode: {support: none}
@@ -39,8 +39,8 @@ EXAMPLES = r"""
 """
 
 RETURN = r"""
-backup_dirs: {description: "With the one in the host's settings.", returned: success, type: list, elements: str}
-unlisted_dirs: {description: Those that only the settings name., returned: success, type: list, elements: str}
+backup_dirs: {description: O(backup_dirs) and that in the host's settings., returned: success, type: list, elements: str}
+unlisted_dirs: {description: Directories that only its settings name., returned: success, type: list, elements: str}
 left: {description: Lines for the operator., returned: success, type: list, elements: str}
 """
 

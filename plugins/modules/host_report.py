@@ -1,7 +1,7 @@
 #!/usr/bin/python
 # Copyright: EGI Foundation and contributors
 # SPDX-License-Identifier: Apache-2.0
-"""Read all that the status needs from a host, on the host."""
+"""Collect the facts that the status needs from a host, on the host."""
 
 from __future__ import annotations
 
@@ -13,10 +13,11 @@ from ansible_collections.egi.secrets.plugins.module_utils.programs.endpoint_fail
 DOCUMENTATION = r"""
 module: host_report
 version_added: 1.0.0
-short_description: Internal. Read all that the status needs from a host
+short_description: Internal. Collect the facts that the status needs from a host
 description:
-  - Internal to the playbook show_status. It is one task, so that a host that is down is waited for only once.
-  - Its action sets the options. Meanwhile it reads the clock of a node, and the lock, through the API.
+  - Internal to the playbook show_status.
+  - It is one task, so that the run waits only once for a host that is down.
+  - Its action plugin sets the options. Meanwhile, that plugin reads the node's clock and the lock through the API.
 options:
   groups: {description: The host's groups., type: list, elements: str, required: true}
   node: {description: Options of M(egi.secrets.node_state)., type: dict, default: {}}

@@ -7,9 +7,10 @@ from __future__ import annotations
 DOCUMENTATION = r"""
 module: migration
 version_added: 1.0.0
-short_description: Internal. Old name of the operations of the move from an old Vault
+short_description: Internal. Old name of the modules that migrate an old Vault
 description:
-  - Internal to the role C(migration). Use the playbooks C(egi.secrets.migrate.*), which docs/migration.md describes.
+  - Internal to the role C(migration).
+  - Use the playbooks C(egi.secrets.migrate.*), which docs/migration.md describes.
   - Each step runs another operation, and names it in a warning. docs/upgrading.md lists them.
   - Steps for the old service take its nodes in O(members), and its token from the environment variable C(OLD_VAULT_TOKEN).
   - Steps that need the old keys are delegated to the first new node.
@@ -39,11 +40,11 @@ options:
   bundle: {description: The new unseal bundle., type: str}
   wait: {description: Seconds to wait for the shares of other operators., type: float, default: 600}
   names: {description: The checkers' C(settings) and the C(dyndns_ca)., type: dict}
-  uses: {description: The last uses that each node has noted., type: list, elements: dict, default: []}
+  uses: {description: Each node's record of when old logins were last used., type: list, elements: dict, default: []}
   down: {description: Old hosts that are expected to be down., type: list, elements: str, default: []}
-  read_all: {description: "Read each secret for the proof, not only a sample.", type: bool, default: false}
-  shut_out: {description: Close the old access although users need it., type: bool, default: false}
-  until: {description: When the old logins must be closed., type: str}
+  read_all: {description: "Verify the copy by reading every secret, not only a sample.", type: bool, default: false}
+  shut_out: {description: Close the old access even if users still need it., type: bool, default: false}
+  until: {description: The deadline for closing the old access., type: str}
 extends_documentation_fragment: [egi.secrets.operation, egi.secrets.operation.login, egi.secrets.operation.product]
 attributes:
   check_mode:

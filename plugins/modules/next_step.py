@@ -6,7 +6,7 @@ from __future__ import annotations
 
 DOCUMENTATION = r"""
 module: next_step
-short_description: Internal. Say who does what next in the first key ceremony
+short_description: Internal. Print the next step of the first key ceremony, and who must take it
 version_added: 1.2.0
 description:
   - Internal to the role vault_cluster. A release may change it.

@@ -16,7 +16,7 @@ module: old_keys
 version_added: 1.0.0
 short_description: Internal. Send a request to the program that keeps an old Vault's unseal keys
 description:
-  - Internal to the move from an old Vault. Neither the request nor the answer contains a key.
+  - Internal to the migration from an old Vault. Neither the request nor the response contains a key.
 options:
   request: {description: What C(secrets-migration hold) should do., type: dict, required: true}
 attributes:
@@ -33,8 +33,8 @@ EXAMPLES = r"""
 """
 
 RETURN = r"""
-threshold: {description: Number of keys that open the old service., returned: success, type: int}
-given: {description: Number of keys that were given., returned: success, type: int}
+threshold: {description: Number of keys that unseal the old service., returned: success, type: int}
+given: {description: Number of keys that were submitted., returned: success, type: int}
 """
 
 

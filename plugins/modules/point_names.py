@@ -7,10 +7,10 @@ from __future__ import annotations
 DOCUMENTATION = r"""
 module: point_names
 version_added: 1.0.0
-short_description: Internal. Point the generic names at addresses, while there are no checkers
+short_description: Internal. Point the generic names at addresses while no failover checkers run
 description:
-  - Internal to the restore of a cluster and the move from an old Vault.
-  - Sends the updates from the task's host, and waits until all DNS servers have them. Needs no login.
+  - Internal to the restore of a cluster and to the migration from an old Vault.
+  - It sends the updates from the task's host, and waits until all DNS servers have them. It needs no login.
 options:
   names: {description: The checkers' C(settings) and the C(dyndns_ca)., type: dict, required: true}
   host_secrets: {description: The host secret of each generic name., type: dict, default: {}}

@@ -7,9 +7,9 @@ from __future__ import annotations
 DOCUMENTATION = r"""
 module: prove_copy
 version_added: 1.1.0
-short_description: Internal. Prove that the copy has every secret, and wait until all nodes vote
+short_description: Internal. Verify that the migrated copy has every secret, and wait until all nodes are voters
 description:
-  - Internal to the move from an old Vault, which docs/migration.md describes.
+  - Internal to the migration from an old Vault, which docs/migration.md describes.
   - It uses the root token in O(bundle), and no other login.
 options:
   bundle: {description: Content of the new unseal bundle., type: str, required: true}
@@ -24,7 +24,7 @@ extends_documentation_fragment:
 """
 
 EXAMPLES = r"""
-- name: Prove that the copy has every secret, and wait until all nodes vote
+- name: Verify that the migrated copy has every secret, and wait until all nodes are voters
   egi.secrets.prove_copy:
     bundle: "{{ migration_converted.bundle }}"
     snapshot: "{{ migration_snapshot_file }}"

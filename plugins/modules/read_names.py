@@ -9,8 +9,8 @@ module: read_names
 version_added: 1.1.0
 short_description: Internal. Read where the generic names point
 description:
-  - Internal to the move from an old Vault, which docs/migration.md describes.
-  - The controller asks their DNS servers.
+  - Internal to the migration from an old Vault, which docs/migration.md describes.
+  - The controller queries the DNS servers of the generic names.
 options:
   names: {description: The checkers' C(settings)., type: dict, required: true}
 attributes:

@@ -7,12 +7,12 @@ from __future__ import annotations
 DOCUMENTATION = r"""
 module: read_old_access
 version_added: 1.1.0
-short_description: Internal. List the logins of the old Vault that are still open
+short_description: Internal. List the logins of the old Vault that still work
 description:
-  - Internal to the move from an old Vault, which docs/migration.md describes.
+  - Internal to the migration from an old Vault, which docs/migration.md describes.
 options:
-  uses: {description: The last uses of old logins that each node has noted., type: list, elements: dict, default: []}
-  until: {description: The day on which they must be closed., type: str, required: true}
+  uses: {description: Each node's record of when old logins were last used., type: list, elements: dict, default: []}
+  until: {description: The deadline for closing the old access., type: str, required: true}
 attributes:
   check_mode: {support: full}
   diff_mode: {support: none}
@@ -22,7 +22,7 @@ extends_documentation_fragment:
 """
 
 EXAMPLES = r"""
-- name: List the logins of the old Vault that are still open
+- name: List the logins of the old Vault that still work
   egi.secrets.read_old_access:
     uses: "{{ __migration_known_uses }}"
     until: "2027-03-01"
@@ -30,6 +30,6 @@ EXAMPLES = r"""
 """
 
 RETURN = r"""
-notes: {description: What is open and when it was last used., returned: success, type: list, elements: str}
+notes: {description: Which old logins work and when they were last used., returned: success, type: list, elements: str}
 todo: {description: Problems for the status., returned: success, type: list, elements: str}
 """

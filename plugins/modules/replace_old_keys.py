@@ -9,7 +9,7 @@ module: replace_old_keys
 version_added: 1.1.0
 short_description: Internal. Unseal a restored copy with the old keys, and replace them by PGP shares
 description:
-  - Internal to the move from an old Vault, which docs/migration.md describes.
+  - Internal to the migration from an old Vault, which docs/migration.md describes.
   - It also revokes the old root tokens, and prepares the old roles, policies and groups for C(egi.secrets.site).
   - Delegate it to the first new node, which it contacts over SSH.
 options:

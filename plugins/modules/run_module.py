@@ -13,7 +13,7 @@ description:
   - With its default settings, Ansible warns of each task whose arguments are one template. The result is that of the module.
 options:
   module: {description: Its full name. It must not have an action plugin., type: str, required: true}
-  options: {description: Its options. They must have no secrets., type: dict, required: true}
+  options: {description: Its options. They must not contain secrets., type: dict, required: true}
 attributes:
   check_mode: {support: full}
 author: EGI Cloud secret management

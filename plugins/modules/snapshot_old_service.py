@@ -9,7 +9,7 @@ module: snapshot_old_service
 version_added: 1.1.0
 short_description: Internal. Write a snapshot of an old Vault to the controller
 description:
-  - Internal to the move from an old Vault, which docs/migration.md describes.
+  - Internal to the migration from an old Vault, which docs/migration.md describes.
   - The file has no audit devices and no rate limits.
 options:
   snapshot: {description: The old service's snapshot on the controller., type: path, required: true}

@@ -7,10 +7,10 @@ from __future__ import annotations
 DOCUMENTATION = r"""
 module: submit_new_shares
 version_added: 1.1.0
-short_description: Internal. Submit the new shares while another operator runs the rehearsal or the move
+short_description: Internal. Submit the new shares while another operator runs the migration or its rehearsal
 description:
-  - Internal to the move from an old Vault, which docs/migration.md describes.
-  - It ends when that run has forgotten the old keys, and fails after an hour.
+  - Internal to the migration from an old Vault, which docs/migration.md describes.
+  - It ends when that run has discarded the old unseal keys, and fails after an hour.
   - Delegate it to the first new node, which it contacts over SSH.
 options:
   node_bundle: {description: Path at which the other run writes the unseal bundle on that node., type: str, required: true}
@@ -26,7 +26,7 @@ extends_documentation_fragment:
 """
 
 EXAMPLES = r"""
-- name: Submit the new shares while another operator runs the rehearsal or the move
+- name: Submit the new shares while another operator runs the migration or its rehearsal
   egi.secrets.submit_new_shares:
     node_bundle: /etc/openbao/unseal-bundle.json
   delegate_to: "{{ groups['vault'] | first }}"

@@ -7,9 +7,9 @@ from __future__ import annotations
 DOCUMENTATION = r"""
 module: survey_old_service
 version_added: 1.1.0
-short_description: Internal. Describe an old Vault, and what becomes of it
+short_description: Internal. Describe an old Vault, and what the migration will change
 description:
-  - Internal to the move from an old Vault, which docs/migration.md describes.
+  - Internal to the migration from an old Vault, which docs/migration.md describes.
   - With O(from_snapshot), delegate it to the first new node. It then needs no token.
 options:
   target: {description: "The new service: C(version), C(objects), C(subjects), C(issuer) …", type: dict, required: true}
@@ -24,7 +24,7 @@ extends_documentation_fragment:
 """
 
 EXAMPLES = r"""
-- name: Describe an old Vault, and what becomes of it
+- name: Describe an old Vault, and what the migration will change
   egi.secrets.survey_old_service:
     members: "{{ groups['old_vault'] }}"
     ca_file: "{{ migration_old_ca_file }}"
@@ -35,5 +35,5 @@ EXAMPLES = r"""
 
 RETURN = r"""
 report: {description: The survey., returned: success, type: str}
-blockers: {description: What stops the move., returned: success, type: list, elements: str}
+blockers: {description: Problems that block the migration., returned: success, type: list, elements: str}
 """

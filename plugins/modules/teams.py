@@ -7,10 +7,11 @@ from __future__ import annotations
 DOCUMENTATION = r"""
 module: teams
 version_added: 1.0.0
-short_description: Internal. Validate the teams, create their keys, and find ways around an approval
+short_description: Internal. Validate the teams, create their keys, and find policies that bypass an approval
 description:
-  - Internal to the role C(team_secrets). M(egi.secrets.configure) writes the teams' mounts, logins and policies first.
-  - Creates the declared keys, except in check mode. Ends the tokens of people who are in no team any more.
+  - Internal to the role C(team_secrets).
+  - M(egi.secrets.configure) first writes the teams' mounts, auth methods and policies.
+  - It creates the declared keys, except in check mode. It revokes the tokens of people who have left all teams.
 options:
   teams: {description: The variable C(team_secrets_teams)., type: raw, required: true}
   version: {description: The variable C(vault_version). Empty for the default., type: str, default: ""}
@@ -38,5 +39,5 @@ RETURN = r"""
 open_folders: {description: API paths of the folders that need no approval., returned: success, type: list, elements: str}
 rights: {description: "The policies of each member, by subject.", returned: success, type: dict}
 messages: {description: What was changed., returned: unless O(validate_only), type: list, elements: str}
-bypasses: {description: Policies that go around an approval., returned: unless O(validate_only), type: list, elements: str}
+bypasses: {description: Policies that bypass an approval., returned: unless O(validate_only), type: list, elements: str}
 """

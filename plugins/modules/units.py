@@ -15,8 +15,8 @@ short_description: Internal. Start the units of a role, and restart those whose 
 version_added: 1.2.0
 description:
   - Internal to the roles of this collection. A release may change it.
-  - Reloads systemd, and enables and starts the units in their order. From then on the status checks them, and the service of
-    each timer.
+  - It reloads systemd, and enables and starts the units in the given order. The status then checks these units, and the
+    service of each timer.
   - It refuses the unit of a server, which a restart would seal.
 options:
   units:
@@ -29,7 +29,7 @@ options:
       state:
         description:
           - V(reloaded) also reloads a running service. That happens in each run, and is not reported as a change.
-          - V(current) is for a service of the site. It is only restarted, and only if it runs.
+          - V(current) is for a service that the site manages. It is never started, but a running one can be restarted.
           - V(stopped) also disables it, and the status no longer checks it.
         type: str
         default: started

@@ -9,7 +9,7 @@ module: unseal_copy
 version_added: 1.1.0
 short_description: Internal. Submit the new shares, and wait until all nodes of the copy are unsealed
 description:
-  - Internal to the move from an old Vault, which docs/migration.md describes.
+  - Internal to the migration from an old Vault, which docs/migration.md describes.
   - The other operators run M(egi.secrets.submit_new_shares) meanwhile.
 options:
   bundle: {description: Content of the new unseal bundle., type: str, required: true}
@@ -17,7 +17,7 @@ options:
 attributes:
   check_mode:
     support: partial
-    details: Asks no node, and always reports a change.
+    details: Contacts no node, and always reports a change.
   diff_mode: {support: none}
 extends_documentation_fragment:
   - egi.secrets.operation

@@ -19,12 +19,12 @@ short_description: Internal. Run each job of a host once, and fail if a unit doe
 version_added: 1.2.0
 description:
   - Internal to the playbook deploy.verify. A release may change it.
-  - The jobs are the services of the timers that M(egi.secrets.units) has started. One that fails is tried a second time.
-    The rule for all units is that of the status.
+  - The jobs are the services of the timers that M(egi.secrets.units) has started. A job that fails is retried once.
+    All units are then checked in the same way as in the status.
 options:
-  host: {description: Its name in messages., type: str, required: true}
-  socket: {description: "Of the server, on a node. Nothing is done unless it serves.", type: str, default: ""}
-  unless_worked: {description: Jobs that are not run if their last run has worked., type: list, elements: str, default: []}
+  host: {description: The host's name in messages., type: str, required: true}
+  socket: {description: The server's socket on a node. Jobs run only if the server is available., type: str, default: ""}
+  unless_worked: {description: Jobs that are skipped if their last run succeeded., type: list, elements: str, default: []}
   last: {description: Jobs that are run after the others., type: list, elements: str, default: []}
 attributes:
   check_mode: {support: none, details: The task is skipped.}
@@ -38,7 +38,7 @@ EXAMPLES = r"""
 """
 
 RETURN = r"""
-verified: {description: False on a node that does not serve., returned: success, type: bool}
+verified: {description: False on a node whose server is not available., returned: success, type: bool}
 """
 
 ARGUMENTS: dict[str, dict[str, object]] = {

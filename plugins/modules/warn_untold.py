@@ -6,11 +6,11 @@ from __future__ import annotations
 
 DOCUMENTATION = r"""
 module: warn_untold
-short_description: Internal. Warn if the inventory names nobody who is told of a problem
+short_description: Internal. Warn if the inventory configures no notifications of problems
 version_added: 1.2.0
 description:
   - Internal to the playbook deploy.verify. A release may change it.
-  - Prints the same warnings as the status. It never fails.
+  - It prints the same warnings as the status. It never fails.
 notes: [Runs on the controller and needs no cluster.]
 attributes:
   check_mode: {support: full}
@@ -18,7 +18,7 @@ author: EGI Cloud secret management
 """
 
 EXAMPLES = r"""
-- name: Warn if nobody would be told of a problem
+- name: Warn if no notifications are configured
   egi.secrets.warn_untold:
   run_once: true
 """

@@ -2,6 +2,6 @@
 - name: Find out whether auto-unseal is installed
   ansible.builtin.import_tasks: look.yml
 
-- name: Tell tang who the members are
+- name: Update the member list of tang
   ansible.builtin.include_tasks: write-members.yml
   when: auto_unseal_installed.stat.exists

@@ -22,7 +22,7 @@
       - { path: "{{ __auto_unseal_fence_dir }}", state: directory }
       - { path: "{{ __auto_unseal_fence_dir }}/auto-unseal.conf", content: "{{ lookup('ansible.builtin.template', 'fence.conf.j2') }}" }
 
-- name: Tell tang who the members are
+- name: Update the member list of tang
   ansible.builtin.import_tasks: write-members.yml
   when: not (ansible_check_mode and __host_program_changed)  # no directory yet
 

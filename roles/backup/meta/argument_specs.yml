@@ -18,7 +18,7 @@ argument_specs:
       backup_playbook:
         type: str
         required: true
-        description: The playbook that the next operator is told to run if more shares are needed.
+        description: The playbook that the next operator must run if more shares are needed.
       backup_record:
         type: str
         default: ""

@@ -27,7 +27,7 @@
   changed_when: (__backup_keys.stdout | from_json).created
   check_mode: false
 
-- name: Tell the other hosts how to reach this one
+- name: Set the connection details of this host for the other hosts
   ansible.builtin.set_fact:
     backup_host:
       receiver:

@@ -1,5 +1,5 @@
 # For the playbooks of deploy/. They would start an empty service under the production names, or give checkers to a copy.
-- name: Read the state of the move
+- name: Read the state of the migration
   ansible.builtin.import_tasks: read-state.yml
 
 - name: Check that the service has moved

@@ -33,7 +33,7 @@
   when: not migration_record.keep_data
 
 # Without this file, no playbook deletes the data that is left.
-- name: Remove the state of the move
+- name: Remove the state of the migration
   ansible.builtin.file:
     path: "{{ __migration_dir }}"
     state: absent

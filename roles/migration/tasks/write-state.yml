@@ -1,10 +1,10 @@
 # migration_next: the new state, with `names`, their old addresses, and `moved`, a time.
-- name: Record the state of the move
+- name: Record the state of the migration
   egi.secrets.host_files:
     files:
       - {path: "{{ __migration_dir }}", state: directory, mode: "0700"}
       - {path: "{{ __migration_dir }}/state.json", content: "{{ __migration_new_record | to_json }}", mode: "0600"}
 
-- name: Set the state of the move
+- name: Set the state of the migration
   ansible.builtin.set_fact:
     migration_record: "{{ __migration_new_record }}"
