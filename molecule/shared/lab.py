@@ -12,7 +12,7 @@ import ssl
 import subprocess
 import sys
 import time
-from collections.abc import Callable, Iterator, Mapping, Sequence
+from collections.abc import Callable, Collection, Iterator, Mapping, Sequence
 from contextlib import contextmanager, suppress
 from dataclasses import dataclass, field
 from functools import cached_property
@@ -346,12 +346,12 @@ class Lab:
         except ValueError:
             return Answer(answer.status, {"text": text.decode(errors="replace")})
 
-    def active(self) -> str:
-        """Wait until one node is active, and return it."""
+    def active(self, members: Collection[str] = ()) -> str:
+        """Wait until one node is active, and return it. The default of `members` is `nodes`."""
         found: list[str] = []
 
         def one_is_active() -> bool:
-            found[:] = [node for node in self.nodes if self.api(node, "GET", "sys/health").status == 200]
+            found[:] = [node for node in members or self.nodes if self.api(node, "GET", "sys/health").status == 200]
             return len(found) == 1
 
         wait_for(one_is_active, 20, "one active node")

@@ -17,8 +17,9 @@ from shared import backups, cloud_init
 from shared.checkin import Checkin
 from shared.cloud import JUMP_HOST, PRIVATE, CloudLab
 from shared.controller import Controller
+from shared.elections import make_active
 from shared.heartbeats import Receiver
-from shared.lab import Lab, happens_within, wait_for
+from shared.lab import Lab, wait_for
 from shared.new_operators import ALIAS, NAME, VO, assert_all_is_well, controller_with_inventory, stand_up
 from shared.user_vm import Account
 
@@ -82,14 +83,8 @@ def test_the_status_waits_for_a_slow_jump_host(controller: Controller) -> None:
 
 
 def test_backups_arrive_everywhere_while_the_node_behind_nat_is_active(lab: Lab, controller: Controller, jwt: str) -> None:
-    def is_active() -> bool:
-        if (active := lab.active()) != BEHIND_NAT:
-            login = lab.api(active, "POST", "auth/jwt/login", {"jwt": jwt, "role": "operator"})
-            lab.api(active, "PUT", "sys/step-down", token=login.body.get("auth", {}).get("client_token", ""))
-            happens_within(lambda: lab.api(active, "GET", "sys/health").status != 200, 10)
-        return active == BEHIND_NAT
-
-    wait_for(is_active, 600, f"{BEHIND_NAT} to be elected")
+    make_active(lab, jwt, ["vault-infn", BEHIND_NAT])  # so that vault-infn is not paused, and keeps the generic name
+    make_active(lab, jwt, [BEHIND_NAT])
 
     for sender in lab.nodes:
         backups.take(lab, sender)

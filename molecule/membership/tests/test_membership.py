@@ -13,7 +13,8 @@ import pytest
 import yaml
 
 from shared.checkin import Checkin
-from shared.lab import NODES, PROJECT, Lab, Run, happens_within, wait_for
+from shared.elections import make_active
+from shared.lab import NODES, PROJECT, Lab, Run, wait_for
 from shared.load import Load
 from shared.upgrades import checksums, server_pids
 
@@ -95,14 +96,7 @@ class Sites:
 
     def leader(self) -> str:
         """Return the active node."""
-        found: list[str] = []
-
-        def one_is_active() -> bool:
-            found[:] = [node for node in (*THREE, *SPARE) if self.lab.api(node, "GET", "sys/health").status == 200]
-            return len(found) == 1
-
-        wait_for(one_is_active, 30, "one active node")
-        return found[0]
+        return self.lab.active((*THREE, *SPARE))
 
     def assert_members(self, jwt: str, *names: str) -> None:
         """Assert that exactly these are voters, and that their cluster ports admit only each other."""
@@ -374,7 +368,7 @@ def test_two_sites_join_and_leave_again(lab: Lab, sites: Sites, jwt: str) -> Non
         hold(sites, jwt, "lip")  # as drain_site.yml does before a site leaves
         book(sites, jwt, "lip", "infn")
         sites.name(*THREE)
-        make_active(lab, sites, jwt, SPARE)
+        make_active(lab, jwt, SPARE, (*THREE, *SPARE))
         # One of them cannot be reached. It is removed nevertheless, and stopped by the next run.
         gone = next(name for name in SPARE if name != sites.leader())
         lab.podman("pause", f"{lab.resource}-{gone}")
@@ -383,7 +377,7 @@ def test_two_sites_join_and_leave_again(lab: Lab, sites: Sites, jwt: str) -> Non
         assert held(sites, jwt) == [], "the hold of a removed site is released"
         assert booked(sites, jwt) == ["infn"], "the booking of a removed site is cancelled"
         sites.assert_members(jwt, *THREE)
-    load.assert_sound(longest_down=180)  # `make_active` pauses nodes, up to five times
+    load.assert_sound(longest_down=180)  # `make_active` pauses nodes
     lab.podman("unpause", f"{lab.resource}-{gone}")
     sites.replaced(jwt, "-e", "remove=vault-cesnet,vault-lip", "-e", "wipe=true")
     for name in SPARE:
@@ -446,21 +440,3 @@ def held(sites: Sites, jwt: str) -> list[str]:
         key: sites.lab.api(sites.leader(), "GET", f"operations/data/holds/{key}", token=sites.token(jwt)) for key in keys
     }
     return [key for key, answer in read.items() if answer.status == 200]
-
-
-def make_active(lab: Lab, sites: Sites, jwt: str, wanted: tuple[str, ...]) -> None:
-    """Make one of these nodes active. The others are paused, because any node may win an election."""
-    leader = sites.leader()
-    if leader in wanted:
-        return
-    token = sites.token(jwt)
-    paused = [f"{lab.resource}-{name}" for name in THREE if name not in (leader, *wanted)]
-    lab.podman("pause", *paused)
-    try:
-        for _ in range(5):  # the same node may win again
-            lab.api(leader, "POST", "sys/step-down", {}, token=token)
-            if happens_within(lambda: any(lab.api(name, "GET", "sys/health").status == 200 for name in wanted), 10):
-                break
-    finally:
-        lab.podman("unpause", *paused)
-    assert sites.leader() in wanted
