@@ -1,7 +1,7 @@
 """Chooses the active node of a lab.
 
-A step-down alone cannot do that. Raft hands the leadership to the first of the voters with the longest log, so repeated
-step-downs can alternate between the first two voters for ever.
+A step-down alone cannot do that. Raft elects the voter with the longest log, which is usually the nearest standby, so the
+leadership can alternate between two sites without ever reaching the third.
 """
 
 from __future__ import annotations

@@ -60,11 +60,14 @@ class ActionModule(Operation):
 
 def _move_leadership(options: dict[str, Any], product: Product, apis: list[Api]) -> str:
     """Make one of the safe nodes active, and return a message. If that fails, say which node to restart."""
-    leader = leadership.move_to(options, apis, options["safe_nodes"])
+    *earlier, leader = leadership.move_to(options, apis, options["safe_nodes"])
     if leader in options["safe_nodes"]:
         return f"{leader} was made active for the rekey, because it was started with the cluster's data."
-    with session.as_operator(options, next(api for api in apis if api.node.name == leader)) as server:
-        node = leadership.successor(server)
+    if earlier:
+        node = earlier[-1]  # the leadership alternates between this node and the active one
+    else:
+        with session.as_operator(options, next(api for api in apis if api.node.name == leader)) as server:
+            node = leadership.successor(server)
     raise CeremonyError(
         "A rekey needs an active node that has initialised the cluster or was started with its data. Another one may not "
         "store the new threshold. No such node could be made active, and no share was sent. Check the members with "

@@ -15,6 +15,12 @@
   old: "if safe_nodes is None or name in safe_nodes:"
   new: "if True:"
   test: tests/integration/keys/test_stored_numbers.py::test_the_rekey_runs_on_a_node_that_was_started_with_data
+- fault: The step-downs of a rekey follow each other so quickly that no node can become active
+  promise: docs/runbooks/rekey.md, "Which node does the rekey"
+  file: plugins/module_utils/cluster/leadership.py
+  old: "if attempt:"
+  new: "if False:"
+  test: tests/integration/keys/test_rekey_leader.py::test_if_raft_never_elects_the_safe_node_the_rekey_names_one_that_it_elects
 - fault: A server that was started without data counts as safe for a rekey
   promise: docs/runbooks/rekey.md, "Which node does the rekey"
   file: roles/vault_cluster/templates/started-with-data.conf.j2

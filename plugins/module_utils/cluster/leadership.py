@@ -17,6 +17,7 @@ from ..raft import ELECTION
 from ..waiting import Wait
 
 ATTEMPTS = 5  # a node that has stepped down may win the next election
+_STEPPED_DOWN = 10.0  # seconds for which a node cannot become active after a step-down; the API does not show their end
 _PAUSE = 0.1
 
 
@@ -62,8 +63,11 @@ def step_down(server: Server, apis: list[Api], name: str) -> StepDown:
     )
 
 
-def move_to(options: Mapping[str, Any], apis: list[Api], names: Collection[str]) -> str:
-    """Make active nodes step down until one of some nodes is active. Raft chooses the successor, so this can fail.
+def move_to(options: Mapping[str, Any], apis: list[Api], names: Collection[str]) -> list[str]:
+    """Make active nodes step down until one of some nodes is active.
+
+    This can fail, because Raft chooses the voter with the longest log. The server writes just before it steps down, so that
+    is usually the nearest standby, and the leadership can alternate between two sites without ever reaching the third.
 
     Args:
         options: the operation's options, with an operator's login.
@@ -71,23 +75,25 @@ def move_to(options: Mapping[str, Any], apis: list[Api], names: Collection[str])
         names: Raft node ids of the nodes that may be active.
 
     Returns:
-        The name of the active node afterwards.
+        The names of the active nodes in their order. The last one is active now.
 
     Raises:
         LeadershipError: a node did not step down.
     """
-    leader = _wait_for_active_node(apis)
+    leaders = [_wait_for_active_node(apis)]
     ready = any(state.name in names and state.role == "standby" for state in observe_nodes(apis))
-    for _ in range(ATTEMPTS if ready else 0):
-        if leader in names:
+    for attempt in range(ATTEMPTS if ready else 0):
+        if leaders[-1] in names:
             break
-        with session.as_operator(options, next(api for api in apis if api.node.name == leader)) as server:
-            leader = step_down(server, apis, leader).leader
-    return leader
+        if attempt:
+            time.sleep(_STEPPED_DOWN)  # if Raft elected the previous node earlier, no node would be active until then
+        with session.as_operator(options, next(api for api in apis if api.node.name == leaders[-1])) as server:
+            leaders.append(step_down(server, apis, leaders[-1]).leader)
+    return leaders
 
 
 def successor(server: Server) -> str:
-    """Return the voter that most likely follows the active node: Raft takes the first of those that have caught up."""
+    """Guess which voter follows the active node. If all have caught up, Raft takes the first one."""
     peers = (server.read("sys/storage/raft/configuration") or {})["config"]["servers"]
     return next((str(peer["node_id"]) for peer in peers if peer["voter"] and not peer["leader"]), server.node.name)
 

@@ -1,0 +1,39 @@
+"""The rekey needs a certain active node, but Raft chooses the successor of a node that steps down."""
+
+from __future__ import annotations
+
+import re
+import time
+from itertools import pairwise
+
+import pytest
+
+from ansible_collections.egi.secrets.plugins.module_utils.cluster import leadership
+from tests.integration.keys.test_rekey import running  # noqa: F401 - a fixture
+
+pytestmark = pytest.mark.long
+
+
+def test_if_raft_never_elects_the_safe_node_the_rekey_names_one_that_it_elects(running, monkeypatch):  # noqa: F811
+    """n1 stands for a distant site: it is a standby and the first voter, but its log is behind at each step-down."""
+    if running.leader() == "n1":
+        running.step_down()
+    request, requested = leadership._request_step_down, []
+
+    def without_n1(server):
+        running.cluster["n1"].kill()
+        requested.append((server.node.name, time.monotonic()))
+        request(server)
+
+    monkeypatch.setattr(leadership, "_request_step_down", without_n1)
+
+    refused = running.step("begin", threshold=3, safe_nodes=["n1"]).refused()
+
+    running.cluster["n1"].restart()
+    running.ceremony.unseal("alice", "bob").succeeded()
+    named = re.search(r"`systemctl restart openbao.service` on (\w+)", refused)[1]
+    assert {named, running.leader()} == {"n2", "n3"}
+    # After a shorter pause, the leadership returns to a node that cannot become active yet, and users must wait for it.
+    assert min(later - first for (one, first), (other, later) in pairwise(requested) if one != other) >= 10
+    begun = running.step("begin", threshold=3, safe_nodes=["n1", named]).succeeded()
+    assert f"{named} was made active" in begun["messages"][0]
