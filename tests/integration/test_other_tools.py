@@ -146,7 +146,8 @@ def test_the_agent_keeps_a_private_file_up_to_date(server, tmp_path):
     for name, text in zip(("agent.hcl", "role-id", "secret-id"), (settings, *credentials(server)), strict=True):
         (tmp_path / name).write_text(text)
     root, file = server.client(server.root), tmp_path / "db-password"
-    root.write(f"{FOLDER}/ci/agent", {"password": "old", "ttl": "1s"})
+    # With 1s, two reads can fall into the same second, and the agent then ignores the result of the second one.
+    root.write(f"{FOLDER}/ci/agent", {"password": "old", "ttl": "2s"})
     environment = {"HOME": str(tmp_path), "VAULT_CACERT": str(server.cluster.ca_file)}
 
     with subprocess.Popen([server_binary(), "agent", "-config=agent.hcl"], cwd=tmp_path, env=environment) as agent:
