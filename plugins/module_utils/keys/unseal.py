@@ -48,8 +48,9 @@ _SUBMIT_TIMEOUT = 15.0
 _BLOCKED_AFTER = 30.0
 # Attempts to get a nonce with the right last bit. Each has an even chance.
 _NONCE_ATTEMPTS = 40
-# The answer to a last share while the node is joining with the shares of an earlier run. It looks like any sealed node then.
-_JOINING = "raft is already initialized"
+# Responses to a last share while the node is joining with the shares of an earlier run. It looks like any sealed node then.
+# The second one means that the node has joined, but the cluster's encrypted root key has not arrived yet.
+_JOINING = ("raft is already initialized", "invalid key size 0")
 
 
 @dataclass(frozen=True)
@@ -282,10 +283,14 @@ def is_wrong_key(error: RefusedError) -> bool:
     together, for example two with one index), "invalid key: ..." (a share of the wrong length).
     """
     reasons = " ".join(error.reasons)
-    return any(
+    return not _is_joining(error) and any(
         message in reasons
         for message in ("message authentication failed", "invalid key", "failed to compute", "decrypting challenge")
     )
+
+
+def _is_joining(error: RefusedError) -> bool:
+    return any(message in reason for message in _JOINING for reason in error.reasons)
 
 
 def run(
@@ -563,7 +568,7 @@ class _Run:
             self._wait_until_unsealed(api)
             return False
         except RefusedError as error:
-            if _JOINING not in " ".join(error.reasons):
+            if not _is_joining(error):
                 raise
             self._wait_until_unsealed(api)
             return False

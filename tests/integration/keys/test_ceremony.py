@@ -20,7 +20,7 @@ from tests.integration.ceremony import Ceremony
 from tests.integration.configured import OPERATOR, Provider, declared
 from tests.integration.interrupt import interrupted
 from tests.integration.plugins import REPOSITORY, Result, run_plugin, start_plugin
-from tests.integration.servers import Authority, Cluster, Server
+from tests.integration.servers import LOOPBACK, Authority, Cluster, Server, free_ports
 from tests.pgp_homes import PgpHome
 
 pytestmark = pytest.mark.long
@@ -146,6 +146,20 @@ def test_unseal_of_a_new_cluster_is_repeated_after_each_interruption(
         finally:
             cluster.stop()
     assert changes > 5  # two shares for each node, and the join
+
+
+def test_a_node_that_has_joined_and_waits_for_its_data_does_not_blame_the_bundle(ceremony: Ceremony) -> None:
+    """n2 listens on another cluster port than it advertises, so the data never arrives, as behind a firewall."""
+    n2 = ceremony.cluster["n2"]
+    file, setting = n2.directory / "server.hcl", f'cluster_address = "{LOOPBACK}:'
+    file.write_text(file.read_text().replace(f"{setting}{n2.cluster_port}", f"{setting}{free_ports(1)[0]}"))
+    n2.restart()
+    ceremony.init().succeeded()
+
+    for _ in range(2):  # the second run sends its shares to a node that has joined
+        refused = ceremony.unseal("alice", "bob", unseal_timeout=3.0).refused()
+        assert "n2 has all its shares, but is still sealed" in refused
+        assert "another cluster" not in refused
 
 
 def test_unseal_of_a_member_is_repeated_after_each_interruption(ceremony: Ceremony) -> None:
