@@ -28,6 +28,8 @@ export ANSIBLE_CONFIG := $(CURDIR)/ansible.cfg
 export PYTHONUNBUFFERED := 1
 # Without bytecode, each test process compiles the tests and the plugins of pytest again.
 unexport PYTHONDONTWRITEBYTECODE
+# Some tests install packages with uv, which by default does not trust the system's CAs, such as that of a site's proxy.
+export UV_SYSTEM_CERTS ?= 1
 PLAY := ansible-playbook
 
 TOOL_PACKAGES := gnupg openssh-client python3-venv scdaemon
