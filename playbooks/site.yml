@@ -1,9 +1,12 @@
 # Installs the whole service, and corrects what differs from the inventory. Safe to run at any time: if nothing differs, it changes
 # nothing. It can restart the DNS and DynDNS servers, and an OpenBao that is stuck in joining. It does not restart a member of the
 # cluster, which would be sealed: egi.secrets.operate.upgrade_cluster does.
+#
+# Host down       Continues on the other hosts, and names the hosts that it has not reached. A first installation is refused.
 ---
 - name: Validate the inventory and the hosts
   ansible.builtin.import_playbook: deploy/check.yml
+  vars: {__site_deploys: true}
 
 # With __site_checked, the playbooks and their roles do not repeat the checks of check.yml.
 - name: Deploy the DNS servers
@@ -55,3 +58,13 @@
       ansible.builtin.import_role:
         name: vault_cluster
         tasks_from: next-step
+
+- name: End the deployment
+  hosts: "{{ lookup('egi.secrets.hosts', 'vault', 'backup', 'dns', 'dyndns', 'user_dns', 'monitoring', 'team_hosts') }}"
+  strategy: linear
+  gather_facts: false
+  tasks:
+    - name: Report the hosts that have missed this run
+      ansible.builtin.import_role:
+        name: reachability
+        tasks_from: report

@@ -2,7 +2,9 @@
 # Guide: docs/backup.md
 #
 # The nodes take encrypted backups in turn, and the other hosts store and verify them. Hosts in the group `backup` take no backups
-# themselves. All hosts must be reachable. If a node has no credentials yet, you need an operator's access token in OIDC_ACCESS_TOKEN.
+# themselves. If a node has no credentials yet, you need an operator's access token in OIDC_ACCESS_TOKEN.
+#
+# Host down       Continues on the other hosts, and names the hosts that it has not reached.
 ---
 - name: Deploy the backups
   hosts: "{{ lookup('egi.secrets.hosts', 'vault', 'backup') }}"
@@ -16,6 +18,10 @@
       egi.secrets.check_input:
       run_once: true
       when: not __site_checked | default(false)  # site.yml begins with all checks
+
+    - name: Continue without hosts that are down
+      ansible.builtin.import_role:
+        name: reachability
 
     - name: Hold the lock while the service is changed
       block:
@@ -33,3 +39,9 @@
           ansible.builtin.import_role:
             name: vault_cluster
             tasks_from: unlock
+
+    - name: Report the hosts that have missed this run
+      ansible.builtin.import_role:
+        name: reachability
+        tasks_from: report
+      when: not __site_checked | default(false)  # site.yml ends with it

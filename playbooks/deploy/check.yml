@@ -3,6 +3,8 @@
 #
 # The later steps do not repeat these checks, so each check must run here on all hosts of its role. An error on one host stops the run
 # for all hosts (max_fail_percentage), but an unreachable host does not.
+#
+# Host down       Continues on the other hosts, and names the hosts that it has not reached. A first installation is refused.
 ---
 - name: Check the controller
   hosts: localhost
@@ -14,7 +16,7 @@
       egi.secrets.requirements:
 
 # All groups of site.yml, so that it also runs with --limit.
-- name: Check the input
+- name: Check the input, and find the hosts that are down
   hosts: "{{ lookup('egi.secrets.hosts', 'vault', 'backup', 'dns', 'dyndns', 'user_dns', 'monitoring', 'team_hosts') }}"
   strategy: linear
   gather_facts: false
@@ -23,6 +25,19 @@
       egi.secrets.check_input:
         options: { new_backup: bool }
       run_once: true
+
+    # The checks below need no connection to the hosts of teams.
+    - name: Continue without hosts that are down
+      ansible.builtin.import_role:
+        name: reachability
+      when: >-
+        __site_deploys | default(false) or group_names | intersect(['vault', 'backup', 'dns', 'dyndns', 'user_dns', 'monitoring']) != []
+
+    - name: Refuse a first installation while a member is down
+      ansible.builtin.include_role:
+        name: vault_cluster
+        tasks_from: require-cluster
+      when: __reachability_down | intersect(groups['vault']) | length > 0
 
 - name: Check the nodes and the settings of the service
   hosts: vault
@@ -145,3 +160,16 @@
       ansible.builtin.import_role:
         name: team_host
         tasks_from: preflight
+
+- name: End the checks
+  hosts: "{{ lookup('egi.secrets.hosts', 'vault', 'backup', 'dns', 'dyndns', 'user_dns', 'monitoring', 'team_hosts') }}"
+  strategy: linear
+  gather_facts: false
+  tasks:
+    - name: Report the hosts that have missed this run
+      ansible.builtin.import_role:
+        name: reachability
+        tasks_from: report
+      vars:
+        __reachability_then: Run this playbook again to check a host when it is back.
+      when: not __site_deploys | default(false)  # site.yml ends with it

@@ -1,5 +1,7 @@
 # Installs the command-line client `fedcloud` on users' VMs. The controller downloads each release from PyPI once.
 # Guide: docs/runbooks/install-client.md
+#
+# Host down       Continues on the other hosts, and names the hosts that it has not reached.
 ---
 - name: Deploy EGI's client on users' VMs
   hosts: "{{ lookup('egi.secrets.hosts', 'clients', expected=true) }}"
@@ -11,5 +13,17 @@
       egi.secrets.check_input:
       run_once: true
 
+    - name: Continue without hosts that are down
+      ansible.builtin.import_role:
+        name: reachability
+
   roles:
     - role: fedcloud_client
+
+  post_tasks:
+    - name: Report the hosts that have missed this run
+      ansible.builtin.import_role:
+        name: reachability
+        tasks_from: report
+      vars:
+        __reachability_then: When a VM is back, run this playbook again.

@@ -1,5 +1,7 @@
 # Configures auth methods, policies, VOs and rate limits, and revokes the first root token when operators can log in.
 # Guide: docs/runbooks/stand-up.md
+#
+# Host down       Continues on the other hosts, and names the hosts that it has not reached.
 ---
 - name: Configure the service
   hosts: "{{ lookup('egi.secrets.hosts', 'vault') }}"
@@ -14,6 +16,10 @@
         options: { new_backup: bool }
       run_once: true
       when: not __site_checked | default(false)  # site.yml begins with all checks
+
+    - name: Continue without hosts that are down
+      ansible.builtin.import_role:
+        name: reachability
 
     - name: Refuse hosts that wait for the data of an old Vault
       ansible.builtin.include_role:
@@ -53,3 +59,9 @@
       when:
         - not ansible_check_mode
         - new_backup | default(vault_config_outcome.revokes | default(false)) | egi.secrets.boolean
+
+    - name: Report the hosts that have missed this run
+      ansible.builtin.import_role:
+        name: reachability
+        tasks_from: report
+      when: not __site_checked | default(false)  # site.yml ends with it

@@ -2,6 +2,8 @@
 # Guide: docs/dns.md
 #
 # You do not need this playbook if the names are registered at EGI's Dynamic DNS.
+#
+# Host down       Continues on the other hosts, and names the hosts that it has not reached.
 ---
 - name: Deploy the DynDNS server
   hosts: "{{ lookup('egi.secrets.hosts', 'dyndns', expected=true) }}"
@@ -16,3 +18,10 @@
 
   roles:
     - role: dyndns_server
+
+  post_tasks:
+    - name: Report the hosts that have missed this run
+      ansible.builtin.import_role:
+        name: reachability
+        tasks_from: report
+      when: not __site_checked | default(false)  # site.yml ends with it

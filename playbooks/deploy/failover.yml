@@ -3,6 +3,8 @@
 #
 # If a checker has no credentials yet, you need an operator's access token in OIDC_ACCESS_TOKEN. If endpoint_failover_dyndns_url is
 # not set, the playbook installs nothing, and removes any installed checkers.
+#
+# Host down       Continues on the other hosts, and names the hosts that it has not reached.
 ---
 - name: Deploy the failover checkers
   hosts: "{{ lookup('egi.secrets.hosts', 'vault') }}"
@@ -16,6 +18,10 @@
       egi.secrets.check_input:
       run_once: true
       when: not __site_checked | default(false)  # site.yml begins with all checks
+
+    - name: Continue without hosts that are down
+      ansible.builtin.import_role:
+        name: reachability
 
     - name: Refuse hosts that wait for the data of an old Vault
       ansible.builtin.include_role:
@@ -39,3 +45,9 @@
           ansible.builtin.import_role:
             name: vault_cluster
             tasks_from: unlock
+
+    - name: Report the hosts that have missed this run
+      ansible.builtin.import_role:
+        name: reachability
+        tasks_from: report
+      when: not __site_checked | default(false)  # site.yml ends with it

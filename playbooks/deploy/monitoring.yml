@@ -4,18 +4,29 @@
 # Nodes and backup hosts publish metrics, and the hosts in the group `monitoring` get Prometheus. To use your own Prometheus instead,
 # put its addresses into monitoring_clients. If monitoring_heartbeat_urls is set, the nodes send heartbeats. If monitoring_audit_host
 # is set, they send the audit log to that host (see docs/audit.md).
+#
+# Host down       Continues on the other hosts, and names the hosts that it has not reached.
 ---
-- name: Publish the nodes' metrics
-  hosts: "{{ lookup('egi.secrets.hosts', 'vault', 'backup', 'user_dns') }}"
+- name: Check the input, and find the hosts that are down
+  hosts: "{{ lookup('egi.secrets.hosts', 'vault', 'backup', 'user_dns', 'monitoring') }}"
   strategy: linear
   gather_facts: false
-  become: true
   tasks:
     - name: Check the options and the variables
       egi.secrets.check_input:
       run_once: true
       when: not __site_checked | default(false)  # site.yml begins with all checks
 
+    - name: Continue without hosts that are down
+      ansible.builtin.import_role:
+        name: reachability
+
+- name: Publish the nodes' metrics
+  hosts: "{{ lookup('egi.secrets.hosts', 'vault', 'backup', 'user_dns') }}"
+  strategy: linear
+  gather_facts: false
+  become: true
+  tasks:
     - name: Validate the host and the settings
       ansible.builtin.include_role:
         name: monitoring
@@ -53,3 +64,14 @@
   become: true
   roles:
     - role: monitoring_server
+
+- name: End the deployment of the monitoring
+  hosts: "{{ lookup('egi.secrets.hosts', 'vault', 'backup', 'user_dns', 'monitoring') }}"
+  strategy: linear
+  gather_facts: false
+  tasks:
+    - name: Report the hosts that have missed this run
+      ansible.builtin.import_role:
+        name: reachability
+        tasks_from: report
+      when: not __site_checked | default(false)  # site.yml ends with it

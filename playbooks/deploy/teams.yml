@@ -2,6 +2,8 @@
 # Guide: docs/teams.md
 #
 # Run egi.secrets.deploy.config first, because it creates the teams' mounts, roles and policies.
+#
+# Host down       Continues on the other hosts, and names the hosts that it has not reached.
 ---
 - name: Install the watch of the teams' secrets
   hosts: "{{ 'vault' if groups['team_hosts'] | default([]) else lookup('egi.secrets.hosts', 'vault') }}"  # a team needs no members
@@ -13,6 +15,10 @@
       egi.secrets.check_input:
       run_once: true
       when: not __site_checked | default(false)  # site.yml begins with all checks
+
+    - name: Continue without hosts that are down
+      ansible.builtin.import_role:
+        name: reachability
 
     - name: Install the watch
       ansible.builtin.include_role:
@@ -38,3 +44,14 @@
   become: true
   roles:
     - role: team_host
+
+- name: End the deployment for teams
+  hosts: "{{ 'vault:team_hosts' if groups['team_hosts'] | default([]) else 'vault' }}"
+  strategy: linear
+  gather_facts: false
+  tasks:
+    - name: Report the hosts that have missed this run
+      ansible.builtin.import_role:
+        name: reachability
+        tasks_from: report
+      when: not __site_checked | default(false)  # site.yml ends with it

@@ -3,6 +3,8 @@
 #
 # If OIDC_ACCESS_TOKEN contains an operator's access token, the playbook also copies the list of blocked users from the cluster to
 # that host.
+#
+# Host down       Continues on the other hosts, and names the hosts that it has not reached.
 ---
 - name: Deploy the Dynamic DNS for users
   hosts: "{{ lookup('egi.secrets.hosts', 'user_dns', expected=true) }}"
@@ -17,3 +19,10 @@
 
   roles:
     - role: user_dns
+
+  post_tasks:
+    - name: Report the hosts that have missed this run
+      ansible.builtin.import_role:
+        name: reachability
+        tasks_from: report
+      when: not __site_checked | default(false)  # site.yml ends with it

@@ -2,6 +2,8 @@
 # Guide: docs/runbooks/stand-up.md
 #
 # The playbook restarts a server only if that server hangs while it is joining the cluster.
+#
+# Host down       Continues on the other hosts, and names the hosts that it has not reached. A first installation is refused.
 ---
 - name: Deploy the nodes and the cluster
   hosts: "{{ lookup('egi.secrets.hosts', 'vault') }}"
@@ -15,6 +17,16 @@
       egi.secrets.check_input:
       run_once: true
       when: not __site_checked | default(false)  # site.yml begins with all checks
+
+    - name: Continue without hosts that are down
+      ansible.builtin.import_role:
+        name: reachability
+
+    - name: Refuse a first installation while a member is down
+      ansible.builtin.include_role:
+        name: vault_cluster
+        tasks_from: require-cluster
+      when: not __site_checked | default(false) and __reachability_down | length > 0
 
     - name: Refuse hosts that wait for the data of an old Vault
       ansible.builtin.include_role:
@@ -58,4 +70,10 @@
       ansible.builtin.import_role:
         name: vault_cluster
         tasks_from: next-step
+      when: not __site_checked | default(false)  # site.yml ends with it
+
+    - name: Report the hosts that have missed this run
+      ansible.builtin.import_role:
+        name: reachability
+        tasks_from: report
       when: not __site_checked | default(false)  # site.yml ends with it

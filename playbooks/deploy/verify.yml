@@ -3,6 +3,8 @@
 #
 # This is the last step of egi.secrets.site, so that a failing job does not prevent other repairs. Nodes that do not serve requests
 # are skipped.
+#
+# Host down       Continues on the other hosts, and names the hosts that it has not reached.
 ---
 - name: Verify the jobs and the services
   hosts: "{{ lookup('egi.secrets.hosts', 'vault', 'backup', 'dns', 'dyndns', 'user_dns', 'monitoring', 'team_hosts') }}"
@@ -15,6 +17,10 @@
       run_once: true
       when: not __site_checked | default(false)  # site.yml begins with all checks
 
+    - name: Continue without hosts that are down
+      ansible.builtin.import_role:
+        name: reachability
+
     - name: Warn if no notifications are configured
       egi.secrets.warn_untold:
       run_once: true
@@ -26,7 +32,7 @@
         unless_worked: [dyndns-dump.service]  # each dump replaces the oldest one
         last: [secrets-heartbeat.service]
 
-    # The role endpoint_failover has tried it in this run, and only warned.
+    # The role endpoint_failover has tried it in this run, and only warned. The warning is enough if the cause is a host that is down.
     - name: Fail if a checker cannot use the DynDNS server
       ansible.builtin.assert:
         that: __verify_dyndns_errors | length == 0
@@ -37,3 +43,10 @@
           {{ groups['vault'] | default([]) | map('extract', hostvars) | map(attribute='endpoint_failover_dyndns_trial', default={})
              | selectattr('rc', 'defined') | selectattr('rc') | map(attribute='stderr') | unique }}
       run_once: true
+      when: __reachability_down | intersect(groups['dns'] | default([]) + groups['dyndns'] | default([])) | length == 0
+
+    - name: Report the hosts that have missed this run
+      ansible.builtin.import_role:
+        name: reachability
+        tasks_from: report
+      when: not __site_checked | default(false)  # site.yml ends with it

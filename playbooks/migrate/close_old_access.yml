@@ -6,6 +6,7 @@
 # Requirements    Run egi.secrets.site first. You need an operator's access token in OIDC_ACCESS_TOKEN.
 # Safety checks   The run fails if it would lock out clients that have logged in since the cutover, or the owners of folders in the
 #                 older layout. To accept that, add -e shut_out=true.
+# Host down       Continues on the other hosts, and names the hosts that it has not reached.
 # If interrupted  Run the playbook again.
 ---
 - name: Close the old service's logins
@@ -19,6 +20,10 @@
       egi.secrets.check_input:
         options: { shut_out: bool }
       run_once: true
+
+    - name: Continue without hosts that are down
+      ansible.builtin.import_role:
+        name: reachability
 
     - name: Hold the lock while the service is changed
       block:
@@ -54,3 +59,10 @@
           ansible.builtin.import_role:
             name: vault_cluster
             tasks_from: unlock
+
+    - name: Report the hosts that have missed this run
+      ansible.builtin.import_role:
+        name: reachability
+        tasks_from: report
+      vars:
+        __reachability_then: When a node is back, run this playbook again, so that it stops recording old logins.

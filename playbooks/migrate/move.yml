@@ -7,8 +7,21 @@
 #                 migration_until, and put a new host secret for each generic name into endpoint_secrets.
 # Safety checks   The run fails if an old host cannot be closed to users, or if a script on an old host has a valid host secret.
 # Rollback        If the run fails before the new service is open, it opens the old service again.
+# Host down       Refuses to run, and changes nothing.
 # If interrupted  Users may be locked out. Run the playbook again, or run egi.secrets.migrate.roll_back.
 ---
+- name: Check the new hosts
+  hosts: "{{ lookup('egi.secrets.hosts', 'vault') }}"
+  strategy: linear
+  gather_facts: false
+  tasks:
+    - name: Require SSH to every new host
+      ansible.builtin.import_role:
+        name: reachability
+        tasks_from: require
+      vars:
+        __reachability_why: The migration needs every new host.
+
 - name: Prepare the old hosts
   hosts: "{{ lookup('egi.secrets.hosts', 'old_vault') }}"
   strategy: linear

@@ -7,6 +7,7 @@
 # Options         -e snapshot=<file> uses a snapshot on this controller, so that you need no token.
 # Safety checks   The run fails if the old service cannot be migrated, or if a new host has Raft data other than the copy from an
 #                 earlier migration run.
+# Host down       Refuses to run, and changes nothing.
 # If interrupted  Run the playbook again. The key holders must then enter the old unseal keys again.
 ---
 - name: Prepare the new hosts
@@ -42,6 +43,13 @@
       ansible.builtin.import_role:
         name: migration
         tasks_from: require-addresses
+
+    - name: Require SSH to every new host
+      ansible.builtin.import_role:
+        name: reachability
+        tasks_from: require
+      vars:
+        __reachability_why: The migration needs every new host.
 
     - name: Read the state of the migration
       ansible.builtin.import_role:

@@ -6,6 +6,7 @@
 # Requirements    Run egi.secrets.migrate.prepare, and have the key holders enter the old unseal keys. You need your PGP key, and a
 #                 token of the old service in OLD_VAULT_TOKEN. The other operators must run egi.secrets.migrate.submit_shares.
 # Safety checks   The run fails if the new hosts already serve users.
+# Host down       Refuses to run, and changes nothing.
 # If interrupted  Run the playbook again. Until then, the copy stays closed to users.
 ---
 - name: Rehearse the migration
@@ -23,6 +24,13 @@
       ansible.builtin.import_role:
         name: migration
         tasks_from: require-old-hosts
+
+    - name: Require SSH to every new host
+      ansible.builtin.import_role:
+        name: reachability
+        tasks_from: require
+      vars:
+        __reachability_why: The migration needs every new host.
 
     - name: Read the state of the migration
       ansible.builtin.import_role:

@@ -7,6 +7,7 @@
 #                 egi.secrets.site has run since the cutover, an operator's access token in OIDC_ACCESS_TOKEN.
 # Safety checks   The run fails if users have written to the new service. To accept the loss of these writes, add -e lose_writes=true.
 #                 The data then stays on the new hosts.
+# Host down       Refuses to run, and changes nothing.
 # If interrupted  Run the playbook again.
 ---
 - name: Roll back the migration
@@ -27,6 +28,13 @@
       ansible.builtin.import_role:
         name: migration
         tasks_from: require-old-hosts
+
+    - name: Require SSH to every new host
+      ansible.builtin.import_role:
+        name: reachability
+        tasks_from: require
+      vars:
+        __reachability_why: A new host that misses the rollback would keep its server and its failover checker.
 
     - name: Read the state of the migration
       ansible.builtin.import_role:

@@ -5,6 +5,7 @@
 #                 operator's run has succeeded.
 # Requirements    Start this playbook before the other operator's run. You need your PGP key, and SSH access to the first new node.
 #                 The address of your controller must be in migration_operator_addresses.
+# Host down       Not affected, because the run that it waits for refuses to start.
 # If interrupted  Run the playbook again.
 ---
 - name: Submit the new shares

@@ -6,6 +6,7 @@
 # Requirements    Put the old hosts into the group old_vault. You need a token of the old service in OLD_VAULT_TOKEN.
 # Options         -e from_snapshot=true surveys a snapshot instead. First run egi.secrets.migrate.prepare -e snapshot=<file>, and have
 #                 the key holders enter the old unseal keys.
+# Host down       Not affected, unless it reads a snapshot on the first new node.
 # Exit code       The exit code is 2 if something blocks the migration.
 ---
 - name: Survey the old service

@@ -7,6 +7,7 @@
 # Options         -e new_backup=false skips that backup.
 # Safety checks   The playbook rejects an invalid inventory, and any change that would lock the operators out. It does not run during
 #                 the migration from an old Vault.
+# Host down       Reports in its result what is missing because of that host.
 # If interrupted  Run the playbook again.
 ---
 - name: Apply the changes of the configuration

@@ -14,6 +14,7 @@
 #                 -e lines=200 shows more than the newest 15 entries, and -e page=2 shows the entries before them.
 # Safety checks   The run fails if the query is missing, a time is invalid, or a log cannot be parsed. An unreachable node is
 #                 reported, but is not an error.
+# Host down       Reports in its result what is missing because of that host.
 ---
 - name: Ask the audit logs
   hosts: "{{ lookup('egi.secrets.hosts', 'vault') }}"

@@ -11,6 +11,7 @@
 #                 -e why='…' gives a reason, which the status shows.
 #                 -e new_backup=false skips the backup.
 # Safety checks   You cannot block yourself. The value of person must identify exactly one subject.
+# Host down       Reports in its result what is missing because of that host.
 # If interrupted  Run the playbook again.
 ---
 - name: Block a person

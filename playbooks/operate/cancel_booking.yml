@@ -5,6 +5,7 @@
 # Requirements    You need an operator's access token in OIDC_ACCESS_TOKEN or a token in VAULT_TOKEN.
 # Options         -e site=<site> selects the site (required).
 #                 -e start=<time> selects the booking if the site has several.
+# Host down       Continues on the other hosts, and names the hosts that it has not reached.
 # If interrupted  Run egi.secrets.operate.show_status to see whether the booking still exists.
 ---
 - name: Cancel a booked downtime
@@ -25,10 +26,17 @@
 
     - name: Find the hosts that can be reached
       ansible.builtin.import_role:
-        name: endpoint_failover
-        tasks_from: find-hosts
+        name: reachability
+        tasks_from: find
 
     - name: Cancel the booking
       ansible.builtin.import_role:
         name: endpoint_failover
         tasks_from: book
+
+    - name: Report the hosts that have missed this run
+      ansible.builtin.import_role:
+        name: reachability
+        tasks_from: report
+      vars:
+        __reachability_then: Its failover checker reads the change when the node is back.

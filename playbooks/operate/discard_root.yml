@@ -6,6 +6,7 @@
 # Requirements    You need SSH access to the nodes. To revoke a token, run the playbook on the controller that has the token, with the
 #                 PGP key of the operator who received it. Cancelling an attempt needs no key.
 # Safety checks   The record of a token is not removed while the token is still valid.
+# Host down       Continues on the other hosts, and names the hosts that it has not reached.
 # If interrupted  Run the playbook again.
 ---
 - name: Revoke the root token
@@ -17,6 +18,10 @@
     - name: Check the options and the variables
       egi.secrets.check_input:
       run_once: true
+
+    - name: Continue without hosts that are down
+      ansible.builtin.import_role:
+        name: reachability
 
     - name: Check the nodes, the unseal bundle and the active node
       ansible.builtin.import_role:
@@ -36,3 +41,10 @@
       ansible.builtin.import_role:
         name: vault_cluster
         tasks_from: discard-root
+
+    - name: Report the hosts that have missed this run
+      ansible.builtin.import_role:
+        name: reachability
+        tasks_from: report
+      vars:
+        __reachability_then: When a node is back, run this playbook again to remove its record of the token.

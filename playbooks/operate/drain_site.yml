@@ -10,6 +10,7 @@
 #                 -e start=<time> only books a downtime, for which the checkers drain the site. See docs/runbooks/book-downtime.md.
 # Safety checks   The run fails if a generic name would have no working site, or the cluster would lose its quorum. It also fails if
 #                 another operator holds the site, or the hold would overlap a booked downtime of another site.
+# Host down       Continues on the other hosts, and names the hosts that it has not reached.
 # If interrupted  Run the playbook again. This never shortens the hold.
 ---
 - name: Drain a site
@@ -39,13 +40,21 @@
 
     - name: Find the hosts that can be reached
       ansible.builtin.import_role:
-        name: endpoint_failover
-        tasks_from: find-hosts
+        name: reachability
+        tasks_from: find
 
     - name: Book the downtime
       ansible.builtin.include_role:
         name: endpoint_failover
         tasks_from: book
+      when: __endpoint_failover_books
+
+    - name: Report the hosts that have missed the booking
+      ansible.builtin.import_role:
+        name: reachability
+        tasks_from: report
+      vars:
+        __reachability_then: Its failover checker reads the change when the node is back.
       when: __endpoint_failover_books
 
     - name: End the run after a booking
@@ -86,3 +95,10 @@
           ansible.builtin.import_role:
             name: vault_cluster
             tasks_from: unlock
+
+    - name: Report the hosts that have missed this run
+      ansible.builtin.import_role:
+        name: reachability
+        tasks_from: report
+      vars:
+        __reachability_then: Its failover checker reads the change when the node is back.

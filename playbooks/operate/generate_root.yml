@@ -10,6 +10,7 @@
 # Options         -e operator=<name> says who receives the token (required). All operators must give the same name.
 # Safety checks   That operator must hold a share. No second token is generated while one is valid. An attempt that was not started by
 #                 a playbook receives no share: it is cancelled and reported.
+# Host down       Continues on the other hosts, and names the hosts that it has not reached.
 # If interrupted  Run the playbook again. It revokes any token that the interrupted run left behind.
 ---
 - name: Make a root token from shares
@@ -24,6 +25,10 @@
       egi.secrets.check_input:
         options: { operator: str }
       run_once: true
+
+    - name: Continue without hosts that are down
+      ansible.builtin.import_role:
+        name: reachability
 
     - name: Check the nodes, the unseal bundle and the active node
       ansible.builtin.import_role:
@@ -64,3 +69,10 @@
           {{ vault_cluster_root_attempt.messages | default([])
              + (vault_cluster_root_token.messages | default([vault_cluster_root_attempt.missing | default('')])) }}
       run_once: true
+
+    - name: Report the hosts that have missed this run
+      ansible.builtin.import_role:
+        name: reachability
+        tasks_from: report
+      vars:
+        __reachability_then: You do not need to repeat this run when a node is back.

@@ -7,6 +7,7 @@
 # Options         -e to=<site> selects the target site (required).
 #                 -e name=<name> moves only this name.
 # Safety checks   The run fails if the site is not a candidate, does not serve requests, or is held.
+# Host down       Continues on the other hosts, and names the hosts that it has not reached.
 # If interrupted  Run the playbook again.
 ---
 - name: Move the generic names
@@ -31,8 +32,8 @@
 
     - name: Find the hosts that can be reached
       ansible.builtin.import_role:
-        name: endpoint_failover
-        tasks_from: find-hosts
+        name: reachability
+        tasks_from: find
 
     - name: Hold the lock while the service is changed
       block:
@@ -56,3 +57,10 @@
           ansible.builtin.import_role:
             name: vault_cluster
             tasks_from: unlock
+
+    - name: Report the hosts that have missed this run
+      ansible.builtin.import_role:
+        name: reachability
+        tasks_from: report
+      vars:
+        __reachability_then: Its failover checker reads the change when the node is back.

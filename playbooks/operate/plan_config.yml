@@ -5,6 +5,7 @@
 # Requirements    You need an operator's access token in OIDC_ACCESS_TOKEN. You need neither SSH nor the ansible-vault password.
 # Options         -e plan_file=plan.md also writes the plan to a file.
 #                 -e as_job=true logs in as a GitHub Actions job, whose ID token must be in OIDC_ACCESS_TOKEN.
+# Host down       Not affected, because it only needs the API of the active node.
 # Exit code       The exit code is 0. With -e fail_on_drift=true, it is 2 if the service differs from the inventory.
 ---
 - name: Plan the changes of the configuration

@@ -8,6 +8,7 @@
 # Options         -e lost=<host>[,<host>] names the lost hosts (required).
 #                 -e fenced=<host>[,<host>] confirms that they are wiped or isolated (required with auto-unseal).
 # Safety checks   The run fails if a lost host still has its data, if its server responds, or if the cluster has an active node.
+# Host down       Refuses to run if that host is in the group vault, and changes nothing.
 # If interrupted  Run the playbook again. If more shares are needed, the next operator runs egi.secrets.operate.unseal.
 ---
 # A play of its own, because the next one would end if a host is unreachable.
@@ -54,6 +55,14 @@
           changed.
         quiet: true
       run_once: true
+
+    - name: Require SSH to every surviving member
+      ansible.builtin.import_role:
+        name: reachability
+        tasks_from: require
+      vars:
+        __reachability_why: >-
+          Every host in the group vault must get the new list of members. If a host is lost too, move it to the group spare.
 
     - name: Check the inventory, the hosts and the release
       ansible.builtin.include_role:

@@ -6,6 +6,7 @@
 # Requirements    You need your PGP key (GNUPGHOME, agent or smart card) and SSH access to the nodes. Enough operators to reach the
 #                 threshold must run the playbook within one day.
 # Options         -e record=recovery-tests.md appends a dated entry to that file. Use it in the run that submits the last share.
+# Host down       Continues on the other hosts, and names the hosts that it has not reached.
 # If interrupted  Run the playbook again.
 ---
 - name: Rehearse a restore
@@ -19,6 +20,11 @@
         options: { record: str }
       run_once: true
 
+    - name: Find the hosts that can be reached
+      ansible.builtin.import_role:
+        name: reachability
+        tasks_from: find
+
     - name: Open a backup with the operators' shares
       ansible.builtin.import_role:
         name: backup
@@ -28,3 +34,10 @@
         backup_before: ""
         backup_record: "{{ record | default('') }}"
         backup_playbook: egi.secrets.operate.rehearse_restore
+
+    - name: Report the hosts that have missed this run
+      ansible.builtin.import_role:
+        name: reachability
+        tasks_from: report
+      vars:
+        __reachability_then: Only the backups on the other hosts were considered.

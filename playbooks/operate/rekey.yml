@@ -16,6 +16,7 @@
 #                 also fails while a node may still need the shares from before the previous rekey. If no suitable node becomes
 #                 active, it names the node that you must restart. A rekey that was not started by a playbook is cancelled and
 #                 reported.
+# Host down       Refuses to run, and changes nothing.
 # If interrupted  Run the playbook again. The old shares stay valid until the new ones are verified.
 ---
 - name: Replace the key shares
@@ -29,21 +30,19 @@
       egi.secrets.check_input:
       run_once: true
 
+    - name: Require SSH to every member
+      ansible.builtin.import_role:
+        name: vault_cluster
+        tasks_from: require-all-members
+      vars:
+        __reachability_why: A rekey needs SSH to every host, because each must get the new keys. Its server may be stopped.
+
     - name: Hold the lock while the service is changed
       block:
         - name: Take the lock
           ansible.builtin.import_role:
             name: vault_cluster
             tasks_from: lock
-
-        - name: Require SSH to every host
-          ansible.builtin.assert:
-            that: ansible_play_hosts | length == groups['vault'] | length
-            fail_msg: >-
-              A rekey needs SSH to every host of group `vault`, because every host must get the new keys. Its server may be down. Run this
-              without --limit. If a host is lost for good, run egi.secrets.operate.replace_site first.
-            quiet: true
-          run_once: true
 
         - name: Copy the newest unseal bundle to the controller and all nodes
           ansible.builtin.import_role:

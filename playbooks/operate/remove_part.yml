@@ -7,6 +7,7 @@
 #                 -e host=<host or group> selects the hosts (required).
 #                 -e wipe=true also deletes the data and keys.
 # Safety checks   The run fails if the inventory still declares the part for one of these hosts.
+# Host down       Continues on the other hosts, and names the hosts that it has not reached.
 # If interrupted  Run the playbook again.
 ---
 - name: Check the options
@@ -49,6 +50,10 @@
           inventory first (docs/runbooks/remove-part.md). Nothing was changed.
         quiet: true
 
+    - name: Continue without hosts that are down
+      ansible.builtin.import_role:
+        name: reachability
+
     - name: Stop the services, and delete the files
       ansible.builtin.include_role:
         name: "{{ 'monitoring' if part == 'heartbeat' else part }}"
@@ -61,3 +66,10 @@
           else '. Its data and keys stay; -e wipe=true deletes them' }}. Debian's packages stay.
       run_once: true
       when: not ansible_check_mode
+
+    - name: Report the hosts that have missed this run
+      ansible.builtin.import_role:
+        name: reachability
+        tasks_from: report
+      vars:
+        __reachability_then: When a host is back, run this playbook again.

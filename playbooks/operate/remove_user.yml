@@ -8,6 +8,7 @@
 # Options         -e person=<full subject at Check-in> selects the user (required).
 #                 -e new_backup=false skips both backups, and relies on the newest verified backup.
 # Safety checks   Nothing is deleted without a verified backup. A shortened subject is rejected, and you cannot remove yourself.
+# Host down       Continues on the other hosts, and names the hosts that it has not reached.
 # If interrupted  Run the playbook again. Until then, the user may be blocked.
 ---
 - name: Remove a person
@@ -29,6 +30,10 @@
         name: vault_config
         tasks_from: change-person
       check_mode: true
+
+    - name: Continue without hosts that are down
+      ansible.builtin.import_role:
+        name: reachability
 
     - name: Hold the lock while the service is changed
       block:
@@ -100,3 +105,11 @@
       when:
         - ('vault' in group_names or 'backup' in group_names) and not ansible_check_mode
         - new_backup | default(true) | egi.secrets.boolean
+
+    - name: Report the hosts that have missed this run
+      ansible.builtin.import_role:
+        name: reachability
+        tasks_from: report
+      vars:
+        __reachability_then: >-
+          A node gets the removal through Raft when it is back. Its backups still have the user's secrets until they expire.

@@ -13,6 +13,7 @@
 # Safety checks   No member is removed if the cluster would lose its quorum. A running member is removed only if the remaining cluster
 #                 can tolerate another failure. While any member is unhealthy, the playbook only removes dead members. It never
 #                 removes a member that is in the group vault and has its data.
+# Host down       Reports in its result what is missing because of that host.
 # If interrupted  The cluster keeps running. Run the playbook again with the same options. If more shares are needed, the run ends
 #                 without an error and says who must continue.
 ---
@@ -28,9 +29,14 @@
         options: { remove: str, wipe: bool, wipe_backups: bool }
       run_once: true
 
+    - name: Find the hosts that can be reached
+      ansible.builtin.import_role:
+        name: reachability
+        tasks_from: find
+
     - name: Check that the hosts are supported
       egi.secrets.platform:
-      register: __membership_platform
+      when: __reachability_contact is reachable
       any_errors_fatal: true
 
     - name: Read the state of the hosts
@@ -38,7 +44,7 @@
         name: vault_server
         tasks_from: read-state
         apply: { ignore_unreachable: true }
-      when: __membership_platform is not skipped  # it has not reached the host
+      when: __reachability_contact is reachable
 
     - name: Group the hosts that can be reached
       ansible.builtin.group_by:

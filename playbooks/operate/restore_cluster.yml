@@ -9,6 +9,7 @@
 # Options         -e backup=<file> selects a backup or a plain snapshot on this controller (required).
 # Safety checks   The run fails if a host has Raft data or another server, or if the backup is from a newer version than
 #                 vault_version.
+# Host down       Refuses to run, and changes nothing.
 # If interrupted  Run the playbook again with the same backup. If more shares are needed, the next operator runs
 #                 egi.secrets.operate.unseal.
 ---
@@ -41,6 +42,13 @@
         fail_msg: "No backup is given. Copy one to this controller, and add -e backup=<file>. Nothing was changed."
         quiet: true
       run_once: true
+
+    - name: Require SSH to every member
+      ansible.builtin.import_role:
+        name: reachability
+        tasks_from: require
+      vars:
+        __reachability_why: A restore must check that no member has data. To restore without a host, move it to the group spare.
 
     - name: Check the inventory, the hosts and the release
       ansible.builtin.include_role:

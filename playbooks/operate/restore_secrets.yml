@@ -9,6 +9,7 @@
 #                 single secret. For the secrets of a team, use -e folder=teams/<team>/….
 #                 -e before=2026-12-18T12:00 uses the newest backup from before that time, in UTC.
 #                 -e beside=true restores an overwritten secret as <name>.restored-<time>.
+# Host down       Continues on the other hosts, and names the hosts that it has not reached.
 # If interrupted  Run the playbook again.
 ---
 - name: Restore the secrets of a user or VO
@@ -30,6 +31,11 @@
         fail_msg: "No folder is given. Add -e folder=users/<subject at Check-in>, or -e folder=vos/<name>. Nothing was changed."
         quiet: true
       run_once: true
+
+    - name: Find the hosts that can be reached
+      ansible.builtin.import_role:
+        name: reachability
+        tasks_from: find
 
     # The secrets are written with a temporary policy. Without the lock, monitoring would report it as a manual change.
     - name: Hold the lock while the service is changed
@@ -54,3 +60,10 @@
           ansible.builtin.import_role:
             name: vault_cluster
             tasks_from: unlock
+
+    - name: Report the hosts that have missed this run
+      ansible.builtin.import_role:
+        name: reachability
+        tasks_from: report
+      vars:
+        __reachability_then: Only the backups on the other hosts were considered.

@@ -7,6 +7,7 @@
 # Options         -e site=<site> selects the site (required).
 # Safety checks   The run fails if the site does not serve requests or lags behind. A site that is no longer in the inventory is
 #                 released without these checks.
+# Host down       Continues on the other hosts, and names the hosts that it has not reached.
 # If interrupted  Run the playbook again.
 ---
 - name: Release a drained site
@@ -24,12 +25,12 @@
 
     - name: Find the hosts that can be reached
       ansible.builtin.import_role:
-        name: endpoint_failover
-        tasks_from: find-hosts
+        name: reachability
+        tasks_from: find
 
     # The checkers see such a node as sealed or stopped, and the run would wait for it.
     - name: Refuse a site whose server cannot start or use its data
-      when: site_name == endpoint_failover_site and endpoint_failover_contact.rc | default(1) == 0
+      when: site_name == endpoint_failover_site and __reachability_contact.rc | default(1) == 0
       any_errors_fatal: true
       block:
         - name: Read the state of its node
@@ -78,3 +79,10 @@
           ansible.builtin.import_role:
             name: vault_cluster
             tasks_from: unlock
+
+    - name: Report the hosts that have missed this run
+      ansible.builtin.import_role:
+        name: reachability
+        tasks_from: report
+      vars:
+        __reachability_then: Its failover checker reads the change when the node is back.

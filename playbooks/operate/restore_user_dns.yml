@@ -6,6 +6,7 @@
 # Requirements    egi.secrets.deploy.user_dns must have run on the host.
 # Options         -e dump=<name of a dump, or a file on the controller> selects the dump. Without it, the playbook lists the dumps.
 # Safety checks   An incomplete dump is rejected.
+# Host down       Refuses to run, and changes nothing.
 # If interrupted  Run the playbook again.
 ---
 - name: Restore the users' hosts
@@ -18,6 +19,13 @@
       egi.secrets.check_input:
         options: { dump: str }
       run_once: true
+
+    - name: Require the host
+      ansible.builtin.import_role:
+        name: reachability
+        tasks_from: require
+      vars:
+        __reachability_why: The database is on that host.
 
     - name: Replace the database with the dump
       ansible.builtin.import_role:

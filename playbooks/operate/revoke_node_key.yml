@@ -6,6 +6,7 @@
 # Requirements    You need SSH access to the other members. You need no token and no PGP key, and the playbook does not take the lock.
 # Options         -e node=<host> selects the node (required).
 # Safety checks   The run fails if the host is not in the group vault or spare, or if the nodes do not use auto-unseal.
+# Host down       Reports in its result what is missing because of that host.
 # If interrupted  Run the playbook again. It fails until it has reached every other member.
 ---
 - name: Revoke the key of a node

@@ -5,6 +5,7 @@
 #                 revocation in every copy of the unseal bundle.
 # Requirements    You need the PGP key of the operator in vault_cluster_root_token_operator. A node must be active.
 # Safety checks   The run fails if your keyrings cannot decrypt the token.
+# Host down       Continues on the other hosts, and names the hosts that it has not reached.
 # If interrupted  Run the playbook again.
 ---
 - name: Revoke the first root token
@@ -18,6 +19,10 @@
     - name: Check the options and the variables
       egi.secrets.check_input:
       run_once: true
+
+    - name: Continue without hosts that are down
+      ansible.builtin.import_role:
+        name: reachability
 
     - name: Hold the lock while the service is changed
       block:
@@ -36,3 +41,8 @@
           ansible.builtin.import_role:
             name: vault_cluster
             tasks_from: unlock
+
+    - name: Report the hosts that have missed this run
+      ansible.builtin.import_role:
+        name: reachability
+        tasks_from: report

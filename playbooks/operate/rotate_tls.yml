@@ -4,12 +4,13 @@
 # What it does    Each run performs one step, and says which steps remain. A step either updates the CA files of the nodes, the
 #                 checkers and users' VMs, or installs new certificates and reloads one node at a time. The playbook then checks every
 #                 listener with each of its names.
-# Requirements    The new files must be in the inventory, and all members must be reachable. To install certificates, you need an
-#                 operator's access token in OIDC_ACCESS_TOKEN or a token in VAULT_TOKEN.
+# Requirements    The new files must be in the inventory. To install certificates, you need an operator's access token in
+#                 OIDC_ACCESS_TOKEN or a token in VAULT_TOKEN.
 # Options         -e tls_rotation_older=true allows a certificate that is older than the one that the node serves.
 # Safety checks   The playbook rejects invalid files and older certificates. It does not remove a CA that a listener still needs. It
 #                 installs a certificate only after the nodes, the checkers, users' VMs and this controller all trust its CA.
 # Rollback        If a listener does not serve its new certificate, the old certificate is restored.
+# Host down       Continues on the other hosts, and names the hosts that it has not reached. A change of CA is refused.
 # If interrupted  Run the playbook again.
 ---
 - name: Read the CAs that users' VMs trust
@@ -35,6 +36,10 @@
     - name: Check the options and the variables
       egi.secrets.check_input:
       run_once: true
+
+    - name: Continue without hosts that are down
+      ansible.builtin.import_role:
+        name: reachability
 
     - name: Hold the lock while the service is changed
       block:
@@ -80,10 +85,12 @@
       ansible.builtin.include_role:
         name: fedcloud_client
         tasks_from: trust
+      vars:
+        # Only the nodes of this run have the plan.
+        phases: "{{ groups['vault'] | map('extract', hostvars) | map(attribute='tls_rotation_plan.phase', default='') | select | list }}"
       when:
         - fedcloud_client_trusted is defined
-        - hostvars[groups['vault'] | first].tls_rotation_plan is defined  # undefined with --limit
-        - hostvars[groups['vault'] | first].tls_rotation_plan.phase != 'certificates'
+        - phases | length > 0 and 'certificates' not in phases
 
 - name: Install new certificates, and check the served ones
   hosts: vault
@@ -110,3 +117,10 @@
           ansible.builtin.import_role:
             name: vault_cluster
             tasks_from: unlock
+
+    - name: Report the hosts that have missed this run
+      ansible.builtin.import_role:
+        name: reachability
+        tasks_from: report
+      vars:
+        __reachability_then: When a node is back, run egi.secrets.site, and then this playbook again to renew its certificate.

@@ -8,6 +8,7 @@
 #                 service.
 # Options         -e output=json writes the status to a file for scripts, and prints its path. The only other value is screen.
 #                 -e output_file=<path> selects that file. The default is status.json in the directory of the unseal bundle.
+# Host down       Reports in its result what is missing because of that host.
 # Exit code       The exit code is 0 if no action is needed, and 2 otherwise.
 #
 # Add tasks sparingly, because even a skipped task takes time. bench/status.py measures the run time.

@@ -6,6 +6,7 @@
 # Requirements    You need an operator's access token in OIDC_ACCESS_TOKEN or a token in VAULT_TOKEN, and disk space for the snapshot
 #                 in TMPDIR. You do not need SSH.
 # Options         -e lines=50 shows more folders.
+# Host down       Not affected, because it only needs the API of the active node.
 ---
 - name: Show who stores the most
   hosts: "{{ lookup('egi.secrets.hosts', 'vault') }}"

@@ -4,8 +4,9 @@
 # What it does    It makes one node report a problem for a limited time. The node's heartbeat stops, and Prometheus fires
 #                 SecretsTestAlarm.
 # Requirements    You need SSH and sudo on that node. The node must have a heartbeat or publish metrics.
-# Options         -e node=<host> selects the node. The default is the first node.
+# Options         -e node=<host> selects the node. The default is the first node that is reachable.
 #                 -e for=30m sets the duration of the alarm. The default is 30 minutes.
+# Host down       Not affected, unless you select that node.
 # If interrupted  No action is needed, because the alarm expires.
 ---
 - name: Cause a test alarm
@@ -14,13 +15,20 @@
   gather_facts: false
   become: true
   vars:
-    __test_alarm_node: "{{ node | default(ansible_play_hosts_all | first) }}"
+    __test_alarm_node: >-
+      {{ node | default((ansible_play_hosts_all | reject('in', __reachability_down) | list + __reachability_down) | first) }}
     __test_alarm_lasts: "{{ lookup('ansible.builtin.vars', 'for', default='30m') | egi.secrets.duration }}"
   tasks:
     - name: Check the options and the variables
       egi.secrets.check_input:
         options: { node: str, for: duration }
       run_once: true
+
+    - name: Find the hosts that can be reached
+      ansible.builtin.import_role:
+        name: reachability
+        tasks_from: find
+      when: node is undefined
 
     - name: Require a node
       ansible.builtin.assert:
@@ -32,6 +40,10 @@
     - name: Continue with that node
       ansible.builtin.meta: end_host
       when: inventory_hostname != __test_alarm_node
+
+    - name: End the run if that node is down
+      ansible.builtin.import_role:
+        name: reachability
 
     - name: Look for the heartbeat and the metrics
       ansible.builtin.command:

@@ -5,6 +5,7 @@
 #                 invalid.
 # Requirements    You need an operator's access token in OIDC_ACCESS_TOKEN. You need SSH and sudo only on the Dynamic DNS host.
 # Options         -e person=<subject at Check-in> selects the user (required).
+# Host down       Reports in its result what is missing because of that host.
 # If interrupted  Run the playbook again.
 ---
 - name: Unblock a person

@@ -7,6 +7,7 @@
 # Safety checks   The run fails if the cluster was never initialised, or if the copies of the unseal bundle differ. A node is not
 #                 unsealed if it is a member with an empty disk, recover_quorum has declared it lost, its clock is more than an hour
 #                 ahead of all others, or it cannot use its data.
+# Host down       Continues on the other hosts, and names the hosts that it has not reached.
 # If interrupted  Run the playbook again. A share that you submit twice counts only once.
 ---
 - name: Unseal the nodes
@@ -18,6 +19,10 @@
     - name: Check the options and the variables
       egi.secrets.check_input:
       run_once: true
+
+    - name: Continue without hosts that are down
+      ansible.builtin.import_role:
+        name: reachability
 
     - name: Read the state of the nodes
       ansible.builtin.import_role:
@@ -38,3 +43,10 @@
       ansible.builtin.import_role:
         name: vault_cluster
         tasks_from: unseal
+
+    - name: Report the hosts that have missed this run
+      ansible.builtin.import_role:
+        name: reachability
+        tasks_from: report
+      vars:
+        __reachability_then: When a node is back, run this playbook again to unseal it.

@@ -7,6 +7,7 @@
 #                 in VAULT_TOKEN.
 # Safety checks   No host is rebooted while the cluster cannot tolerate the loss of a node, or while another operator has drained a
 #                 site.
+# Host down       Refuses to run, and changes nothing.
 # If interrupted  Run the playbook again. It finishes the current host, and then continues. If more shares are needed, the run ends
 #                 without an error and says who must continue.
 ---

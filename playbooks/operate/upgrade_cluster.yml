@@ -10,6 +10,7 @@
 # Safety checks   The playbook rejects a downgrade, a different major version, and a member without Raft data. No server is restarted
 #                 while the cluster cannot tolerate the loss of a node, or while another operator has drained a site.
 # Rollback        If a server does not start, it is rolled back to its previous release and configuration. No other node is restarted.
+# Host down       Refuses to run, and changes nothing.
 # If interrupted  The cluster keeps running. Run the playbook again. It finishes the current node, and then continues. If more shares
 #                 are needed, the run ends without an error and says who must continue.
 ---

@@ -4,6 +4,7 @@
 # What it does    It checks the names and values of variables, auth methods, policies, VOs, teams, the operators' PGP keys, generic
 #                 names and storage quotas. To check secrets, TLS files, addresses and hosts too, run egi.secrets.deploy.check.
 # Requirements    The playbook works offline. It needs no host, no DNS, no token and no ansible-vault password.
+# Host down       Not affected, because it connects to no host.
 ---
 - name: Validate the inventory
   hosts: "{{ lookup('egi.secrets.hosts', 'vault') }}"

@@ -13,7 +13,9 @@ class ActionModule(Operation):
 
     def operate(self, options: dict[str, Any]) -> dict[str, Any]:
         """Run the operation."""
-        nodes = self.hosts()
+        members = self.variables["groups"]["vault"]
+        absent = [name for name in members if name not in self.variables["ansible_play_hosts"]]
+        nodes = self.hosts([name for name in members if name not in absent])
         vms = [self.variables["hostvars"][name] for name in self.variables["groups"].get("clients", [])]
         new = {node["inventory_hostname"]: node["vault_server_tls_checked"]["certificate"] for node in nodes}
         new = {name: certificate for name, certificate in new.items() if certificate}  # the others renew their own
@@ -23,7 +25,7 @@ class ActionModule(Operation):
             if result.get("failed"):
                 return result
             external.append(result | {"item": service})
-        plan = tls_rotation.next_step(nodes, options["listeners"], new, vms, external, older=options["older"])
+        plan = tls_rotation.next_step(nodes, options["listeners"], new, vms, external, older=options["older"], absent=absent)
         if plan["problems"]:
             return {"failed": True, "msg": f"{' '.join(plan['problems'])} Nothing was changed."}
         return {"changed": False, **plan}

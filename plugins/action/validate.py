@@ -21,6 +21,7 @@ from ansible_collections.egi.secrets.plugins.module_utils.programs.endpoint_fail
 from ansible_collections.egi.secrets.plugins.module_utils.programs.endpoint_failover.errors import SettingsError
 from ansible_collections.egi.secrets.plugins.module_utils.programs.endpoint_failover.settings import parse
 from ansible_collections.egi.secrets.plugins.module_utils.reconcile import programs, settings
+from ansible_collections.egi.secrets.plugins.module_utils.tls import rotation
 from ansible_collections.egi.secrets.plugins.module_utils.users import budgets
 from ansible_collections.egi.secrets.plugins.plugin_utils import tls_rotation
 from ansible_collections.egi.secrets.plugins.plugin_utils.operation import Operation
@@ -164,6 +165,9 @@ class ActionModule(Operation):
 
     def _ca(self) -> list[str]:
         (host,) = self.hosts([self.variable("inventory_hostname")])
+        down = [each["inventory_hostname"] for each in self.hosts() if self.is_lost(each["inventory_hostname"], each)]
+        if down and tls_rotation.removes_valid_ca(host):
+            return [rotation.ca_change_refusal(down), "No CA file was changed."]
         if host["vault_server_tls_checked"]["certificate"] is None:
             return tls_rotation.own_pair_problems(host)
         if not tls_rotation.skips_steps(host, host["vault_server_tls_checked"]["certificate"]):

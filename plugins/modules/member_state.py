@@ -25,6 +25,7 @@ options:
   socket: {description: Path of the server's Unix socket., type: path, required: true}
   bundle: {description: Path of the node's copy of the unseal bundle., type: path, required: true}
   expected: {description: Raft node ids of the members., type: list, elements: str, required: true}
+  absent: {description: Members that are not waited for., type: list, elements: str, default: [], version_added: 1.4.0}
   timeout: {description: Time limit in seconds., type: float, default: 60}
   root_record: {description: "Path of the record of generate_root. Empty: do not read it.", type: str, default: ""}
   attempt_path:
@@ -59,6 +60,7 @@ ARGUMENTS: dict[str, dict[str, object]] = {
     "socket": {"type": "path", "required": True},
     "bundle": {"type": "path", "required": True},
     "expected": {"type": "list", "elements": "str", "required": True},
+    "absent": {"type": "list", "elements": "str", "default": []},
     "timeout": {"type": "float", "default": 60.0},
     "root_record": {"type": "str", "default": ""},
     "attempt_path": {"type": "str", "default": ""},
@@ -71,7 +73,7 @@ def main() -> None:
         module.warn(problem)
     options = module.params
     socket = Path(options["socket"])
-    state = member_state.wait_until_settled(socket, options["expected"], options["timeout"])
+    state = member_state.wait_until_settled(socket, options["expected"], options["timeout"], absent=options["absent"])
     try:
         bundle = Path(options["bundle"]).read_text(errors="replace")
     except FileNotFoundError:

@@ -50,7 +50,7 @@ VARIABLES = {
     "dns_servers": "endpoint_failover_dns_servers",
     "checker_settings": "endpoint_failover_check",
 }
-_CONTACTS = ("endpoint_failover_contact", "vault_server_state_result", "vault_server_report")  # results of such tasks
+_CONTACTS = ("__reachability_contact", "vault_server_state_result", "vault_server_report")  # results of such tasks
 
 
 class Operation(ActionBase):
@@ -160,14 +160,13 @@ class Operation(ActionBase):
         variables = {"name": "vault_node_id", "url": "vault_api_address", "connect_address": "vault_connect_address"}
         names = members or self.variables["groups"]["vault"]
         return [
-            {field: str(host[variable]) for field, variable in variables.items()} | {"lost": self._is_lost(name, host)}
+            {field: str(host[variable]) for field, variable in variables.items()} | {"lost": self.is_lost(name, host)}
             for name, host in zip(names, self.hosts(names), strict=True)
         ]
 
-    def _is_lost(self, name: str, host: Mapping[str, Any]) -> bool:
+    def is_lost(self, name: str, host: Mapping[str, Any]) -> bool:
         """Return whether a host has left the play, or a task that continues without it has not reached it."""
         left = name in self.variables.get("ansible_play_hosts_all", ()) and name not in self.variables["ansible_play_hosts"]
-        left = left or bool(host.get("__membership_platform", {}).get("skipped"))
         return left or any(host.get(result, {}).get("unreachable") for result in _CONTACTS)
 
 

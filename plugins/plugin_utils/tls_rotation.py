@@ -72,6 +72,7 @@ def next_step(
     external: Iterable[Mapping[str, Any]],
     *,
     older: bool,
+    absent: Sequence[str] = (),
 ) -> dict[str, Any]:
     """Decide on the next step of a rotation; see `trust.decide`.
 
@@ -82,6 +83,7 @@ def next_step(
         vms: variables of the users' VMs, with fedcloud_client_trusted.
         external: results of the module tls_listeners for `external_services`, with the service as `item`.
         older: whether certificates may be older than the served ones.
+        absent: names of the members that are not in this run.
 
     Returns:
         The attributes of `trust.Plan`; `nodes`: the nodes that get a certificate, in order; `wanted`: SHA-256 of the
@@ -94,7 +96,7 @@ def next_step(
     clients += [client for host in vms for client in _vm_clients(host, cas)]
     pending = [host["inventory_hostname"] for host in sorted(nodes, key=_is_active) if host["tls_rotation_pending"]]
     renewals = [rotation.Renewal(name, frozenset((new.get(name) or {}).get("authorities", []))) for name in pending]
-    plan = rotation.decide(clients, _served(nodes, listeners), renewals, cas.names)
+    plan = rotation.decide(clients, _served(nodes, listeners), renewals, cas.names, absent)
     renewed = pending if plan.phase == "certificates" else []
     return {
         **dataclasses.asdict(plan),
@@ -124,6 +126,17 @@ def skips_steps(host: HostVars, new: Mapping[str, Any]) -> bool:
     trusts, declared = (frozenset(each["sha256"] for each in source["trust"]) for source in (tls, new))
     node = rotation.Client(host["inventory_hostname"], "vault_server_tls_ca_file", trusts, declared)
     return rotation.skips_steps(node, frozenset(tls["authorities"]), frozenset(new["authorities"]))
+
+
+def removes_valid_ca(host: HostVars) -> bool:
+    """Return whether the inventory lacks a CA that a node trusts and that has not expired.
+
+    Args:
+        host: variables of the node, with vault_server_state.
+    """
+    tls = host["vault_server_state"]["tls"]
+    declared = _Authorities().in_file("vault_server_tls_ca_file", host["vault_server_tls_ca_file"])
+    return _is_in_use(tls) and any(each["sha256"] not in declared and each["days_left"] >= 0 for each in tls["trust"])
 
 
 def own_pair_problems(host: HostVars) -> list[str]:

@@ -29,6 +29,7 @@ def wait_until_settled(
     expected: Sequence[str],
     timeout: float,
     read: Callable[[Path], Mapping[str, Any]] = state.server_of,
+    absent: Sequence[str] = (),
 ) -> SettledState:
     """Wait until the server on this host is settled; see `members.is_settled`.
 
@@ -37,6 +38,7 @@ def wait_until_settled(
         expected: Raft node ids of the members in the inventory.
         timeout: time limit in s.
         read: reads the server's state.
+        absent: expected members that are not waited for.
 
     Returns:
         The last state, settled or not.
@@ -44,7 +46,7 @@ def wait_until_settled(
     start = time.monotonic()
     while True:
         server = read(socket)
-        settled = is_settled(Member.from_node_state("", {"server": server}), expected)
+        settled = is_settled(Member.from_node_state("", {"server": server}), expected, absent)
         waited = time.monotonic() - start
         if settled or waited >= timeout:
             return SettledState(server, settled, waited)

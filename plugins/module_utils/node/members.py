@@ -121,7 +121,7 @@ def voter_problems(autopilot: Autopilot, expected: Sequence[str], reported: Coll
 
 
 def member_problems(members: Sequence[Member], expected: Sequence[str]) -> list[str]:
-    """Return how the nodes differ from one cluster of exactly the expected members.
+    """Return how the nodes differ from one cluster of exactly the expected members. A minority may be absent.
 
     Args:
         members: reports of the nodes that were reached.
@@ -131,9 +131,9 @@ def member_problems(members: Sequence[Member], expected: Sequence[str]) -> list[
         Sentences; empty if there is no problem.
     """
     problems = []
-    not_reached = sorted(set(expected) - {member.name for member in members})
-    if not_reached:
-        problems.append(f"These hosts were not reached: {', '.join(not_reached)}.")
+    absent = sorted(set(expected) - {member.name for member in members})
+    if 2 * len(absent) >= len(expected):
+        problems.append(f"These hosts were not reached, and the others are not a majority: {', '.join(absent)}.")
     for member in members:
         if not member.answers:
             problems.append(f"The server on {member.name} does not answer on its Unix socket. Check its journal.")
@@ -141,7 +141,9 @@ def member_problems(members: Sequence[Member], expected: Sequence[str]) -> list[
             problems.append(f"{member.name} has not joined the cluster yet. It joins when another node is unsealed.")
         elif member.sealed:
             problems.append(f"{member.name} is sealed. Unseal it with egi.secrets.operate.unseal.")
-    return problems + cluster_problems(members, expected, all_unsealed=not problems)
+    # A host that SSH cannot reach can be the active node.
+    active_is_absent = bool(absent) and all(member.leader for member in members)
+    return problems + cluster_problems(members, expected, all_unsealed=not (problems or active_is_absent), reported=absent)
 
 
 def cluster_problems(
@@ -268,12 +270,13 @@ def unlisted_members(members: Sequence[Member], expected: Mapping[str, str]) -> 
     return sorted(leaders - set(expected.values()))
 
 
-def is_settled(member: Member, expected: Sequence[str]) -> bool:
+def is_settled(member: Member, expected: Sequence[str], absent: Collection[str] = ()) -> bool:
     """Return whether waiting will not change the state of a node.
 
     Args:
         member: the node's report.
         expected: Raft node ids in the inventory.
+        absent: expected members that need not be healthy.
 
     Returns:
         True for a standby that knows the active node, for an active node with the expected voters, and for a sealed node.
@@ -284,4 +287,4 @@ def is_settled(member: Member, expected: Sequence[str]) -> bool:
         return True
     if not member.active:
         return member.leader is not None
-    return member.autopilot is not None and not voter_problems(member.autopilot, expected)
+    return member.autopilot is not None and not voter_problems(member.autopilot, expected, absent)

@@ -88,7 +88,7 @@ class Plan:
 
 
 def decide(
-    clients: Sequence[Client], served: Sequence[Served], renewals: Sequence[Renewal], names: Mapping[str, str]
+    clients: Sequence[Client], served: Sequence[Served], renewals: Sequence[Renewal], names: Mapping[str, str], absent: Sequence[str] = ()
 ) -> Plan:
     """Decide on the next step.
 
@@ -97,14 +97,26 @@ def decide(
         served: the certificates of all listeners that answer.
         renewals: the nodes that need another certificate.
         names: distinguished name of each CA by SHA-256.
+        absent: members that are not in this run, so that their certificates and CAs are unknown.
     """
     phase = _phase(clients, renewals)
     problems = [*_removed_cas(clients, served, names), *_untrusted_renewals(clients, served, renewals, names, phase)]
+    if absent and _changes_ca(phase, clients, served, renewals):
+        problems.append(ca_change_refusal(absent))
     return Plan(
         phase,
         problems,
         _description(phase, clients, served, renewals, names),
-        _next(phase, clients, served, renewals, names),
+        f"Run this again with {_and(absent)}." if absent else _next(phase, clients, served, renewals, names),
+    )
+
+
+def ca_change_refusal(absent: Sequence[str]) -> str:
+    """Return why the CA cannot be changed without these members."""
+    return (
+        f"A change of CA needs every member, but this run has not reached {_and(absent)}. A member that misses a step "
+        "cannot verify the other nodes, or is not trusted by them. Keep the current CAs in the inventory until all members "
+        "are reachable. You can still renew certificates under the same CA. See docs/runbooks/site-down.md."
     )
 
 
@@ -131,6 +143,18 @@ def _phase(clients: Sequence[Client], renewals: Sequence[Renewal]) -> Phase:
     if any(client.removed for client in clients):
         return "drop"
     return "nothing"
+
+
+def _changes_ca(phase: Phase, clients: Sequence[Client], served: Sequence[Served], renewals: Sequence[Renewal]) -> bool:
+    """Return whether this is a step of a change of CA. Giving the current CA to a new client is not."""
+    if phase == "certificates":
+        return bool(_from_another_ca(served, renewals))
+    return bool(_new_cas(clients) - _cas_of(served)) or any(client.removed for client in clients)
+
+
+def _from_another_ca(served: Sequence[Served], renewals: Sequence[Renewal]) -> list[Renewal]:
+    """Return the renewals whose CA is not that of the node's current certificate."""
+    return [new for new in renewals if not new.authorities & _cas_of(each for each in served if each.node == new.node)]
 
 
 def _removed_cas(clients: Sequence[Client], served: Sequence[Served], names: Mapping[str, str]) -> list[str]:
@@ -172,10 +196,7 @@ def _untrusted_renewals(
                 "need. Add it, and run this again."
             )
     if phase == "certificates":
-        current = {each.node: frozenset[str]() for each in served}
-        for each in served:
-            current[each.node] |= each.authorities
-        other_ca = [each for each in renewals if not each.authorities & current.get(each.node, frozenset())]
+        other_ca = _from_another_ca(served, renewals)
         found += [
             f"{client.name} did not answer, so its CAs are unknown, but {_and(each.node for each in other_ca)} would get "
             "certificates of another CA. Start it, and run this again."

@@ -19,8 +19,8 @@
   ansible.builtin.meta: end_role
   when:
     - ansible_check_mode
-    - __backup_hosts | map('extract', hostvars, ['__host_program_account', 'changed']) is any
-      or __backup_library in __backup_hosts | map('extract', hostvars, ['__host_program_written', 'changed_paths']) | flatten
+    - __backup_in_run | map('extract', hostvars, ['__host_program_account', 'changed']) is any
+      or __backup_library in __backup_in_run | map('extract', hostvars, ['__host_program_written', 'changed_paths']) | flatten
 
 - name: Give the server's binary to hosts that only store backups
   ansible.builtin.include_tasks: copy-binary.yml

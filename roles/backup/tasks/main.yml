@@ -1,15 +1,14 @@
 ---
-- name: Report missing hosts
-  ansible.builtin.debug:
-    msg: >-
-      {{ __backup_missing | join(' and ') }} cannot be reached or is left out by --limit. Each host needs the keys of all others, so
-      nothing was changed. Backups that are installed continue. Run egi.secrets.deploy.backup again with all hosts.
-  run_once: true
-  when: __backup_missing | length > 0
+- name: End the role if the run has no member
+  when: __backup_members_in_run | length == 0
+  block:
+    - name: Report that the run has no member
+      ansible.builtin.debug:
+        msg: The backups were not deployed, because this run has no host of the group vault. Backups that are installed continue.
+      run_once: true
 
-- name: End the role if hosts are missing
-  ansible.builtin.meta: end_role
-  when: __backup_missing | length > 0
+    - name: End the role
+      ansible.builtin.meta: end_role
 
 - name: Validate the host and the settings
   ansible.builtin.include_tasks: preflight.yml
@@ -46,6 +45,22 @@
       host_key: "{{ __backup_public_keys.host_key }}"
   vars:
     __backup_public_keys: "{{ __backup_keys.stdout | from_json }}"
+
+# An absent host is not a removed one. Each host keeps the keys and addresses that it has for it.
+- name: Read the keys of the hosts that are not in this run
+  ansible.builtin.slurp:
+    src: "{{ __backup_config_dir }}/{{ item }}"
+  loop: [settings.json, known_hosts, .ssh/authorized_keys]
+  register: __backup_installed
+  failed_when: __backup_installed is failed and 'not found' not in __backup_installed.msg  # a new host has no files yet
+  when: __backup_absent | length > 0
+
+- name: Report new keys that the absent hosts do not have
+  ansible.builtin.debug:
+    msg: >-
+      {{ inventory_hostname }} has new keys, so it cannot exchange backups with {{ __backup_absent | join(', ') }} until you run
+      egi.secrets.deploy.backup with all hosts.
+  when: __backup_absent | length > 0 and __backup_keys.changed
 
 - name: Write the cluster's CA, the other hosts' keys and the settings
   egi.secrets.host_files:
@@ -97,8 +112,8 @@
 - name: Take the first backup
   when:
     - not ansible_check_mode
-    - __backup_hosts | length > 1
-    - hostvars[groups['vault'] | first].__host_program_issued.issued | default({}) | length == groups['vault'] | length
+    - __backup_in_run | length > 1 and __backup_members_in_run | length > 0
+    - hostvars[__backup_members_in_run | first].__host_program_issued.issued | default({}) | length == __backup_members_in_run | length
   block:
     - name: Take a backup now
       ansible.builtin.include_tasks: take.yml
@@ -114,7 +129,7 @@
 - name: Report hosts that get no backups
   egi.secrets.show:
     msg: >-
-      WARNING: {{ __backup_unreached | join(' ') }} Check backup_ssh_port, the firewall and sshd of the receiving host
+      WARNING: {{ __backup_unreached | join(' ') }} If the receiving host is up, check backup_ssh_port, its firewall and its sshd
       (docs/backup.md). Then run egi.secrets.deploy.backup.
   run_once: true
   when: __backup_unreached | length > 0

@@ -1,8 +1,13 @@
 ---
 # The first play of playbooks/operate/replace_site.yml. With any_errors_fatal, an unreachable host would end the play.
+- name: Find the hosts that can be reached
+  ansible.builtin.import_role:
+    name: reachability
+    tasks_from: find
+
 - name: Check that the hosts are supported
   egi.secrets.platform:
-  register: __membership_platform
+  when: __reachability_contact is reachable
   any_errors_fatal: true
 
 - name: Read the state of the hosts
@@ -10,7 +15,7 @@
     name: vault_server
     tasks_from: read-state
     apply: { ignore_unreachable: true }
-  when: __membership_platform is not skipped  # it has not reached the host
+  when: __reachability_contact is reachable
 
 - name: Group the hosts that can be reached
   ansible.builtin.group_by:

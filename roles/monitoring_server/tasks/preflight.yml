@@ -28,11 +28,7 @@
     quiet: true
   run_once: true
 
-- name: Reach the host, or continue without it
-  ansible.builtin.raw: "true"
-  changed_when: false
-  check_mode: false
-
-- name: Check that the host is supported
-  egi.secrets.platform:
-  any_errors_fatal: true
+- name: Check that the host is supported, or continue without it if it is down
+  ansible.builtin.import_role:
+    name: reachability
+    tasks_from: check-host

@@ -4,6 +4,8 @@
     name: vault_cluster
     tasks_from: require-all-members
     public: false
+  vars:
+    __reachability_why: While a member is down, a restart of another one can leave the cluster without a quorum.
 
 - name: Read the state of the nodes
   ansible.builtin.import_role:

@@ -2,6 +2,10 @@
   ansible.builtin.include_tasks: preflight.yml
   when: not __site_checked | default(false)  # site.yml begins with all checks
 
+- name: Continue without hosts that are down
+  ansible.builtin.import_role:
+    name: reachability
+
 - name: Check that the host is supported
   egi.secrets.platform:
 

@@ -1,9 +1,8 @@
 ---
 # Decides on the next step of a change of certificates or CAs. Refuses it if a client could not connect afterwards. Changes nothing.
-- name: Require all members
-  ansible.builtin.include_role:
-    name: vault_cluster
-    tasks_from: require-all-members
+- name: Continue without nodes that are down
+  ansible.builtin.import_role:
+    name: reachability
 
 - name: Validate the inventory's TLS files
   ansible.builtin.import_role:
@@ -24,7 +23,7 @@
 
 - name: Check the certificate of every listener
   egi.secrets.tls_listeners:
-    listeners: "{{ groups['vault'] | map('extract', hostvars) | egi.secrets.tls_listeners }}"
+    listeners: "{{ ansible_play_hosts | map('extract', hostvars) | egi.secrets.tls_listeners }}"
     ca_file: "{{ vault_cluster_ca_file }}"
   delegate_to: localhost
   run_once: true

@@ -18,7 +18,7 @@
 
 - name: Check the certificate of every listener
   egi.secrets.tls_listeners:
-    listeners: "{{ groups['vault'] | map('extract', hostvars) | egi.secrets.tls_listeners }}"
+    listeners: "{{ ansible_play_hosts | map('extract', hostvars) | egi.secrets.tls_listeners }}"
     ca_file: "{{ vault_cluster_ca_file }}"
     wanted: "{{ tls_rotation_plan.wanted }}"
     patience: 10
@@ -40,8 +40,9 @@
   run_once: true
   when: not ansible_check_mode
 
-- name: Wait until all members are healthy
+- name: Wait until the members of this run are healthy
   egi.secrets.wait_until_healthy:
+    absent: "{{ __tls_rotation_absent }}"
     tolerance: 0
   run_once: true
   when: tls_rotation_plan.nodes | length > 0 and not ansible_check_mode

@@ -7,7 +7,9 @@
 
 - name: Report that the cluster is complete
   ansible.builtin.debug:
-    msg: All nodes are unsealed, and every member is a healthy voter.
+    msg: >-
+      {{ 'These nodes are unsealed: ' ~ ansible_play_hosts | join(', ') ~ '.' if __vault_cluster_absent
+         else 'All nodes are unsealed, and every member is a healthy voter.' }}
   run_once: true
   when: __vault_cluster_shares_complete
 

@@ -1,6 +1,8 @@
 ---
 # Derived values. Do not set them in the inventory.
 __vault_cluster_member_ids: "{{ vault_cluster_hosts | map('extract', hostvars, 'vault_node_id') | sort }}"
+# Members that are down, have failed, or are left out by --limit.
+__vault_cluster_absent: "{{ vault_cluster_hosts | reject('in', ansible_play_hosts) | map('extract', hostvars, 'vault_node_id') }}"
 __vault_cluster_profile: "{{ vault_product | egi.secrets.product_profile }}"
 __vault_cluster_node_bundle: "{{ __vault_cluster_profile.paths.config_dir }}/unseal-bundle.json"
 __vault_cluster_root_record: "{{ __vault_cluster_profile.paths.config_dir }}/root-attempt.json"
@@ -16,9 +18,10 @@ __vault_cluster_root_recorded_message: >-
   There was nothing to cancel. But an interrupted run may have left a valid root token that nobody has. The nodes record this. To revoke
   the token, run egi.secrets.operate.generate_root, then egi.secrets.operate.discard_root.
 
-# Unsealing. If all nodes are unsealed, gpg is not called.
+# Unsealing. If all nodes that are up are unsealed, gpg is not called.
 __vault_cluster_all_unsealed: >-
-  {{ vault_cluster_preflight.nodes | selectattr('sealed', 'false') | length == vault_cluster_hosts | length }}
+  {{ vault_cluster_preflight.nodes | selectattr('sealed', 'false') | length + __vault_cluster_down | length
+     == vault_cluster_hosts | length }}
 # The members are verified only when no node still needs shares of other operators. That is not an error.
 __vault_cluster_sealed: "{{ vault_cluster_unseal.nodes | default([]) | selectattr('sealed', 'true') }}"
 __vault_cluster_missing_shares: "{{ __vault_cluster_sealed | selectattr('missing', 'gt', 0) }}"
@@ -28,9 +31,12 @@ __vault_cluster_shares_complete: >-
 __vault_cluster_was_settled: >-
   {{ __vault_cluster_all_unsealed
      and ansible_play_hosts | map('extract', hostvars) | map(attribute='vault_cluster_member.settled', default=false) is all }}
-# Do not wait for a member that does not answer.
-__vault_cluster_unreachable: "{{ vault_cluster_preflight.nodes | selectattr('role', 'eq', 'unreachable') }}"
-__vault_cluster_voter_wait: "{{ 0 if __vault_cluster_unreachable | length > 0 else vault_cluster_voter_timeout | egi.secrets.integer }}"
+__vault_cluster_unreachable: "{{ vault_cluster_preflight.nodes | selectattr('role', 'eq', 'unreachable') | map(attribute='name') }}"
+__vault_cluster_down: "{{ __vault_cluster_unreachable | select('in', __vault_cluster_absent) }}"
+# Waiting does not help if the server on a reachable host does not respond, or if too few hosts are left.
+__vault_cluster_voter_wait: >-
+  {{ 0 if __vault_cluster_unreachable != __vault_cluster_down or 2 * __vault_cluster_absent | length >= vault_cluster_hosts | length
+     else vault_cluster_voter_timeout | egi.secrets.integer }}
 
 # The lock. lock.yml may have been skipped, or may not have run yet.
 __vault_cluster_locked: "{{ vault_cluster_lock.held | default(false) }}"

@@ -67,8 +67,17 @@ def test_the_node_with_a_problem_is_named(member: Member, word: str) -> None:
     assert any(word in problem and member.name in problem for problem in problems)
 
 
-def test_a_host_that_was_not_reached_is_named() -> None:
-    assert "vault-ifca" in member_problems(CLUSTER[:2], EXPECTED)[0]
+def test_a_minority_may_be_absent() -> None:
+    active = replace(ACTIVE, autopilot=Autopilot(False, 0, {name: name != "vault-ifca" for name in EXPECTED}))
+
+    assert member_problems([active, CLUSTER[1]], EXPECTED) == []
+    assert (is_settled(active, EXPECTED), is_settled(active, EXPECTED, ["vault-ifca"])) == (False, True)
+    assert "vault-ifca" in member_problems(CLUSTER[:1], EXPECTED)[0]
+
+
+def test_the_remaining_members_must_know_an_active_node() -> None:
+    assert member_problems(CLUSTER[1:], EXPECTED) == []
+    assert "No node is active" in member_problems([replace(each, leader=None) for each in CLUSTER[1:]], EXPECTED)[0]
 
 
 def test_standbys_that_do_not_follow_the_leader_are_named() -> None:

@@ -184,3 +184,21 @@ def test_all_clients_can_connect_after_every_step(
                 assert after & (client.trusts or frozenset())
             else:
                 assert listener.authorities & client.declared
+
+
+@pytest.mark.parametrize(
+    ("trusts", "declared", "by", "new", "refused"),
+    [
+        pytest.param(OLD, OLD, OLD, renewals(OLD), False, id="renewal"),
+        pytest.param(BOTH, BOTH, OLD, renewals(OLD), False, id="renewal during a change of CA"),
+        pytest.param(frozenset(), OLD, OLD, [], False, id="a client gets the current CA"),
+        pytest.param(OLD, BOTH, OLD, [], True, id="step 1"),
+        pytest.param(BOTH, BOTH, OLD, renewals(NEW), True, id="step 2"),
+        pytest.param(BOTH, NEW, NEW, [], True, id="step 3"),
+    ],
+)
+def test_only_a_change_of_ca_needs_every_member(trusts, declared, by, new, refused):
+    found = decide(clients(trusts, declared), served(by), new, NAMES, absent=["vault-ifca"])
+
+    assert ["vault-ifca" in problem for problem in found.problems] == [True] * refused
+    assert "vault-ifca" in found.next

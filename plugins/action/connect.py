@@ -1,0 +1,26 @@
+"""Test the SSH connection to a host, and say how to proceed if the host is down."""
+
+from __future__ import annotations
+
+from typing import Any
+
+from ansible.errors import AnsibleConnectionFailure
+from ansible.plugins.action import ActionBase
+
+# If no other host is left in the run, this is its last message.
+_ADVICE = "This run does nothing on this host. See docs/runbooks/site-down.md."
+
+
+class ActionModule(ActionBase):
+    """See plugins/modules/connect.py."""
+
+    def run(self, tmp: str | None = None, task_vars: dict[str, Any] | None = None) -> dict[str, Any]:
+        """Run `true` on the host."""
+        result: dict[str, Any] = super().run(tmp, task_vars) | {"changed": False}
+        try:
+            result |= self._low_level_execute_command("true")
+        except AnsibleConnectionFailure as error:
+            return result | {"unreachable": True, "msg": f"{str(error).strip().rstrip('.')}. {_ADVICE}"}
+        if result["rc"]:
+            return result | {"failed": True, "msg": "SSH works, but no command can be run. Check the login shell and sudo."}
+        return result
