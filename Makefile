@@ -110,7 +110,7 @@ mutations: $(CACHE)/openbao/bao  ## insert known faults into the code, and check
 	python tests/mutations/play.py
 
 # The parts of test-full, the longest first. The scheduled workflow runs each in a job of its own.
-FULL_STORIES := membership upgrade+failover access auto-unseal keys tls acme cluster monitoring+on-call heartbeat recovery migration keep-hosts installed new-release user-dns teams budgets downtime dns product delivery lab-itself
+FULL_STORIES := membership upgrade+failover site-down access auto-unseal keys tls acme cluster monitoring+on-call heartbeat recovery migration keep-hosts installed new-release user-dns teams budgets downtime dns product delivery lab-itself
 FULL_KILLS := site upgrade-cluster rekey replace-site
 FULL_PARTS := $(addprefix kill-,$(FULL_KILLS)) $(FULL_STORIES) integration test simulation
 FULL_NEEDS := $(HOSTS_NEED) test-programs $(CACHE)/openbao/bao $(CACHE)/acme $(CACHE)/browser-packages $(CACHE)/tang-packages $(CACHE)/python-3.13 $(CACHE)/python-3.9

@@ -88,7 +88,11 @@ class Plan:
 
 
 def decide(
-    clients: Sequence[Client], served: Sequence[Served], renewals: Sequence[Renewal], names: Mapping[str, str], absent: Sequence[str] = ()
+    clients: Sequence[Client],
+    served: Sequence[Served],
+    renewals: Sequence[Renewal],
+    names: Mapping[str, str],
+    absent: Sequence[str] = (),
 ) -> Plan:
     """Decide on the next step.
 

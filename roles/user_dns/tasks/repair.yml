@@ -10,7 +10,11 @@
   when: not ansible_check_mode
   vars:
     __user_dns_report: "{{ __user_dns_repaired.stdout | from_json }}"
-    __user_dns_lines: "{{ __user_dns_report.changed + __user_dns_report.notes }}"
+    __user_dns_lines: "{{ __user_dns_report.changed + __user_dns_report.notes + (__user_dns_report.errors if __user_dns_outage else []) }}"
+    # If this run has found a DNS server down, the rest of the deployment must still reach this host.
+    __user_dns_outage: >-
+      {{ groups['dns'] | default([]) | map('extract', hostvars)
+         | selectattr('__reachability_contact.unreachable', 'defined') | length > 0 }}
   block:
     - name: Show changes and notes
       egi.secrets.show:
@@ -22,4 +26,4 @@
         msg: >-
           {{ __user_dns_report.errors | join(' ') }} Check the DNS servers and user_dns_update_keys, and run
           egi.secrets.deploy.user_dns. The service also tries again every ten minutes.
-      when: __user_dns_report.errors | length > 0
+      when: __user_dns_report.errors | length > 0 and not __user_dns_outage

@@ -1,0 +1,193 @@
+"""The runbook "A site is down". The tests run in order, and each one continues from the state of the one before."""
+
+import json
+import ssl
+import time
+from dataclasses import dataclass, field
+from secrets import token_hex
+
+import pytest
+
+from shared import backups
+from shared.checkin import Checkin
+from shared.elections import make_active
+from shared.faults import SEALED, SITES, Faults
+from shared.lab import Lab, leaks, wait_for
+
+NODE, OTHERS = "vault-ifca", ("vault-iisas", "vault-infn")
+NAME = "vault.services.lab.test"
+KEY_OFFER = 120  # seconds for which the server offers a new encryption key to its standbys
+# What a node stores about the other members.
+PEERS = """cd /etc/secrets-backup; cat known_hosts .ssh/authorized_keys /etc/openbao/firewall.nft
+grep -E '"(members|receivers|audit_days)"' settings.json"""
+
+
+@dataclass
+class Service:
+    """The lab, with the changes that the operators have made to its inventory."""
+
+    lab: Lab
+    variables: dict = field(default_factory=dict)
+    rotated: float = 0.0
+
+    def run(self, playbook, *arguments):
+        with self.lab.brief():
+            run = self.lab.run(playbook, "-e", json.dumps(self.variables), *arguments, jwt=Checkin(self.lab).token("alice"))
+        print(run.output)
+        return run
+
+    def play(self, playbook, *arguments):
+        run = self.run(playbook, *arguments)
+        assert run.returncode == 0, run.output[-6000:]
+        return run
+
+    def play_without(self, hosts, playbook, *arguments):
+        """Run a playbook that must finish on all other hosts, and end by naming these."""
+        run = self.run(playbook, *arguments)
+        assert (run.returncode, run.recap("failed")) == (4, 0), run.output[-6000:]
+        last_line = run.output.partition("PLAY RECAP")[0].strip().splitlines()[-1]
+        assert last_line.startswith(f"NOT REACHED: {', '.join(hosts)}."), run.output[-3000:]
+        return run
+
+    def wait_for_status(self, condition, what):
+        wait_for(lambda: condition(self.run("operate/show_status.yml").text), 420, what)
+
+    def power_off(self, site):
+        self.lab.podman("kill", *map(Faults(self.lab).container, SITES[site]))
+        self.lab.active()
+
+    def secret(self, node, value=None):
+        """Read a secret of a user, or write it."""
+        checkin = Checkin(self.lab)
+        token = self.lab.api(node, "POST", "auth/jwt/login", {"jwt": checkin.token("ada")}).body["auth"]["client_token"]
+        return self.lab.api(node, "PUT" if value else "GET", f"secrets/users/{checkin.people['ada']}/a", value, token=token)
+
+
+@pytest.fixture(scope="module")
+def service(lab):
+    (lab.state / "only-core").touch()
+    service = Service(lab, {"vault_cluster_gnupg_homes": [str(lab.state / "gpg" / name) for name in ("alice", "bob")]})
+    for part in ("config", "backup", "failover", "monitoring"):
+        service.play(f"deploy/{part}.yml")
+    service.power_off("ifca")
+    return service
+
+
+def operators_of_backups(lab, node):
+    return json.loads(lab.ssh(node, f"cat {backups.SETTINGS}"))["operator_names"]
+
+
+def serves_certificate_of_inventory(lab, node):
+    return ssl.get_server_certificate((lab.addresses[node], 8200)) in (lab.state / f"tls/{node}.crt").read_text()
+
+
+def test_a_key_rotation_names_the_node_that_misses_it(service):
+    run = service.play("operate/rotate_encryption_key.yml")
+    service.rotated = time.monotonic()
+
+    assert NODE in run.text.partition("PLAY RECAP")[0]
+    assert service.secret(OTHERS[0], {"written": "during the outage"}).status == 204
+
+
+@pytest.mark.parametrize("playbook", ["rekey", "upgrade_cluster"])
+def test_a_rekey_and_a_restart_are_refused(service, playbook):
+    run = service.run(f"operate/{playbook}.yml")
+
+    assert (run.returncode, run.recap("changed")) == (4, 0)
+    assert f"Nothing was changed, because SSH cannot reach {NODE}" in run.text
+    assert "continues with the other" not in run.text
+
+
+def test_an_operator_is_removed_from_the_backups_and_the_absent_node_keeps_its_keys(lab, service):
+    before = [lab.ssh(node, PEERS) for node in OTHERS]
+    service.variables["lab_operators"] = ["alice", "bob"]
+
+    assert "egi.secrets.deploy.backup" in service.play("operate/apply_config.yml").text
+    service.play_without([NODE], "deploy/backup.yml")
+
+    assert [operators_of_backups(lab, node) for node in OTHERS] == [["alice", "bob"]] * 2
+    assert [lab.ssh(node, PEERS) for node in OTHERS] == before
+    assert all(f"receive {NODE}" in each for each in before)
+
+
+def test_a_backup_is_taken_and_verified(lab, service):
+    began = time.time()
+
+    service.play("operate/take_backup.yml")
+
+    stored = [each for node in OTHERS for each in json.loads(lab.ssh(node, "secrets-backup status"))["backups"]]
+    assert any(each["verified"] and each["taken"] >= began for each in stored)
+
+
+def test_site_deploys_a_new_host_secret(lab, service):
+    before, secret = [lab.ssh(node, PEERS) for node in OTHERS], token_hex(16)
+    (lab.state / f"dyndns/{NAME}.secret").write_text(secret)
+
+    run = service.play_without(SITES["ifca"], "site.yml")
+
+    assert all(secret in lab.ssh(node, "cat /etc/endpoint-failover/dyndns/*") for node in OTHERS)
+    assert [lab.ssh(node, PEERS) for node in OTHERS] == before
+    assert leaks(run.output, [secret]) == []
+
+
+def test_a_change_of_ca_is_refused(lab, service):
+    files = {path: path.read_bytes() for path in (lab.state / "ca/ca.crt", lab.state / "ca/ca.key")}
+    lab.play("lab/authority.yml", "-e", "trust=both")
+
+    run = service.run("operate/rotate_tls.yml", "--limit", "!clients")
+
+    for path, content in files.items():
+        path.write_bytes(content)
+    assert (run.returncode, run.recap("changed")) == (4, 0)
+    assert "A change of CA needs every member" in run.text
+
+
+def test_certificates_are_renewed(lab, service):
+    lab.play("lab/certificates.yml", "-e", "only=vault")
+
+    service.play_without([NODE], "operate/rotate_tls.yml", "--limit", "!clients")
+
+    assert all(serves_certificate_of_inventory(lab, node) for node in OTHERS)
+
+
+def test_the_status_says_what_the_returned_node_has_missed(lab, service):
+    faults = Faults(lab)
+    wait_for(lambda: time.monotonic() > service.rotated + KEY_OFFER, 2 * KEY_OFFER, "the offer of the key to end")
+    faults.start_host("ns-ifca")
+    lab.podman("start", faults.container(NODE))
+    wait_for(lambda: faults.announce(NODE) or faults.health(NODE) == SEALED, 180, f"{NODE} to boot")
+    service.play("operate/unseal.yml")
+
+    remedies = ("egi.secrets.deploy.backup", "egi.secrets.deploy.failover", "egi.secrets.operate.upgrade_cluster")
+    service.wait_for_status(lambda text: all(each in text for each in remedies) and "loss of 1" not in text, remedies)
+
+
+def test_the_runbook_brings_the_site_back(lab, service):
+    def servers():
+        return [lab.ssh(node, "systemctl show --property MainPID openbao") for node in OTHERS]
+
+    before = servers()
+
+    service.play("site.yml")
+    service.play("operate/rotate_tls.yml", "--limit", "!clients")
+    service.play("operate/upgrade_cluster.yml")
+
+    assert operators_of_backups(lab, NODE) == ["alice", "bob"]
+    assert serves_certificate_of_inventory(lab, NODE)
+    assert servers() == before
+    service.wait_for_status(lambda text: "loss of 1" in text and "egi.secrets.deploy." not in text, "a repaired node")
+
+
+def test_the_returned_node_takes_over(lab, service, jwt):
+    make_active(lab, jwt, [NODE])
+
+    assert service.secret(NODE).body["data"] == {"written": "during the outage"}
+
+
+def test_site_runs_without_the_first_node_the_primary_dns_server_and_the_dyndns_server(lab, service):
+    service.power_off("iisas")
+    service.variables["backup_daily"] = 9
+
+    service.play_without(SITES["iisas"], "site.yml")
+
+    assert json.loads(lab.ssh(NODE, f"cat {backups.SETTINGS}"))["daily"] == 9
