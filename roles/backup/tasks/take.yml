@@ -35,13 +35,17 @@
          | selectattr('taken', 'le', __backup_until | float) | selectattr('received', 'le', __backup_until | float)
          | sort(attribute='received') | last | default({}) }}
     backup_problem: >-
-      {{ __backup_senders | map(attribute='sent') | map('dict2items') | flatten | map(attribute='value.problem') | select | unique
+      {{ (__backup_transfers + (__backup_damaged if __backup_take_new else [])) | map(attribute='problem') | select | unique
          | map('regex_replace', '[.]?$', '.', count=1) | join(' ') | default('See egi.secrets.operate.show_status.', true) }}
   vars:
     __backup_reports: >-
       {{ ansible_play_hosts | map('extract', hostvars) | map(attribute='backup_status.stdout', default='') | select | map('from_json') }}
     # This host has made the attempt. The others report earlier ones.
     __backup_senders: "{{ __backup_reports | selectattr('host', 'eq', inventory_hostname) if __backup_take_new else __backup_reports }}"
+    __backup_transfers: "{{ __backup_senders | map(attribute='sent') | map('dict2items') | flatten | map(attribute='value') }}"
+    __backup_damaged: >-
+      {{ __backup_reports | map(attribute='backups') | flatten | rejectattr('verified')
+         | selectattr('received', 'ge', __backup_since | int) }}
     # A date in the future is not new. The middle of the hosts' clocks decides, with the tolerance of the status.
     __backup_until: "{{ (__backup_reports | map(attribute='now') | sort)[__backup_reports | length // 2] | default(0) + 900 }}"
     # A second earlier: the time of a backup is that of the active node.

@@ -814,3 +814,15 @@ def test_a_request_during_a_backup_gets_a_backup_of_its_own(sites: Sites) -> Non
                 assert main.work(sites.infn.settings, sites.infn.state) == 0
             pending.append(request.exists())
     assert pending == [True, False]
+
+
+def test_the_job_logs_that_no_backup_is_due(sites: Sites, capsys: pytest.CaptureFixture[str]) -> None:
+    settings, logs = replace(sites.infn.settings, interval=10**9, turn=0, turns=1), []
+    with mock.patch("resource.setrlimit"), mock.patch(f"{main.__name__}.metrics"):
+        for _ in range(2):
+            assert main.work(settings, sites.infn.state) == 0
+            logs.append(capsys.readouterr().out.strip())
+    assert logs == [
+        "ifca: backup sent",
+        "No backup is due on this node. To take one now, run egi.secrets.operate.take_backup.",
+    ]

@@ -77,7 +77,8 @@ def work(known: settings.Settings, state: Path) -> int:
     with (state / "lock").open("w") as lock:
         try:
             fcntl.flock(lock, fcntl.LOCK_EX | fcntl.LOCK_NB)
-        except BlockingIOError:  # the run before takes longer
+        except BlockingIOError:
+            print("The previous run is still in progress, so this run does nothing.", flush=True)
             return 0
         for left in state.glob("tmp*"):  # by a run that was killed
             shutil.rmtree(left)
@@ -89,17 +90,8 @@ def work(known: settings.Settings, state: Path) -> int:
         received = storage.stored(known.storage)
         requested = _requested(state)
         due = list(known.receivers) if requested else send.due(known, send.read_sent(state), received, time.time())
-        problems = []
         keys = recipients.states(known)
-        if due:
-            for key in keys:
-                if key.problem:
-                    print(f"The PGP key of {key.operator} {key.problem}, so backups are not encrypted to it", flush=True)
-            sent = send.run(known, state, due)
-            for receiver in due:
-                print(f"{receiver.name}: {sent[receiver.name].problem or 'backup sent'}", flush=True)
-            if send.reaches_nobody(known, sent):
-                problems.append("no host has received the backup")
+        problems = _send(known, state, due, keys)
         if requested and not problems and _requested(state) == requested:  # a later request needs a later snapshot
             (state / REQUESTED).unlink()
         before = {each.name for each in received if each.verified is not None}
@@ -113,6 +105,23 @@ def work(known: settings.Settings, state: Path) -> int:
             problems.append(backup.problem)
         metrics.write(known, storage.stored(known.storage), opened.last_rehearsal(state), keys)  # with the new copies
     return 1 if any(problems) else 0
+
+
+def _send(
+    known: settings.Settings, state: Path, due: list[settings.Receiver], keys: list[recipients.OperatorKey]
+) -> list[str]:
+    """Send a backup to the hosts for which one is due, and log the result. Return the problems."""
+    if not due:
+        if known.receivers:
+            print("No backup is due on this node. To take one now, run egi.secrets.operate.take_backup.", flush=True)
+        return []
+    for key in keys:
+        if key.problem:
+            print(f"The PGP key of {key.operator} {key.problem}, so backups are not encrypted to it", flush=True)
+    sent = send.run(known, state, due)
+    for receiver in due:
+        print(f"{receiver.name}: {sent[receiver.name].problem or 'backup sent'}", flush=True)
+    return ["no host has received the backup"] if send.reaches_nobody(known, sent) else []
 
 
 def _requested(state: Path) -> int:

@@ -1,0 +1,38 @@
+# Takes a backup now, and waits until another host has verified it.
+# Runbook: docs/runbooks/take-backup.md
+#
+# What it does    The first reachable node takes a backup, and sends it to the other hosts, which verify it. The run names the hosts
+#                 that have not received it.
+# Requirements    You need SSH and sudo on one node and on one other host that stores backups, but no token and no PGP key. The
+#                 cluster must have an active node.
+# Host down       Reports in its result what is missing because of that host.
+# Exit code       The exit code is 0 if a host has verified the new backup, even if another host is down. Otherwise it is 2.
+# If interrupted  Run the playbook again.
+---
+- name: Take a backup
+  hosts: "{{ lookup('egi.secrets.hosts', 'vault', 'backup') }}"
+  strategy: linear
+  gather_facts: false
+  tasks:
+    - name: Check the options and the variables
+      egi.secrets.check_input:
+      run_once: true
+
+    - name: Take a backup, and let the other hosts verify it
+      ansible.builtin.import_role:
+        name: backup
+        tasks_from: take-where-possible
+
+    - name: Fail if there is no new verified backup
+      ansible.builtin.fail:
+        msg: There is no new verified backup. {{ __backup_attempt.problem }}
+      run_once: true
+      when: not (__backup_attempt.sender if ansible_check_mode else __backup_attempt.name)
+
+    - name: Report the backup
+      egi.secrets.show:
+        msg: "{{ [planned if ansible_check_mode else taken] + __backup_attempt.warnings }}"
+      vars:
+        planned: "{{ __backup_attempt.sender }} would take a backup."
+        taken: The backup {{ __backup_attempt.name }} is taken and verified.
+      run_once: true
