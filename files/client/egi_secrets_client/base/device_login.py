@@ -15,7 +15,8 @@ def log_in_with_code(service: Service, role: str, more_causes: dict[str, str] | 
     """Log the user in with a code that they confirm in any browser (RFC 8628). Return the token."""
     causes = {
         **CAUSES,
-        "is missing": "Check-in sent no entitlements. If you are in a VO, ask the operators of the service",
+        "is missing": "Check-in sent no entitlements. If you are in a VO, ask the operators of the service to check "
+        "vault_config_claim, and the scopes and mappers of its web client",
         "permission denied": "Your account is blocked, or the service has no login for VOs. Ask its operators",
         **(more_causes or {}),
     }

@@ -22,6 +22,9 @@ CAUSES = {
     'claim "client_id"': "The access token is for a client that the service does not accept. Ask its operators",
     'claim "voperson_id"': "Your voperson_id is missing or not accepted. Request this scope, or ask the operators",
     'claim "eduperson_unique_id"': "Your unique id is missing or not accepted. Request its scope, or ask the operators",
+    "audience claim": "Use an access token, not an ID token. If it is one, ask the operators of the service to compare its "
+    "audience with vault_config_audiences",
+    'signature algorithm "HS': "This is probably a refresh token. Use an access token",
     "does not match any associated bound claim": "You are not a member of {role}. Ask the manager of the VO",
     "could not be found": "The VO {role} has no folder here. Check its name, or ask the operators of the service",
     "missing redirect_uri": "HashiCorp Vault has no login with a device code. On a machine with a browser, run: "
@@ -32,6 +35,8 @@ CAUSES = {
     # Keycloak has `unauthorized_client` both for a wrong secret and for a missing grant, so its description comes first.
     "Device Authorization Grant": NO_DEVICE_GRANT,
     "device_code is not allowed": NO_DEVICE_GRANT,
+    "code_challenge": "Check-in requires PKCE, which device logins cannot use. Ask the operators of the service to make "
+    "PKCE optional for its web client",
     "unauthorized_client": WRONG_CLIENT,
     "invalid_client": WRONG_CLIENT,
     "invalid_scope": "Check-in does not allow a scope that this service asks for. Ask its operators",
