@@ -5,7 +5,7 @@
 #                 that have not received it.
 # Requirements    You need SSH and sudo on one node and on one other host that stores backups, but no token and no PGP key. The
 #                 cluster must have an active node.
-# Host down       Reports in its result what is missing because of that host.
+# Host down       Continues on the other hosts, and names the hosts that it has not reached.
 # Exit code       The exit code is 0 if a host has verified the new backup, even if another host is down. Otherwise it is 2.
 # If interrupted  Run the playbook again.
 ---
@@ -17,6 +17,11 @@
     - name: Check the options and the variables
       egi.secrets.check_input:
       run_once: true
+
+    - name: Find the hosts that are down
+      ansible.builtin.import_role:
+        name: reachability
+        tasks_from: find
 
     - name: Take a backup, and let the other hosts verify it
       ansible.builtin.import_role:
@@ -36,3 +41,10 @@
         planned: "{{ __backup_attempt.sender }} would take a backup."
         taken: The backup {{ __backup_attempt.name }} is taken and verified.
       run_once: true
+
+    - name: Report the hosts that have missed this run
+      ansible.builtin.import_role:
+        name: reachability
+        tasks_from: report
+      vars:
+        __reachability_then: When a host is back, it gets a new backup automatically.

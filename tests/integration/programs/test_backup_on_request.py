@@ -106,7 +106,7 @@ def test_take_backup_succeeds_while_a_host_is_down(tmp_path: Path) -> None:
     hosts = {"iisas": NO_SSH, "infn": {"report": failed("iisas is down")}, "ifca": {"report": NEW}}
     code, output = run(tmp_path, hosts, TAKE_BACKUP)
     assert "new.backup is taken and verified. WARNING: not all hosts have received it. iisas is down." in output
-    assert (code, "outdated" in output) == (0, False)
+    assert (code, "outdated" in output, "NOT REACHED: iisas" in output) == (0, False, True)
 
 
 @pytest.mark.long
