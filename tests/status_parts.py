@@ -4,11 +4,32 @@ from __future__ import annotations
 
 import json
 
-from ansible_collections.egi.secrets.plugins.module_utils.health import catalogue
-from ansible_collections.egi.secrets.plugins.module_utils.health.facts import Facts
+from ansible_collections.egi.secrets.plugins.module_utils.health import catalogue, parsing
+from ansible_collections.egi.secrets.plugins.module_utils.health.facts import ServiceFacts
 from ansible_collections.egi.secrets.plugins.module_utils.health.model import Report
 from ansible_collections.egi.secrets.plugins.module_utils.status.report import Status, with_reports
 from ansible_collections.egi.secrets.plugins.plugin_utils import part_reports
+from tests.unit.module_utils.status.test_report import SEALED, state
+
+
+def evaluated(subject, states, **service):
+    """Return the results of the rules of one subject. The reports must match their types."""
+    hosts = [{"node_id": name, "site": name, "state": found} for name, found in states.items()]
+    facts = parsing.parse(hosts, ServiceFacts(**service))
+    assert not facts.unreadable, facts.unreadable
+    return Report.of(result for rule in catalogue.rules_of(catalogue.subjects()[subject]) for result in rule.apply(facts))
+
+
+def backups_todo(reports, *, has_leader, subject="backups"):
+    """Return the problems in the output of `secrets-backup status` on each host."""
+    return evaluated(subject, {"node": state() | ({} if has_leader else {"server": SEALED})}, backups=reports).todo
+
+
+def limits_todo(reports, *, has_leader):
+    """Return the problems in reports that have only `now` and `limits`."""
+    rest = {"installed": 0, "interval": 3600, "backups": [], "sent": {}}
+    complete = {host: report and rest | report for host, report in reports.items()}
+    return backups_todo(complete, has_leader=has_leader, subject="limits")
 
 
 def status_with(part, group, printed, *, now=0, found=(), blocked=None, **variables):
@@ -17,7 +38,7 @@ def status_with(part, group, printed, *, now=0, found=(), blocked=None, **variab
     for name, output in printed.items():
         parts = {part: {"stdout": output if isinstance(output, str) else json.dumps(output)}}
         if group == "vault":
-            parts |= {"state": {"time": now, "server": {}}, "member": {}}
+            parts |= {"state": state() | {"time": now}, "member": {"bundle": ""}}
         report = {"unreachable": True, "msg": "No route"} if output is None else {"parts": parts}
         hosts[name] = {
             "inventory_hostname": name,
@@ -27,6 +48,6 @@ def status_with(part, group, printed, *, now=0, found=(), blocked=None, **variab
         }
     reports = part_reports.reports({"groups": {group: list(hosts)}, "hostvars": hosts, **variables}, blocked)
     parts = {name: host["vault_server_report"].get("parts", {}) for name, host in hosts.items()}
-    if rule := getattr(catalogue.subjects().get(part), "findings", None):
-        reports.append(Report.of(rule(Facts(parts=parts))))
+    if part in catalogue.sources():
+        reports.append(evaluated(part, {name: found.get("state") for name, found in parts.items()}, parts=parts))
     return with_reports(Status([], "", "", todo=list(found)), reports)

@@ -619,6 +619,17 @@ groups:
             cannot send notifications. See `journalctl -u prometheus-alertmanager`
             on its host.{{ with $labels.integration }} ({{ . }}){{ end }}'
           runbook: docs/runbooks/test-alarm.md
+      - alert: SecretsCheckFailed
+        expr: max by () (secrets_health_check{job="secrets", check="CheckFailed"})
+          == 1
+        for: 5m
+        labels:
+          severity: warning
+          check: CheckFailed
+        annotations:
+          summary: '{{ with $labels.instance }}{{ . }}: {{ end }}A health check
+            has crashed or cannot read its input, so a problem may go unnoticed.'
+          runbook: docs/upgrading.md
       - alert: SecretsNameNotServed
         expr: probe_success{job="secrets-https", generic_name="yes"} == 0 or on
           () max by () (secrets_health_check{job="secrets", check="NameNotServed"})

@@ -202,7 +202,7 @@ def _shown(value: object) -> str:
     return "empty" if value in (None, "") else repr(str(value))
 
 
-def size_text(size: int) -> str:
+def size_text(size: float) -> str:
     """Return a number of bytes with a unit."""
     unit, name = next((each for each in ((1e9, "GB"), (1e6, "MB")) if size >= each[0]), (1e3, "kB"))
     return f"{size / unit:.1f} {name}"

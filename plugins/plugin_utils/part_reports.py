@@ -67,7 +67,13 @@ def commands(variable: Variable) -> dict[str, str]:
 
 def reports(variables: Mapping[str, Any], blocked: Sequence[Mapping[str, str]] | None) -> list[Report]:
     """Return the report of each part. The arguments are those of `Reading`."""
-    return [part.report(Reading(name, variables, blocked)) for name, part in _parts().items()]
+    found = []
+    for name, part in _parts().items():
+        try:
+            found.append(part.report(Reading(name, variables, blocked)))
+        except Exception as error:
+            found.append(Report.of(catalogue.failure(f"the part {name}", error)))
+    return found
 
 
 def _is_on(value: object) -> bool:

@@ -3,7 +3,6 @@
 from __future__ import annotations
 
 import dataclasses
-import json
 from collections.abc import Iterable, Mapping
 from typing import Any
 
@@ -20,6 +19,7 @@ from ansible_collections.egi.secrets.plugins.module_utils.health.model import (
 )
 from ansible_collections.egi.secrets.plugins.module_utils.keys import bundle as bundles
 from ansible_collections.egi.secrets.plugins.module_utils.keys import stored_numbers
+from ansible_collections.egi.secrets.plugins.module_utils.node.checker_reports import report_in
 from ansible_collections.egi.secrets.plugins.module_utils.node.updates import HostUpdates
 from ansible_collections.egi.secrets.plugins.module_utils.status.report import Status, status_of
 from ansible_collections.egi.secrets.plugins.plugin_utils.host_results import HostVars, is_left_out, one_line, read_error
@@ -28,11 +28,7 @@ from ansible_collections.egi.secrets.plugins.plugin_utils.host_results import Ho
 def backup_reports(hosts: Iterable[HostVars]) -> dict[str, Any]:
     """Return what `secrets-backup status` printed on each host that was reached; None if it printed nothing."""
     results = {host["inventory_hostname"]: host.get("backup_status") or {} for host in hosts}
-    return {
-        host: json.loads(result["stdout"]) if result["rc"] == 0 else None
-        for host, result in results.items()
-        if "rc" in result
-    }
+    return {host: report_in(result) if result["rc"] == 0 else None for host, result in results.items() if "rc" in result}
 
 
 def _movable_names(host: HostVars) -> list[generic_names.Entry]:
@@ -45,7 +41,8 @@ def _movable_names(host: HostVars) -> list[generic_names.Entry]:
 
 def _parts(host: HostVars) -> dict[str, Any]:
     """Return the parts of a host's report. A playbook that uses read-state.yml has only `member`."""
-    return {"member": host.get("vault_cluster_member"), **host.get("vault_server_report", {}).get("parts", {})}
+    member = host.get("vault_cluster_member") or {}
+    return ({"member": member} if "bundle" in member else {}) | dict(host.get("vault_server_report", {}).get("parts", {}))
 
 
 def _stored(hosts: Iterable[HostVars]) -> dict[str, tuple[int, int]]:

@@ -1210,7 +1210,7 @@
 - fault: One sealed node is reported as several problems.
   promise: docs/runbooks/show-status.md
   file: plugins/module_utils/health/checks/cluster.py
-  old: '*(node.node for node in down), *lagging, '
+  old: '*(node.node for node in facts.down), *lagging, '
   new: ''
   test: tests/unit/module_utils/status/test_report.py::test_a_sealed_node
 
@@ -1456,15 +1456,15 @@
 - fault: Nobody is told that a restore was not rehearsed since a rekey.
   promise: docs/backup.md, show_status asks for a rehearsal after a rekey
   file: plugins/module_utils/health/checks/backups.py
-  old: 'if last and newest and newest["seal"] != last["seal"]:'
+  old: 'if last and newest and newest.get("seal") != last["seal"]:'
   new: "if not known:"
   test: tests/unit/module_utils/status/test_backups.py::test_a_restore_is_rehearsed_monthly_and_after_a_rekey
 
 - fault: The status hides that backups are not copied to S3.
   promise: docs/backup.md
   file: plugins/module_utils/health/checks/backups.py
-  old: "due[-1][\"copied_to\"] =="
-  new: "due[-1][\"copied_to\"] !="
+  old: "due[-1].get(\"copied_to\") =="
+  new: "due[-1].get(\"copied_to\") !="
   test: tests/unit/module_utils/status/test_backups.py::test_backups_that_are_not_copied_to_the_remote_are_told
 
 - fault: A backup that could not be copied is never tried again.

@@ -2,28 +2,42 @@
 
 Each of these files can have:
 
-NAME = Check(...)             a constant for each of its checks
-SOURCE = Source(...)          a command that prints its facts on a node; `Facts.printed` has the result
-findings(facts) -> Iterable   a pure function that yields `Finding`, `Note` and `NotChecked`
+NAME = Check(...)        a constant for each of its checks
+SOURCE = Source(...)     a command that prints its facts on a node, and their type; `Facts.printed` has the result
+@rule(NAME, ...)         pure functions of `Facts` that yield `Finding`, `Note` and `NotChecked`
+
+Rules are isolated: an exception becomes a finding of CheckFailed, and all other rules still run.
 """
 
 from __future__ import annotations
 
-from collections.abc import Sequence
+import traceback
+from collections.abc import Iterator, Sequence
 from functools import cache
 from importlib import import_module
 from pathlib import Path
 from types import ModuleType
 
-from .facts import Facts
-from .model import CRITICAL, SERVICE, Check, Finding, Report, Source
+from ..node.report import BUILT_IN
+from .checks.monitoring import FAILED
+from .facts import Facts, Rule
+from .model import CRITICAL, SERVICE, Check, Finding, NotChecked, Report, Result, Source
+
+
+def subjects() -> dict[str, ModuleType]:
+    """Return the modules in checks/ that can be imported, by name."""
+    return {name: subject for name, subject in _load().items() if isinstance(subject, ModuleType)}
 
 
 @cache
-def subjects() -> dict[str, ModuleType]:
-    """Return the modules in checks/, by name."""
-    files = sorted(Path(__file__).with_name("checks").glob("[a-z]*.py"))
-    return {file.stem: import_module(f"{__package__}.checks.{file.stem}") for file in files}
+def _load() -> dict[str, ModuleType | Exception]:
+    loaded: dict[str, ModuleType | Exception] = {}
+    for file in sorted(Path(__file__).with_name("checks").glob("[a-z]*.py")):
+        try:
+            loaded[file.stem] = import_module(f"{__package__}.checks.{file.stem}")
+        except Exception as error:
+            loaded[file.stem] = error
+    return loaded
 
 
 def checks_of(subject: ModuleType) -> list[Check]:
@@ -31,20 +45,48 @@ def checks_of(subject: ModuleType) -> list[Check]:
     return [each for each in vars(subject).values() if isinstance(each, Check)]
 
 
+def rules_of(subject: ModuleType) -> list[Rule]:
+    """Return the rules of one subject."""
+    return [each for each in vars(subject).values() if isinstance(each, Rule)]
+
+
 def checks() -> dict[str, Check]:
     """Return all checks, by name."""
     return {each.name: each for subject in subjects().values() for each in checks_of(subject)}
 
 
-def sources() -> dict[str, Source]:
-    """Return the source of each subject that has one."""
-    return {name: subject.SOURCE for name, subject in subjects().items() if hasattr(subject, "SOURCE")}
+def sources() -> dict[str, Source[object]]:
+    """Return the sources by name, except those whose name is already in use."""
+    declared = [subject.SOURCE for subject in subjects().values() if hasattr(subject, "SOURCE")]
+    names = [*BUILT_IN, *(source.name for source in declared)]
+    return {source.name: source for source in declared if names.count(source.name) == 1}
 
 
 def evaluate(facts: Facts) -> Report:
     """Apply all rules to the facts."""
-    rules = [subject.findings for subject in subjects().values() if hasattr(subject, "findings")]
-    return Report.of(result for rule in rules for result in rule(facts))
+    return Report.of(_results(facts))
+
+
+def _results(facts: Facts) -> Iterator[Result]:
+    for name, subject in _load().items():
+        if isinstance(subject, Exception):
+            yield from failure(f"checks/{name}.py", subject)
+            continue
+        if hasattr(subject, "SOURCE") and subject.SOURCE.name not in sources():
+            yield FAILED.found(f"The source of checks/{name}.py is not read: its name {subject.SOURCE.name} is in use.")
+            yield NotChecked(f"checks/{name}.py")
+        for rule in rules_of(subject):
+            try:
+                yield from rule.apply(facts)
+            except Exception as error:
+                yield from failure(", ".join(check.name for check in rule.checks), error)
+
+
+def failure(what: str, error: Exception) -> list[Result]:
+    """Return the results for checks that have raised an exception. `what` names them."""
+    frame = traceback.extract_tb(error.__traceback__)[-1]
+    reason = f"{type(error).__name__}: {error} ({Path(frame.filename).name}, line {frame.lineno})"
+    return [FAILED.found(f"The evaluation of {what} failed with {reason}."), NotChecked(what)]
 
 
 def causes(findings: Sequence[Finding]) -> list[Finding]:

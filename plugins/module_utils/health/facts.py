@@ -3,22 +3,28 @@
 from __future__ import annotations
 
 import re
-from collections.abc import Collection, Mapping, Sequence
+from collections.abc import Callable, Collection, Iterable, Mapping, Sequence
 from dataclasses import dataclass, field, replace
 from functools import cached_property
-from typing import Any
+from typing import NamedTuple, TypeVar, cast
 
 from ..node import checker_reports
 from ..node.members import Member
 from ..node.updates import HostUpdates
+from .model import Check, Result, Source
 from .nodes import NOT_ASKED, UNSEALED, NodeStatus, active_index, node_status
+from .reports.backups import BackupReport, LimitsReport
+from .reports.checker import CheckerReport, Hold
+from .reports.host import Host, KeyFiles, System, Units
+from .reports.state import NodeState
 
+T = TypeVar("T")
 _SLOW_SSH = re.compile("banner exchange|privilege escalation")  # timeouts after the host has accepted the connection
 
 
 @dataclass(frozen=True)
 class ServiceFacts:
-    """What is known about the service besides the state of each node.
+    """What is known about the service besides the state of each node. The reports in it are not parsed yet.
 
     Attributes:
         clocks: node → seconds that its clock is ahead of the controller's, and the possible error in seconds.
@@ -43,8 +49,8 @@ class ServiceFacts:
 
     clocks: Mapping[str, tuple[float, float]] = field(default_factory=dict)
     clocks_error: str = ""
-    checkers: Sequence[Mapping[str, Any] | None] = ()
-    backups: Mapping[str, Mapping[str, Any] | None] = field(default_factory=dict)
+    checkers: Sequence[object] = ()
+    backups: Mapping[str, object] = field(default_factory=dict)
     lock: str | None = None
     lock_error: str = ""
     names: Sequence[str] = ()
@@ -57,25 +63,44 @@ class ServiceFacts:
     grants: Sequence[str] = ()
     blocked: Sequence[Mapping[str, str]] = ()
     open_blocks: Sequence[str] = ()
-    parts: Mapping[str, Mapping[str, Any]] = field(default_factory=dict)
+    parts: Mapping[str, Mapping[str, object]] = field(default_factory=dict)
     away: Collection[str] = ()
+
+
+class Unreadable(NamedTuple):
+    """A report that does not match its type: its name, its host if that is known, and the reason."""
+
+    what: str
+    host: str
+    why: str
 
 
 @dataclass(frozen=True)
 class Facts(ServiceFacts):
-    """All facts, and what several checks derive from them.
+    """All facts with their types, and what several checks derive from them. `parsing.parse` creates it.
 
     Attributes:
-        hosts: for each node `node_id`, `site` and `state` (result of the module node_state, or None). If `state` is None,
-            `missing` says how (unreachable, failed, not asked) and `why` says why. Otherwise `why` is the error of the
-            module member_state, and `address_error` says why the members' addresses are not known; both may be missing.
-            So may `api_role`.
+        hosts: the nodes of the inventory.
+        limits: host → the jobs that limit its disk usage.
+        units: host → its systemd units.
+        systems: host → its time service and log rotation.
+        key_files: node → its unseal bundle and root token record.
+        outputs: see `printed`.
+        unreadable: the reports that were left out.
     """
 
-    hosts: Sequence[Mapping[str, Any]] = ()
+    hosts: Sequence[Host] = ()
+    checkers: Sequence[CheckerReport | None] = ()
+    backups: Mapping[str, BackupReport | None] = field(default_factory=dict)
+    limits: Mapping[str, LimitsReport] = field(default_factory=dict)
+    units: Mapping[str, Units] = field(default_factory=dict)
+    systems: Mapping[str, System] = field(default_factory=dict)
+    key_files: Mapping[str, KeyFiles] = field(default_factory=dict)
+    outputs: Mapping[str, Mapping[str, object]] = field(default_factory=dict)
+    unreadable: Sequence[Unreadable] = ()
 
     @cached_property
-    def states(self) -> dict[str, Mapping[str, Any]]:
+    def states(self) -> dict[str, NodeState]:
         """The state of each node that was read."""
         return {str(host["node_id"]): host["state"] for host in self.hosts if host["state"]}
 
@@ -102,26 +127,28 @@ class Facts(ServiceFacts):
         return any(not each.sealed and (each.active or each.leader) for each in self.members.values())
 
     @cached_property
-    def checker(self) -> Mapping[str, Any] | None:
+    def checker(self) -> CheckerReport | None:
         """The most reliable report of a checker."""
         return checker_reports.freshest(self.checkers)
 
     @cached_property
-    def maintenance(self) -> dict[str, Mapping[str, Any]]:
+    def maintenance(self) -> dict[str, Hold]:
         """Node → the hold of its site. A hold that has lasted too long may be forgotten, so it excuses nothing."""
-        holds, alarms = checker_reports.holds(self.checker), (self.checker or {}).get("alarms", ())
+        if not self.checker:
+            return {}
+        holds = {name: site["hold"] for name, site in self.checker["sites"].items() if site["hold"]}
+        alarms = self.checker["alarms"]
         current = {site for site in holds if not any(each.get("key") == f"hold {site}" for each in alarms)}
         return {node.node: holds[node.site] for node in self.nodes if node.site in current}
 
-    def printed(self, subject: str) -> dict[str, Mapping[str, Any]]:
-        """Return node → the object that the `Source` of a subject has printed there; empty if it printed none."""
-        return {
-            node: checker_reports.report_in(parts[subject]) or {} for node, parts in self.parts.items() if subject in parts
-        }
+    def printed(self, source: Source[T]) -> dict[str, T | None]:
+        """Return node → the object that a source has printed there; None if it printed none."""
+        outputs = self.outputs.get(source.name, {})
+        return {node: cast("T | None", outputs[node]) for node in self.states if node in outputs}
 
     def now(self, node: str) -> float:
         """Return the time of a node that was read, in seconds since the epoch."""
-        return float(self.parts[node]["state"]["time"])
+        return self.states[node]["time"]
 
     def _role_for_checkers(self, node: NodeStatus) -> str:
         """Return the role of a node that answers the controller too slowly, if its API works for the checkers."""
@@ -132,3 +159,16 @@ class Facts(ServiceFacts):
             return ""
         others_follow = len(self.states) == len(self.members) - 1 and not any(each.active for each in self.members.values())
         return "active" if others_follow else "standby"
+
+
+@dataclass(frozen=True)
+class Rule:
+    """A function that evaluates some checks."""
+
+    checks: tuple[Check, ...]
+    apply: Callable[[Facts], Iterable[Result]]
+
+
+def rule(*checks: Check) -> Callable[[Callable[[Facts], Iterable[Result]]], Rule]:
+    """Mark a function as the rule for these checks. If it raises an exception, they are reported as not checked."""
+    return lambda function: Rule(checks, function)

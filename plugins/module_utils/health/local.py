@@ -3,15 +3,16 @@
 from __future__ import annotations
 
 from collections.abc import Mapping
+from dataclasses import replace
 from pathlib import Path
 from typing import Any
 
 from ..node import peers, report, state, units
 from ..node.checker_reports import report_in
 from ..node.updates import HostUpdates
-from . import catalogue
+from . import catalogue, parsing
 from .checks.clocks import CLOCK_SECONDS
-from .facts import Facts
+from .facts import Facts, ServiceFacts
 from .model import Finding
 from .nodes import NOT_ASKED
 
@@ -51,23 +52,28 @@ def facts_of(node: str, sites: Mapping[str, str], parts: Mapping[str, Any], othe
     ]
     checker = report_in(parts["checker"])
     if checker is None and parts["checker"]["rc"] != report.NOT_INSTALLED:
-        checker = {"observer": sites[node], "age": None, "names": {}}  # it cannot start
-    held, observers = Facts(hosts=hosts, checkers=[checker]).maintenance, (checker or {}).get("observers", {})
+        checker = {"observer": sites[node], "age": None, "names": {}, "sites": {}, "alarms": []}  # it cannot start
+    service = ServiceFacts(
+        parts={node: parts},
+        checkers=[checker],
+        backups={node: report_in(parts["backups"])},
+        updates={node: HostUpdates.from_simulation(parts["updates"]["stdout_lines"])},
+    )
+    facts = parsing.parse(hosts, service)
+    held, (own_checker,) = facts.maintenance, facts.checkers
+    observers = own_checker.get("observers", {}) if own_checker else {}
+    reporting = [site for site, observer in observers.items() if observer["fresh"]]
 
     def is_down(name: str, peer: peers.Peer) -> bool:
         """A peer whose checker still reports may only be cut off from users. It cannot see that, so this node reports it."""
-        return bool(peer.sealed) or (peer.sealed is None and not observers.get(sites[name], {}).get("fresh"))
+        return bool(peer.sealed) or (peer.sealed is None and sites[name] not in reporting)
 
     away = [name for name, peer in others.items() if name in held or is_down(name, peer)]
-    return Facts(
-        hosts=hosts,
-        parts={node: parts},
+    return replace(
+        facts,
         away=away,
         clocks={name: peer.clock for name, peer in others.items() if peer.clock and name not in away} | {node: (0.0, 0.0)},
-        checkers=[checker],
-        names=list(checker["names"]) if checker else [],
-        backups={node: report_in(parts["backups"])},
-        updates={node: HostUpdates.from_simulation(parts["updates"]["stdout_lines"])},
+        names=list(own_checker["names"]) if own_checker else [],
     )
 
 

@@ -4,7 +4,9 @@ from __future__ import annotations
 
 from collections.abc import Iterable
 from dataclasses import KW_ONLY, dataclass, field
-from typing import Final, Literal
+from typing import Final, Generic, Literal, TypeVar
+
+T_co = TypeVar("T_co", covariant=True)
 
 CRITICAL: Final = "critical"  # users are affected, or a node does not serve
 WARNING: Final = "warning"
@@ -33,8 +35,9 @@ class Check:
         name: stays the same in later releases.
         severity: how urgent it is.
         scope: whether it concerns one host or the whole service.
-        runbook: the page that says what to do.
+        runbook: the page with the full procedure.
         summary: what is wrong, with the thresholds. The alert and the manual show it.
+        remedy: what to do, in Markdown. The manual shows it under the name of the check.
         delay: how long it must last before its alert fires, such as `5m`.
         alert_name: its alert, if several checks share one. Default: `Secrets` and its name.
         labels: labels of its metric and its alert. `what` is the message, which then must not change while it lasts.
@@ -49,6 +52,7 @@ class Check:
     scope: Literal["host", "service"]
     runbook: str
     summary: str
+    remedy: str
     _: KW_ONLY
     delay: str = "0m"
     alert_name: str = ""
@@ -81,9 +85,11 @@ class Check:
         return Finding(self, what, host, tuple((text | labels).items()))
 
 
-def node_problem(name: str, severity: Literal["critical", "warning"], runbook: str, summary: str) -> Check:
+def node_problem(name: str, severity: Literal["critical", "warning"], runbook: str, summary: str, remedy: str) -> Check:
     """Return one of the checks that share the alert SecretsNodeProblem."""
-    return Check(name, severity, HOST, runbook, summary, delay="5m", alert_name="SecretsNodeProblem", labels=("what",))
+    return Check(
+        name, severity, HOST, runbook, summary, remedy, delay="5m", alert_name="SecretsNodeProblem", labels=("what",)
+    )
 
 
 @dataclass(frozen=True)
@@ -129,17 +135,24 @@ class NotChecked(str):
     """A part of the service that could not be checked, such as `the configuration`."""
 
 
+Result = Finding | Note | NotChecked
+
+
 @dataclass(frozen=True)
-class Source:
+class Source(Generic[T_co]):
     """Where the facts of a subject come from, if a program on each node collects them.
 
     Attributes:
+        name: of its part in a host's report.
         command: a shell command that prints a JSON object and changes nothing.
+        shape: the TypedDict of that object.
         variable: for an optional part, the variable that declares it in the inventory.
         unit: for an optional part, the systemd unit by which a node knows that it is installed.
     """
 
+    name: str
     command: str
+    shape: type[T_co]
     variable: str = ""
     unit: str = ""
 
@@ -161,7 +174,7 @@ class Report:
     symptoms: list[Finding] = field(default_factory=list)
 
     @classmethod
-    def of(cls, results: Iterable[Finding | Note | NotChecked]) -> Report:
+    def of(cls, results: Iterable[Result]) -> Report:
         """Sort results by their kind. Equal ones are kept once."""
         unique = dict.fromkeys(results)
         return cls(

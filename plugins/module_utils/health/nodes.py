@@ -4,10 +4,10 @@ from __future__ import annotations
 
 from collections.abc import Mapping, Sequence
 from dataclasses import dataclass
-from typing import Any
 
-from ..node.certificates import days_left, served_by, soonest
 from ..node.members import Member, voter_problems
+from .reports.host import Host
+from .reports.state import Authority, Certificate, NodeState
 
 UNSEALED = ("active", "standby")
 NOT_ASKED = "not asked"
@@ -57,19 +57,18 @@ class NodeStatus:
         return self.state in UNSEALED or (self.state in ("unreachable", "failed") and self.api_role in UNSEALED)
 
 
-def active_index(states: Mapping[str, Mapping[str, Any]], members: Mapping[str, Member]) -> int | None:
+def active_index(states: Mapping[str, NodeState], members: Mapping[str, Member]) -> int | None:
     """Return the Raft index of the active node; None if there is not exactly one."""
     found = [_applied_index(states[name]) for name, member in members.items() if member.active]
     return found[0] if len(found) == 1 else None
 
 
-def _applied_index(state: Mapping[str, Any]) -> int | None:
-    index = (state.get("server") or {}).get("applied_index")
-    return int(index) if index is not None else None
+def _applied_index(state: NodeState) -> int | None:
+    return state["server"].get("applied_index") if state["server"] else None
 
 
 def node_status(
-    host: Mapping[str, Any],
+    host: Host,
     members: Mapping[str, Member],
     expected: Sequence[str],
     newest: int | None,
@@ -85,12 +84,12 @@ def node_status(
     free = [filesystem["free_percent"] for filesystem in state["filesystems"].values() if filesystem]
     written = [audit["modified"] for audit in state["audit"].values() if audit]
     index, word = _applied_index(state), _state_word(members[name], running=bool(state["running"]))
-    broken = state.get("damage") or {}
+    broken = state.get("damage")
     return NodeStatus(
         node=name,
         site=site,
-        state=broken.get("kind", word),
-        why=broken.get("why", ""),
+        state=broken["kind"] if broken else word,
+        why=broken["why"] if broken else "",
         version=state["versions"]["running"],
         up=state["time"] - process["started"] if process else None,
         voter=_is_voter(name, members, expected),
@@ -127,3 +126,28 @@ def _state_word(member: Member, *, running: bool) -> str:
     if member.sealed:
         return "sealed"
     return "active" if member.active else "standby"
+
+
+def served_by(state: NodeState) -> list[Certificate]:
+    """Return the certificates that a node's listeners serve.
+
+    If a certificate is the one on disk, the result has the expiry of the whole file: an intermediate may expire earlier.
+    """
+    file = state["tls"]["file"]
+    served = [each["certificate"] for each in state["tls"]["listeners"] if each["certificate"]]
+    return [file if file and file["sha256"] == each["sha256"] else each for each in served]
+
+
+def soonest(certificates: Sequence[Certificate]) -> Certificate | None:
+    """Return the certificate that expires first."""
+    return min(certificates, key=lambda each: float(each["not_after_seconds"]), default=None)
+
+
+def days_left(certificate: Certificate | Authority, now: float) -> float:
+    """Return in how many days a certificate expires.
+
+    Args:
+        certificate: with `not_after_seconds`, since the epoch.
+        now: seconds since the epoch.
+    """
+    return (float(certificate["not_after_seconds"]) - now) / 86_400

@@ -9,9 +9,8 @@ import datetime as dt
 import hashlib
 import re
 import ssl
-from collections.abc import Iterator, Mapping, Sequence
+from collections.abc import Iterator
 from dataclasses import dataclass, replace
-from typing import Any
 
 WARNING_SHARE = 1 / 4  # of its lifetime; a certificate with more left causes no warning. Renewals are due at a third
 _PEM = re.compile(r"-----BEGIN CERTIFICATE-----.+?-----END CERTIFICATE-----", re.DOTALL)
@@ -164,28 +163,3 @@ def _children(der: bytes) -> Iterator[tuple[int, bytes]]:
             at += octets
         yield tag, der[at : at + length]
         at += length
-
-
-def served_by(state: Mapping[str, Any]) -> list[Mapping[str, Any]]:
-    """Return the certificates that a node's listeners serve.
-
-    If a certificate is the one on disk, the result has the expiry of the whole file: an intermediate may expire earlier.
-    """
-    file = state["tls"]["file"]
-    served = [each["certificate"] for each in state["tls"]["listeners"] if each["certificate"]]
-    return [file if file and file["sha256"] == each["sha256"] else each for each in served]
-
-
-def soonest(certificates: Sequence[Mapping[str, Any]]) -> Mapping[str, Any] | None:
-    """Return the certificate that expires first."""
-    return min(certificates, key=lambda each: float(each["not_after_seconds"]), default=None)
-
-
-def days_left(certificate: Mapping[str, Any], now: float) -> float:
-    """Return in how many days a certificate expires.
-
-    Args:
-        certificate: with `not_after_seconds`, since the epoch.
-        now: seconds since the epoch.
-    """
-    return (float(certificate["not_after_seconds"]) - now) / 86_400

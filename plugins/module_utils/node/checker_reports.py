@@ -4,9 +4,10 @@ from __future__ import annotations
 
 import json
 from collections.abc import Iterable, Mapping
-from typing import Any
+from typing import Any, TypeVar
 
 Report = Mapping[str, Any]
+R = TypeVar("R", bound=Report)
 
 # s. A checker makes a check every few seconds. Older reports do not show the current state.
 FRESH = 20.0
@@ -22,12 +23,12 @@ def report_in(result: Mapping[str, Any]) -> Report | None:
     return report if isinstance(report, dict) else None
 
 
-def fresh(reports: Iterable[Report | None]) -> list[Report]:
+def fresh(reports: Iterable[R | None]) -> list[R]:
     """Return the reports that show the current state."""
     return [each for each in reports if each and each.get("age") is not None and each["age"] <= FRESH]
 
 
-def freshest(reports: Iterable[Report | None]) -> Report | None:
+def freshest(reports: Iterable[R | None]) -> R | None:
     """Return the most reliable fresh report; None if there is none.
 
     A checker that the cluster refuses (403) has old holds and leases. One that has just started does not know yet which

@@ -7,13 +7,22 @@ import time
 from collections.abc import Mapping
 from contextlib import suppress
 from pathlib import Path
-from typing import Any
+from typing import Any, TypedDict
 
-from ..common import files
+from ..common import files, shapes
 
 SETTINGS = "renewal.json"  # the role node_certificate writes it first, and removes it last
 RESULT = "renewal-result.json"
 _LONGEST_RUN = 900.0  # s, as in secrets-certificate.service
+
+
+class Renewal(TypedDict):
+    """The result of `read`."""
+
+    source: str
+    interval: float
+    time: float
+    error: str
 
 
 def write(directory: Path, error: str) -> None:
@@ -46,9 +55,9 @@ def problem(state: Mapping[str, Any]) -> str:
     """Return why a node's own renewal does not work; empty if it works, or if the node has none."""
     if not renews(state):
         return ""
-    renewal = state["tls"]["renewal"]
+    renewal = shapes.parse(Renewal, state["tls"]["renewal"])
     if (age := state["time"] - renewal["time"]) > 2 * renewal["interval"] + _LONGEST_RUN:
         return (
             f"No run has ended for {age / 3600:.1f} h. Read `journalctl -u secrets-certificate`, and run egi.secrets.site."
         )
-    return str(renewal["error"])
+    return renewal["error"]

@@ -15,6 +15,7 @@ from . import member_state, program_versions, state, system_services, units, upd
 
 Json = dict[str, Any]
 
+BUILT_IN = ("units", "system", "programs", "checker", "state", "member", "updates", "backups")  # no command may use these
 NOT_INSTALLED = 127  # the shell's exit code for an unknown command
 _TIMEOUT = 30.0  # s for a command
 _CHECKER = "/usr/local/bin/endpoint-failover status --json"

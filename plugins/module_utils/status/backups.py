@@ -58,7 +58,7 @@ def to_open(reports: Reports, folder: str, before: str) -> dict[str, Any]:
     """
     for host, report in reports.items():
         copy = report.get("open") if report else None
-        if copy and copy["folder"] == folder and (not before or _until(before) == _until(copy["before"])):
+        if copy and copy["folder"] == folder and (not before or _until(before) == _until(copy.get("before", ""))):
             return {"host": host, "name": copy["backup"], "started": True}
         if copy:
             what = places.shown(copy["folder"]) if copy["folder"] else "a rehearsal"

@@ -6,10 +6,11 @@ from collections.abc import Collection, Sequence
 from typing import Any
 
 from ..health.checks.names import NO_RECORD
-from ..node.checker_reports import Report, fresh, serves
+from ..health.reports.checker import CheckerReport
+from ..node.checker_reports import fresh, serves
 
 
-def locations(report: Report | None) -> dict[str, dict[str, str]]:
+def locations(report: CheckerReport | None) -> dict[str, dict[str, str]]:
     """Return name → DNS server → site, address, `no record`, or the reason why it is not known."""
     if report is None:
         return {}
@@ -19,7 +20,7 @@ def locations(report: Report | None) -> dict[str, dict[str, str]]:
     }
 
 
-def last_accepted(reports: Sequence[Report | None]) -> dict[str, float | None]:
+def last_accepted(reports: Sequence[CheckerReport | None]) -> dict[str, float | None]:
     """Return name → when its DynDNS server last accepted an update, s since the epoch; None if that is not known."""
     found: dict[str, float | None] = {}
     for report in fresh(reports):
@@ -28,16 +29,16 @@ def last_accepted(reports: Sequence[Report | None]) -> dict[str, float | None]:
     return found
 
 
-def served(report: Report | None, down: Collection[str]) -> bool | None:
+def served(report: CheckerReport | None, down: Collection[str]) -> bool | None:
     """Return whether each name is at a site that serves it, and that is not among these; None without a report."""
     if report is None:
         return None
     places = {name: each["at"] for name, each in report["names"].items()}
-    return all(at in report["sites"] and at not in down and serves(report, at, name) for name, at in places.items())
+    return all(at and at in report["sites"] and at not in down and serves(report, at, name) for name, at in places.items())
 
 
-def last_moves(reports: Sequence[Report | None]) -> dict[str, dict[str, Any]]:
+def last_moves(reports: Sequence[CheckerReport | None]) -> dict[str, dict[str, Any]]:
     """Return name → `at`, `source`, `target`, `why` and `phase` of its last move, if it has ever moved."""
     moves = [(name, each.get("last_change")) for report in fresh(reports) for name, each in report["names"].items()]
     in_order = sorted(((name, move) for name, move in moves if move), key=lambda each: each[1]["at"])
-    return {name: {key: move[key] for key in ("at", "source", "target", "why", "phase")} for name, move in in_order}
+    return {name: {key: move.get(key) for key in ("at", "source", "target", "why", "phase")} for name, move in in_order}

@@ -9,7 +9,7 @@ from collections.abc import Mapping, Sequence
 from dataclasses import asdict, dataclass, field, replace
 from typing import TYPE_CHECKING, Any
 
-from ..health import catalogue
+from ..health import catalogue, parsing
 from ..health.facts import Facts, ServiceFacts
 from ..health.model import CRITICAL, WARNING, Finding, Report
 from ..health.nodes import UNSEALED, NodeStatus
@@ -80,12 +80,12 @@ def status_of(
     """Return the status of the service.
 
     Args:
-        hosts: see `Facts`.
+        hosts: see `parsing.parse`.
         root_token: the first root token; None if no unseal bundle was found.
         more: problems that the caller has found.
         service: what else is known about the service.
     """
-    facts = Facts(**vars(service or ServiceFacts()), hosts=hosts)
+    facts = parsing.parse(hosts, service or ServiceFacts())
     nodes, report, found = facts.nodes, facts.checker, catalogue.evaluate(facts)
     return Status(
         nodes=nodes,
@@ -96,7 +96,7 @@ def status_of(
         served=served(report, [node.site for node in facts.down if not node.serves]),
         aliases=dict(facts.aliases),
         holds=holds(report),
-        bookings=list(map(dict, (report or {}).get("bookings", ()))),
+        bookings=[dict(booking) for booking in report.get("bookings", ())] if report else [],
         lock=facts.lock,
         backup=newest_backup(facts.backups),
         moves=last_moves(facts.checkers),

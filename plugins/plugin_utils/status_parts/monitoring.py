@@ -57,7 +57,7 @@ def _finding(alert: Mapping[str, Any]) -> Finding:
     name, summary = labels["alertname"], texts.get("summary", "")
     short, runbook = name.removeprefix("Secrets"), texts.get("runbook", NOT_READ.runbook)
     other = Check(
-        name, CRITICAL if labels.get("severity") == CRITICAL else WARNING, SERVICE, runbook, summary, alert_name=name
+        name, CRITICAL if labels.get("severity") == CRITICAL else WARNING, SERVICE, runbook, summary, "", alert_name=name
     )
     what = f"Alert {name}: {summary}"
     if name in _LATE:

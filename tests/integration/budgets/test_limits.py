@@ -18,11 +18,11 @@ from ansible_collections.egi.secrets.plugins.module_utils.budgets.settings impor
 from ansible_collections.egi.secrets.plugins.module_utils.budgets.stops import Stops
 from ansible_collections.egi.secrets.plugins.module_utils.common import audit_files
 from ansible_collections.egi.secrets.plugins.module_utils.errors import RefusedError
-from ansible_collections.egi.secrets.plugins.module_utils.health.checks.limits import limits_todo
 from ansible_collections.egi.secrets.plugins.module_utils.reconcile.budgets import POLICIES
 from tests.integration.checkin import WITH_ENTITLEMENTS
 from tests.integration.configured import OPERATOR
 from tests.integration.test_access import LOCKER, MEMBER, VO, Service, running
+from tests.status_parts import limits_todo
 
 pytestmark = pytest.mark.long
 

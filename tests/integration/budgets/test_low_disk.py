@@ -14,10 +14,10 @@ from ansible_collections.egi.secrets.plugins.module_utils.budgets.api import Api
 from ansible_collections.egi.secrets.plugins.module_utils.budgets.settings import MB, Limits
 from ansible_collections.egi.secrets.plugins.module_utils.client.server import Server as Client
 from ansible_collections.egi.secrets.plugins.module_utils.client.transport import Secret
-from ansible_collections.egi.secrets.plugins.module_utils.health.checks.limits import limits_todo
 from tests.integration.configured import Configured, declared
 from tests.integration.plugins import REPOSITORY
 from tests.integration.servers import LOOPBACK, Authority, Cluster, wait_for
+from tests.status_parts import limits_todo
 
 pytestmark = pytest.mark.long
 

@@ -32,7 +32,6 @@ from ansible_collections.egi.secrets.plugins.module_utils.backup_base.errors imp
 from ansible_collections.egi.secrets.plugins.module_utils.backup_base.settings import SSH_KEY, Member, Settings, load
 from ansible_collections.egi.secrets.plugins.module_utils.client.transport import Secret
 from ansible_collections.egi.secrets.plugins.module_utils.errors import CeremonyError, RefusedError
-from ansible_collections.egi.secrets.plugins.module_utils.health.checks.backups import backups_todo
 from ansible_collections.egi.secrets.plugins.module_utils.keys import unseal
 from ansible_collections.egi.secrets.plugins.module_utils.keys.bundle import Bundle
 from ansible_collections.egi.secrets.plugins.module_utils.keys.initialise import Plan, make_bundle
@@ -60,6 +59,7 @@ from tests.integration.configured import OPERATOR, Configured
 from tests.integration.plugins import Result, run_plugin
 from tests.integration.servers import LOOPBACK, Authority, Cluster, free_ports, server_binary, wait_for
 from tests.pgp_homes import PgpHome
+from tests.status_parts import backups_todo
 from tests.system_programs import need
 
 PROGRAM = Path(__file__).resolve().parents[3] / "plugins"

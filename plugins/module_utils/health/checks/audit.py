@@ -2,11 +2,10 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterator, Mapping
-from typing import Any
+from collections.abc import Iterator
 
 from ...node import pages
-from ..facts import Facts
+from ..facts import Facts, rule
 from ..model import (
     CRITICAL,
     FOUND,
@@ -17,6 +16,7 @@ from ..model import (
     Check,
     Finding,
 )
+from ..reports.state import NodeState
 
 AUDIT_SECONDS = 120.0  # age of the active node's last audit entry: checkers write every few seconds
 FAILED_LOGINS = 50  # in ten minutes
@@ -25,7 +25,9 @@ FAILED_LOGINS = 50  # in ten minutes
 # A request that its client cancels counts as a failure too. So failures must last, and be a quarter of all entries.
 # The third part: the active node has requests, but mtail reads nothing. Its counter exists only after the first line.
 FAILS = Check("AuditFails", CRITICAL, HOST, pages.FULL_DISK,
-    f"The audit log cannot be written, or the active node has written nothing for {AUDIT_SECONDS:g} s.", delay="2m",
+    f"The audit log cannot be written, or the active node has written nothing for {AUDIT_SECONDS:g} s.",
+    "Free disk space for the audit log, or correct its permissions with `egi.secrets.site`. Then run `systemctl reload "
+    "openbao` on the node.", delay="2m",
     promql=f"""increase(vault_audit_log_request_failure[1m]) > 0
         unless increase(vault_audit_log_request_failure[1m]) < increase(vault_audit_log_request_count[1m]) / 4
     or increase(vault_audit_log_response_failure[1m]) > 0
@@ -36,27 +38,34 @@ FAILS = Check("AuditFails", CRITICAL, HOST, pages.FULL_DISK,
     or on (instance) {FOUND}""")
 NOT_UNDERSTOOD = Check("AuditNotUnderstood", WARNING, HOST, pages.ASK_AUDIT,
     "The audit log has lines in an unknown format. Alerts about logins and tokens can be missing.",
+    "Look for damaged lines in the audit log. If an upgrade of the server has changed the format, upgrade this "
+    "collection.",
     unseen=HISTORY, promql="increase(secrets_audit_lines_not_understood_total[10m]) > 0")
 # Entries wait, rsyslog has given up on the central host, or it does not run.
 NOT_SHIPPED = Check("AuditNotShipped", WARNING, HOST, pages.AUDIT,
-    "The audit log does not arrive at the central host. See `journalctl -u rsyslog` on the node.", delay="5m",
+    "The audit log does not arrive at the central host. See `journalctl -u rsyslog` on the node.",
+    "Check that rsyslog runs on the node, and that it can connect to the central host.", delay="5m",
     unseen=HISTORY, promql="""min_over_time(secrets_audit_shipping_queued[5m]) > 0
     or secrets_audit_shipping_failed_total > 0 or time() - secrets_audit_shipping_timestamp_seconds > 90""")
 LOGINS = Check("LoginsFail", WARNING, SERVICE, pages.ASK_AUDIT,
     f"More than {FAILED_LOGINS} logins failed in 10 minutes. Check-in may have changed its keys, or somebody is guessing.",
+    "Search the audit log for the failed logins, and check their errors and source addresses.",
     unseen=HISTORY, promql=f"sum(increase(secrets_logins_failed_total[10m])) > {FAILED_LOGINS}")
 TOKEN = Check("TokenProblem", WARNING, SERVICE, pages.ASK_AUDIT,
     "A locker or a wrapped response was used twice, too late, never, or after a block. It may be stolen. To see whose it "
     "is, run egi.secrets.operate.ask_audit -e tokens=true.",
+    "Ask the owner whether they caused this. If not, they must replace the secrets that the token gave access to.",
     unseen=HISTORY, promql="""increase(secrets_tokens_refused_total[10m]) > 0
     or (time() - last_over_time(secrets_wrapped_expires_timestamp_seconds[1d]) > 0) < 3600
         unless on (token) last_over_time(secrets_wrapped_opened[1d])""")
 ROOT_USED = Check("RootTokenUsed", CRITICAL, SERVICE, pages.REVOKE_ROOT,
     "A root token was used. Check that an operator used it.",
+    "If no operator used it, revoke it immediately, and search the audit log for its requests.",
     unseen=HISTORY, promql="increase(secrets_root_token_requests_total[10m]) > 0")
 # fmt: on
 
 
+@rule(FAILS)
 def findings(facts: Facts) -> Iterator[Finding]:
     """Yield the problems of the active node's audit files. Standbys forward requests and write little."""
     for name, state in facts.states.items():
@@ -64,10 +73,10 @@ def findings(facts: Facts) -> Iterator[Finding]:
             yield from _audit_todo(name, state, has_checkers=bool(facts.names) or facts.checker is not None)
 
 
-def _audit_todo(name: str, state: Mapping[str, Any], *, has_checkers: bool) -> list[Finding]:
+def _audit_todo(name: str, state: NodeState, *, has_checkers: bool) -> list[Finding]:
     found = []
     for path, audit in state["audit"].items():
-        if audit is None:
+        if not audit:
             found.append(f"The audit file {path} of the active node {name} does not exist.")
         elif audit.get("open") is False:
             what = f"The audit file {path} on {name} was replaced, and the server still writes to the old one."

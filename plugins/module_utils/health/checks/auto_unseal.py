@@ -3,9 +3,10 @@
 from __future__ import annotations
 
 from collections.abc import Iterator
+from typing import TypedDict
 
 from ...node import pages
-from ..facts import Facts
+from ..facts import Facts, rule
 from ..model import (
     FOUND,
     HOST,
@@ -15,25 +16,44 @@ from ..model import (
     Source,
 )
 
-SOURCE = Source("cat /run/auto-unseal/report.json", variable="auto_unseal_enabled", unit="auto-unseal.service")
+
+class UnsealReport(TypedDict):
+    """The last run of auto-unseal on a node."""
+
+    time: float
+    problems: list[str]
+    unseals: int  # in the last hour
+
+
+SOURCE = Source(
+    "auto_unseal",
+    "cat /run/auto-unseal/report.json",
+    UnsealReport,
+    variable="auto_unseal_enabled",
+    unit="auto-unseal.service",
+)
 _FRESH = 300  # seconds
 _REPEATED = 4  # in an hour. update_hosts causes two
 
 # fmt: off
 STOPPED = Check("AutoUnsealStopped", WARNING, HOST, pages.AUTO_UNSEAL, f"auto-unseal has not run for {_FRESH // 60} min.",
+    "Read `journalctl -u auto-unseal` on the node. `egi.secrets.site` reinstalls and starts the service.",
     delay="5m", caused_by=(SOURCE.unit,))
 PROBLEM = Check("AutoUnsealProblem", WARNING, HOST, pages.AUTO_UNSEAL, "The node may stay sealed after its next restart.",
+    "Fix the cause that the status gives. Until then, be ready to unseal the node manually.",
     delay="30m", labels=("what",))
 RESTARTS = Check("RepeatedRestarts", WARNING, HOST, pages.AUTO_UNSEAL,
     f"The node has unsealed itself at least {_REPEATED} times in an hour. Find out why it restarts.",
+    "Look for crashes and a lack of memory in `journalctl -u openbao` and in the kernel log.",
     promql=f"max_over_time(({FOUND})[10m:15s])")  # a host that reboots has gaps
 # fmt: on
 
 
+@rule(STOPPED, PROBLEM, RESTARTS)
 def findings(facts: Facts) -> Iterator[Finding]:
     """Yield what would keep a node sealed, and the nodes that restart again and again."""
-    for name, found in facts.printed("auto_unseal").items():
-        if facts.now(name) - found.get("time", 0) > _FRESH:
+    for name, found in facts.printed(SOURCE).items():
+        if not found or facts.now(name) - found["time"] > _FRESH:
             what = f"auto-unseal does not run on {name}. See `journalctl -u auto-unseal` there, or run egi.secrets.site."
             yield STOPPED.found(what, name)
             continue

@@ -4,12 +4,11 @@ from __future__ import annotations
 
 import datetime as dt
 import statistics
-from collections.abc import Mapping
-from typing import Any
+from collections.abc import Callable, Mapping
 
 from ...node import pages
 from ...node.backup_dates import TOLERANCE, dates, is_future
-from ..facts import Facts
+from ..facts import Facts, rule
 from ..model import (
     COMPARISON,
     FOUND,
@@ -19,6 +18,7 @@ from ..model import (
     Check,
     Finding,
 )
+from ..reports.backups import Backup, BackupReport, Rehearsal
 
 MISSED = 2  # backups in a row that a host may miss
 GRACE = 900.0  # seconds beside that, to send and verify one
@@ -30,74 +30,96 @@ REHEARSAL = 35 * _DAY  # seconds between two rehearsals of a restore: a month, a
 KEY_WARNING = 60 * _DAY  # seconds before an operator's PGP key expires
 RAFT_KEY = 26 * _HOUR  # seconds after which the active node must have replaced the TLS key of Raft; it does so daily
 
-Reports = Mapping[str, Mapping[str, Any] | None]
+Reports = Mapping[str, BackupReport | None]
 
 # A host that only stores backups runs no checks, so Prometheus reads the metrics of its backup job.
 _STORE, _ANY = '{job="secrets-backup"}', '{job=~"secrets|secrets-backup"}'
 
 # fmt: off
 MISSING = Check("BackupMissing", WARNING, SERVICE, pages.BACKUP,
-    f"No host has verified a backup for {MISSED + 1} times backup_interval.", delay="15m", unseen=COMPARISON,
+    f"No host has verified a backup for {MISSED + 1} times backup_interval.",
+    "Read `journalctl -u secrets-backup` on the nodes, and fix the error that it shows.", delay="15m", unseen=COMPARISON,
     promql=f"""time() - max(secrets_backup_verified_timestamp_seconds{_ANY} < time() + {TOLERANCE:g})
     > {MISSED + 1} * max(secrets_backup_interval_seconds{_ANY})""")
 NOT_STORED = Check("BackupNotStored", WARNING, HOST, pages.BACKUP,
-    f"The newest backup is damaged, or older than {MISSED} times backup_interval and {GRACE / 60:g} min.", delay="15m",
+    f"The newest backup is damaged, or older than {MISSED} times backup_interval and {GRACE / 60:g} min.",
+    "Read `journalctl -u secrets-backup` on this host and on the nodes that send to it. Check its disk space and SSH "
+    "port.", delay="15m",
     promql=f"""{FOUND} or secrets_backup_newest_damaged{_STORE} == 1 or up{_STORE} unless
     time() - secrets_backup_verified_timestamp_seconds{_STORE}
     < {MISSED} * secrets_backup_interval_seconds{_STORE} + {GRACE:g}""")
 NOT_COPIED = Check("BackupNotCopied", WARNING, HOST, pages.BACKUP, "The backups are not copied to S3 or SFTP.",
+    "Check the address, credentials and free space of the remote storage. The status shows the last error.",
     delay="15m", promql=f"{FOUND} or secrets_backup_newest_copied{_STORE} == 0")
 FUTURE = Check("BackupFromFuture", WARNING, HOST, pages.CLOCK, "Backups have a date in the future.",
+    "Correct the host's clock. Then delete these backups, or wait until they expire.",
     promql=f"{FOUND} or secrets_backup_future_dates{_STORE} > 0")
 ROOM_LOW = Check("BackupRoomLow", WARNING, HOST, pages.BACKUP, "Disk space for backups is low, so older ones are pruned.",
+    "Raise `backup_limit`, free disk space, or shorten the retention.",
     routine=True, promql=f"{FOUND} or secrets_backup_room_low{_STORE} > 0")
 NOT_REHEARSED = Check("RestoreNotRehearsed", WARNING, SERVICE, pages.REHEARSE,
-    f"No restore was rehearsed for {REHEARSAL / _DAY:g} days, or since the last rekey.", unseen=COMPARISON,
+    f"No restore was rehearsed for {REHEARSAL / _DAY:g} days, or since the last rekey.",
+    "Operators run `egi.secrets.operate.rehearse_restore` one after the other, until the threshold of shares is reached.",
+    unseen=COMPARISON,
     promql=f"""time() - max(secrets_backup_rehearsed_timestamp_seconds{_ANY}) > {REHEARSAL:.0f}
     or count(topk(1, secrets_backup_keys_timestamp_seconds) unless on (seal) secrets_backup_rehearsed_keys)
         and max(secrets_backup_ever_rehearsed) == 1""")
 KEY_EXPIRES = Check("OperatorKeyExpires", WARNING, SERVICE, pages.BACKUP,
-    f"An operator's PGP key expires within {KEY_WARNING / _DAY:g} days.", labels=("operator",))
+    f"An operator's PGP key expires within {KEY_WARNING / _DAY:g} days.",
+    "Put the extended key into the operator's `pgp_key_file`, and run `egi.secrets.deploy.backup`.", labels=("operator",))
 KEY_UNUSABLE = Check("OperatorKeyUnusable", WARNING, SERVICE, pages.BACKUP,
-    "An operator's PGP key has expired or is revoked, and cannot decrypt new backups.", labels=("operator",))
+    "An operator's PGP key has expired or is revoked, and cannot decrypt new backups.",
+    "Put an extended or new key into the operator's `pgp_key_file`, and run `egi.secrets.deploy.backup`. A new key also "
+    "needs `egi.secrets.operate.rekey`.", labels=("operator",))
 AUDIT_ALTERED = Check("AuditFilesAltered", WARNING, SERVICE, pages.AUDIT, "Rotated audit files are altered or missing.",
+    "Ask whether an operator has moved or edited the files. If not, treat this as a security incident.",
     promql=f"{FOUND} or max(secrets_backup_audit_files_altered{_STORE}) > 0")
 RAFT_KEY_OLD = Check("RaftKeyNotReplaced", WARNING, SERVICE, pages.CLOCK,
-    f"The TLS key of Raft was not replaced for {RAFT_KEY / _HOUR:g} h. Do not restart any server.")
+    f"The TLS key of Raft was not replaced for {RAFT_KEY / _HOUR:g} h. Do not restart any server.",
+    "Correct the clocks, and copy the newest backups to your controller. Then choose one of the runbook's repairs.")
 # fmt: on
 
 
-def findings(facts: Facts) -> list[Finding]:
-    """Return the problems in what `secrets-backup status` prints on each host."""
-    return backups_todo(facts.backups, has_leader=facts.has_leader)
-
-
-def backups_todo(reports: Reports, *, has_leader: bool) -> list[Finding]:
-    """Return the problems with the backups, one for all hosts with the same cause.
-
-    Args:
-        reports: host that was reached → what `secrets-backup status` prints there; None if it prints nothing.
-        has_leader: without an active node, missing backups are no problem of their own.
-    """
+@rule(NOT_STORED)
+def storage(facts: Facts) -> list[Finding]:
+    """Return the hosts without a recent backup. Without an active node, that is no problem of its own."""
+    reports = facts.backups
     without = ", ".join(host for host, report in reports.items() if report is None)
     todo = [NOT_STORED.found(f"{without} cannot take or store backups. {_DEPLOY}", without)] if without else []
-    problems: dict[tuple[str, Check], list[str]] = {}
-    for host, report in reports.items():
-        if report:
-            problems.setdefault((_problem(host, report, reports, has_leader=has_leader), NOT_STORED), []).append(host)
-            problems.setdefault((_copy_problem(report), NOT_COPIED), []).append(host)
-            problems.setdefault((_date_problem(report), FUTURE), []).append(host)
-            problems.setdefault((_room_problem(report), ROOM_LOW), []).append(host)
-    todo += _key_todo(reports) + _rehearsal_todo(reports) + _audit_todo(reports) + _raft_key_todo(reports)
-    return todo + [
-        check.found(problem.replace("{}", ", ".join(hosts), 1), ", ".join(hosts))
-        for (problem, check), hosts in problems.items()
-        if problem
-    ]
+    return todo + _by_cause(NOT_STORED, facts, lambda host, own: _problem(host, own, reports, has_leader=facts.has_leader))
 
 
-def _key_todo(reports: Reports) -> list[Finding]:
+@rule(NOT_COPIED)
+def copies(facts: Facts) -> list[Finding]:
+    """Return the hosts that do not copy their backups to the remote."""
+    return _by_cause(NOT_COPIED, facts, lambda _, report: _copy_problem(report))
+
+
+@rule(FUTURE)
+def future_dates(facts: Facts) -> list[Finding]:
+    """Return the hosts with backups that a wrong clock has dated."""
+    return _by_cause(FUTURE, facts, lambda _, report: _date_problem(report))
+
+
+@rule(ROOM_LOW)
+def disk_space(facts: Facts) -> list[Finding]:
+    """Return the hosts with too little disk space for their backups."""
+    return _by_cause(ROOM_LOW, facts, lambda _, report: _room_problem(report))
+
+
+def _by_cause(check: Check, facts: Facts, problem_of: Callable[[str, BackupReport], str]) -> list[Finding]:
+    """Return one finding for all hosts with the same problem, whose message has `{}` in place of the hosts."""
+    problems: dict[str, list[str]] = {}
+    for host, report in facts.backups.items():
+        if report and (problem := problem_of(host, report)):
+            problems.setdefault(problem, []).append(host)
+    return [check.found(problem.replace("{}", ", ".join(hosts), 1), ", ".join(hosts)) for problem, hosts in problems.items()]
+
+
+@rule(KEY_EXPIRES, KEY_UNUSABLE)
+def operator_keys(facts: Facts) -> list[Finding]:
     """Return the operators' PGP keys that cannot be used, or expire soon."""
+    reports = facts.backups
     found = []
     for report in filter(None, reports.values()):
         for key in report.get("operator_keys", []):  # older releases do not report them
@@ -116,8 +138,10 @@ def _key_todo(reports: Reports) -> list[Finding]:
     return list(dict.fromkeys(found))
 
 
-def _rehearsal_todo(reports: Reports) -> list[Finding]:
+@rule(NOT_REHEARSED)
+def rehearsal(facts: Facts) -> list[Finding]:
     """Return whether the operators must open a backup with their shares again."""
+    reports = facts.backups
     known = [report for report in reports.values() if report]
     if not known:
         return []
@@ -125,7 +149,7 @@ def _rehearsal_todo(reports: Reports) -> list[Finding]:
     since = last["time"] if last else min(report["installed"] for report in known)
     backups = [each for report in known for each in dated(report, median_time(reports)) if each["verified"]]
     newest = max(backups, key=arrival, default=None)
-    if last and newest and newest["seal"] != last["seal"]:
+    if last and newest and newest.get("seal") != last["seal"]:
         why = "The key shares were replaced since a restore was last rehearsed"
     elif is_future(since, median_time(reports)):
         why = "No restore was rehearsed since the installation, whose date is in the future"
@@ -136,11 +160,13 @@ def _rehearsal_todo(reports: Reports) -> list[Finding]:
     return [NOT_REHEARSED.found(f"{why}. A threshold of operators runs {_REHEARSE}, one after the other.")]
 
 
-def _audit_todo(reports: Reports) -> list[Finding]:
+@rule(AUDIT_ALTERED)
+def audit_files(facts: Facts) -> list[Finding]:
     """Return the rotated audit files that differ from what other hosts remember."""
+    reports = facts.backups
     found: dict[tuple[str, str], set[str]] = {}
-    for report in reports.values():
-        for sender, problems in (report or {}).get("audit", {}).items():
+    for report in filter(None, reports.values()):
+        for sender, problems in report.get("audit", {}).items():
             for problem, files in problems.items():
                 found.setdefault((sender, problem), set()).update(files)
     return [
@@ -150,8 +176,10 @@ def _audit_todo(reports: Reports) -> list[Finding]:
     ]
 
 
-def _raft_key_todo(reports: Reports) -> list[Finding]:
+@rule(RAFT_KEY_OLD)
+def raft_key(facts: Facts) -> list[Finding]:
     """Return whether the backups show that Raft's TLS key is not replaced any more. node/raft_key.py says why."""
+    reports = facts.backups
     age = max((report.get("raft_key_unchanged", 0) for report in reports.values() if report), default=0)
     what = (
         f"The TLS key of Raft was not replaced for {age / _HOUR:.0f} h, so it is probably valid only from a date in the "
@@ -160,9 +188,9 @@ def _raft_key_todo(reports: Reports) -> list[Finding]:
     return [RAFT_KEY_OLD.found(what)] if age > RAFT_KEY else []
 
 
-def last_rehearsal(reports: Reports) -> Mapping[str, Any] | None:
+def last_rehearsal(reports: Reports) -> Rehearsal | None:
     """Return the record of the last rehearsal on any host."""
-    found = [report["rehearsed"] for report in reports.values() if report and report.get("rehearsed")]
+    found = [last for report in reports.values() if report and (last := report.get("rehearsed"))]
     past = [each for each in found if not is_future(each["time"], median_time(reports))]
     return max(past, key=lambda each: each["time"], default=None)
 
@@ -172,17 +200,17 @@ def median_time(reports: Reports) -> float:
     return float(statistics.median_high(report["now"] for report in reports.values() if report))
 
 
-def dated(report: Mapping[str, Any], now: float) -> list[Mapping[str, Any]]:
+def dated(report: BackupReport, now: float) -> list[Backup]:
     """Return the backups of a host in the order of their arrival, without those whose date is in the future."""
     return [each for each in report["backups"] if not is_future(each["received"], now)]
 
 
-def arrival(backup: Mapping[str, Any]) -> tuple[float, float]:
+def arrival(backup: Backup) -> tuple[float, float]:
     """Return the earliest and the latest time at which a backup may have arrived."""
     return dates(backup["received"], backup.get("taken", 0))
 
 
-def _problem(host: str, report: Mapping[str, Any], reports: Reports, *, has_leader: bool) -> str:
+def _problem(host: str, report: BackupReport, reports: Reports, *, has_leader: bool) -> str:
     """Return what is wrong with the backups that a host receives, with `{}` for its name; empty if nothing is."""
     failed = next((each for each in reversed(dated(report, report["now"])) if each["verified"] is not None), None)
     if failed and not failed["verified"]:
@@ -205,15 +233,15 @@ def _problem(host: str, report: Mapping[str, Any], reports: Reports, *, has_lead
     return what + " at {}: " + _sentence(why)
 
 
-def _copy_problem(report: Mapping[str, Any]) -> str:
+def _copy_problem(report: BackupReport) -> str:
     """Return why the newest verified backup is not at the remote, after some attempts."""
     due = [each for each in report["backups"] if each["verified"] and each["received"] < report["now"] - GRACE]
-    if not report.get("copy_to") or not due or due[-1]["copied_to"] == report["copy_to"]:
+    if not report.get("copy_to") or not due or due[-1].get("copied_to") == report["copy_to"]:
         return ""
     return f"The backups of {{}} are not copied to {report['copy_to']}: {_sentence(due[-1]['problem'] or 'no attempt yet')}"
 
 
-def _date_problem(report: Mapping[str, Any]) -> str:
+def _date_problem(report: BackupReport) -> str:
     future = [each["name"] for each in report["backups"] if is_future(each["received"], report["now"])]
     if not future:
         return ""
@@ -223,7 +251,7 @@ def _date_problem(report: Mapping[str, Any]) -> str:
     )
 
 
-def _room_problem(report: Mapping[str, Any]) -> str:
+def _room_problem(report: BackupReport) -> str:
     rooms = report.get("low_room", {}).values()  # older releases do not report it
     if not rooms:
         return ""
@@ -240,7 +268,7 @@ def _sentence(text: str) -> str:
     return f"{text.rstrip('.')}."
 
 
-def newest_age(report: Mapping[str, Any]) -> float | None:
+def newest_age(report: BackupReport) -> float | None:
     """Return the age of a host's newest verified backup in seconds; None if it has none."""
     received = [arrival(each)[0] for each in dated(report, report["now"]) if each["verified"]]
     return report["now"] - max(received) if received else None

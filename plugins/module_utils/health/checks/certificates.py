@@ -2,12 +2,11 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterator, Mapping, Sequence
-from typing import Any
+from collections.abc import Iterator, Sequence
 
 from ...node import pages, renewal_record
-from ...node.certificates import WARNING_SHARE, days_left, served_by, soonest
-from ..facts import Facts
+from ...node.certificates import WARNING_SHARE
+from ..facts import Facts, rule
 from ..model import (
     CRITICAL,
     HOST,
@@ -17,30 +16,52 @@ from ..model import (
     Note,
     node_problem,
 )
+from ..nodes import days_left, served_by, soonest
+from ..reports.host import Host
+from ..reports.state import Listener, NodeState
 
 TLS_DAYS = 30  # a certificate that expires sooner is a problem, but only in the last part of its lifetime
 CA_DAYS = 120  # more for a CA: a new one takes three runs, with time for users between them
 _DAY = 86_400.0
 
 # fmt: off
-UNTRUSTED = node_problem("CertificateUntrusted", CRITICAL, pages.STAND_UP, "Clients do not trust the certificate.")
-LISTENER = node_problem("ListenerSilent", CRITICAL, pages.INDEX, "The server is running, but does not respond on a port.")
+UNTRUSTED = node_problem("CertificateUntrusted", CRITICAL, pages.STAND_UP, "Clients do not trust the certificate.",
+    "Put a valid certificate with its intermediate certificates into `tls/`, and run `egi.secrets.site`.")
+LISTENER = node_problem("ListenerSilent", CRITICAL, pages.INDEX, "The server is running, but does not respond on a port.",
+    "Read `journalctl -u openbao` on the node, and check that no local firewall rule blocks the port.")
 EXPIRES = Check("CertificateExpires", WARNING, HOST, pages.ROTATE,
-    f"The certificate expires within {TLS_DAYS} days, and is in the last {100 * WARNING_SHARE:g} % of its lifetime.")
-CA_EXPIRES = node_problem("CaExpires", WARNING, pages.ROTATE, f"The CA of the certificate expires within {CA_DAYS} days.")
+    f"The certificate expires within {TLS_DAYS} days, and is in the last {100 * WARNING_SHARE:g} % of its lifetime.",
+    "Get a new certificate, and run `egi.secrets.operate.rotate_tls`. If the old one has already expired, run "
+    "`egi.secrets.site`.")
+CA_EXPIRES = node_problem("CaExpires", WARNING, pages.ROTATE, f"The CA of the certificate expires within {CA_DAYS} days.",
+    "Change to another CA. Start early, because users need time to trust the new CA.")
 # The node tries each hour, and a CA is often down for a short time.
 NOT_RENEWED = Check("CertificateNotRenewed", WARNING, HOST, pages.ACME, "The node cannot renew its certificate.",
+    "Read `journalctl -u secrets-certificate` on the node, and fix the error that it shows.",
     delay="6h", routine=True)
 # fmt: on
 
 
-def findings(facts: Facts) -> Iterator[Finding | Note]:
-    """Yield the problems of each node that was read. A CA that expires is one problem for all its nodes."""
-    expiring: dict[tuple[str, str], list[str]] = {}
+@rule(UNTRUSTED, LISTENER, EXPIRES)
+def served_certificates(facts: Facts) -> Iterator[Finding]:
+    """Yield the problems of each node's listeners."""
     for name, state in facts.states.items():
         yield from tls_todo(name, state)
+
+
+@rule(NOT_RENEWED)
+def renewals(facts: Facts) -> Iterator[Finding]:
+    """Yield the nodes that cannot renew their own certificate."""
+    for name, state in facts.states.items():
         if why := renewal_record.problem(state):
             yield NOT_RENEWED.found(f"{name} cannot renew its certificate. {why}", name)
+
+
+@rule(CA_EXPIRES)
+def authorities(facts: Facts) -> Iterator[Finding | Note]:
+    """Yield one problem for all nodes whose CA expires, and a note for each unused CA."""
+    expiring: dict[tuple[str, str], list[str]] = {}
+    for name, state in facts.states.items():
         # A CA may expire if the certificate is also valid under another trusted one.
         issuers = [each for each in state["tls"]["trust"] if each["sha256"] in state["tls"]["authorities"]]
         last = max(issuers, key=lambda each: float(each["not_after_seconds"]), default=None)
@@ -52,7 +73,7 @@ def findings(facts: Facts) -> Iterator[Finding | Note]:
     yield from map(Note, unused_authorities(facts.hosts))
 
 
-def tls_todo(name: str, state: Mapping[str, Any]) -> list[Finding]:
+def tls_todo(name: str, state: NodeState) -> list[Finding]:
     """Return the problems with a node's certificates.
 
     Args:
@@ -72,7 +93,7 @@ def tls_todo(name: str, state: Mapping[str, Any]) -> list[Finding]:
     return todo
 
 
-def _listeners_todo(name: str, listeners: Sequence[Mapping[str, Any]]) -> list[Finding]:
+def _listeners_todo(name: str, listeners: Sequence[Listener]) -> list[Finding]:
     """Return the ports of a running server that do not answer or are not trusted, with one problem for each cause."""
     ports: dict[tuple[bool, str], list[str]] = {}
     for listener in listeners:
@@ -90,7 +111,7 @@ def _listeners_todo(name: str, listeners: Sequence[Mapping[str, Any]]) -> list[F
     return todo
 
 
-def unused_authorities(hosts: Sequence[Mapping[str, Any]]) -> list[str]:
+def unused_authorities(hosts: Sequence[Host]) -> list[str]:
     """Return a note for each CA that nodes trust but no listener uses. Ignores nodes on which no listener answers."""
     tls = [host["state"]["tls"] for host in hosts if host["state"] and served_by(host["state"])]
     trusted = {each["sha256"]: each["subject"] for one in tls for each in one["trust"]}

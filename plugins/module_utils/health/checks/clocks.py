@@ -5,10 +5,9 @@ from __future__ import annotations
 import datetime as dt
 from collections.abc import Iterator, Mapping
 from itertools import permutations
-from typing import Any
 
 from ...node import pages
-from ..facts import Facts
+from ..facts import Facts, rule
 from ..model import (
     ALL_HOSTS,
     ELSEWHERE,
@@ -19,6 +18,7 @@ from ..model import (
     Finding,
     node_problem,
 )
+from ..reports.state import NodeState
 
 CLOCK_SECONDS = 1.0  # a larger certain difference between the clocks of two nodes is a problem
 OUTSIDE_SECONDS = 5.0  # the same between a host and Prometheus, whose measurement includes the time of its request
@@ -26,18 +26,27 @@ _EARLY = 300.0  # seconds. A Raft key that is so little ahead becomes valid befo
 
 # fmt: off
 DIFFER = Check("ClockWrong", WARNING, SERVICE, pages.CLOCK,
-    f"The clocks of two nodes differ by more than {CLOCK_SECONDS:g} s.", delay="2m")
+    f"The clocks of two nodes differ by more than {CLOCK_SECONDS:g} s.",
+    "Run `timedatectl` on both nodes, and repair the time service. Do not restart any server before that.", delay="2m")
 OUTSIDE = Check("ClockDiffersFromPrometheus", WARNING, HOST, pages.CLOCK,
     f"The clock differs from that of Prometheus by more than {OUTSIDE_SECONDS:g} s.",
+    "Run `timedatectl` on this host and on the Prometheus host, and repair the time service.",
     delay="2m", alert_name="SecretsClockWrong", unseen=ELSEWHERE,
     promql=f"abs(node_time_seconds{{{ALL_HOSTS}}} - timestamp(node_time_seconds{{{ALL_HOSTS}}})) > {OUTSIDE_SECONDS:g}")
-RAFT_KEY = node_problem("RaftKeyFromFuture", WARNING, pages.CLOCK, "The node has written a Raft key with a future date.")
+RAFT_KEY = node_problem("RaftKeyFromFuture", WARNING, pages.CLOCK, "The node has written a Raft key with a future date.",
+    "Do not restart any server. Correct the clock, and then choose one of the runbook's repairs.")
 # fmt: on
 
 
-def findings(facts: Facts) -> Iterator[Finding]:
-    """Yield the problems of the clocks."""
-    yield from clock_todo(facts.clocks)
+@rule(DIFFER)
+def differences(facts: Facts) -> list[Finding]:
+    """Return the largest difference between two clocks, if it is too large."""
+    return clock_todo(facts.clocks)
+
+
+@rule(RAFT_KEY)
+def raft_keys(facts: Facts) -> Iterator[Finding]:
+    """Yield the nodes that have written a Raft key while their clock was ahead."""
     for name, state in facts.states.items():
         yield from raft_key_todo(name, state)
 
@@ -57,7 +66,7 @@ def clock_todo(clocks: Mapping[str, tuple[float, float]]) -> list[Finding]:
     return [DIFFER.found(what)]
 
 
-def raft_key_todo(name: str, state: Mapping[str, Any]) -> list[Finding]:
+def raft_key_todo(name: str, state: NodeState) -> list[Finding]:
     """Return the problem of a node, by its Raft node id and the result of the module node_state."""
     date = state.get("raft_key_written")
     if not date or date < state["time"] + _EARLY:

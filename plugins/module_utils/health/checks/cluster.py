@@ -3,7 +3,6 @@
 from __future__ import annotations
 
 from collections.abc import Collection, Iterator, Mapping, Sequence
-from typing import Any
 
 from ...node import damage, pages, recoveries
 from ...node.checker_reports import ROLLING_RESTART
@@ -16,7 +15,7 @@ from ...node.members import (
     takeover_problems,
 )
 from ...raft import BEHIND
-from ..facts import Facts
+from ..facts import Facts, rule
 from ..model import (
     COMPARISON,
     CONTROLLER,
@@ -31,45 +30,69 @@ from ..model import (
     Note,
 )
 from ..nodes import UNSEALED, NodeStatus, active_index
+from ..reports.checker import Hold
+from ..reports.state import NodeState
 
 MIN_MEMBERS = 3  # fewer cannot lose one
 
 # fmt: off
 NO_ACTIVE = Check("NoActiveNode", CRITICAL, SERVICE, pages.STATUS, "No node is active, so nobody can read or write secrets.",
+    "Start and unseal nodes until a majority is running. If a majority is running, check the cluster port between them.",
     delay="1m", unseen=SILENCE, promql="absent(vault_core_active == 1)")
 NO_QUORUM = Check("NoQuorum", CRITICAL, SERVICE, pages.RECOVER, "A majority of the nodes is unreachable.",
+    "Start one of these nodes, and unseal it. Only if they are permanently lost, run "
+    "`egi.secrets.operate.recover_quorum`.",
     alert_name="SecretsNoActiveNode", unseen=SILENCE)
 NOT_INSTALLED = Check("NotInstalled", CRITICAL, SERVICE, pages.STAND_UP, "No node has Raft data.",
+    "For a new service, run `egi.secrets.site`. If the service had data, check that the disks are mounted, or restore a "
+    "backup.",
     alert_name="SecretsNoActiveNode", unseen=SILENCE)
 TWO_CLUSTERS = Check("TwoClusters", CRITICAL, SERVICE, pages.RECOVER, "The nodes are not in the same cluster.",
+    "Do not unseal any node. Use the runbook to find out which nodes have the old data, and stop their servers.",
     delay="5m", alert_name="SecretsMembersWrong", unseen=COMPARISON, promql="count(vault_core_active == 1) > 1")
 UNREACHABLE = Check("HostUnreachable", CRITICAL, HOST, pages.INDEX, "The host, or its node exporter, does not respond.",
+    "Start the host or repair its network. If it has rebooted, run `egi.secrets.operate.unseal`.",
     delay="2m", unseen=SILENCE, promql='up{job="secrets"} == 0')
 # The server's own metrics are newer than the node's check, so a short restart causes neither of the next two alerts.
 STOPPED = Check("ServerStopped", CRITICAL, HOST, pages.INDEX, "The server is stopped or does not respond.",
+    "Find the cause in `journalctl -u openbao`. Then run `systemctl start openbao`, and `egi.secrets.operate.unseal`.",
     delay="1m", promql='up{job="secrets"} == 1 unless on (instance) vault_core_unsealed')
 SEALED = Check("NodeSealed", CRITICAL, HOST, pages.UNSEAL,
     "The node is sealed. Operators must submit their unseal key shares.",
+    "Operators run `egi.secrets.operate.unseal` one after the other, until the threshold of shares is reached.",
     delay="1m", promql="max by (instance, site) (vault_core_unsealed) == 0")
 CRASHED = Check("ServerCrashed", CRITICAL, HOST, pages.DAMAGED_NODE, "The server fails to start.",
+    "Read `journalctl -u openbao` on the node, and look up the error in the runbook.",
     delay="5m", alert_name="SecretsServerStopped")
 DAMAGED = Check("DataDamaged", CRITICAL, HOST, pages.DAMAGED_NODE, "The server cannot use its data.",
+    "Do not unseal the node. If the other nodes serve, follow the runbook to move its data away and add it again.",
     delay="5m", alert_name="SecretsNodeSealed")
 CUT_OFF = Check("NodeCutOff", CRITICAL, HOST, pages.INDEX, "The node does not follow the active node.",
+    "Read `journalctl -u openbao` on the node, and check the cluster port (8201) between it and the other nodes.",
     delay="5m", alert_name="SecretsMembersWrong")
 NO_MEMBER = Check("NodeNotMember", CRITICAL, HOST, pages.REPLACE, "The node has not joined, was removed, or lost its data.",
+    "Check that its data disk is mounted. Then run `egi.secrets.operate.replace_site` with the options that the status "
+    "gives.",
     alert_name="SecretsMembersWrong", unseen=SILENCE)
 MEMBERS = Check("MembersWrong", WARNING, SERVICE, pages.INDEX, "A member is unhealthy, missing, or not in the inventory.",
+    "For an unhealthy member, check its journal, clock and cluster port. To add or remove one, run "
+    "`egi.secrets.operate.replace_site`.",
     delay="5m")
 # A standby is compared with an earlier index of the active node, because the nodes are not read at the same moment.
 LAG = Check("MemberBehind", WARNING, HOST, pages.INDEX, f"The node is more than {BEHIND} Raft entries behind.",
+    "If it does not catch up in a minute, read `journalctl -u openbao` there, and check its disk and network.",
     delay="5m", alert_name="SecretsMembersWrong", unseen=COMPARISON, promql="vault_raft_storage_stats_applied_index"
     f" < scalar(max(vault_raft_storage_stats_applied_index offset 1m)) - {BEHIND}")
 NO_REDUNDANCY = Check("NoRedundancy", WARNING, SERVICE, pages.REPLACE, "The service stops if one more node fails.",
+    "Bring back the node that is down. If the cluster has fewer than three members, add a site.",
     delay="5m", routine=True, promql="vault_autopilot_failure_tolerance == 0 and on (instance) vault_core_active == 1")
 NO_TAKEOVER = Check("AuditDevicesDiffer", WARNING, SERVICE, pages.CHANGE_AUDIT,
-    "A standby cannot become active, because its audit device differs from that of the active node.", unseen=NO_METRIC)
+    "A standby cannot become active, because its audit device differs from that of the active node.",
+    "Do not restart or drain the active node. Give all nodes the same audit settings, as the runbook describes.",
+    unseen=NO_METRIC)
 NOT_READ = Check("NodeNotRead", WARNING, HOST, pages.INDEX, "The controller cannot read the state of the node.",
+    "Repair SSH or sudo on the node. Add `--ask-become-pass` for a sudo password, or `-e ansible_ssh_timeout=20` on a "
+    "slow link.",
     unseen=CONTROLLER)
 # fmt: on
 
@@ -77,22 +100,27 @@ _BY_STATE = {"unreachable": UNREACHABLE, "failed": NOT_READ, "stopped": STOPPED,
 _BY_STATE |= {damage.CRASHED: CRASHED, damage.DAMAGED: DAMAGED, "not joined": SEALED}
 
 
-def findings(facts: Facts) -> Iterator[Finding | Note]:
-    """Yield the nodes that do not serve, and the problems of the cluster that do not follow from that."""
+@rule(NO_QUORUM, NOT_INSTALLED, TWO_CLUSTERS, UNREACHABLE, STOPPED, SEALED, CRASHED, DAMAGED, NO_MEMBER, NOT_READ)
+def servers(facts: Facts) -> Iterator[Finding | Note]:
+    """Yield the nodes that do not serve."""
     outside = not_members(facts)
     down = [node for node in facts.down if node.node not in outside]
     planned = [node for node in down if _is_planned(node, facts)]
     yield from outside.values()
     yield from _down_todo([node for node in down if node not in planned], len(facts.nodes))
     yield from (_maintenance_note(node, facts.maintenance[node.node]) for node in planned)
+
+
+@rule(NO_ACTIVE, TWO_CLUSTERS, MEMBERS, CUT_OFF, NO_TAKEOVER, NO_REDUNDANCY)
+def membership(facts: Facts) -> Iterator[Finding]:
+    """Yield the problems of the cluster that do not follow from a node that is down or lags."""
     lagging = [node.node for node in facts.nodes if (node.behind or 0) > BEHIND and node.voter is not False]
-    yield from _members_todo(facts, {*outside, *(node.node for node in down), *lagging, *facts.away})
-    yield from _lag_todo(facts)
+    yield from _members_todo(facts, {*not_members(facts), *(node.node for node in facts.down), *lagging, *facts.away})
 
 
 def not_members(facts: Facts) -> dict[str, Finding]:
     """Return node → problem, for the nodes that unsealing would not bring back into the cluster."""
-    states = {name: facts.states.get(name, {}) for name in facts.members}
+    states = facts.states
     disks = _new_hosts_todo(states, facts.members) | _disks_todo(states, list(facts.members.values()))
     damaged = [node.node for node in facts.nodes if node.state == damage.DAMAGED]  # their files must be moved away first
     return {name: each for name, each in disks.items() if name not in damaged} | _old_todo(states, facts.nodes)
@@ -114,7 +142,9 @@ def _members_todo(facts: Facts, reported: Collection[str]) -> Iterator[Finding]:
         yield NO_REDUNDANCY.found(f"A cluster with {members} cannot lose any. Add a site.")
 
 
-def _lag_todo(facts: Facts) -> Iterator[Finding]:
+@rule(LAG, NOT_READ)
+def lag(facts: Facts) -> Iterator[Finding]:
+    """Yield the standbys that are behind the active node."""
     for node in facts.nodes:
         if node.state == "standby" and node.behind is None and active_index(facts.states, facts.members) is not None:
             what = f"It is not known how far {node.node} is behind, because its metrics lack the Raft index."
@@ -131,7 +161,7 @@ def _is_planned(node: NodeStatus, facts: Facts) -> bool:
     return hold is not None and hold["by"] != ROLLING_RESTART and has_active and not broken
 
 
-def _maintenance_note(node: NodeStatus, hold: Mapping[str, Any]) -> Note:
+def _maintenance_note(node: NodeStatus, hold: Hold) -> Note:
     end = f" The hold has no end. To set one, run egi.secrets.operate.drain_site -e site={node.site} -e for=2h."
     return Note(
         f"{node.node} is under maintenance ({node.state}). Afterwards, start it and run egi.secrets.operate.unseal, then "
@@ -169,14 +199,15 @@ def _down_sentence(node: NodeStatus) -> str:
     }[node.state]
 
 
-def _old_todo(states: Mapping[str, Mapping[str, Any]], nodes: Sequence[NodeStatus]) -> dict[str, Finding]:
+def _old_todo(states: Mapping[str, NodeState], nodes: Sequence[NodeStatus]) -> dict[str, Finding]:
     """Return node → problem, where a recovery of the quorum has left it behind."""
     roles = {node.node: node.api_role or node.state for node in nodes}
-    todo = [TWO_CLUSTERS.found(each) for each in recoveries.problems(states, roles)]
-    return dict.fromkeys(recoveries.left_behind(states, roles), todo[0]) if todo else {}
+    of_all = {node.node: states.get(node.node) for node in nodes}
+    todo = [TWO_CLUSTERS.found(each) for each in recoveries.problems(of_all, roles)]
+    return dict.fromkeys(recoveries.left_behind(of_all, roles), todo[0]) if todo else {}
 
 
-def _disks_todo(states: Mapping[str, Mapping[str, Any]], members: Sequence[Member]) -> dict[str, Finding]:
+def _disks_todo(states: Mapping[str, NodeState], members: Sequence[Member]) -> dict[str, Finding]:
     """Return node → problem, where its disk and Raft's members contradict each other. Unsealing would not help there."""
     empty = [name for name, state in states.items() if state.get("has_raft_data") is False]
     full = [name for name, state in states.items() if state.get("has_raft_data") is True]
@@ -196,12 +227,12 @@ def _disks_todo(states: Mapping[str, Mapping[str, Any]], members: Sequence[Membe
     return {name: NO_MEMBER.found(sentence, name) for name, sentence in sentences.items()}
 
 
-def _new_hosts_todo(states: Mapping[str, Mapping[str, Any]], members: Mapping[str, Member]) -> dict[str, Finding]:
+def _new_hosts_todo(states: Mapping[str, NodeState], members: Mapping[str, Member]) -> dict[str, Finding]:
     """Return node → problem, where a host has never joined. It cannot be started or unsealed yet."""
     has_leader = any(member.active for member in members.values())
     found = {}
-    for name, member in members.items():
-        running = states[name].get("running")
+    for name in states:
+        member, running = members[name], states[name]["running"]
         joining = running and (not member.answers or member.initialized)
         if states[name].get("has_raft_data") is not False or joining:
             continue

@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Iterator
 
 from ...node import pages
-from ..facts import Facts
+from ..facts import Facts, rule
 from ..model import (
     CONTROLLER,
     SERVICE,
@@ -20,18 +20,25 @@ _SHOWN = 5  # differences that are listed
 # fmt: off
 DRIFT = Check("ChangedByHand", WARNING, SERVICE, pages.DRIFT,
     "Auth methods, roles, policies or mounts were changed without a playbook.",
+    "Review the differences with `egi.secrets.operate.show_drift`. Add them to the inventory, or revert them with "
+    "`egi.secrets.deploy.config`.",
     unseen=CONTROLLER, promql="increase(secrets_configuration_changes_by_hand_total[10m]) > 0")
 NOT_COMPARED = Check("ConfigurationNotCompared", WARNING, SERVICE, pages.DRIFT, "The comparison with the inventory failed.",
+    "Fix the error that the status shows. If your token has expired, get a new one.",
     unseen=CONTROLLER)
 OPEN_BLOCK = Check("BlockIncomplete", WARNING, SERVICE, pages.BLOCK, "A blocked user still has some access.",
+    "Run `egi.secrets.operate.block_user` for that user again.",
     unseen=CONTROLLER)
 ADDRESSES = Check("AddressUnknown", WARNING, SERVICE, pages.STAND_UP, "The name of a member does not resolve.",
+    "Correct the member's DNS record, or the DNS resolver of your controller.",
     unseen=CONTROLLER)
 OLD_LOGINS = Check("OldLoginsOpen", WARNING, SERVICE, pages.MIGRATION, "Access from before the migration is still open.",
+    "When clients no longer need the old logins, run `egi.secrets.migrate.close_old_access`.",
     unseen=CONTROLLER, promql="time() > min(secrets_old_logins_until_timestamp_seconds)")
 # fmt: on
 
 
+@rule(DRIFT, NOT_COMPARED, OPEN_BLOCK, ADDRESSES)
 def findings(facts: Facts) -> Iterator[Finding]:
     """Yield the differences from the inventory, and why they could not be found."""
     facts = without_symptoms(facts)

@@ -8,7 +8,7 @@ from typing import Any
 
 from ...node import pages
 from ...node.root_record import DISCARD, PLAYBOOK, format_time, newest
-from ..facts import Facts
+from ..facts import Facts, rule
 from ..model import (
     COMPARISON,
     HISTORY,
@@ -19,39 +19,51 @@ from ..model import (
     Check,
     Finding,
 )
+from ..reports.host import RootAttempt
 
 # The node's check also publishes these results with the label `what`, which the alert was released with.
 _OPEN = 'max by (what) (secrets_ceremony_open{{what="{}"}}) == 1'
 
 # fmt: off
 ROOT_VALID = Check("RootTokenValid", WARNING, SERVICE, pages.GENERATE_ROOT, "An operator has a valid root token.",
+    "When the token is no longer needed, its owner revokes it with `egi.secrets.operate.discard_root`.",
     alert_name="SecretsRootTokenUsed")
 ROOT_ATTEMPT = Check("RootAttemptOpen", WARNING, SERVICE, pages.GENERATE_ROOT,
-    "An attempt to generate a root token is not finished.", delay="1d", alert_name="SecretsCeremonyOpen",
+    "An attempt to generate a root token is not finished.",
+    "Finish the attempt with `egi.secrets.operate.generate_root`, or cancel it with `egi.secrets.operate.discard_root`. "
+    "Never submit a share to an unknown attempt.", delay="1d", alert_name="SecretsCeremonyOpen",
     promql=_OPEN.format("attempt to make a root token"))
 REKEY = Check("RekeyOpen", WARNING, SERVICE, pages.REKEY, "A rekey is not finished.",
+    "Continue it with `egi.secrets.operate.rekey`, or cancel it. If a node has missed the rekey, run "
+    "`egi.secrets.operate.unseal`.",
     delay="1d", alert_name="SecretsCeremonyOpen", promql=_OPEN.format("rekey"))
 INSTALLATION = Check("InstallationOpen", WARNING, SERVICE, pages.CEREMONY, "The first root token is still valid.",
+    "The operator who can decrypt the token runs `egi.secrets.site` with an access token, which revokes it.",
     delay="1d", alert_name="SecretsCeremonyOpen", unseen=HISTORY, promql=_OPEN.format("installation"))
 DAMAGED = Check("BundleDamaged", WARNING, HOST, pages.CEREMONY, "The copy of the unseal bundle is damaged or unreadable.",
+    "Move the file away on that node, and run `egi.secrets.operate.unseal`, which copies an intact one.",
     delay="5m", alert_name="SecretsBundlesDiffer")
 DIFFER = Check("BundlesDiffer", WARNING, SERVICE, pages.CEREMONY,
     "The nodes' copies of the unseal bundle differ, or one is missing. egi.secrets.operate.unseal compares them.",
+    "Do not delete any copy. Run `egi.secrets.operate.unseal`, and follow its message.",
     delay="1h", unseen=COMPARISON,
     promql='count(count by (digest) (secrets_unseal_bundle)) > 1 or count(secrets_unseal_bundle{digest="none"})')
 OLD_NUMBERS = Check("ThresholdOutdated", WARNING, SERVICE, pages.REKEY,
-    "The cluster stores the threshold or the number of shares from before a rekey.", unseen=NO_METRIC)
+    "The cluster stores the threshold or the number of shares from before a rekey.",
+    "Follow the message in the status. If only one node has old data, replace it with `egi.secrets.operate.replace_site`.",
+    unseen=NO_METRIC)
 # fmt: on
 
 
-def findings(facts: Facts) -> Iterator[Finding]:
-    """Yield damaged bundles, unfinished ceremonies, and a root token that is still valid."""
+@rule(DAMAGED, REKEY)
+def unseal_bundles(facts: Facts) -> Iterator[Finding]:
+    """Yield damaged bundles and an unfinished rekey."""
     for host in facts.hosts:
         if host["state"] and host.get("why"):
             what = f"The unseal bundle and the root token records of {host['node_id']} could not be read: {host['why']}."
             yield DAMAGED.found(what, host["node_id"])
-    members = {node: parts["member"] for node, parts in facts.parts.items() if parts.get("member")}
-    bundles = {node: bundle_in(each["bundle"]) for node, each in members.items() if each.get("bundle", "").strip()}
+    members = facts.key_files
+    bundles = {node: bundle_in(each["bundle"]) for node, each in members.items() if each["bundle"].strip()}
     for node in (node for node, bundle in bundles.items() if not bundle):
         what = (
             f"The unseal bundle on {node} is damaged. Move {members[node].get('path', 'unseal-bundle.json')} away there, "
@@ -60,7 +72,12 @@ def findings(facts: Facts) -> Iterator[Finding]:
         yield DAMAGED.found(what, node)
     latest = max(bundles.values(), key=lambda each: (bool(each), each.get("serial", 0)), default={})
     yield from map(REKEY.found, open_rekey(latest))
-    roots = [each["root"] for each in members.values() if each.get("root")]
+
+
+@rule(ROOT_VALID, ROOT_ATTEMPT)
+def root_tokens(facts: Facts) -> Iterator[Finding]:
+    """Yield a root token that is still valid, and unfinished attempts to generate one."""
+    roots = [root for files in facts.key_files.values() if (root := files.get("root"))]
     now = max((state["time"] for state in facts.states.values()), default=0.0)
     yield from root_todo([each["record"] for each in roots], [each["attempt"] for each in roots if each["attempt"]], now)
 
@@ -91,7 +108,7 @@ def open_rekey(bundle: Mapping[str, Any]) -> list[str]:
     return []
 
 
-def root_todo(records: Iterable[str], attempts: Sequence[Mapping[str, Any]], now: float) -> list[Finding]:
+def root_todo(records: Iterable[str], attempts: Sequence[RootAttempt], now: float) -> list[Finding]:
     """Return what needs doing, one problem for each cause.
 
     Args:

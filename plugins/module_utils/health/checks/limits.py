@@ -2,12 +2,11 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterator, Mapping
-from typing import Any
+from collections.abc import Iterator
 
 from ...node import pages
 from ...values import size_text
-from ..facts import Facts
+from ..facts import Facts, rule
 from ..model import (
     CRITICAL,
     HISTORY,
@@ -17,6 +16,7 @@ from ..model import (
     Check,
     Finding,
 )
+from ..reports.backups import ExceededQuota, LimitsJob
 
 _STALE = 900  # seconds
 _AUDIT_SHARE = 0.7
@@ -24,23 +24,32 @@ _DELETED = 3 * 86400  # seconds
 
 # fmt: off
 WRITES_STOPPED = Check("WritesStopped", CRITICAL, SERVICE, pages.BUDGETS,
-    "Writes are blocked for all users, because disks of nodes are nearly full. Free disk space.")
+    "Writes are blocked for all users, because disks of nodes are nearly full. Free disk space.",
+    "Free disk space on the nodes, or enlarge their disks. The block then ends automatically.")
 OVER_BUDGET = Check("OverBudget", WARNING, SERVICE, pages.BUDGETS,
     "A user or VO exceeds a storage quota (budget), so their writes are blocked.",
+    "Ask the user or VO to delete data or write less, or raise their quota.",
     labels=("folder", "reason"), routine=True)
 JOB_FAILS = Check("LimitsFail", WARNING, HOST, pages.BUDGETS,
-    f"A job that limits disk usage has not worked for {_STALE // 60} min.", delay="5m", labels=("part",),
+    f"A job that limits disk usage has not worked for {_STALE // 60} min.",
+    "Read `journalctl -u secrets-budgets -u secrets-audit-limit` on the node. `egi.secrets.site` reinstalls both jobs.",
+    delay="5m", labels=("part",),
     caused_by=tuple(f"secrets-{job}.{kind}" for job in ("budgets", "audit-limit") for kind in ("service", "timer")))
 AUDIT_LARGE = Check("AuditLarge", WARNING, HOST, pages.AUDIT,
-    f"The audit log has reached {100 * _AUDIT_SHARE:g} % of the size at which files are deleted. Copy those that you need.")
+    f"The audit log has reached {100 * _AUDIT_SHARE:g} % of the size at which files are deleted. Copy those that you need.",
+    "Copy the rotated files to another host. Then find out who sends so many requests, or give the log more disk space.")
 AUDIT_DELETED = Check("AuditDeleted", WARNING, HOST, pages.AUDIT,
-    f"Audit files were deleted early in the last {_DELETED // 86400} days. Somebody may be flooding the log on purpose.")
+    f"Audit files were deleted early in the last {_DELETED // 86400} days. Somebody may be flooding the log on purpose.",
+    "Search the audit log for the source of the requests, and block that user. If the load is normal, give the log more "
+    "disk space.")
 # Users' data is on all nodes. A single node also grows when it joins.
 DATA_GROWS = Check("DataGrows", WARNING, SERVICE, pages.REMOVE_USER,
     "The data has grown by more than 200 MB in an hour. Run egi.secrets.operate.show_usage.",
+    "Find the largest folders, and contact their owners. Block a user who abuses the service.",
     unseen=HISTORY, promql="min(secrets_data_bytes - min_over_time(secrets_data_bytes[1h])) > 200e6")
 DATA_LARGE = Check("DataLarge", WARNING, SERVICE, pages.REMOVE_USER,
     "The data takes more than 500 MB and 25 % of its disk space on a node. Run egi.secrets.operate.show_usage.",
+    "Remove data that is no longer needed, or enlarge the disks of the nodes.",
     delay="5m", unseen="only the exporter measures the data",
     promql="max(secrets_data_bytes / (secrets_data_bytes + secrets_data_free_bytes) and secrets_data_bytes > 500e6) > 0.25")
 # fmt: on
@@ -57,37 +66,45 @@ _REASONS = {"stored": _STORED, "written": _WRITTEN, "wrapped": _WRAPPED}
 _PERIODS = {"hour": "in the last hour", "day": "in the last day", "life": "until their TTLs are over"}
 
 
-def findings(facts: Facts) -> Iterator[Finding]:
-    """Yield the problems in `limits` of what `secrets-backup status` prints."""
-    return limits_todo(facts.backups, has_leader=facts.has_leader)
-
-
-def limits_todo(reports: Mapping[str, Mapping[str, Any] | None], *, has_leader: bool) -> Iterator[Finding]:
-    """Yield the problems of all nodes. Programs of earlier releases report none."""
-    for host, report in reports.items():
-        if not report or not report.get("limits"):
-            continue
-        for job, found in report["limits"].items():
-            if has_leader and report["now"] - found["checked"] > _STALE:
+@rule(JOB_FAILS)
+def jobs(facts: Facts) -> Iterator[Finding]:
+    """Yield the jobs that have not worked recently. Programs of earlier releases report none."""
+    for host, report in facts.limits.items():
+        for job, found in report.get("limits", {}).items():
+            if facts.has_leader and report["now"] - found["checked"] > _STALE:
                 why = f" {found['problem'].rstrip('.')}." if "problem" in found else ""
                 what = f"The job secrets-{job} on {host} does not work, so a user could fill its disk.{why}"
                 yield JOB_FAILS.found(f"{what} See `journalctl -u secrets-{job}`, or run egi.secrets.site.", host, part=job)
-        yield from _stops(host, report["limits"]["budgets"])
-        yield from _audit_log(host, report["limits"]["audit-limit"], report["now"])
 
 
-def _stops(host: str, budgets: Mapping[str, Any]) -> Iterator[Finding]:
+@rule(WRITES_STOPPED, OVER_BUDGET)
+def quotas(facts: Facts) -> Iterator[Finding]:
+    """Yield the writes that are blocked."""
+    for host, report in facts.limits.items():
+        if report.get("limits"):
+            yield from _stops(host, report["limits"]["budgets"])
+
+
+@rule(AUDIT_LARGE, AUDIT_DELETED)
+def audit_logs(facts: Facts) -> Iterator[Finding]:
+    """Yield the audit logs that are near their size limit, or have reached it."""
+    for host, report in facts.limits.items():
+        if report.get("limits"):
+            yield from _audit_log(host, report["limits"]["audit-limit"], report["now"])
+
+
+def _stops(host: str, budgets: LimitsJob) -> Iterator[Finding]:
     if budgets.get("everybody"):
         what = "The writes of all users are refused, because disks of nodes are nearly full. Make space."
         stays = f" {host} does not step down: {budgets['stays_active']}." if budgets.get("stays_active") else ""
         yield WRITES_STOPPED.found(what + stays)
     # Release 1.1.0 reports one stop for each folder, without a place and a period.
-    by_folder = [{"folder": folder, **stop} for folder, stop in budgets.get("stopped", {}).items()]
+    by_folder: list[ExceededQuota] = [{"folder": folder, **stop} for folder, stop in budgets.get("stopped", {}).items()]
     stopped = sorted(budgets.get("stops", by_folder), key=lambda each: -each["used"])
     for stop in stopped[:_SHOWN]:
-        words = {name: size_text(stop[name]) for name in ("used", "budget")}
+        words = {"used": size_text(stop["used"]), "budget": size_text(stop["budget"])}
         words["place"] = "their own folder" if stop.get("place") in (None, stop["folder"]) else stop["place"]
-        words["period"] = _PERIODS.get(stop.get("period"), "lately")
+        words["period"] = _PERIODS.get(stop.get("period", ""), "lately")
         text = _GUESSED if stop.get("place") == "guessed" else _REASONS[stop["reason"]]
         what = text.format(folder=stop["folder"], **words)
         yield OVER_BUDGET.found(what, folder=stop["folder"], reason=stop["reason"])
@@ -95,7 +112,7 @@ def _stops(host: str, budgets: Mapping[str, Any]) -> Iterator[Finding]:
         yield OVER_BUDGET.found(f"More folders are over their budgets: {len(stopped) - _SHOWN}.")
 
 
-def _audit_log(host: str, log: Mapping[str, Any], now: float) -> Iterator[Finding]:
+def _audit_log(host: str, log: LimitsJob, now: float) -> Iterator[Finding]:
     if log.get("used", 0) > _AUDIT_SHARE * log.get("room", 0):
         what = f"The audit log of {host} takes {size_text(log['used'])}. Above {size_text(log['room'])}, files are deleted."
         yield AUDIT_LARGE.found(what, host)

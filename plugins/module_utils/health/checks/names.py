@@ -6,13 +6,12 @@ a checker that is cut off from the others, or cannot log in, is often the only o
 
 from __future__ import annotations
 
-from collections.abc import Collection, Iterator, Mapping, Sequence
+from collections.abc import Collection, Iterator, Sequence
 from dataclasses import replace
-from typing import Any
 
 from ...node import pages
-from ...node.checker_reports import FRESH, Report, cname_problem, fresh, freshest, holds
-from ..facts import Facts
+from ...node.checker_reports import FRESH, cname_problem, fresh, freshest, holds
+from ..facts import Facts, rule
 from ..model import (
     CONTROLLER,
     CRITICAL,
@@ -23,39 +22,56 @@ from ..model import (
     Check,
     Finding,
 )
+from ..reports.checker import Alarm, CheckerReport, Name
 from .cluster import not_members
 
 # Prometheus lets the running checkers vote, because one that is cut off has an outdated view of the other sites.
 _RUNNING = "and on (instance) time() - endpoint_failover_last_check_timestamp_seconds < 90"
 
 # fmt: off
-NOT_SERVED = Check("NameNotServed", CRITICAL, SERVICE, pages.FAILOVER, "Users cannot reach a generic name.", delay="2m",
+NOT_SERVED = Check("NameNotServed", CRITICAL, SERVICE, pages.FAILOVER, "Users cannot reach a generic name.",
+    "Run `endpoint-failover status` on a node. If the name does not move to a healthy site, run "
+    "`egi.secrets.operate.move_endpoint`.", delay="2m",
     promql=f'probe_success{{job="secrets-https", generic_name="yes"}} == 0 or on () {FOUND}')
 STUCK = Check("FailoverStuck", CRITICAL, SERVICE, pages.FAILOVER,
     "A generic name must move but cannot, or no site accepts a write.",
+    "Run `endpoint-failover status` on a node. Repair the DynDNS service, or repair or release a site that can take the "
+    "name.",
     delay="3m", alert_name="SecretsFailoverProblem")
 PROBLEM = Check("FailoverProblem", WARNING, HOST, pages.FAILOVER,
-    "The failover checker reports a problem. `endpoint-failover status` lists it.", delay="3m")
+    "The failover checker reports a problem. `endpoint-failover status` lists it.",
+    "Look up the message in the runbook's list of alarms.", delay="3m")
 SILENT = Check("CheckerSilent", WARNING, HOST, pages.FAILOVER, f"The failover checker has made no check for {FRESH:g} s.",
+    "Check that cron runs, and read `journalctl -t endpoint-failover` on the node. `egi.secrets.deploy.failover` "
+    "reinstalls the checker.",
     delay="2m", caused_by=("cron.service",))
 DNS_SILENT = Check("DnsServerSilent", WARNING, HOST, pages.DNS, "A DNS server does not respond to the failover checker.",
+    "Start that DNS server, and check that the nodes can reach its port 53.",
     delay="3m", alert_name="SecretsFailoverProblem", caused_by=("named.service",))
 CNAME = Check("NameIsCname", WARNING, SERVICE, pages.DNS, "A generic name is a CNAME, so it cannot be moved.",
+    "Replace the CNAME with an A record, or declare the name with `alias_of` in `endpoint_names` and run "
+    "`egi.secrets.site`.",
     delay="1m", labels=("name",))
 DYNDNS = Check("DynDnsFails", WARNING, SERVICE, pages.FAILOVER,
     "The DynDNS server cannot update a generic name, or its certificate expires soon.",
+    "Run `endpoint-failover status` on a node to see the error. Correct the host secret, or repair the DynDNS server or "
+    "its certificate.",
     delay="3m", labels=("name",), promql=f"max by (name) (endpoint_failover_dyndns_problem {_RUNNING}) == 1")
 OLD_HOLD = Check("HoldTooLong", WARNING, SERVICE, pages.RESTORE_SITE,
     "A site has been held for too long. If its maintenance is over, run egi.secrets.operate.restore_site.",
+    "If the maintenance continues, run `egi.secrets.operate.drain_site` again with an end time, such as `-e for=2h`.",
     delay="1m", labels=("site",), promql=f"avg by (site) (endpoint_failover_hold_too_long {_RUNNING}) >= 0.5")
 OUTAGE = Check("DowntimeIsOutage", WARNING, SERVICE, pages.BOOKING,
     "A booked downtime of a site will make the service unavailable.",
+    "Bring back the other sites before it begins, or ask the site to move its downtime. Otherwise notify the users.",
     delay="1m", labels=("site",), promql="avg by (site) (endpoint_failover_downtime_is_outage) >= 0.5")
 UNKNOWN_NAME = Check("NameNotDeployed", WARNING, SERVICE, pages.FAILOVER,
     "A generic name in the inventory is not deployed to a failover checker.",
+    "Run `egi.secrets.deploy.failover`.",
     unseen=CONTROLLER)
 DNS_HOST = Check("DnsHostUnreachable", WARNING, HOST, pages.DNS,
     "The controller cannot read the state of a DNS or DynDNS host.",
+    "Start the host, or repair your SSH access to it.",
     unseen=CONTROLLER)
 # fmt: on
 
@@ -69,6 +85,7 @@ _KINDS |= dict.fromkeys(("nowhere", "stuck", "cluster", "stalled"), STUCK)
 _MOVE = "The checkers move it to a site that serves it. If they do not, run egi.secrets.operate.move_endpoint."
 
 
+@rule(NOT_SERVED, STUCK, PROBLEM, SILENT, DNS_SILENT, CNAME, DYNDNS, OLD_HOLD, OUTAGE, UNKNOWN_NAME)
 def findings(facts: Facts) -> list[Finding]:
     """Return the problems with the names and the checkers."""
     absent = {*not_members(facts), *facts.away, *(node.node for node in facts.down if node.state != "failed")}
@@ -80,7 +97,7 @@ def findings(facts: Facts) -> list[Finding]:
 
 
 def checkers_todo(
-    reports: Sequence[Report | None],
+    reports: Sequence[CheckerReport | None],
     names: Collection[str],
     sites: Collection[str],
     down: Collection[str],
@@ -129,7 +146,7 @@ def checkers_todo(
     return todo + _alarms(current, known)
 
 
-def _location_problem(location: Mapping[str, Any], report: Report, name: str) -> str:
+def _location_problem(location: Name, report: CheckerReport, name: str) -> str:
     """Return what is wrong with the location of a name, as a sentence about `_NAMES`; empty if nothing is."""
     at, answers = location["at"], location["servers"].values()
     if at is None:
@@ -147,7 +164,9 @@ def _location_problem(location: Mapping[str, Any], report: Report, name: str) ->
     return "" if state["serving"] else f"DNS sends users of {_NAMES} to {at}, which does not serve them ({state['why']})."
 
 
-def _silent(reports: Sequence[Report | None], current: Sequence[Report], sites: Collection[str]) -> Iterator[Finding]:
+def _silent(
+    reports: Sequence[CheckerReport | None], current: Sequence[CheckerReport], sites: Collection[str]
+) -> Iterator[Finding]:
     """Return the problems with checkers that make no checks, although their host was reached."""
     by_site = {each["observer"]: each for each in reports if each}
     for site in sites:
@@ -163,7 +182,7 @@ def _silent(reports: Sequence[Report | None], current: Sequence[Report], sites: 
         yield SILENT.found(f"The checker at {site} {problem}. {_REINSTALL.format(nodes='node', them='it')}", site)
 
 
-def _unknown_names(current: Sequence[Report], names: Collection[str]) -> Iterator[str]:
+def _unknown_names(current: Sequence[CheckerReport], names: Collection[str]) -> Iterator[str]:
     """Return the names of the inventory that checkers do not know."""
     for name in names:
         without = [each["observer"] for each in current if name not in each["names"]]
@@ -172,13 +191,13 @@ def _unknown_names(current: Sequence[Report], names: Collection[str]) -> Iterato
             yield (f"{_checkers(without)} {do} not know {name}, which is in the inventory. Run egi.secrets.deploy.failover.")
 
 
-def _lasting_alarms(report: Report) -> list[Mapping[str, Any]]:
+def _lasting_alarms(report: CheckerReport) -> list[Alarm]:
     """Return the alarms that have lasted long enough to be reported by the checker itself (`told`)."""
     # Checkers of older releases have no `told` and no `key`.
     return [alarm for alarm in report["alarms"] if alarm.get("told", True)]
 
 
-def _alarms(current: Sequence[Report], known: Collection[str]) -> list[Finding]:
+def _alarms(current: Sequence[CheckerReport], known: Collection[str]) -> list[Finding]:
     """Return the alarms of all checkers, except those with these keys.
 
     Equal alarms of several checkers, or about several names, become one.
@@ -204,7 +223,7 @@ def _alarms(current: Sequence[Report], known: Collection[str]) -> list[Finding]:
     ]  # fmt: skip
 
 
-def _dns_alarms(report: Report) -> dict[str, str]:
+def _dns_alarms(report: CheckerReport) -> dict[str, str]:
     """Return key of the alarm → text, for each DNS server that did not answer the checker."""
     return {
         f"dns {name} {server}": f"DNS server {server} does not answer for {name}: {answer['error']}."

@@ -3,11 +3,10 @@
 from __future__ import annotations
 
 from collections.abc import Iterator, Mapping
-from typing import Any
 
 from ...node import pages
 from ...node.ports import taken
-from ..facts import Facts
+from ..facts import Facts, rule
 from ..model import (
     ALL_HOSTS,
     CRITICAL,
@@ -18,6 +17,7 @@ from ..model import (
     Finding,
     node_problem,
 )
+from ..reports.state import Filesystem, NodeState
 
 DISK_PERCENT = 10.0  # less free space in a filesystem is a problem
 
@@ -25,20 +25,30 @@ DISK_PERCENT = 10.0  # less free space in a filesystem is a problem
 # A full disk can keep the node from writing its results. The exporter also sees other filesystems and hosts.
 DISK_FULL = Check("DiskFull", CRITICAL, HOST, pages.FULL_DISK,
     f"Less than {DISK_PERCENT:g} % of a filesystem is free. Without space for the audit log, the server stops.",
+    "Free disk space, for example with `apt-get clean`. Never delete `audit.log`, or files in the server's data "
+    "directory.",
     delay="2m", labels=("mountpoint",), promql=f"node_filesystem_avail_bytes{{{ALL_HOSTS}}}"
     f" / node_filesystem_size_bytes{{{ALL_HOSTS}}} < {DISK_PERCENT / 100} or on (instance) {FOUND}")
-DISK_MISSING = node_problem("DiskUnreadable", CRITICAL, pages.INDEX, "A filesystem of the server cannot be read.")
-PORT = node_problem("PortClosed", CRITICAL, pages.UNSEAL, "The server does not listen on one of its ports.")
-FIREWALL = node_problem("FirewallWrong", WARNING, pages.STAND_UP, "The firewall's list of cluster members is wrong.")
-DISABLED = node_problem("ServerDisabled", WARNING, pages.STAND_UP, "The server will not start at the next boot.")
-RELOAD = node_problem("ReloadPending", WARNING, pages.ROTATE, "The server has not loaded the certificate on its disk.")
+DISK_MISSING = node_problem("DiskUnreadable", CRITICAL, pages.INDEX, "A filesystem of the server cannot be read.",
+    "Check that the directory exists, and that its disk is mounted.")
+PORT = node_problem("PortClosed", CRITICAL, pages.UNSEAL, "The server does not listen on one of its ports.",
+    "Stop any other process that uses the port, restart the server, and unseal it. For a new port, run `egi.secrets.site` "
+    "and then `egi.secrets.operate.upgrade_cluster`.")
+FIREWALL = node_problem("FirewallWrong", WARNING, pages.STAND_UP, "The firewall's list of cluster members is wrong.",
+    "Run `egi.secrets.deploy.vault`. If `egi.secrets.operate.replace_site` was interrupted, run that again instead.")
+DISABLED = node_problem("ServerDisabled", WARNING, pages.STAND_UP, "The server will not start at the next boot.",
+    "Run `egi.secrets.deploy.vault`.")
+RELOAD = node_problem("ReloadPending", WARNING, pages.ROTATE, "The server has not loaded the certificate on its disk.",
+    "Run `egi.secrets.operate.rotate_tls`.")
 RESTART = Check("RestartPending", WARNING, HOST, pages.RESTART, "The server runs with an old configuration or release.",
+    "Plan a rolling restart with `egi.secrets.operate.upgrade_cluster`.",
     delay="7d", routine=True)
 # fmt: on
 
 
-def findings(facts: Facts) -> Iterator[Finding]:
-    """Yield the problems of each node that was read."""
+@rule(RESTART, RELOAD, FIREWALL, DISABLED)
+def settings(facts: Facts) -> Iterator[Finding]:
+    """Yield the settings that are not in effect on a node."""
     for name, state in facts.states.items():
         if state["restart_pending"]:
             yield RESTART.found(f"Restart pending on {name}: {'; '.join(state['restart_pending'])}.", name)
@@ -54,15 +64,27 @@ def findings(facts: Facts) -> Iterator[Finding]:
         if state["running"] and not state["starts_at_boot"]:
             what = f"The server on {name} will not start at the next boot. Run egi.secrets.deploy.vault."
             yield DISABLED.found(what, name)
+
+
+@rule(PORT)
+def ports(facts: Facts) -> Iterator[Finding]:
+    """Yield the closed ports of each node."""
+    for name, state in facts.states.items():
         yield from _ports_todo(name, state, unsealed=not facts.members[name].sealed)
+
+
+@rule(DISK_FULL, DISK_MISSING)
+def disks(facts: Facts) -> Iterator[Finding]:
+    """Yield the full and unreadable filesystems of each node."""
+    for name, state in facts.states.items():
         yield from _filesystems_todo(name, state["filesystems"])
 
 
-def _ports_todo(name: str, state: Mapping[str, Any], *, unsealed: bool) -> Iterator[Finding]:
+def _ports_todo(name: str, state: NodeState, *, unsealed: bool) -> Iterator[Finding]:
     """Yield the ports on which the server does not listen. Without its cluster port it can still be unsealed and active."""
     missing = {port: f"{process} uses it" for port, process in taken(state["ports"], state["process"]).items()}
     if unsealed and not state["restart_pending"]:  # the restart may open a new port
-        missing |= {port: "no process does" for port, holder in state["ports"].items() if holder is None}
+        missing |= {port: "no process does" for port, holder in state["ports"].items() if not holder}
     for port, why in missing.items():
         what = (
             f"The server on {name} does not listen on port {port}: {why}. If the port is new in the inventory, run "
@@ -72,10 +94,10 @@ def _ports_todo(name: str, state: Mapping[str, Any], *, unsealed: bool) -> Itera
         yield PORT.found(what, name)
 
 
-def _filesystems_todo(name: str, filesystems: Mapping[str, Any]) -> list[Finding]:
+def _filesystems_todo(name: str, filesystems: Mapping[str, Filesystem | None]) -> list[Finding]:
     found = []
     for path, filesystem in filesystems.items():
-        if filesystem is None:
+        if not filesystem:
             what = (
                 f"The filesystem of {path} on {name} cannot be read. Check that {path} exists and that its disk is mounted."
             )

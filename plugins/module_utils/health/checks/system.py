@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Iterator
 
 from ...node import pages
-from ..facts import Facts
+from ..facts import Facts, rule
 from ..model import ALL_HOSTS, CRITICAL, FOUND, HOST, WARNING, Check, Finding
 
 INODES_PERCENT = 5.0  # fewer free inodes in a filesystem are a problem
@@ -13,24 +13,33 @@ INODES_PERCENT = 5.0  # fewer free inodes in a filesystem are a problem
 # fmt: off
 # Without inodes, the node may be unable to write its results. The exporter also sees other filesystems and hosts.
 INODES = Check("InodesLow", CRITICAL, HOST, pages.FULL_DISK,
-    f"Less than {INODES_PERCENT:g} % of the inodes of a filesystem are free.", delay="2m", labels=("mountpoint",),
+    f"Less than {INODES_PERCENT:g} % of the inodes of a filesystem are free.",
+    "Find the directory with many small files (`du -x --inodes`), and delete those that are not needed.",
+    delay="2m", labels=("mountpoint",),
     promql=f"node_filesystem_files_free{{{ALL_HOSTS}}} / node_filesystem_files{{{ALL_HOSTS}}} < {INODES_PERCENT / 100}"
     f" or on (instance) {FOUND}")
-ROTATION = Check("AuditNotRotated", WARNING, HOST, pages.FULL_DISK, "logrotate.timer is stopped or disabled.", delay="15m")
+ROTATION = Check("AuditNotRotated", WARNING, HOST, pages.FULL_DISK, "logrotate.timer is stopped or disabled.",
+    "Run `systemctl enable --now logrotate.timer` on the node.", delay="15m")
 TIME = Check("ClockNotSynchronised", WARNING, HOST, pages.CLOCK, "The time service is stopped, or reaches no time server.",
+    "Start the host's time service, and allow it to reach a time server (UDP port 123).",
     delay="15m")
 # fmt: on
 
 
-def findings(facts: Facts) -> Iterator[Finding]:
-    """Yield the problems of each host that was read."""
+@rule(INODES)
+def inodes(facts: Facts) -> Iterator[Finding]:
+    """Yield the filesystems with few free inodes."""
     for name, state in facts.states.items():
         for path, filesystem in state["filesystems"].items():
             if filesystem and (free := filesystem.get("free_inodes_percent", 100)) < INODES_PERCENT:
                 what = f"The filesystem of {path} on {name} has only {free} % of its inodes free. Delete unneeded files."
                 yield INODES.found(what, name, mountpoint=path)
-    for host, parts in facts.parts.items():
-        system = parts.get("system", {})
+
+
+@rule(ROTATION, TIME)
+def services(facts: Facts) -> Iterator[Finding]:
+    """Yield the hosts without log rotation or time synchronisation."""
+    for host, system in facts.systems.items():
         if system.get("rotates_logs") is False and host in facts.states:
             what = f"The audit log of {host} is not rotated daily. Run `systemctl enable --now logrotate.timer` there."
             yield ROTATION.found(what, host)

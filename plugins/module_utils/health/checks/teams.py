@@ -3,9 +3,10 @@
 from __future__ import annotations
 
 from collections.abc import Iterator
+from typing import TypedDict
 
 from ...node import pages
-from ..facts import Facts
+from ..facts import Facts, rule
 from ..model import (
     CONTROLLER,
     FOUND,
@@ -17,32 +18,57 @@ from ..model import (
     Source,
 )
 
-SOURCE = Source("cat /var/lib/team-watch/report.json", variable="team_secrets_teams", unit="team-watch.timer")
+
+class TeamProblem(TypedDict):
+    """A problem that team-watch has found."""
+
+    alert: str
+    what: str
+
+
+class TeamReport(TypedDict):
+    """The last run of team-watch on a node."""
+
+    surveyed: float
+    problems: list[TeamProblem]
+
+
+SOURCE = Source(
+    "teams", "cat /var/lib/team-watch/report.json", TeamReport, variable="team_secrets_teams", unit="team-watch.timer"
+)
 _FRESH = 1800  # seconds
 
 # fmt: off
 DUE = Check("TeamSecretDue", WARNING, SERVICE, pages.TEAMS, "A team's secret must be rotated soon.",
+    "Ask the team to replace the secret that the status names.",
     labels=("what",), routine=True)
 # A new host stores its first password after the nodes have learnt of it.
 ROOT = Check("TeamRootPasswordOld", WARNING, SERVICE, pages.TEAMS, "A team's host does not rotate its root password.",
+    "Ask the team to check that the host is running and can reach the service.",
     delay="15m", labels=("what",))
 RIGHTS = Check("TeamRightsChanged", WARNING, SERVICE, pages.TEAMS,
-    "A team's permissions were changed, or an approval was bypassed, in the last hour.", labels=("what",))
+    "A team's permissions were changed, or an approval was bypassed, in the last hour.",
+    "Ask the team and the operators whether the change was agreed. If not, treat this as a security incident.",
+    labels=("what",))
 STOPPED = Check("TeamWatchStopped", WARNING, HOST, pages.TEAMS, f"team-watch has not worked for {_FRESH // 60} min.",
+    "Read `journalctl -u team-watch` on the node. `egi.secrets.deploy.teams` reinstalls the job.",
     delay="5m", caused_by=(SOURCE.unit, "team-watch.service"), promql=f"""{FOUND} or on (instance)
     (up{{job="secrets"}} == 1 unless on (instance) secrets_team_watch_timestamp_seconds)
     and on () secrets_team_watch_timestamp_seconds""")
 BYPASS = Check("TeamBypassPossible", WARNING, SERVICE, pages.TEAMS,
     "A policy makes it possible to bypass a team's approval.",
+    "Remove that permission from the policy that the status names.",
     unseen=CONTROLLER)
 # fmt: on
 
 
+@rule(DUE, ROOT, RIGHTS, STOPPED)
 def findings(facts: Facts) -> Iterator[Finding]:
     """Yield the problems that team-watch reports on the nodes."""
     by_alert = {each.alert: each for each in (DUE, ROOT, RIGHTS)}
-    for name, found in facts.printed("teams").items():
-        yield from (by_alert.get(each["alert"], RIGHTS).found(each["what"]) for each in found.get("problems", ()))
-        if facts.now(name) - found.get("surveyed", 0) > _FRESH:
+    for name, found in facts.printed(SOURCE).items():
+        if found:
+            yield from (by_alert.get(each["alert"], RIGHTS).found(each["what"]) for each in found["problems"])
+        if not found or facts.now(name) - found["surveyed"] > _FRESH:
             what = f"{name} does not watch the secrets of teams. See `journalctl -u team-watch` there"
             yield STOPPED.found(f"{what}, or run egi.secrets.deploy.teams.", name)

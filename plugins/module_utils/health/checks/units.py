@@ -2,15 +2,14 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterable, Iterator, Mapping
+from collections.abc import Iterable, Iterator
 from contextlib import suppress
 from datetime import datetime
-from typing import Any
 
 from ...node import pages
 from ...node.members import Member
 from ...node.units import TEST_ALARM
-from ..facts import Facts
+from ..facts import Facts, rule
 from ..model import (
     CRITICAL,
     HOST,
@@ -21,12 +20,17 @@ from ..model import (
     Note,
 )
 from ..nodes import NOT_ASKED
+from ..reports.host import Fault
+from ..reports.state import NodeState
 
 # fmt: off
 # The delay is long enough for the next run of a job that has failed during an election, or while another node was away.
 FAILED = Check("UnitFailed", WARNING, HOST, pages.STATUS,
-    "A systemd service or a scheduled job does not work.", delay="15m", labels=("unit",))
-TEST = Check("TestAlarm", CRITICAL, HOST, pages.TEST_ALARM, "This is a test alarm. Nothing is wrong.")
+    "A systemd service or a scheduled job does not work.",
+    "Read `journalctl -u <unit>` on the host, fix the cause, and run `systemctl restart <unit>`.",
+    delay="15m", labels=("unit",))
+TEST = Check("TestAlarm", CRITICAL, HOST, pages.TEST_ALARM, "This is a test alarm. Nothing is wrong.",
+    "Wait until it ends, or run `systemctl stop secrets-test-alarm` on the node.")
 # fmt: on
 
 _SETTLING = 30.0  # s after a start or an election, in which a job that began before it can still fail
@@ -39,12 +43,11 @@ _SENTENCES = {
 }
 
 
+@rule(FAILED, TEST)
 def findings(facts: Facts) -> Iterator[Finding | Note | NotChecked]:
     """Yield a problem for each unit that does not work, and a note for each job that `is_excused`."""
     cluster = steady_for(host["state"] for host in facts.hosts if host.get("missing") != NOT_ASKED)
-    for host, parts in facts.parts.items():
-        if not (found := parts.get("units")):
-            continue
+    for host, found in facts.units.items():
         steady = min(cluster, steady_for([facts.states[host]])) if host in facts.states else None
         for fault in found["faults"]:
             if is_excused(fault, steady):
@@ -59,12 +62,12 @@ def findings(facts: Facts) -> Iterator[Finding | Note | NotChecked]:
             yield NotChecked(f"the units of {host} (run egi.secrets.site)")
 
 
-def sentence(host: str, fault: Mapping[str, Any]) -> str:
+def sentence(host: str, fault: Fault) -> str:
     """Return the message for a fault that `units.read` has found on a host."""
     return _SENTENCES[fault["state"]].format(host=host, **fault)
 
 
-def steady_for(states: Iterable[Mapping[str, Any] | None]) -> float:
+def steady_for(states: Iterable[NodeState | None]) -> float:
     """Return for how many seconds these nodes have served without a restart or an election.
 
     A node that does not serve is left out while another one is active, because no job needs it. Otherwise the result is 0.
@@ -80,13 +83,14 @@ def steady_for(states: Iterable[Mapping[str, Any] | None]) -> float:
             continue
         one_is_active |= member.active
         ages.append(state["time"] - state["process"]["started"])
-        with suppress(KeyError, ValueError):  # a standby has no such time
-            elected = datetime.fromisoformat(state["server"]["leader"]["active_time"])
+        leader = state["server"]["leader"] if state["server"] else None
+        with suppress(ValueError):  # a standby has no such time
+            elected = datetime.fromisoformat(leader.get("active_time", "") if leader else "")
             ages += [state["time"] - elected.timestamp()] if member.active else []
     return max(0.0, min(ages, default=0.0)) if all_serve or one_is_active else 0.0
 
 
-def is_excused(fault: Mapping[str, Any], steady: float | None) -> bool:
+def is_excused(fault: Fault, steady: float | None) -> bool:
     """Return whether a job has failed before a restart or an election was over. Its next run shows whether it works.
 
     Args:

@@ -6,7 +6,7 @@ from collections.abc import Iterator, Mapping
 
 from ...node import pages
 from ...node.updates import OVERDUE_DAYS, HostUpdates
-from ..facts import Facts
+from ..facts import Facts, rule
 from ..model import (
     CONTROLLER,
     ELSEWHERE,
@@ -20,20 +20,27 @@ from ..model import (
 
 # fmt: off
 OVERDUE = Check("UpdatesOverdue", WARNING, HOST, pages.UPDATE,
-    f"Security updates or a reboot are pending, and the last update was more than {OVERDUE_DAYS} days ago.", delay="1d")
+    f"Security updates or a reboot are pending, and the last update was more than {OVERDUE_DAYS} days ago.",
+    "Run `egi.secrets.operate.update_hosts`.", delay="1d")
 # Only answers count: without one, the exporter reports no failed comparison.
 RELEASE_BEHIND = Check("ReleaseBehind", WARNING, SERVICE, pages.UPGRADE,
-    "vault_version is not the newest release. OpenBao fixes security bugs only in its newest release.", unseen=ELSEWHERE,
+    "vault_version is not the newest release. OpenBao fixes security bugs only in its newest release.",
+    "Set `vault_version`, and run `egi.secrets.operate.upgrade_cluster`. Then run `egi.secrets.deploy.monitoring`.",
+    unseen=ELSEWHERE,
     promql='last_over_time((probe_failed_due_to_regex{job="secrets-release"}'
     ' and probe_http_status_code{job="secrets-release"} == 200)[1d:1m]) == 1')
 RELEASE_UNKNOWN = Check("ReleaseUnknown", WARNING, SERVICE, pages.MONITORING, "vault_newest_release_url does not respond.",
+    "Check the URL, and that the monitoring host can reach it.",
     delay="1d", unseen=ELSEWHERE, promql='probe_http_status_code{job="secrets-release"} != 200')
 OTHER_PROGRAMS = Check("ProgramsDiffer", WARNING, HOST, pages.UPGRADING,
     "The host has programs from another release of this collection.",
+    "Run `egi.secrets.site` from the newer release. If the inventory no longer declares the program, run "
+    "`egi.secrets.operate.remove_part`.",
     unseen=CONTROLLER)
 # fmt: on
 
 
+@rule(OVERDUE)
 def findings(facts: Facts) -> Iterator[Finding | Note]:
     """Yield one problem for all hosts whose updates are overdue, and notes on other updates."""
     if hosts := ", ".join(host for host, each in facts.updates.items() if each and each.overdue):

@@ -3,16 +3,17 @@
 from __future__ import annotations
 
 import time
-from collections.abc import Iterator, Mapping
+from collections.abc import Iterator
 from dataclasses import replace
-from typing import Any
 
 from ...node import pages
-from ..facts import Facts
+from ..facts import Facts, rule
 from ..model import CRITICAL, HOST, SERVICE, WARNING, Check, Finding, NotChecked, Note, Source
+from ..reports.state import NodeState
+from ..reports.users_path import Logins, PathReport, PathResult
 from .units import steady_for
 
-SOURCE = Source("cat /var/lib/secrets-users-path/report.json")
+SOURCE = Source("users_path", "cat /var/lib/secrets-users-path/report.json", PathReport)
 FAILED_PROBES = 2  # in a row
 OLD_MINUTES = 15  # the job runs each minute
 _FIRST_RUN = 300.0  # s after a start or an election, in which an old result is no problem
@@ -20,12 +21,16 @@ _FIRST_RUN = 300.0  # s after a start or an election, in which an old result is 
 # fmt: off
 LOGIN = Check("LoginMethodFails", CRITICAL, SERVICE, pages.LOGINS,
     f"An auth method has failed {FAILED_PROBES} probes in a row: Check-in is unreachable or untrusted, it refuses the "
-    "client secret, or logins hang.")
-MOUNT = Check("MountLost", CRITICAL, SERVICE, pages.LOST_MOUNT, "A mount was deleted with all its secrets.")
+    "client secret, or logins hang.",
+    "Run the status, which names the cause, and follow the runbook's steps for that cause.")
+MOUNT = Check("MountLost", CRITICAL, SERVICE, pages.LOST_MOUNT, "A mount was deleted with all its secrets.",
+    "Restore a backup from before the deletion. A new mount does not bring the secrets back.")
 POLICY = Check("UsersPolicyMissing", CRITICAL, SERVICE, pages.DRIFT,
-    "A policy that gives users access to their secrets is missing.")
+    "A policy that gives users access to their secrets is missing.",
+    "Run `egi.secrets.deploy.config`.")
 OLD = Check("UsersPathNotChecked", WARNING, HOST, pages.LOGINS,
     f"Auth methods, mounts and policies were not checked for {OLD_MINUTES} minutes.",
+    "Run `egi.secrets.site`, which installs the job and gives it its permissions.",
     delay="5m", caused_by=("secrets-users-path.timer", "secrets-users-path.service"))
 # fmt: on
 
@@ -40,18 +45,30 @@ ADVICE = {
 _SUBJECT = "the users' logins and mounts"
 
 
-def findings(facts: Facts) -> Iterator[Finding | Note | NotChecked]:
-    """Yield the problems in the newest result."""
+@rule(OLD)
+def age(facts: Facts) -> Iterator[Finding | NotChecked]:
+    """Yield the nodes without a recent result."""
     reports = _reports(facts)
     if old := [node for node, report in reports.items() if _is_old(report, facts.states[node])]:
         why = next(filter(None, (reports[node].get("error") for node in old)), "the job does not run on each node")
         what = f"There is no recent check of {_SUBJECT} on {', '.join(old)}: {why}. Run egi.secrets.site."
         yield OLD.found(what, ", ".join(old))
+    if reports and not _newest(facts):
+        yield NotChecked(_SUBJECT)
+
+
+@rule(MOUNT, POLICY)
+def secrets(facts: Facts) -> Iterator[Finding]:
+    """Yield the lost mounts and missing policies in the newest result."""
     if newest := _newest(facts):
         yield from _secrets(newest)
+
+
+@rule(LOGIN)
+def logins(facts: Facts) -> Iterator[Finding | Note | NotChecked]:
+    """Yield the failed probes in the newest result."""
+    if newest := _newest(facts):
         yield from _logins(newest["logins"])
-    elif reports:
-        yield NotChecked(_SUBJECT)
 
 
 def without_symptoms(facts: Facts) -> Facts:
@@ -66,29 +83,29 @@ def without_symptoms(facts: Facts) -> Facts:
     return replace(facts, drift=drift, drift_error="" if no_login else facts.drift_error)
 
 
-def _reports(facts: Facts) -> dict[str, Mapping[str, Any]]:
+def _reports(facts: Facts) -> dict[str, PathReport]:
     """A sealed node is left out, because it would never learn of a repair."""
-    printed = facts.printed("users_path")
-    return {node: printed[node] for node in facts.states if node in printed and not facts.members[node].sealed}
+    never_run = PathReport(result=None, error="", errors=0)
+    return {node: report or never_run for node, report in facts.printed(SOURCE).items() if not facts.members[node].sealed}
 
 
-def _newest(facts: Facts) -> Mapping[str, Any]:
-    """Return the newest result; empty if there is none. The controller can see a deletion before the job does."""
-    results: list[Mapping[str, Any]] = [each["result"] for each in _reports(facts).values() if each.get("result")]
+def _newest(facts: Facts) -> PathResult | None:
+    """Return the newest result; None if there is none. The controller can see a deletion before the job does."""
+    results = [each["result"] for each in _reports(facts).values() if each["result"]]
     if not results:
-        return {}
+        return None
     newest = max(results, key=lambda each: each["time"])
     deleted = {"secrets": ""} if "create mount:secrets" in (facts.drift or ()) else {}
     return {**newest, "lost_mounts": newest["lost_mounts"] | deleted}
 
 
-def _is_old(report: Mapping[str, Any], state: Mapping[str, Any]) -> bool:
+def _is_old(report: PathReport, state: NodeState) -> bool:
     result = report.get("result")
     minutes = abs(state["time"] - result["time"]) / 60 if result else report.get("errors", 0)
     return bool(minutes > OLD_MINUTES and steady_for([state]) > _FIRST_RUN)
 
 
-def _secrets(result: Mapping[str, Any]) -> Iterator[Finding]:
+def _secrets(result: PathResult) -> Iterator[Finding]:
     seen = (
         time.strftime(" It was last seen at %Y-%m-%d %H:%M UTC.", time.gmtime(result["intact"])) if result["intact"] else ""
     )
@@ -98,7 +115,7 @@ def _secrets(result: Mapping[str, Any]) -> Iterator[Finding]:
         yield POLICY.found(f"Users cannot reach their secrets without the policy {missing}. Run egi.secrets.deploy.config.")
 
 
-def _logins(probe: Mapping[str, Any]) -> Iterator[Finding | Note | NotChecked]:
+def _logins(probe: Logins) -> Iterator[Finding | Note | NotChecked]:
     yield from (NotChecked(f"the {each}") for each in probe["not_checked"])
     for failure in probe["failures"]:
         paths = ", ".join(f"auth/{path}" for path in failure["paths"])

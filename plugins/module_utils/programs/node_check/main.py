@@ -8,38 +8,42 @@ from __future__ import annotations
 import hashlib
 import json
 import sys
-from collections.abc import Iterator, Mapping
+from collections.abc import Iterator
 from pathlib import Path
-from typing import Any
 
 from ...common.metrics import line
 from ...health import catalogue, local
-from ...health.checks import certificates, keys, units, updates
+from ...health.checks import certificates, keys, monitoring, units, updates
 from ...health.facts import Facts
 from ...health.model import METRIC, Finding
+from ...health.nodes import served_by, soonest
+from ...health.reports.state import NodeState
 from ...node import renewal_record
-from ...node.certificates import served_by, soonest
 
 _APT_CACHE = Path("/var/lib/secrets-metrics/node/updates")
 
 
 def metrics(facts: Facts) -> Iterator[str]:
-    """Yield the lines of the metrics of a node: 0 for each check that passes, and 1 for each finding."""
+    """Yield the lines of the metrics of a node: 0 for each check that passes, and 1 for each finding.
+
+    While CheckFailed is reported, there is no 0, because a check without a finding may not have run.
+    """
     findings = local.findings(facts)
+    all_have_run = all(finding.check != monitoring.FAILED for finding in findings)
     for check in catalogue.checks().values():
         if not check.unseen:
             found = dict.fromkeys(each.labels for each in findings if each.check == check)
-            for labels in found or [()]:
+            for labels in found or ([()] if all_have_run else []):
                 yield line(
                     METRIC, int(bool(found)), check=check.name, severity=check.severity, scope=check.scope, **dict(labels)
                 )
-    (parts,) = facts.parts.values()
-    yield from dict.fromkeys(_single_metrics(findings, parts["state"], parts["member"]))
+    for node in facts.states.keys() & facts.key_files.keys():
+        yield from dict.fromkeys(_single_metrics(findings, facts.states[node], facts.key_files[node]["bundle"]))
 
 
-def _single_metrics(findings: list[Finding], state: Mapping[str, Any], member: Mapping[str, Any]) -> Iterator[str]:
+def _single_metrics(findings: list[Finding], state: NodeState, bundle: str) -> Iterator[str]:
     """Yield the metrics that Prometheus compares between nodes, and those that the rules of release 1.2.0 read."""
-    failing, bundle = {each.check for each in findings}, member["bundle"]
+    failing = {each.check for each in findings}
     for each in findings:
         if each.alert == "SecretsNodeProblem":
             yield line("secrets_node_problem", 1, **dict(each.labels), runbook=each.runbook)

@@ -8,9 +8,9 @@ from pathlib import Path
 import pytest
 
 from ansible_collections.egi.secrets.plugins.module_utils.budgets.audit_log import Rotated, to_delete
-from ansible_collections.egi.secrets.plugins.module_utils.health.checks.limits import limits_todo
 from ansible_collections.egi.secrets.plugins.module_utils.programs.backup import audit
 from ansible_collections.egi.secrets.plugins.module_utils.users import budgets
+from tests.status_parts import limits_todo
 
 SETTINGS = {"person": 100, "vo": "500", "hourly": 1, "reserve": 1, "audit": 1, "interval": 15, "exceptions": {"vos/a": 1}}
 

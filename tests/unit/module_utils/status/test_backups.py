@@ -7,8 +7,8 @@ from typing import Any
 import pytest
 
 from ansible_collections.egi.secrets.plugins.module_utils.backup_base.errors import BackupError
-from ansible_collections.egi.secrets.plugins.module_utils.health.checks.backups import backups_todo
 from ansible_collections.egi.secrets.plugins.module_utils.status.backups import newest_backup, to_open
+from tests.status_parts import backups_todo
 
 NOW, HOUR = 1_800_000_000.0, 3600.0  # 2027-01-15 08:00 UTC
 
@@ -21,7 +21,7 @@ def report(*ages: float, installed: float = 100, failed: str = "", **problems: s
         for age in ages
     ]
     if failed:
-        backups.append({"verified": False, "received": NOW, "sender": "infn", "problem": failed})
+        backups.append({"name": "bad", "verified": False, "received": NOW, "sender": "infn", "problem": failed})
     sent = {host: {"time": 0.0, "problem": problem} for host, problem in problems.items()}
     return {"now": NOW, "interval": HOUR, "installed": NOW - installed * HOUR, "backups": backups, "sent": sent}
 

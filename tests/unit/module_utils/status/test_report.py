@@ -248,7 +248,7 @@ REPORT: dict[str, Any] = {
 CLOCKS = {"vault-iisas": (0.0, 0.01), "vault-infn": (0.1, 0.01), "vault-ifca": (-0.02, 0.01)}
 NAMES = ("vault.example",)
 REPORTS = [REPORT | {"observer": site} for site in ("infn", "iisas", "ifca")]
-STORED = {"verified": True, "received": NOW - 1500, "sender": "vault-infn", "problem": ""}
+STORED = {"name": "a", "verified": True, "received": NOW - 1500, "sender": "vault-infn", "problem": ""}
 BACKUPS = {"vault-ifca": {"now": NOW, "interval": 3600, "installed": NOW - 1e6, "backups": [STORED], "sent": {}}}
 HEALTHY = ServiceFacts(CLOCKS, checkers=REPORTS, backups=BACKUPS, lock="", names=NAMES)
 

@@ -10,15 +10,13 @@ from ansible.parsing.vault import EncryptedString
 
 from ansible_collections.egi.secrets.plugins.filter.files import program_files
 from ansible_collections.egi.secrets.plugins.filter.hosts import with_report
-from ansible_collections.egi.secrets.plugins.module_utils.health.checks import units
-from ansible_collections.egi.secrets.plugins.module_utils.health.facts import Facts
-from ansible_collections.egi.secrets.plugins.module_utils.health.model import Report
 from ansible_collections.egi.secrets.plugins.module_utils.node import program_versions, unit_start
 from ansible_collections.egi.secrets.plugins.module_utils.node.updates import HostUpdates
 from ansible_collections.egi.secrets.plugins.module_utils.products import PRODUCTS
 from ansible_collections.egi.secrets.plugins.module_utils.status.report import Status, with_reports
 from ansible_collections.egi.secrets.plugins.plugin_utils import told, units_status
 from tests.inventories import ROOT, Inventory
+from tests.status_parts import evaluated
 from tests.unit.module_utils.status.test_report import NODES, NOW, SEALED, beside, server, state
 
 FAILED = {"unit": "secrets-budgets.service", "state": "failed", "reason": "No node is active", "ago": 20.0}
@@ -27,7 +25,7 @@ DOWN = {"unreachable": True, "msg": "No route"}
 
 def host(name, group="vault", *, faults=(), programs=(), report=None, **node):
     parts = {"units": {"registered": ["a.timer"], "faults": list(faults), "test_alarm": False}, "programs": dict(programs)}
-    parts |= {"state": state() | node, "member": {}} if group == "vault" else {}
+    parts |= {"state": state() | node, "member": {"bundle": ""}} if group == "vault" else {}
     return with_report(
         {"inventory_hostname": name, "group_names": [group], "vault_server_report": report or {"parts": parts}}
     )
@@ -36,8 +34,8 @@ def host(name, group="vault", *, faults=(), programs=(), report=None, **node):
 def status(*hosts):
     parts = {each["inventory_hostname"]: each["vault_server_report"].get("parts", {}) for each in hosts}
     nodes = [each["inventory_hostname"] for each in hosts if "vault" in each["group_names"]]
-    facts = Facts(hosts=[{"node_id": name, "state": parts[name].get("state")} for name in nodes], parts=parts)
-    return with_reports(Status([], "", ""), [Report.of(units.findings(facts)), *units_status.reports(hosts)])
+    report = evaluated("units", {name: parts[name].get("state") for name in nodes}, parts=parts)
+    return with_reports(Status([], "", ""), [report, *units_status.reports(hosts)])
 
 
 def elected(seconds_ago):
@@ -53,7 +51,7 @@ def test_a_failed_job_is_named_with_its_reason_on_each_kind_of_host(group):
 
 
 @pytest.mark.parametrize(
-    "other", [elected(15), {"process": {"started": NOW - 10}}, {"server": SEALED}, {"report": DOWN}], ids=str
+    "other", [elected(15), {"process": {"pid": 7, "started": NOW - 10}}, {"server": SEALED}, {"report": DOWN}], ids=str
 )
 def test_an_election_or_a_restart_excuses_a_job_but_no_service(other):
     crashed = {"unit": "mtail.service", "state": "failed", "reason": "Out of memory"}

@@ -6,8 +6,14 @@ FAILURE = {"cause": "unreachable", "detail": "Connection refused", "paths": ["jw
 
 
 def reported(failed=0, not_checked=(), **changes):
-    logins = {"node": NODES[0], "failed": failed, "failures": [FAILURE] * bool(failed), "not_checked": not_checked}
-    result = {"time": NOW, "lost_mounts": {}, "intact": NOW, "missing_policies": [], "logins": logins}
+    logins = {
+        "time": NOW,
+        "node": NODES[0],
+        "failed": failed,
+        "failures": [FAILURE] * bool(failed),
+        "not_checked": not_checked,
+    }
+    result = {"time": NOW, "node": NODES[0], "lost_mounts": {}, "intact": NOW, "missing_policies": [], "logins": logins}
     return {"users_path": {"result": result | changes, "error": "", "errors": 0}}
 
 

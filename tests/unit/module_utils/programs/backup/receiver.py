@@ -9,9 +9,9 @@ import yaml
 
 from ansible_collections.egi.secrets.plugins.module_utils.backup_base.settings import Receiver, Settings
 from ansible_collections.egi.secrets.plugins.module_utils.common.clocks import DAY, HOUR
-from ansible_collections.egi.secrets.plugins.module_utils.health.checks.backups import backups_todo
 from ansible_collections.egi.secrets.plugins.module_utils.programs.backup import history, receive, retention, storage
 from tests.inventories import ROOT
+from tests.status_parts import backups_todo
 
 BEGIN, YEAR, MB, GB = 1_800_000_000, 365 * DAY, 10**6, 10**9
 MEMBERS = "abc"

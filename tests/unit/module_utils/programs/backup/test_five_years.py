@@ -14,13 +14,13 @@ import pytest
 from ansible_collections.egi.secrets.plugins.module_utils.budgets.audit_ages import Ages
 from ansible_collections.egi.secrets.plugins.module_utils.budgets.audit_log import Rotated, to_delete
 from ansible_collections.egi.secrets.plugins.module_utils.common.clocks import DAY, HOUR, Elapsed
-from ansible_collections.egi.secrets.plugins.module_utils.health.checks.limits import limits_todo
 from ansible_collections.egi.secrets.plugins.module_utils.programs.backup import send
 from ansible_collections.egi.secrets.plugins.module_utils.programs.backup.history import low_rooms
 from ansible_collections.egi.secrets.plugins.module_utils.programs.backup.receive import refusal
 from ansible_collections.egi.secrets.plugins.module_utils.programs.backup.storage import Stored
 from ansible_collections.egi.secrets.plugins.module_utils.programs.endpoint_failover.model import Hold
 from ansible_collections.egi.secrets.plugins.module_utils.status.backups import to_open
+from tests.status_parts import limits_todo
 from tests.unit.module_utils.programs.backup.receiver import BEGIN, GB, MB, MEMBERS, YEAR, Host, settings_of
 
 pytestmark = pytest.mark.long

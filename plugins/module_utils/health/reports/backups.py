@@ -1,0 +1,105 @@
+"""The output of `secrets-backup status`. Times are in seconds since the epoch, and sizes in bytes."""
+
+from __future__ import annotations
+
+from typing import NotRequired, TypedDict
+
+
+class Backup(TypedDict):
+    """A received backup. See programs/backup/storage.py."""
+
+    name: str
+    sender: str
+    received: float
+    verified: bool | None
+    problem: str
+    taken: NotRequired[float]
+    seal: NotRequired[str]
+    copied_to: NotRequired[str]
+
+
+class Sent(TypedDict):
+    """The last attempt to send a backup to one host."""
+
+    problem: str
+
+
+class DiskSpace(TypedDict):
+    """The disk space for the backups of one sender. See programs/backup/history.py."""
+
+    needed: float
+    size: float
+    thinned: float | None
+
+
+class Rehearsal(TypedDict):
+    """The last time that operators opened a backup with their shares."""
+
+    time: float
+    seal: str
+
+
+class OpenBackup(TypedDict):
+    """A backup that is restored to a temporary server."""
+
+    backup: str
+    folder: str
+    before: NotRequired[str]
+
+
+class OperatorKey(TypedDict):
+    """The PGP key of an operator."""
+
+    operator: str
+    problem: str
+    expires: float | None
+
+
+class BackupReport(TypedDict):
+    """The backups on one host."""
+
+    now: float
+    installed: float
+    interval: float
+    backups: list[Backup]
+    sent: dict[str, Sent]
+    copy_to: NotRequired[str]
+    unreached: NotRequired[dict[str, str]]
+    low_room: NotRequired[dict[str, DiskSpace]]
+    raft_key_unchanged: NotRequired[float]
+    open: NotRequired[OpenBackup | None]
+    rehearsed: NotRequired[Rehearsal | None]
+    operator_keys: NotRequired[list[OperatorKey]]
+    audit: NotRequired[dict[str, dict[str, list[str]]]]
+
+
+class ExceededQuota(TypedDict):
+    """A storage quota that blocks writes. Release 1.1.0 reports only the first three fields."""
+
+    reason: str
+    used: float
+    budget: float
+    folder: NotRequired[str]
+    place: NotRequired[str]
+    period: NotRequired[str]
+
+
+class LimitsJob(TypedDict):
+    """The last run of secrets-budgets or secrets-audit-limit."""
+
+    checked: float
+    problem: NotRequired[str]
+    everybody: NotRequired[bool]  # this and the next three: secrets-budgets on the active node
+    stays_active: NotRequired[str]
+    stops: NotRequired[list[ExceededQuota]]
+    stopped: NotRequired[dict[str, ExceededQuota]]
+    used: NotRequired[float]  # this and the next two: secrets-audit-limit
+    room: NotRequired[float]
+    deleted: NotRequired[float]
+
+
+class LimitsReport(TypedDict):
+    """The jobs that limit disk usage. They are parsed separately, so that their errors do not hide the backups."""
+
+    now: float
+    limits: NotRequired[dict[str, LimitsJob]]

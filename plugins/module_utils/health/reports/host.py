@@ -1,0 +1,71 @@
+"""A node of the inventory, and the small parts of a host's report (node/report.py)."""
+
+from __future__ import annotations
+
+from typing import NotRequired, TypedDict
+
+from .state import NodeState
+
+
+class Host(TypedDict):
+    """A node of the inventory, and what could be read there."""
+
+    node_id: str
+    site: str
+    state: NodeState | None
+    missing: NotRequired[str]  # without a state: unreachable, failed or not asked
+    why: NotRequired[str]  # the reason for that. With a state: why the unseal bundle could not be read
+    address_error: NotRequired[str]  # why the members' addresses are not known
+    api_role: NotRequired[str]  # what its API reports to the controller
+
+
+class Fault(TypedDict):
+    """A systemd unit that does not work. See node/units.py."""
+
+    unit: str
+    state: str
+    reason: str
+    ago: NotRequired[float]
+
+
+class Units(TypedDict):
+    """The part `units`."""
+
+    registered: list[str]
+    faults: list[Fault]
+    test_alarm: bool
+
+
+class System(TypedDict):
+    """The part `system`. A value is None or missing if it does not apply to the host."""
+
+    rotates_logs: NotRequired[bool | None]
+    clock_synchronised: NotRequired[bool | None]
+
+
+class RootAttempt(TypedDict):
+    """The response to sys/generate-root/attempt."""
+
+    started: NotRequired[bool]
+    nonce: NotRequired[str]
+
+
+class Root(TypedDict):
+    """The state of generating a root token."""
+
+    record: str
+    attempt: RootAttempt | None
+
+
+class KeyFiles(TypedDict):
+    """The part `member`: the text of the unseal bundle, its path, and the root token record."""
+
+    bundle: str
+    path: NotRequired[str]
+    root: NotRequired[Root | None]
+
+
+class Output(TypedDict):
+    """The result of a command."""
+
+    stdout: str

@@ -1,0 +1,42 @@
+"""The result of secrets-users-path, in the cluster and on each node. Times are in seconds since the epoch."""
+
+from __future__ import annotations
+
+from typing import TypedDict
+
+
+class LoginFailure(TypedDict):
+    """One cause for which auth methods have failed their probe."""
+
+    cause: str
+    detail: str
+    paths: list[str]
+
+
+class Logins(TypedDict):
+    """The last probe of the auth methods."""
+
+    time: float
+    node: str
+    failed: int  # probes in a row
+    failures: list[LoginFailure]
+    not_checked: list[str]
+
+
+class PathResult(TypedDict):
+    """What the active node has found."""
+
+    time: float
+    node: str
+    lost_mounts: dict[str, str]  # path → accessor of the mount in its place, or empty
+    intact: float | None  # the last time at which no mount was lost
+    missing_policies: list[str]
+    logins: Logins
+
+
+class PathReport(TypedDict):
+    """A node's copy of the newest result."""
+
+    result: PathResult | None
+    error: str  # of the last run
+    errors: int  # failed runs in a row
