@@ -42,6 +42,8 @@ class ActionModule(Operation):
             obtained = releases.obtain(release, Path(options["cache_dir"]))
         except (releases.ReleaseError, OSError, subprocess.SubprocessError) as error:
             return {"failed": True, "msg": str(error)}
+        if obtained.warning:
+            self.warn(obtained.warning)
         return {
             "changed": False,
             "path": str(obtained.path),

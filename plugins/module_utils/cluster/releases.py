@@ -21,8 +21,11 @@ import urllib.request
 import zipfile
 from collections.abc import Iterator
 from dataclasses import dataclass
+from itertools import pairwise
 from pathlib import Path, PurePosixPath
 from typing import IO
+
+from ..common import files
 
 MANYLINUX = ("manylinux2014_x86_64", "manylinux_2_17_x86_64")
 DOWNLOAD_TIMEOUT = 600  # s
@@ -74,11 +77,12 @@ class Release:
 
 @dataclass(frozen=True)
 class CachedBinary:
-    """A verified binary in the cache, its checksum, and whether this run downloaded it."""
+    """A verified binary in the cache, its checksum, whether this run downloaded it, and a warning about its signing key."""
 
     path: Path
     sha256: str
     fetched: bool
+    warning: str = ""
 
 
 def obtain(release: Release, cache: Path) -> CachedBinary:
@@ -97,16 +101,18 @@ def obtain(release: Release, cache: Path) -> CachedBinary:
     kind = "signed" if release.signature else "pinned"
     directory = cache / release.product / release.version / f"{release.sha256[:16]}-{kind}"
     binary, checksum_file = directory / release.binary, directory / f"{release.binary}.sha256"
+    signers_file = directory / "signers"
     with contextlib.suppress(OSError):
         known = checksum_file.read_text(encoding="ascii").strip()
         if known == digest_of(binary):
-            return CachedBinary(binary, known, fetched=False)
+            return CachedBinary(binary, known, fetched=False, warning=_check_signers(release.signature, signers_file))
     directory.mkdir(mode=0o700, parents=True, exist_ok=True)
     with tempfile.TemporaryDirectory(prefix=".fetch.", dir=directory) as scratch:
         artefact = _fetch(release, Path(scratch))
         _verify_checksum(release, artefact)
         if release.signature:
-            _verify_signature(release, release.signature, artefact, Path(scratch))
+            files.write(signers_file, "\n".join(_verify_signature(release, release.signature, artefact, Path(scratch))))
+        warning = _check_signers(release.signature, signers_file)
         unpacked = Path(scratch) / "binary"
         with unpacked.open("wb") as target, _opened(release, artefact) as source:
             shutil.copyfileobj(source, target, _CHUNK)
@@ -116,7 +122,7 @@ def obtain(release: Release, cache: Path) -> CachedBinary:
         written = Path(scratch) / "checksum"
         written.write_text(f"{digest}\n", encoding="ascii")
         written.replace(checksum_file)
-    return CachedBinary(binary, digest, fetched=True)
+    return CachedBinary(binary, digest, fetched=True, warning=warning)
 
 
 def digest_of(path: Path) -> str:
@@ -197,7 +203,8 @@ def _verify_checksum(release: Release, artefact: Path) -> None:
         )
 
 
-def _verify_signature(release: Release, signature: Signature, artefact: Path, scratch: Path) -> None:
+def _verify_signature(release: Release, signature: Signature, artefact: Path, scratch: Path) -> list[str]:
+    """Verify the signature, and return the fingerprints of the keys or subkeys that made it."""
     signed = artefact
     if signature.of_url:
         signed = download(signature.of_url, scratch / "checksums")
@@ -207,11 +214,41 @@ def _verify_signature(release: Release, signature: Signature, artefact: Path, sc
             f"vault_server_signing_key_file ({signature.key_file.absolute()}) does not exist. Save the publisher's public "
             "key there."
         )
-    gpg_verify(signature.key_file, detached, signed, scratch)
+    status = gpg_verify(signature.key_file, detached, signed, scratch)
     if signature.of_url and not _lists(signed, release.sha256):
         raise ReleaseError(
             f"{signature.of_url} is signed, but does not list sha256 {release.sha256}. Nothing was installed."
         )
+    return re.findall(r"(?m)^\[GNUPG:\] VALIDSIG (\w+) ", status)
+
+
+def _check_signers(signature: Signature | None, signers_file: Path) -> str:
+    """Raise ReleaseError if a signing key is revoked. Return a warning if one has expired.
+
+    `gpg --verify` succeeds in both cases, and reports only the expiry of a key that is also revoked. So this reads the key
+    file, which also works for a cached release. Caches of release 1.3.0 and earlier do not list the signers.
+    """
+    if not (signature and signature.key_file.is_file() and signers_file.exists()):
+        return ""
+    signers = signers_file.read_text(encoding="ascii").split()
+    with tempfile.TemporaryDirectory() as home:
+        command = ["gpg", "--homedir", home, "--batch", "--no-autostart", "--with-colons", "--show-keys"]
+        done = subprocess.run(command, input=signature.key_file.read_bytes(), capture_output=True, timeout=60, check=True)
+    # doc/DETAILS of GnuPG: field 2 of a key is its validity, and field 10 of the next `fpr` record is its fingerprint.
+    records = [line.decode().split(":") for line in done.stdout.splitlines() if line.startswith((b"pub:", b"sub:", b"fpr:"))]
+    by_validity = {key[1]: after[9] for key, after in pairwise(records) if after[0] == "fpr" and after[9] in signers}
+    if "r" in by_validity:
+        raise ReleaseError(
+            f"The key {by_validity['r']} that made the signature {signature.url} is revoked. Nothing was installed. Get a "
+            "new signature and key from the publisher, and set vault_server_signature_url and "
+            f"vault_server_signing_key_file. Then delete {signers_file.parent}."
+        )
+    if "e" in by_validity:
+        return (
+            f"The key {by_validity['e']} that made the signature {signature.url} has expired. The release is accepted, "
+            f"because it has the pinned checksum. Save the publisher's current key as {signature.key_file}."
+        )
+    return ""
 
 
 def gpg_verify(key_file: Path, detached: Path, signed: Path, scratch: Path) -> str:

@@ -172,7 +172,8 @@ def test_only_the_publishers_key_is_accepted(tmp_path: Path, publisher: PgpHome)
     key_file.write_bytes(publisher.gpg("--armor", "--export"))
     good = replace(release_of(artefact, "archive"), signature=Signature((tmp_path / "bao.sig").as_uri(), key_file))
 
-    assert obtain(good, tmp_path / "cache").fetched
+    obtained = obtain(good, tmp_path / "cache")
+    assert (obtained.fetched, obtained.warning) == (True, "")
 
     artefact.write_bytes(tar_of("w:bz2"))
     forged = replace(release_of(artefact, "archive"), signature=good.signature)
@@ -190,6 +191,55 @@ def test_a_signed_list_must_have_the_checksum_of_the_release(tmp_path: Path, pub
 
     with pytest.raises(ReleaseError, match="does not list sha256"):
         obtain(replace(release_of(artefact, "archive"), signature=signature), tmp_path / "cache")
+
+
+@pytest.fixture
+def keyring() -> Iterator[PgpHome]:
+    home = PgpHome.create()
+    yield home
+    home.destroy()
+
+
+def signed_in_2020(directory: Path, keyring: PgpHome, lifetime: str, *, subkey: bool = False) -> Release:
+    """Return a release whose checksum list is signed by a new key."""
+    artefact, sums, past = directory / "bao.zip", directory / "SHA256SUMS", ("--faked-system-time", "20200101T000000!")
+    artefact.write_bytes(zip_of("bao"))
+    release = release_of(artefact, "archive")
+    sums.write_text(f"{release.sha256}  bao.zip\n")
+    key = keyring.make_key("publisher", encryption=None, expire=lifetime, extra=past)
+    if subkey:
+        keyring.gpg(*past, "--pinentry-mode", "loopback", "--passphrase", "", "--quick-add-key", key, "ed25519", "sign")
+    keyring.gpg(*past, "--detach-sign", str(sums))
+    signature = Signature(f"{sums.as_uri()}.sig", keyring.export(directory / "publisher.asc"), sums.as_uri())
+    return replace(release, signature=signature)
+
+
+@pytest.mark.parametrize(("lifetime", "subkey"), [("never", False), ("1y", False), ("1y", True)])
+def test_a_revoked_signing_key_is_refused(tmp_path: Path, keyring: PgpHome, lifetime: str, subkey: bool) -> None:
+    release = signed_in_2020(tmp_path, keyring, lifetime, subkey=subkey)
+    obtain(release, tmp_path / "filled")
+    keyring.revoke(keyring.fingerprints()[0])
+    keyring.export(release.signature.key_file)
+
+    for cache in ("empty", "filled"):
+        with pytest.raises(ReleaseError, match="is revoked"):
+            obtain(release, tmp_path / cache)
+    assert list((tmp_path / "empty").rglob("bao")) == []
+
+
+def test_an_expired_signing_key_gives_a_warning_also_from_the_cache(tmp_path: Path, keyring: PgpHome) -> None:
+    release = signed_in_2020(tmp_path, keyring, "1y", subkey=True)
+
+    runs = [obtain(release, tmp_path / "cache") for _ in range(2)]
+
+    assert [(run.fetched, "has expired" in run.warning) for run in runs] == [(True, True), (False, True)]
+
+
+def test_a_cache_that_lists_no_signers_is_still_used(tmp_path: Path, keyring: PgpHome) -> None:
+    release = signed_in_2020(tmp_path, keyring, "never")
+    obtain(release, tmp_path / "cache").path.with_name("signers").unlink()
+
+    assert not obtain(release, tmp_path / "cache").fetched
 
 
 def test_the_cache_does_not_replace_a_signature(tmp_path: Path) -> None:
