@@ -9,7 +9,7 @@ from typing import Any
 from ansible_collections.egi.secrets.plugins.module_utils.client import session
 from ansible_collections.egi.secrets.plugins.module_utils.client.nodes import active_node
 from ansible_collections.egi.secrets.plugins.module_utils.client.server import Server
-from ansible_collections.egi.secrets.plugins.module_utils.errors import UserError
+from ansible_collections.egi.secrets.plugins.module_utils.errors import UserError, shortened
 from ansible_collections.egi.secrets.plugins.module_utils.users import blocks, folders, tokens
 from ansible_collections.egi.secrets.plugins.plugin_utils import arguments
 from ansible_collections.egi.secrets.plugins.plugin_utils.operation import Operation
@@ -83,7 +83,8 @@ class ActionModule(Operation):
             yield "No wrapped answer is open that can be this person's."
         else:
             yield f"Wrapped answers that are still open, and may be this person's: {len(ended.still_open)}. Times are UTC."
-            yield from (f"  {one['created']}, until {one['expires']}: {one['path']}" for one in ended.still_open[:_SHOWN])
+            for wrapped in ended.still_open[:_SHOWN]:
+                yield f"  {wrapped['created']}, until {wrapped['expires']}: {shortened(wrapped['path'])}"
             yield "To revoke all of these, run this again with -e all_wrapped=true."
         yield f"After a theft, see what was read: egi.secrets.operate.ask_audit -e path=secrets -e person={self.subject}"
         yield f"To delete the person's secrets, run egi.secrets.operate.remove_user. To end the block, run {_UNBLOCK}."

@@ -13,6 +13,12 @@ WRONG_BUNDLE = (
     "The bundle belongs to another cluster, or is from before a rekey. Copy the right one, such as unseal-bundle.json in "
     "the configuration directory of a node, to the path in vault_cluster_bundle_file."
 )
+_LONGEST_PATH = 300  # characters; the folder of a user alone has about 90
+
+
+def shortened(path: str) -> str:
+    """Return a path for a message. A very long one is cut, and followed by its length."""
+    return path if len(path) <= _LONGEST_PATH else f"{path[: _LONGEST_PATH // 2]}... ({len(path)} characters)"
 
 
 def install_advice() -> str:

@@ -1,10 +1,13 @@
-"""Deletes folders of secrets. One secret or subfolder that the server refuses does not stop the others."""
+"""Deletes folders of secrets. One secret or subfolder that fails does not stop the others."""
 
 from __future__ import annotations
 
 from collections.abc import Iterable
 
+from ..errors import UnreachableError, shortened
 from .server import Server
+
+_LONG = 1024  # characters. A path of many kilobytes takes the server seconds, and slows down the other requests
 
 
 def erase(server: Server, folders: Iterable[str]) -> tuple[int, str]:
@@ -16,15 +19,36 @@ def erase(server: Server, folders: Iterable[str]) -> tuple[int, str]:
 
     Returns:
         The number of deleted secrets, and a message about those that are left; empty if there are none.
+
+    Raises:
+        SecretsError: the node does not respond, is sealed or is not active.
     """
-    todo, secrets, errors = list(folders), [], []
+    todo = list(folders)
+    deleted: list[str] = []
+    errors: list[str] = []
+
+    def visit(path: str) -> list[str]:
+        """Delete a secret, or return the entries of a folder."""
+        try:
+            if path.endswith("/"):
+                return [path + name for name in server.names(path)]
+            server.delete(path)
+            deleted.append(path)
+        except UnreachableError:
+            if len(path) <= _LONG:
+                raise
+            server.read("sys/leader")  # fails if the node is at fault, and not the path
+            errors.append(
+                f"{server.node.name} did not respond in time for {shortened(path)}. For such a long name, add "
+                "-e vault_cluster_request_timeout=60."
+            )
+        return []
+
     while todo:
-        listed, unlisted = server.try_each(todo, lambda folder: [folder + name for name in server.names(folder)])
-        paths = [path for each in listed for path in each]
-        todo = [path for path in paths if path.endswith("/")]
-        secrets += [path for path in paths if not path.endswith("/")]
-        errors += list(unlisted.values())
-    # A name of many kilobytes takes the server seconds, and can run into the time limit. So those come last.
-    deleted, kept = server.try_each(sorted(secrets, key=len), server.delete)
-    count, errors = len(deleted), [*errors, *kept.values()]
+        short, long = [path for path in todo if len(path) <= _LONG], [path for path in todo if len(path) > _LONG]
+        batch, todo = (short, long) if short else (long, [])  # long paths come last
+        listed, refused = server.try_each(batch, visit)
+        todo += [path for entries in listed for path in entries]
+        errors += map(str, refused.values())
+    count = len(deleted)
     return count, f"Deleted secrets: {count}. Entries that are left: {len(errors)}. The first: {errors[0]}" if errors else ""

@@ -11,7 +11,7 @@ from concurrent.futures import ThreadPoolExecutor
 from types import TracebackType
 from typing import Any, BinaryIO, Self, TypeVar
 
-from ..errors import RefusedError, UnreachableError
+from ..errors import RefusedError, UnreachableError, shortened
 from ..raft import ELECTION
 from ..waiting import Wait
 from .transport import NoAnswerError, Node, Response, Secret, TimedOutError, Transport, original_error
@@ -137,7 +137,9 @@ class Server:
 
     def _refusal(self, method: str, path: str, status: int, text: bytes) -> RefusedError:
         reasons = [" ".join(str(reason).split()).rstrip(".") for reason in _object(text).get("errors") or []]
-        sentence = f"{self.node.name} refused {method} {path}: HTTP {status}, {'; '.join(reasons) or 'without a reason'}."
+        # Users choose the names of secrets, and the server's reason can repeat the name.
+        path, why = shortened(path), " ".join(map(shortened, "; ".join(reasons).replace(path, shortened(path)).split()))
+        sentence = f"{self.node.name} refused {method} {path}: HTTP {status}, {why or 'without a reason'}."
         error = RefusedError(self.node.name, status, reasons, sentence)
         if not error.redirected:
             return error
@@ -152,8 +154,8 @@ class Server:
         cause = f"TLS: {original}" if isinstance(original, ssl.SSLError) else type(original).__name__
         return UnreachableError(
             self.node.name,
-            f"{self.node.name} ({self.node.url}) did not answer {method} {path} ({cause}). Check the cluster with "
-            "egi.secrets.operate.show_status, then run this again.",
+            f"{self.node.name} ({self.node.url}) did not answer {method} {shortened(path)} ({cause}). Check the cluster "
+            "with egi.secrets.operate.show_status, then run this again.",
         )
 
     def download(self, path: str, target: BinaryIO) -> None:

@@ -9,7 +9,8 @@ import pytest
 
 from ansible_collections.egi.secrets.plugins.module_utils.client import accessors
 from ansible_collections.egi.secrets.plugins.module_utils.client.server import Server
-from ansible_collections.egi.secrets.plugins.module_utils.errors import RefusedError, UserError
+from ansible_collections.egi.secrets.plugins.module_utils.client.transport import TimedOutError, Transport
+from ansible_collections.egi.secrets.plugins.module_utils.errors import RefusedError, UnreachableError, UserError
 from ansible_collections.egi.secrets.plugins.module_utils.users import blocks, folders
 from tests.integration import test_access
 from tests.integration.configured import OPERATOR
@@ -340,3 +341,35 @@ def test_a_refused_entry_does_not_stop_the_removal_of_the_others(service):
     with pytest.raises(UserError, match=r"Deleted secrets: 2\. Entries that are left: 2"):
         folders.remove(limited, "stuck@egi.eu")
     assert root.names(folder) == ["a", "a/"]
+
+
+def time_out(monkeypatch, is_slow):
+    """Let the requests for some paths time out, as they do on a busy server."""
+    send = Transport.send
+
+    def send_or_time_out(transport, method, path, *arguments, **options):
+        if is_slow(path):
+            raise TimedOutError
+        return send(transport, method, path, *arguments, **options)
+
+    monkeypatch.setattr(Transport, "send", send_or_time_out)
+
+
+def test_long_names_that_time_out_are_shortened_and_do_not_stop_a_removal(service, monkeypatch):
+    root, folder, slow = service.server.client(), "secrets/users/slow@egi.eu/", "x" * 2000
+    for name in ("a", slow, f"{slow}/b", "y" * 3000, "z/z/z"):
+        root.write(folder + name, {"a": "b"})
+    time_out(monkeypatch, lambda path: slow in path)
+
+    with pytest.raises(UserError, match=r"secrets: 3\. Entries that are left: 2\..*/x{1,200}\.\.\. \(202. characters\)"):
+        folders.remove(root, "slow@egi.eu")
+    assert root.names(folder) == [slow, f"{slow}/"]
+
+
+def test_a_node_that_stops_responding_ends_a_removal(service, monkeypatch):
+    root = service.server.client()
+    root.write("secrets/users/cut@egi.eu/" + "x" * 2000, {"a": "b"})
+    time_out(monkeypatch, lambda path: not path.endswith("/"))
+
+    with pytest.raises(UnreachableError):
+        folders.remove(root, "cut@egi.eu")

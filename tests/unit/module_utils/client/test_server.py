@@ -127,3 +127,14 @@ def test_the_calls_of_the_ceremony_do_not_show_an_invalid_token(answers, authori
     with pytest.raises(RefusedError, match="not allowed in tokens") as refused:
         Api(server.node, str(authority.ca_file), 60.0).token(Secret("hu\nsh"))
     assert "hu" not in str(refused.value)
+
+
+@pytest.mark.parametrize("status", [500, 307, 0])
+def test_an_error_shortens_a_very_long_path(answers, status, monkeypatch):
+    monkeypatch.setattr(subject, "ELECTION", 0.0)
+    (server, responses), name = answers, "x" * 30_000
+    responses += [(status, {"errors": [f"cannot delete {name}"]})] * 3
+
+    with pytest.raises((RefusedError, UnreachableError), match="30008 characters") as raised:
+        server.delete(f"secrets/{name}")
+    assert len(str(raised.value)) < 500
