@@ -595,6 +595,29 @@ groups:
           summary: '{{ with $labels.instance }}{{ . }}: {{ end }}The data takes
             more than 500 MB and 25 % of its disk space on a node. Run egi.secrets.operate.show_usage.'
           runbook: docs/runbooks/remove-user.md
+      - alert: SecretsBackupRecipientsOutdated
+        expr: max without (check, severity, scope) (secrets_health_check{job="secrets",
+          check="BackupRecipientsOutdated"}) == 1
+        for: 5m
+        labels:
+          severity: warning
+          check: BackupRecipientsOutdated
+        annotations:
+          summary: '{{ with $labels.instance }}{{ . }}: {{ end }}The node has
+            missed a change of the keys that can decrypt new backups.'
+          runbook: docs/backup.md
+      - alert: SecretsHostSecretOutdated
+        expr: max without (check, severity, scope) (secrets_health_check{job="secrets",
+          check="HostSecretOutdated"}) == 1
+        for: 5m
+        labels:
+          severity: warning
+          check: HostSecretOutdated
+        annotations:
+          summary: '{{ with $labels.instance }}{{ . }}: {{ end }}The node has
+            missed a change of a DynDNS host secret, so it cannot move that generic
+            name.'
+          runbook: docs/dns.md
       - alert: SecretsMetricsMissing
         expr: up{job="secrets"} == 1 unless on (instance) (secrets_logins_failed_total{job="secrets"}
           and on (instance) secrets_health_check{job="secrets"}) or time() - secrets_node_check_timestamp_seconds{job="secrets"}

@@ -36,8 +36,8 @@ EXAMPLES = r"""
 
 RETURN = r"""
 parts:
-  description: C(units), C(system) and C(programs); C(state), C(member), C(checker), C(updates), C(backups) if it has them;
-    O(commands).
+  description: C(units), C(system) and C(programs); C(state), C(member), C(checker), C(updates), C(backups) and C(deployed)
+    if it has them; O(commands).
   returned: success
   type: dict
 api:

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import dataclasses
 from collections.abc import Iterable, Mapping
+from pathlib import Path
 from typing import Any
 
 from ansible.errors import AnsibleError
@@ -20,6 +21,7 @@ from ansible_collections.egi.secrets.plugins.module_utils.health.model import (
 from ansible_collections.egi.secrets.plugins.module_utils.keys import bundle as bundles
 from ansible_collections.egi.secrets.plugins.module_utils.keys import stored_numbers
 from ansible_collections.egi.secrets.plugins.module_utils.node.checker_reports import report_in
+from ansible_collections.egi.secrets.plugins.module_utils.node.deployed import Recipients, key_digest
 from ansible_collections.egi.secrets.plugins.module_utils.node.updates import HostUpdates
 from ansible_collections.egi.secrets.plugins.module_utils.status.report import Status, status_of
 from ansible_collections.egi.secrets.plugins.plugin_utils.host_results import HostVars, is_left_out, one_line, read_error
@@ -37,6 +39,18 @@ def _movable_names(host: HostVars) -> list[generic_names.Entry]:
     except AnsibleError:  # it is set, but refers to hostvars, which cannot be read from here
         url = "any"
     return generic_names.movable(host.get("endpoint_failover_names"), url)
+
+
+def _recipients(hosts: list[HostVars]) -> Recipients | None:
+    """Return the backup recipients in the inventory; None if the keys cannot be read. The first host is a node."""
+    try:
+        operators = {
+            key_digest(Path(operator["pgp_key_file"]).expanduser().read_text(encoding="utf-8")): str(operator["name"])
+            for operator in hosts[0]["vault_cluster_operators"]
+        }
+    except (AnsibleError, LookupError, OSError, TypeError, ValueError):  # the status must work with a broken inventory
+        return None
+    return Recipients(operators=operators, hosts=[host["inventory_hostname"] for host in hosts]) if operators else None
 
 
 def _parts(host: HostVars) -> dict[str, Any]:
@@ -150,6 +164,7 @@ def service_status(
         | {host["inventory_hostname"]: _parts(host) for host in others},
         checkers=checker_reports(known),
         backups=backup_reports(backups),
+        recipients=_recipients([*known, *backups]),
         lock=next(iter((lock or {}).get("messages") or []), None),
         lock_error=_lock_error(lock or {}),
         names=sorted({each["name"] for host in known for each in _movable_names(host)}),

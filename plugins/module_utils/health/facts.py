@@ -9,6 +9,7 @@ from functools import cached_property
 from typing import NamedTuple, TypeVar, cast
 
 from ..node import checker_reports
+from ..node.deployed import Deployed, Recipients
 from ..node.members import Member
 from ..node.updates import HostUpdates
 from .model import Check, Result, Source
@@ -45,6 +46,7 @@ class ServiceFacts:
         open_blocks: a message for each block that is not complete.
         parts: node, or name of another host → what `node.report.read` has returned there.
         away: for a node's own evaluation, the other nodes that are down or under maintenance.
+        recipients: who must be able to decrypt new backups, by the inventory; None if that is not known.
     """
 
     clocks: Mapping[str, tuple[float, float]] = field(default_factory=dict)
@@ -65,6 +67,7 @@ class ServiceFacts:
     open_blocks: Sequence[str] = ()
     parts: Mapping[str, Mapping[str, object]] = field(default_factory=dict)
     away: Collection[str] = ()
+    recipients: Recipients | None = None
 
 
 class Unreadable(NamedTuple):
@@ -85,6 +88,7 @@ class Facts(ServiceFacts):
         units: host → its systemd units.
         systems: host → its time service and log rotation.
         key_files: node → its unseal bundle and root token record.
+        deployed: node → its backup recipients, and the revisions of its host secrets.
         outputs: see `printed`.
         unreadable: the reports that were left out.
     """
@@ -96,6 +100,7 @@ class Facts(ServiceFacts):
     units: Mapping[str, Units] = field(default_factory=dict)
     systems: Mapping[str, System] = field(default_factory=dict)
     key_files: Mapping[str, KeyFiles] = field(default_factory=dict)
+    deployed: Mapping[str, Deployed] = field(default_factory=dict)
     outputs: Mapping[str, Mapping[str, object]] = field(default_factory=dict)
     unreadable: Sequence[Unreadable] = ()
 

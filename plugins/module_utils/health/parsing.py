@@ -7,6 +7,7 @@ from typing import TypeVar
 
 from ..common import shapes
 from ..node.checker_reports import report_in
+from ..node.deployed import Deployed
 from . import catalogue
 from .facts import Facts, ServiceFacts, Unreadable
 from .model import Source
@@ -38,6 +39,7 @@ def parse(hosts: Sequence[Mapping[str, object]], service: ServiceFacts) -> Facts
         units=parser.part(Units, "units"),
         systems=parser.part(System, "system"),
         key_files=parser.part(KeyFiles, "member"),
+        deployed=parser.part(Deployed, "deployed"),
         outputs={name: parser.source(source) for name, source in catalogue.sources().items()},
         unreadable=parser.unreadable,
     )

@@ -11,11 +11,12 @@ from pathlib import Path
 from typing import Any
 
 from ..common import commands
-from . import member_state, program_versions, state, system_services, units, updates
+from . import deployed, member_state, program_versions, state, system_services, units, updates
 
 Json = dict[str, Any]
 
-BUILT_IN = ("units", "system", "programs", "checker", "state", "member", "updates", "backups")  # no command may use these
+# No command may use these names.
+BUILT_IN = ("units", "system", "programs", "checker", "state", "member", "updates", "backups", "deployed")
 NOT_INSTALLED = 127  # the shell's exit code for an unknown command
 _TIMEOUT = 30.0  # s for a command
 _CHECKER = "/usr/local/bin/endpoint-failover status --json"
@@ -50,6 +51,7 @@ def read(
         parts["checker"] = partial(_checker, wake)
         parts["state"] = partial(state.read_state, state.Node.from_options(node), with_binary=False)
         parts["member"] = partial(_member, Path(node["socket"]), member)
+        parts["deployed"] = deployed.read
         parts["updates"] = partial(_run, f"kept={apt_cache or ''}{updates.SCRIPT}")
     if "vault" in groups or "backup" in groups:
         parts["backups"] = partial(_run, _BACKUPS)

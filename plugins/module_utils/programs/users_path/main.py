@@ -18,7 +18,7 @@ from ...backup_base.api import Api
 from ...backup_base.errors import BackupError
 from ...common import files
 from ...common.background import start
-from . import logins
+from . import logins, revisions
 from .records import EXPECTED, RESULT
 
 REPORT = Path("/var/lib/secrets-users-path/report.json")
@@ -82,6 +82,16 @@ def report(look: Callable[[], dict[str, Any]], file: Path) -> dict[str, Any]:
     return found
 
 
+def _check_and_share(interval: float) -> dict[str, Any]:
+    api = Api(settings.load())
+    result = check(api, interval)
+    try:
+        revisions.share(api)
+    except (BackupError, OSError) as error:  # it must not hide the result. The next run tries again
+        print(f"The revisions of this node were not shared: {error}", file=sys.stderr)
+    return result
+
+
 def main() -> int:
     """Run the check. What it finds does not fail the unit, because that would fail site.yml."""
     parser = argparse.ArgumentParser(prog="secrets-users-path", description=__doc__)
@@ -91,7 +101,7 @@ def main() -> int:
     parser.add_argument("--quiet", action="store_true", help="do not print the report")
     given = parser.parse_args()
     try:
-        found = report(lambda: check(Api(settings.load()), given.interval), REPORT)
+        found = report(lambda: _check_and_share(given.interval), REPORT)
     except OSError as error:
         print(error, file=sys.stderr)
         return 1

@@ -25,12 +25,14 @@ def parts(node, *, state=(), checker=(), backups=(), units=(), member=(), update
     report = copy.deepcopy(healthy.REPORT) | {"observer": node[6:]} | dict(checker)
     for held, until in (hold or {}).items():
         report["sites"][held[6:]]["hold"] = {"by": "alice", "until": until, "why": "new disks"}
+    deployed = {"deployed": printed.pop("deployed")} if "deployed" in printed else {}
     printed |= {"checker": report, "backups": healthy.BACKUPS[LAST] | dict(backups)}
     return {
         "state": healthy.state(active=node == FIRST) | dict(state),
         "units": {"registered": ["a.timer"], "faults": [], "test_alarm": False} | dict(units),
         "member": {"bundle": "", "root": {"record": "", "attempt": None}} | dict(member),
         "system": dict(system),
+        **deployed,
         "updates": {"rc": 0, "stdout_lines": list(updates)},
         **{name: {"rc": 0, "stdout": json.dumps(each)} for name, each in printed.items()},
     }
@@ -41,7 +43,7 @@ def facts(node, *, peers=(), nodes=NODES, **changes):
     return local.facts_of(node, {name: name[6:] for name in nodes}, parts(node, **changes), others)
 
 
-def status(changes, nodes=NODES, peers=()):
+def status(changes, nodes=NODES, peers=(), variables=()):
     """Return the status for node → the arguments of `parts`."""
     hosts = [
         with_report(
@@ -49,6 +51,7 @@ def status(changes, nodes=NODES, peers=()):
                 "inventory_hostname": node,
                 "vault_node_id": node,
                 "site_name": node[6:],
+                **dict(variables),
                 "endpoint_failover_names": [{"name": healthy.NAMES[0]}],
                 "endpoint_failover_dyndns_url": "https://dyndns.example",
                 "vault_server_report": {

@@ -1,0 +1,26 @@
+"""Shares what is deployed on this node, so that a node can find out that it has missed a change."""
+
+from __future__ import annotations
+
+import json
+
+from ...backup_base.api import Api
+from ...common import files
+from ...node import deployed
+
+RECORD = "operations/data/health/revisions"
+
+
+def share(api: Api) -> None:
+    """Update this node's entry in the cluster, and copy all entries to a file for the health checks.
+
+    If two nodes write at the same time, one entry is lost until the next run of its node. That only delays an alarm.
+
+    Raises:
+        BackupError: the cluster does not respond, or refuses this node.
+    """
+    record, own = api.record(RECORD), deployed.read()["own"]
+    if record.get(api.node) != own:
+        record[api.node] = own
+        api.store(RECORD, record)
+    files.write(deployed.SHARED, json.dumps(record), durable=False)

@@ -1,0 +1,140 @@
+"""From the files on three nodes to the findings of the status and of a node itself."""
+
+import json
+import os
+
+import pytest
+
+from ansible_collections.egi.secrets.plugins.module_utils.health import local
+from ansible_collections.egi.secrets.plugins.module_utils.node import deployed
+from ansible_collections.egi.secrets.plugins.module_utils.node.peers import Peer
+from tests.unit.module_utils.health import service
+from tests.unit.module_utils.health.service import FIRST, LAST, NODES, NOW, SECOND
+
+KEYS = {"alice": "key\nof alice", "bob": "key of bob"}
+WITH_CAROL = KEYS | {"carol": "key of carol"}
+WEEK = 7 * 86_400
+BOTH = ["BackupRecipientsOutdated", "HostSecretOutdated"]
+
+
+def use_directory(directory, monkeypatch):
+    (directory / "dyndns").mkdir(parents=True)
+    for constant in ("BACKUP_SETTINGS", "CHECKER_SETTINGS", "SHARED"):
+        monkeypatch.setattr(deployed, constant, directory / constant)
+
+
+def deploy(age=600, keys=KEYS, host_secret="hunter2", role_id="5e1f-role", hosts=NODES):  # noqa: S107
+    """Write the files of a node as the roles did some seconds ago, and return its report."""
+    backup = {"operators": [*keys.values()], "operator_names": [*keys], "receivers": [{"name": host} for host in hosts]}
+    for file, text in {
+        deployed.BACKUP_SETTINGS: json.dumps(backup),
+        deployed.CHECKER_SETTINGS: json.dumps({"names": [{"name": "vault.example"}]}),
+        deployed.CHECKER_SETTINGS.with_name("role-id"): role_id,
+        deployed.CHECKER_SETTINGS.with_name("dyndns") / "vault.example": host_secret,
+    }.items():
+        file.write_text(f"{text}\n")
+        os.utime(file, (NOW - age, NOW - age))
+    return deployed.read()
+
+
+def outdated(age=WEEK):
+    return deploy(age, WITH_CAROL, "old")
+
+
+def alarms(own, others, **options):
+    """Return the checks that the last node raises, given the reports of other nodes."""
+    part = own | {"shared": {node: report["own"] for node, report in others.items()}}
+    return [finding.check.name for finding in local.findings(service.facts(LAST, deployed=part, **options))]
+
+
+@pytest.fixture(autouse=True)
+def node_files(tmp_path, monkeypatch):
+    use_directory(tmp_path, monkeypatch)
+
+
+@pytest.fixture
+def status(tmp_path):
+    for name, key in KEYS.items():
+        (tmp_path / name).write_text(f"{key}\n", newline="\r\n")
+    inventory = {"vault_cluster_operators": [{"name": name, "pgp_key_file": str(tmp_path / name)} for name in KEYS]}
+    return lambda *parts: service.status(
+        {node: {"deployed": part} for node, part in zip(NODES, parts, strict=True)}, variables=inventory
+    )
+
+
+def test_the_status_names_the_node_that_was_down_and_the_playbooks(status):
+    backups, names = status(deploy(), deploy(), outdated()).todo
+    assert (backups.host, names.host) == (LAST, LAST)
+    assert "(carol). Run egi.secrets.deploy.backup" in backups.what
+    assert "cannot move vault.example. Run egi.secrets.deploy.failover" in names.what
+
+
+@pytest.mark.parametrize(
+    ("installed", "message"),
+    [
+        ({"keys": WITH_CAROL}, "not in the inventory (carol)"),
+        ({"keys": KEYS | {"bob": "stolen key"}}, "not in the inventory (bob)"),
+        ({"keys": {"bob": KEYS["bob"]}}, "alice cannot decrypt"),
+        ({"hosts": [*NODES, "old-store"]}, "not in the inventory (old-store)"),
+    ],
+)
+def test_a_change_that_no_node_has_is_one_finding(status, installed, message):
+    (finding,) = status(*[deploy(1, **installed)] * 3).todo
+    assert (finding.host, message in finding.what) == (", ".join(NODES), True)
+
+
+def test_the_newest_revision_counts_and_not_the_majority(status):
+    todo = status(deploy(), deploy(WEEK, KEYS, "old"), deploy(WEEK, KEYS, "old")).todo
+    assert [finding.host for finding in todo] == [SECOND, LAST]
+
+
+def test_a_node_that_has_caught_up_later_does_not_outdate_the_others(status):
+    assert status(deploy(WEEK), deploy(WEEK), deploy()).todo == []
+    assert alarms(deploy(WEEK), {FIRST: deploy(keys=dict(reversed(KEYS.items())))}) == []
+
+
+def test_a_deployment_in_progress_is_only_a_note(status):
+    found = status(deploy(10), deploy(5), outdated())
+    assert (found.todo, sum(note.startswith(f"{LAST} does not have") for note in found.notes)) == ([], 2)
+    assert alarms(outdated(), {FIRST: deploy(10)}) == []
+
+
+def test_only_the_outdated_node_raises_the_alarm():
+    assert (alarms(outdated(), {FIRST: deploy()}), alarms(deploy(), {FIRST: outdated()})) == (BOTH, [])
+
+
+def test_nodes_of_an_older_release_share_nothing_and_raise_no_alarm():
+    assert alarms(deploy(), {}) == []
+
+
+def test_a_removed_or_absent_member_raises_no_alarm():
+    assert alarms(outdated(), {"vault-removed": deploy(), SECOND: deploy()}, peers={SECOND: Peer(sealed=True)}) == []
+
+
+def test_a_date_in_the_future_is_not_the_newest(status):
+    assert [finding.host for finding in status(deploy(), deploy(), outdated(-WEEK)).todo] == [LAST, LAST]
+
+
+def test_without_the_key_files_the_status_compares_the_nodes(status, tmp_path):
+    (tmp_path / "bob").unlink()
+    assert [finding.check.name for finding in status(deploy(), deploy(), outdated()).todo] == BOTH
+
+
+def test_a_report_does_not_allow_guessing_the_host_secret():
+    reports = [deploy(role_id=role_id) for role_id in ("5e1f-role", "another")]
+    assert len({report["own"]["host_secrets"]["vault.example"]["digest"] for report in reports}) == 2
+    assert [text for text in ("hunter2", "5e1f-role") if text in json.dumps(reports)] == []
+    assert deploy(role_id="")["own"]["host_secrets"] == {}
+
+
+def test_a_new_role_id_is_not_a_new_host_secret():
+    assert alarms(deploy(WEEK), {FIRST: deploy(role_id="another")}) == []
+
+
+@pytest.mark.parametrize("text", ["", "[]", '{"names": 1, "operators": 1, "vault-infn": {"recipients": 1}}'])
+def test_damaged_files_count_as_missing(text):
+    missing = deployed.read()
+    deploy()
+    for file in (deployed.BACKUP_SETTINGS, deployed.CHECKER_SETTINGS, deployed.SHARED):
+        file.write_text(text)
+    assert deployed.read() == missing == {"recipients": None, "own": {"recipients": None, "host_secrets": {}}, "shared": {}}
