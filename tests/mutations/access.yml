@@ -52,8 +52,8 @@
 - fault: A blocked person could be given policies by whoever configures
   promise: docs/runbooks/block-user.md
   file: files/policies/configurator.hcl
-  old: disabled = []
-  new: '"*" = []'
+  old: policies = [""]
+  new: policies = []
   test: tests/integration/reconcile/test_vault_config.py::test_role_configurator_blocks_a_user
 - fault: Operators cannot block a person
   promise: docs/runbooks/block-user.md

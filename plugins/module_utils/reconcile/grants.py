@@ -8,6 +8,7 @@ from __future__ import annotations
 
 import json
 import re
+import shlex
 from collections.abc import Collection, Iterable, Iterator, Mapping
 from dataclasses import dataclass
 from functools import cache
@@ -22,7 +23,7 @@ Json = Mapping[str, Any]
 _CORE = ("sys", "auth", "identity")
 _HARMLESS = re.compile(r"(auth/token|sys)/\w+-self|sys/(internal/ui|wrapping|tools)/.*|sys/(renew|leases/(renew|lookup))")
 # Where the auth methods that are built into the servers keep their policies.
-_LOGIN_LISTS = ("role", "users", "groups", "certs")
+LOGIN_LISTS = ("role", "users", "groups", "certs")
 
 
 @dataclass(frozen=True, order=True)
@@ -32,15 +33,18 @@ class Grant:
     Attributes:
         ident: such as `entity:<id>`, for vault_config_accepted_grants.
         what: the right, as a sentence.
-        path: the object in the API. Deleting it removes the right.
+        path: the object in the API.
+        remedy: how to remove the right, if deleting the object is not the whole advice.
     """
 
     ident: str
     what: str
     path: str
+    remedy: str = ""
 
     def __str__(self) -> str:
-        return f"{self.ident} is not in the inventory, and {self.what}. To remove it: bao delete {self.path}."
+        remedy = self.remedy or f"To remove it: bao delete {self.path}"
+        return f"{self.ident} is not in the inventory, and {self.what}. {remedy}."
 
 
 def find(
@@ -87,15 +91,23 @@ def find(
         )
         if entity.get("disabled"):
             continue
+        delete = f"To remove it, together with the user's tokens and lockers: bao delete {path}"
         if policies := sorted(filter(opens, entity.get("policies") or ())):
-            found.append(Grant(ident, f"gives the policy {', '.join(policies)} to {names}", path))
+            remedy = _policy_removal(path, set(entity["policies"]) - set(policies))
+            found.append(Grant(ident, f"gives the policy {', '.join(policies)} to {names}", path, remedy))
         elif aliases[1:] and any(Ident("auth", each.get("mount_path", "")[5:-1]) in objects for each in aliases):
-            found.append(Grant(ident, f"gives each of these logins the rights of the others: {names}", path))
+            found.append(Grant(ident, f"gives each of these logins the rights of the others: {names}", path, delete))
         elif groups := _unearned_groups(entity, filter(None, map(declared_group, entity.get("group_ids") or ()))):
-            found.append(Grant(ident, f"keeps the group {', '.join(groups)} of another login for {names}", path))
+            found.append(Grant(ident, f"keeps the group {', '.join(groups)} of another login for {names}", path, delete))
     old = _old_objects(server) | set(map(str, removed))
     old_logins = tuple(f"auth/{each.removeprefix('auth:')}/" for each in old if each.startswith("auth:"))
     return sorted(each for each in found if each.ident not in old and not each.path.startswith(old_logins))
+
+
+def _policy_removal(path: str, kept: Collection[str]) -> str:
+    """Return how to remove policies from an entity. A configurator may only empty the list."""
+    login = ", with a root token because the entity keeps other policies" if kept else ""
+    return f"To remove the policy{login}: bao write {path} policies={shlex.quote(','.join(sorted(kept)))}"
 
 
 def opens_service(policy: str, mounts: Collection[str]) -> bool:
@@ -126,7 +138,7 @@ def _undeclared(server: Server, declared: Collection[Ident]) -> Iterator[tuple[s
     lists = {"identity/group/name": "group:", "auth/token/roles": "token-role:"}
     for path, method in (server.read("sys/auth") or {}).items():
         if isinstance(method, dict) and method["type"] != "token":
-            kinds = ("role",) if method["type"] in ("jwt", "oidc", "approle") else _LOGIN_LISTS
+            kinds = ("role",) if method["type"] in ("jwt", "oidc", "approle") else LOGIN_LISTS
             lists |= {f"auth/{path}{kind}": f"role:{path}" if kind == "role" else f"{kind}:{path}" for kind in kinds}
     known = set(map(str, declared))
     listed = zip(lists.items(), server.each(list(lists), server.names), strict=True)

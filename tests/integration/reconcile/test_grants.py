@@ -2,6 +2,8 @@
 
 from __future__ import annotations
 
+import shlex
+
 import pytest
 
 from ansible_collections.egi.secrets.plugins.module_utils.errors import RefusedError
@@ -100,6 +102,11 @@ WAYS = {
 }
 
 
+def follow_advice(client, message):
+    verb, path, *fields = shlex.split(message.rpartition(": bao ")[2].rstrip("."))
+    client.request({"delete": "DELETE", "write": "POST"}[verb], path, dict(field.split("=") for field in fields) or None)
+
+
 @pytest.fixture
 def root(service):
     client = service.server.client()
@@ -115,8 +122,30 @@ def test_a_right_outside_the_inventory_is_found_and_can_be_removed(service, root
     (found,) = compared(service)["grants"]
     assert words in found
     assert compared(service, accepted_grants=[found.split()[0]])["grants"] == []
-    service.server.client(service.persona("configurator")).delete(found.rpartition("bao delete ")[2].rstrip("."))
+    follow_advice(service.server.client(service.persona("configurator")), found)
     assert compared(service)["grants"] == []
+
+
+@pytest.mark.parametrize("others", [[], ["of-another-service"]])
+def test_the_advice_for_an_entity_removes_only_the_policy(service, root, others):
+    token = service.login("dan")
+    entity, settings = (
+        f"identity/entity/id/{entity_of(service, token)}",
+        {"policies": ["default"], "ttl": "1h", "renewable": False},
+    )
+    locker = service.server.client(service.server.client(token).write("auth/token/create", settings)["auth"]["client_token"])
+    locker.write("cubbyhole/mine", {"a": "1"})
+    root.write(entity, {"policies": [WRITE, *others]})
+    configurator = service.server.client(service.persona("configurator"))
+
+    (found,) = compared(service)["grants"]
+    follow_advice(root if "with a root token" in found else configurator, found)
+
+    assert root.read(entity)["policies"] == others
+    assert locker.read("cubbyhole/mine") == {"a": "1"}
+    for policies in (WRITE, ["", WRITE]):
+        with pytest.raises(RefusedError, match="403"):
+            configurator.write(entity, {"policies": policies})
 
 
 def test_members_cannot_be_added_to_the_group_of_a_vo(service, root):
