@@ -54,3 +54,28 @@ path "sys/storage/raft/configuration" {
 path "sys/storage/raft/snapshot" {
   capabilities = ["read"]
 }
+
+# Without the following rules, the survey lists these settings as not checked.
+path "identity/entity/id/*" {
+  capabilities = ["read", "list"]
+}
+
+path "sys/plugins/catalog" {
+  capabilities = ["read"]
+}
+
+path "sys/config/cors" {
+  capabilities = ["read", "sudo"]
+}
+
+path "sys/config/auditing/request-headers" {
+  capabilities = ["read", "sudo"]
+}
+
+path "sys/rotate/config" {
+  capabilities = ["read"]
+}
+
+path "sys/storage/raft/autopilot/state" {
+  capabilities = ["read"]
+}

@@ -56,7 +56,7 @@ class OldCluster:
         for node in hosts:
             wait_for(lambda node=node: unsealed(node), 180, f"{node} to join")
         root.write("sys/policies/acl/migration", {"policy": (PROJECT / "files/migration-token.hcl").read_text()})
-        tokens = {"root": first["root_token"]}
+        tokens = {"root": first["root_token"], **old_vault.add_leftovers(root.request)}
         tokens["reader"] = root.write("auth/token/create", {"policies": ["migration"]})["auth"]["client_token"]
         jwt = self.checkin.token("ada", WITH_ENTITLEMENTS)
         tokens["ada"] = root.write("auth/jwt/login", {"jwt": jwt, "role": "member"})["auth"]["client_token"]

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import hashlib
 import json
 import secrets
 import time
@@ -10,6 +11,10 @@ from concurrent.futures import ThreadPoolExecutor
 VO = "vo.access.egi.eu"
 ENTITLEMENT = f"urn:mace:egi.eu:group:{VO}:role=member#aai.egi.eu"
 ALL = '["create", "read", "update", "delete", "list"]'
+ADMINISTRATOR = "olga@egi.eu"
+MANY_KEYS = "secrets/users/user1@egi.eu/many"
+LEFTOVER_SECRETS = 3  # that `add_leftovers` writes to secrets/
+PLUGIN = b"#!/bin/sh\n"  # the file `unused` in the server's plugin_directory
 
 
 def fill(api, login_settings, audit_file, count):
@@ -63,3 +68,38 @@ def fill(api, login_settings, audit_file, count):
     api("POST", "sys/quotas/rate-limit/global", {"rate": 5000})
     api("POST", "sys/audit/file", {"type": "file", "options": {"file_path": audit_file}})
     return stored
+
+
+def add_leftovers(api):
+    """Add what a service collects over the years. Return the admin's password, the admin's token, and a token for a year.
+
+    The server needs `max_lease_ttl = "87600h"`, and a plugin_directory. See `fill` for `api`.
+    """
+    password, many = secrets.token_hex(16), {f"key{number}": "value" for number in range(1500)}
+    method = api("POST", "identity/mfa/method/totp", {"issuer": "old"})["data"]["method_id"]
+    entity = api("POST", "identity/entity", {"policies": ["admin"]})["data"]["id"]
+    accessor = api("GET", "sys/auth", None)["data"]["jwt/"]["accessor"]
+    for path, body in {
+        "sys/policies/acl/admin": {"policy": f'path "*" {{ capabilities = {ALL} }}'},
+        "identity/entity-alias": {"name": ADMINISTRATOR, "mount_accessor": accessor, "canonical_id": entity},
+        "auth/userpass/users/admin": {"password": password, "token_policies": ["admin"]},
+        "sys/auth/ldap": {"type": "ldap"},
+        "auth/ldap/groups/admins": {"policies": ["admin"]},
+        "identity/mfa/login-enforcement/second-factor": {"mfa_method_ids": [method], "auth_method_types": ["ldap"]},
+        "sys/plugins/catalog/secret/unused": {"command": "unused", "sha256": hashlib.sha256(PLUGIN).hexdigest()},
+        "sys/policies/password/long": {"policy": 'length = 40\nrule "charset" { charset = "abcdef" }'},
+        "identity/oidc/key/portal": {},
+        "sys/config/auditing/request-headers/X-Portal": {"hmac": False},
+        "sys/config/cors": {"allowed_origins": "*"},
+        "sys/rotate/config": {"interval": "720h"},
+        MANY_KEYS: many,
+        "team/data/many": {"data": many},
+        "secrets/users/readme": {"text": "One folder for each user"},
+        "secrets/vos/readme": {"text": "One folder for each VO"},
+    }.items():
+        api("POST", path, body)
+    return {
+        "password": password,
+        "admin": api("POST", "auth/userpass/login/admin", {"password": password})["auth"]["client_token"],
+        "year": api("POST", "auth/token/create", {"policies": ["job"], "ttl": "8760h"})["auth"]["client_token"],
+    }

@@ -81,6 +81,14 @@
         name: migration
         tasks_from: read-state
 
+    - name: Warn if the last rehearsal has not passed
+      egi.secrets.show:
+        msg: >-
+          WARNING: The last rehearsal failed or was interrupted, so the cutover or a later step may fail too. To rehearse first, press
+          Ctrl-C now, and run egi.secrets.migrate.rehearse.
+      run_once: true
+      when: migration_record.state == 'copy' and not migration_record.rehearsal_passed | default(true)
+
     - name: Check the inventory, the old service and the keys
       ansible.builtin.import_role:
         name: migration

@@ -1,8 +1,9 @@
 # Rehearses the migration on the new hosts, while the old service keeps running unchanged.
 # Guide: docs/migration.md
 #
-# What it does    It restores a snapshot, replaces the unseal keys, and verifies that all secrets were copied. It then deletes the
-#                 copy, and erases the old unseal keys from memory. The copy is closed to users, and cannot connect to other systems.
+# What it does    It restores a snapshot, replaces the unseal keys, and verifies that all secrets were copied. On this copy, it applies
+#                 the inventory's configuration and closes the old access. It then deletes the copy, and erases the old unseal keys
+#                 from memory. The copy is closed to users, and cannot connect to other systems.
 # Requirements    Run egi.secrets.migrate.prepare, and have the key holders enter the old unseal keys. You need your PGP key, and a
 #                 token of the old service in OLD_VAULT_TOKEN. The other operators must run egi.secrets.migrate.submit_shares.
 # Safety checks   The run fails if the new hosts already serve users.
@@ -46,6 +47,13 @@
       ansible.builtin.meta: end_play
       when: ansible_check_mode
 
+    - name: Record that the rehearsal has begun
+      ansible.builtin.import_role:
+        name: migration
+        tasks_from: write-state
+      vars:
+        migration_next: {rehearsal_passed: false}
+
     - name: Make a copy, and test it
       block:
         - name: Empty the new hosts, and start the first one
@@ -83,6 +91,27 @@
             msg: ["{{ migration_proof.message }}", "{{ migration_converted.message }}"]
           run_once: true
 
+        - name: Rehearse the steps after the cutover
+          when: vault_config_issuer | default('') | length > 0  # without an issuer, site.yml configures nothing
+          block:
+            - name: Apply the inventory to the copy
+              ansible.builtin.import_role:
+                name: vault_config
+                tasks_from: rehearse
+              vars:
+                __vault_config_copy_bundle: "{{ migration_converted.bundle }}"
+
+            - name: Close the old access on the copy
+              egi.secrets.close_old_access:
+                copy_bundle: "{{ migration_converted.bundle }}"
+              run_once: true
+              register: migration_closing
+
+            - name: Report what was closed on the copy
+              egi.secrets.show:
+                msg: "{{ migration_closing.message }}"
+              run_once: true
+
       always:
         - name: Delete the copy
           ansible.builtin.import_role:
@@ -93,6 +122,13 @@
           ansible.builtin.import_role:
             name: migration
             tasks_from: remove-snapshot
+
+    - name: Record that the rehearsal has passed
+      ansible.builtin.import_role:
+        name: migration
+        tasks_from: write-state
+      vars:
+        migration_next: {rehearsal_passed: true}
 
     - name: Forget the old keys
       ansible.builtin.import_role:

@@ -1,12 +1,12 @@
 # Rolls a migration back, so that users connect to the old service again.
 # Guide: docs/migration.md
 #
-# What it does    It closes the new service, opens the old one, points the generic names back at it, and deletes the data on the new
-#                 hosts.
+# What it does    It closes the new service, opens the old one, and points the generic names back at it. It then stops the new
+#                 servers, and moves their data and unseal bundle aside.
 # Requirements    The old servers must still be running. Use the controller that ran the cutover. You need your PGP key or, if
 #                 egi.secrets.site has run since the cutover, an operator's access token in OIDC_ACCESS_TOKEN.
 # Safety checks   The run fails if users have written to the new service. To accept the loss of these writes, add -e lose_writes=true.
-#                 The data then stays on the new hosts.
+#                 Changes in secrets engines other than KV only cause a warning.
 # Host down       Refuses to run, and changes nothing.
 # If interrupted  Run the playbook again.
 ---

@@ -31,14 +31,15 @@ class ActionModule(migration_step.MigrationStep):
     def _require_movable(self, options: dict[str, Any]) -> None:
         with migration_step.old_login(options) as server:
             facts = old_service.survey(server, content=False)
-        problems = obstacles.blockers(facts, migration_step.target(options))
-        if len(members := facts.get("members", [])) > len(options["nodes"]):
-            problems.append(f"The old cluster has the members {', '.join(members)}. Put all into the group old_vault.")
+        facts["addresses"] = [node["url"] for node in options["nodes"]]
+        target = migration_step.target(options)
+        problems = obstacles.blockers(facts, target)
         if options["until"] is not None and migration_step.until(options) < time.time():
             problems.append("migration_until has passed. Set it to the day on which the old logins will be closed.")
         if problems:
             raise MigrationError("\n".join([*problems, "Nothing was changed."]))
-        for problem in migration_step.host_problems(options):  # the move itself tests whether it can close the host
+        # The cutover itself tests whether it can close a host.
+        for problem in (*migration_step.host_problems(options), *obstacles.dead_mounts(facts, target)):
             self.warn(problem)
 
 

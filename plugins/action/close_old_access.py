@@ -10,6 +10,7 @@ from ansible_collections.egi.secrets.plugins.module_utils.errors import Migratio
 from ansible_collections.egi.secrets.plugins.module_utils.migration import (
     closing,
     old_access,
+    rehearsal,
 )
 from ansible_collections.egi.secrets.plugins.plugin_utils import arguments, migration_step
 
@@ -19,6 +20,8 @@ class ActionModule(migration_step.MigrationStep):
 
     def step(self, options: dict[str, Any]) -> dict[str, Any]:
         """Run the step."""
+        if options.get("copy_bundle"):
+            return {"changed": True, "message": "" if self.check_mode else _rehearse(options)}
         leader, _ = active_node(arguments.connection(options))
         with session.as_operator(options | {"login_role": "configurator"}, leader) as server:
             record = old_access.read(server)
@@ -28,7 +31,44 @@ class ActionModule(migration_step.MigrationStep):
             losses = closing.losses(server, record, options["uses"])
             if losses and not (self.check_mode or options["shut_out"]):
                 raise MigrationError("\n".join([*losses, "To shut them out, add -e shut_out=true. Nothing was changed."]))
-            left = [closing.BATCH_TOKENS] if self.check_mode else closing.close(server, record)
-        closed = ", ".join([*record.objects, "the tokens and lockers from before the move"])
-        said = [f"{'Would be closed' if self.check_mode else 'Closed'}: {closed}.", *left, *losses]
-        return {"changed": True, "message": "\n".join(said)}
+            if self.check_mode:
+                lines = [f"Would be closed: {closing.listed(record.objects)}.", closing.BATCH_TOKENS]
+                return {"changed": True, "message": "\n".join([*lines, *losses])}
+            outcome = closing.close(server, record)
+        lines = [f"Closed: {outcome.closed}.", *outcome.notes, *outcome.next_steps, *losses]
+        if not outcome.failures:
+            return {"changed": True, "message": "\n".join(lines)}
+        lines += [
+            "These steps failed. All other steps are complete:",
+            *(f"  {failure}" for failure in outcome.failures),
+            f"The record of the migration is kept. Correct the causes, and run {old_access.CLOSE} again. If something "
+            "cannot be removed, see docs/migration.md#if-the-closing-fails.",
+        ]
+        return {"changed": True, "failed": True, "msg": "\n".join(lines)}
+
+
+def _rehearse(options: dict[str, Any]) -> str:
+    """Close the old access on the copy, and return the report.
+
+    Raises:
+        MigrationError: something could not be removed.
+    """
+    with migration_step.root_login(options, migration_step.new_bundle(options["copy_bundle"])) as server:
+        record = old_access.read(server)
+        expected = [*rehearsal.leases_not_tried(server), *closing.losses(server, record, [])]
+        outcome = closing.close(server, record)
+        lines = [
+            f"Closed on the copy: {outcome.closed}.",
+            *rehearsal.remaining_credentials(server),
+            *outcome.notes,
+            *expected,
+        ]
+    if outcome.failures:
+        lines += [
+            f"These steps failed on the copy, and would also fail in {old_access.CLOSE}:",
+            *(f"  {failure}" for failure in outcome.failures),
+            "Remove these objects from the old service before the cutover, and run the rehearsal again. For an auth method, "
+            "use `vault auth disable <path>`.",
+        ]
+        raise MigrationError("\n".join(lines))
+    return "\n".join(lines)

@@ -64,6 +64,8 @@ class ActionModule(Operation):
             declaration = budgets.added_to(declaration)
         if options["concurrency"] < 1:
             raise ReconcileError(f"concurrency is {options['concurrency']}: set it to 1 or more.")
+        if options["isolated"] and not options["bundle"]:
+            raise ReconcileError("isolated skips the test of the operators' login, so it needs the root token in bundle.")
         if options["validate_only"]:
             problems = [*declaration.policy_problems(), *operator_clients.problems(declared, options["operator_client_ids"])]
             if problems:
@@ -85,7 +87,7 @@ class ActionModule(Operation):
                     audited = audit.enable(server, devices, check_mode=self.check_mode)
                 old = postponed.read(server)
                 declaration = old.applied_to(declaration)
-                limits = {name: options[name] for name in ("access_only", "lock_out_all_vos")}
+                limits = {name: options[name] for name in ("access_only", "lock_out_all_vos", "isolated")}
                 run = Run(server, declaration, Secret(options["jwt"]), **limits)
                 known = {} if options["access_only"] else users_path.known_mounts(server)
                 result = run.run(check_mode=self.check_mode)

@@ -8,7 +8,9 @@ from typing import Any
 from ansible_collections.egi.secrets.plugins.module_utils.migration import (
     new_keys,
     records,
+    rehearsal,
 )
+from ansible_collections.egi.secrets.plugins.module_utils.products import OPENBAO, product_named
 from ansible_collections.egi.secrets.plugins.plugin_utils import migration_step
 
 
@@ -19,5 +21,7 @@ class ActionModule(migration_step.MigrationStep):
         """Run the step."""
         with migration_step.root_login(options, migration_step.new_bundle(options["bundle"])) as server:
             message = records.prove(server, Path(options["snapshot"]), read_all=options["read_all"])
+            if options["read_all"] and product_named(options["product"]) == OPENBAO:
+                message = "\n".join([message, *rehearsal.unwritable_secrets(server, Path(options["snapshot"]))])
             new_keys.wait_for_voters(server, len(options["nodes"]))
         return {"changed": False, "message": message}

@@ -2,6 +2,8 @@
 
 from __future__ import annotations
 
+from collections.abc import Iterator
+from contextlib import contextmanager
 from pathlib import Path
 from string import Template
 from typing import Any
@@ -9,7 +11,9 @@ from typing import Any
 from ansible_collections.egi.secrets.plugins.module_utils.client import session
 from ansible_collections.egi.secrets.plugins.module_utils.client.api import Api
 from ansible_collections.egi.secrets.plugins.module_utils.client.nodes import active_node
+from ansible_collections.egi.secrets.plugins.module_utils.client.server import Server
 from ansible_collections.egi.secrets.plugins.module_utils.errors import DeclarationError
+from ansible_collections.egi.secrets.plugins.module_utils.keys import bundle, root_token
 from ansible_collections.egi.secrets.plugins.module_utils.reconcile.policies import read_template
 from ansible_collections.egi.secrets.plugins.module_utils.teams import bypass, declaration, objects, upkeep
 from ansible_collections.egi.secrets.plugins.plugin_utils import arguments
@@ -32,7 +36,7 @@ class ActionModule(Operation):
         leader, _ = active_node(arguments.connection(options))
         if not self.check_mode:
             leader = Api(leader.node, leader.ca_file, max(leader.timeout, _NEW_KEY))
-        with session.as_operator(options, leader) as server:
+        with _login(options, leader) as server:
             former = upkeep.former_members(server, teams)
             for entity in () if self.check_mode else former:
                 server.delete(f"identity/entity/id/{entity}")  # this ends its tokens for good
@@ -64,3 +68,17 @@ class ActionModule(Operation):
             raise DeclarationError("\n".join([*problems, "See docs/teams.md. Nothing was changed."]))
         for host in sorted({host for team in teams for host in team.hosts} - set(groups.get("team_hosts", ()))):
             self.warn(f"{host} is a host of a team, but not in the group team_hosts. Nothing is installed there.")
+
+
+@contextmanager
+def _login(options: dict[str, Any], leader: Api) -> Iterator[Server]:
+    """Log in with the root token in the option `bundle`, or else as an operator."""
+    if not options["bundle"]:
+        with session.as_operator(options, leader) as server:
+            yield server
+        return
+    with (
+        Server(leader.node, leader.ca_file, leader.timeout, 1) as server,
+        root_token.logged_in(server, bundle.parse(options["bundle"], "that the nodes have"), options["gnupg_homes"]),
+    ):
+        yield server

@@ -11,14 +11,17 @@ short_description: Internal. Revoke the old Vault's tokens, and delete its auth 
 description:
   - Internal to the migration from an old Vault, which docs/migration.md describes.
   - It keeps the objects that the inventory declares. It logs in with the role C(configurator).
+  - If a step fails, it completes the other steps, and then fails with a list of what remains.
 options:
   uses: {description: Each node's record of when old logins were last used., type: list, elements: dict, default: []}
   shut_out: {description: Close the old access even if users still need it., type: bool, default: false}
+  copy_bundle: {description: "For the rehearsal: the copy's unseal bundle, whose root token is used.", type: str}
 attributes:
   check_mode: {support: full}
   diff_mode: {support: none}
 extends_documentation_fragment:
   - egi.secrets.operation
+  - egi.secrets.migration.gnupg
 """
 
 EXAMPLES = r"""

@@ -45,6 +45,12 @@ options:
     description: Write only the objects with C(access), which operators need to log in. Remove nothing.
     type: bool
     default: false
+  isolated:
+    description: >-
+      For the rehearsal of a migration, whose server cannot connect to other systems. Settings that the server verifies at
+      an identity provider are not written, and the operators' login is not tested. Requires O(bundle).
+    type: bool
+    default: false
   lock_out_all_vos:
     description: >-
       Allow a plan in which every VO loses one of its ways to log in. C(vault_config_lock_out_all_vos) changes the default.

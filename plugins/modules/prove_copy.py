@@ -14,12 +14,13 @@ description:
 options:
   bundle: {description: Content of the new unseal bundle., type: str, required: true}
   snapshot: {description: The old service's snapshot on the controller., type: path, required: true}
-  read_all: {description: "Read each secret, not only a sample.", type: bool, default: false}
+  read_all: {description: "Read each secret, and report those that cannot be written again.", type: bool, default: false}
 attributes:
   check_mode: {support: full}
   diff_mode: {support: none}
 extends_documentation_fragment:
   - egi.secrets.operation
+  - egi.secrets.operation.product
   - egi.secrets.migration.gnupg
 """
 

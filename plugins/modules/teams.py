@@ -13,6 +13,12 @@ description:
   - M(egi.secrets.configure) first writes the teams' mounts, auth methods and policies.
   - It creates the declared keys, except in check mode. It revokes the tokens of people who have left all teams.
 options:
+  bundle: {description: An unseal bundle whose root token is used instead of the operator's login., type: str, default: ""}
+  gnupg_homes:
+    description: GnuPG homes to decrypt that token with. C(vault_cluster_gnupg_homes) changes the default.
+    type: list
+    elements: str
+    default: [""]
   teams: {description: The variable C(team_secrets_teams)., type: raw, required: true}
   version: {description: The variable C(vault_version). Empty for the default., type: str, default: ""}
   validate_only:

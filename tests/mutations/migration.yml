@@ -48,3 +48,17 @@
   old: "    return revoked, spared"
   new: "    return [], spared"
   test: tests/integration/migration/test_old_users.py::test_after_the_closing_only_the_inventory_gives_rights[vault]
+
+- fault: An auth method that cannot be deleted leaves the old passwords and tokens valid.
+  promise: docs/migration.md, If the closing fails
+  file: plugins/module_utils/migration/closing.py
+  old: "        except SecretsError as error:"
+  new: "        except MigrationError as error:"
+  test: tests/integration/migration/test_untidy_vault.py::test_the_closing_completes_everything_else_if_an_auth_method_cannot_be_deleted
+
+- fault: A repeated rollback replaces the kept data with an empty directory.
+  promise: docs/migration.md, Roll back
+  file: roles/migration/files/keep-data
+  old: "if [[ ! -e $kept ]]; then"
+  new: 'if rm -rf "$kept"; then'
+  test: tests/integration/migration/test_untidy_vault.py::test_a_transit_key_gives_a_warning_in_a_rollback_and_works_in_the_kept_data

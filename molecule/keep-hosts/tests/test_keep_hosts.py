@@ -95,13 +95,20 @@ def test_the_survey_passes_with_a_host_that_is_down(lab, old, operators):
     login = {"VAULT_ADDR": f"https://{OLD[0]}.lab.test:8200", "VAULT_CACERT": old.ca, "VAULT_TOKEN": old.tokens["root"]}
     operators.old_token = re.search(r"(?m)^token +(\S+)", operators.paste("vault policy write", **login).output)[1]
 
-    assert "1 secrets in the older layout" in operators.paste("migrate.survey", typed=operators.old_token).text
+    survey = operators.paste("migrate.survey", typed=operators.old_token).text
+
+    assert "1 secrets in the older layout" in survey
+    assert "vault auth disable ldap" in survey
+    root.delete("sys/auth/ldap")
 
 
 def test_the_rehearsal_passes(operators):
     operators.prepare()
 
-    assert "Of the 202 secrets in KV version 1, 202 were also read" in operators.paste("migrate.rehearse").text
+    report = operators.paste("migrate.rehearse").text
+
+    assert "Of the 205 secrets in KV version 1, 205 were also read" in report
+    assert "Closed on the copy: auth:userpass" in report
 
 
 def test_the_service_moves_to_the_spare_host(old, operators):

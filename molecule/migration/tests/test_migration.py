@@ -9,7 +9,7 @@ import json
 import pytest
 
 from shared.lab import wait_for
-from shared.old_vault import VO
+from shared.old_vault import LEFTOVER_SECRETS, MANY_KEYS, VO
 from shared.programs import WORKING
 
 OLD = ("old-iisas", "old-infn", "old-ifca")
@@ -22,13 +22,19 @@ def has_data(story):
     return [bool(story.lab.ssh(node, "ls /var/lib/openbao/vault.db", check=False)) for node in story.lab.nodes]
 
 
+def rollbacks_kept(story):
+    """Return for each node how many rollbacks have kept both its database and its unseal bundle."""
+    command = "for d in /var/lib/openbao.rolled-back-*; do test -s $d/data/vault.db && ls $d/unseal-bundle.json; done"
+    return [len(story.lab.ssh(node, command, check=False).split()) for node in story.lab.nodes]
+
+
 def test_the_survey_describes_the_old_service(story):
     story.run("migrate/survey.yml", kill_at="Survey the old service")
     run = story.run("migrate/survey.yml")
     print(run.output)
 
-    assert f"Mount secrets/: kv version 1, {len(story.secrets)} secrets" in run.text
-    assert "Live tokens: 4, of which 1 lockers and 1 root tokens" in run.text
+    assert f"Mount secrets/: kv version 1, {len(story.secrets) + LEFTOVER_SECRETS} secrets" in run.text
+    assert "Live tokens: 6, of which 1 lockers and 1 root tokens" in run.text
     assert f"group:web-members, as group:vo-{VO}" in run.text
     assert run.recap("changed") == 0
 
@@ -53,7 +59,7 @@ def test_the_new_hosts_are_prepared_and_the_holders_give_their_keys(story):
 def test_the_opened_snapshot_can_be_surveyed(story):
     run = story.run("migrate/survey.yml", "-e", "from_snapshot=true")
 
-    assert f"Mount secrets/: kv version 1, {len(story.secrets)} secrets" in run.text
+    assert f"Mount secrets/: kv version 1, {len(story.secrets) + LEFTOVER_SECRETS} secrets" in run.text
 
 
 def test_egis_programs_work_with_the_old_service(story):
@@ -74,13 +80,20 @@ def test_the_copy_of_a_killed_rehearsal_is_closed(story):
     assert "has not moved" in story.run("deploy/failover.yml", fails=True).text
 
 
-def test_the_rehearsal_proves_the_copy_and_leaves_nothing(story):
-    with story.writer() as written, story.bob_is_present():
-        run = story.run("migrate/rehearse.yml")
-        before = len(written())
-        wait_for(lambda: len(written()) > before, 60, "a write after the rehearsal")
+def test_the_rehearsal_fails_until_the_obstacle_is_removed_and_leaves_nothing(story):
+    with story.bob_is_present():
+        assert "Delete auth:ldap: " in story.run("migrate/rehearse.yml", fails=True).text
+        assert has_data(story) == [False] * 3
+        assert "The last rehearsal failed" in story.run("migrate/move.yml", "--check").text
+        story.client("old-infn", story.tokens["root"]).delete("sys/auth/ldap")
+        with story.writer() as written:
+            run = story.run("migrate/rehearse.yml")
+            before = len(written())
+            wait_for(lambda: len(written()) > before, 60, "a write after the rehearsal")
 
-    assert "Every secret is there" in run.text
+    print(run.output)
+    for expected in ("Every secret is there", MANY_KEYS, "Not tried", "Closed on the copy: auth:userpass"):
+        assert expected in run.text
     assert all(f"{node} is closed to users" in run.text for node in story.lab.nodes)
     assert story.lab.ssh("old-infn", "nft list tables; ls /etc/secrets-migration*", check=False) == "", "it was never closed"
     assert has_data(story) == [False] * 3
@@ -137,6 +150,7 @@ def test_a_move_without_the_other_operator_opens_the_old_service_again(story):
     run = story.run("migrate/move.yml", "-e", "migration_wait=1", fails=True)
 
     assert "need 2 shares. Other operators run egi.secrets.migrate.submit_shares" in run.text
+    assert "The last rehearsal failed" not in run.text
     assert story.reaches("vm-job", "old-infn")
     assert has_data(story) == [False] * 3
 
@@ -157,10 +171,16 @@ def test_a_move_that_is_killed_in_the_pause_is_finished_by_the_next_run(story):
 
 def test_the_way_back_is_open_until_a_user_writes(story):
     assert story.client("vault-infn", story.tokens["ada"]).read(f"secrets/vos/{VO}/shared")
+    root = story.client(story.lab.active(), story.lab.root_token())
+    root.write("sys/mounts/transit", {"type": "transit"})
+    root.write("transit/keys/new", {})
 
-    story.run("migrate/roll_back.yml", kill_at="Update the generic names")
-    story.run("migrate/roll_back.yml")
+    killed = story.run("migrate/roll_back.yml", kill_at="Update the generic names")
+    run = story.run("migrate/roll_back.yml")
 
+    assert "written in transit/" in killed.text
+    assert "are kept in /var/lib/openbao.rolled-back-" in run.text
+    assert rollbacks_kept(story) == [1] * 3
     assert story.named_hosts() == ["old-infn"] * 2
     assert story.reaches("vm-job", "old-infn")
     assert has_data(story) == [False] * 3
@@ -211,7 +231,7 @@ def test_check_mode_shows_all_that_the_first_site_changes(story):
 
 
 def test_old_tokens_and_lockers_work_after_site_and_the_status_names_them(story):
-    story.run(SITE, *ONLY_NODES, *NO_PROGRAMS, jwt=story.checkin.token("alice"))
+    assert "a new access token" not in story.run(SITE, *ONLY_NODES, *NO_PROGRAMS, jwt=story.checkin.token("alice")).text
     ada, locker = (story.client("vault-ifca", story.tokens[name]) for name in ("ada", "locker"))
 
     assert ada.write("auth/token/renew-self", {})["auth"]["lease_duration"] > 0
@@ -247,7 +267,7 @@ def test_one_command_closes_the_old_access(story):
     story.run(close, kill_at="Revoke the old tokens", jwt=jwt)
     story.run(close, jwt=jwt)
 
-    for name in ("ada", "locker", "reader"):
+    for name in ("ada", "locker", "reader", "admin", "year"):
         assert story.lab.api("vault-infn", "GET", "auth/token/lookup-self", token=story.tokens[name]).status == 403
     logins = {role: {"jwt": story.checkin.token("ada"), "role": role} for role in ("anybody", "personal")}
     assert [story.lab.api("vault-infn", "POST", "auth/jwt/login", each).status for each in logins.values()] == [400, 200]
@@ -276,6 +296,7 @@ def test_the_operators_can_accept_to_lose_the_writes(story):
 
     assert story.named_hosts() == ["old-infn"] * 2
     assert story.reaches("vm-job", "old-infn")
-    assert has_data(story)[0]
+    assert (has_data(story), rollbacks_kept(story)[0]) == ([False] * 3, 2)
+    assert story.lab.ssh("vault-infn", "systemctl list-timers --no-legend 'secrets-*'") == ""
     assert story.lab.ssh("vault-infn", "ls /etc/cron.d/endpoint-failover; pidof bao", check=False) == ""
-    assert "has Raft data, which the move would delete" in story.run("migrate/prepare.yml", fails=True).text
+    assert "The new hosts are ready" in story.run("migrate/prepare.yml").text

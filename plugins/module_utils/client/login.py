@@ -18,6 +18,7 @@ OPERATORS_AUTH = "jwt"  # path of the auth method that operators log in at
 REVIEW = "egi_secrets_review"  # the auth method and the role of the job that reviews changes
 _RUNBOOK = "docs/runbooks/logins-fail.md"
 _PROVIDER_ERRORS = ("error configuring token validator", "fetching keys")  # the server's words; the status is always 400
+_NOT_CONFIGURED = ('" could not be found', "could not load configuration")  # the same, for a role and for the settings
 _PAUSE = 0.2
 _TEMPORARY = "30m"
 
@@ -144,6 +145,12 @@ def _log_in(server: Server, credentials: Credentials) -> Secret:
         if error.redirected:
             raise
         _blame_provider(error)
+        if any(words in reason for words in _NOT_CONFIGURED for reason in error.reasons):
+            raise NoLoginYetError(
+                f"The role {credentials.login_role} at auth/{OPERATORS_AUTH} is not configured. After a migration, the "
+                "operator with the first root token creates it with egi.secrets.site. If it was deleted, see "
+                "docs/runbooks/generate-root.md."
+            ) from None
         if error.status == HTTPStatus.FORBIDDEN and _login_is_missing(server):
             raise NoLoginYetError(
                 f"The operators' login auth/{OPERATORS_AUTH} does not exist. The operator with the first root token creates "

@@ -3,14 +3,16 @@
 from __future__ import annotations
 
 import time
-from collections.abc import Iterable, Mapping
+from collections.abc import Iterable, Iterator, Mapping
+from contextlib import contextmanager
+from dataclasses import dataclass, field, replace
 from typing import Any
 
 from ..client import accessors
 from ..client.login import temporary_approle
 from ..client.server import Server
 from ..client.transport import Secret
-from ..errors import MigrationError
+from ..errors import MigrationError, RefusedError, SecretsError
 from ..reconcile import ledger, older_folders
 from ..reconcile.objects import Ident, api_path
 from ..users import tokens
@@ -23,8 +25,49 @@ BATCH_TOKENS = (
 )
 _RIGHTS = f"""{tokens.RIGHTS}
 path "auth/token/revoke-self" {{ capabilities = ["update"] }}
-path "auth/token/roles/*" {{ capabilities = ["delete"] }}
 """
+_NO_PLUGIN = "cannot write to storage during setup"  # the server's error for a mount whose plugin has not started
+
+
+@dataclass
+class Outcome:
+    """The result of the closing.
+
+    Attributes:
+        removed: ids of the old objects that are gone.
+        tokens_revoked: whether all old tokens are revoked.
+        failures: a message for each step that failed.
+        notes: messages about tokens.
+        next_steps: what egi.secrets.site must still do.
+    """
+
+    removed: list[str] = field(default_factory=list)
+    tokens_revoked: bool = False
+    failures: list[str] = field(default_factory=list)
+    notes: list[str] = field(default_factory=list)
+    next_steps: list[str] = field(default_factory=list)
+
+    @property
+    def closed(self) -> str:
+        """What was closed, as a part of a message."""
+        return listed(self.removed) if self.tokens_revoked else ", ".join(self.removed) or "nothing"
+
+    @contextmanager
+    def attempt(self, step: str) -> Iterator[None]:
+        """Record the failure of a step instead of raising it, so that the later steps still run."""
+        try:
+            yield
+        except SecretsError as error:
+            no_plugin = isinstance(error, RefusedError) and any(_NO_PLUGIN in reason for reason in error.reasons)
+            cause = (
+                " The server lacks its plugin, so it cannot be deleted, and nobody can log in there." if no_plugin else ""
+            )
+            self.failures.append(f"{step}: {error}{cause}")
+
+
+def listed(objects: Iterable[str]) -> str:
+    """Return the ids of old objects, and the old tokens, as a part of a message."""
+    return ", ".join([*objects, "the tokens and lockers from before the move"])
 
 
 def require_declared_logins(server: Server) -> None:
@@ -54,57 +97,90 @@ def losses(server: Server, record: Record, uses: Iterable[Mapping[str, Any]]) ->
     return ["The closing shuts out:", *lines, *(advice if proposed else [])] if lines else []
 
 
-def close(server: Server, record: Record) -> list[str]:
-    """Revoke the old tokens and lockers, and delete the old objects. An interrupted run can be repeated.
+def close(server: Server, record: Record) -> Outcome:
+    """Remove the old logins, revoke the old tokens and lockers, and delete the old policies and groups, in this order.
+
+    No failure skips a later step. The record is deleted only if all steps succeed, so the run can be repeated.
 
     Args:
         server: the API, with the login of a configurator.
         record: what is open.
 
-    Returns:
-        Sentences about what is left.
-
     Raises:
         MigrationError: the declared logins do not exist yet.
     """
     require_declared_logins(server)
-    recorded = old_access.as_stored(server).objects  # also what an interrupted run has deleted
-    with temporary_approle(server, "close-old-access", _RIGHTS) as login:
+    stored, outcome = old_access.as_stored(server), Outcome()  # `stored` also has what an earlier run has deleted
+
+    # Logins come first, so that nobody gets a new token.
+    with outcome.attempt("Replace the old roles with the declared ones"):
+        outcome.next_steps = [
+            f"Run egi.secrets.site: the default role of auth/{path} still has its old name."
+            for path in succession.replace_roles(server, stored.objects, record.default_roles)
+        ]
+    _delete(server, record, ("auth", "role", "token-role"), outcome)
+
+    with outcome.attempt("Revoke the old tokens"), temporary_approle(server, "close-old-access", _RIGHTS) as login:
         token = Secret(server.write("auth/approle/login", login)["auth"]["client_token"])
-
-        def delete(*kinds: str) -> None:
-            for kind, _, name in (each.partition(":") for each in old_access.read(server).objects):
-                if kind == "token-role" and kind in kinds:
-                    server.request("DELETE", f"auth/token/roles/{name}", token=token)
-                elif kind in kinds:
-                    server.delete(api_path(Ident(kind, name)))
-
-        # Logins come first, so that nobody gets a new token.
-        unfinished = succession.replace_roles(server, recorded, record.default_roles)
-        delete("auth")
-        delete("role", "token-role")
-        left = accessors.revoke(server, old_access.accessors(server, record), token)
-        listing = accessors.look_up_all(server, token)
-        revoked, spared = old_tokens.sort_out(
-            listing.tokens,
-            recorded.keys() - old_access.declared(ledger.read(server)),
-            old_access.successors(server, record, [name[5:] for name in recorded if name.startswith("role:")]),
-        )
-        left += accessors.revoke(server, [each["accessor"] for each in revoked], token)
-        if left:
-            raise MigrationError(
-                f"{len(left)} old tokens could not be revoked, such as the accessor {left[0]}. Run this again."
-            )
-        succession.replace_policies(server, recorded, record.groups)
-        delete("policy", "group")
+        earlier_failures = len(outcome.failures)
+        with outcome.attempt("Revoke the tokens from before the cutover"):
+            _revoke(server, old_access.accessors(server, record), token)
+        with outcome.attempt("Revoke the later tokens of old roles and policies"):
+            outcome.notes += _revoke_later_tokens(server, stored, token)
+        outcome.tokens_revoked = len(outcome.failures) == earlier_failures
         server.request("POST", "auth/token/revoke-self", token=token)
-    old_access.remove(server, record)
+    outcome.notes.append(BATCH_TOKENS)
 
-    said = [f"Also revoked: {len(revoked)} tokens that old roles and tokens have made since the move.", BATCH_TOKENS]
-    said += listing.warnings
+    for group, policies in record.groups.items():
+        with outcome.attempt(f"Remove the old policies from group:{group}"):
+            succession.remove_group_policies(server, group, policies)
+    with outcome.attempt("Replace the old policies with the declared ones"):
+        succession.replace_policies(server, stored.objects)
+    _delete(server, record, ("policy", "group"), outcome)
+
+    with outcome.attempt("Update the record of the migration"):
+        if not outcome.failures:
+            old_access.remove(server, record)
+        elif outcome.tokens_revoked:  # the status takes lockers and token roles from the record alone
+            gone = {name for name in outcome.removed if name.startswith("token-role:")}
+            objects = {name: policies for name, policies in stored.objects.items() if name not in gone}
+            old_access.store(server, replace(stored, objects=objects, lockers=0, lockers_end=0))
+    return outcome
+
+
+def _delete(server: Server, record: Record, kinds: tuple[str, ...], outcome: Outcome) -> None:
+    """Delete the old objects of some kinds, unless a declared object has replaced them."""
+    with outcome.attempt(f"Find the old objects to delete ({', '.join(kinds)})"):
+        declared = old_access.declared(ledger.read(server))
+        for ident in (ident for kind in kinds for ident in record.objects if ident.startswith(f"{kind}:")):
+            kind, _, name = ident.partition(":")
+            with outcome.attempt(f"Delete {ident}"):
+                is_gone = kind == "role" and f"auth:{name.rpartition('/')[0]}" in outcome.removed
+                if not is_gone and ident not in declared:
+                    server.delete(f"auth/token/roles/{name}" if kind == "token-role" else api_path(Ident(kind, name)))
+                outcome.removed.append(ident)
+
+
+def _revoke(server: Server, wanted: list[str], token: Secret) -> None:
+    if left := accessors.revoke(server, wanted, token):
+        raise MigrationError(f"{len(left)} tokens may still be valid, such as the one with the accessor {left[0]}.")
+
+
+def _revoke_later_tokens(server: Server, stored: Record, token: Secret) -> list[str]:
+    """Revoke the tokens that old objects have created since the cutover, and return messages about them."""
+    listing = accessors.look_up_all(server, token)
+    revoked, spared = old_tokens.sort_out(
+        listing.tokens,
+        stored.objects.keys() - old_access.declared(ledger.read(server)),
+        old_access.successors(server, stored, [name[5:] for name in stored.objects if name.startswith("role:")]),
+    )
+    _revoke(server, [each["accessor"] for each in revoked], token)
+    notes = list(listing.warnings)
+    if revoked:
+        notes.append(f"Also revoked: {len(revoked)} tokens that old roles and tokens have made since the move.")
     if spared:
-        said.append(
+        notes.append(
             f"Still open, so that their users' lockers stay: {len(spared)} logins of declared clients since the move. They "
             f"have lost the old policies, and end by {old_access.shown_time(time.time() + max(t['ttl'] for t in spared))}."
         )
-    return said + [f"Run egi.secrets.site: the default role of auth/{path} still has its old name." for path in unfinished]
+    return notes

@@ -8,8 +8,10 @@ from ..cluster.rolling import numbers
 from ..products import OPENBAO, VAULT, Product, product_of
 from ..programs.migration.facts import BUILT_IN
 from ..reconcile.ledger import MOUNT
+from . import rights
 from .target import Facts, Target, access_objects
 
+REMOVE_PEER = "If a member no longer exists, remove it: `vault operator raft remove-peer <node ID>`."
 # Each user has these. Old ones other than `default` keep their rules until the closing.
 _HARMLESS = ("policy:default", "policy:personal", "policy:web", "policy:personal-vo")
 # `bao plugin list` of OpenBao 2.7.2. The others are external plugins there.
@@ -30,22 +32,31 @@ def blockers(facts: Facts, target: Target) -> list[str]:
     return [
         *facts.get("host_problems", ()),
         *_of_server(facts, target),
+        *_of_members(facts),
         *_of_mounts(facts, target),
+        *_of_policies(facts, target),
         *_of_names(facts, target),
     ]
 
 
-def dead_mounts(facts: Facts, target: Target) -> list[str]:
-    """Return the mounts and logins whose plugin the new product lacks. Their data stays, but they answer no request."""
-    if target.product != OPENBAO or old_product(facts) == OPENBAO:
-        return []
-    found = {f"{path}/": each["type"] for path, each in facts["mounts"].items()}
-    found |= {f"auth/{path}/": each["type"] for path, each in facts["auth"].items()}
-    return [
-        f"{path} has the type {kind}, which is not built into OpenBao. It will answer no request."
-        for path, kind in sorted(found.items())
-        if kind not in _IN_OPENBAO and kind not in BUILT_IN
-    ]
+def lacks_plugin(kind: str, facts: Facts, target: Target) -> bool:
+    """Return whether the new servers cannot run a type of secrets engine or auth method."""
+    if kind in _IN_OPENBAO or kind in BUILT_IN:
+        return False
+    external = facts.get("settings", {}).get("plugins") or ()
+    return target.product == OPENBAO or any(plugin.partition("/")[2] == kind for plugin in external)
+
+
+def dead_mounts(facts: Facts, target: Target) -> Iterator[str]:
+    """Yield a message for each mount and auth method whose plugin the new servers lack. Its data is migrated."""
+    for key, prefix, command in (("mounts", "", "secrets"), ("auth", "auth/", "auth")):
+        for path, mount in sorted(facts[key].items()):
+            if lacks_plugin(mount["type"], facts, target):
+                yield (
+                    f"{prefix}{path}/ has the type {mount['type']}, which is not built into {target.product.title}. The new "
+                    "servers can neither use it nor delete its data. Save what you need from it, and disable it before the "
+                    f"cutover: `vault {command} disable {path}`."
+                )
 
 
 def _of_server(facts: Facts, target: Target) -> Iterator[str]:
@@ -63,6 +74,25 @@ def _of_server(facts: Facts, target: Target) -> Iterator[str]:
         yield "HashiCorp Vault cannot read the data of OpenBao. Set vault_product: openbao."
     if product == target.product and (numbers(target.version) or ()) < (numbers(version) or ()):
         yield f"vault_version is {target.version}, which cannot read the data of {version}. Set {version} or later."
+
+
+def _of_members(facts: Facts) -> Iterator[str]:
+    """The cutover can close only the hosts in the inventory. Another member could accept writes after the snapshot."""
+    members = facts.get("members", ())
+    if len(members) > len(facts.get("addresses", members)):
+        dead = f" Not healthy: {', '.join(facts['dead_peers'])}." if facts.get("dead_peers") else ""
+        yield (
+            f"The old cluster has the members {', '.join(members)}. Put all into the group old_vault.{dead} {REMOVE_PEER}"
+        )
+
+
+def _of_policies(facts: Facts, target: Target) -> Iterator[str]:
+    for name, text in sorted(facts["policies"].items()):
+        if target.product == OPENBAO and (unknown := rights.only_in_vault(text)):
+            yield (
+                f"policy:{name} uses {' and '.join(unknown)}, so OpenBao cannot load it. In the old service, remove that "
+                f"from the policy: `vault policy write {name} <file>`."
+            )
 
 
 def _of_mounts(facts: Facts, target: Target) -> Iterator[str]:

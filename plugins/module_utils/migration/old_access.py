@@ -56,8 +56,13 @@ def create(server: Server, record: Record, tokens: Sequence[str]) -> None:
     parts = [tokens[start : start + _TOKENS_A_DOCUMENT] for start in range(0, len(tokens), _TOKENS_A_DOCUMENT)]
     for number, part in enumerate(parts):
         _store(server, f"{_RECORD}-{number}", {"accessors": "\n".join(part)})
+    store(server, replace(record, documents=len(parts)))
+
+
+def store(server: Server, record: Record) -> None:
+    """Write the record. The accessors stay as they are."""
     # As one text, because OpenBao limits the number of strings in a request.
-    _store(server, _RECORD, {"format": FORMAT, "record": json.dumps(asdict(replace(record, documents=len(parts))))})
+    _store(server, _RECORD, {"format": FORMAT, "record": json.dumps(asdict(record))})
 
 
 def _store(server: Server, name: str, content: Mapping[str, Any]) -> None:

@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 import sys
-from collections.abc import Collection, Iterator, Mapping
+from collections.abc import Callable, Collection, Iterator, Mapping
 from contextlib import contextmanager
 from pathlib import Path
 from typing import Any
@@ -14,7 +14,7 @@ from ..client.api import Api, in_parallel
 from ..client.server import FORBIDDEN, Server
 from ..client.transport import Secret
 from ..errors import MigrationError, RefusedError, SecretsError
-from ..programs.migration import facts
+from ..programs.migration import facts, settings
 from ..programs.migration.opening import LEFT_OUT
 from ..recovery.snapshot import draft
 
@@ -99,12 +99,27 @@ def survey(server: Server, *, content: bool) -> dict[str, Any]:
         found["members"] = [
             each["node_id"] for each in (server.read("sys/storage/raft/configuration") or {})["config"]["servers"]
         ]
+        found["dead_peers"] = _if_readable(server, _dead_peers)
     if not content:
         return found
+    found["settings"] = {name: _if_readable(server, read) for name, read in settings.READERS.items()}
     listing = accessors.look_up_all(server)
     for warning in listing.warnings:
         print(warning, file=sys.stderr)
     return found | facts.content(server, found, listing.tokens)
+
+
+def _if_readable(server: Server, read: Callable[[Server], list[str]]) -> list[str] | None:
+    """Return None if the server refuses a request, as it does for a token with the policy of an earlier release."""
+    try:
+        return read(server)
+    except RefusedError:
+        return None
+
+
+def _dead_peers(server: Server) -> list[str]:
+    peers = (server.read("sys/storage/raft/autopilot/state") or {}).get("servers") or {}
+    return sorted(name for name, peer in peers.items() if not peer["healthy"])
 
 
 def take_snapshot(server: Server, target: Path) -> None:

@@ -31,6 +31,7 @@ def sort_out(
         details, role = token.get("meta") or {}, uses.role_of(token["path"], token.get("meta") or {})
         marked = role and uses.SUBJECT in details
         sources = {f"role:{role}", f"token-role:{token.get('role')}", *(f"policy:{name}" for name in token["policies"])}
+        sources.add(f"auth:{role.rpartition('/')[0]}")  # an auth method that could not be deleted
         if not marked and sources.isdisjoint(old):
             continue
         welcome = marked and role in successors and successors[role].accepts(uses.client_of(details), details[uses.SUBJECT])

@@ -47,14 +47,31 @@ class Difference:
 
 def compare(server: Server, snapshot: Path) -> Difference:
     """Compare a snapshot with what a server has now, in KV mounts and lockers. The token may only need to list mounts."""
-    stores = {
-        mount["uuid"]: path
-        for path, mount in facts.mounts(server).items()
-        if mount["type"] in ("kv", "cubbyhole") and path != MOUNT
-    }
     with draft(snapshot.parent, "migration") as now:
+        stores, _ = _mounts(server)
         now.download(server)
-        before, after = _digests(snapshot, stores), _digests(now.path, stores)
+        return _difference(snapshot, now.path, stores)
+
+
+def compare_all(server: Server, snapshot: Path) -> tuple[Difference, Difference]:
+    """Return the result of `compare`, and the same for the other secrets engines, which also write without a user."""
+    with draft(snapshot.parent, "migration") as now:
+        stores, others = _mounts(server)
+        now.download(server)
+        return _difference(snapshot, now.path, stores), _difference(snapshot, now.path, others)
+
+
+def _mounts(server: Server) -> tuple[dict[str, str], dict[str, str]]:
+    """Return uuid → path of the KV mounts and lockers, and of the other secrets engines."""
+    mounts = {path: mount for path, mount in facts.mounts(server).items() if path != MOUNT}
+    return (
+        {mount["uuid"]: path for path, mount in mounts.items() if mount["type"] in ("kv", "cubbyhole")},
+        {mount["uuid"]: path for path, mount in mounts.items() if mount["type"] not in ("kv", *facts.BUILT_IN)},
+    )
+
+
+def _difference(earlier: Path, later: Path, stores: Mapping[str, str]) -> Difference:
+    before, after = _digests(earlier, stores), _digests(later, stores)
     return Difference(
         same=Counter(mount for (mount, path), digest in after.items() if before.get((mount, path)) == digest),
         written=Counter(mount for (mount, path), digest in after.items() if before.get((mount, path)) != digest),

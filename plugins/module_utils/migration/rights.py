@@ -60,6 +60,13 @@ def rules(*policies: str) -> Rules:
     return {path: given for path, given in found.items() if "deny" not in given}
 
 
+def only_in_vault(policy: str) -> list[str]:
+    """Return the capabilities and keys of a policy that HashiCorp Vault has, and that OpenBao refuses."""
+    text = _TEXT_OR_COMMENT.sub(lambda each: each[1] or "", as_hcl(policy))
+    capabilities = set(re.findall(r"\w+", " ".join(_CAPABILITIES.findall(text))))
+    return sorted({*(capabilities & {"subscribe", "recover"}), *re.findall(r'\b(subscribe_event_types)"?\s*=', text)})
+
+
 def added_to_default(facts: Facts) -> Rules:
     """Return the rules that the old operators have added to the policy `default`."""
     return {path: given for path, given in rules(facts["policies"].get("default", "")).items() if not _STOCK.match(path)}

@@ -6,9 +6,11 @@ It copies what egi.secrets.site has written to the server, and keeps the ledger.
 from __future__ import annotations
 
 from collections.abc import Collection, Mapping, Sequence
+from contextlib import suppress
 from typing import Any
 
 from ..client.server import Server
+from ..errors import NodeError
 from ..reconcile import ledger, users_path
 from ..reconcile.objects import Ident, api_path
 from ..reconcile.postponed import NEW
@@ -49,11 +51,13 @@ def replace_roles(server: Server, old: Collection[str], default_roles: Mapping[s
         if (current := settings.get("default_role", declared)) == declared:
             continue
         if not settings.get("oidc_client_id"):
-            server.write(f"auth/{path}/config", settings | {"default_role": declared})
-            continue
-        # These settings can only be written with the client's secret. Until then, the old name stands for the new role.
+            with suppress(NodeError):
+                server.write(f"auth/{path}/config", settings | {"default_role": declared})
+                continue
+        # Writing these settings needs the client's secret, and a connection to the identity provider. Until
+        # egi.secrets.site has written them, the old name stands for the new role.
         unfinished[path] = f"{path}/{current}"
-        if declared and not ledger.read(server).has(Ident("role", unfinished[path])):
+        if current and declared and not ledger.read(server).has(Ident("role", unfinished[path])):
             _copy_role(server, f"{path}/{declared}", unfinished[path])
     for name in waiting:
         if name + NEW not in unfinished.values():
@@ -61,13 +65,15 @@ def replace_roles(server: Server, old: Collection[str], default_roles: Mapping[s
     return list(unfinished)
 
 
-def replace_policies(server: Server, old: Collection[str], groups: Mapping[str, Sequence[str]]) -> None:
-    """Give declared policies their names, and take the old policies from the adopted `groups`."""
-    for name, policies in groups.items():
-        path = api_path(Ident("group", name))
-        if group := server.read(path):
-            left = sorted(set(group["policies"] or ()) - set(policies))
-            server.write(path, {"type": group["type"], "policies": left})
+def remove_group_policies(server: Server, name: str, policies: Sequence[str]) -> None:
+    """Remove the old policies from an adopted group."""
+    path = api_path(Ident("group", name))
+    if group := server.read(path):
+        server.write(path, {"type": group["type"], "policies": sorted(set(group["policies"] or ()) - set(policies))})
+
+
+def replace_policies(server: Server, old: Collection[str]) -> None:
+    """Give declared policies their names."""
     for name in _waiting(server, "policy", old):
         if new := server.read(api_path(Ident("policy", name + NEW))):
             server.write(api_path(Ident("policy", name)), {"policy": new["policy"]})

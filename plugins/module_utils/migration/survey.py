@@ -13,7 +13,7 @@ from ..products import OPENBAO, VAULT
 from ..programs.migration.facts import BUILT_IN
 from ..reconcile import older_folders
 from ..reconcile.postponed import keeps_its_name
-from . import clients, obstacles, rights
+from . import clients, obstacles, other_settings, rights
 from .target import Facts, Target, access_objects
 
 _WIDTH = 110
@@ -36,6 +36,10 @@ def report(facts: Facts, target: Target) -> str:
             *_broken_roles(facts, target),
             *_unopened(facts, target),
         ],
+        "Settings outside the inventory. Make any change in the old service, before the cutover": other_settings.findings(
+            facts
+        ),
+        "Not checked": other_settings.not_checked(facts),
         "What users will notice": _noticed(facts, target),
         "Who the declared logins refuse, after close_old_access": _refused(facts, target),
     }
@@ -77,6 +81,8 @@ def _found(facts: Facts) -> Iterator[str]:
     seal, tokens = facts["seal"], facts["tokens"]
     members = f", members {_listed(facts['members'])}" if "members" in facts else ""
     yield f"{obstacles.old_product(facts).title} {facts['version']}, storage {seal.get('storage_type')}{members}"
+    if facts.get("dead_peers"):
+        yield f"Raft peers that are not healthy: {_listed(facts['dead_peers'])}. {obstacles.REMOVE_PEER}"
     yield f"Seal: {seal['type']}, {seal['t']} of {seal['n']} keys"
     for path, mount in _mounts(facts).items():
         count = f" version {mount['version']}, {facts['secrets'][path]} secrets" if path in facts["secrets"] else ""
@@ -85,11 +91,14 @@ def _found(facts: Facts) -> Iterator[str]:
         roles = [name.rpartition("/")[2] for name in facts["roles"] if name.rpartition("/")[0] == path]
         yield f"Login {path}/: {method['type']}" + (f", roles {_listed(roles)}" if roles else "")
     yield f"Policies: {_listed(facts['policies'])}"
-    yield f"Groups: {_listed(facts['groups'])}"
+    groups = (name + _in_brackets(group.get("policies", ())) for name, group in facts["groups"].items())
+    yield f"Groups, with their policies: {_listed(groups)}"
     audit = facts["audit"]
     devices = "cannot be told from a snapshot" if audit is None else _listed(f"{name} ({audit[name]})" for name in audit)
     yield f"Audit devices: {devices}"
     yield f"Live tokens: {tokens['all']}, of which {tokens['lockers']} lockers and {tokens['root']} root tokens"
+    if tokens.get("long_lived"):
+        yield f"Tokens that last longer than 32 days, without root tokens: {tokens['long_lived']}"
 
 
 def _adopted(facts: Facts, target: Target) -> Iterator[str]:
@@ -167,14 +176,23 @@ def _noticed(facts: Facts, target: Target) -> Iterator[str]:
     )
     yield "Portals: rate limits count by address. See vault_config_login_rate and vault_config_request_rate."
     yield "VMs with a locker: nothing. A locker keeps the groups of its owner, until these are closed."
-    yield "Users and jobs with a token: nothing. They can renew it as before, through its old policies."
+    if tokens.get("shortened"):
+        yield (
+            f"Jobs with a long-lived renewable token ({tokens['shortened']} exist): the new servers have a max_lease_ttl of "
+            "32 days. A renewal cuts a token's lifetime or period to 32 days, and fails for an older token that is not "
+            "periodic. Stop renewing these tokens, or replace them with periodic ones: `vault token create -period=720h`. "
+            "Before close_old_access, give each job a login: docs/runbooks/job-login.md."
+        )
+    yield "Users and jobs with a token: they can renew it through its old policies, by default up to an age of 32 days."
     if own := rights.added_to_default(facts):
         yield f"Lockers and declared roles lose these paths of the policy default: {_listed(own)}."
     if tokens["only_default"]:
         yield f"{tokens['only_default']} tokens have only the policy default. They lose its old rules, and their renewal."
     yield f"Scripts with a root token ({tokens['root']} exist): they stop working, and so do its batch tokens and leases."
     for path, method in facts["auth"].items():
-        if f"auth:{path}" not in target.objects:
+        if obstacles.lacks_plugin(method["type"], facts, target):
+            yield f"Users of the login {path}/: they cannot log in after the cutover."
+        elif f"auth:{path}" not in target.objects:
             yield f"Users of the login {path}/: nothing until close_old_access, which removes it. Declare it to keep it."
         elif method.get("default_role"):
             yield (

@@ -25,6 +25,7 @@ from .plan import Plan, Step
 
 VERSIONS_TIMEOUT = 15.0  # seconds until a new KV mount can store versions
 MOUNTED = ("mount", "auth")
+_FETCHED_URLS = ("oidc_discovery_url", "jwks_url", "jwks_pairs")  # the server connects to these when they are written
 
 
 @dataclass(frozen=True)
@@ -51,11 +52,20 @@ class Run:
         jwt: an operator's access token, to test changes of the operators' login; may be empty.
         access_only: write only what operators need to log in, and remove nothing.
         lock_out_all_vos: allow a plan that removes a login of each VO.
+        isolated: the server cannot reach the identity provider, so skip the provider's settings and the login test.
     """
 
     def __init__(
-        self, server: Server, declaration: Declaration, jwt: Secret, *, access_only: bool, lock_out_all_vos: bool = False
+        self,
+        server: Server,
+        declaration: Declaration,
+        jwt: Secret,
+        *,
+        access_only: bool,
+        lock_out_all_vos: bool = False,
+        isolated: bool = False,
     ) -> None:
+        self.isolated = isolated
         self.lock_out_all_vos = lock_out_all_vos
         self.server = server
         self.declaration = declaration
@@ -96,6 +106,10 @@ class Run:
         notes += [f"{ident} existed before it was declared. This project manages it from now on." for ident in plan.adopted]
         notes += access.lasting_rights(declared, plan)
         notes += self._unknown_removals(live, stored)
+        if self.isolated:
+            skipped = [f"the settings of auth/{each.ident.name}" for each in declared if self._skips(each)]
+            untried = ", ".join([*skipped, "the test of the operators' login"])
+            notes.append(f"Not tried, because the server cannot reach the identity provider: {untried}.")
         managed = plans.with_names(ledger.managed, [each.ident for each in declared], vos)
         changed = plan.changes or plans.without_removed(managed, plan) != stored.managed
         if changed and not check_mode:
@@ -103,6 +117,9 @@ class Run:
         if not (check_mode or self.access_only):
             ledgers.record_version(self.server)
         return Result(plan, changed, notes)
+
+    def _skips(self, declared: DeclaredObject) -> bool:
+        return self.isolated and any(declared.content.get(field) for field in _FETCHED_URLS)
 
     def _unknown_removals(self, live: Live, ledger: Ledger) -> list[str]:
         existing = {str(ident) for ident in live.present} | {f"vo:{name}" for name in ledger.managed[ledgers.VOS]}
@@ -151,6 +168,8 @@ class Run:
 
     def _login_changes(self, plan: Plan) -> list[Step]:
         """Return the changes that could lock operators out."""
+        if self.isolated:
+            return []
         watched = login_objects(self.declaration.objects)
         if self.access_only:  # no operator can log in yet, so a change of the policy `default` locks nobody out
             watched -= {DEFAULT}
@@ -241,7 +260,7 @@ class Run:
         self.server.each(written, lambda step: self._write(step, live))
 
     def _write(self, step: Step, live: Live) -> None:
-        if step.declared is None:  # it is removed later
+        if step.declared is None or self._skips(step.declared):  # an undeclared object is removed later
             return
         path, content, secrets = api_path(step.ident), step.declared.content, step.declared.secrets
         if step.ident.kind in MOUNTED:

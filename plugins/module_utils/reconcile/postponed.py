@@ -83,5 +83,5 @@ def read(server: Server) -> Postponed:
         record["moved"],
         set(filter(keeps_its_name, old)),
         {path: role for path, (role, _) in record["default_roles"].items() if f"role:{path}/{role}" in old},
-        record["groups"],
+        {group: [name for name in names if f"policy:{name}" in old] for group, names in record["groups"].items()},
     )

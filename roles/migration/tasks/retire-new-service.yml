@@ -11,6 +11,33 @@
     name: backup
     tasks_from: retire
 
+- name: Remove the heartbeat
+  ansible.builtin.include_role:
+    name: monitoring
+    tasks_from: remove-heartbeat
+
+- name: Remove the check of the users' path
+  ansible.builtin.include_role:
+    name: monitoring
+    tasks_from: remove-users-path
+
+- name: Remove the watch of the teams' secrets
+  ansible.builtin.include_role:
+    name: team_secrets
+    tasks_from: remove
+
+- name: Remove auto-unseal
+  ansible.builtin.include_role:
+    name: auto_unseal
+    tasks_from: remove
+
+- name: Stop the renewal of the certificate
+  ansible.builtin.include_role:
+    name: node_certificate
+    tasks_from: retire
+  vars:
+    node_certificate_wipe: false
+
 - name: Stop and disable the server
   ansible.builtin.systemd_service:
     name: "{{ __migration_profile.unit }}"
@@ -28,11 +55,24 @@
   become: false
   run_once: true
 
-- name: Delete the data, which has no write of a user
-  ansible.builtin.import_tasks: wipe.yml
-  when: not migration_record.keep_data
+- name: Move the data and the unseal bundle aside
+  ansible.builtin.command:
+    argv: [bash, -s, "{{ __migration_data_dir }}", "{{ __migration_profile.paths.config_dir }}", "{{ __migration_kept_dir }}"]
+    stdin: "{{ lookup('ansible.builtin.file', 'keep-data') }}"
+  register: __migration_kept
+  changed_when: __migration_kept.stdout | length > 0
 
-# Without this file, no playbook deletes the data that is left.
+- name: Empty the data directory for the next migration
+  ansible.builtin.import_tasks: wipe.yml
+
+- name: Report where the data is
+  egi.secrets.show:
+    msg:
+      - The data of the new service and its unseal bundle are kept in {{ __migration_kept_dir }} on each new host.
+      - To read the data, start a temporary server with it, and unseal it with the new shares (docs/migration.md#open-the-kept-data).
+      - Delete these directories when users have confirmed that they need nothing that was created after the cutover.
+  run_once: true
+
 - name: Remove the state of the migration
   ansible.builtin.file:
     path: "{{ __migration_dir }}"

@@ -1,4 +1,4 @@
-# The callers have checked that the data is a copy. The audit log stays.
+# The callers have checked that the data is a copy, or have kept it elsewhere. The audit log stays.
 - name: Stop the server
   ansible.builtin.systemd_service:
     name: "{{ __migration_profile.unit }}"

@@ -1,4 +1,4 @@
-# migration_next: the new state, with `names`, their old addresses, and `moved`, a time.
+# migration_next: the fields that change. docs/names.md lists them.
 - name: Record the state of the migration
   egi.secrets.host_files:
     files:

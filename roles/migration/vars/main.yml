@@ -5,6 +5,7 @@ __migration_old_up: "{{ __migration_old | reject('in', migration_old_hosts_down)
 __migration_profile: "{{ vault_product | egi.secrets.product_profile }}"
 __migration_data_dir: "{{ vault_server_data_dir | default(__migration_profile.paths.data_dir) }}"
 __migration_bundle: "{{ __migration_profile.paths.config_dir }}/unseal-bundle.json"
+__migration_kept_dir: "{{ __migration_data_dir | normpath }}.rolled-back-{{ migration_record.moved }}"
 __migration_dir: /var/lib/secrets-migration
 __migration_fence: secrets-migration-fence.service
 __migration_from_snapshot: false  # the playbook survey sets it

@@ -2,6 +2,7 @@
 - name: Create the teams' keys, end the tokens of former members, and read all policies
   egi.secrets.teams:
     login_role: configurator
+    bundle: "{{ __vault_config_copy_bundle | default(omit) }}"  # in the rehearsal of a migration
     teams: "{{ team_secrets_teams }}"
   run_once: true
   register: __team_secrets_configured

@@ -35,6 +35,15 @@ POLICIES = REPOSITORY / "files/policies"
 OLD_BINARY = os.environ.get("OLD_VAULT_BINARY")  # for other releases
 
 
+def old_settings(directory):
+    """Create a plugin, and return the lines that only the old server's configuration has."""
+    plugin = directory / "plugins/unused"
+    plugin.parent.mkdir()
+    plugin.write_bytes(old_vault.PLUGIN)
+    plugin.chmod(0o755)
+    return f'raw_storage_endpoint = true\nmax_lease_ttl = "87600h"\nplugin_directory = "{plugin.parent}"\n'
+
+
 @contextmanager
 def running(directory, authority, binary, names=("n1",)):
     cluster = Cluster(directory, list(names), authority)
@@ -43,7 +52,7 @@ def running(directory, authority, binary, names=("n1",)):
         if binary.name == "vault":
             with (server.directory / "server.hcl").open("a") as file:
                 file.write('disable_mlock = true\nenable_unauthenticated_access = ["generate-root"]\n')
-                file.write("raw_storage_endpoint = true\n" if server.name == "old" else "")
+                file.write(old_settings(server.directory) if server.name == "old" else "")
     try:
         cluster.start()
         yield cluster

@@ -91,7 +91,9 @@ def test_a_snapshot_gives_the_same_survey(old, holder):
     found = json.loads(json.dumps(holder.answer({"do": "survey"})))["facts"]
 
     differing = {name for name in live if live[name] != found.get(name)}
-    assert differing - {"mounts"} == {"audit", "members", "quotas", "seal"}
+    assert differing - {"mounts"} == {"audit", "members", "dead_peers", "quotas", "seal", "settings"}
+    assert found["settings"] == live["settings"] | {"plugins": None}
+    assert not any(live["settings"].values()), "the defaults of a server are not reported"
     assert "Audit devices: cannot be told from a snapshot" in survey.report(found, target_of(old))
 
 
@@ -183,11 +185,11 @@ def test_old_access_works_after_the_first_configuration_until_it_is_closed(old, 
         *("policy:user", "policy:vo-members", "policy:job", "policy:migration", "policy:personal", "role:jwt/demo"),
     }
     assert (record.lockers, record.lockers_end > time.time()) == (1, True)
-    with pytest.raises(RefusedError):
-        closing.close(operator, record)
+    assert closing.close(operator, record).failures
+    assert old_access.read(operator) == record
 
     for _ in range(2):  # as after an interruption
-        closing.close(new.service.log_in("configurator"), record)
+        assert closing.close(new.service.log_in("configurator"), record).failures == []
 
     assert all(refused(each, "GET", "auth/token/lookup-self") for each in (ada, locker, job))
     assert old_access.read(operator) == old_access.Record()

@@ -5,6 +5,7 @@ It runs on the controller with a token of the old service, or on a new node with
 
 from __future__ import annotations
 
+import datetime as dt
 from collections.abc import Callable, Mapping, Sequence
 from typing import Any, Protocol, TypeVar
 
@@ -20,6 +21,8 @@ _ROLE_FIELDS = (
     "role_type",
 )
 _WITH_ROLES = ("jwt", "oidc", "approle")
+_MAX_TTL = 32 * 24 * 3600  # seconds; the default of max_lease_ttl, which the new servers use
+_LEASE_DELAY = 60  # seconds; a token's lease begins a moment after its creation
 
 Item = TypeVar("Item")
 Result = TypeVar("Result")
@@ -58,7 +61,11 @@ def mounts(server: Reader) -> dict[str, dict[str, Any]]:
     }
 
 
-def configuration(server: Reader) -> dict[str, Any]:
+def _policy_text(server: Reader, name: str) -> str:
+    return (server.read(f"sys/policies/acl/{name}") or {}).get("policy") or ""
+
+
+def configuration(server: Reader, policy_text: Callable[[Reader, str], str] = _policy_text) -> dict[str, Any]:
     """Return the `mounts`, `auth` methods, `roles`, `token_roles`, `policies`, `groups` and `quotas`."""
     methods = {path.rstrip("/"): entry for path, entry in (server.read("sys/auth") or {}).items()}
     paths = {entry["accessor"]: path for path, entry in methods.items()}
@@ -74,7 +81,7 @@ def configuration(server: Reader) -> dict[str, Any]:
             role = server.read(f"auth/{path}/role/{name}") or {}
             roles[f"{path}/{name}"] = {field: role.get(field) for field in _ROLE_FIELDS}
     names = [name for name in server.names("sys/policies/acl") if name not in _BUILT_IN_POLICIES]
-    texts = server.each(names, lambda name: (server.read(f"sys/policies/acl/{name}") or {}).get("policy") or "")
+    texts = server.each(names, lambda name: policy_text(server, name))
     groups = server.each(server.names("identity/group/id"), lambda each: server.read(f"identity/group/id/{each}") or {})
     return {
         "mounts": mounts(server),
@@ -104,12 +111,17 @@ def content(server: Reader, found: Mapping[str, Any], tokens: Sequence[Mapping[s
         tokens: all that are valid.
     """
     stores = {path: mount for path, mount in found["mounts"].items() if mount["type"] == "kv"}
-    logins = {entry["accessor"] for entry in (server.read("sys/auth") or {}).values() if entry["type"] in ("jwt", "oidc")}
+    methods = server.read("sys/auth") or {}
+    logins = {entry["accessor"] for entry in methods.values() if entry["type"] in ("jwt", "oidc")}
     aliases: Mapping[str, Any] = {}
     if server.names("identity/entity-alias/id"):
         aliases = (server.request("LIST", "identity/entity-alias/id") or {})["data"]["key_info"]
-    folders = {kind: [name.rstrip("/") for name in server.names(f"secrets/{kind}/")] for kind in ("users", "vos")}
-    paths = {path: _secrets(server, path, mount["version"]) for path, mount in stores.items()}
+    folders = {
+        kind: [name.rstrip("/") for name in server.names(f"secrets/{kind}/") if name.endswith("/")]
+        for kind in ("users", "vos")
+    }
+    paths = {path: secret_paths(server, path, mount["version"]) for path, mount in stores.items()}
+    long_lived = [token for token in tokens if "root" not in token["policies"] and _lifetime(token) > _MAX_TTL]
     return {
         "secrets": {mount: len(each) for mount, each in paths.items()},
         "paths": sorted(path for each in paths.values() for path in each),
@@ -118,14 +130,39 @@ def content(server: Reader, found: Mapping[str, Any], tokens: Sequence[Mapping[s
             "root": sum("root" in token["policies"] for token in tokens),
             "lockers": sum(map(is_locker, tokens)),
             "only_default": sum(token["policies"] == ["default"] and not is_locker(token) for token in tokens),
+            "long_lived": len(long_lived),
+            "shortened": sum(
+                bool(token["renewable"]) and _lifetime(token) > _max_ttl(token, methods) for token in long_lived
+            ),
         },
         "subjects": sorted({*folders["users"], *(a["name"] for a in aliases.values() if a["mount_accessor"] in logins)}),
         "vo_folders": folders["vos"],
-        "leases": [name for name in server.names("sys/leases/lookup/") if name not in ("auth/", "sys/")],
+        "leases": lease_mounts(server),
     }
 
 
-def _secrets(server: Reader, mount: str, version: str) -> list[str]:
+def lease_mounts(server: Reader) -> list[str]:
+    """Return the secrets engines that have leases."""
+    return [name for name in server.names("sys/leases/lookup/") if name not in ("auth/", "sys/")]
+
+
+def _lifetime(token: Mapping[str, Any]) -> float:
+    """Return the seconds that a renewal must allow: a token's period, or the time from its creation to its expiry."""
+    if token.get("period") or not token.get("expire_time"):
+        return float(token.get("period") or 0)
+    seconds = dt.datetime.fromisoformat(token["expire_time"]).timestamp() - int(token["creation_time"])
+    return seconds - _LEASE_DELAY
+
+
+def _max_ttl(token: Mapping[str, Any], methods: Mapping[str, Any]) -> int:
+    """Return a token's limit on the new servers. The tuning of its auth method is migrated, but the old server's is not."""
+    tuned = (
+        method["config"]["max_lease_ttl"] for path, method in methods.items() if token["path"].startswith(f"auth/{path}")
+    )
+    return next(tuned, 0) or _MAX_TTL
+
+
+def secret_paths(server: Reader, mount: str, version: str) -> list[str]:
     """Return the paths at which the secrets of a KV mount are read."""
     root, data = (f"{mount}/", f"{mount}/") if version == "1" else (f"{mount}/metadata/", f"{mount}/data/")
     found, folders = [], [root]

@@ -18,7 +18,7 @@ from typing import Any
 from ...backup_base import snapshots
 from ...backup_base.errors import BackupError, ServerError
 from ...backup_base.local import LocalServer
-from . import convert, facts, opening
+from . import convert, facts, opening, settings
 
 SOCKET = Path("/run/secrets-migration/socket")
 _KEY_BYTES = 32  # a share of several has one more byte
@@ -73,9 +73,16 @@ class Holder:
             try:
                 with opening.temporary_copy(self.binary, self.snapshot, self.keys, ("core/", "sys/policy/")):
                     pass
-            except (BackupError, OSError) as error:
+            except opening.WrongKeysError as error:
                 self.keys.clear()
                 raise BackupError(f"The keys do not open the snapshot. All holders give their keys again. {error}") from None
+            except (BackupError, OSError) as error:
+                self.keys.pop()
+                raise BackupError(
+                    "The temporary server does not start with the snapshot. This does not mean that a key is wrong. If the "
+                    "cause is on this host, correct it, and enter only this key again. If it is in the old service, correct "
+                    f"it there, and run egi.secrets.migrate.prepare again. {error}"
+                ) from None
         return {}
 
     def _all_keys(self) -> list[str]:
@@ -93,9 +100,11 @@ class Holder:
                         return dict(copy.request("POST", "auth/token/lookup-accessor", {"accessor": accessor})["data"])
                 return {}
 
-            found = facts.configuration(copy)
+            found = facts.configuration(copy, _stored_policy)
             tokens = [token for token in copy.each(copy.names("auth/token/accessors"), look_up) if token]
             found |= facts.content(copy, found, tokens)
+            found["settings"] = {name: read(copy) for name, read in settings.READERS.items()}
+        found["settings"]["plugins"] = _plugins(self.snapshot) or None  # prepare leaves them out of its own snapshots
         seal = {"type": "shamir", "t": self.threshold, "n": self.shares, "storage_type": "raft"}
         return {"facts": found | {"seal": seal, "version": snapshots.version(self.snapshot), "audit": None, "quotas": None}}
 
@@ -103,6 +112,18 @@ class Holder:
         tokens = convert.stored_tokens(self.binary, Path(request["snapshot"]), self._all_keys())
         node = LocalServer(Path(request["socket"]), Path(), _PATIENCE)
         return convert.convert(node, self.keys, tokens, request) | {"old_shares": self.shares}
+
+
+def _stored_policy(copy: facts.Reader, name: str) -> str:
+    """Return the text of a policy from the storage, because the API refuses a policy that this server cannot parse."""
+    record = copy.read(f"sys/raw/sys/policy/{name}")
+    return str(json.loads(record["value"])["Raw"]) if record else ""
+
+
+def _plugins(snapshot: Path) -> list[str]:
+    """Return `<type>/<name>` of each registered plugin."""
+    entries = (path.split("/")[2:4] for path in snapshots.paths(snapshot) if path.startswith(opening.PLUGINS))
+    return sorted({"/".join(entry) for entry in entries if entry[0] != "pinned"})
 
 
 def _decoded(text: str) -> bytes:

@@ -10,16 +10,24 @@ from pathlib import Path
 from typing import Any, TypeVar
 
 from ...backup_base import snapshots
+from ...backup_base.errors import ServerError
 from ...backup_base.local import LocalServer
 from ...backup_base.trial import trial_server
+from ...common import http_client
 
 # Records that a copy must not have: audit devices that cannot be opened here or have the name of ours, and quotas, which
-# refuse requests through a Unix socket.
-LEFT_OUT = (*snapshots.AUDIT, "sys/quotas")
+# refuse requests through a Unix socket. Also the plugin catalog: the new servers have no plugin directory, and OpenBao 2.7.2
+# never becomes active with an entry that Vault 1.19 has written.
+PLUGINS = "core/plugin-catalog/"
+LEFT_OUT = (*snapshots.AUDIT, "sys/quotas", PLUGINS)
 _ATTEMPT, _UPDATE = "sys/generate-root/attempt", "sys/generate-root/update"
 
 Item = TypeVar("Item")
 Result = TypeVar("Result")
+
+
+class WrongKeysError(ServerError):
+    """The server has refused the unseal keys."""
 
 
 class Session:
@@ -56,11 +64,17 @@ def unseal(server: LocalServer, keys: Sequence[str]) -> Session:
     """Unseal a server, and return it with a new root token.
 
     Raises:
-        ServerError: the keys are wrong, or it does not become active.
+        WrongKeysError: the keys are wrong.
+        ServerError: it does not become active.
     """
     server.until(lambda: server.exchange("GET", "sys/seal-status")[0] == http.client.OK, "answer")
     for key in keys:
-        server.ask("PUT", "sys/unseal", {"key": key})
+        status, response = server.exchange("PUT", "sys/unseal", {"key": key})
+        if status != http.client.OK:
+            reason = f"HTTP {status}, {http_client.reasons(response)}" if status else "no response"
+            # Shares that cannot be combined give HTTP 500 with some releases.
+            is_wrong = status == http.client.BAD_REQUEST or "failed to compute combined key" in reason
+            raise (WrongKeysError if is_wrong else ServerError)(f"The server was not unsealed: {reason}")
     server.wait_until_active()
     attempt = server.ask("PUT", _ATTEMPT, {})
     encoded = _encoded_root_token(server, attempt, keys)

@@ -1,0 +1,291 @@
+"""The survey, the rehearsal, the closing and the rollback, with what an old Vault collects over the years."""
+
+from __future__ import annotations
+
+import base64
+import json
+import re
+import shutil
+import subprocess
+import textwrap
+from contextlib import ExitStack, contextmanager
+from dataclasses import replace
+from pathlib import Path
+from types import SimpleNamespace
+
+import pytest
+
+from ansible_collections.egi.secrets.plugins.module_utils.backup_base.local import LocalServer
+from ansible_collections.egi.secrets.plugins.module_utils.errors import RefusedError
+from ansible_collections.egi.secrets.plugins.module_utils.migration import (
+    closing,
+    obstacles,
+    old_access,
+    old_service,
+    survey,
+)
+from ansible_collections.egi.secrets.plugins.module_utils.migration.target import Target
+from ansible_collections.egi.secrets.plugins.module_utils.products import OPENBAO, VAULT
+from ansible_collections.egi.secrets.plugins.module_utils.programs.migration import opening
+from ansible_collections.egi.secrets.plugins.module_utils.programs.migration.holder import Holder
+from shared import old_vault
+from tests.integration.checkin import CLIENT, checkin
+from tests.integration.migration.conftest import POLICIES, client, moved, old_server, opened, running
+from tests.integration.migration.test_migration import refused
+from tests.integration.migration.test_old_users import declaration
+from tests.integration.plugins import REPOSITORY, run_plugin
+from tests.integration.servers import LOOPBACK, free_ports, server_binary, wait_for
+
+pytestmark = pytest.mark.long
+ADMIN_LOGIN = "auth/userpass/login/admin"
+
+
+@pytest.fixture(scope="module")
+def untidy(tmp_path_factory, authority):
+    """The old service. Its identity provider is stopped, so a copy cannot reach it, as behind the firewall."""
+    directory, (port,) = tmp_path_factory.mktemp("untidy"), free_ports(1)
+    with ExitStack() as stack:
+        with checkin(authority, port) as provider:
+            login = {"oidc_discovery_url": provider.issuer, "oidc_discovery_ca_pem": authority.ca_file.read_text()}
+            old = stack.enter_context(old_server(directory / "old", authority, provider, login, 5))
+        root = client(old.cluster, old.tokens["root"])
+        old.tokens |= old_vault.add_leftovers(root.request)
+        declared = declaration(provider, authority, OPENBAO)
+        listed = run_plugin("configure", validate_only=True, declared=declared, policy_dir=str(POLICIES), ca_file="none")
+        target = Target(OPENBAO, "2.7.2", listed["objects"], ["*@egi.eu"], [CLIENT], provider.issuer)
+        holder = opened(old, directory / "old.snap")
+        yield SimpleNamespace(old=old, root=root, declared=declared, target=target, holder=holder, port=port)
+
+
+@pytest.fixture
+def new(request, untidy, people, authority, tmp_path):
+    target = replace(untidy.target, product=getattr(request, "param", OPENBAO))
+    with moved(untidy.old, untidy.holder, target, tmp_path / "new", people=people, authority=authority) as made:
+        made.bundle = made.ceremony.bundle_file.read_text()
+        made.where = {"nodes": made.cluster.arguments, "ca_file": str(made.cluster.ca_file)}
+        made.with_keys = made.where | {"gnupg_homes": made.ceremony.homes("alice")}
+        yield made
+
+
+def surveyed(untidy, policy):
+    """Return the report on one line and the blockers, for a token that has only this policy."""
+    untidy.root.write("sys/policies/acl/migration", {"policy": policy})
+    token = untidy.root.write("auth/token/create", {"policies": ["migration"]})["auth"]["client_token"]
+    facts = old_service.survey(client(untidy.old.cluster, token), content=True)
+    return " ".join(survey.report(facts, untidy.target).split()), obstacles.blockers(facts, untidy.target)
+
+
+def apply_to_copy(new, declared):
+    options = {"bundle": new.bundle, "isolated": True, "declared": declared, "policy_dir": str(POLICIES)}
+    return run_plugin("configure", **options, **new.with_keys).succeeded()
+
+
+def test_the_survey_reports_each_leftover_with_a_remedy_and_none_stops_the_cutover(untidy):
+    report, blockers = surveyed(untidy, (REPOSITORY / "files/migration-token.hcl").read_text())
+
+    assert blockers == []
+    for expected in (
+        "disable it before the cutover: `vault auth disable ldap`",
+        "Users of the login ldap/: they cannot log in after the cutover",
+        "long-lived renewable token (1 exist)",
+        "External plugins: secret/unused.",
+        f"Policies of entities: {old_vault.ADMINISTRATOR} (ID ",
+        "members (vo-members)",
+        "Login MFA enforcements: second-factor.",
+        "Password policies: long.",
+        "OIDC signing keys: portal.",
+        "Audited request headers: x-portal (in clear text).",
+        "CORS origins: *.",
+        "Automatic rotation of the encryption key: every 720h",
+        "Not checked - The content of secrets.",
+    ):
+        assert expected in report
+    assert "readme" not in report, "a secret directly below users/ or vos/ is neither a subject nor a VO"
+
+
+def test_with_the_token_policy_of_1_3_0_unreadable_settings_are_not_checked(untidy):
+    policy = subprocess.check_output(["git", "show", "5f40ab7a:files/migration-token.hcl"], cwd=REPOSITORY, text=True)
+
+    report, blockers = surveyed(untidy, policy)
+
+    assert blockers == []
+    assert (
+        "Not checked - External plugins; Policies of entities; Audited request headers; CORS origins; Automatic rotation of "
+        "the encryption key; Health of the Raft peers."
+    ) in report
+    assert "Password policies: long." in report
+
+
+def test_a_policy_that_openbao_cannot_load_stops_the_cutover_also_in_the_survey_of_a_snapshot(untidy, tmp_path):
+    policy = 'path "secrets/*" {\n capabilities = ["subscribe"]\n subscribe_event_types = ["*"]\n}'
+    untidy.root.write("sys/policies/acl/events", {"policy": policy})
+    live = old_service.survey(untidy.root, content=True)
+    with (tmp_path / "whole.snap").open("wb") as file:
+        untidy.root.download("sys/storage/raft/snapshot", file)
+    untidy.root.delete("sys/policies/acl/events")
+
+    stored = Holder(server_binary(), tmp_path / "whole.snap", untidy.holder.keys).answer({"do": "survey"})["facts"]
+
+    for facts in (live, stored):
+        (blocker,) = obstacles.blockers(facts, untidy.target)
+        assert "policy:events uses subscribe and subscribe_event_types" in blocker
+    assert stored["settings"] == live["settings"]
+
+
+def test_a_dead_raft_peer_is_named_with_the_command_that_removes_it(untidy, authority, tmp_path, monkeypatch):
+    root, leader = untidy.root, untidy.old.cluster.servers[0]
+    root.write("sys/storage/raft/autopilot/configuration", {"server_stabilization_time": "1h"})  # keeps the quorum at one
+    with running(tmp_path, authority, leader.binary, ["gone"]) as peer:
+        join = {"leader_api_addr": f"https://{LOOPBACK}:{leader.port}", "leader_tls_servername": leader.fqdn}
+        client(peer, "none").write("sys/storage/raft/join", join | {"leader_ca_cert": authority.ca_file.read_text()})
+        for key in untidy.old.keys[:3]:
+            client(peer, "none").write("sys/unseal", {"key": key})
+        wait_for(lambda: "gone" in root.read("sys/storage/raft/autopilot/state")["servers"], 60)
+    wait_for(lambda: not root.read("sys/storage/raft/autopilot/state")["servers"]["gone"]["healthy"], 60)
+    monkeypatch.setenv("OLD_VAULT_TOKEN", untidy.old.tokens["root"])
+    options = {"nodes": untidy.old.cluster.arguments, "members": ["old"], "ca_file": str(authority.ca_file)}
+    options["target"] = {"version": "2.7.2", "objects": {}}
+
+    messages = [
+        *run_plugin("survey_old_service", **options)["blockers"],
+        run_plugin("check_old_service", **options).refused(),
+    ]
+    root.write("sys/storage/raft/remove-peer", {"server_id": "gone"})
+
+    assert ["Not healthy: gone." in message and "raft remove-peer" in message for message in messages] == [True, True]
+    assert "vault auth disable ldap" in run_plugin("check_old_service", **options).succeeded().warnings
+
+
+def test_a_server_that_does_not_start_is_not_blamed_on_the_keys(untidy):
+    holder = Holder(Path("/bin/false"), untidy.holder.snapshot)
+
+    *_, failed = (holder.answer({"do": "key", "key": key}) for key in untidy.old.keys[:3])
+    holder.binary = server_binary()
+
+    assert failed["problem"].startswith("The temporary server does not start")
+    assert holder.answer({"do": "key", "key": untidy.old.keys[2]})["given"] == 3
+
+
+def test_the_rehearsal_reports_what_the_later_steps_would_meet(untidy, new):
+    proof = run_plugin("prove_copy", bundle=new.bundle, snapshot=str(untidy.holder.snapshot), read_all=True, **new.with_keys)
+    renewed = client(new.cluster, untidy.old.tokens["year"]).write("auth/token/renew-self", {})
+    notes = apply_to_copy(new, untidy.declared)["notes"]
+    report = run_plugin("close_old_access", copy_bundle=new.bundle, **new.with_keys).refused()
+
+    assert proof["message"].splitlines()[2:] == [f"  {old_vault.MANY_KEYS}: 3000 strings", "  team/data/many: 3001 strings"]
+    with pytest.raises(RefusedError, match="number of strings"):
+        new.root.write(old_vault.MANY_KEYS, new.root.read(old_vault.MANY_KEYS))
+    assert renewed["auth"]["lease_duration"] <= 32 * 24 * 3600, "as the survey says"
+    assert all(plugin["builtin"] for plugin in new.root.read("sys/plugins/catalog")["detailed"])
+    assert re.search("Not tried.*the settings of auth/jwt.*the test of the operators' login", "\n".join(notes))
+    assert re.findall(r"(?m)^  (\w+ \S+): ", report) == ["Delete auth:ldap"]
+    assert "No old password, certificate or secret ID would still work" in report
+    assert (
+        new.root.read("auth/jwt/role/anybody")["token_policies"] == new.root.read("auth/jwt/role/personal")["token_policies"]
+    )
+
+
+@pytest.mark.parametrize("new", [VAULT], indirect=True, ids=["vault"])
+def test_the_rehearsal_passes_and_names_the_passwords_of_a_declared_auth_method(untidy, new, authority):
+    methods = [{"path": "userpass", "type": "userpass"}]
+    apply_to_copy(new, declaration(untidy.old.provider, authority, VAULT, vault_config_auth_methods=methods))
+    run_plugin("teams", teams=[], bundle=new.bundle, **new.with_keys).succeeded()
+
+    report = run_plugin("close_old_access", copy_bundle=new.bundle, **new.with_keys).succeeded()["message"]
+
+    assert re.findall(r"(?m)^  auth/.*", report) == ["  auth/userpass/users/admin"]
+    assert new.root.write(ADMIN_LOGIN, {"password": untidy.old.tokens["password"]})["auth"]
+
+
+def test_only_a_root_token_may_skip_the_login_test(untidy):
+    options = {"declared": untidy.declared, "policy_dir": str(POLICIES), "ca_file": "none"}
+
+    assert "needs the root token" in run_plugin("configure", isolated=True, **options).refused()
+
+
+def test_the_closing_completes_everything_else_if_an_auth_method_cannot_be_deleted(untidy, new, authority):
+    with checkin(authority, untidy.port) as new.service.provider:
+        operator = {"jwt": new.service.operator_token, **new.where}
+        first_lock = run_plugin("run_lock", required=False, **operator).succeeded()
+        new.service.run(untidy.declared).succeeded()
+        for _ in range(2):
+            report = run_plugin("close_old_access", **operator).refused()
+            assert re.findall(r"(?m)^  (\w+ \S+): .*nobody can log in there", report) == ["Delete auth:ldap"]
+        status = run_plugin("read_old_access", until="2099-01-01", **operator)["notes"]
+        plan = new.service.run(untidy.declared, check_mode=True, find_grants=True)
+
+    assert first_lock["messages"] == [], "the access token is not blamed before the operators' roles exist"
+    assert refused(client(new.cluster, "none"), "POST", ADMIN_LOGIN, {"password": untidy.old.tokens["password"]})
+    for name in ("admin", "year"):
+        assert refused(client(new.cluster, untidy.old.tokens[name]), "GET", "auth/token/lookup-self")
+    assert new.root.read("sys/policies/acl/admin") is None
+    assert ["auth:ldap" in note for note in status[:-1]] == [True]
+    assert (plan["plan"], plan["grants"]) == ([], [])
+
+
+@pytest.mark.parametrize("denied", ["sys/auth/userpass", "auth/approle/role/close-old-access"])
+def test_no_failure_in_the_closing_skips_a_later_step(untidy, new, denied):
+    apply_to_copy(new, untidy.declared)
+    new.root.write("auth/userpass/users/guest", {"password": "for this test"})
+    later = new.root.write("auth/userpass/login/guest", {"password": "for this test"})["auth"]["client_token"]
+    paths = (denied, "auth/jwt/role/member", "sys/policies/acl/job")
+    new.root.write(
+        "sys/policies/acl/broken", {"policy": "".join(f'path "{p}" {{ capabilities = ["read"] }}\n' for p in paths)}
+    )
+    token = new.root.write("auth/token/create", {"policies": ["configurator", "broken"]})["auth"]["client_token"]
+
+    outcome = closing.close(client(new.cluster, token), old_access.read(new.root))
+
+    assert len(outcome.failures) == 4, outcome.failures
+    assert outcome.tokens_revoked == (denied == "sys/auth/userpass")
+    assert refused(client(new.cluster, later), "GET", "auth/token/lookup-self")
+    left = old_access.read(new.root).objects.keys() - {"auth:userpass", "token-role:jobs"}
+    assert left == {"auth:ldap", "role:jwt/member", "policy:job"}
+    assert len(closing.close(new.root, old_access.read(new.root)).failures) == 1
+    assert refused(client(new.cluster, untidy.old.tokens["year"]), "GET", "auth/token/lookup-self")
+
+
+@contextmanager
+def started_as_in_the_manual(kept, directory):
+    """Run the manual's commands with this test's paths and ports. Yield the server's Unix socket and its URL."""
+    blocks = re.findall(r"```\w*\n(.*?) *```", (REPOSITORY / "docs/migration.md").read_text(), re.DOTALL)
+    (commands,) = (textwrap.dedent(block) for block in blocks if "peers.json" in block)
+    api, raft = free_ports(2)
+    own = {"/var/lib/openbao.rolled-back-<time>": kept, "/root/opened": directory, "8200": api, "8201": raft}
+    own |= {"bao server": f"exec {server_binary()} server", " &\n": "\n"}
+    with subprocess.Popen(["bash", "-ec", re.sub("|".join(own), lambda found: str(own[found[0]]), commands)]) as process:
+        try:
+            yield LocalServer(directory / "socket", directory / "data", 60), f"http://{LOOPBACK}:{api}"
+        finally:
+            process.kill()
+
+
+def test_a_transit_key_gives_a_warning_in_a_rollback_and_works_in_the_kept_data(untidy, new, tmp_path_factory):
+    node, kept = new.cluster.servers[0], tmp_path_factory.mktemp("k") / "kept"
+    options = {"bundle": new.bundle, "snapshot": str(untidy.holder.snapshot), **new.with_keys}
+    apply_to_copy(new, untidy.declared)
+    assert "Other secrets engines" not in run_plugin("check_no_writes", **options).succeeded().warnings
+    new.root.write("sys/mounts/transit", {"type": "transit"})
+    encrypted = new.root.write("transit/encrypt/key", {"plaintext": "a2VwdA=="})["data"]["ciphertext"]
+
+    assert "written in transit/" in run_plugin("check_no_writes", **options).succeeded().warnings
+
+    node.kill()
+    data = node.directory / "raft"
+    (node.directory / "unseal-bundle.json").write_text(new.bundle)
+    for _ in range(2):  # a repeated rollback finds an empty data directory
+        subprocess.run([REPOSITORY / "roles/migration/files/keep-data", data, node.directory, kept], check=True)
+        shutil.rmtree(data)
+        data.mkdir()
+    shares = [
+        subprocess.check_output(
+            ["gpg", "--quiet", "--homedir", *new.ceremony.homes(share["operator"]), "--decrypt"],
+            input=base64.b64decode(share["message"]),
+        ).decode()
+        for share in json.loads((kept / "unseal-bundle.json").read_text())["shares"][:2]
+    ]
+    with started_as_in_the_manual(kept, kept.parent / "o") as (server, url):
+        login = {"VAULT_ADDR": url, "VAULT_TOKEN": opening.unseal(server, shares).token, "HOME": str(kept)}
+        command = [server_binary(), "write", "-field=plaintext", "transit/decrypt/key", f"ciphertext={encrypted}"]
+        assert subprocess.check_output(command, env=login, text=True).strip() == "a2VwdA=="
+    assert kept.stat().st_mode & 0o777 == 0o700
