@@ -289,6 +289,13 @@
   new: "if done.returncode is None:"
   test: tests/unit/module_utils/cluster/test_releases.py::test_only_the_publishers_key_is_accepted
 
+- fault: A release whose signing key is revoked is installed.
+  promise: docs/security.md, release
+  file: plugins/module_utils/cluster/releases.py
+  old: 'if "r" in by_validity:'
+  new: "if False:"
+  test: tests/unit/module_utils/cluster/test_releases.py::test_a_revoked_signing_key_is_refused
+
 - fault: A signed list of checksums that lacks the release's proves it.
   promise: docs/security.md, release
   file: plugins/module_utils/cluster/releases.py

@@ -39,3 +39,17 @@
   old: "if bad > 0 and not good:"
   new: "if False:"
   test: tests/integration/status/test_ask_audit.py::test_a_log_that_is_not_understood_is_an_error
+
+- fault: The digest of a host secret has no key, so a reader of a report can test guesses
+  promise: docs/dns.md, keys
+  file: plugins/module_utils/node/deployed.py
+  old: hmac.digest(key, text,
+  new: hmac.digest(b"", text,
+  test: tests/unit/module_utils/health/test_missed_changes.py::test_a_report_does_not_allow_guessing_the_host_secret
+
+- fault: The status does not report that a removed operator can decrypt new backups
+  promise: docs/backup.md, outdated recipients
+  file: plugins/module_utils/health/checks/missed_changes.py
+  old: "if facts.recipients:"
+  new: "if False:"
+  test: tests/unit/module_utils/health/test_missed_changes.py::test_a_change_that_no_node_has_is_one_finding

@@ -1,8 +1,9 @@
 # Runs take.yml on the hosts that have SSH, sudo and backups. The other hosts do not fail.
 # Sets __backup_attempt: the `sender`, the `name` of the new verified backup or else the `problem`, and `warnings`.
 - name: Find the hosts that can take or verify a backup
-  ansible.builtin.slurp:
-    src: "{{ __backup_config_dir }}/settings.json"  # it has no secret
+  ansible.builtin.shell: secrets-backup status > /dev/null && cat {{ __backup_config_dir | quote }}/settings.json  # it has no secret
+  changed_when: false
+  check_mode: false
   become: true
   register: __backup_deployed
   ignore_unreachable: true
@@ -14,7 +15,8 @@
     backup_status: {}  # take.yml reads it from every host of the play
     __backup_sender: >-
       {{ ansible_play_hosts | select('in', groups['vault']) | map('extract', hostvars)
-         | selectattr('__backup_deployed.content', 'defined') | map(attribute='inventory_hostname') | first | default('') }}
+         | selectattr('__backup_deployed.rc', 'defined') | rejectattr('__backup_deployed.rc')
+         | map(attribute='inventory_hostname') | first | default('') }}
   run_once: true
 
 - name: Take a backup now
@@ -23,7 +25,7 @@
     apply:
       become: true
       ignore_unreachable: true
-  when: __backup_sender | length > 0 and __backup_deployed.content is defined and not ansible_check_mode
+  when: __backup_sender | length > 0 and __backup_deployed.rc | default(1) == 0 and not ansible_check_mode
 
 - name: Record the result of the backup
   ansible.builtin.set_fact:
@@ -39,7 +41,7 @@
   vars:
     __backup_sent: "{{ (hostvars[__backup_sender].backup_status.stdout | default('{}', true) | from_json).sent | default({}) }}"
     __backup_not_received: "WARNING: not all hosts have received it. {{ backup_problem }}"
-    __backup_used: "{{ hostvars[__backup_sender].__backup_deployed.content | b64decode | from_json }}"
+    __backup_used: "{{ hostvars[__backup_sender].__backup_deployed.stdout | from_json }}"
     # A revocation must not fail because of a missing key file.
     __backup_declared_keys: >-
       {{ query('ansible.builtin.file', *(hostvars[__backup_sender].vault_cluster_operators | default([]) | map(attribute='pgp_key_file')),

@@ -8,6 +8,7 @@ import pytest
 from ansible_collections.egi.secrets.plugins.module_utils.health import local
 from ansible_collections.egi.secrets.plugins.module_utils.node import deployed
 from ansible_collections.egi.secrets.plugins.module_utils.node.peers import Peer
+from tests.inventories import ROOT
 from tests.unit.module_utils.health import service
 from tests.unit.module_utils.health.service import FIRST, LAST, NODES, NOW, SECOND
 
@@ -138,3 +139,9 @@ def test_damaged_files_count_as_missing(text):
     for file in (deployed.BACKUP_SETTINGS, deployed.CHECKER_SETTINGS, deployed.SHARED):
         file.write_text(text)
     assert deployed.read() == missing == {"recipients": None, "own": {"recipients": None, "host_secrets": {}}, "shared": {}}
+
+
+def test_the_stored_sample_can_be_compared_with_the_digests_of_this_release(monkeypatch):
+    monkeypatch.setattr(deployed, "SHARED", ROOT / "tests/samples/2cbc030f/revisions.json")
+    found = [local.findings(service.facts(LAST, deployed=part)) for part in (outdated(), deploy(WEEK))]
+    assert [[finding.check.name for finding in findings] for findings in found] == [BOTH, []]
