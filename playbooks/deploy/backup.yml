@@ -29,6 +29,7 @@
           ansible.builtin.import_role:
             name: vault_cluster
             tasks_from: lock
+          run_once: true
 
         - name: Deploy the backups
           ansible.builtin.import_role:

@@ -33,6 +33,7 @@
           ansible.builtin.import_role:
             name: vault_cluster
             tasks_from: lock
+          run_once: true
 
         - name: Configure logins, policies, VOs and quotas
           ansible.builtin.import_role:

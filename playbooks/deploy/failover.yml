@@ -35,6 +35,7 @@
           ansible.builtin.import_role:
             name: vault_cluster
             tasks_from: lock
+          run_once: true
 
         - name: Deploy the checkers
           ansible.builtin.import_role:

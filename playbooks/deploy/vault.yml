@@ -46,6 +46,7 @@
           ansible.builtin.import_role:
             name: vault_cluster
             tasks_from: lock
+          run_once: true
 
         - name: Deploy the server on each node
           ansible.builtin.import_role:

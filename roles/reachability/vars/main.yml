@@ -4,4 +4,14 @@ __reachability_down: >-
      | map(attribute='inventory_hostname') }}
 # The hosts of the play that were reachable, and have failed or lost their connection since.
 __reachability_stopped: "{{ ansible_play_hosts_all | reject('in', ansible_play_hosts + __reachability_down) }}"
-__reachability_run_site: When a host is back, run egi.secrets.site to give it the changes that it has missed.
+
+__reachability_not_reached: >-
+  NOT REACHED: {{ __reachability_down | join(', ') }}.
+  {{ __reachability_then | default('When a host is back, run egi.secrets.site to give it the changes that it has missed.') }}
+  See docs/runbooks/site-down.md.
+__reachability_not_finished: >-
+  NOT FINISHED: {{ __reachability_stopped | join(', ') }}. Correct the errors above, and run this playbook again.
+# In check mode, a new host leaves the play without an error.
+__reachability_report: >-
+  {{ ([__reachability_not_reached] if __reachability_down else [])
+     + ([__reachability_not_finished] if __reachability_stopped and not ansible_check_mode else []) }}

@@ -68,5 +68,5 @@
   egi.secrets.units:
     units:
       - { name: dyndns-dump.timer, run: always }
-      - { name: user-dns-repair.timer, run: once }
+      - { name: user-dns-repair.timer, run: "{{ 'never' if __user_dns_outage else 'once' }}" }
       - { name: user-dns-status.timer, run: always }

@@ -11,10 +11,6 @@
   vars:
     __user_dns_report: "{{ __user_dns_repaired.stdout | from_json }}"
     __user_dns_lines: "{{ __user_dns_report.changed + __user_dns_report.notes + (__user_dns_report.errors if __user_dns_outage else []) }}"
-    # If this run has found a DNS server down, the rest of the deployment must still reach this host.
-    __user_dns_outage: >-
-      {{ groups['dns'] | default([]) | map('extract', hostvars)
-         | selectattr('__reachability_contact.unreachable', 'defined') | length > 0 }}
   block:
     - name: Show changes and notes
       egi.secrets.show:

@@ -64,3 +64,8 @@ __user_dns_locations: |
     limit_req zone=updates burst=100 nodelay;
     proxy_pass http://unix:/run/dyndns/gunicorn.sock;
   }
+
+# If this run has found a DNS server down, the rest of the deployment must still reach this host.
+__user_dns_outage: >-
+  {{ groups['dns'] | default([]) | map('extract', hostvars)
+     | selectattr('__reachability_contact.unreachable', 'defined') | length > 0 }}
