@@ -31,15 +31,15 @@
   test: tests/integration/fedcloud_client/test_connections.py::test_only_plain_reads_with_unlimited_uses_have_no_ping
 - fault: Undo overwrites the later change of somebody else
   promise: docs/client.md, Undo a change
-  file: files/client/egi_secrets_client/commands/write.py
-  old: 'fingerprint(current) != saved.after and not force'
-  new: 'False'
+  file: files/client/egi_secrets_client/commands/undo.py
+  old: 'if not force and not any('
+  new: 'if False and not any('
   test: tests/integration/fedcloud_client/test_undo.py::test_a_later_change_is_overwritten_only_with_force_and_can_be_brought_back
 - fault: Undo offers an older copy after a change that has none
   promise: docs/client.md, Undo a change
   file: files/client/egi_secrets_client/store/changes.py
-  old: 'if copy or older:'
-  new: 'if copy:'
+  old: 'record(journal, **entry, copy="")'
+  new: 'pass'
   test: tests/integration/fedcloud_client/test_undo.py::test_copying_ends_after_10_mb_and_an_older_copy_is_not_offered
 - fault: A failed pipe erases a password
   promise: docs/client.md, Scripts
@@ -53,3 +53,33 @@
   old: 'temporary.discard('
   new: 'temporary.add('
   test: tests/integration/fedcloud_client/test_logins.py::test_a_command_revokes_its_own_login_unless_a_locker_needs_it
+- fault: A change proceeds without its required copy
+  promise: docs/client.md, Undo a change
+  file: files/client/egi_secrets_client/store/changes.py
+  old: 'if problem and self.copies.is_required:'
+  new: 'if False:'
+  test: tests/integration/fedcloud_client/test_undo.py::test_a_required_copy_that_fails_changes_nothing_and_hides_nothing
+- fault: A secret is copied into another user's locker
+  promise: docs/client.md, Undo a change
+  file: files/client/egi_secrets_client/store/undo_copies.py
+  old: '(cached.service, cached.subject) == owner'
+  new: 'cached.service == owner[0]'
+  test: tests/integration/fedcloud_client/test_undo.py::test_put_reads_and_leaves_a_token_only_while_undo_is_on
+- fault: A write that did not happen hides the last copy
+  promise: docs/client.md, Undo a change
+  file: files/client/egi_secrets_client/store/changes.py
+  old: '"pending": True'
+  new: '"pending": False'
+  test: tests/integration/fedcloud_client/test_undo.py::test_a_write_that_did_not_happen_hides_no_copy
+- fault: The prompt stores only the first line of a paste
+  promise: docs/client.md, Secrets
+  file: files/client/egi_secrets_client/formats/prompts.py
+  old: 'rest.strip() or '
+  new: ''
+  test: tests/integration/fedcloud_client/test_prompts.py::test_a_paste_that_would_be_cut_is_refused[second prompt]
+- fault: The password of an HTTPS proxy is sent unencrypted
+  promise: docs/client.md, Use a proxy
+  file: files/client/egi_secrets_client/base/proxies.py
+  old: ' and not self.headers'
+  new: ''
+  test: tests/integration/fedcloud_client/test_proxies_and_cas.py::test_nothing_is_sent_to_a_proxy_with_an_unsupported_scheme

@@ -3,6 +3,8 @@
 from __future__ import annotations
 
 import json
+import os
+from types import SimpleNamespace
 
 import pytest
 from egi_secrets_client.base import values
@@ -103,3 +105,25 @@ def test_a_boolean_or_null_that_stays_text_gets_a_warning(read, capsys, text, wa
 
 def test_backticks_are_stored_with_a_warning(read, capsys):
     assert (read(".env", "k=`x` # a `note`"), "backticks" in capsys.readouterr().err) == ({"k": "`x`"}, True)
+
+
+def test_the_env_output_of_release_1_3_can_be_read(read):
+    assert read("x.env", "SECRET_K='it'\\''s'\n") == {"SECRET_K": "it's"}
+
+
+def test_windows_line_ends_do_not_become_part_of_a_quoted_value(read):
+    assert read("x.env", "K='a\r\nb'\r\n") == read("x.env", "K='a\r\nb'") == {"K": "a\nb"}
+
+
+def test_a_non_blocking_pipe_is_read_to_its_end(monkeypatch):
+    reader, writer = os.pipe2(os.O_NONBLOCK)
+    os.write(writer, b"first ")
+
+    def write_the_rest(*_):
+        os.write(writer, b"second")
+        os.close(writer)
+
+    monkeypatch.setattr(reading, "select", SimpleNamespace(select=write_the_rest))
+    with os.fdopen(reader) as stdin:
+        monkeypatch.setattr("sys.stdin", stdin)
+        assert reading.read(["k=-"], binary=False) == {"k": "first second"}

@@ -6,6 +6,8 @@ import ast
 import runpy
 from pathlib import Path
 
+from egi_secrets_client.vm.user_data import minified
+
 EMBED = runpy.run_path(str(Path(__file__).resolve().parents[2] / ".ci/embed.py"))
 PROGRAM = runpy.run_path(str(EMBED["COMMAND"]))["PROGRAM"]
 
@@ -20,3 +22,12 @@ def test_the_copy_has_the_syntax_of_python_3_6():
 
     assert not any(getattr(node, field, None) for node in nodes for field in ("annotation", "returns"))
     assert "__future__" not in PROGRAM
+
+
+def test_minifying_removes_nothing_but_the_docstrings_from_the_syntax_tree():
+    expected = ast.parse(PROGRAM)
+    for node in ast.walk(expected):
+        if isinstance(node, ast.Module | ast.FunctionDef) and ast.get_docstring(node):
+            del node.body[0]
+
+    assert ast.dump(ast.parse(minified(PROGRAM))) == ast.dump(expected)

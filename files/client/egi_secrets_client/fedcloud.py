@@ -9,7 +9,7 @@ from contextlib import suppress
 from pathlib import Path
 from typing import NoReturn
 
-from .base.messages import ProblemError, UsageError, tell
+from .base.messages import ProblemError, UsageError, exit_interrupted, tell
 from .base.settings import setting
 
 
@@ -46,7 +46,10 @@ def cli() -> None:
         if isinstance(error, BrokenPipeError):  # the reader, such as `head`, has all that it wants
             sys.exit(1)
         _fail(f"{error.filename or 'Standard output'}: {error.strerror}")
-    except (KeyboardInterrupt, EOFError):
+    except KeyboardInterrupt:
+        tell("\nAborted!")
+        exit_interrupted()
+    except EOFError:
         sys.exit("\nAborted!")
 
 

@@ -9,18 +9,20 @@ from __future__ import annotations
 import argparse
 import codecs
 import hashlib
+import os
 import re
 import ssl
 import sys
 from contextlib import closing
 from datetime import datetime, timezone
 from pathlib import Path
+from typing import NoReturn
 
 from .base.addresses import service_url
 from .base.device_login import log_in_with_code
 from .base.durations import DURATION_HELP, seconds_in
-from .base.messages import ProblemError
-from .base.service import Service
+from .base.messages import ProblemError, exit_interrupted, redacted, warn
+from .base.service import Service, combined_tls_context
 from .base.version import VERSION
 from .vm.keys import check_keys
 from .vm.user_data import cloud_config, combine, tokens, vm_files
@@ -62,21 +64,21 @@ def named(text: str) -> tuple[str, str]:
     path = path.strip("\r\n/")
     name = name or path.rpartition("/")[2]
     if {"", ".", ".."} & set(path.split("/")) or not path.isprintable() or not NAME.fullmatch(name):
-        raise argparse.ArgumentTypeError(f"{text!r}: write NAME=PATH, with a NAME of letters, digits, '.', '_' and '-'")
+        raise argparse.ArgumentTypeError("write NAME=PATH, with a NAME of letters, digits, '.', '_' and '-'")
     return name, path
 
 
 def unit(text: str) -> str:
     """Return the full name of a systemd service."""
     if not re.fullmatch(r"\w[\w@.-]*", text, re.ASCII):
-        raise argparse.ArgumentTypeError(f"{text!r} is not the name of a service")
+        raise argparse.ArgumentTypeError("the value is not the name of a systemd service")
     return text if text.endswith(".service") else f"{text}.service"
 
 
 def duration(text: str) -> str:
     """Return a duration such as 90s, 2h30m or 1d as the server reads it. A number alone counts seconds."""
     if (seconds := seconds_in(text)) is None:
-        raise argparse.ArgumentTypeError(f"{text!r} {DURATION_HELP}")
+        raise argparse.ArgumentTypeError(f"the value {DURATION_HELP}")
     return f"{seconds}s"
 
 
@@ -85,7 +87,7 @@ def read(path: str) -> bytes:
     try:
         return Path(path).read_bytes()
     except OSError as error:
-        raise argparse.ArgumentTypeError(f"cannot read {path}: {error.strerror}") from error
+        raise argparse.ArgumentTypeError(f"cannot read {redacted(path)}: {error.strerror}") from error
 
 
 def decoded(data: bytes, errors: str = "strict") -> str:
@@ -114,9 +116,18 @@ def certificates(path: str) -> str:
     return pem
 
 
+class Parser(argparse.ArgumentParser):
+    """An argument parser whose errors do not repeat the arguments, which can be secrets."""
+
+    def error(self, message: str) -> NoReturn:
+        """Cut those messages of argparse that end with the user's input."""
+        quoting = "unrecognized arguments|ambiguous option|ignored explicit argument|invalid int value"
+        super().error(re.sub(f"(?s)({quoting}).*", r"\1. Run: secrets-for-vm --help", message))
+
+
 def arguments() -> argparse.Namespace:
     """Return the options of the command line."""
-    parser = argparse.ArgumentParser(
+    parser = Parser(
         description="Create cloud-init user data that delivers secrets to a VM. The user data contains no secret, only "
         "single-use tokens.",
         epilog="To authenticate, the command uses the first of these that is set: FEDCLOUD_LOCKER_TOKEN, VAULT_TOKEN, "
@@ -160,11 +171,13 @@ def run(service: Service, options: argparse.Namespace) -> None:
     # All checks come before the first token, because the operators get an alert for one that nobody opens.
     check_size(service, options)
     wrapper = Wrapper(service)
-    sizes = {name: wrapper.sizes(path) for name, path in options.secrets}
+    sizes = {name: wrapper.sizes(name, path) for name, path in options.secrets}
     check_keys(sizes, for_systemd=bool(options.service), only_tokens=options.tokens)
     secrets = [wrapper.wrap(name, path, options.within) for name, path in options.secrets]
     for one in secrets:
         print(f"{one.path}: can be opened once, until {one.until:%Y-%m-%d %H:%M} UTC", file=sys.stderr)
+    if os.environ.get("VAULT_CACERT") and not options.ca_file and not options.tokens:
+        warn("The user data does not include the CA in VAULT_CACERT. If the VM does not trust that CA, add --ca-file")
     print(user_data(service, secrets, options))
 
 
@@ -172,11 +185,12 @@ def main() -> None:
     """Run the command. An error is one line."""
     options = arguments()
     try:
-        url, context = service_url(prefer_vault_addr=True), ssl.create_default_context(cadata=options.ca_file)
+        url = service_url(prefer_vault_addr=True)
+        context = ssl.create_default_context(cadata=options.ca_file) if options.ca_file else combined_tls_context()
         with closing(Service(url, context, "Give --ca-file the CA of the service")) as service, service.errors_explained():
             run(service, options)
     except KeyboardInterrupt:
-        sys.exit(130)
+        exit_interrupted()
     except ProblemError as problem:
         sys.exit(f"Error: {problem}")
 

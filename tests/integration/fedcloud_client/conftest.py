@@ -3,6 +3,7 @@ from __future__ import annotations
 import io
 import os
 import secrets
+import signal
 import sys
 from collections.abc import Iterator
 from pathlib import Path
@@ -11,6 +12,7 @@ from unittest import mock
 import pytest
 from egi_secrets_client import fedcloud, secrets_for_vm
 
+from tests.integration.fedcloud_client.faults import SimulatedInterrupt
 from tests.integration.fedcloud_client.user import Done, User
 from tests.integration.test_access import Service, running
 
@@ -49,11 +51,16 @@ def quick_user(client_service: Service, tmp_path: Path, monkeypatch, capfdbinary
                 mock.patch.dict(os.environ, self.variables | log | variables, clear=True),
                 mock.patch.multiple(sys, argv=argv, stdin=io.TextIOWrapper(io.BytesIO(stdin))),
                 mock.patch("os.umask"),
+                mock.patch("sys.excepthook"),
             ):
                 try:
                     (secrets_for_vm.main if is_for_vm else fedcloud.cli)()
                 except SystemExit as end:
                     code = end.code
+                except KeyboardInterrupt as interrupt:
+                    if not isinstance(interrupt.__context__, SimulatedInterrupt):
+                        raise
+                    code = -signal.SIGINT
             out, said = capfdbinary.readouterr()
             return Done(1, out, f"{said.decode()}{code}\n") if isinstance(code, str) else Done(code, out, said.decode())
 

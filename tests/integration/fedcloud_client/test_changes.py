@@ -1,17 +1,16 @@
-"""`patch`, `copy`, the prompts, and the checks that keep a slip from destroying a secret."""
+"""`patch`, `copy`, and the checks that keep a mistake from destroying a secret."""
 
 from __future__ import annotations
 
+import ctypes
 import json
-import os
-import select
 import subprocess
-import sys
+from itertools import takewhile
+from pathlib import Path
 
 import pytest
 from egi_secrets_client.store.folder import Folder
 
-from tests.integration.fedcloud_client.user import COMMAND
 from tests.integration.test_access import MEMBER, VO
 
 DB = {"user": "ada", "password": "old"}
@@ -54,6 +53,20 @@ def test_patch_of_an_encrypted_secret_needs_its_passphrase_except_to_remove(user
         ("put db --ask password=horse", 2, "only a key"),
         ("copy none db --force", 1, "no such secret"),
         ("copy db folder/", 2, "whole path"),
+        ("get password=horse", 1, "password=…"),
+        ("get secrets/vos/password=horse", 1, "password=…"),
+        ("list password=horse", 1, "password=…"),
+        ("delete db/password=horse", 0, "password=…"),
+        ("copy password=horse new", 1, "password=…"),
+        ("run K=db:password=horse -- true", 1, "password=…"),
+        ("get db --vo password=horse", 2, "name of a VO"),
+        ("secrets-for-vm db -d horse", 2, "unrecognized"),
+        ("secrets-for-vm db --c=horse", 2, "ambiguous"),
+        ("secrets-for-vm db --tokens=horse", 2, "--tokens"),
+        ("secrets-for-vm db --max-size horse", 2, "--max-size"),
+        ("secrets-for-vm db --within horse", 2, "not a duration"),
+        ("secrets-for-vm -d horse! db", 2, "NAME=PATH"),
+        ("secrets-for-vm password=horse", 1, "password=…"),
         ("horse", 2, "Write one of"),
         ("locker horse", 2, "check, create, revoke"),
         ("delete db horse", 2, "Too many"),
@@ -159,37 +172,62 @@ def test_a_shell_reads_the_format_env_without_running_anything(user):
     assert user.runs("get", "db", "user", "-f", "env") == "SECRET_USER='ada'\n"
 
 
-def at_a_terminal(user, words, *lines):
-    """Type a line at each prompt of a command. Return its exit code, and what the terminal has shown up to its last one."""
-    ours, theirs = os.openpty()
-    with_terminal = "import os, sys; os.login_tty(0); os.execv(sys.argv[1], sys.argv[1:])"
-    command, shown = [sys.executable, "-c", with_terminal, *COMMAND, "secret", *words.split()], b""
-    with subprocess.Popen(command, stdin=theirs, env=user.variables) as process, os.fdopen(ours, "r+b", 0) as terminal:
-        for number, line in enumerate(lines):
-            while shown.count(b": ") <= number:
-                assert select.select([terminal], [], [], 60)[0], shown
-                shown += terminal.read(1000)
-            terminal.write(f"{line}\n".encode())
-        process.wait(60)
-    os.close(theirs)
-    return process.returncode, shown.decode()
+def test_systemd_reads_the_format_env(user):
+    libraries = sorted(Path("/usr/lib").glob("*/systemd/libsystemd-shared-*.so"))
+    if not libraries:
+        pytest.skip("needs systemd's library")
+    texts = ["it's", "'", "''a' '", "\\'\"$x`y`\n#'", "a\\"]
+    user.store("x", {str(number): text for number, text in enumerate(texts)})
+    user.runs("get", "x", "-f", "env", "-o", "x.env")
+
+    found = ctypes.POINTER(ctypes.c_char_p)()  # load_env_file is the parser of EnvironmentFile
+    assert ctypes.CDLL(libraries[0]).load_env_file(None, bytes(user.home / "x.env"), ctypes.byref(found)) >= 0
+    assert list(takewhile(bool, found)) == [f"SECRET_{number}={text}".encode() for number, text in enumerate(texts)]
 
 
-def test_values_and_passphrases_are_typed_unseen(user):
-    code, shown = at_a_terminal(user, "put x --ask password --ask-passphrase", "@horse ", "@horse ", "staple", "staple")
-    assert (code, "horse" in shown, "staple" in shown) == (0, False, False), shown
-    assert at_a_terminal(user, f"get x password --ask-passphrase -o {user.home}/out", "staple")[0] == 0
-    assert (user.home / "out").read_text() == "@horse "
+@pytest.mark.parametrize("command", ["patch x -", "patch x - -e phrase", "put x -"])
+def test_dropped_nested_keys_are_named(user, command):
+    user.caches_login()
+    user.runs("put", *command.split()[1:], stdin=b'{"db": {"user": "ada", "password": "old"}}')
+    done = user.tries(*command.split(), stdin=b'{"db": {"password": "new"}}')
+    assert (done.code, "dropped 'db.user'." in done.said, "ada" in done.said) == (0, True, False), done.said
+    assert user.runs("get", "x", "db", *["-d", "phrase"] * ("-e" in command)) == '{"password": "new"}'
 
 
-@pytest.mark.parametrize("lines", [("horse", "hrose"), ("",), ("\x04",)])
-def test_a_slip_at_the_prompt_changes_nothing(user, lines):
-    assert (at_a_terminal(user, "patch db --ask password", *lines)[0], user.stored("db")) == (1, DB)
+@pytest.mark.parametrize("command", ["patch db password=-", "put db password=- -b"])
+@pytest.mark.parametrize("line_break", [b"\n", b"\r\n"])
+def test_a_single_line_break_counts_as_empty_input(user, command, line_break):
+    done = user.tries(*command.split(), stdin=line_break)
+    assert (done.code, "--force" in done.said, user.stored("db")) == (1, True, DB)
 
 
-def test_a_prompt_needs_a_terminal(user):
-    command = [*COMMAND, "secret", "put", "db", "--ask", "password"]
-    done = subprocess.run(
-        command, input=b"a\na\n", env=user.variables, capture_output=True, start_new_session=True, check=False
-    )
-    assert (done.returncode, b"need a terminal" in done.stderr, user.stored("db")) == (1, True, DB)
+@pytest.mark.parametrize("command", ["put", "patch"])
+def test_an_empty_passphrase_causes_a_warning(user, command):
+    done = user.tries(command, "db", "k=v", "-e", "")
+    assert (done.code, "not encrypted" in done.said) == (0, True)
+
+
+@pytest.mark.parametrize("command", ["copy app new", "copy app/ db --force", "get app", "patch app k=v"])
+def test_a_folder_is_not_reported_as_a_missing_secret(user, command):
+    user.store("app/db", DB)
+    done = user.tries(*command.split())
+    assert (done.code, "is a folder" in done.said) == (1, True), done.said
+
+
+def test_a_path_that_cannot_be_stored_is_not_sent(user):
+    with user.audited() as requests:
+        done = user.tries("put", "é" * 16_500, "k=v")
+    assert (done.code, "too long" in done.said, [path for _, path in requests if "é" in path]) == (1, True, [])
+
+
+def test_only_a_new_long_path_causes_a_warning(user):
+    results = [user.tries("put", "x" * length, "k=v") for length in (1024, 1025, 1025)]
+    assert [(done.code, "1024" in done.said) for done in results] == [(0, False), (0, True), (0, False)]
+
+
+@pytest.mark.parametrize("path", ["x/.../y", "...", pytest.param("a/" * 1100 + "z", marks=pytest.mark.long, id="deep")])
+def test_the_recursive_list_shows_unusual_paths(user, path):
+    done = user.tries("put", path, "k=v")
+    if "parent references" in done.said:
+        pytest.skip("This server stores no path with two dots.")
+    assert user.runs("list", "-r").split() == sorted(["db", path]), done.said

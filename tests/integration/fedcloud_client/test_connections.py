@@ -42,6 +42,16 @@ def test_a_command_opens_one_connection(user, patient, words):
     assert link.connections == 1
 
 
+def test_undo_and_its_copies_need_no_second_connection(user, patient):
+    token = user.variables["OIDC_ACCESS_TOKEN"]
+    commands = ["put db k=1", "patch db k=2", "delete db", "undo --list db", "undo db"]
+    with network.link(user.service.server.cluster.servers[0].port) as link:
+        user.caches_login(service=f"https://localhost:{link.port}")
+        for command in commands:
+            user.runs(*command.split(), **through(link.port), OIDC_ACCESS_TOKEN=token, FEDCLOUD_UNDO="required")
+    assert link.connections == len(commands)
+
+
 def test_only_plain_reads_with_unlimited_uses_have_no_ping(user, relay, patient):
     locker = user.locker()
     limited = user.service.server.client().write("auth/token/create", {"num_uses": 9, "display_name": "x"})["auth"]
@@ -68,6 +78,15 @@ def test_a_failed_revocation_changes_no_result(user, relay):
     relay.spoiled, relay.fault = "revoke-self", "unsent"
     done = user.tries("get", "db", "k")
     assert (done.code, done.out, done.said, relay.spoiled) == (0, b"v", "", "")
+
+
+@pytest.mark.parametrize("fault", ["unsent", "lost"])
+def test_a_copy_survives_a_dropped_connection(user, relay, fault):
+    user.caches_login()
+    relay.spoiled, relay.fault = "POST /v1/cubbyhole/", fault
+    assert (user.tries("put", "db", "k=new").said, relay.spoiled) == ("", "")
+    user.runs("undo", "db")
+    assert user.stored("db") == {"k": "v"}
 
 
 def test_a_write_whose_answer_is_lost_can_be_undone(user, relay):
@@ -103,6 +122,14 @@ def test_the_retries_end_and_the_message_does_not_blame_the_credentials(user, mo
     with one_request_in(user, "1h", "logins-approle"):
         wrong, limited = (user.tries("secrets-for-vm", "db", VAULT_ROLE_ID="a", VAULT_SECRET_ID="b").said for _ in range(2))
     assert ("new login" in wrong, "new login" in limited, "Too many requests" in limited) == (True, False, True)
+
+
+def test_an_error_of_the_server_does_not_repeat_a_value_in_the_path(user, monkeypatch):
+    monkeypatch.setattr(transport, "RATE_LIMIT_PAUSES", ())
+    locker = user.locker()
+    with one_request_in(user, "1h", "requests-lockers"):
+        _, limited = (user.tries("get", "password=horse", **locker).said for _ in range(2))
+    assert ("HTTP 429" in limited, "horse" in limited) == (True, False), limited
 
 
 @pytest.mark.long

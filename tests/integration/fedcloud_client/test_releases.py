@@ -1,4 +1,4 @@
-"""The same scripts give the same exit codes, output and files with 1.1.0, 1.2.0 and this checkout, except as listed."""
+"""The same scripts give the same exit codes, output and files with each release and this checkout, except as listed."""
 
 from __future__ import annotations
 
@@ -11,12 +11,13 @@ from typing import NamedTuple
 import pytest
 
 from ansible_collections.egi.secrets.plugins.module_utils.node.version import VERSION
+from tests.integration import broken_network as network
 from tests.integration.fedcloud_client.user import COMMAND, User, published
 from tests.integration.plugins import REPOSITORY
 
 pytestmark = pytest.mark.long
 
-RELEASES = {"1.1.0": "44462a64", "1.2.0": "cd0d1bbc"}
+RELEASES = {"1.1.0": "44462a64", "1.2.0": "cd0d1bbc", "1.3.0": "5f40ab7a"}
 # 1.1.0 was EGI's client with corrections. Its installation did this through .pth files.
 OLD = """
 import sys
@@ -103,33 +104,77 @@ def written(**files):
 
 
 GET, REFUSED, EGI = "fedcloud secret get empty k", Result(1), "fedcloud, version 1.4.7\n"
-# The intended differences: a line, and its results with 1.1.0, 1.2.0 and this checkout.
+OK = Result()
+APOSTROPHE = """fedcloud secret put q "k=it's"; fedcloud secret get q -f env"""
+# The intended differences: a line, and its results with 1.1.0, 1.2.0, 1.3.0 and this checkout.
 DIFFERENCES = {
     # An output file keeps the permissions of its owner and its group, and its hard links. Others lose theirs.
-    f"touch a; chmod 640 a; {GET} -o a": [written(a=(mode, b"own")) for mode in (0o640, 0o600, 0o640)],
-    f"touch b; chmod 644 b; {GET} -o b": [written(b=(mode, b"own")) for mode in (0o644, 0o600, 0o640)],
+    f"touch a; chmod 640 a; {GET} -o a": [written(a=(mode, b"own")) for mode in (0o640, 0o600, 0o640, 0o640)],
+    f"touch b; chmod 644 b; {GET} -o b": [written(b=(mode, b"own")) for mode in (0o644, 0o600, 0o640, 0o640)],
     f"umask 77; touch c; ln c d; {GET} -o c": [
-        written(c=(0o600, b"own"), d=(0o600, text)) for text in (b"own", b"", b"own")
+        written(c=(0o600, b"own"), d=(0o600, text)) for text in (b"own", b"", b"own", b"own")
     ],
-    # What destroyed a secret or a value is refused.
-    "FEDCLOUD_LOCKER_TOKEN= fedcloud secret put copy k=v": [Result(), Result(), REFUSED],
-    "false | fedcloud secret put copy k=-": [Result(), Result(), REFUSED],
-    "FEDCLOUD_LOCKER_TOKEN= fedcloud secret delete copy": [Result(), Result(), REFUSED],
-    "fedcloud secret get sealed -f json | fedcloud secret put sealed - b=3": [Result(), Result(), REFUSED],
-    "echo {password:hunter2} | fedcloud secret put x -": [Result(), Result(), REFUSED],
-    "echo 'A=`x #y`' | fedcloud secret put x -": [REFUSED, Result(), REFUSED],
+    # Commands that destroyed a secret or a value are refused.
+    "FEDCLOUD_LOCKER_TOKEN= fedcloud secret put copy k=v": [OK, OK, REFUSED, REFUSED],
+    "false | fedcloud secret put copy k=-": [OK, OK, REFUSED, REFUSED],
+    'echo "$UNSET" | fedcloud secret put copy k=-': [OK, OK, OK, REFUSED],
+    "FEDCLOUD_LOCKER_TOKEN= fedcloud secret delete copy": [OK, OK, REFUSED, REFUSED],
+    "fedcloud secret get sealed -f json | fedcloud secret put sealed - b=3": [OK, OK, REFUSED, REFUSED],
+    "echo {password:hunter2} | fedcloud secret put x -": [OK, OK, REFUSED, REFUSED],
+    "echo 'A=`x #y`' | fedcloud secret put x -": [REFUSED, OK, REFUSED, REFUSED],
     # The types of 1.2.0 stay.
     "echo 'k: False' | fedcloud secret put x -; fedcloud secret get x -f yaml": [
-        Result(out=f"k: {value}\n") for value in ("false", "'False'", "'False'")
+        Result(out=f"k: {value}\n") for value in ("false", "'False'", "'False'", "'False'")
     ],
     # secrets-for-vm finds the login of `fedcloud`.
     "FEDCLOUD_OIDC_ACCESS_TOKEN=$OIDC_ACCESS_TOKEN OIDC_ACCESS_TOKEN= secrets-for-vm tls > /dev/null": [
-        REFUSED,
-        REFUSED,
-        Result(),
+        *[REFUSED] * 2,
+        *[OK] * 2,
     ],
     # A second line has our own version.
-    "fedcloud --version": [Result(out=EGI), Result(out=EGI), Result(out=f"{EGI}egi-secrets-client, version {VERSION}\n")],
+    "fedcloud --version": [
+        *[Result(out=EGI)] * 2,
+        *(Result(out=f"{EGI}egi-secrets-client, version {version}\n") for version in ("1.3.0", VERSION)),
+    ],
+}
+
+# These lines run only with 1.3.0 and this checkout. The user has a cached login, and an access token in $TOKEN.
+SCRIPT_SINCE_1_3 = """
+fedcloud secret put db user=u pw=p; fedcloud secret patch db port=1 --remove pw; fedcloud secret get db -f env
+fedcloud secret undo db; fedcloud secret get db; fedcloud secret undo db; fedcloud secret get db
+fedcloud secret copy db two; fedcloud secret list -r; fedcloud secret undo two; fedcloud secret list -r
+fedcloud secret delete db; fedcloud secret undo db; fedcloud secret run db -- printenv SECRET_USER
+echo 'a: {b: 1, c: 2}' | fedcloud secret put n -; echo 'a: {b: 3}' | fedcloud secret patch n -; fedcloud secret get n a
+fedcloud secret patch db pw=clear -e ''; fedcloud secret get db pw
+fedcloud secret put q "k=it's"; eval "$(fedcloud secret get q -f env)"; echo "$SECRET_K"
+fedcloud secret put $(printf %02000d 1) k=v
+https_proxy=https://$PROXY fedcloud secret get db user
+FEDCLOUD_UNDO=0 fedcloud secret patch db pw=off; fedcloud secret undo db || echo $?
+fedcloud secret copy db n || echo $?
+"""
+# test_prompts.py has the differences that need a terminal: input that would be cut is refused, and Ctrl-C stops a loop.
+# test_changes.py has the refusal of a path that is too long for the server.
+DIFFERENCES_FROM_1_3 = {
+    # Undo works with an access token, can be required, and lists its copies.
+    "export OIDC_ACCESS_TOKEN=$TOKEN; fedcloud secret put u k=v; fedcloud secret undo u": [REFUSED, OK],
+    "FEDCLOUD_UNDO=required fedcloud secret put forgotten=path k=v": [OK, REFUSED],
+    "fedcloud secret undo --list db > /dev/null": [Result(2), OK],
+    # systemd and `put` read the format env as a shell does.
+    APOSTROPHE: [Result(out="SECRET_K='it'\\''s'\n"), Result(out="SECRET_K='it'\"'\"'s'\n")],
+    f"{APOSTROPHE} | fedcloud secret put r -; fedcloud secret get r SECRET_K": [REFUSED, Result(out="it's")],
+    """echo "K='a: b'" | fedcloud secret put r -; fedcloud secret get r K""": [REFUSED, Result(out="a: b")],
+    r"""printf "K='\r'\n" | fedcloud secret put r -; fedcloud secret get r K | base64""": [
+        Result(out="Cg==\n"),
+        Result(out="DQ==\n"),
+    ],
+    # The client does not speak plain HTTP to a SOCKS proxy, or send a password in plain HTTP to an HTTPS proxy.
+    "https_proxy=socks5://$PROXY fedcloud secret get db user": [Result(out="u"), REFUSED],
+    "https_proxy=https://ada:horse@$PROXY fedcloud secret get db user": [Result(out="u"), REFUSED],
+    # secrets-for-vm trusts the same CAs as `fedcloud`.
+    "VAULT_CACERT=$SSL_CERT_FILE SSL_CERT_FILE= secrets-for-vm db > /dev/null": [REFUSED, OK],
+    # A name can consist of three dots.
+    "fedcloud secret put x/.../y k=v; fedcloud secret list -r x": [REFUSED, Result(out="x/.../y\n")],
+    "fedcloud secret put ... k=v": [REFUSED, OK],
 }
 # What differs for each token, and the widths of the table that follow from it.
 RANDOM = r"(?m)^((client_token|accessor|id|entity_id|ttl|\w+_time) +).*|^(-+  )-+$"
@@ -137,7 +182,7 @@ RANDOM = r"(?m)^((client_token|accessor|id|entity_id|ttl|\w+_time) +).*|^(-+  )-
 
 @pytest.fixture(scope="module")
 def clients(tmp_path_factory):
-    """A directory with the commands `fedcloud` and `secrets-for-vm` for each of the three clients."""
+    """A directory with the commands `fedcloud` and `secrets-for-vm` for each client."""
     made = {name: tmp_path_factory.mktemp("client") for name in (*RELEASES, "checkout")}
     parts = ["files/client", "roles/fedcloud_client/files", "files/delivery"]
     for name, place in made.items():
@@ -160,8 +205,9 @@ def clients(tmp_path_factory):
 
 
 def files_in(home):
-    """Return mode and content of each file. The log has reworded messages, and the file `locker` a random token."""
+    """Return mode and content of each file, except for the log and the files with random tokens."""
     found = [each for each in home.rglob("*") if each.is_file() and each.name not in ("fedcloud.log", "locker")]
+    found = [file for file in found if file.parent.name != "undo"]
     return {str(each.relative_to(home)): (each.stat().st_mode & 0o777, each.read_bytes()) for each in found}
 
 
@@ -184,8 +230,42 @@ def test_scripts_give_the_same_results_except_for_the_intended_differences(clien
         tokens = {name: client_service.checkin.token(user.subject) for name, user in users.items()}  # they last five minutes
         results.append((line, [shell(users[name], clients[name], line, OIDC_ACCESS_TOKEN=tokens[name]) for name in clients]))
 
-    assert {line: each for line, each in results if each != [each[0]] * 3} == DIFFERENCES
-    assert [line for line, each in results[1:25] if each[2].code] == []
+    assert {line: each for line, each in results if each != [each[0]] * len(clients)} == DIFFERENCES
+    assert [line for line, each in results[1:25] if each[-1].code] == []
+
+
+def test_scripts_for_1_3_give_the_same_results_except_for_the_intended_differences(client_service, clients, tmp_path):
+    same, results = SCRIPT_SINCE_1_3.strip().splitlines(), {}
+    with network.proxy() as port:
+        for name in ("1.3.0", "checkout"):
+            user = User(client_service, tmp_path / name, f"cached.{name}@egi.eu")
+            user.caches_login()
+            for line in [*same, *DIFFERENCES_FROM_1_3]:
+                variables = {"TOKEN": client_service.checkin.token(user.subject), "PROXY": f"127.0.0.1:{port}"}
+                results.setdefault(line, []).append(shell(user, clients[name], line, **variables))
+
+    assert {line: pair for line, pair in results.items() if pair[0] != pair[1]} == DIFFERENCES_FROM_1_3
+    assert [line for line in same if results[line][1].code] == []
+
+
+@pytest.mark.parametrize(("name", "value"), [("1.3.0", "oops"), ("checkout", "good")])
+def test_unlike_in_1_3_undo_skips_a_write_that_did_not_happen(user, clients, authority, name, value):
+    user.store("db", {"k": "good"})
+    with network.relay(user.service.server.cluster.servers[0], authority) as relay:
+        user.variables |= {"VAULT_ADDR": f"https://localhost:{relay.server_port}", "SSL_CERT_FILE": str(authority.ca_file)}
+        user.caches_login()
+        shell(user, clients[name], "fedcloud secret put db k=oops")
+        relay.spoiled, relay.fault = "POST /v1/secrets/", "unsent"
+        assert shell(user, clients[name], "fedcloud secret patch db k=lost || fedcloud secret undo db") == OK
+    assert user.stored("db") == {"k": value}
+
+
+@pytest.mark.parametrize(("writer", "reader"), [("1.3.0", "checkout"), ("checkout", "1.3.0")])
+def test_two_releases_undo_each_others_changes(user, clients, writer, reader):
+    user.store("db", {"k": "v"})
+    user.caches_login()
+    assert (shell(user, clients[writer], "fedcloud secret delete db"), user.stored("db")) == (OK, None)
+    assert (shell(user, clients[reader], "fedcloud secret undo db"), user.stored("db")) == (OK, {"k": "v"})
 
 
 @pytest.mark.parametrize(("writer", "reader"), [pair for old in RELEASES for pair in ((old, "checkout"), ("checkout", old))])

@@ -64,3 +64,11 @@ def test_exit_code_input_and_signals_pass_through(user):
         process.stdout.readline()
         process.send_signal(signal.SIGTERM)
         assert process.wait() == -signal.SIGTERM
+
+
+def test_without_posix_signals_as_on_windows_the_command_runs_as_a_child(user):
+    user.store("x", {"k": "v"})
+    (user.home / "sitecustomize.py").write_text("import os, signal\ndel signal.SIGPIPE, signal.SIGXFSZ, os.execve\n")
+    script, paths = 'echo "$SECRET_K$OIDC_ACCESS_TOKEN"; exit 42', f"{user.home}:{user.variables['PYTHONPATH']}"
+    done = user.tries("run", "x", "--", "sh", "-c", script, PYTHONPATH=paths)
+    assert (done.code, done.out) == (42, b"v\n")

@@ -5,19 +5,22 @@ from __future__ import annotations
 import json
 import secrets
 import stat
+import sys
+import time
+from types import SimpleNamespace
 
 import pytest
-from egi_secrets_client.base.service import UncertainError
-from egi_secrets_client.store.folder import Folder
 from egi_secrets_client.store.undo_copies import fingerprint
 from hypothesis import HealthCheck, settings
 from hypothesis import strategies as st
 from hypothesis.stateful import RuleBasedStateMachine, invariant, rule, run_state_machine_as_test
 
 from ansible_collections.egi.secrets.plugins.module_utils.errors import RefusedError
+from tests.integration.fedcloud_client.faults import COPY, WRITE, failing
 from tests.integration.test_access import MEMBER, VO
 
 DB = {"user": "ada", "password": "correct-horse"}
+TEMPORARY = [429, 503, "lost", "unreachable"]
 
 
 @pytest.fixture
@@ -40,46 +43,103 @@ def to_lockers(requests):
     return [path for _, path in requests if path.startswith("cubbyhole/")]
 
 
-@pytest.mark.parametrize("examples", [2, pytest.param(25, marks=pytest.mark.long)])
-def test_any_mix_of_changes_and_undo_agrees_with_a_model(user, examples):
+def listed(user, path):
+    """Return the ID and the key names of each copy."""
+    rows = [line.split("  ") for line in user.runs("undo", "--list", path).splitlines()[1:]]
+    return [(row[0], row[-1]) for row in rows]
+
+
+def access_token(user):
+    return {"OIDC_ACCESS_TOKEN": user.service.checkin.token(user.subject)}
+
+
+def change_cached_login(user, **fields):
+    (file,) = user.home.glob(".config/fedcloud/logins/*")
+    file.write_text(json.dumps(json.loads(file.read_text()) | fields))
+    return file
+
+
+@pytest.fixture(autouse=True)
+def pauses(monkeypatch):
+    """The pauses between retries. They advance a simulated clock, and take no time."""
+    taken = []
+    clock = SimpleNamespace(time=time.time, sleep=taken.append, monotonic=lambda: sum(taken))
+    monkeypatch.setattr("egi_secrets_client.store.undo_copies.time", clock)
+    return taken
+
+
+@pytest.mark.parametrize("examples", [2, pytest.param(40, marks=pytest.mark.long)])
+def test_any_mix_of_changes_failures_and_undo_agrees_with_a_model(user, examples):
     paths, keys = st.sampled_from(["a", "a/b"]), st.sampled_from(["k", "before", "é"])
     contents = st.dictionaries(keys, st.sampled_from(["", "2", 2, 1.5, True, None, {"z": [], "a": "<\n"}]), min_size=1)
+    # A fault of the write, and whether the server has applied the write.
+    faults = st.none() | st.tuples(st.sampled_from([503, "lost", "interrupt"]), st.booleans()) | st.just((400, False))
 
     class Model(RuleBasedStateMachine):
         def __init__(self):
             super().__init__()
             self.folder, self.now, self.last = secrets.token_hex(4), {"a": None, "a/b": None}, {}
+            self.unconfirmed, self.oldest = set(), {}
 
-        def expect(self, command, path, *words, values=None, result, works=True):
-            done = user.tries(command, f"{self.folder}/{path}", *words, stdin=json.dumps(values).encode())
-            assert done.code == (0 if works else 1), done.said
-            if works and result != self.now[path]:
-                self.last[path], self.now[path] = (self.now[path], result), result
+        def expect(self, command, path, *words, values=None, result, works=True, fault=None):
+            kind, applied = fault or (0, True)
+            with failing(WRITE if fault else (), kind, applied=applied) as failed:
+                done = user.tries(command, f"{self.folder}/{path}", *words, stdin=json.dumps(values).encode())
+            assert (done.code == 0) == (works and not failed), done.said
+            if failed:
+                self.unconfirmed.add(path)
+            if works and applied and result != self.now[path]:
+                if not (failed and command == "undo"):  # the user can repeat that undo
+                    self.last[path] = (self.now[path], result)
+                if not failed:
+                    self.unconfirmed.discard(path)
+                if path not in self.oldest:
+                    self.oldest[path] = (listed(user, f"{self.folder}/{path}")[0][0], self.now[path])
+                self.now[path] = result
 
-        @rule(path=paths, values=contents)
-        def put(self, path, values):
-            self.expect("put", path, "-", values=values, result=values)
+        @rule(path=paths, values=contents, fault=faults)
+        def put(self, path, values, fault):
+            self.expect("put", path, "-", values=values, result=values, fault=fault)
 
-        @rule(path=paths, values=contents, key=keys)
-        def patch(self, path, values, key):
+        @rule(path=paths, values=contents, key=keys, fault=faults)
+        def patch(self, path, values, key, fault):
             rest = {name: value for name, value in (self.now[path] or {}).items() if name != key}
-            remove = [] if key in values else ["--remove", key]
-            self.expect("patch", path, "-", *remove, values=values, result=rest | values, works=bool(self.now[path]))
+            remove, exists = [] if key in values else ["--remove", key], bool(self.now[path])
+            self.expect("patch", path, "-", *remove, values=values, result=rest | values, works=exists, fault=fault)
 
-        @rule(path=paths)
-        def delete(self, path):
-            self.expect("delete", path, result=None)
+        @rule(path=paths, fault=faults)
+        def delete(self, path, fault):
+            self.expect("delete", path, result=None, fault=fault)
 
-        @rule(path=paths, force=st.booleans())
-        def undo(self, path, force):
+        @rule(path=paths, force=st.booleans(), fault=faults)
+        def undo(self, path, force, fault):
+            if path in self.unconfirmed and path not in self.last:  # either exit code is right, and nothing may change
+                user.tries("undo", f"{self.folder}/{path}")
+                return
             before, after = self.last.get(path, (None, None))
             works = path in self.last and (force or self.now[path] in (before, after))
-            self.expect("undo", path, *["--force"] * force, result=before, works=works)
+            self.expect("undo", path, *["--force"] * force, result=before, works=works, fault=fault)
+
+        @rule(path=paths)
+        def restore_the_oldest_copy(self, path):
+            if path in self.oldest:
+                self.expect("undo", path, "--to", self.oldest[path][0], "--force", result=self.oldest[path][1])
+
+        @rule(path=paths, values=contents, fault=st.sampled_from(TEMPORARY), applied=st.booleans())
+        def put_while_the_copy_fails_once(self, path, values, fault, applied):
+            with failing(COPY, fault, times=1, applied=applied):
+                self.put(path, values, None)
+
+        @rule(path=paths, fault=st.sampled_from([*TEMPORARY, "interrupt"]))
+        def put_while_a_required_copy_fails(self, path, fault):
+            with failing(COPY, fault):
+                assert user.tries("put", f"{self.folder}/{path}", "never=stored", FEDCLOUD_UNDO="required").code
 
         @rule(path=paths, values=contents)
         def somebody_else_writes(self, path, values):
-            user.store(f"{self.folder}/{path}", values)
-            self.now[path] = values
+            if path not in self.unconfirmed:  # otherwise no client can know whether its own write took effect
+                user.store(f"{self.folder}/{path}", values)
+                self.now[path] = values
 
         @invariant()
         def the_server_agrees(self):
@@ -130,10 +190,17 @@ def test_commands_at_the_same_time_share_one_locker(user):
     assert user.runs("list") == "db\n"
 
 
-@pytest.mark.parametrize("case", ["on", "turned off", "access token"])
+@pytest.mark.parametrize("case", ["on", "turned off", "vault token", "other user", "other service"])
 def test_put_reads_and_leaves_a_token_only_while_undo_is_on(user, case):
-    token = {"OIDC_ACCESS_TOKEN": user.service.checkin.token(user.subject)}
-    variables = {"on": {}, "turned off": {"FEDCLOUD_UNDO": "0"}, "access token": token}[case]
+    variables = access_token(user)
+    if case == "turned off":
+        variables = {"FEDCLOUD_UNDO": "0"}
+    elif case == "vault token":
+        variables = {"FEDCLOUD_VAULT_TOKEN": user.service.login_with(variables["OIDC_ACCESS_TOKEN"])}
+    elif case == "other user":
+        change_cached_login(user, subject="other@egi.eu")
+    elif case == "other service":
+        change_cached_login(user, service="https://localhost:1")
     with user.audited() as requests:
         user.runs("put", "db", "k=v", **variables)
     has_read = ("read", f"secrets/users/{user.subject}/db") in requests
@@ -164,7 +231,7 @@ def test_copying_ends_after_10_mb_and_an_older_copy_is_not_offered(user):
 
     assert (said[:11], "10 MB" in said[11]) == ([""] * 11, True)
     assert ("no undo copy" in user.tries("undo", "big", "--force").said, user.stored("big")["n"]) == (True, "11")
-    user.runs("undo", "db")
+    user.runs("undo", "db", FEDCLOUD_UNDO="required")  # a small copy still fits
     assert user.stored("db") == DB
 
 
@@ -203,17 +270,9 @@ def test_a_write_goes_on_if_the_journal_cannot_be_written(user):
 
 
 @pytest.mark.parametrize("carried_out", [False, True])
-def test_an_undo_whose_answer_is_lost_can_be_repeated(user, monkeypatch, carried_out):
+def test_an_undo_whose_answer_is_lost_can_be_repeated(user, carried_out):
     user.runs("delete", "db")
-    store = Folder.store
-
-    def lose_the_answer(*arguments):
-        if carried_out:
-            store(*arguments)
-        raise UncertainError("the active node did not answer")
-
-    with monkeypatch.context() as patch:
-        patch.setattr(Folder, "store", lose_the_answer)
+    with failing(WRITE, "lost", applied=carried_out):
         assert user.tries("undo", "db").code == 1
     user.runs("undo", "db")
     assert user.stored("db") == DB
@@ -227,3 +286,136 @@ def test_a_secret_with_too_many_levels_for_a_copy_can_be_replaced(user):
     done = user.tries("put", "db", "k=v")
     assert (done.code, "cannot be undone" in done.said) == (0, True), done.said
     assert user.stored("db") == {"k": "v"}
+
+
+def test_undo_works_with_oidc_agent_and_only_the_copy_uses_the_cached_token(user, monkeypatch):
+    agent = SimpleNamespace(get_access_token=lambda *_, **__: user.service.checkin.token(user.subject))
+    monkeypatch.setitem(sys.modules, "liboidcagent", agent)
+    user.variables["OIDC_SOCK"] = str(user.home / "agent")
+    with user.audited() as requests:
+        assert "dropped 'user'" in user.tries("put", "db", "password=new").said
+    user.runs("undo", "db")
+
+    assert (requests[0][1], requests[-1][1], user.stored("db")) == ("auth/jwt/login", "auth/token/revoke-self", DB)
+
+
+def test_nothing_is_stored_on_the_machine_without_a_cached_login(quick_user):
+    quick_user.runs("put", "db", "k=v")
+    done = quick_user.tries("delete", "db", FEDCLOUD_UNDO="required")
+    assert (done.code, "fedcloud secret login" in done.said, quick_user.stored("db")) == (1, True, {"k": "v"})
+    assert list(quick_user.home.iterdir()) == []
+
+
+@pytest.mark.parametrize("cause", ["expired", "revoked", "another user can read"])
+def test_an_unusable_cached_login_only_causes_a_warning_with_an_access_token(user, cause):
+    user.runs("put", "db", "k=1")
+    file = change_cached_login(user, until=1 if cause == "expired" else 2**40)
+    if cause == "revoked":
+        user.service.server.client().write("auth/token/revoke", {"token": json.loads(file.read_text())["token"]})
+    elif cause != "expired":
+        file.chmod(0o644)
+    with user.audited() as requests:
+        done = user.tries("put", "db", "k=2", **access_token(user))
+        assert user.tries("undo", "--list", "db", **access_token(user)).code == 1
+    assert (done.code, cause in done.said, user.stored("db"), to_lockers(requests)) == (0, True, {"k": "2"}, [])
+
+
+@pytest.mark.parametrize("fault", TEMPORARY)
+@pytest.mark.parametrize("step", ["GET auth/token/lookup-self", "POST auth/token/create", *COPY])
+def test_a_temporary_failure_of_the_copy_is_retried(user, step, fault):
+    with failing((step,), fault, times=2) as failed:
+        done = user.tries("delete", "db", **access_token(user))
+    user.runs("undo", "db")
+    assert (len(failed), done.said, user.stored("db")) == (2, "", DB)
+
+
+@pytest.mark.parametrize(("step", "fault"), [*((COPY, fault) for fault in TEMPORARY), (("GET secrets/",), "lost")])
+def test_after_five_seconds_the_change_proceeds_and_the_next_one_has_a_copy(user, pauses, step, fault):
+    with failing(step, fault) as failed:
+        done = user.tries("put", "db", "k=1")
+    assert (done.code, "cannot be undone" in done.said, "`undo`" in done.said) == (0, True, False), done.said
+    assert (4 < sum(pauses) <= 5, len(failed)) == (True, len(pauses) + 1)
+    user.runs("delete", "db")
+    user.runs("undo", "db")
+    assert user.stored("db") == {"k": "1"}
+
+
+@pytest.mark.parametrize(("seconds", "warning"), [(30, "cannot be undone"), (400, "can be undone only until")])
+def test_the_warning_comes_before_the_write(user, seconds, warning):
+    change_cached_login(user, until=time.time() + seconds)
+    with failing(WRITE, "interrupt"):
+        done = user.tries("delete", "db")
+    assert (warning in done.said, user.stored("db")) == (True, DB), done.said
+
+
+@pytest.mark.parametrize("command", ["put db k=2", "patch db k=2", "delete db", "copy other db --force", "undo db"])
+def test_a_required_copy_that_fails_changes_nothing_and_hides_nothing(user, command):
+    user.store("other", {"k": "2"})
+    user.runs("put", "db", "k=1", FEDCLOUD_UNDO="required")
+    with failing(COPY, 503):
+        done = user.tries(*command.split(), FEDCLOUD_UNDO="required")
+    assert (done.code, "FEDCLOUD_UNDO=required" in done.said, user.stored("db")) == (1, True, {"k": "1"})
+    user.runs("undo", "db")
+    assert user.stored("db") == DB
+
+
+def test_a_misspelt_mode_causes_a_warning(user):
+    assert "0, 1 or required" in user.tries("delete", "db", FEDCLOUD_UNDO="require").said
+
+
+def test_small_copies_continue_when_large_ones_have_used_all_space(user):
+    user.runs("put", "big", "k=-", stdin=b"x" * 30_000)
+    (file,) = journals(user)
+    file.write_text(file.read_text() + '{"size": 10000000}\n')
+    assert "10 MB" in user.tries("delete", "big").said
+    user.runs("delete", "db")
+    user.runs("undo", "db")
+    assert user.stored("db") == DB
+
+
+@pytest.mark.parametrize("requests", [WRITE, WRITE + COPY], ids=["with a copy", "without a copy"])
+def test_a_write_that_did_not_happen_hides_no_copy(user, requests):
+    user.runs("put", "db", "password=oops")
+    with failing(requests, 503):
+        assert user.tries("patch", "db", "k=v").code == 1
+    user.runs("undo", "db")
+    assert user.stored("db") == DB
+
+
+def test_an_unconfirmed_write_without_a_copy_is_not_mistaken_for_an_older_change(user):
+    user.runs("put", "db", "k=1")
+    with failing(COPY, 503), failing(WRITE, "lost", applied=True):
+        user.tries("put", "db", "k=2")
+    assert ("--list" in user.tries("undo", "db", "--force").said, user.stored("db")) == (True, {"k": "2"})
+
+
+def test_a_repeated_undo_of_an_unconfirmed_change_goes_back_only_one_step(user):
+    user.runs("put", "db", "k=1")
+    for command, applied in (("put db k=2", True), ("put db k=3", False), ("undo db", True)):
+        with failing(WRITE, "lost", applied=applied):
+            user.tries(*command.split())
+    user.runs("undo", "db")
+    assert user.stored("db") == {"k": "1"}
+
+
+def test_older_copies_are_listed_without_values_and_can_be_restored(user):
+    for command in ("put db pw=horse -e phrase", "delete db", "put db k=horse"):
+        user.runs(*command.split())
+    ids, keys = zip(*listed(user, "db"), strict=True)
+    assert keys == ("(the secret did not exist)", "'pw' (encrypted)", "'password', 'user'")
+    assert "horse" not in user.runs("undo", "--list", "db")
+
+    for _ in range(2):
+        user.runs("undo", "db", "--to", ids[2])
+        assert user.stored("db") == DB
+    user.runs("undo", "db")
+    assert user.stored("db") == {"k": "horse"}
+
+
+def test_a_copy_is_not_restored_to_another_path_or_over_another_users_change(user):
+    user.runs("delete", "db")
+    ((copy_id, _),) = listed(user, "db")
+    user.store("db", {"theirs": "1"})
+    commands = (f"other --to {copy_id}", f"db --to {copy_id}", "db --to=", f"db --list --to {copy_id}")
+    assert [user.tries("undo", *command.split()).code for command in commands] == [1, 1, 2, 2]
+    assert (user.stored("db"), user.stored("other")) == ({"theirs": "1"}, None)

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import json
 import stat
+import subprocess
 
 import pytest
 import yaml
@@ -111,6 +112,21 @@ def test_any_secret_survives_an_export_and_an_import(call, values):
     for form in ("json", "yaml"):
         call("put", "x", "-", stdin=call("get", "x", "-f", form))
         assert json.dumps(json.loads(call("get", "x", "-f", "json")), sort_keys=True) == json.dumps(values, sort_keys=True)
+
+
+@EXAMPLES
+@given(text=TEXTS.filter(lambda text: "\0" not in text) | st.text("'\"\\\r\n #:$`a"))
+@example(text="it's")
+@example(text="a: b")
+@example(text="'\"'\"'\\''\r\n# c\r")
+@pytest.mark.parametrize("place", ["folder"], indirect=True)
+def test_any_text_survives_an_export_and_an_import_as_env(call, user, text):
+    call("put", "x", "-", stdin=json.dumps({"k": text}).encode())
+    call("get", "x", "-f", "env", "-o", "x.env")
+    for source in ("@x.env", "-"):
+        call("put", "y", source, stdin=(user.home / "x.env").read_bytes())
+        assert json.loads(call("get", "y", "-f", "json")) == {"SECRET_K": text}
+    assert subprocess.check_output(["/bin/sh", "-c", '. ./x.env; printf %s "$SECRET_K"']) == text.encode()
 
 
 def test_numbers_of_json_keep_their_digits(call):

@@ -11,6 +11,7 @@ from contextlib import suppress
 from typing import Optional
 
 from .messages import ProblemError, warn
+from .proxies import ProxyError, proxy_for
 from .service import CA_VARIABLES, tls_context
 from .settings import DEFAULT_SETTINGS, remember_account, setting
 
@@ -80,7 +81,12 @@ def _from_mytoken(options: Options) -> str:
     if not server.lower().startswith(("https://", "http://")):
         raise ProblemError(f"The address of mytoken is not valid. Write it like {DEFAULT_SETTINGS['mytoken_server']}")
     url, headers = f"{server.rstrip('/')}/api/v0/token/access", {"Content-Type": "application/json"}
+    through = ""
     try:
+        if proxy := proxy_for(url):
+            if proxy.problem:
+                raise ProxyError(proxy.problem)
+            through = f" through the proxy {proxy.address}"
         request = urllib.request.Request(url, body, headers)  # noqa: S310 - the scheme was checked
         with urllib.request.urlopen(request, timeout=30, context=tls_context(CA_VARIABLES[2:])) as answer:  # noqa: S310
             content = dict(json.load(answer))
@@ -89,7 +95,7 @@ def _from_mytoken(options: Options) -> str:
         if access_token := clean(content["access_token"]):
             return access_token
     except OSError as error:
-        raise ProblemError(f"{server} gave no access token: {getattr(error, 'reason', error)}") from None
+        raise ProblemError(f"{server} gave no access token{through}: {getattr(error, 'reason', error)}") from None
     except (http.client.HTTPException, ValueError, KeyError, TypeError):
         pass
     raise ProblemError(f"{server} does not answer as mytoken does")

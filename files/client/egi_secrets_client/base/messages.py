@@ -4,6 +4,9 @@ from __future__ import annotations
 
 import sys
 import time
+from typing import NoReturn
+
+MAX_SHOWN = 300  # characters of a path or key in a message
 
 
 class ProblemError(Exception):
@@ -28,3 +31,15 @@ def warn(text: str) -> None:
 def moment(seconds: float) -> str:
     """Return seconds since 1970 as a time for a message."""
     return time.strftime("%Y-%m-%d %H:%M UTC", time.gmtime(seconds))
+
+
+def redacted(argument: str) -> str:
+    """Return a path or key for a message, without the text after `=`: the user may have typed KEY=VALUE in its place."""
+    name, equals, _ = argument.partition("=")
+    return f"{name[:MAX_SHOWN]}…" if len(name) > MAX_SHOWN else name + "=…" * bool(equals)
+
+
+def exit_interrupted() -> NoReturn:
+    """Let Python exit by SIGINT, without a traceback. After an ordinary exit, even with 130, a shell continues its loop."""
+    sys.excepthook = lambda *_: None
+    raise KeyboardInterrupt

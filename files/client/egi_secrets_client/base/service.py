@@ -14,7 +14,7 @@ from pathlib import Path
 from typing import Any
 
 from .addresses import nodes_of
-from .messages import ProblemError
+from .messages import ProblemError, redacted, warn
 from .transport import Answer, LostAnswerError, Request, Route, has_unknown_ca
 from .values import as_json, from_json
 
@@ -33,10 +33,12 @@ SUSPENDED = (
 class RefusedError(ProblemError):
     """The server has answered with an error."""
 
-    def __init__(self, answer: Answer) -> None:
+    def __init__(self, answer: Answer, path: str) -> None:
         said = ""
         with suppress(ValueError, KeyError, TypeError):
             said = " ".join(" ".join(json.loads(answer.body)["errors"]).split()).removeprefix("1 error occurred: * ")
+        if redacted(path) != path:  # some errors of the server quote the path
+            said = redacted(said)
         self.status, self.date, self.said = answer.status, answer.date, said or "no description"
         advice = f". {RATE_LIMITED}" if self.status == HTTPStatus.TOO_MANY_REQUESTS else ""
         super().__init__(f"The service answered: {self.said} (HTTP {self.status}){advice}")
@@ -46,30 +48,46 @@ class UncertainError(ProblemError):
     """A request may have been carried out, but its answer is lost."""
 
 
+class UnreachableError(ProblemError):
+    """A request was not sent, because no node could be reached."""
+
+
 def _ca_variable(variables: Sequence[str]) -> str:
     return next((name for name in variables if os.environ.get(name)), "")
+
+
+def _ca_location(variable: str) -> dict[str, Any]:
+    return {"capath" if Path(os.environ[variable]).is_dir() else "cafile": os.environ[variable]}
+
+
+def _unreadable_ca(variable: str) -> str:
+    return f"{variable} is {os.environ[variable]}, which is not a readable file with PEM certificates. Correct it"
 
 
 def tls_context(variables: Sequence[str] = CA_VARIABLES) -> ssl.SSLContext:
     """Return a context that trusts the CAs in the first of these variables, or those of the system."""
     if name := _ca_variable(variables):
-        place = os.environ[name]
         try:
-            return (
-                ssl.create_default_context(capath=place)
-                if Path(place).is_dir()
-                else ssl.create_default_context(cafile=place)
-            )
+            return ssl.create_default_context(**_ca_location(name))
         except OSError:
-            raise ProblemError(
-                f"{name} is {place}, which is no readable file with certificates in PEM. Correct it"
-            ) from None
+            raise ProblemError(_unreadable_ca(name)) from None
     context = ssl.create_default_context()
     if not ssl.get_default_verify_paths().cafile:  # as on macOS
         with suppress(ImportError):
             import certifi
 
             context.load_verify_locations(certifi.where())
+    return context
+
+
+def combined_tls_context() -> ssl.SSLContext:
+    """Return a context that trusts the system's CAs and also those in the variables, which may be for another service."""
+    context = tls_context(())
+    if name := _ca_variable(CA_VARIABLES):
+        try:
+            context.load_verify_locations(**_ca_location(name))
+        except OSError:
+            warn(_unreadable_ca(name))
     return context
 
 
@@ -90,6 +108,7 @@ class Service:
         self.url, self.nodes = url, nodes_of(url)
         self.unlimited: set[str] = set()
         self.temporary: set[str] = set()
+        self._retry = True
         self._route = Route(url, self.nodes, context or tls_context())
         self._ca_advice = ca_advice or f"Set {_ca_variable(CA_VARIABLES) or 'SSL_CERT_FILE'} to the file of that CA"
 
@@ -109,15 +128,24 @@ class Service:
         is_plain_read = method in ("GET", "LIST") and not wrap_ttl
         try:
             with self.errors_explained():
-                answer = self._route.send(request, repeatable=is_plain_read and token in self.unlimited)
+                answer = self._route.send(request, repeatable=is_plain_read and token in self.unlimited, retry=self._retry)
                 if answer.status >= HTTPStatus.MULTIPLE_CHOICES:
-                    raise RefusedError(answer)
+                    raise RefusedError(answer, path)
                 return dict(from_json(answer.body)[part]) if part else {}
         except ProblemError as error:
             # The server can close the connection before it has read all.
             if len(data or "") > MAX_REQUEST and getattr(error, "status", 0) != HTTPStatus.FORBIDDEN:
                 raise ProblemError(f"{TOO_LARGE}. {error}") from None
             raise
+
+    @contextmanager
+    def without_retries(self) -> Iterator[None]:
+        """Do not wait for the rate limit, because the caller retries with its own time limit."""
+        self._retry = False
+        try:
+            yield
+        finally:
+            self._retry = True
 
     @contextmanager
     def errors_explained(self) -> Iterator[None]:
@@ -133,7 +161,7 @@ class Service:
                 raise ProblemError(
                     f"{self.url} has a certificate of a CA that is not trusted here. {self._ca_advice}"
                 ) from None
-            raise ProblemError(f"{self.url}: {error}") from None
+            raise UnreachableError(f"{self.url}: {error}") from None
         except (http.client.HTTPException, ValueError, KeyError, TypeError):  # they can have a token
             raise UncertainError(
                 f"{self.url} does not answer as the secret management service does. Check its address"

@@ -2,21 +2,19 @@
 
 from __future__ import annotations
 
-import base64
 import http.client
-import os
 import queue
 import random
 import select
 import ssl
-import sys
 import threading
 import time
 from contextlib import suppress
 from http import HTTPStatus
 from typing import NamedTuple
-from urllib.parse import SplitResult, quote, unquote, urlsplit
+from urllib.parse import quote, urlsplit
 
+from .proxies import Proxy, ProxyError, proxy_for
 from .version import VERSION
 
 HEAD_START = 0.5  # s in which only the address that served last is asked
@@ -56,47 +54,46 @@ def has_unknown_ca(error: object) -> bool:
     return getattr(error, "verify_code", None) in UNKNOWN_CA
 
 
-def _proxy_for(target: SplitResult) -> SplitResult | None:
-    if sys.platform == "linux" and not any(name.lower().endswith("_proxy") for name in os.environ):
-        return None  # saves a slow import
-    import urllib.request
-
-    proxy = urllib.request.getproxies().get(target.scheme)
-    if not proxy or urllib.request.proxy_bypass(target.netloc):
-        return None
-    return urlsplit(proxy if "://" in proxy else f"//{proxy}")
-
-
 class Connection:
     """A persistent connection to one address, through the user's proxy if there is one. The first request opens it."""
 
     def __init__(self, url: str, context: ssl.SSLContext) -> None:
         target = urlsplit(url)
-        proxy, for_proxy = _proxy_for(target), {}
-        if proxy and proxy.username and proxy.password:
-            pair = unquote(f"{proxy.username}:{proxy.password}")
-            for_proxy["Proxy-Authorization"] = f"Basic {base64.b64encode(pair.encode()).decode()}"
+        self.proxy = proxy = proxy_for(url)
         self.url, self._prefix, self._headers = url, target.path, {"User-Agent": f"egi-secrets-client/{VERSION}"}
-        host = (proxy or target).netloc.rpartition("@")[2]
+        host = proxy.address if proxy else target.netloc
         if target.scheme == "https":
             self._http: http.client.HTTPConnection = http.client.HTTPSConnection(host, timeout=TIMEOUT, context=context)
             if proxy:
-                self._http.set_tunnel(target.netloc, headers=for_proxy)
+                self._http.set_tunnel(target.netloc, headers=proxy.headers)
         else:
             self._http = http.client.HTTPConnection(host, timeout=TIMEOUT)
             if proxy:
-                self._prefix, self._headers = url, self._headers | for_proxy
+                self._prefix, self._headers = url, self._headers | proxy.headers
 
     def start(self, request: Request) -> http.client.HTTPResponse:
         """Send a request, and wait for the headers of its response. Raises OSError, or LostAnswerError once it is sent."""
         if self._http.sock and select.select([self._http.sock], [], [], 0)[0]:  # the server has closed it meanwhile
             self.close()
+        if self.proxy and not self._http.sock:
+            self._connect_through(self.proxy)
         target = f"{self._prefix}/v1/{quote(request.path)}"
         self._http.request(request.method, target, request.data, self._headers | request.headers)
         try:
             return self._http.getresponse()
         except OSError as error:
             raise LostAnswerError(str(error)) from None
+
+    def _connect_through(self, proxy: Proxy) -> None:
+        if proxy.problem:
+            raise ProxyError(proxy.problem)
+        try:
+            self._http.connect()
+        except ssl.SSLCertVerificationError:  # the tunnel works
+            raise
+        except (OSError, http.client.HTTPException) as error:
+            reason = error if isinstance(error, OSError) else "no valid HTTP response"
+            raise ProxyError(f"cannot connect through the proxy {proxy.address}: {reason}") from None
 
     def close(self) -> None:
         """Close the connection. A later request opens it again."""
@@ -126,18 +123,19 @@ class Route:
         self._addresses, self._context = [url, *nodes], context  # the address that served last is first
         self._idle: Connection | None = None
 
-    def send(self, request: Request, *, repeatable: bool = False) -> Answer:
+    def send(self, request: Request, *, repeatable: bool = False, retry: bool = True) -> Answer:
         """Send a request, and return its answer. A request that the rate limit refuses has no effect, and is retried.
 
         Args:
             request: what to send.
             repeatable: it changes nothing and spends no use of a token. It then needs no ping, and may be sent twice.
+            retry: False returns a refusal by the rate limit at once.
 
         Raises:
             LostAnswerError: the request may have been carried out.
             OSError: it was not sent.
         """
-        for pause in RATE_LIMIT_PAUSES:
+        for pause in RATE_LIMIT_PAUSES if retry else ():
             answer = self._send_once(request, repeatable)
             if answer.status != HTTPStatus.TOO_MANY_REQUESTS:
                 return answer
@@ -200,5 +198,8 @@ class Route:
         untrusted = next(filter(has_unknown_ca, seen), None)
         if isinstance(untrusted, Exception) and not any(isinstance(each, str) for each in seen):
             raise untrusted  # one cause for all nodes
+        if all(isinstance(each, ProxyError) for each in seen):
+            raise ProxyError(str(seen[0]))
+        through = f" through the proxy {current.proxy.address}" if current.proxy else ""
         told = "; ".join(f"{url}: {problem or 'no answer'}" for url, problem in zip(self._addresses, seen))
-        raise OSError(f"no node serves ({told})")
+        raise OSError(f"no node serves{through} ({told})")

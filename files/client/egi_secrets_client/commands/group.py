@@ -4,14 +4,14 @@ from __future__ import annotations
 
 import click
 
-from . import lockers, login, read, run, usage, write
+from . import lockers, login, read, run, undo, usage, write
 
 secret = click.Group(
     "secret",
     [
         *(login.login, login.logout, lockers.locker),
         *(read.get, read.list_, run.run, usage.usage),
-        *(write.put, write.patch, write.delete, write.copy, write.undo),
+        *(write.put, write.patch, write.delete, write.copy, undo.undo),
     ],
     help="Store and read secrets in the secret management service.",
     no_args_is_help=False,

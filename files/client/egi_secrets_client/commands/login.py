@@ -61,7 +61,9 @@ def login(vo: str | None) -> None:
     remove_unused_journals()
     tell(f"Logged in to {service.url} as {_who(subject, vo)}, until {moment(until)}")
     for name in _other_logins() + ["VAULT_TOKEN"] * bool(vo and os.environ.get("VAULT_TOKEN")):
-        warn(f"{name} is set, and is used before this login. Unset it")
+        has_undo = "ACCESS_TOKEN" in name.upper() or "MYTOKEN" in name.upper()
+        advice = "Undo works if it belongs to the same user" if has_undo else "Unset it"
+        warn(f"{name} is set, and is used before this login. {advice}")
 
 
 @click.command()

@@ -8,7 +8,7 @@ from contextlib import suppress
 import click
 
 from ..base import values
-from ..base.messages import ProblemError, UsageError, tell, warn
+from ..base.messages import ProblemError, UsageError, redacted, tell, warn
 from ..formats import output
 from ..formats.destination import destination
 from ..formats.variables import assignments
@@ -56,15 +56,15 @@ def get(
         elif passphrase:
             found = encryption.decrypted(found, passphrase, path)
         elif encryption.is_encrypted(found):
-            warn(f"{path} is encrypted, so this is its ciphertext. To decrypt it, add -d or --ask-passphrase")
+            warn(f"{redacted(path)} is encrypted, so this is its ciphertext. To decrypt it, add -d or --ask-passphrase")
         if key and key not in found:
-            raise ProblemError(f"{output.shown_key(key)} not found in {path}")
+            raise ProblemError(f"{redacted(key)} not found in {redacted(path)}")
         if output_format == "env":
             file.write(assignments(path, {key: found[key]} if key else found).encode())
         elif not key:
             file.write(output.formatter(output_format)(found).encode())
         elif binary_file:
-            file.write(_binary(found[key], f"{key} in {path}"))
+            file.write(_binary(found[key], f"{key} in {redacted(path)}"))
         else:
             file.write(values.as_text(found[key]).encode())
 
@@ -91,7 +91,7 @@ def list_(*, path: str, recursive: bool, **options: str | None) -> None:
         else:
             lines, older = list(folder.walk(path)), _older(folder, path)
         if not lines + older:
-            raise ProblemError(f"No secrets found in {path}" if path else "No secrets found")
+            raise ProblemError(f"No secrets found in {redacted(path)}" if path else "No secrets found")
         file.write("".join(f"{line}\n" for line in lines + older).encode())
     if older:
         tell("The paths that begin with ../../ are in your older folder. `get` and `delete` take them as they are")

@@ -55,7 +55,6 @@ def run(
     Your tokens are removed from the command's environment. This is not a sandbox: the command can still read your files.
     """
     import shutil
-    import signal
 
     wanted = [_wanted(word) for word in words]
     if not wanted or not command:
@@ -70,15 +69,28 @@ def run(
         folder.warn_of_full_path(path)
         secrets[path] = encryption.in_clear(folder.read(path), passphrase, path)
     folder.login.service.close()  # this process becomes the command, so nothing runs afterwards
-    environment = {os.fsencode(name): os.fsencode(value) for name, value in os.environ.items() if name.upper() not in TOKENS}
-    environment |= {name.encode(): value.encode() for name, value in variables(wanted, secrets).items()}
-    for ignored in (signal.SIGPIPE, signal.SIGXFSZ):  # by Python, and the command would inherit that
-        signal.signal(ignored, signal.SIG_DFL)
+    inherited = {name: value for name, value in os.environ.items() if name.upper() not in TOKENS}
     try:
-        os.execve(program, command, environment)  # noqa: S606
+        _execute(program, command, inherited, variables(wanted, secrets))
     except OSError as error:
         too_large = ". A variable can have 128 KiB: write a larger value to a file with `get -o`"
         _cannot_start(command[0], f"{error.strerror}{too_large * (error.errno == errno.E2BIG)}", NOT_STARTED)
+
+
+def _execute(program: str, command: list[str], inherited: dict[str, str], secrets: dict[str, str]) -> NoReturn:
+    """Replace this process with the command. Windows cannot do that, so there it waits for the command."""
+    import signal
+
+    if not hasattr(signal, "SIGPIPE"):  # Windows
+        import subprocess
+
+        signal.signal(signal.SIGINT, lambda *_: None)  # the command also gets Ctrl-C, and decides whether to exit
+        sys.exit(subprocess.call([program, *command[1:]], env=inherited | secrets))
+    environment = {os.fsencode(name): os.fsencode(value) for name, value in inherited.items()}
+    environment |= {name.encode(): value.encode() for name, value in secrets.items()}
+    for ignored in (signal.SIGPIPE, signal.SIGXFSZ):  # Python ignores them, and the command would inherit that
+        signal.signal(ignored, signal.SIG_DFL)
+    os.execve(program, command, environment)  # noqa: S606
 
 
 def _cannot_start(program: str, why: str, code: int) -> NoReturn:

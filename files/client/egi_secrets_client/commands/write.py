@@ -1,4 +1,4 @@
-"""`put`, `patch`, `delete`, `copy` and `undo`. Each checks its input before the first request."""
+"""`put`, `patch`, `delete` and `copy`. Each checks its input before the first request."""
 
 from __future__ import annotations
 
@@ -8,14 +8,15 @@ from contextlib import suppress
 import click
 
 from ..base.credentials import Options
-from ..base.messages import ProblemError, UsageError, moment, tell, warn
+from ..base.messages import ProblemError, UsageError, redacted, warn
 from ..base.settings import setting
-from ..base.values import Values
-from ..formats.output import shown_key
-from ..store import changes, encryption
+from ..base.values import Values, from_json
+from ..store import encryption
+from ..store.changes import Writer
 from ..store.folder import DeniedError, Folder, check_path, looks_like_value
-from ..store.undo_copies import fingerprint, load_copy, undo_is_on
 from .options import connect, folder_options, passphrase_of, together
+
+EMPTY_PASSPHRASE = "The passphrase is empty, so the values are not encrypted"  # noqa: S105 - a message
 
 value_options = together(
     click.argument("path"),
@@ -28,18 +29,29 @@ value_options = together(
 )
 
 
-def _check_for_slip(folder: Folder, path: str, options: Options, *, empty_input: bool = False) -> None:
+def check_for_failed_script(folder: Folder, path: str, options: Options, *, empty_input: bool = False) -> None:
     """Protect an existing secret if it looks as if an earlier command of a script has failed."""
     is_own_folder = not folder.login.is_locker and not folder.vo
     if is_own_folder and os.environ.get("FEDCLOUD_LOCKER_TOKEN") == "" and options.get("locker_token") is None:
         sign = "FEDCLOUD_LOCKER_TOKEN is empty, so this command uses your own folder and no locker"
     elif empty_input:
-        sign = "Standard input is empty, so the value is empty"
+        sign = "Standard input is empty, or has only a line break"
     else:
         return
     if not folder.login.is_locker and folder.kind_of(path) == "secret":  # in a locker, the check would be a use
         raise ProblemError(f"{sign}. The existing secret was not changed. If you want to change it, add --force")
     warn(sign)
+
+
+def _dropped_keys(old: Values, new: object, prefix: str = "") -> list[str]:
+    """Return the quoted names of the keys that `new` lacks. A nested key has the form 'db.user'."""
+    dropped = []
+    for key in sorted(old):
+        if not isinstance(new, dict) or key not in new:
+            dropped.append(repr(prefix + redacted(key)))
+        elif isinstance(old[key], dict):
+            dropped += _dropped_keys(old[key], new[key], f"{prefix}{redacted(key)}.")
+    return dropped
 
 
 def _refuse_locker(folder: Folder, command: str) -> None:
@@ -73,21 +85,24 @@ def put(
     from ..formats import reading
 
     check_path(path)
-    new = reading.read(words, ask, binary=binary_file)
-    empty_input = reading.has_empty_input(words, new)
+    new = clear = reading.read(words, ask, binary=binary_file)
+    empty_input = reading.has_empty_input(words, new, binary=binary_file)
     if passphrase := passphrase_of(encrypt_key, ask=ask_passphrase, is_new=True):
         new = encryption.encrypted(new, passphrase)
     elif passphrase is not None:
-        warn("The passphrase is empty, so the values are not encrypted")
+        warn(EMPTY_PASSPHRASE)
     if not force:
         encryption.check_not_mixed(new)
     folder = Folder(connect(), options)
+    folder.check_target(path)
     folder.warn_of_full_path(path)
     if not force:
-        _check_for_slip(folder, path, options, empty_input=empty_input)
-    old = changes.overwrite(folder, path, new) or {}
-    if dropped := sorted(old.keys() - new.keys() - {setting("vault_salt")}):
-        warn(f"`put` replaces the whole secret, and has dropped {', '.join(map(repr, dropped))}. See `undo` and `patch`")
+        check_for_failed_script(folder, path, options, empty_input=empty_input)
+    writer = Writer(folder, path)
+    old = writer.overwrite(new) or {}
+    if dropped := _dropped_keys({key: value for key, value in old.items() if key != setting("vault_salt")}, clear):
+        advice = "See `undo` and `patch`" if writer.has_copy else "`patch` keeps the other keys"
+        warn(f"`put` replaces the whole secret, and has dropped {', '.join(dropped)}. {advice}")
     if encryption.is_encrypted(old) and not encryption.is_encrypted(new):
         warn("The old secret was encrypted, and the new one is not")
     if looks_like_value(path):
@@ -131,19 +146,29 @@ def patch(
     _refuse_locker(folder, "patch")
     folder.warn_of_full_path(path)
     if not force:
-        _check_for_slip(folder, path, options, empty_input=reading.has_empty_input(words, new))
-    if (current := folder.find(path)) is None:
-        raise ProblemError(f"{path}: there is no such secret. Create it with `put`")
+        check_for_failed_script(folder, path, options, empty_input=reading.has_empty_input(words, new, binary=binary_file))
+    current = folder.read(path, ". Create it with `put`")
+    if passphrase == "" and not encryption.is_encrypted(current):
+        warn(EMPTY_PASSPHRASE)
     for key in sorted(set(remove) - current.keys()):
-        warn(f"{path} has no key {shown_key(key)}")
+        warn(f"{redacted(path)} has no key {redacted(key)}")
 
     def patched(stored: Values) -> Values:
         rest = {key: value for key, value in stored.items() if key not in remove}
         if not new and not rest.keys() - {setting("vault_salt")}:
-            raise ProblemError(f"{path} would have no key left. To remove the whole secret, use `delete`")
+            raise ProblemError(f"{redacted(path)} would have no key left. To remove the whole secret, use `delete`")
         return rest | encryption.matching(stored, new, passphrase, path)
 
-    changes.update(folder, path, current, patched)
+    writer, old = Writer(folder, path), {key: current[key] for key in new if key in current}
+    writer.update(current, patched)
+    if passphrase and old:  # encryption has turned nested values into JSON text
+        for key, text in encryption.decrypted(current, passphrase, path).items():
+            if isinstance(new.get(key), dict):
+                with suppress(ValueError, RecursionError):
+                    old[key] = from_json(text)
+    if dropped := _dropped_keys(old, new):
+        advice = ". See `undo`" if writer.has_copy else ""
+        warn(f"`patch` replaces the whole value of a key, and has dropped {', '.join(dropped)}{advice}")
 
 
 @click.command()
@@ -156,15 +181,17 @@ def delete(*, path: str, force: bool, **options: str | None) -> None:
     folder, kind = Folder(connect(), options), "secret"
     folder.warn_of_full_path(path)
     if not force:
-        _check_for_slip(folder, path, options)
+        check_for_failed_script(folder, path, options)
     if not folder.login.is_locker:  # the server's answer is the same in each case, and a check would be a use
         with suppress(DeniedError):
             kind = folder.kind_of(path)
-    changes.overwrite(folder, path, None)
+    Writer(folder, path).overwrite(None)
     if kind == "folder":
-        warn(f"Nothing was deleted: {path} is a folder. Delete each of its secrets, which `list --recursive` shows")
+        warn(
+            f"Nothing was deleted: {redacted(path)} is a folder. Delete each of its secrets, which `list --recursive` shows"
+        )
     elif kind == "nothing":
-        warn(f"Nothing was deleted: there is no secret {path}")
+        warn(f"Nothing was deleted: there is no secret {redacted(path)}")
 
 
 @click.command()
@@ -188,46 +215,12 @@ def copy(*, source: str, target: str, from_vo: str | None, to_vo: str | None, fo
     origin = Folder(service, options | {"vo": from_vo})
     folder = origin if to_vo == from_vo else Folder(service, options | {"vo": to_vo})
     _refuse_locker(folder, "copy")
+    folder.check_target(target)
     origin.warn_of_full_path(source)
     folder.warn_of_full_path(target)
     if force:
-        changes.overwrite(folder, target, origin.read(source))
+        Writer(folder, target).overwrite(origin.read(source, may_list=True))
     elif folder.kind_of(target) == "secret":
-        raise ProblemError(f"{target} exists. To replace it, add --force")
+        raise ProblemError(f"{redacted(target)} exists. To replace it, add --force")
     else:
-        changes.exchange(folder, target, None, origin.read(source))
-
-
-@click.command()
-@click.argument("path")
-@click.option("--force", is_flag=True, help="Undo even if the secret has changed again since your change")
-@folder_options
-def undo(*, path: str, force: bool, **options: str | None) -> None:
-    """Undo your last change to a secret.
-
-    This works only on the machine where you made the change, and only while the cached token from `fedcloud secret login`
-    is valid. A second `undo` reverses the first.
-    """
-    check_path(path)
-    folder, restore = Folder(connect(), options), "The operators of the service can restore a secret from a backup"
-    if not undo_is_on(folder.login):
-        raise ProblemError(
-            f"Undo is off. It needs the login of `fedcloud secret login`, no other token, and no FEDCLOUD_UNDO=0. {restore}"
-        )
-    if not force:
-        _check_for_slip(folder, path, options)
-    current = folder.find(path)  # first, so that a revoked login sends nothing to its locker
-    if not (saved := load_copy(folder.login, folder.full_path(path))):
-        raise ProblemError(f"This machine has no undo copy of the last change of {path}. {restore}")
-    when = f"your change of {moment(saved.time)}"
-    if current == saved.before:
-        tell(f"{path} is already as it was before {when}")
-        return
-    if fingerprint(current) != saved.after and not force:
-        raise ProblemError(f"{path} was changed again after {when}. To overwrite that later change, add --force")
-    changes.exchange(folder, path, current, saved.before, is_undo=True)
-    tell(
-        f"Deleted {path}, which did not exist before {when}"
-        if saved.before is None
-        else f"Restored {path} as it was before {when}"
-    )
+        Writer(folder, target).exchange(None, origin.read(source, may_list=True))

@@ -47,8 +47,3 @@ def _width(text: str) -> int:
     if text.isascii():
         return len(text)
     return sum(0 if unicodedata.combining(each) else 1 + (unicodedata.east_asian_width(each) in "WF") for each in text)
-
-
-def shown_key(key: str) -> str:
-    """Return a key for a message. A user who mixes up two commands types KEY=VALUE in its place."""
-    return key.partition("=")[0] + "=…" * ("=" in key)

@@ -2,27 +2,93 @@
 
 from __future__ import annotations
 
-import warnings
+import os
+import select
+import sys
+import time
+from contextlib import ExitStack
 
 from ..base.messages import ProblemError
 
-MAX_LINE = 4095  # bytes; a terminal of Linux drops the rest
+MAX_LINE = 4095  # bytes; a Linux terminal drops the rest of a line
+PASTE_GAP = 0.25  # s after a line in which further input counts as part of the same paste
+PASTE_END = 1.0  # s without input after which a paste of several lines is complete, also over a slow connection
+PEM_HEADER = "-----BEGIN "
 
 
-def ask_hidden(what: str, *, twice: bool) -> str:
-    """Ask for one line, and with `twice` for its repetition. Standard input stays free for other values."""
-    import getpass
+def ask_hidden(what: str, *, twice: bool, advice: str = "Enter one line") -> str:
+    """Prompt for one line, and with `twice` for its confirmation. Standard input stays free for other values.
 
-    with warnings.catch_warnings():
-        warnings.simplefilter("error", getpass.GetPassWarning)  # otherwise it reads standard input, and shows the text
-        try:
-            typed = getpass.getpass(f"{what}: ")
-            if not 0 < len(typed.encode()) < MAX_LINE:
-                raise ProblemError("The input is empty, or too long for a terminal. Nothing was changed")
-            if twice and getpass.getpass("Repeat it: ") != typed:
-                raise ProblemError("The two inputs differ. Nothing was changed")
-        except getpass.GetPassWarning:
-            raise ProblemError("--ask and --ask-passphrase need a terminal") from None
-        except UnicodeError:
-            raise ProblemError("The input is not text in the encoding of your locale. Nothing was changed") from None
+    `advice` says what to do with input that does not fit into one line.
+    """
+    typed = _one_line(f"{what}: ", advice)
+    if twice and _one_line("Repeat it: ", advice) != typed:
+        raise ProblemError("The two inputs differ. Nothing was changed")
     return typed
+
+
+def _one_line(prompt: str, advice: str) -> str:
+    try:
+        line, _, rest = _read_hidden(prompt).partition("\n")
+        size = len(line.encode())
+    except UnicodeError:
+        raise ProblemError("The input is not text in the encoding of your locale. Nothing was changed") from None
+    if rest.strip() or (line.startswith(PEM_HEADER) and "-----END " not in line):
+        raise ProblemError(f"The input has several lines, but the prompt accepts only one. Nothing was changed. {advice}")
+    if size >= MAX_LINE:
+        raise ProblemError(f"The input is too long for a terminal. Nothing was changed. {advice}")
+    if not line:
+        raise ProblemError("The input is empty. Nothing was changed")
+    return line
+
+
+def _read_hidden(prompt: str) -> str:
+    """Return a line and everything that was pasted with it. getpass would drop the rest, or leave it for the shell."""
+    if sys.platform == "win32":
+        import getpass
+        import msvcrt
+
+        text = getpass.getpass(prompt) + "\n"
+        time.sleep(PASTE_GAP)
+        while msvcrt.kbhit():
+            text += msvcrt.getwch()
+            if not msvcrt.kbhit():
+                time.sleep(PASTE_END)
+        return text
+    import locale
+
+    encoding = locale.getpreferredencoding(do_setlocale=False)
+    with ExitStack() as stack:
+        try:
+            keyboard = screen = os.open("/dev/tty", os.O_RDWR | os.O_NOCTTY)
+            stack.callback(os.close, keyboard)
+        except OSError:  # no controlling terminal, as after `su -c`
+            keyboard, screen = 0, 2
+        if not os.isatty(keyboard):
+            raise ProblemError("--ask and --ask-passphrase need a terminal")
+        return _read_terminal(keyboard, screen, prompt.encode(encoding, "replace")).decode(encoding)
+
+
+def _read_terminal(keyboard: int, screen: int, prompt: bytes) -> bytes:
+    import termios
+    from tty import CC, LFLAG
+
+    original, mode, data = termios.tcgetattr(keyboard), termios.tcgetattr(keyboard), b""
+    try:
+        mode[LFLAG] &= ~termios.ECHO
+        termios.tcsetattr(keyboard, termios.TCSAFLUSH, mode)
+        os.write(screen, prompt)
+        while b"\n" not in data and (chunk := os.read(keyboard, MAX_LINE + 1)):
+            data += chunk
+        if not data:
+            raise EOFError
+        mode[LFLAG] &= ~termios.ICANON  # the last line of a paste may have no line break
+        mode[CC][termios.VMIN], mode[CC][termios.VTIME] = 1, 0
+        termios.tcsetattr(keyboard, termios.TCSANOW, mode)
+        wait = PASTE_END if data.startswith(PEM_HEADER.encode()) else PASTE_GAP
+        while select.select([keyboard], [], [], wait)[0] and (chunk := os.read(keyboard, MAX_LINE)):
+            data, wait = data + chunk, PASTE_END
+    finally:
+        termios.tcsetattr(keyboard, termios.TCSAFLUSH, original)
+    os.write(screen, b"\n")
+    return data

@@ -4,25 +4,31 @@ from __future__ import annotations
 
 import base64
 import json
+import os
 import re
+import select
 import sys
 from collections.abc import Callable, Iterable, Sequence
 from pathlib import Path
-from typing import Any
+from typing import IO, Any
 
 from ..base import values
 from ..base.messages import ProblemError, UsageError, warn
 from ..base.settings import setting
-from .prompts import ask_hidden
+from .prompts import MAX_LINE, ask_hidden
 
 MAX_FILE = 16 << 20  # bytes; far more than the service takes. /dev/zero has no end
 LEADING_AT = (
     "To store a value that begins with @, give it on standard input: printf %s '@…' | fedcloud secret put PATH KEY=-"
 )
-# Blank lines and comments, or KEY=VALUE. The dotenv libraries and Docker Compose read these lines in the same way.
+APOSTROPHE = r"""'(?:"'"|\\')'"""  # inside single quotes, in the two forms that shells read
+SINGLE_QUOTED = rf"[^']*(?:{APOSTROPHE}[^']*)*"
+ENV_OUTPUT = re.compile(rf"(?:(?:\w+='{SINGLE_QUOTED}'|#[^\r\n]*|)\n)+")  # what `get -f env` prints, and comments
+# Blank lines and comments, or KEY=VALUE. Except for APOSTROPHE, dotenv libraries and Docker Compose read them the same way.
 ENV_ENTRY = re.compile(
-    r"""[ \t]*(?:(?:export[ \t]+)?(?P<key>[\w.-]+)[ \t]*=
-          (?:[ \t]*(?:'(?P<single>[^']*)'|"(?P<double>(?:\\.|[^"\\])*)")[ \t]*(?:\#[^\n]*)?|(?![ \t]*['"])(?P<plain>[^\n]*))
+    rf"""[ \t]*(?:(?:export[ \t]+)?(?P<key>[\w.-]+)[ \t]*=
+          (?:[ \t]*(?:'(?P<single>{SINGLE_QUOTED})'|"(?P<double>(?:\\.|[^"\\])*)")[ \t]*(?:\#[^\n]*)?
+          |(?![ \t]*['"])(?P<plain>[^\n]*))
         |\#[^\n]*|)(?:\n|\Z)""",
     re.VERBOSE | re.DOTALL,
 )
@@ -58,7 +64,9 @@ def read(words: Sequence[str], asked: Sequence[str] = (), *, binary: bool) -> di
             found[key] = _file_as_value(key, value, binary=binary)
         else:
             found[key] = value
-    found |= {key: ask_hidden(f"Value of {key}", twice=True) for key in asked}
+    found |= {
+        key: ask_hidden(f"Value of {key}", twice=True, advice=f"Read the value from a file: {key}=@FILE") for key in asked
+    }
     if not found:
         raise ProblemError("No values. The service stores no empty secret")
     # The server would store U+FFFD for each half of a surrogate pair, which is also how Python reads wrong bytes.
@@ -69,10 +77,11 @@ def read(words: Sequence[str], asked: Sequence[str] = (), *, binary: bool) -> di
     return found
 
 
-def has_empty_input(words: Sequence[str], found: values.Values) -> bool:
-    """Return whether a value is empty because standard input or another pipe was, as after a command that has failed."""
+def has_empty_input(words: Sequence[str], found: values.Values, *, binary: bool) -> bool:
+    """Return whether a pipe gave nothing, as after a failed command, or only a line break, as after `echo "$UNSET"`."""
     sources = dict(word.split("=", 1) for word in words if "=" in word and not word.startswith("@"))
-    return any(found[key] == "" and re.fullmatch(PIPE, source) for key, source in sources.items())
+    empty = [(base64.b64encode(data) if binary else data).decode() for data in (b"", b"\n", b"\r\n")]
+    return any(found[key] in empty and re.fullmatch(PIPE, source) for key, source in sources.items())
 
 
 def _is_unicode(value: object) -> bool:
@@ -85,11 +94,27 @@ def _content(name: str) -> bytes:
     """Return the content of a file, or of standard input if the name is empty. Raises OSError."""
     if name:
         with Path(name).open("rb") as file:
-            data = file.read(MAX_FILE + 1)
+            data = _read_all(file)
     else:
-        data = sys.stdin.buffer.read(MAX_FILE + 1) if sys.stdin else b""
+        data = _read_all(sys.stdin.buffer) if sys.stdin else b""
     if len(data) > MAX_FILE:
         raise OSError(0, "It is too large. A secret can have 1 MiB")
+    return data
+
+
+def _read_all(file: IO[bytes]) -> bytes:
+    """Read to the end of a file, or until it exceeds MAX_FILE."""
+    data = b""
+    while len(data) <= MAX_FILE:
+        chunk: bytes | None = file.read(MAX_FILE + 1)
+        if chunk is None:  # a non-blocking pipe whose writer has not finished
+            select.select([file], [], [])
+            continue
+        data += chunk
+        if not chunk or (file.isatty() and (os.name != "posix" or os.get_blocking(file.fileno()))):  # one Ctrl-D is enough
+            break
+    if file.isatty() and max(map(len, data.split(b"\n"))) == MAX_LINE:
+        raise ProblemError("The terminal has cut a long line. Nothing was stored. Use a file: KEY=@FILE")
     return data
 
 
@@ -107,7 +132,7 @@ def _file_as_value(key: str, value: str, *, binary: bool) -> str:
 
 
 def _file_of_values(name: str, number: int) -> dict[str, Any]:
-    is_env = re.search(r"\.env(\.[^/]*)?$", name, re.IGNORECASE)
+    is_env = bool(re.search(r"\.env(\.[^/]*)?$", name, re.IGNORECASE))
     try:
         data = _content(name)
     except OSError as error:
@@ -116,9 +141,14 @@ def _file_of_values(name: str, number: int) -> dict[str, Any]:
         raise ProblemError(f"{shown} cannot be read: {error.strerror}") from None
     source = name or "Standard input"
     try:
-        text = re.sub("\r\n?", "\n", data.decode(json.detect_encoding(data)))  # also with a byte order mark
+        text = data.decode(json.detect_encoding(data))  # also with a byte order mark
     except UnicodeError:
         raise ProblemError(f"{source} is not text in UTF-8 or UTF-16. To store a whole file, write KEY=@FILE -b") from None
+    # YAML would misread some values of `get -f env`, and a carriage return between its quotes belongs to the value.
+    if ENV_OUTPUT.fullmatch(text):
+        is_env = True
+    else:
+        text = re.sub("\r\n?", "\n", text)
     if not text.strip():
         raise ProblemError(f"{source} is empty. Nothing was stored")
     # JSON comes before YAML, which reads some of its numbers and escapes in another way.
@@ -184,7 +214,7 @@ def _from_env(text: str) -> dict[str, Any]:
         if entry["double"] is not None:
             pairs.append((entry["key"], re.sub(r"\\(.)", lambda each: ENV_ESCAPES.get(each[1], each[0]), entry["double"])))
         elif entry["single"] is not None:
-            pairs.append((entry["key"], entry["single"]))
+            pairs.append((entry["key"], re.sub(APOSTROPHE, "'", entry["single"])))
         elif entry["key"]:
             pairs.append((entry["key"], _unquoted(entry["key"], entry["plain"])))
     if not pairs:

@@ -7,7 +7,7 @@ from collections.abc import Mapping
 from typing import NamedTuple
 
 from ..base import values
-from ..base.messages import ProblemError
+from ..base.messages import ProblemError, redacted
 
 PREFIX = "SECRET_"  # so that whoever can write a secret cannot set PATH or BASH_ENV
 
@@ -26,10 +26,10 @@ def variables(wanted: list[Wanted], secrets: Mapping[str, Mapping[str, object]])
     sources: dict[str, str] = {}
     for path, own_name, only in wanted:
         if own_name and only not in secrets[path]:
-            raise ProblemError(f"{only} not found in {path}")
+            raise ProblemError(f"{redacted(only)} not found in {redacted(path)}")
         for key in [only] if own_name else secrets[path]:
             name = own_name or PREFIX + re.sub("[^A-Za-z0-9]", "_", key).upper()
-            source, value = f"{key!r} of {path}", values.as_text(secrets[path][key])
+            source, value = f"{key!r} of {redacted(path)}", values.as_text(secrets[path][key])
             if sources.setdefault(name, source) != source:
                 raise ProblemError(
                     f"{sources[name]} and {source} would both be {name}. Rename one, or use: run NAME=PATH:KEY"
@@ -41,6 +41,10 @@ def variables(wanted: list[Wanted], secrets: Mapping[str, Mapping[str, object]])
 
 
 def assignments(path: str, secret: Mapping[str, object]) -> str:
-    """Return the variables of a secret as assignments for a POSIX shell, which expands nothing in single quotes."""
+    """Return the variables of a secret as assignments for a POSIX shell and for systemd's EnvironmentFile.
+
+    Neither expands anything in single quotes. An apostrophe is put in double quotes, because systemd stops
+    recognising quotes after an unquoted backslash.
+    """
     found = variables([Wanted(path)], {path: secret})
-    return "".join(name + "='" + value.replace("'", "'\\''") + "'\n" for name, value in found.items())
+    return "".join(name + "='" + value.replace("'", "'\"'\"'") + "'\n" for name, value in found.items())

@@ -6,110 +6,134 @@ import random
 import time
 from collections.abc import Callable, Iterator
 from contextlib import contextmanager, suppress
-from http import HTTPStatus
 
-from ..base.messages import ProblemError, warn
-from ..base.service import RefusedError, UncertainError
+from ..base.messages import ProblemError, moment, redacted, warn
+from ..base.service import UncertainError
 from ..base.values import Values
 from .folder import DeniedError, Folder, looks_like_value
-from .undo_copies import save_copy, undo_is_on
-from .undo_journal import Journal, last_change
+from .undo_copies import LOG_IN_AGAIN, UndoCopies, may_have_succeeded
+from .undo_journal import JOURNALS, Journal, record
 
 ATTEMPTS = 8  # of a patch, while others change the same secret
+SHORT_LIFE = 600  # s; a copy that expires sooner causes a warning
 
 
 class ChangedError(ProblemError):
     """Somebody has changed the secret since this command read it."""
 
 
-def overwrite(folder: Folder, path: str, after: Values | None) -> Values | None:
-    """Store or delete a secret, whatever is there. Only for undo is it read first; then return what it was."""
-    before, problem = None, ""
-    if undo_is_on(folder.login):
-        try:
-            before = folder.find(path)
-        except (DeniedError, RefusedError, RecursionError):  # a secret that cannot be read can still be replaced
-            problem = "the old secret could not be read"
-    with _undoable(folder, path, before, after, problem=problem):
-        folder.store(path, after)
-    return before
+class Writer:
+    """Changes one secret. Before each write, it stores a copy for undo, or tells the user that it cannot.
 
-
-def exchange(folder: Folder, path: str, before: Values | None, after: Values | None, *, is_undo: bool = False) -> float:
-    """Replace a secret that still has the values `before`. Raises ChangedError.
-
-    Returns:
-        The seconds from the comparison to the end of the write. KV version 1 has no check-and-set, so another write in
-        that time is lost.
+    Attributes:
+        copies: the user's undo copies.
+        has_copy: whether the last write can be undone.
     """
-    with _undoable(folder, path, before, after, is_undo=is_undo):
-        began = time.monotonic()
-        if folder.find(path) != before:
-            raise ChangedError(f"Somebody has just changed {path}. Nothing was written. Look at it, and try again")
-        folder.store(path, after)
-        return time.monotonic() - began
 
+    def __init__(self, folder: Folder, path: str) -> None:
+        self._folder, self._path, self._full_path = folder, path, folder.full_path(path)
+        self._warnings: set[str] = set()
+        self.copies, self.has_copy = UndoCopies(folder.login), False
 
-def update(folder: Folder, path: str, current: Values, patched: Callable[[Values], Values]) -> None:
-    """Apply a function to a secret, until a read-back shows that it has nothing more to change."""
-    for attempt in range(ATTEMPTS + 1):
-        if (wanted := patched(current)) == current:
-            return
-        if attempt < ATTEMPTS:
-            window = 0.0
-            with suppress(ChangedError):
-                window = exchange(folder, path, current, wanted)
-            # A writer that has read before our write needs about as long for its own. The read-back must come after it.
-            time.sleep(min(2 * window, 2) + random.uniform(0.05, 0.1 * (1 + attempt)))  # noqa: S311 - jitter
-            current = folder.read(path)
-    raise ProblemError(f"Others keep changing {path}, and your change is not in it. Try again")
-
-
-@contextmanager
-def _undoable(
-    folder: Folder, path: str, before: Values | None, after: Values | None, *, problem: str = "", is_undo: bool = False
-) -> Iterator[None]:
-    """Record a change before it is written, so that it can be undone even if the command is killed.
-
-    An undo is recorded only after it is written. If it fails, the next undo must find the same copy again.
-    """
-    login, is_on = folder.login, undo_is_on(folder.login)
-    if not login.cached or (is_on and not problem and before == after):  # a repeated command keeps the first copy
-        yield
-        return
-    journal, full_path, copy = Journal(login.cached), folder.full_path(path), ""
-    if looks_like_value(path):  # the journal would have the value
-        problem = "its path looks like KEY=VALUE. If it is a path, write ./ in front of it"
-    if is_on and not problem:
-        try:
-            copy = save_copy(login, journal, before, after)
-        except ProblemError as error:
-            problem = str(error)
-        except RecursionError:
-            problem = "the secret has too many levels for a copy"
-    older = last_change(login.cached, full_path)
-    now = max(time.time(), older[1].time + 0.001 if older else 0)  # also if the clock was set back
-
-    def record() -> str:
-        """Add the change to the journal. Return why it cannot be undone, or nothing."""
-        if copy or older:  # a change without a copy hides the older copy
+    def overwrite(self, after: Values | None) -> Values | None:
+        """Store or delete the secret, whatever is there. If undo is on, read it first, and return its old values."""
+        before, problem, cached = None, "", self._folder.login.cached
+        if not self.copies.why_off:
             try:
-                journal.append(time=now, path=full_path, copy=copy)
-            except OSError as error:
-                return f"{journal.file} cannot be written: {error.strerror}"
-        return problem
+                before = self.copies.retried(lambda: self._folder.find(self._path))
+            except (ProblemError, RecursionError) as error:  # a secret that cannot be read can still be replaced
+                if isinstance(error, DeniedError) and cached and not self.copies.is_accepted(cached):
+                    raise
+                problem = f"the old secret could not be read: {_reason(error)}"
+        with self._undoable(before, after, problem=problem):
+            self._folder.store(self._path, after)
+        return before
 
-    if not is_undo:
-        problem = record()
-    try:
-        yield
-    except ProblemError as error:
-        is_uncertain = isinstance(error, UncertainError) or getattr(error, "status", 0) >= HTTPStatus.INTERNAL_SERVER_ERROR
-        if (copy or older) and not is_uncertain:
-            with suppress(OSError):
-                journal.append(cancel=now)
-        raise
-    if is_undo:
-        problem = record()
-    if is_on and problem:
-        warn(f"This change cannot be undone: {problem}")
+    def exchange(self, before: Values | None, after: Values | None, *, is_undo: bool = False) -> float:
+        """Replace the secret if it still has the values `before`. Raises ChangedError.
+
+        Returns:
+            The seconds from the comparison to the end of the write. KV version 1 has no check-and-set, so another write in
+            that time is lost.
+        """
+        with self._undoable(before, after, is_undo=is_undo):
+            began = time.monotonic()
+            if self._folder.find(self._path) != before:
+                raise ChangedError(
+                    f"Somebody has just changed {redacted(self._path)}. Nothing was written. Check it, and try again"
+                )
+            self._folder.store(self._path, after)
+            return time.monotonic() - began
+
+    def update(self, current: Values, patched: Callable[[Values], Values]) -> None:
+        """Apply a function to the secret, until a read-back shows that it has nothing more to change."""
+        for attempt in range(ATTEMPTS + 1):
+            if (wanted := patched(current)) == current:
+                return
+            if attempt < ATTEMPTS:
+                window = 0.0
+                with suppress(ChangedError):
+                    window = self.exchange(current, wanted)
+                # A writer that read before our write needs about as long for its own. The read-back must come after it.
+                time.sleep(min(2 * window, 2) + random.uniform(0.05, 0.1 * (1 + attempt)))  # noqa: S311 - jitter
+                current = self._folder.read(self._path)
+        raise ProblemError(f"Others keep changing {redacted(self._path)}, and your change is not in it. Try again")
+
+    @contextmanager
+    def _undoable(
+        self, before: Values | None, after: Values | None, *, problem: str = "", is_undo: bool = False
+    ) -> Iterator[None]:
+        """Record a change as pending before it is written, so that it can be undone even if the command is killed."""
+        problem = self.copies.why_off or problem
+        if not problem and before == after:  # a repeated command keeps the first copy
+            yield
+            return
+        if not problem and looks_like_value(self._path):  # the journal would contain the value
+            problem = "the path looks like KEY=VALUE. If it is a path, write ./ in front of it"
+        history = self.copies.history(self._full_path)
+        now = max(time.time(), history[0][1].time + 0.001 if history else 0)  # also if the clock was set back
+        entry = {"time": now, "path": self._full_path, "pending": True, "undo": is_undo}
+        journal = None
+        if not problem:
+            try:
+                journal, name = self.copies.save(before, after)
+                journal.append(**entry, copy=name)
+            except (ProblemError, OSError, RecursionError) as error:
+                problem = _reason(error)
+        self.has_copy = not problem
+        self._announce(problem, journal)
+        if problem:  # plain `undo` must not take an older copy for that of this change
+            journal = next((older for older, change in history if change.copy and not older.has_ended), None)
+            record(journal, **entry, copy="")
+        try:
+            yield
+        except ProblemError as error:
+            if not may_have_succeeded(error):
+                record(journal, cancel=now)
+            raise
+        record(journal, confirm=now)
+
+    def _announce(self, problem: str, journal: Journal | None) -> None:
+        """Warn that a copy is missing or expires soon. Raise ProblemError if a missing copy is required."""
+        if problem and self.copies.is_required:
+            raise ProblemError(f"Nothing was changed, because FEDCLOUD_UNDO=required and there is no undo copy: {problem}")
+        if problem and not self.copies.why_off:
+            warning = f"This change cannot be undone: {problem}"
+        elif journal and journal.usable_until < time.time() + SHORT_LIFE:
+            warning = (
+                f"This change can be undone only until {moment(journal.usable_until)}, because your cached token "
+                f"expires soon. {LOG_IN_AGAIN}"
+            )
+        else:
+            return
+        if warning not in self._warnings:  # `patch` can write several times
+            self._warnings.add(warning)
+            warn(warning)
+
+
+def _reason(error: Exception) -> str:
+    if isinstance(error, RecursionError):
+        return "the secret is nested too deeply"
+    if isinstance(error, OSError):
+        return f"{error.filename or JOURNALS} cannot be written: {error.strerror}"
+    return "the service did not respond" if isinstance(error, UncertainError) else str(error)

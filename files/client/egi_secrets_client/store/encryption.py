@@ -13,7 +13,7 @@ from functools import lru_cache
 from typing import TYPE_CHECKING
 
 from ..base import values
-from ..base.messages import ProblemError
+from ..base.messages import ProblemError, redacted
 from ..base.settings import setting
 
 if TYPE_CHECKING:
@@ -55,13 +55,13 @@ def decrypted(stored: Mapping[str, object], passphrase: str, path: str) -> dict[
 
     name = setting("vault_salt")
     if name not in stored:
-        raise ProblemError(f"{path} is not encrypted. Leave -d out")
+        raise ProblemError(f"{redacted(path)} is not encrypted. Leave -d out")
     try:
         fernet = _fernet(passphrase, base64.b64decode(values.as_text(stored[name])))
         return {key: fernet.decrypt(values.as_text(each).encode()).decode() for key, each in stored.items() if key != name}
     except (InvalidToken, ValueError):
         raise ProblemError(
-            f"{path} cannot be decrypted: the passphrase is wrong, or a value was stored without it"
+            f"{redacted(path)} cannot be decrypted: the passphrase is wrong, or a value was stored without it"
         ) from None
 
 
@@ -70,7 +70,7 @@ def in_clear(stored: Mapping[str, object], passphrase: str | None, path: str) ->
     if not is_encrypted(stored):
         return stored
     if not passphrase:
-        raise ProblemError(f"{path} is encrypted. Give its passphrase with -d or --ask-passphrase")
+        raise ProblemError(f"{redacted(path)} is encrypted. Give its passphrase with -d or --ask-passphrase")
     return decrypted(stored, passphrase, path)
 
 
@@ -79,11 +79,13 @@ def matching(
 ) -> dict[str, object]:
     """Return new values in the form in which they can join a stored secret. An unchanged value keeps its ciphertext."""
     if passphrase and not is_encrypted(stored):
-        raise ProblemError(f"{path} is not encrypted. Leave the passphrase out, or encrypt the whole secret with `put`")
+        raise ProblemError(
+            f"{redacted(path)} is not encrypted. Leave the passphrase out, or encrypt the whole secret with `put`"
+        )
     if not new or not is_encrypted(stored):
         return dict(new)
     if not passphrase:
-        raise ProblemError(f"{path} is encrypted. Give its passphrase with -e or --ask-passphrase")
+        raise ProblemError(f"{redacted(path)} is encrypted. Give its passphrase with -e or --ask-passphrase")
     old, texts = decrypted(stored, passphrase, path), {key: values.as_text(value) for key, value in new.items()}
     fernet = _fernet(passphrase, base64.b64decode(values.as_text(stored[setting("vault_salt")])))
     return {

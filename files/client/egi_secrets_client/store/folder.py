@@ -5,16 +5,20 @@ from __future__ import annotations
 import posixpath
 import re
 from collections.abc import Iterator
+from contextlib import suppress
 from http import HTTPStatus
 from typing import Any, Literal
 
 from ..base.credentials import Options
 from ..base.logins import login_for_folder, subject_of, writers_advice
-from ..base.messages import ProblemError, UsageError, warn
+from ..base.messages import ProblemError, UsageError, redacted, warn
 from ..base.service import RefusedError, Service
 from ..base.settings import setting
 from ..base.values import Values
 from . import refusals
+
+MAX_PATH = 32768 - 45  # bytes below a mount: the longest key of Raft's storage, without its prefix logical/<UUID>/
+LONG_PATH = 1024  # characters
 
 
 class DeniedError(ProblemError):
@@ -24,14 +28,14 @@ class DeniedError(ProblemError):
 def check_vo(vo: str | None) -> None:
     """Refuse a value of --vo that would name another folder."""
     if vo is not None and not re.fullmatch(r"\w[\w.-]*", vo, re.ASCII):
-        raise UsageError(f"--vo is {vo!r}. Give the name of a VO")
+        raise UsageError(f"--vo is {redacted(vo)!r}. Give the name of a VO")
 
 
 def check_path(path: str) -> None:
     """Refuse a path that cannot be that of a secret."""
     if not path.isprintable():
         raise ProblemError("The path has a line break, another control character, or bytes that are no text. Remove them")
-    if not path.strip("/."):
+    if set(path.split("/")) <= {"", ".", ".."}:
         raise ProblemError("The path of the secret is empty. Write one such as app/db")
 
 
@@ -65,7 +69,9 @@ class Folder:
         """Return a path of the API, without empty parts and dots."""
         place = posixpath.normpath(f"./{self._home}/{path}")
         if place.split("/")[0] == "..":
-            raise ProblemError(f"{path} is outside of the secrets. Remove `..` from it")
+            raise ProblemError(f"{redacted(path)} is outside of the secrets. Remove `..` from it")
+        if (excess := len(place.encode()) - MAX_PATH) > 0:
+            raise ProblemError(f"The path is too long for the service. Shorten it by at least {excess} bytes")
         return f"{self._mount}/{'' if place == '.' else place}"
 
     def warn_of_full_path(self, path: str) -> None:
@@ -73,7 +79,21 @@ class Folder:
         if not self.login.is_locker and (found := re.match("/*secrets/(vos|users)/([^/]+)/?(.*)", path)):
             inside = f"the folder of {self.vo}" if self.vo else "your own folder"
             meant = f"For the VO's folder, write: --vo {found[2]}" if found[1] == "vos" else "You may have meant:"
-            warn(f"{path} is taken as a path inside {inside}. {meant} {found[3]}")
+            warn(f"{redacted(path)} is taken as a path inside {inside}. {redacted(meant)} {redacted(found[3])}")
+
+    def check_target(self, path: str) -> None:
+        """Refuse a path that the service cannot store, and warn of a new path that is very long."""
+        self.full_path(path)
+        if len(path) > LONG_PATH and not (self._has_unlimited_uses() and self._is_listed_as(path, "secret")):
+            warn(f"The path has {len(path)} characters. Use at most {LONG_PATH}, because other tools may fail to read it")
+
+    def _has_unlimited_uses(self) -> bool:
+        return self.login.token in self.login.service.unlimited
+
+    def _is_listed_as(self, path: str, kind: str) -> bool:
+        with suppress(ProblemError):  # this only improves a message
+            return self.kind_of(path) == kind
+        return False
 
     def _ask(self, method: str, path: str, body: object = None) -> dict[str, Any] | None:
         """Send one request. Return the data of the answer, or None if there is nothing at the path."""
@@ -85,19 +105,27 @@ class Folder:
                 return None
             if error.status == HTTPStatus.FORBIDDEN:
                 why = refusals.of_write(login, self.vo) if method == "POST" else refusals.of_other(login)
-                raise DeniedError(f"{path or 'The folder'}: permission denied. {writers_advice(self.vo) or why}") from None
+                raise DeniedError(
+                    f"{redacted(path) or 'The folder'}: permission denied. {writers_advice(self.vo) or why}"
+                ) from None
             raise
 
     def find(self, path: str) -> dict[str, Any] | None:
         """Return the values of a secret, or None if there is none."""
         return self._ask("GET", path)
 
-    def read(self, path: str) -> dict[str, Any]:
-        """Return the values of a secret."""
-        found = self._ask("GET", path)
-        if found is None:
-            raise ProblemError(f"{path}: there is no such secret")
-        return found
+    def read(self, path: str, advice: str = "", *, may_list: bool = False) -> dict[str, Any]:
+        """Return the values of a secret.
+
+        If there is none, `advice` ends the error message. With `may_list`, a use of the token may be spent to find out
+        whether the path is a folder.
+        """
+        found = self.find(path)
+        if found is not None:
+            return found
+        if (may_list or self._has_unlimited_uses()) and self._is_listed_as(path, "folder"):
+            raise ProblemError(f"{redacted(path)} is a folder. Give one of its secrets, which `list --recursive` shows")
+        raise ProblemError(f"{redacted(path)}: there is no such secret{advice}")
 
     def store(self, path: str, values: Values | None) -> None:
         """Replace a secret, or with None delete it. Commands use changes.py, which keeps the copy for undo."""
@@ -115,9 +143,11 @@ class Folder:
 
     def walk(self, path: str) -> Iterator[str]:
         """Yield the path of each secret below a folder."""
-        above = f"{path.strip('/')}/".lstrip("/")
-        for name in self.names(path):
-            if not name.endswith("/"):
-                yield above + name
-            elif name.strip("/."):  # others would lead back to this folder
-                yield from self.walk(above + name)
+        stack = [f"{path.strip('/')}/"]  # no recursion, because a path can have thousands of levels
+        while stack:
+            entry = stack.pop()
+            if entry.endswith("/"):
+                names = [name for name in self.names(entry[:-1]) if name not in ("/", "./", "../")]  # these would loop
+                stack += [entry.lstrip("/") + name for name in reversed(names) if name]
+            else:
+                yield entry

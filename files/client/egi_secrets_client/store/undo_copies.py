@@ -5,34 +5,48 @@ from __future__ import annotations
 import json
 import os
 import time
-from contextlib import suppress
+from collections.abc import Callable, Iterator
 from http import HTTPStatus
-from typing import NamedTuple
+from typing import Any, Literal, NamedTuple, TypeVar
 
+from ..base.cached_logins import CachedLogin, cached_logins
 from ..base.logins import Login
-from ..base.messages import ProblemError
-from ..base.service import MAX_REQUEST, RefusedError
+from ..base.messages import ProblemError, warn
+from ..base.private_files import is_private
+from ..base.service import MAX_REQUEST, RefusedError, UncertainError, UnreachableError
 from ..base.settings import from_environment, setting
 from ..base.values import Values, as_json
 from .lockers import DAY, new_locker
-from .undo_journal import Journal, last_change
+from .undo_journal import Change, Journal, record
 
-LIMIT = 10_000_000  # bytes of copies for each login: a tenth of the default daily budget for lockers
-OVERHEAD = 1000  # bytes that the budget counts for each request
+LIMIT = 10_000_000  # bytes of copies for each login: a tenth of the default daily quota for lockers
+SMALL, RESERVE = 20_000, 1_000_000  # bytes of a small copy, and those beyond LIMIT that only small copies may use
+OVERHEAD = 1000  # bytes that the quota counts for each request
+RETRY_TIME, RETRY_PAUSE = 5.0, 0.7  # s from a command's first temporary failure to its last attempt; s between attempts
+LOG_IN_AGAIN = "Run: fedcloud secret login"
+
+Result = TypeVar("Result")
 
 
 class Copy(NamedTuple):
-    """What a change has replaced (None: there was no secret), the fingerprint of what it has written, and its time."""
+    """What a change replaced (None: there was no secret), the fingerprint of what it wrote, and its journal entry."""
 
     before: Values | None
     after: str
-    time: float
+    journal: Journal
+    change: Change
 
 
-def undo_is_on(login: Login) -> bool:
-    """Return whether changes get a copy. Only a cached login has undo, so that scripts leave no token on a machine."""
-    switches = {setting("undo").strip().lower(), from_environment().get("undo", "").strip().lower()}
-    return bool(login.cached) and not switches & {"0", "false", "no", "off"}
+def undo_mode() -> Literal["on", "off", "required"]:
+    """Return the mode in FEDCLOUD_UNDO, or else in the setting `undo`. The variable "1" does not override the setting."""
+    for value in dict.fromkeys(text.strip().lower() for text in (from_environment().get("undo", ""), setting("undo"))):
+        if value == "required":
+            return "required"
+        if value in ("0", "false", "no", "off"):
+            return "off"
+        if value not in ("", "1", "true", "yes", "on"):
+            warn("FEDCLOUD_UNDO (or undo in config.yaml) has an unknown value, which is ignored. Use 0, 1 or required")
+    return "on"
 
 
 def fingerprint(values: Values | None) -> str:
@@ -43,51 +57,165 @@ def fingerprint(values: Values | None) -> str:
     return hashlib.sha256(text.encode()).hexdigest()
 
 
-def save_copy(login: Login, journal: Journal, before: Values | None, after: Values | None) -> str:
-    """Put a copy into the undo locker, and return its name. Raises ProblemError with the reason if there is no copy."""
-    name, body = os.urandom(16).hex(), {"before": before, "after": fingerprint(after)}
-    size = len(as_json(body)) + OVERHEAD
-    if journal.stopped or journal.has_ended:
-        raise ProblemError(journal.stopped or "your login is about to end")
-    if size > MAX_REQUEST:
-        raise ProblemError("the secret is too large for a copy")
-    try:
-        if journal.size + size > LIMIT:
-            journal.append(stopped="this login has reached its 10 MB of copies. A new login starts again")
-            raise ProblemError(journal.stopped)
-        journal.append(size=size)  # first, so that no locker is created whose token cannot be saved
+def may_have_succeeded(error: ProblemError) -> bool:
+    """Return whether the service may have carried out a request despite this error."""
+    return isinstance(error, UncertainError) or getattr(error, "status", 0) >= HTTPStatus.INTERNAL_SERVER_ERROR
+
+
+class UndoCopies:
+    """The copies of the user of `login` at its service, in the lockers of all their cached logins.
+
+    Attributes:
+        is_required: nothing may change without a copy.
+        why_off: why undo is off for this command. Empty if it is on.
+    """
+
+    def __init__(self, login: Login) -> None:
+        self._login, self._service, mode = login, login.service, undo_mode()
+        # A locker or a token from the settings has no subject here. It may have few uses, which undo must not spend.
+        owner = (login.service.url.lower(), login.subject)
+        self._journals = [Journal(cached) for cached in cached_logins() if (cached.service, cached.subject) == owner]
+        # The command has used its own token for the secret, before it needs a locker.
+        self._accepted = {login.token: True}
+        self._retry_until = 0.0
+        self.is_required, self.why_off = mode == "required", ""
+        if mode == "off":
+            self.why_off = "FEDCLOUD_UNDO (or undo in config.yaml) turns it off"
+        elif not login.subject:
+            self.why_off = "undo does not work in a locker, or with FEDCLOUD_VAULT_TOKEN or VAULT_TOKEN"
+        elif not self._journals:  # so that scripts leave no token on a machine
+            self.why_off = f"{login.subject} has no cached token on this machine. {LOG_IN_AGAIN}"
+
+    def retried(self, request: Callable[[], Result]) -> Result:
+        """Call a function that is safe to repeat, and retry its temporary failures for up to RETRY_TIME."""
+        while True:
+            try:
+                return request()
+            except ProblemError as error:
+                is_limited = getattr(error, "status", 0) == HTTPStatus.TOO_MANY_REQUESTS
+                if not (is_limited or isinstance(error, UnreachableError) or may_have_succeeded(error)):
+                    raise
+                self._retry_until = self._retry_until or time.monotonic() + RETRY_TIME
+                if time.monotonic() + RETRY_PAUSE > self._retry_until:
+                    raise
+            time.sleep(RETRY_PAUSE)
+
+    def save(self, before: Values | None, after: Values | None) -> tuple[Journal, str]:
+        """Store a copy, and return its journal and its name. Raises ProblemError with the reason, or OSError."""
+        name, body = os.urandom(16).hex(), {"before": before, "after": fingerprint(after)}
+        size = len(as_json(body)) + OVERHEAD
+        if size > MAX_REQUEST:
+            raise ProblemError("the secret is too large for a copy")
+        with self._service.without_retries():
+            journal = self._journal_for_new_copy()
+            if journal.size + size > LIMIT + RESERVE * (size <= SMALL):
+                raise ProblemError(f"the copy does not fit into the 10 MB of copies that each login has. {LOG_IN_AGAIN}")
+            journal.append(size=size)  # first, so that no locker is created whose token cannot be saved
+            try:
+                self.retried(lambda: self._upload(journal, name, body))
+            except ProblemError as error:
+                if not isinstance(error, UncertainError):
+                    journal.append(size=-size)
+                raise
+        return journal, name
+
+    def _journal_for_new_copy(self) -> Journal:
+        """Return the journal of the command's own cached login, or else of the newest one that can store a copy."""
+        own = [journal for journal in self._journals if journal.login.token == self._login.token]
+        problems = []
+        for journal in own or self._journals:
+            if not (problem := journal.stopped or self._why_unusable(journal)):
+                return journal
+            problems.append(problem)
+        raise ProblemError(problems[0])
+
+    def _why_unusable(self, journal: Journal) -> str:
+        """Return why a locker must get no request. A request to an expired or revoked locker raises a theft alert."""
+        if journal.has_ended:
+            state = "has expired" if journal.login.until < time.time() else "is about to expire"
+            return f"your cached token {state}. {LOG_IN_AGAIN}"
+        if not is_private(journal.login.file):
+            return f"another user can read {journal.login.file}. Run: fedcloud secret logout"
+        if journal.login.token not in self._accepted:
+            self._accepted[journal.login.token] = self.is_accepted(journal.login)
+        return "" if self._accepted[journal.login.token] else f"your cached token was revoked. {LOG_IN_AGAIN}"
+
+    def is_accepted(self, cached: CachedLogin) -> bool:
+        """Ask the service whether it still accepts a cached token."""
         try:
-            login.service.ask("POST", f"cubbyhole/{name}", journal.locker or _create_locker(login, journal), body)
+            self.retried(lambda: self._service.look_up(cached.token))
         except RefusedError as error:
-            if error.status < HTTPStatus.INTERNAL_SERVER_ERROR:
-                journal.append(stopped=f"the service has refused a copy (HTTP {error.status}). A new login tries again")
-            raise ProblemError(journal.stopped or str(error)) from None
-    except OSError as error:
-        raise ProblemError(f"{journal.file} cannot be written: {error.strerror}") from None
-    return name
+            if error.status != HTTPStatus.FORBIDDEN:
+                raise
+            return False
+        return True
 
+    def _upload(self, journal: Journal, name: str, body: dict[str, Any]) -> None:
+        locker = journal.locker or self._create_locker(journal)
+        try:
+            self._service.ask("POST", f"cubbyhole/{name}", locker, body)
+        except RefusedError as error:
+            if error.status != HTTPStatus.FORBIDDEN:
+                raise
+            journal.append(stopped=f"the undo locker was revoked, or your quota for lockers is exceeded. {LOG_IN_AGAIN}")
+            raise ProblemError(journal.stopped) from None
 
-def _create_locker(login: Login, journal: Journal) -> str:
-    now = time.time()
-    made = new_locker(login, f"{int(min(DAY, journal.login.until - now))}s", 0)
-    login.service.temporary.add(made["client_token"])  # it is revoked if another command has recorded its locker first
-    journal.append(locker=made["client_token"], until=now + int(made["lease_duration"]))
-    login.service.temporary.discard(journal.locker)
-    return journal.locker
+    def _create_locker(self, journal: Journal) -> str:
+        now, service = time.time(), self._service
+        made = new_locker(Login(service, journal.login.token), f"{int(min(DAY, journal.login.until - now))}s", 0)
+        service.temporary.add(made["client_token"])  # it is revoked if another command has recorded its locker first
+        journal.append(locker=made["client_token"], until=now + int(made["lease_duration"]))
+        service.temporary.discard(journal.locker)
+        return journal.locker
 
+    def history(self, path: str) -> list[tuple[Journal, Change]]:
+        """Return the recorded changes of a full path, the newest first."""
+        found = [(journal, change) for journal in self._journals for change in journal.changes if change.path == path]
+        return sorted(found, key=lambda entry: -entry[1].time)
 
-def load_copy(login: Login, path: str) -> Copy | None:
-    """Return the copy of the last change of a full path, if there is one."""
-    if not login.cached or not (found := last_change(login.cached, path)):
-        return None
-    journal, change = found
-    try:
-        stored = login.service.ask("GET", f"cubbyhole/{change.copy}", journal.locker, part="data")
-    except RefusedError as error:
-        if error.status == HTTPStatus.FORBIDDEN:
-            with suppress(OSError):
-                journal.append(stopped="the undo locker has ended. A new login creates another", until=0)
-        elif error.status != HTTPStatus.NOT_FOUND:
-            raise
-        return None
-    return Copy(stored.get("before"), stored["after"], change.time)
+    def existing(self, path: str, prefix: str = "") -> Iterator[Copy]:
+        """Yield the copies of a full path that still exist and whose name has a prefix, the newest first."""
+        for journal, change in self.history(path):
+            if change.copy.startswith(prefix) and (copy := self._load(journal, change)):
+                yield copy
+
+    def of_last_change(self, path: str, current: Values | None) -> Copy | None:
+        """Return the copy of the last change that took effect, or else that of a write that did not.
+
+        For a write that the service has not confirmed, the `current` values show whether it took effect.
+        """
+        failed, must_match = None, False
+        for journal, change in self.history(path):
+            if change.pending and change.is_undo:  # if the user repeats that undo, it must find the same copy
+                continue
+            copy = self._load(journal, change)
+            if not copy and not change.pending:
+                break
+            if not copy:  # this write did not happen if the secret is still as the previous change left it
+                must_match = True
+            elif change.pending and copy.before == current:
+                failed = failed or copy
+            else:
+                return failed if must_match and copy.before != current and copy.after != fingerprint(current) else copy
+        return failed
+
+    def settle(self, last: Copy) -> None:
+        """Record what `of_last_change` found out. After the undo, the secret no longer shows which writes took effect."""
+        for journal, change in self.history(last.change.path):
+            if change.pending and change.time == last.change.time:
+                record(journal, confirm=change.time)
+            elif change.pending and not change.is_undo and change.time > last.change.time:
+                record(journal, cancel=change.time)
+
+    def _load(self, journal: Journal, change: Change) -> Copy | None:
+        if not change.copy or self._why_unusable(journal):
+            return None
+        try:
+            stored = self.retried(lambda: self._service.ask("GET", f"cubbyhole/{change.copy}", journal.locker, part="data"))
+        except RefusedError as error:
+            if error.status == HTTPStatus.FORBIDDEN:
+                record(journal, stopped=f"the undo locker was revoked. {LOG_IN_AGAIN}", until=0)
+            elif error.status != HTTPStatus.NOT_FOUND:
+                raise
+            return None
+        return Copy(stored.get("before"), stored["after"], journal, change)

@@ -22,11 +22,19 @@ MARGIN = 60  # s before its end in which a locker is no longer used. A request t
 
 
 class Change(NamedTuple):
-    """A change of the secret at a full path. `copy` is the name of its copy in the locker, or empty if it has none."""
+    """A change of the secret at a full path.
+
+    Attributes:
+        copy: the name of its copy in the locker. Empty if it has none.
+        pending: the service has not confirmed the write, so it may not have happened.
+        is_undo: a plain `undo` made the change.
+    """
 
     time: float
     path: str
     copy: str
+    pending: bool
+    is_undo: bool
 
 
 class Journal:
@@ -46,13 +54,16 @@ class Journal:
     def _load(self) -> None:
         self.locker, self.size, self.stopped, self._until = "", 0, "", self.login.until
         self.changes: list[Change] = []
+        self._is_cut = False
         try:
             if not is_private(self.file):
                 self.stopped, self._until = f"another user can read {self.file}. Run: fedcloud secret logout", 0
-            lines = self.file.read_bytes().splitlines()
+            content = self.file.read_bytes()
         except OSError:
             return
-        for line in lines:
+        self._is_cut = content[-1:] not in (b"", b"\n")
+        changes, cancelled, confirmed = [], set(), set()
+        for line in content.splitlines():
             with suppress(ValueError, KeyError, TypeError):  # a full disk can cut a line
                 event = dict(json.loads(line))
                 self.locker = self.locker or clean(event.get("locker", ""))
@@ -60,31 +71,39 @@ class Journal:
                 self.size += int(event.get("size", 0))
                 self._until = min(self._until, float(event.get("until", self._until)))
                 if "path" in event:
-                    self.changes.append(Change(float(event["time"]), str(event["path"]), str(event["copy"])))
-                if "cancel" in event:
-                    self.changes = [each for each in self.changes if each.time != event["cancel"]]
+                    flags = bool(event.get("pending")), bool(event.get("undo"))
+                    changes.append(Change(float(event["time"]), str(event["path"]), str(event["copy"]), *flags))
+                cancelled.add(event.get("cancel"))
+                confirmed.add(event.get("confirm"))
+        self.changes = [
+            change._replace(pending=False) if change.time in confirmed else change
+            for change in changes
+            if change.time not in cancelled
+        ]
+
+    @property
+    def usable_until(self) -> float:
+        """The time until which the copies can be restored."""
+        return self._until - MARGIN
 
     @property
     def has_ended(self) -> bool:
         """Whether the locker must get no more requests."""
-        return time.time() > self._until - MARGIN
+        return time.time() > self.usable_until
 
     def append(self, **event: object) -> None:
         """Add a line, and read what other commands have added. Raises OSError."""
         JOURNALS.mkdir(0o700, exist_ok=True)
         with os.fdopen(os.open(self.file, os.O_WRONLY | os.O_APPEND | os.O_CREAT, 0o600), "w") as file:
-            file.write(f"{json.dumps(event)}\n")
+            file.write("\n" * self._is_cut + f"{json.dumps(event)}\n")
         self._load()
 
 
-def last_change(login: CachedLogin, path: str) -> tuple[Journal, Change] | None:
-    """Return the last change of a path by any login of this person at this service, if its copy is still there."""
-    journals = [Journal(each) for each in cached_logins() if (each.service, each.subject) == (login.service, login.subject)]
-    found = [(journal, change) for journal in journals for change in journal.changes if change.path == path]
-    if not found:
-        return None
-    journal, change = max(found, key=lambda each: each[1].time)
-    return (journal, change) if change.copy and not journal.has_ended else None
+def record(journal: Journal | None, **event: object) -> None:
+    """Add an event to a journal if possible. Without the event, `undo` still compares the secret with the copy."""
+    if journal:
+        with suppress(OSError):
+            journal.append(**event)
 
 
 def remove_unused_journals() -> None:

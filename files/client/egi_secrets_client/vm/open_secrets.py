@@ -21,13 +21,18 @@ except PermissionError:
 PATHS = SETTINGS["secrets"]
 ADDRESSES = [SETTINGS["service"]] + SETTINGS["nodes"]  # the one that served last is first
 # A node must have a certificate for the name of the service.
-NAME, WRAP = urllib.parse.urlsplit(SETTINGS["service"]).hostname, ssl.SSLContext.wrap_socket
-ssl.SSLContext.wrap_socket = lambda context, sock, **_: WRAP(context, sock, server_hostname=NAME)  # type: ignore[method-assign]
+URL, WRAP = urllib.parse.urlsplit(SETTINGS["service"]), ssl.SSLContext.wrap_socket
+ssl.SSLContext.wrap_socket = lambda context, sock, **_: WRAP(context, sock, server_hostname=URL.hostname)  # type: ignore[method-assign]
 TLS = ssl.create_default_context(cadata=SETTINGS["ca"])
 REDIRECTS = urllib.request.HTTPRedirectHandler()
 # A standby also redirects a request that it has forwarded.
 REDIRECTS.redirect_request = lambda *_: None  # type: ignore[method-assign]
 OPEN = urllib.request.build_opener(urllib.request.HTTPSHandler(context=TLS), REDIRECTS).open
+# Python would speak plain HTTP to such a proxy, and send its password unencrypted.
+if re.match("(?i)socks.*://|https://.*@", urllib.request.getproxies().get("https", "")):
+    if not urllib.request.proxy_bypass(URL.netloc):
+        sys.exit("<2>https_proxy must begin with http://")
+    os.environ["no_proxy"] = "*"  # also for the nodes
 
 
 def fail(name: str, problem: str) -> NoReturn:

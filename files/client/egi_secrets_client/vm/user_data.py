@@ -31,7 +31,7 @@ WantedBy=multi-user.target
 # Runs before the commands of the user's own user data. It ends when the secrets are there.
 WAIT = """\
 #!/bin/sh
-systemctl enable --quiet egi-secrets.service
+systemctl enable -q egi-secrets.service
 timeout 300 systemctl start egi-secrets.service && exit
 echo "The secrets have not arrived. Run: journalctl -u egi-secrets" >&2
 exit 1
@@ -82,14 +82,21 @@ def write_command(path: str, mode: str, content: str) -> str:
     return f"install -D -m {mode} /dev/stdin {path} << 'EOF'\n{content.rstrip()}\nEOF\n"
 
 
+def minified(program: str) -> str:
+    """Return the VM's program without comments, blank lines and optional spaces. Its strings must be in double quotes."""
+    bare = re.sub(r'(?s:\n *""".*?""")|\s+# .*', "", program).replace("    ", "\t")
+    bare = re.sub(r"(?m)^(\t*)(\S.*:)\n\1\t(.*[^:\n])\n(?!\1\t)", r"\1\2\3\n", bare)  # a block of one line joins its header
+    return re.sub(r'("(?:\\.|[^"\\])*")| ?([-+*/|<>=!,:]+) |(\n)\n+', r"\1\2\3", bare)
+
+
 def packed(commands: str) -> str:
-    """Return short shell commands that do the same. The program in them loses its comments, and is indented by tabs."""
-    bare = re.sub(r'(?s:\n *""".*?""")|\s+# .*', "", PROGRAM).replace("    ", "\t")
+    """Return short shell commands that do the same. The program in them is minified."""
+    bare = minified(PROGRAM)
     if ".d/egi-secrets.conf <<" not in commands:  # no service gets credentials
         bare = re.sub(r"@atexit.*\n.*\n(\t.*\n)+", "", bare)
     data = base64.b85encode(zlib.compress(commands.replace(PROGRAM, bare).encode(), 9)).decode()
     unpack = "import base64,zlib;print(zlib.decompress(base64.b85decode(input())).decode())"
-    return f"rest=$(echo '{data}' | /usr/bin/python3 -Ic '{unpack}')\neval \"$rest\"\n"
+    return f"r=$(echo '{data}' | /usr/bin/python3 -Ic '{unpack}')\neval \"$r\"\n"
 
 
 def combine(own: str, files: list[tuple[str, str, str]], units: list[str], *, compress: bool) -> str:

@@ -10,7 +10,7 @@ from http import HTTPStatus
 from typing import NamedTuple
 
 from ..base.logins import Login, login_for_vm, subject_of
-from ..base.messages import ProblemError, tell
+from ..base.messages import ProblemError, redacted, tell
 from ..base.service import LOCKER_BUDGET, SUSPENDED, RefusedError, Service
 from ..base.values import as_text
 
@@ -49,9 +49,10 @@ class Wrapper:
             return path, login
         return f"secrets/users/{login.subject}/{shortened[2] if shortened else path}", login
 
-    def sizes(self, path: str) -> dict[str, int]:
+    def sizes(self, name: str, path: str) -> dict[str, int]:
         """Return the size in bytes of each value of a secret. Empty if the login may only pass the secret on."""
         full_path, login = self._locate(path)
+        label = _label(name, path)
         if login.is_locker or login.is_orchestrator:
             return {}  # a read would be one use of the locker, and an orchestrator is refused it
         try:
@@ -60,31 +61,37 @@ class Wrapper:
         except RefusedError as error:
             if error.status == HTTPStatus.FORBIDDEN:  # `wrap` reports it, if that is refused too
                 return {}
-            raise _unreadable(path, error) from None
+            raise _unreadable(label, error) from None
         except RecursionError:
-            raise ProblemError(f"{path}: a value has several hundred levels. Store it as text") from None
+            raise ProblemError(f"{label}: a value has several hundred levels. Store it as text") from None
 
     def wrap(self, name: str, path: str, within: str) -> Secret:
         """Have the service keep a copy of a secret, which can be opened once."""
         full_path, login = self._locate(path)
+        label = _label(name, path)
         try:
             made = self._service.ask("GET", full_path, login.token, part="wrap_info", wrap_ttl=within)
         except RefusedError as error:
             if error.status == HTTPStatus.FORBIDDEN and login.is_locker:
-                raise ProblemError(f"{path}: the locker's token cannot read it, or has ended. {LOCKER_BUDGET}") from None
+                raise ProblemError(f"{label}: the locker's token cannot read it, or has ended. {LOCKER_BUDGET}") from None
             if error.status == HTTPStatus.FORBIDDEN and self._service.is_suspended(login.token):
-                raise ProblemError(f"{path}: {SUSPENDED}") from None
-            raise _unreadable(path, error) from None
+                raise ProblemError(f"{label}: {SUSPENDED}") from None
+            raise _unreadable(label, error) from None
         # The server gives its local time with the offset, and nanoseconds, which Python cannot read.
         local = datetime.strptime(re.sub(r"\.\d+", "", made["creation_time"]), "%Y-%m-%dT%H:%M:%S%z")
         created = local.astimezone(timezone.utc)
         return Secret(name, made["creation_path"], made["token"], created + timedelta(seconds=int(made["ttl"])))
 
 
-def _unreadable(path: str, error: RefusedError) -> ProblemError:
+def _label(name: str, path: str) -> str:
+    """Return how a message names a secret. NAME=PATH is not shown, because the user may have meant it as KEY=VALUE."""
+    return redacted(path if name == path.rpartition("/")[2] else f"{name}={path}")
+
+
+def _unreadable(label: str, error: RefusedError) -> ProblemError:
     """Return the error for a secret that the server did not give."""
     problems = {403: "your login cannot read it, or has ended", 404: "there is no such secret"}
-    return ProblemError(f"{path}: {problems.get(error.status) or error}")
+    return ProblemError(f"{label}: {problems.get(error.status) or error}")
 
 
 def wait_until_opened(service: Service, name: str, token: str, until: str) -> bool:

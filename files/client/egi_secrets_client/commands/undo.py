@@ -1,0 +1,91 @@
+"""`undo`: lists and restores the copies that the other commands have stored."""
+
+from __future__ import annotations
+
+import re
+import time
+
+import click
+
+from ..base.messages import ProblemError, UsageError, moment, redacted, tell
+from ..base.settings import setting
+from ..base.values import Values
+from ..formats.destination import destination
+from ..store import encryption
+from ..store.changes import Writer
+from ..store.folder import Folder, check_path
+from ..store.undo_copies import Copy, fingerprint
+from .options import connect, folder_options
+from .write import check_for_failed_script
+
+ID_LENGTH = 8  # characters of a copy's name. Unlike a position in the list, they stay the same after further changes
+ASK_OPERATORS = "The operators of the service can restore a secret from a backup"
+
+
+@click.command()
+@click.argument("path")
+@click.option("--list", "only_list", is_flag=True, help="List the copies of the secret, without values, and change nothing")
+@click.option("--to", "copy_id", metavar="ID", help="Restore the copy with this ID from --list")
+@click.option("--force", is_flag=True, help="Undo even if the secret has changed again since your change")
+@folder_options
+def undo(*, path: str, only_list: bool, copy_id: str | None, force: bool, **options: str | None) -> None:
+    """Undo your last change to a secret, or restore an older copy.
+
+    This works only on the machine where you made the change, and only while the cached token from `fedcloud secret login`
+    is valid. A second `undo` reverses the first.
+    """
+    check_path(path)
+    if only_list and copy_id is not None:
+        raise UsageError("Give either --list or --to")
+    if copy_id is not None and not re.fullmatch(f"[0-9a-f]{{{ID_LENGTH}}}", copy_id):
+        raise UsageError("--to needs the ID of a copy. Run: fedcloud secret undo --list PATH")
+    folder = Folder(connect(), options)
+    writer, full_path, name = Writer(folder, path), folder.full_path(path), redacted(path)
+    copies = writer.copies
+    if copies.why_off:
+        raise ProblemError(f"Undo is off: {copies.why_off}. {ASK_OPERATORS}")
+    if not force and not only_list:
+        check_for_failed_script(folder, path, options)
+    current = folder.find(path)  # first, so that a revoked login sends nothing to its locker
+    if only_list:
+        _print_list(name, list(copies.existing(full_path)))
+        return
+    saved = next(copies.existing(full_path, copy_id), None) if copy_id else copies.of_last_change(full_path, current)
+    if not saved:
+        which = f"of {name} with this ID" if copy_id else f"of the last change of {name}"
+        has_others = any(change.copy and not journal.has_ended for journal, change in copies.history(full_path))
+        advice = "To see the other copies, run `undo --list`" if has_others else ASK_OPERATORS
+        raise ProblemError(f"This machine has no undo copy {which}. {advice}")
+    when = f"your change of {moment(saved.change.time)}"
+    if current == saved.before:
+        tell(f"{name} is already as it was before {when}")
+        return
+    known = copies.existing(full_path) if copy_id else [saved]
+    if not force and not any(copy.after == fingerprint(current) or copy.before == current for copy in known):
+        raise ProblemError(f"{name} was changed again after {when}. To overwrite that later change, add --force")
+    if not copy_id:
+        copies.settle(saved)
+    writer.exchange(current, saved.before, is_undo=not copy_id)
+    tell(
+        f"Deleted {name}, which did not exist before {when}"
+        if saved.before is None
+        else f"Restored {name} as it was before {when}"
+    )
+
+
+def _print_list(name: str, copies: list[Copy]) -> None:
+    if not copies:
+        raise ProblemError(f"This machine has no undo copy of {name}. {ASK_OPERATORS}")
+    rows = [("ID", "Copied", "Expires", "Keys")]
+    for copy in copies:
+        copied = time.strftime("%Y-%m-%d %H:%M:%S UTC", time.gmtime(copy.change.time))
+        rows.append((copy.change.copy[:ID_LENGTH], copied, moment(copy.journal.usable_until), _key_names(copy.before)))
+    with destination() as file:
+        file.write("".join("{:8}  {:23}  {:20}  {}\n".format(*row) for row in rows).encode())
+
+
+def _key_names(values: Values | None) -> str:
+    if values is None:
+        return "(the secret did not exist)"
+    names = ", ".join(repr(redacted(key)) for key in sorted(values) if key != setting("vault_salt"))
+    return f"{names} (encrypted)" if encryption.is_encrypted(values) else names

@@ -1,0 +1,88 @@
+"""Input from a terminal: hidden prompts, pasted text and Ctrl-C."""
+
+from __future__ import annotations
+
+import os
+import select
+import signal
+import subprocess
+import sys
+import termios
+import tty
+
+import pytest
+
+from tests.integration.fedcloud_client.user import COMMAND
+
+DB = {"user": "ada", "password": "old"}
+PEM = "-----BEGIN TEST-----\n" + f"{'horse' * 12}\n" * 150 + "-----END TEST-----"  # more than a terminal's buffer
+
+
+@pytest.fixture(autouse=True)
+def secret(user):
+    user.store("db", DB)
+
+
+def at_a_terminal(user, arguments, *inputs, prompt=b": "):
+    """Send an input at each prompt, and return the exit code and the output. No input may be left for the shell."""
+    ours, theirs = os.openpty()
+    with_terminal = "import os, sys; os.login_tty(0); os.execv(sys.argv[1], sys.argv[1:])"
+    interruptible = "import signal; signal.signal(signal.SIGINT, signal.SIG_DFL); "  # a background job ignores SIGINT
+    command, shown = [sys.executable, "-c", interruptible + with_terminal, *COMMAND, "secret", *arguments.split()], b""
+    mode = termios.tcgetattr(theirs)
+    with subprocess.Popen(command, stdin=theirs, env=user.variables) as process, os.fdopen(ours, "r+b", 0) as terminal:
+        for number, text in enumerate(inputs):
+            while shown.count(prompt) <= number:
+                assert select.select([terminal], [], [], 60)[0], shown
+                shown += terminal.read(1000)
+            terminal.write(text.encode())
+        process.wait(60)
+        while select.select([terminal], [], [], 0)[0]:
+            shown += terminal.read(1000)
+        assert termios.tcgetattr(theirs) == mode
+        tty.setcbreak(theirs, termios.TCSANOW)
+        assert not select.select([theirs], [], [], 0)[0]
+    os.close(theirs)
+    return process.returncode, shown.decode()
+
+
+def test_values_and_passphrases_are_not_echoed(user):
+    code, shown = at_a_terminal(user, "put x --ask password --ask-passphrase", *["@horse \n"] * 2, *["staple\n"] * 2)
+    assert (code, "horse" in shown, "staple" in shown) == (0, False, False), shown
+    assert at_a_terminal(user, f"get x password --ask-passphrase -o {user.home}/out", "staple\r\n")[0] == 0
+    assert (user.home / "out").read_text() == "@horse "
+
+
+@pytest.mark.parametrize("inputs", [("horse\n", "hrose\n"), ("\n",), ("\x04",)])
+def test_a_mistake_at_the_prompt_changes_nothing(user, inputs):
+    assert (at_a_terminal(user, "patch db --ask password", *inputs)[0], user.stored("db")) == (1, DB)
+
+
+@pytest.mark.parametrize(
+    "inputs",
+    [[PEM], ["a\nhorse"], ["a\n", "a\nhorse\n"], ["-----BEGIN TEST-----\n"], ["horse" * 1000 + "\n"]],
+    ids=["PEM", "no final line break", "second prompt", "first line of PEM", "long line"],
+)
+def test_a_paste_that_would_be_cut_is_refused(user, inputs):
+    code, shown = at_a_terminal(user, "put db --ask key", *inputs)
+    assert (code, "key=@FILE" in shown, "horse" in shown, user.stored("db")) == (1, True, False, DB), shown
+
+
+@pytest.mark.parametrize(("length", "code"), [(10, 0), (5000, 1)])
+def test_standard_input_from_a_terminal_is_stored_whole_or_refused(user, length, code):
+    line = "x" * length + "\n"
+    assert at_a_terminal(user, "put db key=-", f"{line}\x04", prompt=b"")[0] == code
+    assert user.stored("db") == (DB if code else {"key": line})
+
+
+def test_ctrl_c_ends_the_command_by_its_signal_so_that_a_shell_loop_stops(user):
+    code, shown = at_a_terminal(user, "put db --ask key", "\x03")
+    assert (code, "Traceback" in shown, user.stored("db")) == (-signal.SIGINT, False, DB)
+
+
+def test_a_prompt_needs_a_terminal(user):
+    command = [*COMMAND, "secret", "put", "db", "--ask", "password"]
+    done = subprocess.run(
+        command, input=b"a\na\n", env=user.variables, capture_output=True, start_new_session=True, check=False
+    )
+    assert (done.returncode, b"need a terminal" in done.stderr, user.stored("db")) == (1, True, DB)
