@@ -203,7 +203,9 @@ def test_bad_nodes_are_refused_before_any_request(user, relay, client, nodes):
 def test_the_error_names_each_address_if_none_serves(user, broken, client):
     code, output = user.run(client, broken["refused"], broken["sealed"])
     assert code == 1
-    assert [each for each in ("no node serves", broken["refused"], broken["sealed"], "503") if each not in output] == []
+    assert [
+        each for each in ("no node is available", broken["refused"], broken["sealed"], "503") if each not in output
+    ] == []
 
 
 @pytest.mark.parametrize("fault", ["lost", "redirect"])
@@ -248,7 +250,7 @@ def test_fedcloud_writes_through_a_node(user, broken):
 def test_a_vm_does_not_send_a_token_again_that_it_has_used_up(user, relay, fault):
     relay.spoiled, relay.fault = "unwrap", fault
     code, journal = user.run("vm", name(relay.server_port), nodes_at(relay.server_port))
-    assert (code, "the answer was lost" in journal, sum("unwrap" in path for path in relay.seen)) == (1, True, 1), journal
+    assert (code, "response was lost" in journal, sum("unwrap" in path for path in relay.seen)) == (1, True, 1), journal
 
 
 def test_run_with_secrets_reports_no_theft_after_it_has_lost_the_answer(user, relay, tmp_path):
@@ -256,7 +258,7 @@ def test_run_with_secrets_reports_no_theft_after_it_has_lost_the_answer(user, re
     relay.spoiled, relay.fault = "unwrap", "lost"
     program = f"{sys.executable} {REPOSITORY}/files/delivery/run-with-secrets {tmp_path}/run true < {tmp_path}/tokens"
     code, output = ended(user.start(["/bin/sh", "-c", program], name(relay.server_port), ""))
-    assert (code, "the answer was lost" in output, "SOMEBODY" in output) == (1, True, False), output
+    assert (code, "response was lost" in output, "SOMEBODY" in output) == (1, True, False), output
 
 
 def test_a_vm_gets_its_secret_if_the_token_is_still_unused(user, relay):

@@ -158,7 +158,7 @@ def test_a_token_and_an_address_as_people_paste_them(service, token):
         (["app/../x"], {}, "NAME=PATH"),
         (["--ca-file", __file__], {}, "has no certificate"),
         (["--ca-file", certifi.where()], {}, "only the CA of the service"),
-        ([], {"VAULT_ADDR": "https://localhost:port"}, "VAULT_ADDR is not an address"),
+        ([], {"VAULT_ADDR": "https://localhost:port"}, "VAULT_ADDR is not a valid URL"),
         ([], {"VAULT_TOKEN": "s.first\nhalf"}, "VAULT_TOKEN has a space, a line break"),
     ],
 )

@@ -40,7 +40,7 @@ def cli() -> None:
     except ProblemError as error:
         _fail(str(error))
     except RecursionError:
-        _fail("A value has several hundred levels, or contains itself. Store it as text")
+        _fail("A value is nested too deeply, or contains itself. Store it as text")
     except OSError as error:
         os.dup2(os.open(os.devnull, os.O_WRONLY), 1)  # otherwise Python writes the output again when it ends
         if isinstance(error, BrokenPipeError):  # the reader, such as `head`, has all that it wants

@@ -54,7 +54,7 @@ def check_size(service: Service, options: argparse.Namespace) -> None:
     if size > options.max_size:
         advice = "Make the file of --cloud-config smaller, or give --max-size for another cloud"
         if len(options.ca_file or "") > size / 2:
-            advice = "Give --ca-file only the CA of the service. For a public CA, leave it out"
+            advice = "Give --ca-file only the CA of the service. For a public CA, omit the option"
         raise ProblemError(f"The user data would have {size} bytes, and the limit is {options.max_size}. {advice}")
 
 
@@ -101,7 +101,7 @@ def content(path: str) -> str:
     try:
         return decoded(read(path))
     except ValueError as error:
-        raise argparse.ArgumentTypeError(f"{path} is not text in UTF-8") from error
+        raise argparse.ArgumentTypeError(f"{path} is not valid UTF-8") from error
 
 
 def certificates(path: str) -> str:
@@ -187,7 +187,10 @@ def main() -> None:
     try:
         url = service_url(prefer_vault_addr=True)
         context = ssl.create_default_context(cadata=options.ca_file) if options.ca_file else combined_tls_context()
-        with closing(Service(url, context, "Give --ca-file the CA of the service")) as service, service.errors_explained():
+        with (
+            closing(Service(url, context, "Pass the CA of the service with --ca-file")) as service,
+            service.errors_explained(),
+        ):
             run(service, options)
     except KeyboardInterrupt:
         exit_interrupted()

@@ -154,7 +154,7 @@ def add_vo_option(secret: ModuleType) -> None:
                 if not vo or "/" in vo:
                     raise click.UsageError(f"--vo is {vo!r}. Give the name of a VO.")
                 if options["locker_token"]:
-                    raise click.UsageError("A locker cannot open the folder of a VO. Unset FEDCLOUD_LOCKER_TOKEN.")
+                    raise click.UsageError("A locker token cannot access the folder of a VO. Unset FEDCLOUD_LOCKER_TOKEN.")
                 options["vault_token"] = options["vault_token"] or os.environ.get("VAULT_TOKEN")
                 if not options["vault_token"]:
                     raise click.UsageError(

@@ -58,7 +58,7 @@ class Nodes(HTTPAdapter):
             if not answer.is_redirect:
                 _ = answer.content
                 return answer
-            problem = "the active node did not answer"
+            problem = "the active node did not respond"
         except requests.RequestException as error:
             if error.args and isinstance(error.args[0], MaxRetryError):  # while it connected
                 raise self.error(f"{self.addresses[0]}: {error}") from None
@@ -92,8 +92,8 @@ class Nodes(HTTPAdapter):
                     results[found] = result
             if results.keys() == set(self.addresses) and not any(isinstance(each, int) for each in results.values()):
                 break  # no server is there, so no election can help
-        told = "; ".join(f"{each}: {results.get(each, 'no answer')}" for each in self.addresses)
-        raise self.error(f"{self.url}: no node serves ({told})")
+        told = "; ".join(f"{each}: {results.get(each, 'no response')}" for each in self.addresses)
+        raise self.error(f"{self.url}: no node is available ({told})")
 
 
 def use(endpoint: str, error: type[Exception]) -> None:
@@ -116,7 +116,7 @@ def use(endpoint: str, error: type[Exception]) -> None:
         if not url.lower().startswith(prefix):
             return original(self, url)
         if not valid:  # only here, so that the client's commands for other services work
-            raise error("EGI_SECRETS_NODES is not valid. Write it like https://NAME:8200=https://NODE:8200,https://…")
+            raise error("EGI_SECRETS_NODES is not valid. Use the form https://NAME:8200=https://NODE:8200,https://…")
         return adapter
 
     requests.Session.get_adapter = get_adapter  # type: ignore[method-assign]

@@ -38,13 +38,13 @@ def in_group(user, name):
 @pytest.mark.parametrize(
     ("group", "command", "words"),
     [
-        (stops.STOPPED, PUT, "Your folder is over its budget. Run `fedcloud secret usage`"),
-        (stops.PAUSED, PUT, "budget of writes to your folder"),
-        (stops.STOPPED_VOS, PUT_IN_VO, f"The folder of {VO} is over its budget. Run `fedcloud secret usage --vo {VO}`"),
-        (stops.PAUSED_VOS, PUT_IN_VO, "budget of writes to VOs"),
-        (stops.PAUSED_LOCKERS, ("locker", "create"), "budget for lockers"),
-        (stops.SUSPENDED, ("get", "a"), "budget of wrapped answers"),
-        (stops.SUSPENDED, PUT_IN_VO, "budget of wrapped answers"),
+        (stops.STOPPED, PUT, "Your folder exceeds its storage quota. Run `fedcloud secret usage`"),
+        (stops.PAUSED, PUT, "quota for writes to your folder"),
+        (stops.STOPPED_VOS, PUT_IN_VO, f"{VO} exceeds its storage quota. Run `fedcloud secret usage --vo {VO}`"),
+        (stops.PAUSED_VOS, PUT_IN_VO, "quota for writes to VOs"),
+        (stops.PAUSED_LOCKERS, ("locker", "create"), "quota for lockers"),
+        (stops.SUSPENDED, ("get", "a"), "quota for wrapped responses"),
+        (stops.SUSPENDED, PUT_IN_VO, "quota for wrapped responses"),
     ],
 )
 def test_a_refusal_names_its_budget(user, group, command, words):
@@ -59,7 +59,7 @@ def test_other_refusals_name_no_budget(user):
         said = user.tries("put", "a", "k=v", "--vo", "vo.reading.egi.eu", **reader).said
     user.service.server.client(reader["FEDCLOUD_VAULT_TOKEN"]).write("auth/token/revoke-self", {})
     said += user.tries("get", "a", **reader).said
-    assert ("only be allowed to read" in said, "has ended" in said, "budget" in said) == (True, True, False)
+    assert ("only be allowed to read" in said, "has expired" in said, "quota" in said) == (True, True, False)
 
 
 def test_full_disks_are_not_called_the_budget_of_a_vo(user):
@@ -76,7 +76,7 @@ def test_the_explanation_takes_no_use_of_a_locker(user):
     locker = user.locker()
     with in_group(user, stops.PAUSED_LOCKERS):
         said = user.tries(*PUT, **locker).said
-    assert ("budget for lockers" in said, user.about(locker["FEDCLOUD_LOCKER_TOKEN"])["num_uses"]) == (True, 9)
+    assert ("quota for lockers" in said, user.about(locker["FEDCLOUD_LOCKER_TOKEN"])["num_uses"]) == (True, 9)
     assert (user.tries("usage", **locker).code, user.about(locker["FEDCLOUD_LOCKER_TOKEN"])["num_uses"]) == (2, 9)
 
 
@@ -87,8 +87,8 @@ def test_a_refused_read_of_a_locker_names_the_budget_and_takes_one_use(user):
     with in_group(user, stops.SUSPENDED_LOCKERS):
         got = user.tries("get", "a", **locker)
         wrapped = subprocess.run(command, env=user.variables | locker, capture_output=True, text=True, check=False)
-    assert (got.code, "budget for lockers" in got.said) == (1, True), got.said
-    assert (wrapped.returncode, "budget for lockers" in wrapped.stderr) == (1, True), wrapped.stderr
+    assert (got.code, "quota for lockers" in got.said) == (1, True), got.said
+    assert (wrapped.returncode, "quota for lockers" in wrapped.stderr) == (1, True), wrapped.stderr
     assert user.about(locker["FEDCLOUD_LOCKER_TOKEN"])["num_uses"] == 7
 
 
@@ -97,7 +97,7 @@ def test_secrets_for_vm_names_the_budget(user):
     command = [sys.executable, REPOSITORY / "files/delivery/secrets-for-vm", "a"]
     with in_group(user, stops.SUSPENDED):
         done = subprocess.run(command, env=user.variables, capture_output=True, text=True, check=False)
-    assert (done.returncode, "budget of wrapped answers" in done.stderr) == (1, True), done.stderr
+    assert (done.returncode, "quota for wrapped responses" in done.stderr) == (1, True), done.stderr
 
 
 def test_usage_adds_up_both_folders_as_a_snapshot_does(user, tmp_path):

@@ -67,7 +67,7 @@ def test_patch_of_an_encrypted_secret_needs_its_passphrase_except_to_remove(user
         ("secrets-for-vm db --within horse", 2, "not a duration"),
         ("secrets-for-vm -d horse! db", 2, "NAME=PATH"),
         ("secrets-for-vm password=horse", 1, "password=…"),
-        ("horse", 2, "Write one of"),
+        ("horse", 2, "Use one of"),
         ("locker horse", 2, "check, create, revoke"),
         ("delete db horse", 2, "Too many"),
         ("get db -f horse", 2, "one of text"),
@@ -100,7 +100,7 @@ def test_patch_fails_if_its_change_does_not_stay(user, monkeypatch):
     monkeypatch.setattr(Folder, "store", lambda *_: user.store("db", DB))
     monkeypatch.setattr("egi_secrets_client.store.changes.ATTEMPTS", 2)
     done = user.tries("patch", "db", "ours=1")
-    assert (done.code, "your change is not in it" in done.said) == (1, True)
+    assert (done.code, "overwriting your change" in done.said) == (1, True)
 
 
 def test_copy_overwrites_only_with_force(user):

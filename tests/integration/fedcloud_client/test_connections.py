@@ -121,7 +121,7 @@ def test_the_retries_end_and_the_message_does_not_blame_the_credentials(user, mo
     monkeypatch.setattr(transport, "RATE_LIMIT_PAUSES", (0, 0))
     with one_request_in(user, "1h", "logins-approle"):
         wrong, limited = (user.tries("secrets-for-vm", "db", VAULT_ROLE_ID="a", VAULT_SECRET_ID="b").said for _ in range(2))
-    assert ("new login" in wrong, "new login" in limited, "Too many requests" in limited) == (True, False, True)
+    assert ("new secret ID" in wrong, "new secret ID" in limited, "Too many requests" in limited) == (True, False, True)
 
 
 def test_an_error_of_the_server_does_not_repeat_a_value_in_the_path(user, monkeypatch):

@@ -68,7 +68,7 @@ def test_members_and_writers_log_in_for_their_vos(user):
         ({"FEDCLOUD_LOCKER_TOKEN": "\n"}, "is blank"),
         ({"FEDCLOUD_VAULT_TOKEN": "s.wrong"}, "The token is not valid"),
         ({"OIDC_ACCESS_TOKEN": "wrong"}, "The access token is not valid"),
-        ({"FEDCLOUD_MYTOKEN": "wrong", "FEDCLOUD_MYTOKEN_SERVER": "https://localhost:1"}, "gave no access token"),
+        ({"FEDCLOUD_MYTOKEN": "wrong", "FEDCLOUD_MYTOKEN_SERVER": "https://localhost:1"}, "returned no access token"),
     ],
     ids=str,
 )
@@ -91,19 +91,20 @@ def test_a_kept_login_is_sent_to_no_other_service(user, authority):
 def test_a_login_that_others_can_read_is_not_used_but_ended(user):
     user.caches_login().chmod(0o640)
     assert "Another user can read" in user.tries("list").said
-    assert "Ended the login" in user.tries("logout").said
+    assert "Revoked the token" in user.tries("logout").said
 
 
 def test_a_login_that_has_ended_says_so(user):
     user.caches_login(until=0)
-    assert user.tries("list").said == "Error: Your login has ended at 1970-01-01 00:00 UTC. Run: fedcloud secret login\n"
+    done = user.tries("list")
+    assert (done.code, "1970-01-01 00:00" in done.said, "fedcloud secret login" in done.said) == (1, True, True)
 
 
 def test_a_locker_is_covered_by_its_login_and_logout_says_what_ends(user):
     user.logs_in()
     (first,) = kept(user).values()
     refused = user.tries("locker", "create", "--ttl", "24h")
-    assert (refused.code, refused.out, "Leave --ttl out" in refused.said) == (1, b"", True), refused.said
+    assert (refused.code, refused.out, "Omit --ttl" in refused.said) == (1, b"", True), refused.said
     lockers = [user.locker(*options)["FEDCLOUD_LOCKER_TOKEN"] for options in ([], ["--ttl", "10m"])]
     assert DAY - 600 < user.about(lockers[0])["ttl"] <= user.about(first)["ttl"], "the short locker has not cut the login"
     user.logs_in()
@@ -112,11 +113,11 @@ def test_a_locker_is_covered_by_its_login_and_logout_says_what_ends(user):
 
     done = user.tries("logout")
 
-    assert (done.code, "and the 2 lockers" in done.said, kept(user)) == (0, True, {}), done.said
+    assert (done.code, "2 lockers" in done.said, kept(user)) == (0, True, {}), done.said
     for token in tokens:
         with pytest.raises(RefusedError, match="403"):
             user.service.server.client(token).read("auth/token/lookup-self")
-    assert "Nothing was ended" in user.tries("logout").said
+    assert "Nothing was revoked" in user.tries("logout").said
 
 
 def test_a_login_stays_kept_if_the_service_cannot_end_it(user):
@@ -144,7 +145,7 @@ def test_an_agent_that_is_gone_hides_a_kept_login_only_if_its_account_is_named(u
     user.caches_login()
     gone = {"OIDC_SOCK": str(user.home / "gone"), "PYTHONPATH": f"{user.variables['PYTHONPATH']}:{published()}"}
     user.runs("put", "x", "k=v", **gone)
-    assert "oidc-agent gave no access token" in user.tries("get", "x", "--oidc-agent-account", "egi", **gone).said
+    assert "oidc-agent returned no access token" in user.tries("get", "x", "--oidc-agent-account", "egi", **gone).said
 
 
 def test_the_file_of_settings_overrides_variables_and_options_override_both(user):
@@ -165,7 +166,7 @@ def test_the_file_of_settings_overrides_variables_and_options_override_both(user
     ("vo", "variables", "words"),
     [
         (VO, {}, f"fedcloud secret login --vo {VO}"),
-        (VO, {"FEDCLOUD_LOCKER_TOKEN": "a-locker"}, "A locker cannot open"),
+        (VO, {"FEDCLOUD_LOCKER_TOKEN": "a-locker"}, "Unset FEDCLOUD_LOCKER_TOKEN"),
         ("", {"VAULT_TOKEN": "a-token"}, "Give the name of a VO"),
         ("..", {"VAULT_TOKEN": "a-token"}, "Give the name of a VO"),
     ],
@@ -240,7 +241,7 @@ def test_secrets_for_vm_warns_if_the_cached_token_replaces_an_empty_variable(use
     user.store("db", {"k": "v"})
     user.caches_login()
     warning, result = for_vm(user, **dict.fromkeys(names.split(), "")).splitlines()
-    assert warning == f"Warning: {names.split()[0]} is empty, so this command uses the cached token of {user.subject}"
+    assert (warning.startswith(f"Warning: {names.split()[0]} is empty"), user.subject in warning) == (True, True)
     assert "can be opened once" in result
 
 

@@ -151,7 +151,7 @@ def test_a_path_stays_as_it_is(call, path):
         (["@Tr0ub4dor"], b"", 1, "argument 1"),
         (["password=my", "Tr0ub4dor"], b"", 1, "Argument 2"),
         (["password=my", "-Tr0ub4dor"], b"", 2, "No such option"),
-        ([b"password=Tr0ub4dor\xff"], b"", 1, "not text in UTF-8"),
+        ([b"password=Tr0ub4dor\xff"], b"", 1, "not valid UTF-8"),
         (["-"], b"password: *Tr0ub4dor", 1, "line 1"),
         (["-"], b"a: b\npassword: !Tr0ub4dor", 1, "line 2"),
         (["-", "-e", "phrase"], b"{password:Tr0ub4dor}", 1, "The shell may have removed"),

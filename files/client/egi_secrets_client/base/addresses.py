@@ -44,7 +44,7 @@ def _as_url(given: str, source: str) -> str:
         if parts.scheme in ("https", "http") and parts.hostname and parts.port != 0 and re.fullmatch("[!-?A-~]+", given):
             parts.hostname.encode("idna")
             return f"{parts.scheme}://{parts.netloc}{re.sub('/(ui|v1)(/.*)?$', '', parts.path).rstrip('/')}"
-    raise ProblemError(f"{source} is not an address. Write it like {DEFAULT_SERVICE}")
+    raise ProblemError(f"{source} is not a valid URL. Example: {DEFAULT_SERVICE}")
 
 
 def nodes_of(url: str) -> list[str]:
@@ -52,6 +52,6 @@ def nodes_of(url: str) -> list[str]:
     given = os.environ.get("EGI_SECRETS_NODES", DEFAULT_NODES).strip().lower()
     one = "https://[a-z0-9.-]+(:[0-9]{1,5})?"
     if given and not re.fullmatch(f"{one}={one}(,{one})*", given):
-        raise ProblemError("EGI_SECRETS_NODES is not valid. Write it like https://NAME:8200=https://NODE:8200,https://…")
+        raise ProblemError("EGI_SECRETS_NODES is not valid. Use the form https://NAME:8200=https://NODE:8200,https://…")
     service, _, nodes = given.partition("=")
     return nodes.split(",") if service == url.lower() else []

@@ -57,9 +57,9 @@ def cached_login(url: str, vo: str) -> CachedLogin | None:
     cached = next((each for each in found if each.until > time.time()), found[0])
     again = f"fedcloud secret login --vo {cached.vo}" if vo else "fedcloud secret login"
     if cached.until <= time.time():
-        raise ProblemError(f"Your login has ended at {moment(cached.until)}. Run: {again}")
+        raise ProblemError(f"Your cached token expired at {moment(cached.until)}. Run: {again}")
     if not is_private(cached.file):
-        raise ProblemError(f"Another user can read your login in {cached.file}. Run: fedcloud secret logout; {again}")
+        raise ProblemError(f"Another user can read your cached token in {cached.file}. Run: fedcloud secret logout; {again}")
     return cached
 
 

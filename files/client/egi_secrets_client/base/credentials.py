@@ -34,7 +34,7 @@ def credential(variable: str) -> str:
     """Return a token or an id from the environment, without the line end or the byte order mark of its file."""
     value = os.environ.get(variable, "").lstrip("\ufeff").strip()
     if not re.fullmatch("[!-~]*", value):  # Python's own error would print it
-        raise ProblemError(f"{variable} has a space, a line break or another character that no token has. Set it again")
+        raise ProblemError(f"{variable} has a space, a line break or another invalid character. Set it again")
     return value
 
 
@@ -63,7 +63,7 @@ def find_access_token(options: Options) -> str:
             continue
         if access_token:
             for failure in failures:
-                warn(f"{failure}. Another access token is used")
+                warn(f"{failure}. Using the next available access token")
             return access_token
     if failures:
         raise ProblemError("; ".join(failures))
@@ -79,7 +79,7 @@ def _from_mytoken(options: Options) -> str:
     server = _option_or_setting(options, "mytoken_server")
     body = json.dumps({"grant_type": "mytoken", "mytoken": mytoken}).encode()
     if not server.lower().startswith(("https://", "http://")):
-        raise ProblemError(f"The address of mytoken is not valid. Write it like {DEFAULT_SETTINGS['mytoken_server']}")
+        raise ProblemError(f"The URL of the mytoken server is not valid. Example: {DEFAULT_SETTINGS['mytoken_server']}")
     url, headers = f"{server.rstrip('/')}/api/v0/token/access", {"Content-Type": "application/json"}
     through = ""
     try:
@@ -95,10 +95,10 @@ def _from_mytoken(options: Options) -> str:
         if access_token := clean(content["access_token"]):
             return access_token
     except OSError as error:
-        raise ProblemError(f"{server} gave no access token{through}: {getattr(error, 'reason', error)}") from None
+        raise ProblemError(f"{server} returned no access token{through}: {getattr(error, 'reason', error)}") from None
     except (http.client.HTTPException, ValueError, KeyError, TypeError):
         pass
-    raise ProblemError(f"{server} does not answer as mytoken does")
+    raise ProblemError(f"{server} did not return a valid mytoken response. Check FEDCLOUD_MYTOKEN_SERVER")
 
 
 def _from_agent(options: Options) -> str:
@@ -116,6 +116,6 @@ def _from_agent(options: Options) -> str:
     except (liboidcagent.OidcAgentError, OSError, ValueError, KeyError) as error:
         if not named and str(error).startswith(NO_ACCOUNT):
             return ""
-        raise ProblemError(f"oidc-agent gave no access token for {account}: {' '.join(str(error).split())}") from None
+        raise ProblemError(f"oidc-agent returned no access token for {account}: {' '.join(str(error).split())}") from None
     remember_account(account)
     return clean(access_token)

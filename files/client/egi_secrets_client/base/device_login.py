@@ -17,7 +17,7 @@ def log_in_with_code(service: Service, role: str, more_causes: dict[str, str] | 
         **CAUSES,
         "is missing": "Check-in sent no entitlements. If you are in a VO, ask the operators of the service to check "
         "vault_config_claim, and the scopes and mappers of its web client",
-        "permission denied": "Your account is blocked, or the service has no login for VOs. Ask its operators",
+        "permission denied": "Your account is blocked, or the service does not offer VO logins. Ask its operators",
         **(more_causes or {}),
     }
     nonce = {"client_nonce": os.urandom(32).hex()}

@@ -7,7 +7,7 @@ import re
 
 UNITS = {"ms": 0.001, "s": 1, "min": 60, "m": 60, "h": 3600, "d": 86400, "w": 604800, "y": 31536000}
 DURATION = re.compile(rf"([0-9]{{1,12}}(?:\.[0-9]+)?) ?({'|'.join(UNITS)}) ?")
-DURATION_HELP = "is not a duration of 1s to 1y. Write it like 90s, 2h30m or 1d"
+DURATION_HELP = "is not a duration between 1s and 1y. Examples: 90s, 2h30m, 1d"
 
 
 def seconds_in(text: str) -> int | None:

@@ -52,7 +52,7 @@ def login_for_folder(service: Service, options: Options) -> Login:
     """Return the login of `fedcloud secret` for a locker, the user's own folder, or the folder of the VO in --vo."""
     vo = options.get("vo")
     if vo and given_token(options, "locker_token"):
-        raise UsageError("A locker cannot open the folder of a VO. Unset FEDCLOUD_LOCKER_TOKEN")
+        raise UsageError("A locker token cannot access the folder of a VO. Unset FEDCLOUD_LOCKER_TOKEN")
     if login := _from_settings(service, options, vo or "") or _from_cache(service, options, vo or ""):
         return login
     if not vo:
@@ -97,14 +97,14 @@ def _from_vm_variable(service: Service, variable: str, vo: str) -> Login:
     given = credential(variable)
     for name in TOKEN_SETTINGS:
         if clean(setting(name)) not in ("", given, clean(os.environ.get("OIDC_ACCESS_TOKEN", ""))):
-            warn(f"This command uses {variable}. It ignores the other login in FEDCLOUD_{name.upper()} or config.yaml")
+            warn(f"This command uses {variable}. It ignores the token in FEDCLOUD_{name.upper()} or config.yaml")
     if variable == "VAULT_TOKEN":
         return Login(service, given)
     if variable == "VAULT_ROLE_ID":
         body = {"role_id": given, "secret_id": credential("VAULT_SECRET_ID")}
-        login = _log_in(service, "approle", body, {"": "Ask the operators of the service for a new login"})
+        login = _log_in(service, "approle", body, {"": "Ask the operators of the service for a new secret ID"})
         return login._replace(is_orchestrator=True)
-    missing = f"Access tokens of EGI Check-in do not say in which VOs you are. Run: {LOG_IN}"
+    missing = f"Access tokens of EGI Check-in do not list your VOs. Run: {LOG_IN}"
     return _log_in(service, "jwt", {"jwt": given, "role": vo}, {**CAUSES, "is missing": missing})
 
 
@@ -138,7 +138,7 @@ def _from_access_token(service: Service, options: Options) -> Login | None:
     try:
         subject = str(json.loads(base64.urlsafe_b64decode(access_token.split(".")[1] + "=="))["sub"])
     except (ValueError, LookupError, TypeError):  # so the token of something else is not sent
-        raise ProblemError("The access token is not valid: it is no JSON Web Token with a subject. Get a new one") from None
+        raise ProblemError("The access token is not valid: it is not a JWT with a subject. Get a new one") from None
     return _log_in(service, "jwt", {"jwt": access_token, "role": setting("vault_role")}, CAUSES)._replace(subject=subject)
 
 
@@ -166,7 +166,7 @@ def subject_of(login: Login) -> str:
             raise
         if login.service.is_suspended(login.token):
             raise ProblemError(SUSPENDED) from None
-        raise ProblemError("The token is not valid, or has ended. Log in again") from None
+        raise ProblemError("The token is not valid, has expired or was revoked. Log in again") from None
     if subject := str(about.get("display_name")).partition("-")[2]:  # after the name of the auth method
         return subject
-    raise ProblemError("The token belongs to no person, so it has no folder. For a locker, set FEDCLOUD_LOCKER_TOKEN")
+    raise ProblemError("The token belongs to no user, so it has no folder. For a locker, set FEDCLOUD_LOCKER_TOKEN")

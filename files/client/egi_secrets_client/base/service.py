@@ -20,13 +20,13 @@ from .values import as_json, from_json
 
 CA_VARIABLES = ("VAULT_CACERT", "VAULT_CAPATH", "REQUESTS_CA_BUNDLE", "CURL_CA_BUNDLE")  # the first that is set counts
 MAX_REQUEST = 1 << 20  # bytes
-TOO_LARGE = "The secret is too large. A request can have 1 MiB, so a binary file can have 750 kB"
+TOO_LARGE = "The secret is too large. The limit is 1 MiB, or 750 kB for a binary file"
 REVOKE_WAIT = 5  # s that a finished command waits for the revocation of its logins
 RATE_LIMITED = "Too many requests come from your IP address. Start fewer commands at once, or try again later"
-LOCKER_BUDGET = "Or its owner is over their budget for lockers"  # to find out would take a use of the locker
+LOCKER_BUDGET = "Its owner may also have exceeded their quota for lockers"  # checking would spend a use
 SUSPENDED = (
-    "You are over your budget of wrapped answers, so your reads and writes are refused. Stop the program that wraps "
-    "secrets, and wait a day. If that does not help, ask the operators of the service"
+    "You have exceeded your quota for wrapped responses, so your reads and writes are refused. Stop the program that "
+    "wraps secrets, and wait a day. If that does not help, ask the operators of the service"
 )
 
 
@@ -41,7 +41,7 @@ class RefusedError(ProblemError):
             said = redacted(said)
         self.status, self.date, self.said = answer.status, answer.date, said or "no description"
         advice = f". {RATE_LIMITED}" if self.status == HTTPStatus.TOO_MANY_REQUESTS else ""
-        super().__init__(f"The service answered: {self.said} (HTTP {self.status}){advice}")
+        super().__init__(f"The service returned an error: {self.said} (HTTP {self.status}){advice}")
 
 
 class UncertainError(ProblemError):
@@ -158,13 +158,11 @@ class Service:
             ) from None
         except OSError as error:
             if has_unknown_ca(error):
-                raise ProblemError(
-                    f"{self.url} has a certificate of a CA that is not trusted here. {self._ca_advice}"
-                ) from None
+                raise ProblemError(f"{self.url} has a certificate from an untrusted CA. {self._ca_advice}") from None
             raise UnreachableError(f"{self.url}: {error}") from None
         except (http.client.HTTPException, ValueError, KeyError, TypeError):  # they can have a token
             raise UncertainError(
-                f"{self.url} does not answer as the secret management service does. Check its address"
+                f"{self.url} returned an unexpected response. Check that this is the URL of the service"
             ) from None
 
     def note_uses(self, token: str, about: Mapping[str, Any]) -> None:

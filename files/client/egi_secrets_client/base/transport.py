@@ -160,9 +160,9 @@ class Route:
         try:
             body = response.read()
         except (OSError, http.client.IncompleteRead):
-            raise LostAnswerError("the answer is not complete") from None
+            raise LostAnswerError("the response is incomplete") from None
         if response.status == HTTPStatus.TEMPORARY_REDIRECT:  # a standby also redirects a request that it has forwarded
-            raise LostAnswerError("the active node did not answer")
+            raise LostAnswerError("the active node did not respond")
         self._idle = connection
         return Answer(response.status, body, response.headers.get("Date", ""))
 
@@ -201,5 +201,5 @@ class Route:
         if all(isinstance(each, ProxyError) for each in seen):
             raise ProxyError(str(seen[0]))
         through = f" through the proxy {current.proxy.address}" if current.proxy else ""
-        told = "; ".join(f"{url}: {problem or 'no answer'}" for url, problem in zip(self._addresses, seen))
-        raise OSError(f"no node serves{through} ({told})")
+        told = "; ".join(f"{url}: {problem or 'no response'}" for url, problem in zip(self._addresses, seen))
+        raise OSError(f"no node is available{through} ({told})")

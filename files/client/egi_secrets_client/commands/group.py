@@ -31,7 +31,7 @@ def explain(error: click.UsageError) -> str:
         wanted = f"one of {', '.join(kind.choices)}" if isinstance(kind, click.Choice) else f"a valid {kind.name}"
         problem = f"{error.param.opts[0]} must be {wanted}"
     elif error.ctx and isinstance(error.ctx.command, click.Group):
-        problem = f"Unknown or missing command. Write one of: {', '.join(sorted(error.ctx.command.commands))}"
+        problem = f"Unknown or missing command. Use one of: {', '.join(sorted(error.ctx.command.commands))}"
     else:
         problem = "Too many arguments"
     return f"{problem}. Run: {error.ctx.command_path} --help" if error.ctx else problem

@@ -67,12 +67,12 @@ def _covered(login: Login, ttl: str | None) -> str:
     if wanted <= left or not about.get("expire_time"):
         return f"{wanted}s"
     if ttl is None and left > 0:
-        tell(f"The locker ends with your login, in {_hours(left)}")
+        tell(f"The locker expires with your login, in {_hours(left)}")
         return f"{left}s"
-    shorter = f"Leave --ttl out, and it lasts the remaining {_hours(left)}. " if left > 0 else ""
+    shorter = f"Omit --ttl to use the remaining {_hours(left)}. " if left > 0 else ""
     raise ProblemError(
-        f"A locker ends with the login that creates it, and yours cannot cover {_hours(wanted)}. {shorter}"
-        "For a longer one, create it with an access token in OIDC_ACCESS_TOKEN"
+        f"A locker expires with the login that creates it, and yours expires in less than {_hours(wanted)}. {shorter}"
+        "For a longer lifetime, set OIDC_ACCESS_TOKEN"
     )
 
 

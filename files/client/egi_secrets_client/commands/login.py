@@ -25,7 +25,8 @@ from .options import connect
 
 OWN_ROLE = "personal"  # of the auth method `vo`, for people with or without a VO
 LIFETIME = "24h"
-NO_OWN_LOGIN = "This service has no such login. Set OIDC_ACCESS_TOKEN, or ask its operators"
+NO_OWN_LOGIN = "This service does not support `fedcloud secret login`. Set OIDC_ACCESS_TOKEN, or ask its operators"
+BLOCKED_OR_NO_LOGIN = "Your account is blocked, or this service needs OIDC_ACCESS_TOKEN instead. Ask its operators"
 
 
 @click.command()
@@ -34,11 +35,7 @@ def login(vo: str | None) -> None:
     """Log in with a browser; the token is cached for up to 24 hours."""
     check_vo(vo)
     vo, service = vo or "", connect()
-    causes = (
-        {}
-        if vo
-        else {"could not be found": NO_OWN_LOGIN, "permission denied": f"Your account is blocked. Or: {NO_OWN_LOGIN}"}
-    )
+    causes = {} if vo else {"could not be found": NO_OWN_LOGIN, "permission denied": BLOCKED_OR_NO_LOGIN}
     folder = LOGINS
     try:
         folder.parent.mkdir(0o700, parents=True, exist_ok=True)
@@ -54,7 +51,7 @@ def login(vo: str | None) -> None:
             cached = {"service": service.url.lower(), "vo": vo, "subject": subject, "token": token, "until": until}
             file.write(f"{json.dumps(cached)}\n".encode())
     except OSError as error:
-        raise ProblemError(f"The login cannot be cached in {folder}: {error.strerror}") from None
+        raise ProblemError(f"The token cannot be cached in {folder}: {error.strerror}") from None
     for each in cached_logins():
         if each.until < now:
             each.file.unlink(missing_ok=True)
@@ -63,7 +60,7 @@ def login(vo: str | None) -> None:
     for name in _other_logins() + ["VAULT_TOKEN"] * bool(vo and os.environ.get("VAULT_TOKEN")):
         has_undo = "ACCESS_TOKEN" in name.upper() or "MYTOKEN" in name.upper()
         advice = "Undo works if it belongs to the same user" if has_undo else "Unset it"
-        warn(f"{name} is set, and is used before this login. {advice}")
+        warn(f"{name} is set, and takes precedence over the cached token. {advice}")
 
 
 @click.command()
@@ -73,15 +70,15 @@ def logout() -> None:
     url, found = service.url.lower(), cached_logins()
     here = [each for each in found if each.service == url]
     if not here:
-        tell(f"No login of `fedcloud secret login` is cached for {url}. Nothing was ended")
+        tell(f"No token is cached for {url}. Nothing was revoked")
     for cached in here:
         tell(_end(service, cached))
         cached.file.unlink(missing_ok=True)
     remove_unused_journals()
     for other in sorted({each.service for each in found if each.service != url and each.until > time.time()}):
-        tell(f"You are still logged in to {other}. To end that, run: FEDCLOUD_VAULT_ENDPOINT={other} fedcloud secret logout")
+        tell(f"You are still logged in to {other}. To log out, run: FEDCLOUD_VAULT_ENDPOINT={other} fedcloud secret logout")
     for name in _other_logins():
-        tell(f"{name} is still set, and is not ended")
+        tell(f"{name} is still set, and its token was not revoked")
 
 
 def _end(service: Service, cached: CachedLogin) -> str:
@@ -91,13 +88,13 @@ def _end(service: Service, cached: CachedLogin) -> str:
         service.ask("POST", "auth/token/revoke-self", cached.token, {})
     except ProblemError as error:
         if isinstance(error, RefusedError) and error.status == HTTPStatus.FORBIDDEN:
-            return f"The login of {who} had ended already, with its lockers"
-        raise ProblemError(f"{error}. The login of {who} is still cached. Run this again") from None
+            return f"The token of {who} and its lockers had already expired or been revoked"
+        raise ProblemError(f"{error}. The token of {who} is still cached. Run this again") from None
     count = sum(until > time.time() for until in cached.lockers)
     if not count:
-        return f"Ended the login of {who}. It had no lockers"
+        return f"Revoked the token of {who}. It had no lockers"
     lockers = "the locker" if count == 1 else f"the {count} lockers"
-    return f"Ended the login of {who}, and {lockers} that it has created, with all content"
+    return f"Revoked the token of {who}, and deleted {lockers} that it created"
 
 
 def _who(subject: str, vo: str) -> str:

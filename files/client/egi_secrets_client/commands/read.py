@@ -45,7 +45,7 @@ def get(
     """Print a secret, or only the value of a key."""
     check_path(path)
     if output_format == "env" and binary_file:
-        raise UsageError("A variable cannot hold a binary file. Leave -b or -f env out")
+        raise UsageError("A variable cannot hold a binary file. Omit either -b or -f env")
     passphrase = passphrase_of(decrypt_key, ask=ask_passphrase)
     with destination(output_file) as file:
         folder = Folder(connect(), options)
@@ -73,7 +73,7 @@ def _binary(value: object, name: str) -> bytes:
     try:
         return base64.b64decode("".join(values.as_text(value).split()), validate=True)
     except ValueError:
-        raise ProblemError(f"{name} is not base64, so it was not stored with -b. Leave -b out, or add -d") from None
+        raise ProblemError(f"{name} is not base64, so it was not stored with -b. Omit -b, or add -d") from None
 
 
 @click.command("list")
@@ -94,7 +94,7 @@ def list_(*, path: str, recursive: bool, **options: str | None) -> None:
             raise ProblemError(f"No secrets found in {redacted(path)}" if path else "No secrets found")
         file.write("".join(f"{line}\n" for line in lines + older).encode())
     if older:
-        tell("The paths that begin with ../../ are in your older folder. `get` and `delete` take them as they are")
+        tell("Paths that begin with ../../ are in the folder of older clients. You can pass them to `get` and `delete`")
 
 
 def _older(folder: Folder, path: str) -> list[str]:

@@ -58,7 +58,7 @@ def run(
 
     wanted = [_wanted(word) for word in words]
     if not wanted or not command:
-        raise UsageError("Write: fedcloud secret run [OPTIONS] PATH... -- COMMAND...")
+        raise UsageError("The path or the command is missing. Usage: fedcloud secret run [OPTIONS] PATH... -- COMMAND...")
     program = shutil.which(command[0])  # with the caller's PATH, and before a locker loses a use
     if not program:
         exists = "/" in command[0] and Path(command[0]).exists()
@@ -73,7 +73,7 @@ def run(
     try:
         _execute(program, command, inherited, variables(wanted, secrets))
     except OSError as error:
-        too_large = ". A variable can have 128 KiB: write a larger value to a file with `get -o`"
+        too_large = ". A variable is limited to 128 KiB. Write a larger value to a file with `get -o`"
         _cannot_start(command[0], f"{error.strerror}{too_large * (error.errno == errno.E2BIG)}", NOT_STARTED)
 
 

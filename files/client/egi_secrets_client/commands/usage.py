@@ -29,7 +29,7 @@ def usage(**options: str | None) -> None:
     with destination() as file:
         folder = Folder(connect(), options)
         if folder.login.is_locker:
-            raise UsageError("`usage` is for folders: in a locker, each secret would be a use. Unset FEDCLOUD_LOCKER_TOKEN")
+            raise UsageError("`usage` does not work in a locker: each read spends a use. Unset FEDCLOUD_LOCKER_TOKEN")
         if folder.vo and not folder.login.cached:
             with suppress(RefusedError):
                 folder.login.service.look_up(folder.login.token)  # reads need no ping if the token has no limit of uses
@@ -46,7 +46,7 @@ def usage(**options: str | None) -> None:
         text += "The largest:\n" * bool(largest) + "".join(f"{_text(sizes[path]):>10}  {path}\n" for path in largest)
         file.write(text.encode())
     if older:
-        tell("The paths that begin with ../../ are in your older folder. `get` and `delete` take them as they are")
+        tell("Paths that begin with ../../ are in the folder of older clients. You can pass them to `get` and `delete`")
 
 
 def _size(path: str, content: Mapping[str, Any]) -> int:

@@ -33,7 +33,7 @@ def check_for_failed_script(folder: Folder, path: str, options: Options, *, empt
     """Protect an existing secret if it looks as if an earlier command of a script has failed."""
     is_own_folder = not folder.login.is_locker and not folder.vo
     if is_own_folder and os.environ.get("FEDCLOUD_LOCKER_TOKEN") == "" and options.get("locker_token") is None:
-        sign = "FEDCLOUD_LOCKER_TOKEN is empty, so this command uses your own folder and no locker"
+        sign = "FEDCLOUD_LOCKER_TOKEN is empty, so this command uses your personal folder instead of a locker"
     elif empty_input:
         sign = "Standard input is empty, or has only a line break"
     else:
@@ -106,7 +106,7 @@ def put(
     if encryption.is_encrypted(old) and not encryption.is_encrypted(new):
         warn("The old secret was encrypted, and the new one is not")
     if looks_like_value(path):
-        warn("The first argument has `=`, but is the path of the secret, and no value. If that is a mistake, delete it")
+        warn("The first argument contains `=`, but it is the path, not a value. If you forgot the path, delete this secret")
 
 
 @click.command()

@@ -45,7 +45,7 @@ def read(words: Sequence[str], asked: Sequence[str] = (), *, binary: bool) -> di
     if any("=" in key for key in asked):
         raise UsageError("--ask takes only a key. You type the value at the prompt")
     if not words and not asked:
-        raise ProblemError("No values. After the path, write KEY=VALUE, @FILE or --ask KEY")
+        raise ProblemError("No values were given. After the path, write KEY=VALUE, @FILE or --ask KEY")
     if sum(word in ("-", "@") or (word[:1] != "@" and word.partition("=")[2] in ("-", "@")) for word in words) > 1:
         raise ProblemError("Standard input can be read only once. Write - once, and use files for the other values")
     found: dict[str, Any] = {}
@@ -54,7 +54,7 @@ def read(words: Sequence[str], asked: Sequence[str] = (), *, binary: bool) -> di
         if word == "-" or word.startswith("@"):
             more, salt = _file_of_values(word[1:], number), setting("vault_salt")
             if salt in found and more.get(salt, found[salt]) != found[salt] and found.keys() - more.keys():
-                raise ProblemError("Two encrypted secrets cannot be joined. Get them with -d, and store them with -e")
+                raise ProblemError("Two encrypted secrets cannot be merged. Get them with -d, and store them with -e")
             found |= more
         elif not equals:
             raise ProblemError(
@@ -68,12 +68,12 @@ def read(words: Sequence[str], asked: Sequence[str] = (), *, binary: bool) -> di
         key: ask_hidden(f"Value of {key}", twice=True, advice=f"Read the value from a file: {key}=@FILE") for key in asked
     }
     if not found:
-        raise ProblemError("No values. The service stores no empty secret")
+        raise ProblemError("The input has no values, and the service cannot store an empty secret")
     # The server would store U+FFFD for each half of a surrogate pair, which is also how Python reads wrong bytes.
     if not all(map(_is_unicode, found)):
-        raise ProblemError("A key is not text in UTF-8. Rename it")
+        raise ProblemError("A key is not valid UTF-8. Rename it")
     if wrong := [key for key, value in found.items() if not _is_unicode(value)]:
-        raise ProblemError(f"The value of {wrong[0]!r} is not text in UTF-8. Store it from a file, with -b")
+        raise ProblemError(f"The value of {wrong[0]!r} is not valid UTF-8. Store it from a file, with -b")
     return found
 
 
@@ -98,7 +98,7 @@ def _content(name: str) -> bytes:
     else:
         data = _read_all(sys.stdin.buffer) if sys.stdin else b""
     if len(data) > MAX_FILE:
-        raise OSError(0, "It is too large. A secret can have 1 MiB")
+        raise OSError(0, "It is too large. A secret is limited to 1 MiB")
     return data
 
 
@@ -124,11 +124,11 @@ def _file_as_value(key: str, value: str, *, binary: bool) -> str:
     except OSError as error:  # the name of the file can be a password
         raise ProblemError(f"The file for the key {key!r} cannot be read: {error.strerror}. {LEADING_AT}") from None
     if value == "@" and not data:
-        raise ProblemError(f"The key {key!r} has no name of a file after its @. {LEADING_AT}")
+        raise ProblemError(f"The key {key!r} has no file name after its @. {LEADING_AT}")
     try:
         return base64.b64encode(data).decode() if binary else data.decode()
     except UnicodeError:
-        raise ProblemError(f"The file for the key {key!r} is not text in UTF-8. Add -b, also to `get`") from None
+        raise ProblemError(f"The file for the key {key!r} is not valid UTF-8. Add -b, both here and to `get`") from None
 
 
 def _file_of_values(name: str, number: int) -> dict[str, Any]:
@@ -143,7 +143,7 @@ def _file_of_values(name: str, number: int) -> dict[str, Any]:
     try:
         text = data.decode(json.detect_encoding(data))  # also with a byte order mark
     except UnicodeError:
-        raise ProblemError(f"{source} is not text in UTF-8 or UTF-16. To store a whole file, write KEY=@FILE -b") from None
+        raise ProblemError(f"{source} is not valid UTF-8 or UTF-16. To store a whole file, write KEY=@FILE -b") from None
     # YAML would misread some values of `get -f env`, and a carriage return between its quotes belongs to the value.
     if ENV_OUTPUT.fullmatch(text):
         is_env = True
@@ -170,7 +170,7 @@ def _mapping(pairs: Iterable[tuple[str, Any]]) -> dict[str, Any]:
     found: dict[str, Any] = {}
     for key, value in pairs:
         if key in found:
-            warn(f"The key {key!r} is there twice. Its last value is stored")
+            warn(f"The key {key!r} appears twice. Its last value is stored")
         found[key] = value
     return found
 
@@ -179,7 +179,7 @@ def _keys_with_values(content: object) -> dict[str, Any]:
     if isinstance(content, list) and all(isinstance(each, list) and len(each) == len(("key", "value")) for each in content):
         content = _mapping((values.as_text(key), value) for key, value in content)  # EGI's client takes pairs too
     if not isinstance(content, dict):
-        raise FormatError("it has no keys with values. To store a whole file as one value, write KEY=@FILE")
+        raise FormatError("it has no key-value pairs. To store a whole file as one value, write KEY=@FILE")
     return content
 
 
@@ -226,7 +226,7 @@ def _unquoted(key: str, rest: str) -> str:
     """Return the rest of a line in a .env file without its comment. Only some dotenv libraries take backticks as quotes."""
     value = re.split("[ \t]#", rest)[0].strip(" \t")
     if re.match(r"[ \t]*`[^`]*[ \t]#[^`]*`", rest):
-        raise ProblemError(f"The value of {key!r} would be cut at its #, because backticks are no quotes. Use single quotes")
+        raise ProblemError(f"The value of {key!r} would be cut at its #, as backticks are not quotes. Use single quotes")
     if re.fullmatch("`.*`", value):
-        warn(f"The value of {key!r} is stored with its backticks, because they are no quotes. Use single quotes")
+        warn(f"The value of {key!r} is stored with its backticks, because they are not quotes. Use single quotes")
     return value

@@ -35,7 +35,9 @@ def variables(wanted: list[Wanted], secrets: Mapping[str, Mapping[str, object]])
                     f"{sources[name]} and {source} would both be {name}. Rename one, or use: run NAME=PATH:KEY"
                 )
             if "\0" in value:
-                raise ProblemError(f"{source} has a zero byte, which no variable can have. Use: run NAME=PATH:KEY")
+                raise ProblemError(
+                    f"{source} has a zero byte, which a variable cannot hold. Select other keys: run NAME=PATH:KEY"
+                )
             found[name] = value
     return found
 

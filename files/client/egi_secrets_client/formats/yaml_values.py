@@ -36,11 +36,11 @@ class _Loader(yaml.SafeLoader):
         seen = set()
         for key, value in node.value:
             if not isinstance(key, yaml.ScalarNode):
-                raise YamlError(key.start_mark.line, f"has a key that is no text. {QUOTE}")
+                raise YamlError(key.start_mark.line, f"has a key that is not a string. {QUOTE}")
             if node.flow_style and not key.style and re.search("[:=]", key.value) and value.value == "" and not value.style:
                 raise YamlError(key.start_mark.line, LOST_QUOTES)
             if key.value in seen and key.tag != f"{TAG}merge":
-                warn(f"The key in line {key.start_mark.line + 1} is there twice. Its last value is stored")
+                warn(f"The key in line {key.start_mark.line + 1} appears twice. Its last value is stored")
             seen.add(key.value)
         self.flatten_mapping(node)  # takes the keys of `<<: *other`
         return {key.value: self.construct_object(value, deep) for key, value in node.value}
@@ -94,7 +94,7 @@ def load(text: str) -> object:
     except yaml.reader.ReaderError as error:
         raise YamlError(text.count("\n", 0, error.position), "has a control character") from None
     except (ValueError, OverflowError):
-        raise YamlError(0, f"or a later one has an escape that is no character. {QUOTE}") from None
+        raise YamlError(0, f"or a later one has an invalid escape sequence. {QUOTE}") from None
 
 
 class _Dumper(yaml.SafeDumper):

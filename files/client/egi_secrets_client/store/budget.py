@@ -9,23 +9,24 @@ from ..base.messages import ProblemError
 from ..base.service import SUSPENDED, RefusedError
 
 _AGAIN = "You can write again about a minute later"
-_LOOP = "Stop the program that writes. This ends by itself, usually in an hour and at the latest in a day"
+_LOOP = "Stop the program that writes. Writes are usually allowed again after an hour, and at the latest after a day"
 _NO_LOCKERS = "egi-secrets-paused-lockers"
 # By the policy that the service adds to a person's tokens.
 _OWN_FOLDER = {
-    "egi-secrets-stopped": f"Your folder is over its budget. Run `fedcloud secret usage`, and delete secrets. {_AGAIN}",
-    "egi-secrets-paused": f"You are over your budget of writes to your folder. {_LOOP}",
+    "egi-secrets-stopped": "Your folder exceeds its storage quota. Run `fedcloud secret usage`, and delete secrets. "
+    f"{_AGAIN}",
+    "egi-secrets-paused": f"You have exceeded your quota for writes to your folder. {_LOOP}",
 }
 _VO_FOLDER = {
-    "egi-secrets-stopped-vos": "The folder of {vo} is over its budget. Run `fedcloud secret usage --vo {vo}`, and "
-    f"delete secrets. {_AGAIN}",
-    "egi-secrets-paused-vos": f"You are over your budget of writes to VOs. {_LOOP}",
+    "egi-secrets-stopped-vos": "The folder of {vo} exceeds its storage quota. Run `fedcloud secret usage --vo {vo}`, "
+    f"and delete secrets. {_AGAIN}",
+    "egi-secrets-paused-vos": f"You have exceeded your quota for writes to VOs. {_LOOP}",
 }
 _LOCKERS = {
-    _NO_LOCKERS: "You are over your budget for lockers. Stop the program that fills them, and wait a day. If that does "
-    "not help, your lockers with a long TTL are over it: ask the operators of the service"
+    _NO_LOCKERS: "You have exceeded your quota for lockers. Stop the program that fills them, and wait a day. If that does "
+    "not help, your long-lived lockers exceed the quota, so ask the operators of the service"
 }
-_DISKS = "The disks of the service are nearly full, so nobody can write. This is not your budget. Try again later"
+_DISKS = "The disks of the service are nearly full, so nobody can write. Your quota is not the cause. Try again later"
 
 
 def of_read(login: Login) -> str:

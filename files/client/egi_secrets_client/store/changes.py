@@ -77,7 +77,7 @@ class Writer:
                 # A writer that read before our write needs about as long for its own. The read-back must come after it.
                 time.sleep(min(2 * window, 2) + random.uniform(0.05, 0.1 * (1 + attempt)))  # noqa: S311 - jitter
                 current = self._folder.read(self._path)
-        raise ProblemError(f"Others keep changing {redacted(self._path)}, and your change is not in it. Try again")
+        raise ProblemError(f"Other writers keep overwriting your change to {redacted(self._path)}. Try again")
 
     @contextmanager
     def _undoable(

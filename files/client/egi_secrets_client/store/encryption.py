@@ -41,9 +41,7 @@ def encrypted(clear: Mapping[str, object], passphrase: str) -> dict[str, str]:
     """Return the values to store. The format has only text, so another value becomes its JSON."""
     name, salt = setting("vault_salt"), os.urandom(16)
     if name in clear:  # the new salt would replace it, and the values would be lost
-        raise ProblemError(
-            f"The values have the key {name}, so they are encrypted already. Leave -e out, or get them with -d"
-        )
+        raise ProblemError(f"The values have the key {name}, so they are encrypted already. Omit -e, or get them with -d")
     fernet = _fernet(passphrase, salt)
     tokens = {key: fernet.encrypt(values.as_text(value).encode()).decode() for key, value in clear.items()}
     return {**tokens, name: base64.b64encode(salt).decode()}
@@ -55,7 +53,7 @@ def decrypted(stored: Mapping[str, object], passphrase: str, path: str) -> dict[
 
     name = setting("vault_salt")
     if name not in stored:
-        raise ProblemError(f"{redacted(path)} is not encrypted. Leave -d out")
+        raise ProblemError(f"{redacted(path)} is not encrypted. Omit -d")
     try:
         fernet = _fernet(passphrase, base64.b64decode(values.as_text(stored[name])))
         return {key: fernet.decrypt(values.as_text(each).encode()).decode() for key, each in stored.items() if key != name}
@@ -79,9 +77,7 @@ def matching(
 ) -> dict[str, object]:
     """Return new values in the form in which they can join a stored secret. An unchanged value keeps its ciphertext."""
     if passphrase and not is_encrypted(stored):
-        raise ProblemError(
-            f"{redacted(path)} is not encrypted. Leave the passphrase out, or encrypt the whole secret with `put`"
-        )
+        raise ProblemError(f"{redacted(path)} is not encrypted. Omit the passphrase, or encrypt the whole secret with `put`")
     if not new or not is_encrypted(stored):
         return dict(new)
     if not passphrase:

@@ -34,9 +34,9 @@ def check_vo(vo: str | None) -> None:
 def check_path(path: str) -> None:
     """Refuse a path that cannot be that of a secret."""
     if not path.isprintable():
-        raise ProblemError("The path has a line break, another control character, or bytes that are no text. Remove them")
+        raise ProblemError("The path has a line break, another control character, or invalid UTF-8. Remove them")
     if set(path.split("/")) <= {"", ".", ".."}:
-        raise ProblemError("The path of the secret is empty. Write one such as app/db")
+        raise ProblemError("The path of the secret is empty. Give a path such as app/db")
 
 
 def looks_like_value(path: str) -> bool:
@@ -69,7 +69,7 @@ class Folder:
         """Return a path of the API, without empty parts and dots."""
         place = posixpath.normpath(f"./{self._home}/{path}")
         if place.split("/")[0] == "..":
-            raise ProblemError(f"{redacted(path)} is outside of the secrets. Remove `..` from it")
+            raise ProblemError(f"{redacted(path)} leads outside the secrets engine. Remove `..` from it")
         if (excess := len(place.encode()) - MAX_PATH) > 0:
             raise ProblemError(f"The path is too long for the service. Shorten it by at least {excess} bytes")
         return f"{self._mount}/{'' if place == '.' else place}"

@@ -6,7 +6,7 @@ from ..base.logins import Login
 from ..base.service import LOCKER_BUDGET
 from . import budget
 
-ENDED_LOCKER = "The locker has expired, has no use left, or was revoked, also by the end of the login that created it"
+ENDED_LOCKER = "The locker has expired, has no uses left, or was revoked, for example by a logout"
 _REFUSED_LOCKER = f"{ENDED_LOCKER}. {LOCKER_BUDGET}"
 
 
@@ -32,4 +32,4 @@ def _ended(login: Login) -> str:
         return "If the login was revoked, run: fedcloud secret login" + (
             f" --vo {login.cached.vo}" if login.cached.vo else ""
         )
-    return "" if login.is_new else "If the token has ended, log in again"
+    return "" if login.is_new else "If the token has expired, log in again"

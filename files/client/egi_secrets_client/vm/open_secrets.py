@@ -53,7 +53,7 @@ def ping(address: str, answers: queue.Queue[tuple[str, Any]]) -> None:
 def choose_address() -> None:
     """Put an address that serves first. Ask the one that served last, and soon all of them each second."""
     answers: queue.Queue[tuple[str, Any]] = queue.Queue()
-    problems = dict.fromkeys(ADDRESSES, "no answer")
+    problems = dict.fromkeys(ADDRESSES, "no response")
     for asked, seconds in [(ADDRESSES[:1], 0.5)] + [(ADDRESSES, 1)] * 15:
         for address in asked:
             threading.Thread(target=ping, args=(address, answers), daemon=True).start()
@@ -98,11 +98,11 @@ def fetch(name: str, secret: dict[str, str], unwrap: bool) -> Any:  # noqa: ANN4
             if code == 400:
                 if lost:
                     forget(name)
-                    fail(name, "the answer was lost, and the token works no more. Change the secret, unless the "
+                    fail(name, "the response was lost, and the token is spent. Change the secret, unless the "
                                "operators confirm that this VM opened it")  # fmt: skip
                 now = time.strftime("%Y-%m-%dT%H:%M:%SZ", email.utils.parsedate(error.headers["Date"]))  # type: ignore[arg-type,union-attr]
                 if now > secret["until"]:
-                    fail(name, "this VM came too late. The token expired at " + secret["until"])
+                    fail(name, "this VM is too late: the token expired at " + secret["until"])
                 fail(name, "SOMEBODY ELSE HAS OPENED THIS SECRET. Change it at once")
             if sent:  # a URLError without a code comes before the request
                 lost |= code not in (429, 503) if code else not isinstance(error, urllib.error.URLError)
@@ -132,11 +132,11 @@ def files_of(name: str, values: dict[str, object]) -> dict[str, bytes]:
         credential = name + "_" + file
         size += len(credential) + len(content)
         if file in ("", ".", "..") or "\0" in file or len(file.encode()) > 255 or file in files:
-            fail(name, f"the key {key!a} cannot be the name of a file of its own. Rename it")
+            fail(name, f"the key {key!a} cannot be a unique file name. Rename it")
         if SETTINGS["services"] and (credential in taken or not re.fullmatch("[ -9;-~]{1,255}", credential)):
-            fail(name, f"the key {key!a} cannot be the name of a systemd credential of its own. Rename it")
+            fail(name, f"the key {key!a} cannot be a unique systemd credential name. Rename it")
         if SETTINGS["services"] and size > 1 << 20:
-            fail(name, f"with the key {key!a}, the secrets have more than the 1 MiB that systemd allows")
+            fail(name, f"with the key {key!a}, the secrets exceed systemd's 1 MiB")
         files[file] = content
     return files
 

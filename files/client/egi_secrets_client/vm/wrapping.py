@@ -63,7 +63,7 @@ class Wrapper:
                 return {}
             raise _unreadable(label, error) from None
         except RecursionError:
-            raise ProblemError(f"{label}: a value has several hundred levels. Store it as text") from None
+            raise ProblemError(f"{label}: a value is nested too deeply. Store it as text") from None
 
     def wrap(self, name: str, path: str, within: str) -> Secret:
         """Have the service keep a copy of a secret, which can be opened once."""
@@ -73,7 +73,7 @@ class Wrapper:
             made = self._service.ask("GET", full_path, login.token, part="wrap_info", wrap_ttl=within)
         except RefusedError as error:
             if error.status == HTTPStatus.FORBIDDEN and login.is_locker:
-                raise ProblemError(f"{label}: the locker's token cannot read it, or has ended. {LOCKER_BUDGET}") from None
+                raise ProblemError(f"{label}: the locker's token cannot read it, or has expired. {LOCKER_BUDGET}") from None
             if error.status == HTTPStatus.FORBIDDEN and self._service.is_suspended(login.token):
                 raise ProblemError(f"{label}: {SUSPENDED}") from None
             raise _unreadable(label, error) from None
@@ -90,7 +90,7 @@ def _label(name: str, path: str) -> str:
 
 def _unreadable(label: str, error: RefusedError) -> ProblemError:
     """Return the error for a secret that the server did not give."""
-    problems = {403: "your login cannot read it, or has ended", 404: "there is no such secret"}
+    problems = {403: "your token cannot read it, or has expired", 404: "there is no such secret"}
     return ProblemError(f"{label}: {problems.get(error.status) or error}")
 
 
