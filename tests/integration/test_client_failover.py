@@ -1,4 +1,4 @@
-"""`secrets-for-vm`, the program on the VM and `fedcloud` when the generic name does not serve. Three real servers.
+"""`secrets-for-vm`, the program on the VM and `fedcloud` when the generic name is unavailable. Three real servers.
 
 The generic name is localhost. Nodes are given as 127.0.0.1, which no certificate has.
 """
@@ -127,7 +127,7 @@ def relay(service: Configured, authority: Authority) -> Iterator[network.Relay]:
 
 @pytest.fixture(scope="module")
 def broken(service: Configured, authority: Authority, tmp_path_factory: pytest.TempPathFactory) -> Iterator[dict[str, str]]:
-    """Addresses that do not serve. A server that is not initialised answers as a sealed one."""
+    """Addresses that do not work. A server that is not initialised responds like a sealed one."""
     others = Cluster(tmp_path_factory.mktemp("others"), ["sealed", "frozen"], authority)
     for server in others.servers:
         authority.issue(server.fqdn, *NAMES)
@@ -152,7 +152,7 @@ def broken(service: Configured, authority: Authority, tmp_path_factory: pytest.T
 
 @pytest.mark.parametrize("client", CLIENTS)
 @pytest.mark.parametrize("fault", ["refused", "silent", "sealed", "frozen", "certificate", "no name", "resolver hangs"])
-def test_a_standby_serves_when_the_name_and_another_node_do_not(user, broken, client, fault):
+def test_a_standby_is_used_when_the_generic_name_and_another_node_fail(user, broken, client, fault):
     done = user.run(client, broken[fault], f"{broken['frozen']},{nodes_at(user.ports[1])}")
     assert user.was_served(client, *done), done
 
@@ -200,7 +200,7 @@ def test_bad_nodes_are_refused_before_any_request(user, relay, client, nodes):
 
 
 @pytest.mark.parametrize("client", ["secrets-for-vm", "fedcloud"])
-def test_the_error_names_each_address_if_none_serves(user, broken, client):
+def test_the_error_names_each_address_if_none_is_available(user, broken, client):
     code, output = user.run(client, broken["refused"], broken["sealed"])
     assert code == 1
     assert [
@@ -212,7 +212,7 @@ def test_the_error_names_each_address_if_none_serves(user, broken, client):
 @pytest.mark.parametrize(
     "command", ["secrets-for-vm job", "fedcloud get job", "fedcloud put job k=v"], ids=["wrap", "get", "put"]
 )
-def test_a_locker_is_used_once_if_the_answer_is_lost(user, relay, command, fault):
+def test_a_locker_is_used_once_if_the_response_is_lost(user, relay, command, fault):
     root = user.service.client()
     made = root.write("auth/token/create", {"policies": ["default"], "num_uses": 5})["auth"]
     user.service.client(made["client_token"]).write("cubbyhole/job", {"password": PASSWORD})
@@ -235,7 +235,7 @@ def test_a_write_is_sent_once_without_nodes_too(user, relay, fault):
 
 
 @pytest.mark.parametrize("fault", ["lost", "redirect"])
-def test_a_write_is_sent_once_and_is_no_success_without_its_answer(user, relay, fault):
+def test_a_write_is_sent_once_and_fails_without_a_response(user, relay, fault):
     relay.spoiled, relay.fault = "/written", fault
     code, output = user.run("fedcloud", name(relay.server_port), nodes_at(relay.server_port), "put", "written", "k=v")
     assert (code, "was not sent again" in output, sum("/written" in path for path in relay.seen)) == (1, True, 1), output
@@ -253,7 +253,7 @@ def test_a_vm_does_not_send_a_token_again_that_it_has_used_up(user, relay, fault
     assert (code, "response was lost" in journal, sum("unwrap" in path for path in relay.seen)) == (1, True, 1), journal
 
 
-def test_run_with_secrets_reports_no_theft_after_it_has_lost_the_answer(user, relay, tmp_path):
+def test_run_with_secrets_reports_no_theft_after_a_lost_response(user, relay, tmp_path):
     (tmp_path / "tokens").write_text(user_data(user.service, "--tokens", "app/db"))
     relay.spoiled, relay.fault = "unwrap", "lost"
     program = f"{sys.executable} {REPOSITORY}/files/delivery/run-with-secrets {tmp_path}/run true < {tmp_path}/tokens"
@@ -269,7 +269,7 @@ def test_a_vm_gets_its_secret_if_the_token_is_still_unused(user, relay):
 
 
 def test_clients_wait_for_the_election_when_the_active_node_hangs(user):
-    """The name is at a standby, which passes health checks meanwhile."""
+    """The generic name points to a standby, which passes health checks meanwhile."""
     both = name(user.ports[1]), nodes_at(*user.ports)
     commands = {client: user.command(client, *both) for client in CLIENTS}
     active = user.service.cluster.servers[0].process

@@ -126,7 +126,7 @@ def test_a_vm_gets_its_secrets_once_and_keeps_them(service: Configured, tmp_path
     assert not (tmp_path / "etc/egi-secrets.tokens").exists()
 
 
-def test_a_thief_was_faster(service: Configured, tmp_path: Path) -> None:
+def test_a_vm_reports_a_stolen_token(service: Configured, tmp_path: Path) -> None:
     data = user_data(service, "app/db", "app/web")
     steal(service, tokens(data)["web"])
     vm = Vm(tmp_path, data)
@@ -138,7 +138,7 @@ def test_a_thief_was_faster(service: Configured, tmp_path: Path) -> None:
     assert f"secrets/users/{ADA}/app/web" in journal
 
 
-def test_a_vm_that_comes_too_late(service: Configured, tmp_path: Path) -> None:
+def test_a_vm_reports_an_expired_token(service: Configured, tmp_path: Path) -> None:
     vm = Vm(tmp_path, user_data(service, "--within", "1s", "app/db"))
     time.sleep(2.1)  # the service gives the time in whole seconds
 
@@ -160,7 +160,7 @@ def test_the_user_learns_whether_the_secrets_were_opened(service: Configured, tm
     assert (unused.returncode, "Check whether the VM has its secrets" in unused.stdout) == (1, True), unused
 
 
-def test_the_user_learns_that_a_token_has_ended_while_they_waited(service: Configured, tmp_path: Path) -> None:
+def test_the_user_learns_that_a_token_has_expired_while_they_waited(service: Configured, tmp_path: Path) -> None:
     """The user data names a time that has passed, and the test ends the token. So no step has to be quick."""
     data = user_data(service, "app/db")
     token = tokens(data)["db"]
@@ -178,7 +178,7 @@ def test_the_user_learns_that_a_token_has_ended_while_they_waited(service: Confi
     assert (waiting.returncode, "db: NOT OPENED in time" in said) == (1, True), said
 
 
-def test_the_network_comes_later(service: Configured, tmp_path: Path) -> None:
+def test_a_vm_retries_until_the_service_is_reachable(service: Configured, tmp_path: Path) -> None:
     vm = Vm(tmp_path, user_data(service, "app/db"))
     server = service.cluster.servers[0]
     server.kill()
@@ -210,7 +210,7 @@ def test_new_values_for_a_running_vm(service: Configured, tmp_path: Path) -> Non
     assert vm.secrets == {"db/key": PASSWORD, "web/new": PASSWORD}
 
 
-def test_a_locker(service: Configured, tmp_path: Path) -> None:
+def test_a_secret_is_delivered_from_a_locker(service: Configured, tmp_path: Path) -> None:
     login = service.log_in("personal", ADA)
     made = login.write("auth/token/create", {"policies": ["default"], "num_uses": 2, "ttl": "1h", "renewable": False})
     locker = made["auth"]["client_token"]
@@ -255,7 +255,7 @@ def test_a_service_waits_for_the_secrets(service: Configured, tmp_path: Path) ->
     assert "systemctl restart --no-block app.service" in vm.config["runcmd"]
 
 
-def test_user_data_of_ones_own_is_included(service: Configured, tmp_path: Path) -> None:
+def test_the_users_own_user_data_is_included(service: Configured, tmp_path: Path) -> None:
     own = "#cloud-config\npackages: [postgresql]  # für die Datenbank\n"
     (tmp_path / "own").write_text(own)
 
@@ -289,7 +289,7 @@ def test_an_orchestrator_gives_a_vm_its_secrets(service: Configured, orchestrato
     ("method", "path", "wrapped_for"),
     [
         ("GET", "secrets/vos/vo.one/im/app", ""),
-        ("GET", "secrets/vos/vo.one/im/app", "0"),  # the server does not wrap this answer
+        ("GET", "secrets/vos/vo.one/im/app", "0"),  # the server does not wrap this response
         ("GET", "secrets/vos/vo.one/im/app", "25h"),
         ("PUT", "secrets/vos/vo.one/im/app", "1h"),
         ("DELETE", "secrets/vos/vo.one/im/app", "1h"),
@@ -308,9 +308,9 @@ def test_an_orchestrator_may_do_nothing_else(
     token = service.client().write("auth/approle/login", login)["auth"]["client_token"]
     headers = {"X-Vault-Token": token, **({"X-Vault-Wrap-TTL": wrapped_for} if wrapped_for else {})}
 
-    answer = service.client()._transport.request(method, f"/v1/{path}", headers, json={} if method[0] == "P" else None)
+    response = service.client()._transport.request(method, f"/v1/{path}", headers, json={} if method[0] == "P" else None)
 
-    assert answer.status_code == 403, answer.text
+    assert response.status_code == 403, response.text
 
 
 def start_program(
@@ -348,7 +348,7 @@ def test_a_program_starts_with_its_secrets(service: Configured, orchestrator: di
 @pytest.mark.parametrize(
     "service", ["Europe/Bratislava", "America/St_Johns", pytest.param("UTC", marks=pytest.mark.long)], indirect=True
 )
-def test_the_end_of_a_token_is_in_utc(service: Configured) -> None:
+def test_the_expiry_time_of_a_token_is_in_utc(service: Configured) -> None:
     before = int(time.time())
     until = tokens(user_data(service, "app/db"))["db"]["until"]
 

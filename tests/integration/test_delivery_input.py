@@ -1,4 +1,4 @@
-"""Odd keys, values, files and variables on the way to a VM: each arrives whole, or is named."""
+"""Unusual keys, values, files and variables for a VM: each is delivered intact, or causes a clear error."""
 
 from __future__ import annotations
 
@@ -101,7 +101,7 @@ def test_numbers_and_line_ends_stay_as_they_are(service, tmp_path):
     assert {file.name.removeprefix("raw_"): file.read_bytes() for file in (tmp_path / "run").iterdir()} == expected
 
 
-def test_a_program_gets_keys_that_are_no_file_names(service, tmp_path):
+def test_a_program_gets_keys_that_are_not_valid_file_names(service, tmp_path):
     made = run(service, "--tokens", *store(service, dots={".": "one", "..": "two", "": "none"}))
 
     assert "open-secrets cannot write the key '..' of dots" in made.stderr
@@ -144,7 +144,7 @@ def token(service):
     return service.log_in("personal", ADA)._token.reveal()
 
 
-def test_a_token_and_an_address_as_people_paste_them(service, token):
+def test_a_pasted_token_and_url_are_normalised(service, token):
     host = f"localhost:{service.cluster.servers[0].port}"
     for end, address in (("\r", host), ("\n", f"https://{host}/ui/vault/secrets"), (" ", f" https://{host}/v1/")):
         assert f'"service": "https://{host}"' in user_data(service, "app/db", VAULT_TOKEN=token + end, VAULT_ADDR=address)
@@ -162,13 +162,13 @@ def test_a_token_and_an_address_as_people_paste_them(service, token):
         ([], {"VAULT_TOKEN": "s.first\nhalf"}, "VAULT_TOKEN has a space, a line break"),
     ],
 )
-def test_bad_input_is_one_line(service, options, environment, words):
+def test_bad_input_gets_a_one_line_error(service, options, environment, words):
     done = run(service, "app/db", *options, **environment)
     assert (done.returncode != 0, done.stdout, words in done.stderr.splitlines()[-1]) == (True, "", True), done.stderr
     assert "s.first" not in done.stderr
 
 
-def test_files_as_editors_save_them(service, tmp_path):
+def test_ca_files_and_user_data_are_accepted_in_common_encodings(service, tmp_path):
     pem = service.cluster.servers[0].ca_file.read_text()
     own = "#cloud-config\nruncmd: [echo č]\n"
     forms = [
@@ -231,7 +231,7 @@ def test_own_user_data_that_cloud_init_would_drop_is_refused(service, tmp_path):
 
 
 @pytest.mark.parametrize("tokens", ["s.token", "[]", '{"db": "s.token"}', '{"db": {"token": "s.token\\n", "until": "x"}}'])
-def test_other_input_than_tokens_is_one_line(service, tmp_path: Path, tokens):
+def test_invalid_tokens_get_a_one_line_error(service, tmp_path: Path, tokens):
     command = [sys.executable, REPOSITORY / "files/delivery/run-with-secrets", tmp_path, "true"]
     nowhere = {"VAULT_ADDR": "https://127.0.0.1:9"}
     done = subprocess.run(command, input=tokens, env=nowhere, capture_output=True, text=True, check=False, timeout=20)

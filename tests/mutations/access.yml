@@ -172,7 +172,7 @@
   file: files/delivery/secrets-for-vm
   old: local.astimezone(timezone.utc)
   new: local
-  test: tests/integration/test_delivery.py::test_the_end_of_a_token_is_in_utc
+  test: tests/integration/test_delivery.py::test_the_expiry_time_of_a_token_is_in_utc
 - fault: Everybody can log in for a VO with a device code
   promise: docs/access.md
   file: plugins/module_utils/reconcile/declare.py
@@ -550,25 +550,25 @@
   file: files/client/egi_secrets_client/base/cached_logins.py
   old: each.service == url.lower() and
   new: ""
-  test: tests/integration/fedcloud_client/test_logins.py::test_a_kept_login_is_sent_to_no_other_service
+  test: tests/integration/fedcloud_client/test_logins.py::test_a_cached_token_is_sent_to_no_other_service
 - fault: A locker outlives the kept login that created it, and ends early
   promise: docs/client.md, Lockers
   file: files/client/egi_secrets_client/commands/lockers.py
   old: if wanted <= left or
   new: if wanted or
-  test: tests/integration/fedcloud_client/test_logins.py::test_a_locker_is_covered_by_its_login_and_logout_says_what_ends
+  test: tests/integration/fedcloud_client/test_logins.py::test_a_locker_cannot_outlive_its_login_and_logout_counts_the_deleted_lockers
 - fault: A secret sets PATH for the command of `run`
   promise: docs/client.md, Run a command with secrets
   file: files/client/egi_secrets_client/formats/variables.py
   old: PREFIX = "SECRET_"
   new: PREFIX = ""
-  test: tests/integration/fedcloud_client/test_run.py::test_values_get_a_prefix_and_tokens_are_taken_out
+  test: tests/integration/fedcloud_client/test_run.py::test_values_get_a_prefix_and_tokens_are_removed
 - fault: The command of `run` gets the user's tokens
   promise: docs/client.md, Run a command with secrets
   file: files/client/egi_secrets_client/commands/run.py
   old: name.upper() not in TOKENS
   new: name
-  test: tests/integration/fedcloud_client/test_run.py::test_values_get_a_prefix_and_tokens_are_taken_out
+  test: tests/integration/fedcloud_client/test_run.py::test_values_get_a_prefix_and_tokens_are_removed
 - fault: The VM's settings win over the user's own
   promise: docs/runbooks/install-client.md, Installed files
   file: roles/fedcloud_client/templates/profile.sh.j2

@@ -4,7 +4,7 @@
   file: files/delivery/secrets-for-vm
   old: ' if service == url.lower() else []'
   new: ''
-  test: tests/unit/test_client_nodes.py::test_these_nodes_are_for_no_other_address
+  test: tests/unit/test_client_nodes.py::test_the_default_nodes_are_used_only_for_the_default_service
 - fault: The commands trust a host that only has the name of a node
   promise: docs/failover.md, "a certificate for the generic name"
   file: files/client/egi_secrets_client/base/transport.py
@@ -16,8 +16,8 @@
   file: files/delivery/secrets-for-vm
   old: 'request if repeatable else PING'
   new: 'request'
-  test: tests/integration/test_client_failover.py::test_a_locker_is_used_once_if_the_answer_is_lost[wrap-redirect]
-- fault: A VM reports a theft after it has lost the answer
+  test: tests/integration/test_client_failover.py::test_a_locker_is_used_once_if_the_response_is_lost[wrap-redirect]
+- fault: A VM reports a theft after a lost response
   promise: docs/failover.md, "sent once"
   file: files/delivery/secrets-for-vm
   old: 'if sent:'

@@ -42,24 +42,24 @@ def test_yaml_keeps_the_types_that_print_as_they_were_written(read):
 
 @pytest.mark.parametrize("encoding", ["utf-8", "utf-8-sig", "utf-16", "utf-16-be", "utf-32"])
 @pytest.mark.parametrize(("name", "text"), [("f.json", '{"k":\r\n"é"}'), ("f.yaml", "k: é\r\n"), (".env", "k=é\r\n")])
-def test_a_file_is_read_as_editors_save_it(read, name, text, encoding):
+def test_common_encodings_and_line_ends_are_accepted(read, name, text, encoding):
     assert read(name, text.encode(encoding)) == {"k": "é"}
 
 
 @pytest.mark.parametrize("name", [".env", "prod.env", ".env.local", "values.txt"])
-def test_a_file_of_variables(read, name):
+def test_an_env_file_is_parsed(read, name):
     text = '# about\n\nexport A=012345\nB = a b # note\nC=\'$x \\n #\'\nD="1\n2\\n\\"\\d" # note\nE=\nF=#a=b#c\nG=${A}'
     expected = {"A": "012345", "B": "a b", "C": "$x \\n #", "D": '1\n2\n"\\d', "E": "", "F": "#a=b#c", "G": "${A}"}
     assert read(name, text) == expected
 
 
-def test_the_name_of_a_file_decides_if_it_has_two_meanings(read, capsys):
+def test_the_file_name_selects_the_format_of_ambiguous_content(read, capsys):
     assert (read(".env", "A=b: c"), read("yaml.env", "a: b"), capsys.readouterr().err) == ({"A": "b: c"}, {"a": "b"}, "")
     assert (read("f", "A=b: c"), "read as YAML" in capsys.readouterr().err) == ({"A=b": "c"}, True)
 
 
 @pytest.mark.parametrize(("name", "text"), [("f.json", '{"k": "1", "k": "2"}'), ("f", "k: a\nk: '2'"), (".env", "k=1\nk=2")])
-def test_a_key_that_is_there_twice_gets_a_warning(read, capsys, name, text):
+def test_a_duplicate_key_gets_a_warning(read, capsys, name, text):
     assert (read(name, text), "twice" in capsys.readouterr().err) == ({"k": "2"}, True)
 
 
@@ -86,7 +86,7 @@ def test_a_key_that_is_there_twice_gets_a_warning(read, capsys, name, text):
         (".env", "k=v\nhorse"),
     ],
 )
-def test_what_would_be_misread_is_refused_without_its_content(read, name, text):
+def test_malformed_input_is_refused_without_being_quoted(read, name, text):
     with pytest.raises(ProblemError) as refused:
         read(name, text)
     assert "horse" not in str(refused.value).rpartition("/")[2]

@@ -1,4 +1,4 @@
-"""Which nodes the clients are told to try."""
+"""Which fallback nodes the clients use."""
 
 from __future__ import annotations
 
@@ -21,14 +21,14 @@ def test_a_copy_of_secrets_for_vm_has_the_nodes_of_production() -> None:
     assert FOR_VM["DEFAULT_NODES"] == of_role("production", "vault-infn")
 
 
-def test_these_nodes_are_for_no_other_address(monkeypatch: pytest.MonkeyPatch) -> None:
+def test_the_default_nodes_are_used_only_for_the_default_service(monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.delenv("EGI_SECRETS_NODES", raising=False)
     service = FOR_VM["DEFAULT_SERVICE"]
     addresses = (service, "https://own.test:8200", service + "0", service.replace("https", "http"))
     assert [len(FOR_VM["nodes_of"](each)) for each in addresses] == [3, 0, 0, 0]
 
 
-def test_an_empty_variable_turns_them_off(monkeypatch: pytest.MonkeyPatch) -> None:
+def test_an_empty_variable_disables_the_fallback_nodes(monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setenv("EGI_SECRETS_NODES", "")
     assert FOR_VM["nodes_of"](FOR_VM["DEFAULT_SERVICE"]) == []
 

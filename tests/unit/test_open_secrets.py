@@ -12,12 +12,12 @@ EMBED = runpy.run_path(str(Path(__file__).resolve().parents[2] / ".ci/embed.py")
 PROGRAM = runpy.run_path(str(EMBED["COMMAND"]))["PROGRAM"]
 
 
-def test_the_copy_is_fresh():
+def test_the_generated_files_are_up_to_date():
     built = {EMBED["VERSION_FILE"]: EMBED["version_module"](), EMBED["COMMAND"]: EMBED["command"]()}
     assert [file.name for file, text in built.items() if file.read_text() != text] == [], "Run: python .ci/embed.py"
 
 
-def test_the_copy_has_the_syntax_of_python_3_6():
+def test_the_program_for_the_vm_has_the_syntax_of_python_3_6():
     nodes = ast.walk(ast.parse(PROGRAM, feature_version=(3, 6)))
 
     assert not any(getattr(node, field, None) for node in nodes for field in ("annotation", "returns"))

@@ -9,20 +9,20 @@ from contextlib import suppress
 from pathlib import Path
 from typing import NoReturn
 
-from .base.messages import ProblemError, UsageError, exit_interrupted, tell
+from .base.messages import ProblemError, UsageError, exit_interrupted, inform
 from .base.settings import setting
 
 
 def cli() -> None:
     """Run the command. Exit code 2 is a mistake on the command line, and 1 any other error."""
-    words = sys.argv[2:] if sys.argv[1:2] == ["--"] else sys.argv[1:]
-    if words[:1] != ["secret"]:
+    arguments = sys.argv[2:] if sys.argv[1:2] == ["--"] else sys.argv[1:]
+    if arguments[:1] != ["secret"]:
         from .commands import egi
 
-        egi.main(words)
+        egi.main(arguments)
         return
 
-    gc.disable()  # the collector would search the modules again and again, for a seventh of the time of a `get`
+    gc.disable()  # garbage collection during the imports would take a seventh of the time of a `get`
     import click
 
     from .commands.group import explain, secret
@@ -30,12 +30,15 @@ def cli() -> None:
     gc.freeze()
     gc.enable()
     try:
-        with suppress(click.exceptions.Exit), secret.make_context("fedcloud secret", words[1:]) as context:  # Exit: --help
+        with (
+            suppress(click.exceptions.Exit),
+            secret.make_context("fedcloud secret", arguments[1:]) as context,
+        ):  # Exit: --help
             secret.invoke(context)
         if sys.stdout:
             sys.stdout.flush()
     except (UsageError, click.UsageError) as error:
-        tell(f"Error: {explain(error) if isinstance(error, click.UsageError) else error}")
+        inform(f"Error: {explain(error) if isinstance(error, click.UsageError) else error}")
         sys.exit(2)
     except ProblemError as error:
         _fail(str(error))
@@ -47,7 +50,7 @@ def cli() -> None:
             sys.exit(1)
         _fail(f"{error.filename or 'Standard output'}: {error.strerror}")
     except KeyboardInterrupt:
-        tell("\nAborted!")
+        inform("\nAborted!")
         exit_interrupted()
     except EOFError:
         sys.exit("\nAborted!")

@@ -36,7 +36,7 @@ MAX_USER_DATA = 49149  # bytes: OpenStack takes 65535 in base64
 
 
 def user_data(service: Service, secrets: list[Secret], options: argparse.Namespace) -> str:
-    """Return what the program prints. It is compressed only if it would be too large."""
+    """Return the user data, or only the tokens. User data is compressed only if it would be too large."""
     if options.tokens:
         return tokens(secrets)
     files = vm_files(service, options.ca_file, secrets, options.service)
@@ -47,10 +47,10 @@ def user_data(service: Service, secrets: list[Secret], options: argparse.Namespa
 
 
 def check_size(service: Service, options: argparse.Namespace) -> None:
-    """Refuse user data that the cloud would refuse, before there are tokens. Made-up ones are a little longer."""
+    """Refuse user data that the cloud would refuse, before any token is created. The placeholders are a little longer."""
     folder = f"secrets/users/{hashlib.sha512().hexdigest()[:86]}/"  # compresses as badly as a subject
-    made_up = [Secret(name, folder + path, "x" * 120, datetime.now(timezone.utc)) for name, path in options.secrets]
-    size = len(user_data(service, made_up, options)) + len("\n")
+    placeholders = [Secret(name, folder + path, "x" * 120, datetime.now(timezone.utc)) for name, path in options.secrets]
+    size = len(user_data(service, placeholders, options)) + len("\n")
     if size > options.max_size:
         advice = "Make the file of --cloud-config smaller, or give --max-size for another cloud"
         if len(options.ca_file or "") > size / 2:
@@ -174,8 +174,8 @@ def run(service: Service, options: argparse.Namespace) -> None:
     sizes = {name: wrapper.sizes(name, path) for name, path in options.secrets}
     check_keys(sizes, for_systemd=bool(options.service), only_tokens=options.tokens)
     secrets = [wrapper.wrap(name, path, options.within) for name, path in options.secrets]
-    for one in secrets:
-        print(f"{one.path}: can be opened once, until {one.until:%Y-%m-%d %H:%M} UTC", file=sys.stderr)
+    for secret in secrets:
+        print(f"{secret.path}: can be opened once, until {secret.until:%Y-%m-%d %H:%M} UTC", file=sys.stderr)
     if os.environ.get("VAULT_CACERT") and not options.ca_file and not options.tokens:
         warn("The user data does not include the CA in VAULT_CACERT. If the VM does not trust that CA, add --ca-file")
     print(user_data(service, secrets, options))

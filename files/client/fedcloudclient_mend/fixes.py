@@ -161,7 +161,7 @@ def add_vo_option(secret: ModuleType) -> None:
                         f"--vo needs a login for the VO. Run: export VAULT_TOKEN=$(secrets-for-vm --login {vo})"
                     )
                 token.vault_command = partialmethod(token.vault_command, vo=vo)
-                # The release allows only tokens of the web page. The server decides who has access.
+                # The release allows only tokens from the web UI. The server decides who has access.
                 token.get_vault_auth_method = lambda _: "oidc"
             return original(**options)
 
@@ -175,7 +175,7 @@ def add_vo_option(secret: ModuleType) -> None:
 
 
 def add_nodes(vault_auth: ModuleType) -> None:
-    """Try the nodes of the service when its name does not serve.
+    """Try the nodes of the service when its generic name is unavailable.
 
     The release has one address, so after a failover it fails until the old DNS record has expired.
 

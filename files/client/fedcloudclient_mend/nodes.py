@@ -1,4 +1,4 @@
-"""Sends each request for the secret management service once, to an address that serves: its name, or one of its nodes.
+"""Sends each request for the secret management service once, to a working address: its name, or one of its nodes.
 
 docs/failover.md has the rules. This is for fedcloudclient, which uses requests. Our commands have their own transport.
 """
@@ -19,8 +19,8 @@ import requests
 from requests.adapters import BaseAdapter, HTTPAdapter
 from urllib3.exceptions import MaxRetryError
 
-HEAD_START = 0.5  # s in which only the address that served last is asked
-PATIENCE = 15  # s to find an address that serves; longer than an election
+HEAD_START = 0.5  # s in which only the last working address is tried
+PATIENCE = 15  # s to find a working address; longer than an election
 TIMEOUT = 30  # s for a request that has no limit of its own, as those for lockers
 
 
@@ -36,7 +36,7 @@ class Nodes(HTTPAdapter):
     def __init__(self, url: str, nodes: list[str], error: type[Exception]) -> None:
         super().__init__()
         self.url, self.error = url, error
-        self.addresses = [url, *nodes]  # the one that served last is first
+        self.addresses = [url, *nodes]  # the last working address is first
 
     def build_connection_pool_key_attributes(self, *arguments: Any, **options: Any) -> Any:  # noqa: ANN401
         """Verify each certificate for the name of the service, also through a proxy."""
@@ -47,17 +47,17 @@ class Nodes(HTTPAdapter):
         """Keep the connections, because all sessions share them."""
 
     def send(self, request: requests.PreparedRequest, **options: Any) -> requests.Response:  # type: ignore[override]  # noqa: ANN401
-        """Send a request once, and return the answer. `options`: time limit, CAs and proxies of the session."""
+        """Send a request once, and return the response. `options`: time limit, CAs and proxies of the session."""
         if len(self.addresses) > 1:
             self.choose_address(options)
         moved = request.copy()
         moved.url = self.addresses[0] + request.path_url
         try:
-            answer = super().send(moved, **{**options, "timeout": options.get("timeout") or TIMEOUT})
-            # A standby also redirects a request that it has forwarded, if it got no answer.
-            if not answer.is_redirect:
-                _ = answer.content
-                return answer
+            response = super().send(moved, **{**options, "timeout": options.get("timeout") or TIMEOUT})
+            # A standby also redirects a request that it has forwarded, if it got no response.
+            if not response.is_redirect:
+                _ = response.content
+                return response
             problem = "the active node did not respond"
         except requests.RequestException as error:
             if error.args and isinstance(error.args[0], MaxRetryError):  # while it connected
@@ -65,35 +65,35 @@ class Nodes(HTTPAdapter):
             problem = str(error)
         raise self.error(f"{self.addresses[0]}: {problem}. The request may have been carried out, and was not sent again")
 
-    def ping(self, address: str, options: dict[str, Any], answers: queue.Queue[tuple[str, int | Exception]]) -> None:
-        """Ask without a token for something that only the active node can refuse. Nothing steps down: that needs PUT."""
+    def ping(self, address: str, options: dict[str, Any], responses: queue.Queue[tuple[str, int | Exception]]) -> None:
+        """Send a request without a token, which only the active node can refuse. Nothing steps down: that needs PUT."""
         try:
             request = requests.Request("GET", f"{address}/v1/sys/step-down").prepare()
-            answer = super().send(request, **{**options, "timeout": PATIENCE})
-            _ = answer.content  # then the next request can use the connection
-            answers.put((address, answer.status_code))
+            response = super().send(request, **{**options, "timeout": PATIENCE})
+            _ = response.content  # then the next request can use the connection
+            responses.put((address, response.status_code))
         except (OSError, ValueError) as error:
-            answers.put((address, error))
+            responses.put((address, error))
 
     def choose_address(self, options: dict[str, Any]) -> None:
-        """Put an address that serves first. Ask the one that served last, and soon all of them each second."""
-        answers: queue.Queue[tuple[str, int | Exception]] = queue.Queue()
+        """Move a working address to the front. Ping the last working one first, then all each second."""
+        responses: queue.Queue[tuple[str, int | Exception]] = queue.Queue()
         results: dict[str, int | Exception] = {}
         for asked, seconds in [(self.addresses[:1], HEAD_START), *[(self.addresses, 1.0)] * PATIENCE]:
-            for each in asked:  # no ping waits for another: a resolver, a host or a forwarded request can hang
-                threading.Thread(target=self.ping, args=(each, options, answers), daemon=True).start()
+            for address in asked:  # no ping waits for another: a resolver, a host or a forwarded request can hang
+                threading.Thread(target=self.ping, args=(address, options, responses), daemon=True).start()
             end = time.monotonic() + seconds
             with suppress(queue.Empty):
                 while True:
-                    found, result = answers.get(timeout=max(0, end - time.monotonic()))
+                    found, result = responses.get(timeout=max(0, end - time.monotonic()))
                     if isinstance(result, int) and HTTPStatus.BAD_REQUEST <= result < HTTPStatus.INTERNAL_SERVER_ERROR:
                         self.addresses.sort(key=found.__ne__)
                         return
                     results[found] = result
             if results.keys() == set(self.addresses) and not any(isinstance(each, int) for each in results.values()):
                 break  # no server is there, so no election can help
-        told = "; ".join(f"{each}: {results.get(each, 'no response')}" for each in self.addresses)
-        raise self.error(f"{self.url}: no node is available ({told})")
+        details = "; ".join(f"{each}: {results.get(each, 'no response')}" for each in self.addresses)
+        raise self.error(f"{self.url}: no node is available ({details})")
 
 
 def use(endpoint: str, error: type[Exception]) -> None:

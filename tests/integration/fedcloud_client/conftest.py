@@ -30,7 +30,7 @@ def user(client_service: Service, tmp_path: Path) -> User:
 
 @pytest.fixture
 def quick_user(client_service: Service, tmp_path: Path, monkeypatch, capfdbinary) -> User:
-    """A user whose commands run in this process, which is ten times as fast. The first word can be `secrets-for-vm`."""
+    """A user whose commands run in this process, which is ten times as fast. The first argument can be `secrets-for-vm`."""
     config = tmp_path / ".config/fedcloud"
     replaced = {
         "base.settings.CONFIG": config,

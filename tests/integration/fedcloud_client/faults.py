@@ -7,7 +7,7 @@ from collections.abc import Iterator
 from contextlib import contextmanager
 from unittest import mock
 
-from egi_secrets_client.base.transport import Answer, LostAnswerError, Route
+from egi_secrets_client.base.transport import LostResponseError, Response, Route
 
 WRITE = ("POST secrets/", "DELETE secrets/")
 COPY = ("POST cubbyhole/",)
@@ -38,8 +38,8 @@ def failing(
         if applied:
             send(route, request, repeatable)
         if isinstance(fault, int):
-            return Answer(fault, b"{}", "")
-        raise {"unreachable": ConnectionRefusedError, "lost": LostAnswerError, "interrupt": SimulatedInterrupt}[fault]
+            return Response(fault, b"{}", "")
+        raise {"unreachable": ConnectionRefusedError, "lost": LostResponseError, "interrupt": SimulatedInterrupt}[fault]
 
     with mock.patch.object(Route, "_send_once", send_or_fail):
         yield failed

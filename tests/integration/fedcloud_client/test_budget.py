@@ -1,4 +1,4 @@
-"""What the users' commands say of a budget. tests/integration/budgets/test_limits.py has who gets into which group."""
+"""The client's messages about quotas. tests/integration/budgets/test_limits.py tests when a quota is enforced."""
 
 from __future__ import annotations
 
@@ -29,7 +29,7 @@ def member(user, role=VO):
 @contextmanager
 def in_group(user, name):
     root, group = user.service.server.client(), f"identity/group/name/{name}"
-    entity = user.about(member(user)["FEDCLOUD_VAULT_TOKEN"])["entity_id"]
+    entity = user.look_up(member(user)["FEDCLOUD_VAULT_TOKEN"])["entity_id"]
     root.write(group, {"member_entity_ids": [entity], "metadata": {"0": VO}})
     yield
     root.write(group, {"member_entity_ids": [], "metadata": {}})
@@ -47,13 +47,13 @@ def in_group(user, name):
         (stops.SUSPENDED, PUT_IN_VO, "quota for wrapped responses"),
     ],
 )
-def test_a_refusal_names_its_budget(user, group, command, words):
+def test_a_refusal_names_its_quota(user, group, command, words):
     with in_group(user, group):
         done = [user.tries(*command, **login) for login in (member(user), *([] if "--vo" in command else [{}]))]
     assert [(each.code, words in each.said) for each in done] == [(1, True)] * len(done), done
 
 
-def test_other_refusals_name_no_budget(user):
+def test_other_refusals_name_no_quota(user):
     reader = member(user, "vo.reading.egi.eu")
     with in_group(user, stops.STOPPED_VOS):
         said = user.tries("put", "a", "k=v", "--vo", "vo.reading.egi.eu", **reader).said
@@ -62,7 +62,7 @@ def test_other_refusals_name_no_budget(user):
     assert ("only be allowed to read" in said, "has expired" in said, "quota" in said) == (True, True, False)
 
 
-def test_full_disks_are_not_called_the_budget_of_a_vo(user):
+def test_full_disks_are_not_reported_as_an_exceeded_quota(user):
     root, login = user.service.server.client(), member(user)
     default, *brake = (root.read(f"sys/policies/acl/{name}")["policy"] for name in ("default", *stops.BRAKE))
     root.write("sys/policies/acl/default", {"policy": stops.joined(default, *brake)})
@@ -76,11 +76,11 @@ def test_the_explanation_takes_no_use_of_a_locker(user):
     locker = user.locker()
     with in_group(user, stops.PAUSED_LOCKERS):
         said = user.tries(*PUT, **locker).said
-    assert ("quota for lockers" in said, user.about(locker["FEDCLOUD_LOCKER_TOKEN"])["num_uses"]) == (True, 9)
-    assert (user.tries("usage", **locker).code, user.about(locker["FEDCLOUD_LOCKER_TOKEN"])["num_uses"]) == (2, 9)
+    assert ("quota for lockers" in said, user.look_up(locker["FEDCLOUD_LOCKER_TOKEN"])["num_uses"]) == (True, 9)
+    assert (user.tries("usage", **locker).code, user.look_up(locker["FEDCLOUD_LOCKER_TOKEN"])["num_uses"]) == (2, 9)
 
 
-def test_a_refused_read_of_a_locker_names_the_budget_and_takes_one_use(user):
+def test_a_refused_read_of_a_locker_names_the_quota_and_takes_one_use(user):
     locker = user.locker()
     user.runs(*PUT, **locker)
     command = [sys.executable, REPOSITORY / "files/delivery/secrets-for-vm", "a"]
@@ -89,10 +89,10 @@ def test_a_refused_read_of_a_locker_names_the_budget_and_takes_one_use(user):
         wrapped = subprocess.run(command, env=user.variables | locker, capture_output=True, text=True, check=False)
     assert (got.code, "quota for lockers" in got.said) == (1, True), got.said
     assert (wrapped.returncode, "quota for lockers" in wrapped.stderr) == (1, True), wrapped.stderr
-    assert user.about(locker["FEDCLOUD_LOCKER_TOKEN"])["num_uses"] == 7
+    assert user.look_up(locker["FEDCLOUD_LOCKER_TOKEN"])["num_uses"] == 7
 
 
-def test_secrets_for_vm_names_the_budget(user):
+def test_secrets_for_vm_names_the_quota(user):
     user.runs(*PUT)
     command = [sys.executable, REPOSITORY / "files/delivery/secrets-for-vm", "a"]
     with in_group(user, stops.SUSPENDED):

@@ -76,7 +76,7 @@ def test_patch_of_an_encrypted_secret_needs_its_passphrase_except_to_remove(user
         ("locker create --num-uses horse", 2, "integer"),
     ],
 )
-def test_a_mistake_changes_nothing_and_is_not_repeated(user, words, code, advice):
+def test_a_wrong_command_changes_nothing_and_its_error_contains_no_secret(user, words, code, advice):
     done = user.tries(*words.split())
     assert (done.code, advice in done.said, "horse" in done.said, user.stored("db")) == (code, True, False, DB), done.said
 
@@ -96,7 +96,7 @@ def test_patch_keeps_its_own_key_and_that_of_a_simultaneous_writer(user, monkeyp
     assert user.stored("db") == DB | {"theirs": "1", "ours": "1"}
 
 
-def test_patch_fails_if_its_change_does_not_stay(user, monkeypatch):
+def test_patch_fails_if_its_change_keeps_being_overwritten(user, monkeypatch):
     monkeypatch.setattr(Folder, "store", lambda *_: user.store("db", DB))
     monkeypatch.setattr("egi_secrets_client.store.changes.ATTEMPTS", 2)
     done = user.tries("patch", "db", "ours=1")
@@ -132,7 +132,7 @@ def test_after_a_failed_command_a_secret_changes_only_with_force(user, words, va
     assert user.stored("db") != DB
 
 
-def test_what_is_empty_on_purpose_or_destroys_nothing_works(user):
+def test_an_empty_value_is_accepted_if_it_is_explicit_or_the_secret_is_new(user):
     assert user.tries("put", "db", "password=", "--locker-token", "", FEDCLOUD_LOCKER_TOKEN="").said == ""
     assert "Warning" in user.tries("put", "new", "password=-").said
     assert user.stored("db") == user.stored("new") == {"password": ""}
@@ -142,7 +142,7 @@ def test_the_checks_spend_no_use_of_a_locker(user):
     user.caches_login()
     locker = user.locker()
     codes = [user.tries(*words.split(), **locker).code for words in ("put a k=-", "patch a k=v", "copy a b", "undo a")]
-    assert (codes, user.about(locker["FEDCLOUD_LOCKER_TOKEN"])["num_uses"]) == ([0, 2, 2, 1], 9)
+    assert (codes, user.look_up(locker["FEDCLOUD_LOCKER_TOKEN"])["num_uses"]) == ([0, 2, 2, 1], 9)
 
 
 def test_the_full_path_of_a_vo_gets_a_warning(user):

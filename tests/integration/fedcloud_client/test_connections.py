@@ -23,8 +23,8 @@ def through(port):
 
 
 @pytest.fixture
-def patient(monkeypatch):
-    """On a busy machine, a slow answer must not start a failover."""
+def no_failover(monkeypatch):
+    """On a busy machine, a slow response must not start a failover."""
     monkeypatch.setattr(transport, "HEAD_START", 60)
 
 
@@ -36,13 +36,13 @@ def relay(user, authority):
 
 
 @pytest.mark.parametrize("words", ["get db", "patch db a=b", "copy db new", "usage", "locker create", "secrets-for-vm db"])
-def test_a_command_opens_one_connection(user, patient, words):
+def test_a_command_opens_one_connection(user, no_failover, words):
     with network.link(user.service.server.cluster.servers[0].port) as link:
         user.runs(*words.split(), **through(link.port))
     assert link.connections == 1
 
 
-def test_undo_and_its_copies_need_no_second_connection(user, patient):
+def test_undo_and_its_copies_need_no_second_connection(user, no_failover):
     token = user.variables["OIDC_ACCESS_TOKEN"]
     commands = ["put db k=1", "patch db k=2", "delete db", "undo --list db", "undo db"]
     with network.link(user.service.server.cluster.servers[0].port) as link:
@@ -52,7 +52,7 @@ def test_undo_and_its_copies_need_no_second_connection(user, patient):
     assert link.connections == len(commands)
 
 
-def test_only_plain_reads_with_unlimited_uses_have_no_ping(user, relay, patient):
+def test_only_plain_reads_with_unlimited_uses_have_no_ping(user, relay, no_failover):
     locker = user.locker()
     limited = user.service.server.client().write("auth/token/create", {"num_uses": 9, "display_name": "x"})["auth"]
 
@@ -89,7 +89,7 @@ def test_a_copy_survives_a_dropped_connection(user, relay, fault):
     assert user.stored("db") == {"k": "v"}
 
 
-def test_a_write_whose_answer_is_lost_can_be_undone(user, relay):
+def test_a_write_whose_response_is_lost_can_be_undone(user, relay):
     user.caches_login()
     relay.spoiled, relay.fault = "POST /v1/secrets/", "lost"
     assert ("may have been carried out" in user.tries("put", "db", "k=new").said, user.stored("db")) == (True, {"k": "new"})
@@ -114,7 +114,7 @@ def test_a_request_that_the_rate_limit_refuses_is_retried_and_spends_no_use(user
         while relay.seen.count("/v1/cubbyhole/job") == commands:
             user.runs("put", "job", "k=v", **locker)
             commands += 1
-    assert user.about(locker["FEDCLOUD_LOCKER_TOKEN"])["num_uses"] == 100 - commands
+    assert user.look_up(locker["FEDCLOUD_LOCKER_TOKEN"])["num_uses"] == 100 - commands
 
 
 def test_the_retries_end_and_the_message_does_not_blame_the_credentials(user, monkeypatch):

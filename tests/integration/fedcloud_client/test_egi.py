@@ -34,12 +34,12 @@ def run(tmp_path):
     return run
 
 
-def test_they_get_the_service_and_the_login_of_secret(run):
+def test_egis_subcommands_get_the_same_url_and_access_token(run):
     shown = json.loads(run(*COMMAND, "config", "show", "-f", "JSON", OIDC_ACCESS_TOKEN="\ufeffa.b-c\r\n").stdout)
     assert (shown["vault_endpoint"], shown["oidc_access_token"]) == ("https://localhost:1", "a.b-c")
 
 
-def test_they_find_the_openstack_that_is_installed_with_them(run):
+def test_egis_subcommands_find_the_openstack_that_is_installed_with_them(run):
     show = "import atexit, os; atexit.register(lambda: print(os.environ['PATH'])); import egi_secrets_client.__main__"
     assert run(sys.executable, "-c", show, "--help").stdout.split()[-1] == f"/nowhere:{sysconfig.get_path('scripts')}"
 
@@ -58,7 +58,7 @@ def test_the_account_of_the_agent_is_saved_and_no_token(run, tmp_path, words):
     assert (done.returncode, done.stderr[:7]) == (1, "Error: "), "the agent's token is not valid"
 
 
-def test_secret_imports_nothing_of_them(run):
+def test_secret_imports_no_slow_library(run):
     imported = run(sys.executable, "-X", "importtime", *COMMAND[1:], "secret", "get", "x", FEDCLOUD_VAULT_TOKEN="t").stderr
     names = {line.split()[-1] for line in imported.splitlines()}
     assert "egi_secrets_client.store.folder" in names
@@ -68,7 +68,7 @@ def test_secret_imports_nothing_of_them(run):
     )
 
 
-def test_without_them_the_command_says_so(run):
+def test_a_missing_fedcloudclient_is_reported(run):
     done = run(*COMMAND, "openstack", "server", "list", PYTHONPATH=str(PACKAGE))
     assert (done.returncode, "fedcloudclient is not installed" in done.stderr) == (1, True)
     assert "Python" not in run(*COMMAND, "--help", PYTHONPATH=str(PACKAGE)).stdout

@@ -18,21 +18,21 @@ from tests.integration.test_access import MEMBER, READER, VO, WRITER
 DAY = 86400
 
 
-def kept(user):
-    """Return the file of each kept login with its token, the oldest first."""
+def cached_tokens(user):
+    """Return the file of each cached login with its token, the oldest first."""
     files = sorted((user.home / ".config/fedcloud/logins").iterdir())
     return {file: json.loads(file.read_text().splitlines()[0])["token"] for file in files}
 
 
-def test_a_person_without_a_vo_logs_in_for_at_most_a_day(user):
+def test_a_user_without_a_vo_logs_in_for_at_most_a_day(user):
     done = user.logs_in()
 
-    ((file, token),) = kept(user).items()
+    ((file, token),) = cached_tokens(user).items()
     assert (done.code, done.out, token in done.said) == (0, b"", False), done.said
     assert [stat.S_IMODE(each.stat().st_mode) for each in (file, file.parent)] == [0o600, 0o700]
     user.runs("put", "first", "k=v")
     assert user.stored("first") == {"k": "v"}
-    assert DAY - 600 < user.about(token)["ttl"] <= DAY
+    assert DAY - 600 < user.look_up(token)["ttl"] <= DAY
     renewed = user.service.server.client(token).write("auth/token/renew-self", {"increment": "100h"})
     assert renewed["auth"]["lease_duration"] <= DAY
     assert user.tries("list", "--vo", VO).code == 2
@@ -42,7 +42,7 @@ def test_a_person_without_a_vo_logs_in_for_at_most_a_day(user):
 
 def test_members_and_writers_log_in_for_their_vos(user):
     assert "not a member" in user.logs_in("--vo", VO, entitlements=[READER]).said
-    assert kept(user) == {}
+    assert cached_tokens(user) == {}
     user.logs_in("--vo", VO, entitlements=[MEMBER])
     user.logs_in("--vo", "vo.reading.egi.eu", entitlements=[READER])
     assert "vo.reading.egi.eu.writers" in user.tries("put", "--vo", "vo.reading.egi.eu", "x", "k=v").said
@@ -72,13 +72,13 @@ def test_members_and_writers_log_in_for_their_vos(user):
     ],
     ids=str,
 )
-def test_a_kept_login_never_stands_in_for_another_one_that_fails(user, variables, words):
+def test_failed_credentials_never_fall_back_to_the_cached_token(user, variables, words):
     user.caches_login()
     done = user.tries("put", "x", "k=v", **variables)
     assert (done.code, words in done.said, user.stored("x")) == (1, True, None), done.said
 
 
-def test_a_kept_login_is_sent_to_no_other_service(user, authority):
+def test_a_cached_token_is_sent_to_no_other_service(user, authority):
     file = user.caches_login()
     with network.relay(user.service.server.cluster.servers[0], authority) as other:
         there = {"VAULT_ADDR": f"https://localhost:{other.server_port}", "SSL_CERT_FILE": str(authority.ca_file)}
@@ -88,47 +88,49 @@ def test_a_kept_login_is_sent_to_no_other_service(user, authority):
     assert ("No login found" in said[0], "No login found" in said[1], "still logged in" in said[2]) == (True,) * 3, said
 
 
-def test_a_login_that_others_can_read_is_not_used_but_ended(user):
+def test_a_cached_token_that_others_can_read_is_refused_but_can_be_revoked(user):
     user.caches_login().chmod(0o640)
     assert "Another user can read" in user.tries("list").said
     assert "Revoked the token" in user.tries("logout").said
 
 
-def test_a_login_that_has_ended_says_so(user):
+def test_an_expired_cached_token_is_reported(user):
     user.caches_login(until=0)
     done = user.tries("list")
     assert (done.code, "1970-01-01 00:00" in done.said, "fedcloud secret login" in done.said) == (1, True, True)
 
 
-def test_a_locker_is_covered_by_its_login_and_logout_says_what_ends(user):
+def test_a_locker_cannot_outlive_its_login_and_logout_counts_the_deleted_lockers(user):
     user.logs_in()
-    (first,) = kept(user).values()
+    (first,) = cached_tokens(user).values()
     refused = user.tries("locker", "create", "--ttl", "24h")
     assert (refused.code, refused.out, "Omit --ttl" in refused.said) == (1, b"", True), refused.said
     lockers = [user.locker(*options)["FEDCLOUD_LOCKER_TOKEN"] for options in ([], ["--ttl", "10m"])]
-    assert DAY - 600 < user.about(lockers[0])["ttl"] <= user.about(first)["ttl"], "the short locker has not cut the login"
+    assert DAY - 600 < user.look_up(lockers[0])["ttl"] <= user.look_up(first)["ttl"], (
+        "the short locker has not cut the login"
+    )
     user.logs_in()
-    tokens = [*kept(user).values(), *lockers]
-    assert user.about(lockers[1])["creation_ttl"] == 600, "a new login ends nothing"
+    tokens = [*cached_tokens(user).values(), *lockers]
+    assert user.look_up(lockers[1])["creation_ttl"] == 600, "a new login ends nothing"
 
     done = user.tries("logout")
 
-    assert (done.code, "2 lockers" in done.said, kept(user)) == (0, True, {}), done.said
+    assert (done.code, "2 lockers" in done.said, cached_tokens(user)) == (0, True, {}), done.said
     for token in tokens:
         with pytest.raises(RefusedError, match="403"):
             user.service.server.client(token).read("auth/token/lookup-self")
     assert "Nothing was revoked" in user.tries("logout").said
 
 
-def test_a_login_stays_kept_if_the_service_cannot_end_it(user):
+def test_a_token_stays_cached_if_it_cannot_be_revoked(user):
     file = user.caches_login(service="https://localhost:1")
     done = user.tries("logout", VAULT_ADDR="https://localhost:1")
     assert (done.code, "is still cached" in done.said, file.exists()) == (1, True, True)
 
 
-def test_an_access_token_covers_a_long_locker(user):
+def test_an_access_token_can_create_a_long_lived_locker(user):
     token = user.locker("--ttl", "100h")["FEDCLOUD_LOCKER_TOKEN"]
-    assert user.about(token)["creation_ttl"] == 360_000
+    assert user.look_up(token)["creation_ttl"] == 360_000
     assert "lasts only 768h" in user.tries("locker", "create", "--ttl", "1000h").said
 
 
@@ -141,7 +143,7 @@ def test_mytoken_comes_before_the_access_token(user):
     assert (user.stored("x"), user.stored(f"../my{user.subject}/x")) == ({"k": "other"}, {"k": "mine"})
 
 
-def test_an_agent_that_is_gone_hides_a_kept_login_only_if_its_account_is_named(user):
+def test_a_missing_agent_is_an_error_only_if_its_account_is_given(user):
     user.caches_login()
     gone = {"OIDC_SOCK": str(user.home / "gone"), "PYTHONPATH": f"{user.variables['PYTHONPATH']}:{published()}"}
     user.runs("put", "x", "k=v", **gone)
@@ -177,7 +179,7 @@ def test_the_option_for_a_vo_never_uses_another_folder(user, vo, variables, word
 
 
 @pytest.mark.parametrize("nodes", ["", "{0}={0}"])
-def test_an_unknown_ca_is_one_line_with_the_variable_that_helps(user, nodes):
+def test_the_error_for_an_unknown_ca_names_the_variable_to_set(user, nodes):
     ca, given = user.variables.pop("SSL_CERT_FILE"), {"EGI_SECRETS_NODES": nodes.format(user.variables["VAULT_ADDR"])}
 
     done = user.tries("list", **given)
@@ -203,7 +205,7 @@ def test_a_command_revokes_its_own_login_unless_a_locker_needs_it(user, words, r
     assert requests.count(("update", "auth/token/revoke-self")) == revoked
 
 
-def test_the_user_is_told_that_a_mytoken_was_rotated(user):
+def test_a_rotated_mytoken_causes_a_warning(user):
     with mytoken_server({"access_token": user.variables["OIDC_ACCESS_TOKEN"], "token_update": {"mytoken": "horse"}}) as url:
         done = user.tries("put", "x", "k=v", FEDCLOUD_MYTOKEN="my-token", FEDCLOUD_MYTOKEN_SERVER=url)
     assert (done.code, "rotated" in done.said, "horse" in done.said) == (0, True, False)

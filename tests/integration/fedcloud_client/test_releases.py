@@ -270,7 +270,7 @@ def test_two_releases_undo_each_others_changes(user, clients, writer, reader):
 
 @pytest.mark.parametrize(("writer", "reader"), [pair for old in RELEASES for pair in ((old, "checkout"), ("checkout", old))])
 @pytest.mark.parametrize("in_locker", [False, True], ids=["folder", "locker"])
-def test_both_read_each_others_secrets(user, clients, writer, reader, in_locker):
+def test_two_releases_read_each_others_secrets(user, clients, writer, reader, in_locker):
     create = "fedcloud secret locker create"
     place = {"FEDCLOUD_LOCKER_TOKEN": shell(user, clients[writer], create)[1].strip()} if in_locker else {}
     put = "fedcloud secret put a/clear k=@key.pem; fedcloud secret put a/sealed k=@image -b -e phrasé"

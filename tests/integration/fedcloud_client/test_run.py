@@ -13,7 +13,7 @@ def environment(user, *words, **variables):
     return dict(line.split("=", 1) for line in lines)
 
 
-def test_values_get_a_prefix_and_tokens_are_taken_out(user):
+def test_values_get_a_prefix_and_tokens_are_removed(user):
     values = {"PATH": "/theirs", "BASH_ENV": "x", "db-password": "a b\né", "port": 5432}
     user.runs("put", "app", "-", stdin=json.dumps(values).encode())
     others = dict.fromkeys(("VAULT_TOKEN", "BAO_TOKEN", "VAULT_SECRET_ID", "FEDCLOUD_MYTOKEN"), "a-token")

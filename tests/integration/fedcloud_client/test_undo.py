@@ -149,7 +149,7 @@ def test_any_mix_of_changes_failures_and_undo_agrees_with_a_model(user, examples
     run_state_machine_as_test(Model, settings=settings(max_examples=examples, stateful_step_count=20, **fixed))
 
 
-def test_put_names_the_keys_that_it_drops_and_a_repeated_slip_is_undone(user):
+def test_put_names_the_keys_that_it_drops_and_a_repeated_mistake_is_undone(user):
     said = [user.tries("put", "db", "password=new").said for _ in range(2)]
     user.runs("undo", "/db/")
     assert ("dropped 'user'" in said[0], "ada" in said[0], said[1], user.stored("db")) == (True, False, "", DB)
@@ -170,9 +170,9 @@ def test_the_disk_has_one_private_file_without_values_and_logout_ends_the_locker
         user.runs(*words.split())
 
     (file,), (locker,) = journals(user), lockers(user)
-    on_disk, about = "".join(each.read_text() for each in user.home.rglob("*") if each.is_file()), user.about(locker)
+    on_disk, info = "".join(each.read_text() for each in user.home.rglob("*") if each.is_file()), user.look_up(locker)
     assert [each for each in ("horse", fingerprint(DB), fingerprint({"password": "new-horse"})) if each in on_disk] == []
-    assert (stat.S_IMODE(file.stat().st_mode), about["policies"], about["ttl"] <= 86400) == (0o600, ["default"], True)
+    assert (stat.S_IMODE(file.stat().st_mode), info["policies"], info["ttl"] <= 86400) == (0o600, ["default"], True)
     user.runs("logout")
     assert journals(user) == []
     with pytest.raises(RefusedError, match="403"):
@@ -186,7 +186,7 @@ def test_commands_at_the_same_time_share_one_locker(user):
         user.runs("undo", f"s{number}")
     for surplus in lockers(user)[1:]:
         with pytest.raises(RefusedError):
-            user.about(surplus)
+            user.look_up(surplus)
     assert user.runs("list") == "db\n"
 
 
@@ -270,7 +270,7 @@ def test_a_write_goes_on_if_the_journal_cannot_be_written(user):
 
 
 @pytest.mark.parametrize("carried_out", [False, True])
-def test_an_undo_whose_answer_is_lost_can_be_repeated(user, carried_out):
+def test_an_undo_whose_response_is_lost_can_be_repeated(user, carried_out):
     user.runs("delete", "db")
     with failing(WRITE, "lost", applied=carried_out):
         assert user.tries("undo", "db").code == 1

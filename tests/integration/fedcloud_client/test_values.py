@@ -1,4 +1,4 @@
-"""What goes into `fedcloud secret` comes out, and what cannot is refused before anything changes."""
+"""Values survive a round trip through `fedcloud secret`, and invalid input is refused before anything changes."""
 
 from __future__ import annotations
 
@@ -70,7 +70,7 @@ def call(quick_user, place):
 @EXAMPLES
 @given(text=TEXTS, encrypted=st.booleans())
 @example(text="".join(TRAPS), encrypted=False)
-def test_any_text_comes_out_of_each_way_in(call, user, text, encrypted):
+def test_any_text_survives_each_input_method(call, user, text, encrypted):
     (user.home / "text").write_bytes(text.encode())
     (user.home / "f.json").write_bytes(json.dumps({"json": text}, ensure_ascii=False).encode("utf-16"))
     (user.home / "f.yaml").write_text(yaml.safe_dump({"yaml": text}))
@@ -93,7 +93,7 @@ def test_any_text_comes_out_of_each_way_in(call, user, text, encrypted):
 
 @EXAMPLES
 @given(data=st.binary(), encrypted=st.booleans())
-def test_any_bytes_come_out(call, user, data, encrypted):
+def test_any_bytes_survive_a_round_trip(call, user, data, encrypted):
     (user.home / "data").write_bytes(data)
     into, out = (["-e", "p"], ["-d", "p"]) if encrypted else ([], [])
 
@@ -139,7 +139,7 @@ def test_numbers_of_json_keep_their_digits(call):
 
 
 @pytest.mark.parametrize("path", ["a b/é", "a#b", "a?list=true", "a%20b", "/a//b/", "./a"])
-def test_a_path_stays_as_it_is(call, path):
+def test_a_path_can_contain_special_characters(call, path):
     call("put", path, "k=v")
     assert (call("get", path, "k"), call("list", "-r").decode()) == (b"v", path.strip("./").replace("//", "/") + "\n")
 
@@ -204,7 +204,7 @@ def test_delete_warns_if_it_deletes_nothing(user):
     assert user.stored("app/db") is None
 
 
-def test_each_command_is_one_use_of_a_locker_and_a_mistake_is_none(user):
+def test_a_command_spends_one_use_of_a_locker_and_an_invalid_command_spends_none(user):
     locker = user.locker("--num-uses", "20")
     nodes = {"EGI_SECRETS_NODES": "{0}={0}".format(user.variables["VAULT_ADDR"])}
     commands = ["put a k=v", "get a", "list", "list -r", "run a K=a:k -- true", "delete a", "delete none", "locker check"]
@@ -213,7 +213,7 @@ def test_each_command_is_one_use_of_a_locker_and_a_mistake_is_none(user):
     for mistake in ("get a -o none/file", "get a -f xml", "put a k", "run a -- no-such-program", "get ../auth/token"):
         assert user.tries(*mistake.split(), **locker).code
 
-    assert user.about(locker["FEDCLOUD_LOCKER_TOKEN"])["num_uses"] == 20 - len(commands)
+    assert user.look_up(locker["FEDCLOUD_LOCKER_TOKEN"])["num_uses"] == 20 - len(commands)
 
 
 def test_the_recursive_list_has_the_older_folder_in_a_form_that_get_and_delete_take(user):

@@ -33,8 +33,8 @@ def published() -> Path:
 
 
 @contextmanager
-def mytoken_server(answer: dict[str, Any]) -> Iterator[str]:
-    """Yield the URL of a stand-in for mytoken, which gives this answer for the token `my-token`."""
+def mytoken_server(response: dict[str, Any]) -> Iterator[str]:
+    """Yield the URL of a mock mytoken server, which returns this response for the token `my-token`."""
 
     class Mytoken(http.server.BaseHTTPRequestHandler):
         def do_POST(self) -> None:
@@ -42,7 +42,7 @@ def mytoken_server(answer: dict[str, Any]) -> Iterator[str]:
             expected = ("/api/v0/token/access", {"grant_type": "mytoken", "mytoken": "my-token"})
             self.send_response(200 if asked == expected else 401)
             self.end_headers()
-            self.wfile.write(json.dumps(answer).encode())
+            self.wfile.write(json.dumps(response).encode())
 
     with serving(http.server.ThreadingHTTPServer(("127.0.0.1", 0), Mytoken)) as server:
         yield f"http://127.0.0.1:{server.server_port}"
@@ -59,7 +59,7 @@ class Done:
 
 @dataclass
 class User:
-    """A person with an access token, an empty folder and an empty home, in which commands run."""
+    """A user with an access token, an empty folder and an empty home, in which commands run."""
 
     service: Service
     home: Path
@@ -126,8 +126,8 @@ class User:
         """Return the variable with a new locker."""
         return {"FEDCLOUD_LOCKER_TOKEN": self.runs("locker", "create", *options).strip()}
 
-    def about(self, token: str) -> dict[str, Any]:
-        """Return what the server knows of a token, without a use of it."""
+    def look_up(self, token: str) -> dict[str, Any]:
+        """Look up a token, without spending one of its uses."""
         return dict(self.service.server.client().write("auth/token/lookup", {"token": token})["data"])
 
     def stored(self, path: str) -> Any:

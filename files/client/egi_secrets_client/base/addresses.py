@@ -37,7 +37,7 @@ def is_service_of_fedcloud(url: str) -> bool:
 
 
 def _as_url(given: str, source: str) -> str:
-    """Return the URL of the service. The value of the setting `source` may lack https://, or be that of the web page."""
+    """Return the URL of the service. The setting `source` may lack https://, or be the URL of the web UI."""
     given = given or DEFAULT_SERVICE
     with suppress(ValueError):
         parts = urlsplit(given if "://" in given else f"https://{given}")
@@ -48,7 +48,7 @@ def _as_url(given: str, source: str) -> str:
 
 
 def nodes_of(url: str) -> list[str]:
-    """Return the addresses of the nodes of a service. Those that were named for another address do not count."""
+    """Return the addresses of the nodes of a service. Nodes that are listed for another URL are ignored."""
     given = os.environ.get("EGI_SECRETS_NODES", DEFAULT_NODES).strip().lower()
     one = "https://[a-z0-9.-]+(:[0-9]{1,5})?"
     if given and not re.fullmatch(f"{one}={one}(,{one})*", given):

@@ -10,7 +10,7 @@ from contextlib import suppress
 from pathlib import Path
 from typing import NamedTuple
 
-from .messages import ProblemError, moment
+from .messages import ProblemError, format_time
 from .private_files import is_private
 from .settings import CONFIG
 
@@ -20,7 +20,7 @@ LOGINS = CONFIG / "logins"  # a file for each login of `fedcloud secret login`
 class CachedLogin(NamedTuple):
     """A login of `fedcloud secret login`. Times are seconds since 1970.
 
-    The first line of its file is a JSON object. Each further line is the end of a locker that it has created.
+    The first line of its file is a JSON object. Each further line is the expiry time of a locker that the login created.
     """
 
     file: Path
@@ -33,10 +33,10 @@ class CachedLogin(NamedTuple):
 
 
 def cached_logins() -> list[CachedLogin]:
-    """Return the logins that `fedcloud secret login` has cached, also those that have ended. The newest is first."""
+    """Return the logins that `fedcloud secret login` has cached, including expired ones. The newest is first."""
     found = []
     for file in sorted(LOGINS.glob("*.jsonl") if os.access(LOGINS, os.R_OK) else (), reverse=True):
-        with suppress(OSError, ValueError, KeyError, TypeError):  # a damaged file is no login
+        with suppress(OSError, ValueError, KeyError, TypeError):  # ignore a damaged file
             first, *lockers = file.read_text(encoding="ascii").splitlines()
             login = json.loads(first)
             texts = [str(login[name]) for name in ("service", "vo", "subject", "token")]
@@ -48,7 +48,7 @@ def cached_logins() -> list[CachedLogin]:
 
 
 def cached_login(url: str, vo: str) -> CachedLogin | None:
-    """Return the newest login that the service at `url` has issued for a VO. Without a VO, each of its logins counts."""
+    """Return the newest login that the service at `url` has issued for a VO. Without a VO, any of its logins matches."""
     found = [
         each for each in cached_logins() if each.service == url.lower() and vo in ("", each.vo.removesuffix(".writers"))
     ]
@@ -57,13 +57,13 @@ def cached_login(url: str, vo: str) -> CachedLogin | None:
     cached = next((each for each in found if each.until > time.time()), found[0])
     again = f"fedcloud secret login --vo {cached.vo}" if vo else "fedcloud secret login"
     if cached.until <= time.time():
-        raise ProblemError(f"Your cached token expired at {moment(cached.until)}. Run: {again}")
+        raise ProblemError(f"Your cached token expired at {format_time(cached.until)}. Run: {again}")
     if not is_private(cached.file):
         raise ProblemError(f"Another user can read your cached token in {cached.file}. Run: fedcloud secret logout; {again}")
     return cached
 
 
-def note_locker(cached: CachedLogin, until: float) -> None:
-    """Note the end of a new locker, for the message of `logout`."""
+def record_locker(cached: CachedLogin, until: float) -> None:
+    """Record when a new locker expires, so that `logout` can count the lockers that it deletes."""
     with suppress(OSError), os.fdopen(os.open(cached.file, os.O_WRONLY | os.O_APPEND), "w") as file:
         file.write(f"{until}\n")

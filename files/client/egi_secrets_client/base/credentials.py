@@ -15,7 +15,7 @@ from .proxies import ProxyError, proxy_for
 from .service import CA_VARIABLES, tls_context
 from .settings import DEFAULT_SETTINGS, remember_account, setting
 
-Options = Mapping[str, Optional[str]]  # those of the command line, by the name of their setting. None: not given
+Options = Mapping[str, Optional[str]]  # command-line options, by the name of their setting. None: not given
 
 # The beginnings of liboidcagent's errors if there is no agent, or it does not know the account.
 NO_ACCOUNT = ("No account configured", "Could not connect to oidc-agent", "OIDC_SOCK env var not set")
@@ -47,13 +47,13 @@ def _option_or_setting(options: Options, name: str) -> str:
 def given_token(options: Options, name: str) -> str:
     """Return the token in an option or a setting. Empty if there is none."""
     given = _option_or_setting(options, name)
-    if given and not clean(given):  # another login would use another folder
+    if given and not clean(given):  # falling back to other credentials could select another folder
         raise ProblemError(f"The {name.replace('_', ' ')} is blank. Set it again, or unset it")
     return clean(given)
 
 
 def find_access_token(options: Options) -> str:
-    """Return the first access token of mytoken, oidc-agent and the user. Empty if none of them is set."""
+    """Return an access token from mytoken, else from oidc-agent, else from the settings. Empty if none of them is set."""
     failures = []
     for source in (_from_mytoken, _from_agent, lambda options: given_token(options, "oidc_access_token")):
         try:
@@ -71,7 +71,7 @@ def find_access_token(options: Options) -> str:
 
 
 def _from_mytoken(options: Options) -> str:
-    """See https://mytoken-docs.data.kit.edu, "Access Token Endpoint"."""
+    """Exchange a mytoken for an access token. See https://mytoken-docs.data.kit.edu, "Access Token Endpoint"."""
     if not (mytoken := given_token(options, "mytoken")):
         return ""
     import urllib.request
@@ -88,8 +88,8 @@ def _from_mytoken(options: Options) -> str:
                 raise ProxyError(proxy.problem)
             through = f" through the proxy {proxy.address}"
         request = urllib.request.Request(url, body, headers)  # noqa: S310 - the scheme was checked
-        with urllib.request.urlopen(request, timeout=30, context=tls_context(CA_VARIABLES[2:])) as answer:  # noqa: S310
-            content = dict(json.load(answer))
+        with urllib.request.urlopen(request, timeout=30, context=tls_context(CA_VARIABLES[2:])) as response:  # noqa: S310
+            content = dict(json.load(response))
         if content.get("token_update"):
             warn(ROTATED)
         if access_token := clean(content["access_token"]):
@@ -102,7 +102,7 @@ def _from_mytoken(options: Options) -> str:
 
 
 def _from_agent(options: Options) -> str:
-    """Return nothing if there is no agent with the account, unless the user has named the account on the command line."""
+    """Get an access token from oidc-agent. A missing agent or account is an error only with --oidc-agent-account."""
     account, named = _option_or_setting(options, "oidc_agent_account"), bool(options.get("oidc_agent_account"))
     if not account or not (named or os.environ.keys() & {"OIDC_SOCK", "OIDC_REMOTE_SOCK"}):
         return ""

@@ -7,7 +7,7 @@ import time
 from http import HTTPStatus
 
 from .login_errors import CAUSES, NO_DEVICE_GRANT, login_error
-from .messages import tell
+from .messages import inform
 from .service import RefusedError, Service
 
 
@@ -22,20 +22,22 @@ def log_in_with_code(service: Service, role: str, more_causes: dict[str, str] | 
     }
     nonce = {"client_nonce": os.urandom(32).hex()}
     try:
-        begun = service.ask("POST", "auth/vo/oidc/auth_url", body={"role": role, **nonce}, part="data")
+        authorization = service.request("POST", "auth/vo/oidc/auth_url", body={"role": role, **nonce}, part="data")
     except RefusedError as error:
         raise login_error(error, role, {**causes, "invalid_grant": NO_DEVICE_GRANT}) from error
-    code = f", enter the code {begun['user_code']}," if begun.get("user_code") else ""
-    tell(f"Open this page on any device{code} and sign in: {begun['auth_url']}")
-    pause = int(begun["poll_interval"])
-    while True:  # the server ends a login that nobody confirms
+    code = f", enter the code {authorization['user_code']}," if authorization.get("user_code") else ""
+    inform(f"Open this page on any device{code} and sign in: {authorization['auth_url']}")
+    pause = int(authorization["poll_interval"])
+    while True:  # the server returns an error when the code expires
         time.sleep(pause)
         try:
-            answer = service.ask("POST", "auth/vo/oidc/poll", body={"state": begun["state"], **nonce}, part="auth")
+            response = service.request(
+                "POST", "auth/vo/oidc/poll", body={"state": authorization["state"], **nonce}, part="auth"
+            )
         except RefusedError as error:
-            if error.said == "slow_down" or error.status == HTTPStatus.TOO_MANY_REQUESTS:
+            if error.description == "slow_down" or error.status == HTTPStatus.TOO_MANY_REQUESTS:
                 pause += 5
-            elif error.said != "authorization_pending":
+            elif error.description != "authorization_pending":
                 raise login_error(error, role, causes) from error
         else:
-            return str(answer["client_token"])
+            return str(response["client_token"])

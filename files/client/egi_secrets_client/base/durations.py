@@ -1,4 +1,4 @@
-"""Durations as people type them."""
+"""Parses the durations that users type."""
 
 from __future__ import annotations
 

@@ -14,7 +14,7 @@ WRONG_CLIENT = (
     "Check-in does not accept the credentials of this service. Ask its operators to check its client secret and id: "
     "vault_config_web_client_secret, vault_config_web_client_id. The client must also allow client_secret_post"
 )
-# Words in the server's refusal of a login, and what they mean. The first match counts.
+# Substrings of the server's login errors, with their explanations. The first match is used.
 CAUSES = {
     "token is expired": "The access token has expired. Get a new access token",
     'claim "azp"': "The access token is for a client that the service does not accept. Use EGI's token portal or oidc-agent",
@@ -44,12 +44,12 @@ CAUSES = {
 
 
 def login_error(error: RefusedError, role: str, causes: dict[str, str]) -> ProblemError:
-    """Return the error for a refused login: what the server said, and the first of `causes` whose words are in it."""
+    """Return the error for a refused login: the server's message, and the first matching explanation in `causes`."""
     if error.status == HTTPStatus.TOO_MANY_REQUESTS:  # the credentials were not examined
         return error
-    said = error.said
-    with suppress(ValueError, KeyError):  # the server passes an answer of Check-in on as it is (RFC 6749, section 5.2)
-        answer, _ = json.JSONDecoder().raw_decode(said, said.index("{"))
-        said = f"{answer['error']}: {answer.get('error_description') or 'no description'}"
-    cause = next((f". {cause.format(role=role)}" for words, cause in causes.items() if words in said), "")
-    return ProblemError(f"Login refused: {said.rstrip('.')}{cause}")
+    description = error.description
+    with suppress(ValueError, KeyError):  # the server includes Check-in's error response (RFC 6749, section 5.2)
+        response, _ = json.JSONDecoder().raw_decode(description, description.index("{"))
+        description = f"{response['error']}: {response.get('error_description') or 'no description'}"
+    cause = next((f". {cause.format(role=role)}" for substring, cause in causes.items() if substring in description), "")
+    return ProblemError(f"Login refused: {description.rstrip('.')}{cause}")

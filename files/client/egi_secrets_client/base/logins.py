@@ -31,7 +31,7 @@ class Login(NamedTuple):
         token: the token.
         subject: the name of its user's folder, if it is known without a request.
         is_locker: it is a locker. Each request is one of its uses.
-        is_new: this command has made it, and no other command has it.
+        is_new: this command has logged in to get it, so no other command uses it.
         is_orchestrator: it is from an AppRole, which may only wrap secrets.
         cached: it is from `fedcloud secret login`.
     """
@@ -137,21 +137,21 @@ def _from_access_token(service: Service, options: Options) -> Login | None:
         return None
     try:
         subject = str(json.loads(base64.urlsafe_b64decode(access_token.split(".")[1] + "=="))["sub"])
-    except (ValueError, LookupError, TypeError):  # so the token of something else is not sent
+    except (ValueError, LookupError, TypeError):  # do not send what may be a token for another service
         raise ProblemError("The access token is not valid: it is not a JWT with a subject. Get a new one") from None
     return _log_in(service, "jwt", {"jwt": access_token, "role": setting("vault_role")}, CAUSES)._replace(subject=subject)
 
 
 def _log_in(service: Service, method: str, body: dict[str, str], causes: dict[str, str]) -> Login:
-    """Make a login that is revoked at the end of the command."""
+    """Log in. The token is revoked at the end of the command."""
     try:
-        auth = service.ask("POST", f"auth/{method}/login", body=body, part="auth")
+        auth = service.request("POST", f"auth/{method}/login", body=body, part="auth")
     except RefusedError as error:
         if error.status not in (HTTPStatus.BAD_REQUEST, HTTPStatus.FORBIDDEN):
             raise
         raise login_error(error, body.get("role", ""), causes) from None
     service.temporary.add(auth["client_token"])
-    service.note_uses(auth["client_token"], auth)
+    service.record_uses(auth["client_token"], auth)
     return Login(service, auth["client_token"], is_new=True)
 
 
@@ -160,13 +160,13 @@ def subject_of(login: Login) -> str:
     if login.subject:
         return login.subject
     try:
-        about = login.service.look_up(login.token)
+        info = login.service.look_up(login.token)
     except RefusedError as error:
         if error.status != HTTPStatus.FORBIDDEN:
             raise
         if login.service.is_suspended(login.token):
             raise ProblemError(SUSPENDED) from None
         raise ProblemError("The token is not valid, has expired or was revoked. Log in again") from None
-    if subject := str(about.get("display_name")).partition("-")[2]:  # after the name of the auth method
+    if subject := str(info.get("display_name")).partition("-")[2]:  # after the name of the auth method
         return subject
     raise ProblemError("The token belongs to no user, so it has no folder. For a locker, set FEDCLOUD_LOCKER_TOKEN")

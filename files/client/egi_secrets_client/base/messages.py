@@ -1,4 +1,4 @@
-"""Errors and warnings. A message never contains a value, a token, or a word that could be one."""
+"""Errors and warnings. A message never contains a value, a token, or an argument that could be one."""
 
 from __future__ import annotations
 
@@ -17,7 +17,7 @@ class UsageError(Exception):
     """A mistake on the command line."""
 
 
-def tell(text: str) -> None:
+def inform(text: str) -> None:
     """Print a line for the user. Standard output is for results only."""
     if sys.stderr:
         print(text, file=sys.stderr, flush=True)
@@ -25,10 +25,10 @@ def tell(text: str) -> None:
 
 def warn(text: str) -> None:
     """Print a warning."""
-    tell(f"Warning: {text}")
+    inform(f"Warning: {text}")
 
 
-def moment(seconds: float) -> str:
+def format_time(seconds: float) -> str:
     """Return seconds since 1970 as a time for a message."""
     return time.strftime("%Y-%m-%d %H:%M UTC", time.gmtime(seconds))
 

@@ -28,5 +28,5 @@ def private_file(name: str) -> Iterator[IO[bytes]]:
 
 def is_private(file: Path) -> bool:
     """Return whether a file belongs to this user, and nobody else has access to it."""
-    about = file.stat()
-    return os.name != "posix" or (not about.st_mode & 0o077 and about.st_uid == os.geteuid())
+    info = file.stat()
+    return os.name != "posix" or (not info.st_mode & 0o077 and info.st_uid == os.geteuid())

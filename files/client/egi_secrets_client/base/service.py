@@ -15,7 +15,7 @@ from typing import Any
 
 from .addresses import nodes_of
 from .messages import ProblemError, redacted, warn
-from .transport import Answer, LostAnswerError, Request, Route, has_unknown_ca
+from .transport import LostResponseError, Request, Response, Route, has_unknown_ca
 from .values import as_json, from_json
 
 CA_VARIABLES = ("VAULT_CACERT", "VAULT_CAPATH", "REQUESTS_CA_BUNDLE", "CURL_CA_BUNDLE")  # the first that is set counts
@@ -23,7 +23,7 @@ MAX_REQUEST = 1 << 20  # bytes
 TOO_LARGE = "The secret is too large. The limit is 1 MiB, or 750 kB for a binary file"
 REVOKE_WAIT = 5  # s that a finished command waits for the revocation of its logins
 RATE_LIMITED = "Too many requests come from your IP address. Start fewer commands at once, or try again later"
-LOCKER_BUDGET = "Its owner may also have exceeded their quota for lockers"  # checking would spend a use
+LOCKER_QUOTA = "Its owner may also have exceeded their quota for lockers"  # checking would spend a use
 SUSPENDED = (
     "You have exceeded your quota for wrapped responses, so your reads and writes are refused. Stop the program that "
     "wraps secrets, and wait a day. If that does not help, ask the operators of the service"
@@ -31,21 +31,23 @@ SUSPENDED = (
 
 
 class RefusedError(ProblemError):
-    """The server has answered with an error."""
+    """The server has returned an error."""
 
-    def __init__(self, answer: Answer, path: str) -> None:
-        said = ""
+    def __init__(self, response: Response, path: str) -> None:
+        description = ""
         with suppress(ValueError, KeyError, TypeError):
-            said = " ".join(" ".join(json.loads(answer.body)["errors"]).split()).removeprefix("1 error occurred: * ")
+            description = " ".join(" ".join(json.loads(response.body)["errors"]).split()).removeprefix(
+                "1 error occurred: * "
+            )
         if redacted(path) != path:  # some errors of the server quote the path
-            said = redacted(said)
-        self.status, self.date, self.said = answer.status, answer.date, said or "no description"
+            description = redacted(description)
+        self.status, self.date, self.description = response.status, response.date, description or "no description"
         advice = f". {RATE_LIMITED}" if self.status == HTTPStatus.TOO_MANY_REQUESTS else ""
-        super().__init__(f"The service returned an error: {self.said} (HTTP {self.status}){advice}")
+        super().__init__(f"The service returned an error: {self.description} (HTTP {self.status}){advice}")
 
 
 class UncertainError(ProblemError):
-    """A request may have been carried out, but its answer is lost."""
+    """A request may have been carried out, but its response was lost."""
 
 
 class UnreachableError(ProblemError):
@@ -112,14 +114,14 @@ class Service:
         self._route = Route(url, self.nodes, context or tls_context())
         self._ca_advice = ca_advice or f"Set {_ca_variable(CA_VARIABLES) or 'SSL_CERT_FILE'} to the file of that CA"
 
-    def ask(
+    def request(
         self, method: str, path: str, token: str = "", body: object = None, part: str = "", *, wrap_ttl: str = ""
     ) -> dict[str, Any]:
-        """Send a request for a path below /v1/. Return a `part` of the answer, such as "data"; numbers are `Number`.
+        """Send a request for a path below /v1/. Return one field of the response, such as "data". Numbers are `Number`.
 
         Raises:
-            RefusedError: the server has answered with an error.
-            UncertainError: the answer is lost.
+            RefusedError: the server has returned an error.
+            UncertainError: the response was lost.
             ProblemError: the request was not sent.
         """
         headers = {"Content-Type": "application/json", "X-Vault-Token": token, "X-Vault-Wrap-TTL": wrap_ttl}
@@ -128,12 +130,12 @@ class Service:
         is_plain_read = method in ("GET", "LIST") and not wrap_ttl
         try:
             with self.errors_explained():
-                answer = self._route.send(request, repeatable=is_plain_read and token in self.unlimited, retry=self._retry)
-                if answer.status >= HTTPStatus.MULTIPLE_CHOICES:
-                    raise RefusedError(answer, path)
-                return dict(from_json(answer.body)[part]) if part else {}
+                response = self._route.send(request, repeatable=is_plain_read and token in self.unlimited, retry=self._retry)
+                if response.status >= HTTPStatus.MULTIPLE_CHOICES:
+                    raise RefusedError(response, path)
+                return dict(from_json(response.body)[part]) if part else {}
         except ProblemError as error:
-            # The server can close the connection before it has read all.
+            # The server can close the connection before it has read the whole request.
             if len(data or "") > MAX_REQUEST and getattr(error, "status", 0) != HTTPStatus.FORBIDDEN:
                 raise ProblemError(f"{TOO_LARGE}. {error}") from None
             raise
@@ -149,10 +151,10 @@ class Service:
 
     @contextmanager
     def errors_explained(self) -> Iterator[None]:
-        """Turn the errors of requests into ours."""
+        """Convert network and parsing errors to ProblemError."""
         try:
             yield
-        except LostAnswerError as error:
+        except LostResponseError as error:
             raise UncertainError(
                 f"{self.url}: {error}. The request may have been carried out, and was not sent again"
             ) from None
@@ -160,26 +162,26 @@ class Service:
             if has_unknown_ca(error):
                 raise ProblemError(f"{self.url} has a certificate from an untrusted CA. {self._ca_advice}") from None
             raise UnreachableError(f"{self.url}: {error}") from None
-        except (http.client.HTTPException, ValueError, KeyError, TypeError):  # they can have a token
+        except (http.client.HTTPException, ValueError, KeyError, TypeError):  # their messages can contain a token
             raise UncertainError(
                 f"{self.url} returned an unexpected response. Check that this is the URL of the service"
             ) from None
 
-    def note_uses(self, token: str, about: Mapping[str, Any]) -> None:
-        """Learn from the answer to a login or a lookup whether a token has a limit of uses."""
-        if str(about.get("num_uses")) == "0":
+    def record_uses(self, token: str, info: Mapping[str, Any]) -> None:
+        """Remember that a token has unlimited uses, if the response to a login or a lookup says so."""
+        if str(info.get("num_uses")) == "0":
             self.unlimited.add(token)
 
     def look_up(self, token: str) -> dict[str, Any]:
-        """Return what the server knows of a token. This is one of its uses."""
-        about = self.ask("GET", "auth/token/lookup-self", token, part="data")
-        self.note_uses(token, about)
-        return about
+        """Return the properties of a token. This spends one of its uses."""
+        info = self.request("GET", "auth/token/lookup-self", token, part="data")
+        self.record_uses(token, info)
+        return info
 
     def is_suspended(self, token: str) -> bool:
-        """Return whether a budget refuses the reads of a token. Only such a token may ask for this path, which is empty."""
+        """Return whether a quota blocks the reads of a token. Only such a token gets 404 instead of 403 for this path."""
         try:
-            self.ask("GET", "egi-secrets-suspended", token)
+            self.request("GET", "egi-secrets-suspended", token)
         except ProblemError as error:
             return isinstance(error, RefusedError) and error.status == HTTPStatus.NOT_FOUND
         return False
@@ -190,7 +192,7 @@ class Service:
         def revoke() -> None:
             while self.temporary:
                 with suppress(ProblemError):
-                    self.ask("POST", "auth/token/revoke-self", self.temporary.pop(), {})
+                    self.request("POST", "auth/token/revoke-self", self.temporary.pop(), {})
             self._route.close()
 
         thread = threading.Thread(target=revoke, daemon=True)

@@ -1,4 +1,4 @@
-"""Sends requests to a node that serves, over one connection. docs/failover.md has the rules."""
+"""Sends requests to an available node, over one connection. docs/failover.md has the rules."""
 
 from __future__ import annotations
 
@@ -17,8 +17,8 @@ from urllib.parse import quote, urlsplit
 from .proxies import Proxy, ProxyError, proxy_for
 from .version import VERSION
 
-HEAD_START = 0.5  # s in which only the address that served last is asked
-PATIENCE = 15  # s to find an address that serves; longer than an election
+HEAD_START = 0.5  # s in which only the last working address is tried
+PATIENCE = 15  # s to find a working address; longer than an election
 TIMEOUT = 30  # s of silence that end a request
 RATE_LIMIT_PAUSES = (0.5, 1, 1, 2, 2, 4, 4, 4)  # s; each is multiplied by a random factor between 0.5 and 1.5
 UNKNOWN_CA = (2, 18, 19, 20, 21)  # OpenSSL's codes for a certificate without a trusted issuer
@@ -33,7 +33,7 @@ class Request(NamedTuple):
     data: bytes | None = None
 
 
-class Answer(NamedTuple):
+class Response(NamedTuple):
     """The status, the body and the header Date of a response."""
 
     status: int
@@ -41,7 +41,7 @@ class Answer(NamedTuple):
     date: str
 
 
-class LostAnswerError(OSError):
+class LostResponseError(OSError):
     """A request was sent, and its result is unknown."""
 
 
@@ -72,7 +72,7 @@ class Connection:
                 self._prefix, self._headers = url, self._headers | proxy.headers
 
     def start(self, request: Request) -> http.client.HTTPResponse:
-        """Send a request, and wait for the headers of its response. Raises OSError, or LostAnswerError once it is sent."""
+        """Send a request, and wait for the headers of its response. Raises OSError, or LostResponseError once it is sent."""
         if self._http.sock and select.select([self._http.sock], [], [], 0)[0]:  # the server has closed it meanwhile
             self.close()
         if self.proxy and not self._http.sock:
@@ -82,7 +82,7 @@ class Connection:
         try:
             return self._http.getresponse()
         except OSError as error:
-            raise LostAnswerError(str(error)) from None
+            raise LostResponseError(str(error)) from None
 
     def _connect_through(self, proxy: Proxy) -> None:
         if proxy.problem:
@@ -101,7 +101,7 @@ class Connection:
 
 
 class Attempt(NamedTuple):
-    """A request that a node has begun to answer."""
+    """A request whose response headers have arrived."""
 
     connection: Connection
     request: Request
@@ -120,11 +120,11 @@ class Route:
     def __init__(self, url: str, nodes: list[str], context: ssl.SSLContext) -> None:
         name = urlsplit(url).hostname
         vars(context)["wrap_socket"] = lambda sock, **_: ssl.SSLContext.wrap_socket(context, sock, server_hostname=name)
-        self._addresses, self._context = [url, *nodes], context  # the address that served last is first
+        self._addresses, self._context = [url, *nodes], context  # the last working address is first
         self._idle: Connection | None = None
 
-    def send(self, request: Request, *, repeatable: bool = False, retry: bool = True) -> Answer:
-        """Send a request, and return its answer. A request that the rate limit refuses has no effect, and is retried.
+    def send(self, request: Request, *, repeatable: bool = False, retry: bool = True) -> Response:
+        """Send a request, and return its response. A rate-limited request has no effect, so it is retried.
 
         Args:
             request: what to send.
@@ -132,13 +132,13 @@ class Route:
             retry: False returns a refusal by the rate limit at once.
 
         Raises:
-            LostAnswerError: the request may have been carried out.
+            LostResponseError: the request may have been carried out.
             OSError: it was not sent.
         """
         for pause in RATE_LIMIT_PAUSES if retry else ():
-            answer = self._send_once(request, repeatable)
-            if answer.status != HTTPStatus.TOO_MANY_REQUESTS:
-                return answer
+            response = self._send_once(request, repeatable)
+            if response.status != HTTPStatus.TOO_MANY_REQUESTS:
+                return response
             time.sleep(pause * random.uniform(0.5, 1.5))  # noqa: S311 - jitter
         return self._send_once(request, repeatable)
 
@@ -147,29 +147,29 @@ class Route:
         if self._idle:
             self._idle.close()
 
-    def _send_once(self, request: Request, repeatable: bool) -> Answer:
-        # After an error, the state of the connection is unknown. So it is kept only after a complete answer.
+    def _send_once(self, request: Request, repeatable: bool) -> Response:
+        # After an error, the state of the connection is unknown. So it is kept only after a complete response.
         connection, self._idle = self._idle or Connection(self._addresses[0], self._context), None
         if len(self._addresses) == 1:
             response = connection.start(request)
         else:
-            connection, answered, response = self._find_node(connection, request if repeatable else PING)
-            if answered is PING:
+            connection, sent, response = self._find_node(connection, request if repeatable else PING)
+            if sent is PING:
                 response.read()
                 response = connection.start(request)
         try:
             body = response.read()
         except (OSError, http.client.IncompleteRead):
-            raise LostAnswerError("the response is incomplete") from None
+            raise LostResponseError("the response is incomplete") from None
         if response.status == HTTPStatus.TEMPORARY_REDIRECT:  # a standby also redirects a request that it has forwarded
-            raise LostAnswerError("the active node did not respond")
+            raise LostResponseError("the active node did not respond")
         self._idle = connection
-        return Answer(response.status, body, response.headers.get("Date", ""))
+        return Response(response.status, body, response.headers.get("Date", ""))
 
     def _find_node(self, current: Connection, first: Request) -> Attempt:
-        """Send `first` over the current connection. Unless it is soon answered, also ping all addresses each second."""
+        """Send `first` over the current connection. Without a quick response, also ping all addresses each second."""
         served: queue.Queue[Attempt] = queue.Queue()
-        problems: dict[str, Exception | str] = {}  # a text is the answer of a server
+        problems: dict[str, Exception | str] = {}  # a string is the HTTP status from a server
 
         def attempt(connection: Connection, request: Request) -> None:
             try:
@@ -185,8 +185,8 @@ class Route:
 
         attempts, seconds = [(current, first)], HEAD_START
         for _ in range(1 + PATIENCE):
-            for each in attempts:  # none waits for another: a resolver, a host or a forwarded request can hang
-                threading.Thread(target=attempt, args=each, daemon=True).start()
+            for arguments in attempts:  # none waits for another: a resolver, a host or a forwarded request can hang
+                threading.Thread(target=attempt, args=arguments, daemon=True).start()
             with suppress(queue.Empty):
                 found = served.get(timeout=seconds)
                 self._addresses.sort(key=found.connection.url.__ne__)
@@ -201,5 +201,5 @@ class Route:
         if all(isinstance(each, ProxyError) for each in seen):
             raise ProxyError(str(seen[0]))
         through = f" through the proxy {current.proxy.address}" if current.proxy else ""
-        told = "; ".join(f"{url}: {problem or 'no response'}" for url, problem in zip(self._addresses, seen))
-        raise OSError(f"no node is available{through} ({told})")
+        details = "; ".join(f"{url}: {problem or 'no response'}" for url, problem in zip(self._addresses, seen))
+        raise OSError(f"no node is available{through} ({details})")

@@ -11,7 +11,7 @@ Values = Mapping[str, Any]  # the keys and values of a secret
 
 
 class Number(bytes):
-    """A number as it was written. A float would turn 1.10 into 1.1. `as_json` takes bytes for numbers."""
+    """A number as it was written. A float would turn 1.10 into 1.1. `as_json` treats bytes as numbers."""
 
     def __repr__(self) -> str:
         return self.decode()
@@ -20,12 +20,12 @@ class Number(bytes):
 
 
 def number(digits: str) -> Number | str:
-    """Return a number of JSON. One that is too large for a float is text, because the server refuses it."""
+    """Parse a JSON number. If it is too large for a float, return a string, because the server refuses it."""
     return digits if math.isinf(float(digits)) else Number(digits.encode())
 
 
 def from_json(text: str | bytes, mapping: Callable[[list[tuple[str, Any]]], dict[str, Any]] = dict) -> Any:  # noqa: ANN401
-    """Return the content of a JSON text. `mapping` makes each object of its pairs. Raises ValueError."""
+    """Return the content of a JSON text. `mapping` builds each object from its pairs. Raises ValueError."""
     return json.loads(text, parse_int=number, parse_float=number, parse_constant=str, object_pairs_hook=mapping)
 
 

@@ -15,7 +15,7 @@ import click
 import fedcloudclient_mend
 
 from ..base.addresses import DEFAULT_SERVICE
-from ..base.messages import tell
+from ..base.messages import inform
 from ..base.settings import DEFAULT_SETTINGS, TOKEN_SETTINGS, setting
 from ..base.version import VERSION
 from .group import secret
@@ -24,7 +24,7 @@ SUBCOMMANDS = ("config", "endpoint", "openstack", "openstack-int", "select", "si
 EGI_PYTHON = (3, 11)
 
 
-def main(words: list[str]) -> None:
+def main(arguments: list[str]) -> None:
     """Run a subcommand of EGI's client, or say why there is none. Also print the help, the version and completions."""
     sys.modules.pop("fedcloudclient.cli", None)  # see egi_secrets_client.pth
     is_installed, completion = bool(find_spec("fedcloudclient")), os.environ.get("_FEDCLOUD_COMPLETE", "")
@@ -32,7 +32,7 @@ def main(words: list[str]) -> None:
     completes_ours = completion.endswith("_source") or (
         completion and os.environ.get("COMP_WORDS", "").split()[1:2] == ["secret"]
     )
-    if words[:1] == ["--version"]:
+    if arguments[:1] == ["--version"]:
         if is_installed:  # scripts expect this line first
             print(f"fedcloud, version {import_module('importlib.metadata').version('fedcloudclient')}")
         print(f"egi-secrets-client, version {VERSION}")
@@ -43,12 +43,12 @@ def main(words: list[str]) -> None:
         group.add_command(secret)
         group.help = "The command-line client of the EGI Cloud."
         group(prog_name="fedcloud")
-    elif completion or words == ["--help"]:
+    elif completion or arguments == ["--help"]:
         click.Group(commands=[secret], epilog=_why_missing())(prog_name="fedcloud")
-    elif words and words[0] in SUBCOMMANDS:
+    elif arguments and arguments[0] in SUBCOMMANDS:
         sys.exit(f"Error: {_why_missing()}")
     else:
-        tell("Error: Unknown or missing subcommand. Run: fedcloud secret --help")
+        inform("Error: Unknown or missing subcommand. Run: fedcloud secret --help")
         sys.exit(2)
 
 

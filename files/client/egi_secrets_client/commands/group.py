@@ -20,7 +20,7 @@ secret = click.Group(
 
 
 def explain(error: click.UsageError) -> str:
-    """Describe a wrong command line. Most messages of click repeat a word of it, which can be a secret."""
+    """Describe a wrong command line. Most messages of click repeat an argument, which can be a secret."""
     if isinstance(error, (click.MissingParameter, click.BadOptionUsage)):  # these name only our own parameters
         problem = error.format_message().rstrip(".")
     elif isinstance(error, click.NoSuchOption):

@@ -10,11 +10,11 @@ from http import HTTPStatus
 
 import click
 
-from ..base.cached_logins import note_locker
+from ..base.cached_logins import record_locker
 from ..base.credentials import clean
 from ..base.durations import DURATION_HELP, seconds_in
 from ..base.logins import Login, login_for_new_locker
-from ..base.messages import ProblemError, UsageError, tell, warn
+from ..base.messages import ProblemError, UsageError, inform, warn
 from ..base.service import RefusedError
 from ..formats import output
 from ..formats.destination import destination
@@ -22,7 +22,7 @@ from ..store import refusals
 from ..store.lockers import DAY, new_locker
 from .options import access_token_options, connect, format_option
 
-MARGIN = 5  # s between the question for a login's time and the new locker
+MARGIN = 5  # s that may pass between looking up the login's TTL and creating the locker
 
 
 @click.group(no_args_is_help=False)
@@ -44,39 +44,39 @@ def create(*, ttl: str | None, num_uses: int, verbose: bool, output_format: str,
         with _refusal_explained(login):
             if login.is_new:
                 ttl = "24h" if ttl is None else ttl
-                login.service.ask("POST", "auth/token/renew-self", login.token, {"increment": ttl})
+                login.service.request("POST", "auth/token/renew-self", login.token, {"increment": ttl})
             else:
-                ttl = _covered(login, ttl)
+                ttl = _ttl_within_login(login, ttl)
         with _refusal_explained(login, creating=True):
-            made = new_locker(login, ttl, num_uses)
-        seconds = int(made["lease_duration"])
+            created = new_locker(login, ttl, num_uses)
+        seconds = int(created["lease_duration"])
         if login.cached:
-            note_locker(login.cached, time.time() + seconds)
+            record_locker(login.cached, time.time() + seconds)
         if seconds < (seconds_in(ttl) or 0):
-            warn(f"The locker lasts only {_hours(seconds)}, which is the limit of the service")
-        file.write((output.formatter(output_format)(made) if verbose else f"{made['client_token']}\n").encode())
+            warn(f"The locker lasts only {_format_duration(seconds)}, which is the limit of the service")
+        file.write((output.formatter(output_format)(created) if verbose else f"{created['client_token']}\n").encode())
 
 
-def _covered(login: Login, ttl: str | None) -> str:
-    """Return the lifetime of a locker that ends before its login. Other commands have this login, so it is not renewed."""
+def _ttl_within_login(login: Login, ttl: str | None) -> str:
+    """Return a TTL with which a locker expires before its login. Other commands share the login, so it is not renewed."""
     wanted = DAY if ttl is None else seconds_in(ttl)
     if wanted is None:
         raise ProblemError(f"--ttl {DURATION_HELP}")
-    about = login.service.look_up(login.token)
-    left = int(about["ttl"]) - MARGIN
-    if wanted <= left or not about.get("expire_time"):
+    info = login.service.look_up(login.token)
+    left = int(info["ttl"]) - MARGIN
+    if wanted <= left or not info.get("expire_time"):
         return f"{wanted}s"
     if ttl is None and left > 0:
-        tell(f"The locker expires with your login, in {_hours(left)}")
+        inform(f"The locker expires with your login, in {_format_duration(left)}")
         return f"{left}s"
-    shorter = f"Omit --ttl to use the remaining {_hours(left)}. " if left > 0 else ""
+    shorter = f"Omit --ttl to use the remaining {_format_duration(left)}. " if left > 0 else ""
     raise ProblemError(
-        f"A locker expires with the login that creates it, and yours expires in less than {_hours(wanted)}. {shorter}"
-        "For a longer lifetime, set OIDC_ACCESS_TOKEN"
+        f"A locker expires with the login that creates it, and yours expires in less than {_format_duration(wanted)}. "
+        f"{shorter}For a longer lifetime, set OIDC_ACCESS_TOKEN"
     )
 
 
-def _hours(seconds: int) -> str:
+def _format_duration(seconds: int) -> str:
     """Return a duration as --ttl takes it, rounded down to minutes."""
     hours, minutes = divmod(seconds // 60, 60)
     return (f"{hours}h" * bool(hours) + f"{minutes}m" * bool(minutes)) or f"{seconds}s"
@@ -98,7 +98,7 @@ def revoke(token: str | None) -> None:
     """Revoke a locker, and delete its content."""
     login = _login_of(token)
     with _refusal_explained(login):
-        login.service.ask("POST", "auth/token/revoke-self", login.token, {})
+        login.service.request("POST", "auth/token/revoke-self", login.token, {})
 
 
 def _login_of(given: str | None) -> Login:
@@ -116,5 +116,5 @@ def _refusal_explained(login: Login, *, creating: bool = False) -> Iterator[None
     except RefusedError as error:
         if error.status != HTTPStatus.FORBIDDEN:
             raise
-        why = refusals.of_write(login, "", new_locker=True) if creating else refusals.of_other(login)
+        why = refusals.explain_write(login, "", new_locker=True) if creating else refusals.explain_other(login)
         raise ProblemError(f"permission denied. {why}") from None

@@ -1,6 +1,6 @@
 """`login` and `logout`.
 
-A new login does not end an earlier one, whose lockers would end too. `logout` ends them all.
+A new login does not revoke an earlier one, because that would delete its lockers. `logout` revokes them all.
 """
 
 from __future__ import annotations
@@ -15,7 +15,7 @@ import click
 from ..base.cached_logins import LOGINS, CachedLogin, cached_logins
 from ..base.device_login import log_in_with_code
 from ..base.logins import Login, subject_of
-from ..base.messages import ProblemError, moment, tell, warn
+from ..base.messages import ProblemError, format_time, inform, warn
 from ..base.private_files import private_file
 from ..base.service import RefusedError, Service
 from ..base.settings import TOKEN_SETTINGS, from_environment, setting
@@ -23,7 +23,7 @@ from ..store.folder import check_vo
 from ..store.undo_journal import remove_unused_journals
 from .options import connect
 
-OWN_ROLE = "personal"  # of the auth method `vo`, for people with or without a VO
+OWN_ROLE = "personal"  # of the auth method `vo`, for users with or without a VO
 LIFETIME = "24h"
 NO_OWN_LOGIN = "This service does not support `fedcloud secret login`. Set OIDC_ACCESS_TOKEN, or ask its operators"
 BLOCKED_OR_NO_LOGIN = "Your account is blocked, or this service needs OIDC_ACCESS_TOKEN instead. Ask its operators"
@@ -46,17 +46,17 @@ def login(vo: str | None) -> None:
             with service.errors_explained():
                 token = log_in_with_code(service, vo or OWN_ROLE, causes)
                 now, subject = time.time(), subject_of(Login(service, token))
-                renewed = service.ask("POST", "auth/token/renew-self", token, {"increment": LIFETIME}, "auth")
+                renewed = service.request("POST", "auth/token/renew-self", token, {"increment": LIFETIME}, "auth")
                 until = now + int(renewed["lease_duration"])
             cached = {"service": service.url.lower(), "vo": vo, "subject": subject, "token": token, "until": until}
             file.write(f"{json.dumps(cached)}\n".encode())
     except OSError as error:
         raise ProblemError(f"The token cannot be cached in {folder}: {error.strerror}") from None
-    for each in cached_logins():
-        if each.until < now:
-            each.file.unlink(missing_ok=True)
+    for older in cached_logins():
+        if older.until < now:
+            older.file.unlink(missing_ok=True)
     remove_unused_journals()
-    tell(f"Logged in to {service.url} as {_who(subject, vo)}, until {moment(until)}")
+    inform(f"Logged in to {service.url} as {_who(subject, vo)}, until {format_time(until)}")
     for name in _other_logins() + ["VAULT_TOKEN"] * bool(vo and os.environ.get("VAULT_TOKEN")):
         has_undo = "ACCESS_TOKEN" in name.upper() or "MYTOKEN" in name.upper()
         advice = "Undo works if it belongs to the same user" if has_undo else "Unset it"
@@ -70,22 +70,24 @@ def logout() -> None:
     url, found = service.url.lower(), cached_logins()
     here = [each for each in found if each.service == url]
     if not here:
-        tell(f"No token is cached for {url}. Nothing was revoked")
+        inform(f"No token is cached for {url}. Nothing was revoked")
     for cached in here:
-        tell(_end(service, cached))
+        inform(_revoke(service, cached))
         cached.file.unlink(missing_ok=True)
     remove_unused_journals()
     for other in sorted({each.service for each in found if each.service != url and each.until > time.time()}):
-        tell(f"You are still logged in to {other}. To log out, run: FEDCLOUD_VAULT_ENDPOINT={other} fedcloud secret logout")
+        inform(
+            f"You are still logged in to {other}. To log out, run: FEDCLOUD_VAULT_ENDPOINT={other} fedcloud secret logout"
+        )
     for name in _other_logins():
-        tell(f"{name} is still set, and its token was not revoked")
+        inform(f"{name} is still set, and its token was not revoked")
 
 
-def _end(service: Service, cached: CachedLogin) -> str:
-    """Revoke a login, whatever this machine's clock says of it. Return what has ended."""
+def _revoke(service: Service, cached: CachedLogin) -> str:
+    """Revoke a cached token, even if it has expired by this machine's clock. Return a message for the user."""
     who = _who(cached.subject, cached.vo)
     try:
-        service.ask("POST", "auth/token/revoke-self", cached.token, {})
+        service.request("POST", "auth/token/revoke-self", cached.token, {})
     except ProblemError as error:
         if isinstance(error, RefusedError) and error.status == HTTPStatus.FORBIDDEN:
             return f"The token of {who} and its lockers had already expired or been revoked"
@@ -102,7 +104,7 @@ def _who(subject: str, vo: str) -> str:
 
 
 def _other_logins() -> list[str]:
-    """Return the variables and settings with a login that has priority."""
+    """Return the variables and settings whose credentials take precedence over the cached token."""
     variables = ["OIDC_ACCESS_TOKEN", *(f"FEDCLOUD_{name.upper()}" for name in TOKEN_SETTINGS)]
     saved = [name for name in TOKEN_SETTINGS if setting(name) and name not in from_environment()]
     return [name for name in variables if os.environ.get(name)] + [f"{name} in config.yaml" for name in saved]

@@ -8,7 +8,7 @@ from contextlib import suppress
 import click
 
 from ..base import values
-from ..base.messages import ProblemError, UsageError, redacted, tell, warn
+from ..base.messages import ProblemError, UsageError, inform, redacted, warn
 from ..formats import output
 from ..formats.destination import destination
 from ..formats.variables import assignments
@@ -94,7 +94,7 @@ def list_(*, path: str, recursive: bool, **options: str | None) -> None:
             raise ProblemError(f"No secrets found in {redacted(path)}" if path else "No secrets found")
         file.write("".join(f"{line}\n" for line in lines + older).encode())
     if older:
-        tell("Paths that begin with ../../ are in the folder of older clients. You can pass them to `get` and `delete`")
+        inform("Paths that begin with ../../ are in the folder of older clients. You can pass them to `get` and `delete`")
 
 
 def _older(folder: Folder, path: str) -> list[str]:

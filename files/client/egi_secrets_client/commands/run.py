@@ -11,7 +11,7 @@ from typing import NoReturn
 
 import click
 
-from ..base.messages import UsageError, tell
+from ..base.messages import UsageError, inform
 from ..base.settings import TOKEN_SETTINGS
 from ..formats.variables import Wanted, variables
 from ..store import encryption
@@ -26,10 +26,10 @@ NOT_FOUND, NOT_STARTED = 127, 126  # exit codes, as those of a shell
 
 
 class RunCommand(click.Command):
-    """Passes the words after `--` as the parameter `command`. click alone does not say where the `--` was."""
+    """Passes the arguments after `--` as the parameter `command`. click alone does not say where the `--` was."""
 
     def parse_args(self, ctx: click.Context, args: list[str]) -> list[str]:
-        """Parse the words before the first `--` that is not the value of an option."""
+        """Parse the arguments before the first `--` that is not the value of an option."""
         options = [each for each in self.params if isinstance(each, click.Option) and not each.is_flag]
         end = 0
         while end < len(args) and args[end] != "--":
@@ -40,11 +40,11 @@ class RunCommand(click.Command):
 
 
 @click.command(cls=RunCommand)
-@click.argument("words", nargs=-1, metavar="PATH... -- COMMAND...")
+@click.argument("arguments", nargs=-1, metavar="PATH... -- COMMAND...")
 @decrypt_options
 @folder_options
 def run(
-    *, words: tuple[str, ...], command: list[str], decrypt_key: str | None, ask_passphrase: bool, **options: str | None
+    *, arguments: tuple[str, ...], command: list[str], decrypt_key: str | None, ask_passphrase: bool, **options: str | None
 ) -> None:
     """Run a command with secrets as environment variables.
 
@@ -56,7 +56,7 @@ def run(
     """
     import shutil
 
-    wanted = [_wanted(word) for word in words]
+    wanted = [_wanted(argument) for argument in arguments]
     if not wanted or not command:
         raise UsageError("The path or the command is missing. Usage: fedcloud secret run [OPTIONS] PATH... -- COMMAND...")
     program = shutil.which(command[0])  # with the caller's PATH, and before a locker loses a use
@@ -94,14 +94,14 @@ def _execute(program: str, command: list[str], inherited: dict[str, str], secret
 
 
 def _cannot_start(program: str, why: str, code: int) -> NoReturn:
-    tell(f"Error: The command {program.partition('=')[0]!r} cannot be started: {why}")
+    inform(f"Error: The command {program.partition('=')[0]!r} cannot be started: {why}")
     sys.exit(code)
 
 
-def _wanted(word: str) -> Wanted:
-    wanted = Wanted(word)
-    if re.match("[^/]*=", word):
-        if not (named := re.fullmatch(r"([A-Za-z_][A-Za-z0-9_]*)=(.+):([^:]+)", word)):
+def _wanted(argument: str) -> Wanted:
+    wanted = Wanted(argument)
+    if re.match("[^/]*=", argument):
+        if not (named := re.fullmatch(r"([A-Za-z_][A-Za-z0-9_]*)=(.+):([^:]+)", argument)):
             raise UsageError("Write NAME=PATH:KEY, with letters, digits and _ in NAME. For a path with `=`, write ./PATH")
         wanted = Wanted(path=named[2], name=named[1], key=named[3])
     check_path(wanted.path)

@@ -7,7 +7,7 @@ import time
 
 import click
 
-from ..base.messages import ProblemError, UsageError, moment, redacted, tell
+from ..base.messages import ProblemError, UsageError, format_time, inform, redacted
 from ..base.settings import setting
 from ..base.values import Values
 from ..formats.destination import destination
@@ -53,12 +53,12 @@ def undo(*, path: str, only_list: bool, copy_id: str | None, force: bool, **opti
     saved = next(copies.existing(full_path, copy_id), None) if copy_id else copies.of_last_change(full_path, current)
     if not saved:
         which = f"of {name} with this ID" if copy_id else f"of the last change of {name}"
-        has_others = any(change.copy and not journal.has_ended for journal, change in copies.history(full_path))
+        has_others = any(change.copy and not journal.has_expired for journal, change in copies.history(full_path))
         advice = "To see the other copies, run `undo --list`" if has_others else ASK_OPERATORS
         raise ProblemError(f"This machine has no undo copy {which}. {advice}")
-    when = f"your change of {moment(saved.change.time)}"
+    when = f"your change of {format_time(saved.change.time)}"
     if current == saved.before:
-        tell(f"{name} is already as it was before {when}")
+        inform(f"{name} is already as it was before {when}")
         return
     known = copies.existing(full_path) if copy_id else [saved]
     if not force and not any(copy.after == fingerprint(current) or copy.before == current for copy in known):
@@ -66,7 +66,7 @@ def undo(*, path: str, only_list: bool, copy_id: str | None, force: bool, **opti
     if not copy_id:
         copies.settle(saved)
     writer.exchange(current, saved.before, is_undo=not copy_id)
-    tell(
+    inform(
         f"Deleted {name}, which did not exist before {when}"
         if saved.before is None
         else f"Restored {name} as it was before {when}"
@@ -79,7 +79,7 @@ def _print_list(name: str, copies: list[Copy]) -> None:
     rows = [("ID", "Copied", "Expires", "Keys")]
     for copy in copies:
         copied = time.strftime("%Y-%m-%d %H:%M:%S UTC", time.gmtime(copy.change.time))
-        rows.append((copy.change.copy[:ID_LENGTH], copied, moment(copy.journal.usable_until), _key_names(copy.before)))
+        rows.append((copy.change.copy[:ID_LENGTH], copied, format_time(copy.journal.usable_until), _key_names(copy.before)))
     with destination() as file:
         file.write("".join("{:8}  {:23}  {:20}  {}\n".format(*row) for row in rows).encode())
 

@@ -11,7 +11,7 @@ from typing import Any
 import click
 
 from ..base import values
-from ..base.messages import UsageError, tell
+from ..base.messages import UsageError, inform
 from ..base.service import RefusedError
 from ..formats.destination import destination
 from ..store.folder import DeniedError, Folder
@@ -39,21 +39,21 @@ def usage(**options: str | None) -> None:
                 older = list(folder.walk(folder.older))
         sizes = {path: _size(path, found) for path in paths + older if (found := folder.find(path)) is not None}
         name = f"The folder of {folder.vo}" if folder.vo else "Your folder"
-        text = f"{name} stores about {_text(sum(sizes.values()))} in {len(sizes)} secret{'s' * (len(sizes) != 1)}.\n"
+        text = f"{name} stores about {_format_size(sum(sizes.values()))} in {len(sizes)} secret{'s' * (len(sizes) != 1)}.\n"
         if older:
-            text += f"Of that, {_text(sum(sizes.get(path, 0) for path in older))} are in your older folder.\n"
+            text += f"Of that, {_format_size(sum(sizes.get(path, 0) for path in older))} are in your older folder.\n"
         largest = sorted(sizes, key=lambda path: -sizes[path])[:SHOWN]
-        text += "The largest:\n" * bool(largest) + "".join(f"{_text(sizes[path]):>10}  {path}\n" for path in largest)
+        text += "The largest:\n" * bool(largest) + "".join(f"{_format_size(sizes[path]):>10}  {path}\n" for path in largest)
         file.write(text.encode())
     if older:
-        tell("Paths that begin with ../../ are in the folder of older clients. You can pass them to `get` and `delete`")
+        inform("Paths that begin with ../../ are in the folder of older clients. You can pass them to `get` and `delete`")
 
 
 def _size(path: str, content: Mapping[str, Any]) -> int:
-    """Return the bytes that a secret counts for the budget."""
+    """Return the bytes that a secret counts towards the storage quota."""
     stored = json.dumps(json.loads(values.as_json(content)), ensure_ascii=False, separators=(",", ":"))
     return _RECORD + len((path + _ESCAPED.sub("x" * 6, stored)).encode(errors="replace"))
 
 
-def _text(size: int) -> str:
+def _format_size(size: int) -> str:
     return f"{size / 1e6:.1f} MB" if size >= 1e6 else f"{size / 1e3:.1f} kB"  # noqa: PLR2004 - the unit

@@ -20,7 +20,7 @@ EMPTY_PASSPHRASE = "The passphrase is empty, so the values are not encrypted"  #
 
 value_options = together(
     click.argument("path"),
-    click.argument("words", nargs=-1, metavar="[KEY=VALUE]..."),
+    click.argument("arguments", nargs=-1, metavar="[KEY=VALUE]..."),
     click.option("--ask", multiple=True, metavar="KEY", help="Read this key's value from a hidden prompt; can be repeated"),
     click.option("--encrypt-key", "-e", metavar="PASSPHRASE", help="Encrypt the values on this machine"),
     click.option("--ask-passphrase", is_flag=True, help="Encrypt the values with a passphrase from a hidden prompt"),
@@ -33,14 +33,14 @@ def check_for_failed_script(folder: Folder, path: str, options: Options, *, empt
     """Protect an existing secret if it looks as if an earlier command of a script has failed."""
     is_own_folder = not folder.login.is_locker and not folder.vo
     if is_own_folder and os.environ.get("FEDCLOUD_LOCKER_TOKEN") == "" and options.get("locker_token") is None:
-        sign = "FEDCLOUD_LOCKER_TOKEN is empty, so this command uses your personal folder instead of a locker"
+        symptom = "FEDCLOUD_LOCKER_TOKEN is empty, so this command uses your personal folder instead of a locker"
     elif empty_input:
-        sign = "Standard input is empty, or has only a line break"
+        symptom = "Standard input is empty, or has only a line break"
     else:
         return
-    if not folder.login.is_locker and folder.kind_of(path) == "secret":  # in a locker, the check would be a use
-        raise ProblemError(f"{sign}. The existing secret was not changed. If you want to change it, add --force")
-    warn(sign)
+    if not folder.login.is_locker and folder.kind_of(path) == "secret":  # in a locker, the check would spend a use
+        raise ProblemError(f"{symptom}. The existing secret was not changed. If you want to change it, add --force")
+    warn(symptom)
 
 
 def _dropped_keys(old: Values, new: object, prefix: str = "") -> list[str]:
@@ -65,7 +65,7 @@ def _refuse_locker(folder: Folder, command: str) -> None:
 def put(
     *,
     path: str,
-    words: tuple[str, ...],
+    arguments: tuple[str, ...],
     ask: tuple[str, ...],
     encrypt_key: str | None,
     ask_passphrase: bool,
@@ -85,8 +85,8 @@ def put(
     from ..formats import reading
 
     check_path(path)
-    new = clear = reading.read(words, ask, binary=binary_file)
-    empty_input = reading.has_empty_input(words, new, binary=binary_file)
+    new = clear = reading.read(arguments, ask, binary=binary_file)
+    empty_input = reading.has_empty_input(arguments, new, binary=binary_file)
     if passphrase := passphrase_of(encrypt_key, ask=ask_passphrase, is_new=True):
         new = encryption.encrypted(new, passphrase)
     elif passphrase is not None:
@@ -116,7 +116,7 @@ def put(
 def patch(
     *,
     path: str,
-    words: tuple[str, ...],
+    arguments: tuple[str, ...],
     ask: tuple[str, ...],
     remove: tuple[str, ...],
     encrypt_key: str | None,
@@ -136,7 +136,7 @@ def patch(
         raise UsageError(
             "The path is missing. Write: fedcloud secret patch PATH KEY=VALUE. For a path with `=`, write ./PATH"
         )
-    new = {} if remove and not words and not ask else reading.read(words, ask, binary=binary_file)
+    new = {} if remove and not arguments and not ask else reading.read(arguments, ask, binary=binary_file)
     if both := new.keys() & set(remove):
         raise UsageError(f"The key {min(both)!r} is both set and removed")
     if setting("vault_salt") in (*new, *remove):
@@ -146,7 +146,9 @@ def patch(
     _refuse_locker(folder, "patch")
     folder.warn_of_full_path(path)
     if not force:
-        check_for_failed_script(folder, path, options, empty_input=reading.has_empty_input(words, new, binary=binary_file))
+        check_for_failed_script(
+            folder, path, options, empty_input=reading.has_empty_input(arguments, new, binary=binary_file)
+        )
     current = folder.read(path, ". Create it with `put`")
     if passphrase == "" and not encryption.is_encrypted(current):
         warn(EMPTY_PASSPHRASE)
@@ -157,7 +159,7 @@ def patch(
         rest = {key: value for key, value in stored.items() if key not in remove}
         if not new and not rest.keys() - {setting("vault_salt")}:
             raise ProblemError(f"{redacted(path)} would have no key left. To remove the whole secret, use `delete`")
-        return rest | encryption.matching(stored, new, passphrase, path)
+        return rest | encryption.encrypted_like(stored, new, passphrase, path)
 
     writer, old = Writer(folder, path), {key: current[key] for key in new if key in current}
     writer.update(current, patched)
@@ -182,7 +184,7 @@ def delete(*, path: str, force: bool, **options: str | None) -> None:
     folder.warn_of_full_path(path)
     if not force:
         check_for_failed_script(folder, path, options)
-    if not folder.login.is_locker:  # the server's answer is the same in each case, and a check would be a use
+    if not folder.login.is_locker:  # the response to DELETE is the same in each case, and a check would spend a use
         with suppress(DeniedError):
             kind = folder.kind_of(path)
     Writer(folder, path).overwrite(None)

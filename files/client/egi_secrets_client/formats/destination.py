@@ -75,7 +75,7 @@ def _regular_file(target: Path, old: os.stat_result | None) -> Iterator[IO[bytes
         else:
             stack.callback(Path(name).unlink, missing_ok=True)
             new = stack.enter_context(os.fdopen(descriptor, "wb"))
-            if old and not _make_alike(descriptor, target, old):
+            if old and not _copy_permissions(descriptor, target, old):
                 if is_writable:
                     new = None
                 else:
@@ -92,7 +92,7 @@ def _regular_file(target: Path, old: os.stat_result | None) -> Iterator[IO[bytes
         _write_in_place(target, content.getvalue())
 
 
-def _make_alike(new: int, target: Path, old: os.stat_result) -> bool:
+def _copy_permissions(new: int, target: Path, old: os.stat_result) -> bool:
     """Give a new file the owner, the group and their permissions. Return whether it can replace the old one unnoticed."""
     if os.name != "posix":
         return False

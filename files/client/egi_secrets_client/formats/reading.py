@@ -1,4 +1,4 @@
-"""The values that `put` and `patch` get: from their words, files, standard input and prompts."""
+"""The values that `put` and `patch` get: from their arguments, files, standard input and prompts."""
 
 from __future__ import annotations
 
@@ -37,22 +37,28 @@ ENV_ESCAPES = {"n": "\n", "r": "\r", "t": "\t", '"': '"', "\\": "\\", "$": "$"}
 
 
 class FormatError(Exception):
-    """A file has not the format that was tried. The message says where, and has nothing of the content."""
+    """A file is not in the format that was tried. The message gives the position, but none of the content."""
 
 
-def read(words: Sequence[str], asked: Sequence[str] = (), *, binary: bool) -> dict[str, Any]:
-    """Return the values of the words, and of the keys to ask for. A later value replaces an earlier one of its key."""
+def read(arguments: Sequence[str], asked: Sequence[str] = (), *, binary: bool) -> dict[str, Any]:
+    """Return the values from the arguments, and prompt for the keys in `asked`. For a repeated key, the last value wins."""
     if any("=" in key for key in asked):
         raise UsageError("--ask takes only a key. You type the value at the prompt")
-    if not words and not asked:
+    if not arguments and not asked:
         raise ProblemError("No values were given. After the path, write KEY=VALUE, @FILE or --ask KEY")
-    if sum(word in ("-", "@") or (word[:1] != "@" and word.partition("=")[2] in ("-", "@")) for word in words) > 1:
+    if (
+        sum(
+            argument in ("-", "@") or (argument[:1] != "@" and argument.partition("=")[2] in ("-", "@"))
+            for argument in arguments
+        )
+        > 1
+    ):
         raise ProblemError("Standard input can be read only once. Write - once, and use files for the other values")
     found: dict[str, Any] = {}
-    for number, word in enumerate(words, 1):
-        key, equals, value = word.partition("=")
-        if word == "-" or word.startswith("@"):
-            more, salt = _file_of_values(word[1:], number), setting("vault_salt")
+    for number, argument in enumerate(arguments, 1):
+        key, equals, value = argument.partition("=")
+        if argument == "-" or argument.startswith("@"):
+            more, salt = _file_of_values(argument[1:], number), setting("vault_salt")
             if salt in found and more.get(salt, found[salt]) != found[salt] and found.keys() - more.keys():
                 raise ProblemError("Two encrypted secrets cannot be merged. Get them with -d, and store them with -e")
             found |= more
@@ -77,9 +83,9 @@ def read(words: Sequence[str], asked: Sequence[str] = (), *, binary: bool) -> di
     return found
 
 
-def has_empty_input(words: Sequence[str], found: values.Values, *, binary: bool) -> bool:
+def has_empty_input(arguments: Sequence[str], found: values.Values, *, binary: bool) -> bool:
     """Return whether a pipe gave nothing, as after a failed command, or only a line break, as after `echo "$UNSET"`."""
-    sources = dict(word.split("=", 1) for word in words if "=" in word and not word.startswith("@"))
+    sources = dict(argument.split("=", 1) for argument in arguments if "=" in argument and not argument.startswith("@"))
     empty = [(base64.b64encode(data) if binary else data).decode() for data in (b"", b"\n", b"\r\n")]
     return any(found[key] in empty and re.fullmatch(PIPE, source) for key, source in sources.items())
 

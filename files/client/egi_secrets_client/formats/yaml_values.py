@@ -72,7 +72,7 @@ _Loader.yaml_constructors = {
 
 
 def _check(text: str) -> None:
-    """Refuse values whose beginning YAML would drop without a word: `&word`, `! word` and `#word`."""
+    """Refuse values whose beginning YAML would drop silently: `&word`, `! word` and `#word`."""
     events = list(yaml.parse(text, yaml.SafeLoader))
     used = {event.anchor for event in events if isinstance(event, yaml.AliasEvent)}
     for event in events:
@@ -106,7 +106,7 @@ class _Dumper(yaml.SafeDumper):
         return self.represent_scalar(f"{TAG}float", text, None if repr(float(text)) == text else "'")
 
     def ignore_aliases(self, data: object) -> bool:
-        """Write each value in its place."""
+        """Repeat equal values instead of writing YAML aliases."""
         return True
 
 

@@ -7,7 +7,7 @@ import time
 from collections.abc import Callable, Iterator
 from contextlib import contextmanager, suppress
 
-from ..base.messages import ProblemError, moment, redacted, warn
+from ..base.messages import ProblemError, format_time, redacted, warn
 from ..base.service import UncertainError
 from ..base.values import Values
 from .folder import DeniedError, Folder, looks_like_value
@@ -103,7 +103,7 @@ class Writer:
         self.has_copy = not problem
         self._announce(problem, journal)
         if problem:  # plain `undo` must not take an older copy for that of this change
-            journal = next((older for older, change in history if change.copy and not older.has_ended), None)
+            journal = next((older for older, change in history if change.copy and not older.has_expired), None)
             record(journal, **entry, copy="")
         try:
             yield
@@ -121,7 +121,7 @@ class Writer:
             warning = f"This change cannot be undone: {problem}"
         elif journal and journal.usable_until < time.time() + SHORT_LIFE:
             warning = (
-                f"This change can be undone only until {moment(journal.usable_until)}, because your cached token "
+                f"This change can be undone only until {format_time(journal.usable_until)}, because your cached token "
                 f"expires soon. {LOG_IN_AGAIN}"
             )
         else:

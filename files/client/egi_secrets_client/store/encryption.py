@@ -72,10 +72,10 @@ def in_clear(stored: Mapping[str, object], passphrase: str | None, path: str) ->
     return decrypted(stored, passphrase, path)
 
 
-def matching(
+def encrypted_like(
     stored: Mapping[str, object], new: Mapping[str, object], passphrase: str | None, path: str
 ) -> dict[str, object]:
-    """Return new values in the form in which they can join a stored secret. An unchanged value keeps its ciphertext."""
+    """Return the new values, encrypted if the stored secret is encrypted. An unchanged value keeps its ciphertext."""
     if passphrase and not is_encrypted(stored):
         raise ProblemError(f"{redacted(path)} is not encrypted. Omit the passphrase, or encrypt the whole secret with `put`")
     if not new or not is_encrypted(stored):

@@ -22,7 +22,7 @@ LONG_PATH = 1024  # characters
 
 
 class DeniedError(ProblemError):
-    """The login has no right to a path."""
+    """The token has no permission for a path."""
 
 
 def check_vo(vo: str | None) -> None:
@@ -48,8 +48,8 @@ class Folder:
     """The folder that the options and the login select. Paths begin there, and may have `..`.
 
     Args:
-        service: where it is.
-        options: those of the command line.
+        service: the service that stores the folder.
+        options: the command-line options.
     """
 
     def __init__(self, service: Service, options: Options) -> None:
@@ -95,16 +95,16 @@ class Folder:
             return self.kind_of(path) == kind
         return False
 
-    def _ask(self, method: str, path: str, body: object = None) -> dict[str, Any] | None:
-        """Send one request. Return the data of the answer, or None if there is nothing at the path."""
+    def _request(self, method: str, path: str, body: object = None) -> dict[str, Any] | None:
+        """Send one request. Return the data of the response, or None if there is nothing at the path."""
         reads, login = method in ("GET", "LIST"), self.login
         try:
-            return login.service.ask(method, self.full_path(path), login.token, body, "data" * reads)
+            return login.service.request(method, self.full_path(path), login.token, body, "data" * reads)
         except RefusedError as error:
             if error.status == HTTPStatus.NOT_FOUND and reads:
                 return None
             if error.status == HTTPStatus.FORBIDDEN:
-                why = refusals.of_write(login, self.vo) if method == "POST" else refusals.of_other(login)
+                why = refusals.explain_write(login, self.vo) if method == "POST" else refusals.explain_other(login)
                 raise DeniedError(
                     f"{redacted(path) or 'The folder'}: permission denied. {writers_advice(self.vo) or why}"
                 ) from None
@@ -112,7 +112,7 @@ class Folder:
 
     def find(self, path: str) -> dict[str, Any] | None:
         """Return the values of a secret, or None if there is none."""
-        return self._ask("GET", path)
+        return self._request("GET", path)
 
     def read(self, path: str, advice: str = "", *, may_list: bool = False) -> dict[str, Any]:
         """Return the values of a secret.
@@ -129,7 +129,7 @@ class Folder:
 
     def store(self, path: str, values: Values | None) -> None:
         """Replace a secret, or with None delete it. Commands use changes.py, which keeps the copy for undo."""
-        self._ask("DELETE" if values is None else "POST", path, values)
+        self._request("DELETE" if values is None else "POST", path, values)
 
     def kind_of(self, path: str) -> Literal["secret", "folder", "nothing"]:
         """Return what is at a path. This lists its folder, and reads no secret."""
@@ -139,7 +139,7 @@ class Folder:
 
     def names(self, path: str) -> list[str]:
         """Return the names in a folder. Those of folders end with a slash."""
-        return [str(name) for name in (self._ask("LIST", path) or {}).get("keys") or ()]
+        return [str(name) for name in (self._request("LIST", path) or {}).get("keys") or ()]
 
     def walk(self, path: str) -> Iterator[str]:
         """Yield the path of each secret below a folder."""

@@ -1,4 +1,4 @@
-"""Creates lockers. A locker is a child of the login that creates it, and ends with that login."""
+"""Creates lockers. A locker is a child of the login that creates it, and expires with that login."""
 
 from __future__ import annotations
 
@@ -12,6 +12,6 @@ DAY = 86400  # s
 def new_locker(login: Login, ttl: str, uses: int) -> dict[str, Any]:
     """Create a locker, and return the server's description of its token. 0 `uses` set no limit. Raises RefusedError."""
     body = {"policies": ["default"], "ttl": ttl, "num_uses": uses, "renewable": False, "display_name": "token"}
-    made = login.service.ask("POST", "auth/token/create", login.token, body, "auth")
-    login.service.temporary.discard(login.token)  # its revocation would end the locker
-    return made
+    created = login.service.request("POST", "auth/token/create", login.token, body, "auth")
+    login.service.temporary.discard(login.token)  # its revocation would delete the locker
+    return created

@@ -131,7 +131,7 @@ class UndoCopies:
 
     def _why_unusable(self, journal: Journal) -> str:
         """Return why a locker must get no request. A request to an expired or revoked locker raises a theft alert."""
-        if journal.has_ended:
+        if journal.has_expired:
             state = "has expired" if journal.login.until < time.time() else "is about to expire"
             return f"your cached token {state}. {LOG_IN_AGAIN}"
         if not is_private(journal.login.file):
@@ -153,7 +153,7 @@ class UndoCopies:
     def _upload(self, journal: Journal, name: str, body: dict[str, Any]) -> None:
         locker = journal.locker or self._create_locker(journal)
         try:
-            self._service.ask("POST", f"cubbyhole/{name}", locker, body)
+            self._service.request("POST", f"cubbyhole/{name}", locker, body)
         except RefusedError as error:
             if error.status != HTTPStatus.FORBIDDEN:
                 raise
@@ -162,9 +162,9 @@ class UndoCopies:
 
     def _create_locker(self, journal: Journal) -> str:
         now, service = time.time(), self._service
-        made = new_locker(Login(service, journal.login.token), f"{int(min(DAY, journal.login.until - now))}s", 0)
-        service.temporary.add(made["client_token"])  # it is revoked if another command has recorded its locker first
-        journal.append(locker=made["client_token"], until=now + int(made["lease_duration"]))
+        created = new_locker(Login(service, journal.login.token), f"{int(min(DAY, journal.login.until - now))}s", 0)
+        service.temporary.add(created["client_token"])  # it is revoked if another command has recorded its locker first
+        journal.append(locker=created["client_token"], until=now + int(created["lease_duration"]))
         service.temporary.discard(journal.locker)
         return journal.locker
 
@@ -211,7 +211,9 @@ class UndoCopies:
         if not change.copy or self._why_unusable(journal):
             return None
         try:
-            stored = self.retried(lambda: self._service.ask("GET", f"cubbyhole/{change.copy}", journal.locker, part="data"))
+            stored = self.retried(
+                lambda: self._service.request("GET", f"cubbyhole/{change.copy}", journal.locker, part="data")
+            )
         except RefusedError as error:
             if error.status == HTTPStatus.FORBIDDEN:
                 record(journal, stopped=f"the undo locker was revoked. {LOG_IN_AGAIN}", until=0)

@@ -87,7 +87,7 @@ class Journal:
         return self._until - MARGIN
 
     @property
-    def has_ended(self) -> bool:
+    def has_expired(self) -> bool:
         """Whether the locker must get no more requests."""
         return time.time() > self.usable_until
 

@@ -19,7 +19,7 @@ def check_keys(sizes: dict[str, dict[str, int]], *, for_systemd: bool, only_toke
         for_systemd: refuse the latter too.
         only_tokens: the tokens may be for run-with-secrets, which writes the secret's name in front of each key.
     """
-    lost, unfit, total = [], [], 0
+    lost, unsupported, total = [], [], 0
     credentials: dict[str, str] = {}
     for name, keys in sizes.items():
         files: dict[str, str] = {}
@@ -32,16 +32,16 @@ def check_keys(sizes: dict[str, dict[str, int]], *, for_systemd: bool, only_toke
             elif file in files:
                 lost.append(f"{this} and the key {files[file]!r} would be the same file, {file}. Rename one")
             elif joined in credentials:
-                unfit.append(f"{this} and {credentials[joined]} would both be called {joined}. Choose another NAME=")
+                unsupported.append(f"{this} and {credentials[joined]} would both be called {joined}. Choose another NAME=")
             elif not re.fullmatch("[ -9;-~]{1,255}", joined):
-                unfit.append(f"systemd refuses {this}: the limit is 255 ASCII characters, without ':'. Rename it")
+                unsupported.append(f"systemd refuses {this}: the limit is 255 ASCII characters, without ':'. Rename it")
             if file in ("", ".", "..") and only_tokens:
                 print(f"Warning: open-secrets cannot write {this}. Only run-with-secrets can", file=sys.stderr)
             files[file], credentials[joined] = key, this
     if total > MAX_CREDENTIALS:
         size, name, key = max((size, name, key) for name, keys in sizes.items() for key, size in keys.items())
-        unfit.append(f"systemd allows 1 MiB, but the secrets have {total} bytes. The key {key!r} of {name} has {size}")
-    if lost or (unfit and for_systemd):
-        raise ProblemError("\nError: ".join(lost + unfit * for_systemd))
-    for problem in unfit:
+        unsupported.append(f"systemd allows 1 MiB, but the secrets have {total} bytes. The key {key!r} of {name} has {size}")
+    if lost or (unsupported and for_systemd):
+        raise ProblemError("\nError: ".join(lost + unsupported * for_systemd))
+    for problem in unsupported:
         print(f"Warning, for systemd credentials and run-with-secrets: {problem}", file=sys.stderr)

@@ -19,7 +19,7 @@ try:
 except PermissionError:
     sys.exit("Run this as root")
 PATHS = SETTINGS["secrets"]
-ADDRESSES = [SETTINGS["service"]] + SETTINGS["nodes"]  # the one that served last is first
+ADDRESSES = [SETTINGS["service"]] + SETTINGS["nodes"]  # the last working address is first
 # A node must have a certificate for the name of the service.
 URL, WRAP = urllib.parse.urlsplit(SETTINGS["service"]), ssl.SSLContext.wrap_socket
 ssl.SSLContext.wrap_socket = lambda context, sock, **_: WRAP(context, sock, server_hostname=URL.hostname)  # type: ignore[method-assign]
@@ -41,26 +41,26 @@ def fail(name: str, problem: str) -> NoReturn:
     sys.exit(f"<2>{PATHS[name]}: {problem}. Give this VM a new token: {command}")
 
 
-def ping(address: str, answers: queue.Queue[tuple[str, Any]]) -> None:
-    """Ask without a token for something that only the active node can refuse."""
+def ping(address: str, results: queue.Queue[tuple[str, Any]]) -> None:
+    """Send a request without a token, which only the active node can refuse."""
     try:
         OPEN(address + "/v1/sys/step-down", timeout=15).close()
-        answers.put((address, None))
+        results.put((address, None))
     except (OSError, ValueError, http.client.HTTPException) as error:
-        answers.put((address, None if 400 <= getattr(error, "code", 0) < 500 else error))
+        results.put((address, None if 400 <= getattr(error, "code", 0) < 500 else error))
 
 
 def choose_address() -> None:
-    """Put an address that serves first. Ask the one that served last, and soon all of them each second."""
-    answers: queue.Queue[tuple[str, Any]] = queue.Queue()
+    """Move a working address to the front. Ping the last working one first, then all each second."""
+    results: queue.Queue[tuple[str, Any]] = queue.Queue()
     problems = dict.fromkeys(ADDRESSES, "no response")
     for asked, seconds in [(ADDRESSES[:1], 0.5)] + [(ADDRESSES, 1)] * 15:
         for address in asked:
-            threading.Thread(target=ping, args=(address, answers), daemon=True).start()
+            threading.Thread(target=ping, args=(address, results), daemon=True).start()
         end = time.monotonic() + seconds
         while True:
             try:
-                address, problem = answers.get(timeout=max(0, end - time.monotonic()))
+                address, problem = results.get(timeout=max(0, end - time.monotonic()))
             except queue.Empty:
                 break
             if problem is None:
@@ -71,16 +71,16 @@ def choose_address() -> None:
 
 
 def ask(operation: str, headers: dict[str, str], body: dict[str, str]) -> Any:  # noqa: ANN401 - JSON
-    """Send a request once. Return the data of the answer."""
+    """Send a request once. Return the data of the response."""
     request = urllib.request.Request(ADDRESSES[0] + "/v1/sys/wrapping/" + operation, json.dumps(body).encode(), headers)  # noqa: S310 - the service
-    with OPEN(request, timeout=30 if operation == "unwrap" else 5) as answer:
-        return json.load(answer, parse_int=str.encode, parse_float=str.encode)["data"]
+    with OPEN(request, timeout=30 if operation == "unwrap" else 5) as response:
+        return json.load(response, parse_int=str.encode, parse_float=str.encode)["data"]
 
 
 def fetch(name: str, secret: dict[str, str], unwrap: bool) -> Any:  # noqa: ANN401 - JSON
-    """Check a token, and with `unwrap` return its values. Wait until the service answers.
+    """Check a token, and with `unwrap` return its values. Wait until the service responds.
 
-    An unwrap without an answer may have used up the token. So each one follows a lookup, which shows that it has not.
+    An unwrap without a response may have used up the token. So each one follows a lookup, which shows that it has not.
     """
     pause, lost = 1.0, False
     while True:

@@ -13,9 +13,11 @@ def _program() -> str:
     lines = source.splitlines(keepends=True)
     found = (getattr(node, field, None) for node in ast.walk(ast.parse(source)) for field in ("annotation", "returns"))
     # From right to left, so that the other columns stay valid. Each annotation must be on one line.
-    for each in sorted(filter(None, found), key=lambda each: -each.col_offset):
-        line = lines[each.lineno - 1]
-        lines[each.lineno - 1] = re.sub(r"(:| ->) $", "", line[: each.col_offset]) + line[each.end_col_offset :]
+    for annotation in sorted(filter(None, found), key=lambda annotation: -annotation.col_offset):
+        line = lines[annotation.lineno - 1]
+        lines[annotation.lineno - 1] = (
+            re.sub(r"(:| ->) $", "", line[: annotation.col_offset]) + line[annotation.end_col_offset :]
+        )
     for_tools = r"\nfrom __future__ .*\n\n|from typing .*\n|  # (noqa|type|fmt):.*|\A(#.*\n)+"
     return "#!/usr/bin/python3\n" + re.sub(for_tools, "", "".join(lines))
 

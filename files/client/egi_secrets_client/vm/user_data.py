@@ -40,8 +40,8 @@ exit 1
 
 def tokens(secrets: list[Secret]) -> str:
     """Return the tokens as open-secrets reads them."""
-    made = {one.name: {"token": one.token, "until": f"{one.until:%Y-%m-%dT%H:%M:%SZ}"} for one in secrets}
-    return json.dumps(made, indent=2)
+    created = {one.name: {"token": one.token, "until": f"{one.until:%Y-%m-%dT%H:%M:%SZ}"} for one in secrets}
+    return json.dumps(created, indent=2)
 
 
 def vm_files(service: Service, ca: str | None, secrets: list[Secret], units: list[str]) -> list[tuple[str, str, str]]:
@@ -100,7 +100,7 @@ def packed(commands: str) -> str:
 
 
 def combine(own: str, files: list[tuple[str, str, str]], units: list[str], *, compress: bool) -> str:
-    """Return the user's own user data, with parts for the same job that are no cloud-config.
+    """Return the user's own user data, combined with a boothook and scripts that deliver the secrets.
 
     cloud-init would merge two cloud-configs, and then each changes the other. It runs a boothook before all of its
     modules, and scripts in the order of their names, each also after another one has failed.

@@ -1,4 +1,4 @@
-"""Has the service keep copies of secrets that can be opened once (response wrapping)."""
+"""Creates single-use tokens for secrets (response wrapping)."""
 
 from __future__ import annotations
 
@@ -10,11 +10,11 @@ from http import HTTPStatus
 from typing import NamedTuple
 
 from ..base.logins import Login, login_for_vm, subject_of
-from ..base.messages import ProblemError, redacted, tell
-from ..base.service import LOCKER_BUDGET, SUSPENDED, RefusedError, Service
+from ..base.messages import ProblemError, inform, redacted
+from ..base.service import LOCKER_QUOTA, SUSPENDED, RefusedError, Service
 from ..base.values import as_text
 
-USED = 400  # the server's answer for a token that was used or has expired
+USED = 400  # the HTTP status for a token that was used or has expired
 
 
 class Secret(NamedTuple):
@@ -56,7 +56,7 @@ class Wrapper:
         if login.is_locker or login.is_orchestrator:
             return {}  # a read would be one use of the locker, and an orchestrator is refused it
         try:
-            values = self._service.ask("GET", full_path, login.token, part="data")
+            values = self._service.request("GET", full_path, login.token, part="data")
             return {key: len(as_text(value).encode()) for key, value in values.items()}
         except RefusedError as error:
             if error.status == HTTPStatus.FORBIDDEN:  # `wrap` reports it, if that is refused too
@@ -66,21 +66,21 @@ class Wrapper:
             raise ProblemError(f"{label}: a value is nested too deeply. Store it as text") from None
 
     def wrap(self, name: str, path: str, within: str) -> Secret:
-        """Have the service keep a copy of a secret, which can be opened once."""
+        """Create a single-use token for a copy of a secret."""
         full_path, login = self._locate(path)
         label = _label(name, path)
         try:
-            made = self._service.ask("GET", full_path, login.token, part="wrap_info", wrap_ttl=within)
+            created = self._service.request("GET", full_path, login.token, part="wrap_info", wrap_ttl=within)
         except RefusedError as error:
             if error.status == HTTPStatus.FORBIDDEN and login.is_locker:
-                raise ProblemError(f"{label}: the locker's token cannot read it, or has expired. {LOCKER_BUDGET}") from None
+                raise ProblemError(f"{label}: the locker's token cannot read it, or has expired. {LOCKER_QUOTA}") from None
             if error.status == HTTPStatus.FORBIDDEN and self._service.is_suspended(login.token):
                 raise ProblemError(f"{label}: {SUSPENDED}") from None
             raise _unreadable(label, error) from None
         # The server gives its local time with the offset, and nanoseconds, which Python cannot read.
-        local = datetime.strptime(re.sub(r"\.\d+", "", made["creation_time"]), "%Y-%m-%dT%H:%M:%S%z")
-        created = local.astimezone(timezone.utc)
-        return Secret(name, made["creation_path"], made["token"], created + timedelta(seconds=int(made["ttl"])))
+        local = datetime.strptime(re.sub(r"\.\d+", "", created["creation_time"]), "%Y-%m-%dT%H:%M:%S%z")
+        start = local.astimezone(timezone.utc)
+        return Secret(name, created["creation_path"], created["token"], start + timedelta(seconds=int(created["ttl"])))
 
 
 def _label(name: str, path: str) -> str:
@@ -89,7 +89,7 @@ def _label(name: str, path: str) -> str:
 
 
 def _unreadable(label: str, error: RefusedError) -> ProblemError:
-    """Return the error for a secret that the server did not give."""
+    """Return the error for a secret that could not be read."""
     problems = {403: "your token cannot read it, or has expired", 404: "there is no such secret"}
     return ProblemError(f"{label}: {problems.get(error.status) or error}")
 
@@ -100,7 +100,7 @@ def wait_until_opened(service: Service, name: str, token: str, until: str) -> bo
     while True:
         try:
             # The last request is refused. With `waiting` in the audit log, that raises no alarm.
-            service.ask("POST", "sys/wrapping/lookup", body={"token": token, "waiting": True})
+            service.request("POST", "sys/wrapping/lookup", body={"token": token, "waiting": True})
         except RefusedError as error:
             if error.status == USED:
                 opened = f"{parsedate_to_datetime(error.date):%Y-%m-%dT%H:%M:%SZ}" < until
@@ -108,7 +108,7 @@ def wait_until_opened(service: Service, name: str, token: str, until: str) -> bo
                 print(f"{name}: " + ("opened" if opened else f"{unopened}. Check whether the VM has its secrets"))
                 return opened
         except ProblemError as error:
-            tell(str(error))
+            inform(str(error))
         else:
             if not seen:
                 print(f"{name}: not opened yet. The token works until {until}", flush=True)
