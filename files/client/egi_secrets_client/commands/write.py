@@ -81,6 +81,8 @@ def put(
     KEY=-        standard input as one value (use this if it begins with @)
     @FILE        all values of a JSON, YAML or .env file
     -            all values from standard input, in the same formats
+
+    With FEDCLOUD_UNDO=required, the secret is changed only if `undo` can restore it.
     """
     from ..formats import reading
 
