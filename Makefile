@@ -111,8 +111,9 @@ mutations: $(CACHE)/openbao/bao  ## insert known faults into the code, and check
 
 # The parts of test-full, the longest first. The scheduled workflow runs each in a job of its own.
 FULL_STORIES := membership upgrade+failover site-down access auto-unseal keys tls acme cluster monitoring+on-call heartbeat recovery migration keep-hosts installed new-release user-dns teams budgets downtime dns product delivery lab-itself
+SEQUENCES := tests/integration/cluster/test_sequences.py
 FULL_KILLS := site upgrade-cluster rekey replace-site
-FULL_PARTS := $(addprefix kill-,$(FULL_KILLS)) $(FULL_STORIES) integration test simulation
+FULL_PARTS := $(addprefix kill-,$(FULL_KILLS)) $(FULL_STORIES) integration sequences test simulation
 FULL_NEEDS := $(HOSTS_NEED) test-programs $(CACHE)/openbao/bao $(CACHE)/acme $(CACHE)/browser-packages $(CACHE)/tang-packages $(CACHE)/python-3.13 $(CACHE)/python-3.9
 PARTS ?= $(FULL_PARTS)
 # The story new-release keeps its earlier name.
@@ -135,7 +136,8 @@ test-part: $(FULL_NEEDS)  ## run one part of test-full in this checkout; a skipp
 	@[[ " $(FULL_PARTS) " == *" $${PART:-?} "* ]] || { echo "PART must be one of: $(FULL_PARTS)" >&2; exit 2; }
 	case $$PART in
 	  test) $(MAKE) --keep-going test test-on-hosts ;;
-	  integration) pytest --quiet --numprocesses 2 -m long tests/unit tests/integration ;;
+	  integration) pytest --quiet --numprocesses 2 -m long tests/unit tests/integration --ignore $(SEQUENCES) ;;
+	  sequences) pytest --quiet --numprocesses 4 $(SEQUENCES) ;;  # they mostly wait
 	  simulation) .ci/long-simulation ;;
 	  kill-*) LONG=1 KILLS=$${PART#kill-} .ci/stories every-kill ;;
 	  *) LONG=1 WITHOUT_SHORT=1 .ci/stories "$$PART" ;;  # the part `test` has the story `short`

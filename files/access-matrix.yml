@@ -241,6 +241,11 @@ rows:
     path: operations/data/health/
     version: 2
     may: { operator: rl, configurator: rl, backup: cru }
+  - what: the record of standbys that cannot take over
+    kind: kv
+    path: operations/data/takeover/
+    version: 2
+    may: { operator: crul, configurator: rl, backup: cru, checker: r }
   - what: reports of the failover checkers
     kind: kv
     path: operations/data/failover/

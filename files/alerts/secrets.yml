@@ -432,6 +432,18 @@ groups:
           summary: '{{ with $labels.instance }}{{ . }}: {{ end }}The service stops
             if one more node fails.'
           runbook: docs/runbooks/replace-site.md
+      - alert: SecretsKeyRotationMissed
+        expr: max without (check, severity, scope) (secrets_health_check{job="secrets",
+          check="KeyRotationMissed"}) == 1
+        for: 5m
+        labels:
+          severity: warning
+          check: KeyRotationMissed
+        annotations:
+          summary: '{{ with $labels.instance }}{{ . }}: {{ end }}A standby cannot
+            become active, because it has missed a rotation of the encryption
+            key.'
+          runbook: docs/runbooks/rotate-encryption-key.md
       - alert: SecretsChangedByHand
         expr: increase(secrets_configuration_changes_by_hand_total{job="secrets"}[10m])
           > 0

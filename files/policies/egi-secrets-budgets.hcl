@@ -102,6 +102,11 @@ path "sys/rekey/init" {
   capabilities = ["read", "sudo"]
 }
 
+# Each node reports whether it can take over.
+path "operations/data/takeover/*" {
+  capabilities = ["create", "read", "update"]
+}
+
 # The health checks have the same login: what they must check, the users' policies, and their results.
 path "operations/data/ledger/users-path" {
   capabilities = ["read"]

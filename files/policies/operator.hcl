@@ -151,6 +151,11 @@ path "operations/data/bookings/*" {
   capabilities = ["create", "read", "update", "delete"]
 }
 
+# Record which members have missed a rotation of the encryption key.
+path "operations/data/takeover/*" {
+  capabilities = ["create", "read", "update"]
+}
+
 # The lock of the run that changes the service.
 path "operations/data/lock/*" {
   capabilities = ["create", "read", "update"]

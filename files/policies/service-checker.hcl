@@ -20,6 +20,10 @@ path "operations/data/bookings/*" {
   capabilities = ["read"]
 }
 
+path "operations/data/takeover/*" {
+  capabilities = ["read"]
+}
+
 path "sys/step-down" {
   capabilities = ["update", "sudo"]
 }

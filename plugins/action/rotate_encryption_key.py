@@ -6,18 +6,26 @@ from typing import Any
 
 from ansible_collections.egi.secrets.plugins.module_utils.client import session
 from ansible_collections.egi.secrets.plugins.module_utils.client.nodes import active_node
+from ansible_collections.egi.secrets.plugins.module_utils.cluster import key_rotation
 from ansible_collections.egi.secrets.plugins.module_utils.products import product_named
 from ansible_collections.egi.secrets.plugins.plugin_utils import arguments
 from ansible_collections.egi.secrets.plugins.plugin_utils.operation import Operation
+
+_RECORDED = "run egi.secrets.operate.upgrade_cluster."
+_NOT_RECORDED = (
+    "wait until it has caught up, restart its server (systemctl restart on that host), and unseal it again. The status will "
+    "not remind you, because this login may not write the record. Run egi.secrets.site, which updates the policies."
+)
 
 
 class ActionModule(Operation):
     """See plugins/modules/rotate_encryption_key.py."""
 
     def operate(self, options: dict[str, Any]) -> dict[str, Any]:
-        """Run the operation."""
+        """Rotate the key, and warn of each member that misses the rotation."""
         paths = product_named(options["product"]).api
-        leader, _ = active_node(arguments.connection(options))
+        apis = arguments.connection(options)
+        leader, _ = active_node(apis)
         with session.as_operator(options, leader) as server:
 
             def key() -> dict[str, Any]:
@@ -25,12 +33,18 @@ class ActionModule(Operation):
                 return {name: status.get(name) for name in ("term", "install_time", "encryptions")}
 
             before = key()
-            if not self.check_mode:
-                server.write(paths["rotate"], {})
-            after = {**before, "term": int(before["term"] or 0) + 1} if self.check_mode else key()
+            term = int(before["term"] or 0) + 1
+            rotation = key_rotation.rotate(server, apis, paths["rotate"], term, check_mode=self.check_mode)
+            after = {**before, "term": term} if self.check_mode else key()
             settings = server.read(paths["rotate_config"]) or {}
+        for node in rotation.missed:
+            self.warn(
+                f"{node} {'would miss' if self.check_mode else 'has missed'} the rotation, and cannot become active until "
+                f"it is restarted. When it is back and unsealed, {_RECORDED if rotation.recorded else _NOT_RECORDED}"
+            )
         return {
             "changed": True,
+            "missed": rotation.missed,
             "before": before,
             "after": after,
             "automatic": {name: settings.get(name) for name in ("enabled", "max_operations", "interval")},

@@ -57,7 +57,8 @@ class ActionModule(SiteOperation):
         start, end = bookings.period(given["start"], given["end"], given["duration"], given["time_zone"])
         options, site = self.with_sites(given), given["site"]
         service = self.wait_for(options, drain.booking_problems, lambda *_: [], "Nothing was booked.")
-        for problem in drain.drain_problems(service, site):  # no refusal: the site will have its downtime anyway
+        problems = [*drain.drain_problems(service, site), *drain.takeover_warnings(service, site)]
+        for problem in dict.fromkeys(problems):  # no refusal: the site will have its downtime anyway
             self.warn(f"If the downtime began now, it could be an outage. {problem}")
         ttl = max((each.ttl or _USUAL_TTL for each in service.names.values()), default=0)
         notice = ttl + float(options["checker_settings"].get("shared_interval", Rules().shared_interval))

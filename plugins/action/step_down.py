@@ -10,6 +10,7 @@ from ansible_collections.egi.secrets.plugins.module_utils.client.nodes import ac
 from ansible_collections.egi.secrets.plugins.module_utils.cluster import leadership
 from ansible_collections.egi.secrets.plugins.plugin_utils import arguments
 from ansible_collections.egi.secrets.plugins.plugin_utils.operation import Operation
+from ansible_collections.egi.secrets.plugins.plugin_utils.rolling_nodes import host_facts
 
 
 class ActionModule(Operation):
@@ -23,5 +24,5 @@ class ActionModule(Operation):
         if name != options["node"] or self.check_mode:
             return {"changed": name == options["node"], "leader": name, "attempts": 0, "seconds": 0.0}
         with session.as_operator(options, leader) as server:
-            done = leadership.step_down(server, apis, name)
+            done = leadership.step_down(server, apis, name, host_facts(self.hosts(options["members"])))
         return {"changed": done.attempts > 0, **asdict(done)}

@@ -29,6 +29,7 @@ class ActionModule(Operation):
             check_mode=self.check_mode,
             ignore_clocks=options["ignore_clocks"],
             damaged={name: state["damage"] for name, state in states.items() if state and state.get("damage")},
+            sealed_themselves=[name for name, state in states.items() if state and state.get("sealed_itself")],
         )
         before = {node.before.name: node.before.brief() for node in outcome.nodes}
         after = {node.state.name: node.state.brief() for node in outcome.nodes}

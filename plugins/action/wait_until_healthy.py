@@ -8,6 +8,7 @@ from typing import Any
 from ansible_collections.egi.secrets.plugins.module_utils.cluster import health as gate
 from ansible_collections.egi.secrets.plugins.plugin_utils import arguments
 from ansible_collections.egi.secrets.plugins.plugin_utils.operation import Operation
+from ansible_collections.egi.secrets.plugins.plugin_utils.rolling_nodes import host_facts
 
 
 class ActionModule(Operation):
@@ -18,7 +19,14 @@ class ActionModule(Operation):
         began = time.monotonic()
         apis = arguments.connection(options)
         health = gate.wait_until_healthy(
-            options, apis, options["versions"], options["voter_timeout"], tolerance=options["tolerance"]
+            options,
+            apis,
+            options["versions"],
+            options["voter_timeout"],
+            tolerance=options["tolerance"],
+            absent=options["absent"],
+            restart=options["restart"],
+            hosts=host_facts(self.hosts(options["members"])),
         )
         waited = round(time.monotonic() - began, 2)
         if health.problems:

@@ -12,6 +12,7 @@ description:
   - Adds a key to the keyring that encrypts the cluster's data. Stored data stays readable. No share changes and no node is
     sealed.
   - Adds a key each time that it runs.
+  - Records the members that miss the rotation, and warns of them. They cannot become active until they are restarted.
 extends_documentation_fragment: [egi.secrets.operation, egi.secrets.operation.login, egi.secrets.operation.product]
 attributes:
   check_mode: {support: full}
@@ -26,6 +27,7 @@ EXAMPLES = r"""
 RETURN = r"""
 before: {description: "Term, time and number of encryptions of the previous key.", returned: always, type: dict}
 after: {description: "Term, time and number of encryptions of the current key.", returned: always, type: dict}
+missed: {description: The members that missed it., returned: always, type: list, elements: str, version_added: 1.4.0}
 automatic:
   description: Whether the server rotates the key by itself (C(enabled)), after C(max_operations) or each C(interval).
   returned: always

@@ -51,7 +51,9 @@ messages:
   type: list
   elements: str
 blocked:
-  description: Joining nodes that a wrong share has blocked. They have no data yet. Restart their servers, and unseal again.
+  description: >-
+    Nodes whose server must be restarted before you unseal again. Either a wrong share has blocked them while they were
+    joining, or C(vault_server_state) shows that they have sealed themselves because they lacked the encryption key.
   returned: always
   type: list
   elements: str

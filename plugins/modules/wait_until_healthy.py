@@ -19,6 +19,19 @@ options:
     description: Number of members that the cluster must be able to lose. C(vault_cluster_tolerance) changes the default.
     type: int
     default: 1
+  absent:
+    description: Raft node ids of members that are known to be down. Their problems are ignored.
+    type: list
+    elements: str
+    default: []
+    version_added: 1.4.0
+  restart:
+    description:
+      - Raft node id of the node that you restart next. All other standbys must then be able to take over.
+      - If this node cannot take over itself, that is not required. Instead, it must have received a rotation that it missed.
+    type: str
+    default: ""
+    version_added: 1.4.0
 extends_documentation_fragment: [egi.secrets.operation, egi.secrets.operation.login]
 attributes:
   check_mode: {support: full}

@@ -6,7 +6,9 @@ from collections.abc import Iterable, Mapping
 from typing import Any
 
 from ansible_collections.egi.secrets.plugins.module_utils.cluster import rolling
+from ansible_collections.egi.secrets.plugins.module_utils.cluster.standbys import HostFacts
 from ansible_collections.egi.secrets.plugins.module_utils.failover import moves
+from ansible_collections.egi.secrets.plugins.module_utils.node.takeover import MISSED_ROTATION
 from ansible_collections.egi.secrets.plugins.module_utils.node.updates import HostUpdates
 
 HostVars = Mapping[str, Any]
@@ -16,25 +18,41 @@ def rolling_nodes(hosts: Iterable[HostVars], report: Mapping[str, Any] | None = 
     """Return the members, with what they run and what they should run.
 
     Args:
-        hosts: variables of the hosts, with vault_server_state.
+        hosts: variables of the hosts, with vault_server_state and, once it is known, rolling_restart_takeover.
         report: report of a checker, which says where the generic names are; None if there are no names.
     """
     found = []
     for host in hosts:
         state = host["vault_server_state"]
         server = state["server"] or {}
+        takeover, node = host.get("rolling_restart_takeover", {}), host.get("vault_node_id")
+        missed = [MISSED_ROTATION] if node in takeover.get("missed_rotation", ()) else []
+        repairs = list(takeover.get("repairs", ()))
         found.append(
             rolling.Node(
                 name=host["inventory_hostname"],
                 running=state["versions"]["running"],
                 wanted=str(host["vault_version"]),
-                pending=(*state["restart_pending"], *_host_updates(host)),
+                pending=(*missed, *state["restart_pending"], *_host_updates(host)),
                 active=bool((server.get("leader") or {}).get("is_self")),
                 names=tuple(moves.at_site(report, host["site_name"])) if report else (),
                 free_space={path: each["free_percent"] for path, each in state["filesystems"].items() if each},
+                repair=repairs.index(node) if node in repairs else None,
             )
         )
     return found
+
+
+def host_facts(hosts: Iterable[HostVars]) -> list[HostFacts]:
+    """Return what the nodes report about themselves, for the hosts whose state this run has read."""
+    states = {host["vault_node_id"]: host.get("vault_server_state") for host in hosts}
+    return [
+        HostFacts(
+            name, (state.get("settings") or {}).get("audit", {}), (state.get("server") or {}).get("applied_index") or 0
+        )
+        for name, state in states.items()
+        if state
+    ]
 
 
 def _host_updates(host: HostVars) -> tuple[str, ...]:

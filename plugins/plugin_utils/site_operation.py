@@ -15,6 +15,7 @@ from ansible_collections.egi.secrets.plugins.module_utils.failover.drain_server 
 from ansible_collections.egi.secrets.plugins.module_utils.waiting import Wait
 from ansible_collections.egi.secrets.plugins.plugin_utils import arguments
 from ansible_collections.egi.secrets.plugins.plugin_utils.operation import Operation
+from ansible_collections.egi.secrets.plugins.plugin_utils.rolling_nodes import host_facts
 
 Check = Callable[[drain.Service, str], list[str]]
 
@@ -34,10 +35,11 @@ class SiteOperation(Operation):
         """
         apis, site = arguments.connection(options), options["site"]
         wait = Wait(options["patience"], stuck_timeout=options["patience"] / 3)
+        hosts = host_facts(self.hosts(options["members"]))
         with ActiveNode(options) as active:
             while True:
                 states = observe_nodes(apis)
-                service = active.read(apis, states, partial(read_service, options, apis, states))
+                service = active.read(apis, states, partial(read_service, options, apis, states, hosts=hosts))
                 errors = (
                     errors_of(service, site) if service else [str(active.refusal or active.read_error or NO_ACTIVE_NODE)]
                 )
@@ -54,7 +56,9 @@ class SiteOperation(Operation):
 
     def require_drainable(self, options: dict[str, Any]) -> None:
         """Raise HoldError if the service needs the site."""
-        self.wait_for(options, drain.drain_problems, lambda *_: [], "The site was not drained.")
+        service = self.wait_for(options, drain.drain_problems, lambda *_: [], "The site was not drained.")
+        for message in drain.takeover_warnings(service, options["site"]):
+            self.warn(f"While {options['site']} is stopped, the service is at risk. {message}")
 
     def with_sites(self, given: dict[str, Any]) -> dict[str, Any]:
         """Return the options as the other methods need them. Raise HoldError if the site is not in the inventory."""

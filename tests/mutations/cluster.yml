@@ -895,8 +895,8 @@
 - fault: With --check the encryption key is rotated.
   promise: docs/runbooks/rotate-encryption-key.md
   file: plugins/action/rotate_encryption_key.py
-  old: "if not self.check_mode:"
-  new: "if before:"
+  old: check_mode=self.check_mode
+  new: check_mode=False
   test: tests/integration/keys/test_rekey.py::test_the_encryption_key_is_rotated
 
 # Two operators at once
@@ -1011,8 +1011,8 @@
 - fault: Under load an upgrade waits for ever for nodes that have caught up.
   promise: docs/runbooks/upgrade-cluster.md
   file: plugins/module_utils/cluster/health.py
-  old: autopilot = autopilot.with_indexes(indexes)
-  new: applied_indexes(apis, states)
+  old: autopilot = autopilot.with_indexes(found.indexes)
+  new: autopilot = autopilot.with_indexes({})
   test: tests/unit/module_utils/cluster/test_health.py::test_the_gate_uses_the_nodes_indexes
 
 - fault: Nodes are restarted while another operator works on a site.

@@ -45,7 +45,11 @@ class Api:
 
     def store(self, path: str, record: Mapping[str, Any]) -> None:
         """Store a record for all nodes."""
-        with cluster.request(self._settings, self._member, "POST", path, packed(record), token=self._token):
+        self.write(path, packed(record))
+
+    def write(self, path: str, body: Mapping[str, object]) -> None:
+        """Write an object."""
+        with cluster.request(self._settings, self._member, "POST", path, body, token=self._token):
             pass
 
     @cached_property

@@ -3,9 +3,12 @@
 from __future__ import annotations
 
 import time
+from collections.abc import Mapping
+from dataclasses import replace
 from typing import Any
 
 from ..backup_base.errors import BackupError
+from ..node import takeover, takeover_record
 from . import settings
 from .api import Api
 from .settings import Limits
@@ -55,7 +58,7 @@ def step_down(api: Api) -> str:
     return obstacle
 
 
-def _obstacle(api: Api) -> str:
+def _obstacle(api: Api) -> str:  # noqa: PLR0911 - one for each reason
     if len(api.others) < 2:  # noqa: PLR2004 - without this node, the others must be a majority
         return "the cluster has fewer than three nodes"
     if _holds(api.record("step-down").get("next", 0)):
@@ -66,6 +69,10 @@ def _obstacle(api: Api) -> str:
             return f"{name} is not a healthy voter"
         if not _holds(api.record(f"disks/{name}").get("room_until", 0)):
             return f"{name} has not reported enough free space"
+    if unable := takeover.against_step_down(
+        _standbys(api, {name: each.get("last_index", 0) for name, each in peers.items()})
+    ):
+        return f"{unable[0].node} cannot become active, because {unable[0].reason}"
     # As in cluster/lock.py, content without an end may be the lock of another release.
     lock = api.ask("GET", "operations/data/lock/run").get("data")
     if lock and not (isinstance(lock.get("until"), int) and lock["until"] <= time.time()):
@@ -73,6 +80,16 @@ def _obstacle(api: Api) -> str:
     # A rekey lasts for several runs, and only the active node knows of it.
     rekey = next((found for path in _REKEY if (found := api.ask("GET", path))), {})
     return "" if rekey.get("started") is False else "a rekey is in progress"
+
+
+def _standbys(api: Api, indexes: Mapping[str, int]) -> list[takeover.Standby]:
+    try:
+        record = takeover_record.Record.from_response(api.ask("GET", takeover_record.PATH))
+    except BackupError:  # for example, the policy is of an earlier release
+        record = takeover_record.Record()
+    return [
+        replace(record.standby(name, time.time()), behind=indexes.get(api.node, 0) - indexes[name]) for name in api.others
+    ]
 
 
 def _holds(until: float) -> bool:

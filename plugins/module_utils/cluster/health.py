@@ -3,16 +3,19 @@
 from __future__ import annotations
 
 import time
-from collections.abc import Mapping, Sequence
+from collections.abc import Collection, Mapping, Sequence
 from dataclasses import dataclass, replace
+from functools import partial
 from typing import Any
 
 from ..client.api import Api
-from ..client.nodes import NodeState, applied_indexes, observe_nodes
+from ..client.nodes import NodeState, observe_nodes
 from ..client.server import Server
 from ..client.session import ActiveNode
+from ..node import takeover
 from ..raft import BEHIND, Peer
 from ..waiting import Wait
+from . import standbys
 
 AUTOPILOT = "sys/storage/raft/autopilot/state"
 _PAUSE = 0.2
@@ -32,7 +35,15 @@ class ClusterHealth:
 
 
 def wait_until_healthy(
-    options: Mapping[str, Any], apis: list[Api], versions: Mapping[str, str], patience: float, *, tolerance: int = 1
+    options: Mapping[str, Any],
+    apis: list[Api],
+    versions: Mapping[str, str],
+    patience: float,
+    *,
+    tolerance: int = 1,
+    absent: Collection[str] = (),
+    restart: str = "",
+    hosts: Sequence[standbys.HostFacts] = (),
 ) -> ClusterHealth:
     """Wait until the cluster has no problems.
 
@@ -42,6 +53,9 @@ def wait_until_healthy(
         versions: node → version that it must run.
         patience: seconds to wait at most; one minute at most for a node that is sealed or does not answer.
         tolerance: number of members that the cluster must be able to lose.
+        absent: nodes whose problems are ignored.
+        restart: the node that is restarted next; empty if none is, or if it is not known.
+        hosts: see `standbys.read`.
 
     Raises:
         ReconcileError: there is no login, or it was refused.
@@ -50,13 +64,16 @@ def wait_until_healthy(
     with ActiveNode(options) as active:
         while True:
             states = observe_nodes(apis)
-            autopilot = active.read(apis, states, _autopilot)
+            autopilot, found = active.read(apis, states, partial(_read, apis, states, hosts)) or (None, standbys.Standbys())
             if autopilot is not None:
-                indexes = applied_indexes(apis, states)
-                autopilot = autopilot.with_indexes(indexes)
-                required = required or indexes.get(active.name, 0)
-            problems = gate_problems(states, autopilot, versions, tolerance=tolerance, required_index=required)
-            serving = all(each.role in ("active", "standby") for each in states)
+                autopilot = autopilot.with_indexes(found.indexes).for_repair(found.unsealed, restart)
+                required = required or found.indexes.get(active.name, 0)
+            problems = gate_problems(
+                states, autopilot, versions, tolerance=tolerance, required_index=required, absent=absent
+            )
+            if restart or problems:
+                problems = _restart_problems(found, restart) + problems
+            serving = all(each.role in ("active", "standby") for each in states if each.name not in absent)
             missing = str(active.refusal or " ".join(problems))
             if not problems or active.login_expired or wait.is_over(missing, possible=serving):
                 if problems and active.refusal is not None:
@@ -65,8 +82,21 @@ def wait_until_healthy(
             time.sleep(_PAUSE)
 
 
-def _autopilot(server: Server) -> AutopilotState:
-    return AutopilotState.from_answer(server.read(AUTOPILOT) or {})
+def _read(
+    apis: list[Api], states: Sequence[NodeState], hosts: Sequence[standbys.HostFacts], server: Server
+) -> tuple[AutopilotState, standbys.Standbys]:
+    return AutopilotState.from_answer(server.read(AUTOPILOT) or {}), standbys.read(server, apis, states, hosts)
+
+
+def _restart_problems(found: standbys.Standbys, node: str) -> list[str]:
+    if node in found.too_early:
+        return [
+            f"{node} has not caught up with the rotation of the encryption key, so a restart would not repair it yet. "
+            "Run this again when it has."
+        ]
+    # Without a known node, this only explains why autopilot reports a standby as unhealthy.
+    relevant = [each for each in found.unsealed if node or each.missing_key]
+    return [str(each) for each in takeover.against_stop(relevant, node)]
 
 
 @dataclass(frozen=True)
@@ -109,6 +139,22 @@ class AutopilotState:
         peers = {name: replace(peer, index=indexes.get(name, peer.index)) for name, peer in self.peers.items()}
         return replace(self, peers=peers)
 
+    def for_repair(self, unsealed: Sequence[takeover.Standby], node: str) -> AutopilotState:
+        """Return the state by which to judge the stop of a node. It differs only if that node cannot take over.
+
+        The node's own health does not matter then. A standby that reports a missing key sends autopilot no heartbeats, but
+        it still votes and stores entries. It counts as healthy, because two such standbys would block each other's repair.
+        """
+        if not any(each.name == node and each.obstacle for each in unsealed):
+            return self
+        excused = {node, *(each.name for each in unsealed if each.missing_key)}
+        newest = max((peer.index for peer in self.peers.values()), default=0)
+        peers = {
+            name: replace(peer, healthy=True, index=newest) if name in excused else peer for name, peer in self.peers.items()
+        }
+        voters = [peer for peer in peers.values() if peer.voter]
+        return AutopilotState(max(0, sum(peer.healthy for peer in voters) - len(voters) // 2 - 1), peers)
+
 
 def gate_problems(
     states: Sequence[NodeState],
@@ -117,6 +163,7 @@ def gate_problems(
     *,
     tolerance: int = 1,
     required_index: int = 0,
+    absent: Collection[str] = (),
 ) -> list[str]:
     """Return why the next node may not be restarted yet.
 
@@ -127,14 +174,15 @@ def gate_problems(
         tolerance: number of members that the cluster must be able to lose: 1 before a restart, 0 if nothing restarts.
         required_index: the active node's Raft index when the wait began, which every member must reach. Autopilot reports a
             standby as healthy while it sends heartbeats, even if the active node cannot connect to it.
+        absent: nodes whose problems are ignored.
 
     Returns:
         Sentences; empty if it may.
     """
-    nodes = {node.name: node for node in states}
+    nodes = {node.name: node for node in states if node.name not in absent}
     problems = [f"{name} is {node.role}." for name, node in nodes.items() if node.role not in ("active", "standby")]
     for name, wanted in versions.items():
-        status = nodes[name].status
+        status = nodes[name].status if name not in absent else None
         if status and status.version not in ("", wanted):
             problems.append(f"{name} runs {status.version} and should run {wanted}.")
     if autopilot is None:
@@ -150,10 +198,12 @@ def gate_problems(
             problems.append(f"{name} is not a voter yet.")
         elif newest_index - peer.index > BEHIND or peer.index < required_index:
             problems.append(f"{name} is at Raft entry {peer.index} of {newest_index}.")
-    problems += [f"{name} is a member of Raft but not in the inventory." for name in autopilot.peers if name not in nodes]
+    problems += [
+        f"{name} is a member of Raft but not in the inventory." for name in autopilot.peers if name not in (*nodes, *absent)
+    ]
     if not problems and autopilot.tolerance < tolerance:
         problems.append(
-            f"The cluster has {len(nodes)} members and survives the loss of {autopilot.tolerance}. A restart would be an "
+            f"The cluster has {len(states)} members and survives the loss of {autopilot.tolerance}. A restart would be an "
             "outage."
         )
     return problems

@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 import time
-from collections.abc import Collection, Mapping
+from collections.abc import Collection, Mapping, Sequence
 from contextlib import suppress
 from dataclasses import dataclass
 from typing import Any
@@ -13,8 +13,10 @@ from ..client.api import Api, in_parallel
 from ..client.nodes import observe_nodes
 from ..client.server import Server
 from ..errors import LeadershipError, RefusedError, SecretsError, UnreachableError
+from ..node import takeover
 from ..raft import ELECTION
 from ..waiting import Wait
+from . import standbys
 
 ATTEMPTS = 5  # a node that has stepped down may win the next election
 _STEPPED_DOWN = 10.0  # seconds for which a node cannot become active after a step-down; the API does not show their end
@@ -36,17 +38,19 @@ class StepDown:
     seconds: float
 
 
-def step_down(server: Server, apis: list[Api], name: str) -> StepDown:
+def step_down(server: Server, apis: list[Api], name: str, hosts: Sequence[standbys.HostFacts] = ()) -> StepDown:
     """Make a node step down until another one is active.
 
     Args:
         server: API of the node, logged in as an operator.
         apis: APIs of all members.
         name: Raft node id of the node.
+        hosts: see `standbys.read`.
 
     Raises:
-        LeadershipError: no other node became active.
+        LeadershipError: a standby cannot take over, or no other node became active.
     """
+    _require_successors(server, apis, hosts)
     began = time.monotonic()
     for attempt in range(ATTEMPTS + 1):
         leader = _wait_for_active_node(apis)
@@ -61,6 +65,12 @@ def step_down(server: Server, apis: list[Api], name: str) -> StepDown:
         "healthy and have caught up: egi.secrets.operate.show_status. If they are, restart the server on "
         f"{name}, and unseal it."
     )
+
+
+def _require_successors(server: Server, apis: list[Api], hosts: Sequence[standbys.HostFacts]) -> None:
+    """Raise LeadershipError if a step-down could elect a node that cannot take over."""
+    if found := takeover.against_step_down(standbys.read(server, apis, observe_nodes(apis), hosts).unsealed):
+        raise LeadershipError(f"{server.node.name} was not asked to step down. {' '.join(map(str, found))}")
 
 
 def move_to(options: Mapping[str, Any], apis: list[Api], names: Collection[str]) -> list[str]:

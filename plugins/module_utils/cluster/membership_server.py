@@ -14,7 +14,7 @@ from ..client.server import Server
 from ..errors import MembershipError
 from ..raft import Peer
 from ..waiting import Wait
-from . import leadership
+from . import leadership, standbys
 from .health import AUTOPILOT
 from .membership import DEAD, Host, Kind, Request, Step, next_step, notes, peers_of, plan
 
@@ -105,6 +105,7 @@ def remove_member(inputs: Inputs, name: str) -> None:
     with session.as_operator(inputs.options, leader) as server:
         server.request("POST", "sys/storage/raft/remove-peer", {"server_id": name})
         _wait_until_removed(server, name)
+        standbys.change_record(server, lambda record: record.without(name))  # a new member can have the same name
 
 
 def _next_step(inputs: Inputs, patience: float) -> Step:

@@ -29,6 +29,7 @@ class Node:
         active: it is the active node.
         names: generic names that point to its site.
         free_space: path → free space of its filesystem, in percent.
+        repair: its place among the standbys that cannot take over; None if it is not one of them.
     """
 
     name: str
@@ -38,6 +39,7 @@ class Node:
     active: bool = False
     names: tuple[str, ...] = ()
     free_space: Mapping[str, float] = field(default_factory=dict)
+    repair: int | None = None
 
 
 def numbers(version: str) -> Numbers | None:
@@ -134,13 +136,13 @@ def order(nodes: Sequence[Node]) -> list[str]:
     """Return the nodes with a pending restart, in the order of their restarts.
 
     Standbys come before the active node, and standbys without a generic name at their site before the others. So leadership
-    and names move late, to nodes that have been restarted already.
+    and names move late, to nodes that have been restarted already. Standbys that cannot take over come first of all.
 
     Args:
         nodes: all members, in the order of the inventory.
     """
-    pending = [node for node in nodes if node.pending]
-    return [node.name for node in sorted(pending, key=lambda node: (node.active, len(node.names)))]
+    pending = sorted((node for node in nodes if node.pending), key=lambda node: (node.active, len(node.names)))
+    return [node.name for node in sorted(pending, key=lambda node: len(nodes) if node.repair is None else node.repair)]
 
 
 def plan(nodes: Sequence[Node]) -> list[str]:

@@ -4,10 +4,11 @@ from __future__ import annotations
 
 import math
 from collections.abc import Collection, Mapping, Sequence
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 from typing import Any
 
 from ..cluster.health import AutopilotState
+from ..node import takeover
 from ..node.checker_reports import cname_problem
 from ..programs.endpoint_failover.model import CNAME_TO
 from ..raft import BEHIND
@@ -65,12 +66,14 @@ class Service:
         names: by name.
         raft: the members, as the active node reports them.
         now: the cluster's clock, s since the epoch.
+        standbys: the unsealed standbys.
     """
 
     sites: Mapping[str, Site]
     names: Mapping[str, Name]
     raft: AutopilotState
     now: float
+    standbys: Sequence[takeover.Standby] = ()
 
     def node_problem(self, site: str) -> str:
         """Return why the node of a site does not work, in a few words; empty if it does."""
@@ -86,7 +89,11 @@ class Service:
 
 def drain_problems(service: Service, site: str) -> list[str]:
     """Return why a site cannot be drained, as sentences."""
-    found = _quorum_problems(service, site) + _dns_problems(service, site)
+    own = service.sites[site]
+    voters = replace(service, raft=service.raft.for_repair(service.standbys, own.node))
+    found = _quorum_problems(voters, site) + _dns_problems(service, site)
+    if own.role == "active":
+        found += map(str, takeover.against_step_down(service.standbys))
     if service.names and not any(each.report for each in service.sites.values()):
         return [*found, NO_REPORT]
     for name, each in service.names.items():
@@ -101,6 +108,11 @@ def drain_problems(service: Service, site: str) -> list[str]:
             reasons = "; ".join(f"{other}: {why}" for other, why in obstacles.items()) or "there is no other candidate"
             found.append(f"No other site could take {name} ({reasons}). Repair or release another candidate first.")
     return found
+
+
+def takeover_warnings(service: Service, site: str) -> list[str]:
+    """Return a message for each standby that could not take over while a site is stopped."""
+    return [str(each) for each in takeover.obstacles(service.standbys) if each.node != service.sites[site].node]
 
 
 def booking_problems(service: Service, _site: str) -> list[str]:

@@ -9,8 +9,9 @@ from datetime import datetime
 from typing import Any
 
 from ..client.api import Api
-from ..client.nodes import NodeState, applied_indexes
+from ..client.nodes import NodeState
 from ..client.server import Server
+from ..cluster import standbys
 from ..cluster.health import AUTOPILOT, AutopilotState
 from ..errors import install_advice
 from ..programs.endpoint_failover.model import CNAME_TO
@@ -31,7 +32,13 @@ FRESH = 20.0  # s. Older reports are ignored, unless the checkers have a longer 
 DNS_TIMEOUT = 2.0  # s
 
 
-def read_service(options: Mapping[str, Any], apis: list[Api], states: Sequence[NodeState], server: Server) -> Service:
+def read_service(
+    options: Mapping[str, Any],
+    apis: list[Api],
+    states: Sequence[NodeState],
+    server: Server,
+    hosts: Sequence[standbys.HostFacts] = (),
+) -> Service:
     """Return the state of the service.
 
     Args:
@@ -40,6 +47,7 @@ def read_service(options: Mapping[str, Any], apis: list[Api], states: Sequence[N
         apis: APIs of all members.
         states: their current states.
         server: API of the active node, logged in as an operator.
+        hosts: see `standbys.read`.
 
     Raises:
         RefusedError, UnreachableError: the active node did not answer a request.
@@ -52,8 +60,9 @@ def read_service(options: Mapping[str, Any], apis: list[Api], states: Sequence[N
         site: Site(each["node"], roles[each["node"]], site in held, *_report(server, site, oldest))
         for site, each in options["sites"].items()
     }
-    raft = AutopilotState.from_answer(server.read(AUTOPILOT) or {}).with_indexes(applied_indexes(apis, states))
-    return Service(sites, names, raft, now)
+    found = standbys.read(server, apis, states, hosts)
+    raft = AutopilotState.from_answer(server.read(AUTOPILOT) or {}).with_indexes(found.indexes)
+    return Service(sites, names, raft, now, found.unsealed)
 
 
 def _report(server: Server, site: str, oldest: float) -> tuple[dict[str, dict[str, str]] | None, bool]:

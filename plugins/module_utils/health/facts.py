@@ -11,9 +11,13 @@ from typing import NamedTuple, TypeVar, cast
 from ..node import checker_reports
 from ..node.deployed import Deployed, Recipients
 from ..node.members import Member
+from ..node.settings import changed_devices
+from ..node.takeover import MISSED_ROTATION, Cause, Obstacle, Standby, obstacles
+from ..node.takeover_record import Record
 from ..node.updates import HostUpdates
 from .model import Check, Result, Source
 from .nodes import NOT_ASKED, UNSEALED, NodeStatus, active_index, node_status
+from .reports import takeover
 from .reports.backups import BackupReport, LimitsReport
 from .reports.checker import CheckerReport, Hold
 from .reports.host import Host, KeyFiles, System, Units
@@ -117,6 +121,31 @@ class Facts(ServiceFacts):
     @cached_property
     def nodes(self) -> list[NodeStatus]:
         """All nodes of the inventory, in its order."""
+        missed = {each.node: (MISSED_ROTATION,) for each in self.obstacles if each.cause is Cause.KEY}
+        return [replace(node, restart_pending=missed.get(node.node, ()) + node.restart_pending) for node in self._nodes]
+
+    @cached_property
+    def obstacles(self) -> list[Obstacle]:
+        """Why standbys that were read cannot take over."""
+        printed = self.printed(takeover.SOURCE).items()
+        copies = [copy for name, copy in printed if copy and abs(self.now(name) - copy["time"]) < takeover.FRESH]
+        record = Record.from_text(max(copies, key=lambda copy: copy["time"])["record"]) if copies else Record()
+        audit = next((member.audit for member in self.members.values() if member.active), {})
+        standbys = [
+            Standby(
+                node.node,
+                missed_rotation=node.node in record.missed,
+                missing_key=self.members[node.node].missing_key,
+                changed_audit=next(iter(changed_devices(audit, self.members[node.node].audit)), ""),
+                behind=node.behind or 0,
+            )
+            for node in self._nodes
+            if node.state == "standby"
+        ]
+        return obstacles(standbys)
+
+    @cached_property
+    def _nodes(self) -> list[NodeStatus]:
         newest = active_index(self.states, self.members)
         nodes = [node_status(host, self.members, list(self.members), newest, self.clocks) for host in self.hosts]
         return [replace(node, api_role=node.api_role or self._role_for_checkers(node)) for node in nodes]

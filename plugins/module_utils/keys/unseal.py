@@ -22,7 +22,7 @@ its nonce is the one for that set.
 from __future__ import annotations
 
 import time
-from collections.abc import Callable, Mapping
+from collections.abc import Callable, Collection, Mapping
 from contextlib import suppress
 from dataclasses import dataclass, field, replace
 
@@ -31,7 +31,7 @@ from ..client.nodes import NodeState, mixed_products, observe_nodes, wedged_sent
 from ..client.transport import Secret
 from ..common import clock_guard
 from ..errors import WRONG_BUNDLE, CeremonyError, NodeError, PgpError, RefusedError, SecretsError, UnreachableError
-from ..node import damage
+from ..node import damage, missing_key
 from ..waiting import Wait
 from . import stored_numbers
 from .bundle import Bundle, shares_of
@@ -75,8 +75,8 @@ class NodeResult:
         attempt_reset: whether its unseal attempt was started again.
         keys: the key set whose shares it received last. None: none.
         joining: whether it was seen without the cluster's data.
-        blocked: whether it hangs in its join, and has no data. Only a restart helps.
-        refused: whether it gets no shares, because of its clock or its damage.
+        blocked: whether it must be restarted first: it hangs in its join and has no data, or it has sealed itself.
+        refused: whether it gets no shares, because of its clock or its damage, or because it has sealed itself.
         holders: the other operators, who can supply the missing shares.
     """
 
@@ -302,6 +302,7 @@ def run(
     check_mode: bool,
     ignore_clocks: bool = False,
     damaged: Mapping[str, damage.Damage] | None = None,
+    sealed_themselves: Collection[str] = (),
 ) -> UnsealResult:
     """Unseal the members of the cluster. Then make the other nodes join, and unseal them.
 
@@ -315,6 +316,7 @@ def run(
         check_mode: send and decrypt nothing, and say what would be done.
         ignore_clocks: also unseal a node whose clock is far ahead of all others.
         damaged: node → why its server cannot start or use its data. These get no share; the others do.
+        sealed_themselves: nodes whose process was elected without the encryption key. These get no share either.
 
     Raises:
         CeremonyError: no node is initialised, or none answers.
@@ -333,6 +335,11 @@ def run(
         for state in states
     }
     this_run = _Run(apis, bundle, shares, timeouts, results)
+    for name in [state.name for state in states if state.sealed and state.name in sealed_themselves]:
+        results[name].blocked = name not in refused
+        refused.setdefault(
+            name, f"It needs a restart: {missing_key.SEALED_ITSELF}. Run {UNSEAL_PLAYBOOK}, which restarts it."
+        )
     for name, why in refused.items():
         results[name].failures.append(f"No share was sent to {name}. {why}")
         results[name].refused = True

@@ -10,7 +10,8 @@ from collections.abc import Collection, Mapping, Sequence
 from dataclasses import dataclass, field
 from typing import Any
 
-from .settings import Devices, changed_devices
+from .settings import Devices
+from .takeover import Standby
 
 
 @dataclass(frozen=True)
@@ -42,6 +43,7 @@ class Member:
         leader: API address of the active node that it follows; None if it knows none.
         autopilot: None unless it is the active node.
         audit: the audit devices in its configuration; empty if they are not known.
+        missing_key: the term of an encryption key that it reports as missing; 0 if it reports none.
     """
 
     name: str
@@ -53,6 +55,7 @@ class Member:
     leader: str | None
     autopilot: Autopilot | None
     audit: Devices = field(default_factory=dict)
+    missing_key: int = 0
 
     @classmethod
     def from_node_state(cls, name: str, state: Mapping[str, Any] | None) -> Member:
@@ -74,6 +77,7 @@ class Member:
             leader=leader.get("leader_address") or None,
             autopilot=Autopilot(**autopilot) if autopilot else None,
             audit=((state or {}).get("settings") or {}).get("audit", {}),
+            missing_key=server.get("missing_key") or 0,
         )
 
 
@@ -141,9 +145,12 @@ def member_problems(members: Sequence[Member], expected: Sequence[str]) -> list[
             problems.append(f"{member.name} has not joined the cluster yet. It joins when another node is unsealed.")
         elif member.sealed:
             problems.append(f"{member.name} is sealed. Unseal it with egi.secrets.operate.unseal.")
+        elif obstacle := Standby(member.name, missing_key=member.missing_key).obstacle:
+            problems.append(str(obstacle))
+    reported = [*absent, *(member.name for member in members if member.missing_key)]
     # A host that SSH cannot reach can be the active node.
     active_is_absent = bool(absent) and all(member.leader for member in members)
-    return problems + cluster_problems(members, expected, all_unsealed=not (problems or active_is_absent), reported=absent)
+    return problems + cluster_problems(members, expected, all_unsealed=not (problems or active_is_absent), reported=reported)
 
 
 def cluster_problems(
@@ -208,17 +215,6 @@ def standby_problems(members: Sequence[Member], *, all_unsealed: bool) -> list[s
         if others:
             problems.append(f"{active[0].name} is active, but these nodes follow another one: {', '.join(others)}. {advice}")
     return problems
-
-
-def takeover_problems(members: Sequence[Member]) -> list[str]:
-    """Return which of these unsealed nodes could not take over from the active one, as sentences."""
-    active = next((member for member in members if member.active), None)
-    return [
-        f"{each.name} cannot become active, because its audit device '{changed[0]}' differs from that of the active "
-        f"node. Do not stop {active.name}."
-        for each in members
-        if active and (changed := changed_devices(active.audit, each.audit))
-    ]
 
 
 def members_without_data(members: Sequence[Member], empty: Sequence[str]) -> list[str]:

@@ -42,7 +42,7 @@ def read(config: Path, unit: Path, started_dir: Path | None, data_dir: Path, clu
         return None
     return {
         # A reload adds the devices of the file on disk, but cannot change one that the server already has.
-        "audit": _audit_devices(_text(config)) | _audit_devices(started),
+        "audit": audit_devices(_text(config)) | audit_devices(started),
         "api_ports": [int(port) for port in _API_PORT.findall(started)],
         "raft_address": _raft_address(assignments(started).get("cluster_addr", ""), data_dir, cluster_port),
         "other_data_dir": _other_data_dir(storage(started).get("path", ""), data_dir),
@@ -62,7 +62,7 @@ def storage(configuration: str) -> dict[str, str]:
     return assignments(configuration.partition('storage "raft"')[2])
 
 
-def changed_devices(before: Devices, after: Devices) -> list[str]:
+def changed_devices(before: Mapping[str, object], after: Mapping[str, object]) -> list[str]:
     """Return the audit devices that keep their name but have another type or other options.
 
     The cluster stores its devices. A node whose configuration has such a device cannot become active.
@@ -77,7 +77,8 @@ def unwritable_devices(devices: Devices, writable: Iterable[str]) -> list[str]:
     return [name for name, file in files.items() if file.is_absolute() and not any(map(file.is_relative_to, folders))]
 
 
-def _audit_devices(configuration: str) -> dict[str, dict[str, Any]]:
+def audit_devices(configuration: str) -> dict[str, dict[str, Any]]:
+    """Return the audit devices in a configuration, by name."""
     return {
         _unquoted(name): {"type": _unquoted(kind), "options": assignments(body)}
         for kind, name, body in _AUDIT.findall(configuration)

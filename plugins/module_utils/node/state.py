@@ -24,7 +24,7 @@ from typing import Any
 
 from ..common import commands, http_client
 from ..errors import PemError
-from . import certificates, damage, listeners, nft, pem, raft_key, renewal_record, settings, version
+from . import certificates, damage, listeners, missing_key, nft, pem, raft_key, renewal_record, settings, version
 from . import ports as tcp_ports
 from .listeners import Listener
 
@@ -103,6 +103,7 @@ def read_state(node: Node, *, with_binary: bool = True) -> Json:
     versions = versions_of(node.install_dir, node.binary, process)
     tls = tls_of(node)
     server = server_of(node.socket) if process else None
+    sealed_itself = process is not None and missing_key.has_sealed_itself(unit["invocation"], run)
     return {
         "time": time.time(),
         "unit": unit,
@@ -111,7 +112,8 @@ def read_state(node: Node, *, with_binary: bool = True) -> Json:
         "process": process,
         "versions": versions,
         "binary": binary_of(node.install_dir / node.version / node.binary) if with_binary else None,
-        "restart_pending": restart_reasons(node, unit, process, versions),
+        "restart_pending": restart_reasons(node, unit, process, versions) + [missing_key.SEALED_ITSELF] * sealed_itself,
+        "sealed_itself": sealed_itself,
         "deployed_with": version.deployed(),
         "started_files_known": started_files_known(node),
         "reload_pending": reload_reasons(node, tls, running=process is not None),
@@ -358,11 +360,11 @@ def filesystem_of(path: Path) -> Json | None:
     }
 
 
-def get(unix_socket: Path, path: str) -> str | None:
-    """Return the answer to GET /v1/`path` through the Unix socket, or None if its status is not 200."""
+def get(unix_socket: Path, path: str, status: int = http.client.OK) -> str | None:
+    """Return the response to GET /v1/`path` through the Unix socket, or None if it has another HTTP status."""
     try:
         with http_client.request(http_client.UnixConnection(unix_socket, _TIMEOUT), "GET", f"/v1/{path}") as answer:
-            return answer.read().decode(errors="replace") if answer.status == http.client.OK else None
+            return answer.read().decode(errors="replace") if answer.status == status else None
     except http_client.FAILURES:
         return None
 
@@ -371,10 +373,12 @@ def server_of(unix_socket: Path, getter: Callable[[Path, str], str | None] = get
     """Return the server's state from its API, which needs no token on the Unix socket."""
     health, seal, leader = (_decoded(getter(unix_socket, path)) for path in (_HEALTH, "sys/seal-status", "sys/leader"))
     metrics = getter(unix_socket, "sys/metrics?format=prometheus")
+    errors = get(unix_socket, "sys/leader", http.client.INTERNAL_SERVER_ERROR) if health and not leader else None
     return {
         "health": health,
         "seal": seal,
         "leader": leader,
+        "missing_key": missing_key.term_in(errors),
         "autopilot": autopilot_from(metrics) if metrics else None,
         "applied_index": _applied_index(metrics) if metrics else None,
     }

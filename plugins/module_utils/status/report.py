@@ -145,6 +145,10 @@ def _cluster(facts: Facts) -> str:
     else:
         health = f"{working} of {size} members work" if working < size else f"Not all of {size} members are healthy"
         tolerance = min(autopilot.failure_tolerance, working - size // 2 - 1)
+    if unable := [each.node for each in facts.obstacles]:
+        health += f". {' and '.join(unable)} cannot take over"
+        able = working - sum(autopilot.nodes.get(name, False) for name in unable)
+        tolerance = min(tolerance, able - size // 2 - 1)
     survives = f"survives the loss of {tolerance}" if tolerance > 0 else "cannot lose another member"
     return f"{active.name} is the active node. {health}. The cluster {survives}."
 

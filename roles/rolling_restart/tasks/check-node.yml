@@ -10,4 +10,5 @@
 - name: Check that the cluster can lose the node
   egi.secrets.wait_until_healthy:
     versions: "{{ __rolling_restart_done }}"
+    restart: "{{ hostvars[rolling_restart_node].vault_node_id }}"
   run_once: true

@@ -21,11 +21,32 @@
     tasks_from: start
   when: not __rolling_restart_server_answers and not ansible_check_mode
 
+- name: Restart a server that has sealed itself because it lacked the encryption key
+  when: vault_server_state.sealed_itself and vault_server_state.server.health.sealed | default(false)
+  block:
+    - name: Restart the sealed server
+      ansible.builtin.systemd_service:
+        name: "{{ (vault_product | egi.secrets.product_profile).unit }}"
+        state: restarted
+
+    - name: Read the state of the restarted server
+      ansible.builtin.include_role:
+        name: vault_server
+        tasks_from: read-state
+        rolespec_validate: false
+
 - name: Unseal sealed nodes, or end the run for the next operator
   ansible.builtin.import_tasks: unseal.yml
 
+- name: Find the standbys that cannot take over
+  egi.secrets.takeover:
+  run_once: true
+  register: rolling_restart_takeover
+  when: __rolling_restart_held | length > 0
+
 - name: Wait until the finished node has caught up
   egi.secrets.wait_until_healthy:
+    restart: "{{ rolling_restart_takeover.repairs | first | default('') }}"
   run_once: true
   when: __rolling_restart_held | length > 0
 

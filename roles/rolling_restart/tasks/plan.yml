@@ -25,10 +25,11 @@
     - endpoint_failover_names | egi.secrets.movable_names(endpoint_failover_dyndns_url | default('')) | length == 0
     - rolling_restart_plan.order | length > 0
 
+# While a standby cannot take over, only its repair is possible. Each site is checked again at its turn.
 - name: Check that each site can be drained, before the first restart
   egi.secrets.check_drain:
     site: "{{ hostvars[item].site_name }}"
-  loop: "{{ rolling_restart_plan.order }}"
+  loop: "{{ rolling_restart_plan.order[:1] if rolling_restart_takeover.repairs else rolling_restart_plan.order }}"
   loop_control: { break_when: [__rolling_restart_drainable is failed] }
   run_once: true
   register: __rolling_restart_drainable

@@ -61,6 +61,12 @@
     note: Stopped servers were started with their last version. No running server was restarted.
   run_once: true
 
+- name: Find the standbys that cannot take over
+  egi.secrets.takeover:
+  run_once: true
+  register: rolling_restart_takeover
+
 - name: Check that the cluster can lose a node
   egi.secrets.wait_until_healthy:
+    restart: "{{ rolling_restart_takeover.repairs | first | default('') }}"
   run_once: true

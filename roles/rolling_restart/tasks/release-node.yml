@@ -3,6 +3,7 @@
 - name: Wait until the node has caught up
   egi.secrets.wait_until_healthy:
     versions: "{{ __rolling_restart_done | combine({hostvars[rolling_restart_node].vault_node_id: vault_version}) }}"
+    restart: "{{ rolling_restart_takeover.repairs[rolling_restart_turn + 1] | default('') }}"
   run_once: true
 
 - name: Renew the lock

@@ -11,6 +11,7 @@
     - name: Check that the cluster can still lose the node
       egi.secrets.wait_until_healthy:
         versions: "{{ __rolling_restart_done }}"
+        restart: "{{ hostvars[rolling_restart_node].vault_node_id }}"
       run_once: true
 
     # Two runs must never restart two nodes at the same time.
@@ -28,6 +29,10 @@
       vars:
         __vault_server_with_checksum: false
       when: inventory_hostname == rolling_restart_node
+
+    - name: Record the repair of a node that could not take over
+      ansible.builtin.include_tasks: record-repair.yml
+      when: __rolling_restart_is_repair
 
 - name: 4. Unseal the node, or end the run for the next operator
   ansible.builtin.import_tasks: unseal.yml

@@ -26,6 +26,7 @@
 - name: Check that the cluster can still lose the node
   egi.secrets.wait_until_healthy:
     versions: "{{ __rolling_restart_done }}"
+    restart: "{{ hostvars[rolling_restart_node].vault_node_id }}"
   run_once: true
 
 # Two runs must never restart two nodes at the same time.
@@ -41,6 +42,10 @@
     name: vault_server
     tasks_from: restart
   when: inventory_hostname == rolling_restart_node
+
+- name: Record the repair of a node that could not take over
+  ansible.builtin.include_tasks: record-repair.yml
+  when: __rolling_restart_is_repair
 
 # The server is still sealed, unless it unseals itself. It starts again with the host.
 - name: Reboot the host, unless its server was rolled back

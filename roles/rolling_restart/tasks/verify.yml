@@ -9,6 +9,12 @@
     __vault_server_with_checksum: false
   when: not ansible_check_mode
 
+- name: Find the standbys that cannot take over
+  egi.secrets.takeover:
+  run_once: true
+  register: rolling_restart_takeover
+  when: not ansible_check_mode
+
 - name: Find the nodes with a pending restart
   egi.secrets.plan_restarts:
   run_once: true

@@ -10,6 +10,7 @@ __rolling_restart_all_were_unsealed: >-
 # During the turn of a node: the version that each node before it must run.
 __rolling_restart_done: >-
   {{ dict(rolling_restart_plan.order[:rolling_restart_turn] | map('extract', hostvars, 'vault_node_id') | product([vault_version])) }}
+__rolling_restart_is_repair: "{{ hostvars[rolling_restart_node].vault_node_id in rolling_restart_takeover.repairs }}"
 __rolling_restart_active_node_is_next: "{{ rolling_restart_plan.order[-2:-1] == [rolling_restart_node] }}"
 
 # Holds. All operators use the same holder, so that the next one can continue an interrupted run.

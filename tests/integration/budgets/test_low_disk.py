@@ -14,6 +14,7 @@ from ansible_collections.egi.secrets.plugins.module_utils.budgets.api import Api
 from ansible_collections.egi.secrets.plugins.module_utils.budgets.settings import MB, Limits
 from ansible_collections.egi.secrets.plugins.module_utils.client.server import Server as Client
 from ansible_collections.egi.secrets.plugins.module_utils.client.transport import Secret
+from ansible_collections.egi.secrets.plugins.module_utils.node.takeover_record import PATH, Position, Record
 from tests.integration.configured import Configured, declared
 from tests.integration.plugins import REPOSITORY
 from tests.integration.servers import LOOPBACK, Authority, Cluster, wait_for
@@ -117,6 +118,13 @@ def test_it_stays_during_a_lock(nodes, content):
     said = stays(nodes)
     nodes.client().write(LOCK, {"data": {"until": 1}})
     assert "holds the lock" in said
+
+
+def test_it_stays_if_a_standby_cannot_take_over(nodes):
+    nodes.client().write(PATH, Record({"three": Position(1, 2)}).request_body())
+    message = stays(nodes)
+    nodes.client().write(PATH, {"data": {"record": Record().text()}})
+    assert "three cannot become active, because it has missed a rotation" in message
 
 
 def test_it_stays_during_a_rekey(nodes):

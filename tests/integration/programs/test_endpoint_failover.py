@@ -24,6 +24,7 @@ import pytest
 
 from ansible_collections.egi.secrets.plugins.action import wait_for_site
 from ansible_collections.egi.secrets.plugins.module_utils.failover import drain_server
+from ansible_collections.egi.secrets.plugins.module_utils.node import takeover_record
 from ansible_collections.egi.secrets.plugins.module_utils.programs.endpoint_failover import status, trials
 from ansible_collections.egi.secrets.plugins.module_utils.programs.endpoint_failover.bookings import shown
 from ansible_collections.egi.secrets.plugins.module_utils.programs.endpoint_failover.cluster import ClusterClient
@@ -700,6 +701,15 @@ def test_a_booking_needs_checkers_that_read_it_and_names_who_unseals(service):
     assert not book(service, start=start).succeeded()["changed"]
     assert not book(service, state="ended").succeeded()["changed"]
     assert book(service, state="cancelled", start="").succeeded()["bookings"] == []
+
+
+def test_a_checker_does_not_step_down_while_a_standby_cannot_take_over(service):
+    root, record = service.configured.client(), takeover_record.Record({"two": takeover_record.Position(1, 2)})
+    root.write(takeover_record.PATH, record.request_body())
+    try:
+        assert service.checker().step_down() is False
+    finally:
+        root.delete(f"operations/metadata/{takeover_record.KEY}")
 
 
 def test_the_bookings_of_a_site_go_with_it(service):

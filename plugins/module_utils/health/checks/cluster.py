@@ -12,8 +12,8 @@ from ...node.members import (
     members_without_data,
     removed_members,
     standby_problems,
-    takeover_problems,
 )
+from ...node.takeover import Cause
 from ...raft import BEHIND
 from ..facts import Facts, rule
 from ..model import (
@@ -30,9 +30,11 @@ from ..model import (
     Note,
 )
 from ..nodes import UNSEALED, NodeStatus, active_index
+from ..reports import takeover
 from ..reports.checker import Hold
 from ..reports.state import NodeState
 
+SOURCE = takeover.SOURCE
 MIN_MEMBERS = 3  # fewer cannot lose one
 
 # fmt: off
@@ -90,6 +92,10 @@ NO_TAKEOVER = Check("AuditDevicesDiffer", WARNING, SERVICE, pages.CHANGE_AUDIT,
     "A standby cannot become active, because its audit device differs from that of the active node.",
     "Do not restart or drain the active node. Give all nodes the same audit settings, as the runbook describes.",
     unseen=NO_METRIC)
+KEY_MISSED = Check("KeyRotationMissed", WARNING, HOST, pages.ROTATE_KEY,
+    "A standby cannot become active, because it has missed a rotation of the encryption key.",
+    "Do not stop the active node. Run `egi.secrets.operate.upgrade_cluster`, which restarts this standby first.",
+    delay="5m")
 NOT_READ = Check("NodeNotRead", WARNING, HOST, pages.INDEX, "The controller cannot read the state of the node.",
     "Repair SSH or sudo on the node. Add `--ask-become-pass` for a sudo password, or `-e ansible_ssh_timeout=20` on a "
     "slow link.",
@@ -111,10 +117,11 @@ def servers(facts: Facts) -> Iterator[Finding | Note]:
     yield from (_maintenance_note(node, facts.maintenance[node.node]) for node in planned)
 
 
-@rule(NO_ACTIVE, TWO_CLUSTERS, MEMBERS, CUT_OFF, NO_TAKEOVER, NO_REDUNDANCY)
+@rule(NO_ACTIVE, TWO_CLUSTERS, MEMBERS, CUT_OFF, NO_REDUNDANCY)
 def membership(facts: Facts) -> Iterator[Finding]:
     """Yield the problems of the cluster that do not follow from a node that is down or lags."""
     lagging = [node.node for node in facts.nodes if (node.behind or 0) > BEHIND and node.voter is not False]
+    lagging += [name for name, member in facts.members.items() if member.missing_key]  # these send no heartbeats
     yield from _members_todo(facts, {*not_members(facts), *(node.node for node in facts.down), *lagging, *facts.away})
 
 
@@ -136,10 +143,20 @@ def _members_todo(facts: Facts, reported: Collection[str]) -> Iterator[Finding]:
     )
     if 2 * len(facts.down) < size:
         yield from map(CUT_OFF.found, standby_problems(unsealed, all_unsealed=all_unsealed))
-    yield from map(NO_TAKEOVER.found, takeover_problems(unsealed))
     if not facts.down and size < MIN_MEMBERS:
         members = "one member" if size == 1 else f"{size} members"
         yield NO_REDUNDANCY.found(f"A cluster with {members} cannot lose any. Add a site.")
+
+
+@rule(KEY_MISSED, NO_TAKEOVER)
+def standbys(facts: Facts) -> Iterator[Finding]:
+    """Yield the standbys that would not become active if they were elected."""
+    for obstacle in facts.obstacles:
+        message = f"{obstacle} Until then, do not stop the active node."
+        if obstacle.cause is Cause.KEY:
+            yield KEY_MISSED.found(message, obstacle.node)
+        elif obstacle.cause is Cause.AUDIT:
+            yield NO_TAKEOVER.found(message)
 
 
 @rule(LAG, NOT_READ)

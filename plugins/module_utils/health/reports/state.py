@@ -48,6 +48,7 @@ class Server(TypedDict):
     health: Health | None
     leader: Leader | None
     autopilot: AutopilotView | None
+    missing_key: NotRequired[int]
     applied_index: NotRequired[int | None]
 
 

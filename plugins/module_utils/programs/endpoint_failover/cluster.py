@@ -19,6 +19,7 @@ from typing import Any, TypeVar
 from urllib.parse import quote
 
 from ...common import files, own_server
+from ...node import takeover, takeover_record
 from . import bookings
 from .effects import SharedState
 from .errors import IdentityError, UnreachableError
@@ -189,7 +190,10 @@ class ClusterClient:
         return int(answer.part("data").get("version") or 0)
 
     def step_down(self) -> bool:
-        """Make the active node step down. Return whether the request was accepted."""
+        """Make the active node step down, unless a standby cannot take over. Return whether it has stepped down."""
+        record = self._read_takeover_record()
+        if takeover.against_step_down([record.standby(node, time.time()) for node in record.nodes]):
+            return False
         answer = self._request_any((self._settings.observer,), "PUT", "sys/step-down", {})
         return answer is not None and answer.status in OK
 
@@ -228,6 +232,13 @@ class ClusterClient:
         if answer.status not in (*OK, 404):
             raise UnreachableError("answer", f"HTTP {answer.status}")
         return bookings.parse(answer.part("data", "data"))
+
+    def _read_takeover_record(self) -> takeover_record.Record:
+        try:
+            response = self._read_key(self._settings.observer, takeover_record.KEY)
+        except UnreachableError:  # for example, the policy is of an earlier release
+            return takeover_record.Record()
+        return takeover_record.Record.from_response(response.part("data"))
 
     def _list_keys(self, site: str, path: str) -> list[str]:
         answer = self._request(site, "LIST", path)

@@ -18,7 +18,7 @@ from ...backup_base.api import Api
 from ...backup_base.errors import BackupError
 from ...common import files
 from ...common.background import start
-from . import logins, revisions
+from . import logins, revisions, standby
 from .records import EXPECTED, RESULT
 
 REPORT = Path("/var/lib/secrets-users-path/report.json")
@@ -84,6 +84,7 @@ def report(look: Callable[[], dict[str, Any]], file: Path) -> dict[str, Any]:
 
 def _check_and_share(interval: float) -> dict[str, Any]:
     api = Api(settings.load())
+    standby.update(api)
     result = check(api, interval)
     try:
         revisions.share(api)

@@ -13,7 +13,7 @@ import pytest
 from ansible_collections.egi.secrets.plugins.module_utils.client.api import SealStatus
 from ansible_collections.egi.secrets.plugins.module_utils.client.nodes import NodeState
 from ansible_collections.egi.secrets.plugins.module_utils.client.session import ActiveNode
-from ansible_collections.egi.secrets.plugins.module_utils.cluster import health, membership, membership_server
+from ansible_collections.egi.secrets.plugins.module_utils.cluster import health, membership, membership_server, standbys
 from ansible_collections.egi.secrets.plugins.module_utils.cluster.health import AutopilotState, gate_problems
 from ansible_collections.egi.secrets.plugins.module_utils.raft import BEHIND, Peer
 
@@ -32,8 +32,7 @@ EVEN = {"a": 50_100, "b": 50_101, "c": 50_102}  # indexes reported by the nodes
 def test_the_gate_uses_the_nodes_indexes(monkeypatch: pytest.MonkeyPatch, indexes: Any, passed: bool) -> None:
     autopilot = AutopilotState(1, {name: Peer(name, healthy=True, voter=True, index=at) for name, at in LATE.items()})
     monkeypatch.setattr(health, "observe_nodes", lambda _: NODES)
-    monkeypatch.setattr(health, "applied_indexes", lambda *_: indexes)
-    monkeypatch.setattr(ActiveNode, "read", lambda *_: autopilot)
+    monkeypatch.setattr(ActiveNode, "read", lambda *_: (autopilot, standbys.Standbys(indexes=indexes)))
     assert (health.wait_until_healthy({}, [], {}, 0.0).problems == []) is passed
 
 
@@ -44,6 +43,13 @@ def test_changes_of_the_members_use_them_as_well(monkeypatch: pytest.MonkeyPatch
     monkeypatch.setattr(active, "read", lambda *_: [Peer(name, index=at) for name, at in LATE.items()])
     _, peers = membership_server._read(membership_server.Inputs({}, [], [], membership.Request()), active)
     assert {peer.name: peer.index for peer in peers or ()} == EVEN
+
+
+def test_problems_of_an_absent_member_are_ignored() -> None:
+    states = [*NODES[:2], NodeState("c", "unreachable", None)]
+    autopilot = AutopilotState(0, {**HEALTHY.peers, "c": Peer("c", healthy=False)})
+    assert gate_problems(states, autopilot, {"c": "2.7.2"}, tolerance=0, absent=["c"]) == []
+    assert "A restart would be an outage" in gate_problems(states, autopilot, {}, absent=["c"])[0]
 
 
 def test_a_healthy_cluster_has_no_problems() -> None:

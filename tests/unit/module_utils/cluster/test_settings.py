@@ -8,8 +8,8 @@ from dataclasses import replace
 import pytest
 
 from ansible_collections.egi.secrets.plugins.module_utils.cluster import settings
-from ansible_collections.egi.secrets.plugins.module_utils.node import members
 from ansible_collections.egi.secrets.plugins.module_utils.node import settings as node_settings
+from ansible_collections.egi.secrets.plugins.module_utils.node.settings import changed_devices
 from tests.unit.test_vault_server_templates import rendered
 
 SYSLOG = {"name": "syslog", "type": "syslog", "options": {"facility": "AUTHPRIV", "tag": "openbao-audit"}}
@@ -85,9 +85,9 @@ def test_a_standby_with_another_device_is_reported_and_can_be_set_back(host):
     host.restart_with(LOGS, "/srv")
     states = {"a": host.state(), "b": active}
 
-    found = members.takeover_problems([members.Member.from_node_state(*each) for each in states.items()])
+    changed = changed_devices(active["settings"]["audit"], states["a"]["settings"]["audit"])
 
-    assert [each.partition(",")[0] for each in found] == ["a cannot become active"]
+    assert changed == ["file"]
     assert settings.problems(host.wanted, states) == []
     assert settings.problems(replace(host.wanted, log_dir="/srv", audit_devices=devices("/srv")), states)
 

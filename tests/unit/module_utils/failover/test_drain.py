@@ -10,6 +10,7 @@ import pytest
 
 from ansible_collections.egi.secrets.plugins.module_utils.cluster.health import AutopilotState
 from ansible_collections.egi.secrets.plugins.module_utils.failover import drain
+from ansible_collections.egi.secrets.plugins.module_utils.node.takeover import Standby
 from ansible_collections.egi.secrets.plugins.module_utils.raft import Peer
 
 SITES = ("iisas", "infn", "ifca")
@@ -123,3 +124,22 @@ def test_one_checker_that_disagrees_does_not_prevent_the_release() -> None:
 
 def test_a_name_at_an_unknown_address_may_still_be_at_the_site() -> None:
     assert drain.leaving_problems(with_name(answers={"ns0": ["192.0.2.1"]}), "infn") == ["a is still at 192.0.2.1."]
+
+
+def test_standby_that_cannot_take_over_blocks_only_the_drain_of_the_active_node() -> None:
+    service = replace(with_sites("iisas", role="active"), standbys=[Standby("infn"), Standby("ifca", missed_rotation=True)])
+
+    (problem,) = drain.drain_problems(service, "iisas")
+
+    assert problem.startswith("ifca cannot become active")
+    assert (drain.drain_problems(service, "infn"), drain.takeover_warnings(service, "infn")) == ([], [problem])
+    assert (drain.drain_problems(service, "ifca"), drain.takeover_warnings(service, "ifca")) == ([], [])
+    assert drain.release_problems(service, "ifca") == []
+
+
+def test_two_standbys_without_the_key_do_not_block_each_other() -> None:
+    lacking = ("iisas", "infn")
+    raft = AutopilotState(0, {site: replace(peer, healthy=site not in lacking) for site, peer in PEERS.items()})
+    service = replace(HEALTHY, raft=raft, standbys=[Standby(site, missing_key=2) for site in lacking])
+
+    assert drain.drain_problems(service, "infn") == []

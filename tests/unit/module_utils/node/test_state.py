@@ -115,7 +115,14 @@ def test_a_missing_answer_of_the_server_is_null() -> None:
 
     server = state.server_of(Path("/socket"), lambda _socket, path: answers.get(path))
 
-    assert server == {"health": None, "seal": {"sealed": True}, "leader": None, "autopilot": None, "applied_index": None}
+    assert server == {
+        "health": None,
+        "seal": {"sealed": True},
+        "leader": None,
+        "missing_key": 0,
+        "autopilot": None,
+        "applied_index": None,
+    }
 
 
 def test_the_unit_is_read() -> None:

@@ -1,0 +1,40 @@
+"""Find the standbys that cannot take over."""
+
+from __future__ import annotations
+
+from typing import Any
+
+from ansible_collections.egi.secrets.plugins.module_utils.client import session
+from ansible_collections.egi.secrets.plugins.module_utils.client.nodes import active_node, observe_nodes
+from ansible_collections.egi.secrets.plugins.module_utils.cluster import standbys
+from ansible_collections.egi.secrets.plugins.module_utils.node import takeover
+from ansible_collections.egi.secrets.plugins.plugin_utils import arguments
+from ansible_collections.egi.secrets.plugins.plugin_utils.operation import Operation
+from ansible_collections.egi.secrets.plugins.plugin_utils.rolling_nodes import host_facts
+
+
+class ActionModule(Operation):
+    """See plugins/modules/takeover.py."""
+
+    def operate(self, options: dict[str, Any]) -> dict[str, Any]:
+        """Remove the entry of a restarted node from the record, and apply the rule to each standby."""
+        apis, hosts, restarted = arguments.connection(options), self.hosts(options["members"]), options["restarted"]
+        leader, _ = active_node(apis)
+        with session.as_operator(options, leader) as server:
+            changed = bool(restarted) and restarted in standbys.read_record(server).nodes
+            if changed and not self.check_mode:
+                standbys.change_record(server, lambda record: record.without(restarted))
+            found = takeover.obstacles(standbys.read(server, apis, observe_nodes(apis), host_facts(hosts)).unsealed)
+        missed = [each.node for each in found if each.cause is takeover.Cause.KEY]
+        pending = [host["vault_node_id"] for host in hosts if (host.get("vault_server_state") or {}).get("restart_pending")]
+        return {
+            "changed": changed,
+            "problems": {each.node: str(each) for each in found},
+            "missed_rotation": missed,
+            # One that is behind goes first, because no other node can be stopped without it.
+            "repairs": [
+                each.node
+                for each in sorted(found, key=lambda each: each.cause is not takeover.Cause.BEHIND)
+                if each.node in (*missed, *pending)
+            ],
+        }

@@ -1,0 +1,90 @@
+"""Rotates the encryption key, and records which members miss that. node/missing_key.py explains why it matters."""
+
+from __future__ import annotations
+
+import time
+from collections.abc import Collection, Mapping, Sequence
+from contextlib import suppress
+from dataclasses import dataclass, replace
+
+from ..client.api import Api
+from ..client.nodes import applied_indexes, observe_nodes
+from ..client.server import FORBIDDEN, NOT_FOUND, Server
+from ..errors import RefusedError
+from ..node.takeover_record import Position, Record
+from ..waiting import Wait
+from . import standbys
+from .health import AUTOPILOT, AutopilotState
+
+_REPLICATION = 20.0  # seconds for a healthy standby to apply an entry; much less than the server's two minutes
+_PAUSE = 0.2
+
+
+@dataclass(frozen=True)
+class Rotation:
+    """The members that have missed a rotation, and whether the cluster has recorded them."""
+
+    missed: Sequence[str]
+    recorded: bool = True
+
+
+def rotate(server: Server, apis: list[Api], path: str, term: int, *, check_mode: bool) -> Rotation:
+    """Rotate the key.
+
+    Args:
+        server: API of the active node, logged in as an operator.
+        apis: APIs of all members.
+        path: the product's API path for a rotation.
+        term: the term that the new key gets.
+        check_mode: change nothing, and return the members that would miss it.
+    """
+    earlier = standbys.read_record(server).missed
+    index, absent = _absent_members(server, apis)
+    if check_mode:
+        return Rotation(sorted({*absent, *earlier} - {server.node.name}))
+    # Before the rotation, because the run can be interrupted directly after it.
+    _record(server, dict.fromkeys(absent, Position(index + 1, term)))
+    server.write(path, {})
+    index, still_absent = _absent_members(server, apis)
+    # The new key is encrypted with the previous one, so a node that lacks that key misses this rotation too.
+    missed = sorted({*still_absent, *earlier} - {server.node.name})
+    return Rotation(missed, _record(server, dict.fromkeys(missed, Position(index, term)), replacing=absent))
+
+
+def _absent_members(server: Server, apis: list[Api]) -> tuple[int, list[str]]:
+    """Return the current Raft index, and the members that do not follow the active node up to it."""
+    index = next(api for api in apis if api.node == server.node).raft_index()
+    members = [each["node_id"] for each in (server.read("sys/storage/raft/configuration") or {})["config"]["servers"]]
+    wait = Wait(_REPLICATION)
+    while True:
+        states, raft = observe_nodes(apis), AutopilotState(0, {})
+        with suppress(KeyError, TypeError):  # autopilot has no state directly after an election
+            raft = AutopilotState.from_answer(server.read(AUTOPILOT) or {})
+        # Autopilot also knows a member that this controller cannot reach.
+        indexes = {name: peer.index for name, peer in raft.peers.items()} | applied_indexes(apis, states)
+        roles = {state.name: state.role for state in states}
+        absent = [
+            name
+            for name in members
+            if name != server.node.name and (indexes.get(name, 0) < index or roles.get(name) == "sealed")
+        ]
+        lost = [name for name, peer in raft.peers.items() if not peer.healthy and roles.get(name) != "standby"]
+        expected = [name for name in absent if name not in lost]
+        if not expected or wait.is_over(f"Raft entry {index} has not reached {', '.join(expected)}."):
+            return index, sorted({*absent, *lost} - {server.node.name})
+        time.sleep(_PAUSE)
+
+
+def _record(server: Server, missed: Mapping[str, Position], replacing: Collection[str] = ()) -> bool:
+    """Store these entries in place of those of some nodes. Return False if the cluster's configuration does not allow it."""
+
+    def change(record: Record) -> Record:
+        return replace(record, missed={**record.without(*replacing).missed, **missed})
+
+    try:
+        standbys.change_record(server, change)
+    except RefusedError as error:
+        if error.status not in (FORBIDDEN, NOT_FOUND):
+            raise
+        return False
+    return True

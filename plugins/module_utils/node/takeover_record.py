@@ -1,0 +1,100 @@
+"""The record in the cluster with the facts for takeover.py that the server's API does not show.
+
+Playbooks and all nodes write it, always with check-and-set.
+"""
+
+from __future__ import annotations
+
+import json
+from collections.abc import Mapping
+from dataclasses import asdict, dataclass, field, replace
+from typing import Any
+
+from .takeover import Standby
+
+KEY = "takeover/standbys"
+PATH = f"operations/data/{KEY}"
+AUDIT_VALID = 600.0  # seconds for which a standby's report of a changed audit device counts
+
+
+@dataclass(frozen=True)
+class Position:
+    """A point in the cluster's history: a Raft index, and the term of the encryption key. 0 means unknown."""
+
+    index: int = 0
+    term: int = 0
+
+    def includes(self, rotation: Position) -> bool:
+        """Return whether data at this position has the key of a rotation. Either number proves it."""
+        return self.index >= rotation.index or self.term >= rotation.term
+
+
+@dataclass(frozen=True)
+class ChangedAudit:
+    """An audit device that differs on a standby, and when the standby reported it, in seconds since the epoch."""
+
+    device: str
+    time: float
+
+
+@dataclass(frozen=True)
+class Record:
+    """The content of the record.
+
+    Attributes:
+        missed: node → the last rotation that it has missed.
+        audit: audit device of the active node → SHA-256 of its settings.
+        changed_audit: standby → its device that differs from `audit`.
+        version: of the stored record; 0 if there is none.
+    """
+
+    missed: Mapping[str, Position] = field(default_factory=dict)
+    audit: Mapping[str, str] = field(default_factory=dict)
+    changed_audit: Mapping[str, ChangedAudit] = field(default_factory=dict)
+    version: int = field(default=0, compare=False)
+
+    @classmethod
+    def from_response(cls, data: Mapping[str, Any] | None) -> Record:
+        """Parse the `data` of the server's response; None if the record does not exist."""
+        content, metadata = ((data or {}).get(part) or {} for part in ("data", "metadata"))
+        return replace(cls.from_text(str(content.get("record"))), version=int(metadata.get("version") or 0))
+
+    @classmethod
+    def from_text(cls, text: str) -> Record:
+        """Parse the result of `text`. A damaged record counts as empty, so that the next writer replaces it."""
+        try:
+            found = json.loads(text)
+            return cls(
+                {node: Position(int(each["index"]), int(each["term"])) for node, each in found["missed"].items()},
+                dict(found["audit"]),
+                {node: ChangedAudit(each["device"], float(each["time"])) for node, each in found["changed_audit"].items()},
+            )
+        except (AttributeError, KeyError, TypeError, ValueError):
+            return cls()
+
+    def text(self) -> str:
+        """Return the content as one string, because the audit log stores a hash of each value."""
+        return json.dumps({name: value for name, value in asdict(self).items() if name != "version"})
+
+    def request_body(self) -> dict[str, object]:
+        """Return the request that stores the record, unless somebody else has written it since it was read."""
+        return {"options": {"cas": self.version}, "data": {"record": self.text()}}
+
+    @property
+    def nodes(self) -> list[str]:
+        """The nodes that it has an entry for."""
+        return sorted({*self.missed, *self.changed_audit})
+
+    def without(self, *nodes: str) -> Record:
+        """Return the record with the entries of these nodes removed."""
+        return replace(
+            self,
+            missed={node: each for node, each in self.missed.items() if node not in nodes},
+            changed_audit={node: each for node, each in self.changed_audit.items() if node not in nodes},
+        )
+
+    def standby(self, node: str, now: float) -> Standby:
+        """Return what the record says about a standby. `now` is in seconds since the epoch."""
+        changed = self.changed_audit.get(node)
+        device = changed.device if changed and abs(now - changed.time) < AUDIT_VALID else ""
+        return Standby(node, missed_rotation=node in self.missed, changed_audit=device)

@@ -1,0 +1,41 @@
+# Copyright: EGI Foundation and contributors
+# SPDX-License-Identifier: Apache-2.0
+"""Documentation of the operation in plugins/action."""
+
+from __future__ import annotations
+
+DOCUMENTATION = r"""
+module: takeover
+version_added: 1.4.0
+short_description: Find the standbys that cannot take over
+description:
+  - An unsealed standby cannot take over from the active node if it has missed a rotation of the encryption key, if one of
+    its audit devices differs from that of the active node, or if it is far behind in Raft.
+options:
+  restarted:
+    description:
+      - Raft node id of a node that you have just restarted. The cluster then no longer records that it missed a rotation.
+      - Before that restart, run M(egi.secrets.wait_until_healthy) with C(restart), which waits until the node has caught up.
+    type: str
+    default: ""
+extends_documentation_fragment: [egi.secrets.operation, egi.secrets.operation.login]
+attributes:
+  check_mode: {support: full}
+"""
+
+EXAMPLES = r"""
+- name: Find the standbys that cannot take over
+  egi.secrets.takeover:
+  run_once: true
+  register: standbys
+"""
+
+RETURN = r"""
+problems: {description: Maps each standby that cannot take over to a message., returned: always, type: dict}
+missed_rotation: {description: The standbys that lack the current key., returned: always, type: list, elements: str}
+repairs:
+  description: The standbys that cannot take over and have a pending restart, in the order of their restarts.
+  returned: always
+  type: list
+  elements: str
+"""

@@ -1,0 +1,46 @@
+"""After any sequence of operations and faults, each node can take over and has every acknowledged write.
+
+SEQUENCE_SEEDS='3 17' selects the random sequences. Add a sequence that has found a bug to FIXED.
+"""
+
+from __future__ import annotations
+
+import os
+
+import pytest
+
+from tests.integration.cluster import sequences
+from tests.integration.cluster.three_nodes import three_nodes
+
+pytestmark = pytest.mark.long
+
+SEEDS = [int(seed) for seed in os.environ.get("SEQUENCE_SEEDS", "").split()] or range(1, 11)
+# Name → the steps, and the nodes that need a repair afterwards.
+FIXED = {
+    "missed_rotation": ("stop n3, rotate, wait, back n3", ["n3"]),
+    # The node cannot read who is active, so autopilot reports it as unhealthy, and its API reports no Raft index.
+    "election_between_missed_rotations": ("stop n3, rotate, step_down, rotate, wait, back n3", ["n3"]),
+}
+
+
+@pytest.fixture
+def nodes(tmp_path_factory, authority, people):
+    with three_nodes(tmp_path_factory.mktemp("sequence"), authority, people) as made:
+        yield made
+
+
+@pytest.mark.parametrize(("steps", "repaired"), FIXED.values(), ids=FIXED)
+def test_fixed_sequence(nodes, steps, repaired):
+    sequences.play(nodes, steps.split(", "))
+
+    assert sequences.verify(nodes) == repaired
+
+
+@pytest.mark.parametrize("seed", SEEDS)
+def test_random_sequence(nodes, seed):
+    steps = sequences.generate(seed)
+    print(f"SEQUENCE_SEEDS={seed}: {', '.join(steps)}")
+
+    sequences.play(nodes, steps)
+
+    sequences.verify(nodes)

@@ -1,0 +1,181 @@
+"""The record of missed rotations, and the operations that use the takeover rule, with three real servers."""
+
+from __future__ import annotations
+
+import json
+from dataclasses import replace
+
+import pytest
+
+from ansible_collections.egi.secrets.plugins.module_utils.client.server import Server
+from ansible_collections.egi.secrets.plugins.module_utils.cluster import standbys
+from ansible_collections.egi.secrets.plugins.module_utils.node.takeover_record import Position, Record
+from ansible_collections.egi.secrets.plugins.module_utils.products import OPENBAO
+from ansible_collections.egi.secrets.plugins.module_utils.raft import BEHIND
+from tests.integration.cluster.sequences import Steps
+from tests.integration.cluster.three_nodes import NAMES, three_nodes
+from tests.integration.servers import free_ports
+
+pytestmark = pytest.mark.long
+
+
+@pytest.fixture(scope="module")
+def running(tmp_path_factory, authority, people):
+    with three_nodes(tmp_path_factory.mktemp("takeover"), authority, people) as made:
+        yield made
+
+
+@pytest.fixture
+def nodes(running):
+    for name in NAMES:
+        Steps(running).back(name)
+    running.rolling_restart()
+    running.run_jobs()
+    return running
+
+
+def standbys_of(nodes):
+    return sorted(set(NAMES) - {nodes.active()})
+
+
+def recorded(nodes):
+    return standbys.read_record(nodes.root()).nodes
+
+
+def miss_rotation(nodes, name):
+    Steps(nodes).stop(name)
+    result = nodes.run("rotate_encryption_key", ssh=False).succeeded()
+    Steps(nodes).back(name)
+    return result
+
+
+def test_rotation_with_all_members_records_nothing(nodes):
+    result = nodes.run("rotate_encryption_key").succeeded()
+
+    assert (result["missed"], result["warnings"], recorded(nodes)) == ([], [], [])
+
+
+def test_missed_rotation_blocks_step_down_and_other_restarts(nodes):
+    active, (absent, other) = nodes.active(), standbys_of(nodes)
+
+    assert f"{absent} has missed the rotation" in miss_rotation(nodes, absent).warnings
+
+    message = f"{absent} cannot become active, because it has missed a rotation"
+    assert message in nodes.run("step_down", node=active, ssh=False).refused()
+    assert message in nodes.gate(other, patience=0).refused()
+    assert nodes.active() == active
+    nodes.run_jobs()
+    report = json.loads((nodes.cluster[active].directory / "takeover.json").read_text())
+    assert Record.from_text(report["record"]).nodes == [absent]
+
+
+def test_two_standbys_that_missed_rotations_are_repaired(nodes):
+    both = standbys_of(nodes)
+    for name in both:
+        miss_rotation(nodes, name)
+
+    assert nodes.rolling_restart() == both
+    assert recorded(nodes) == []
+
+
+def test_only_a_restart_with_caught_up_data_clears_the_record(nodes):
+    name, steps = standbys_of(nodes)[0], Steps(nodes)
+    steps.cut(name)
+    assert nodes.run("rotate_encryption_key").succeeded()["missed"] == [name]
+    assert "a restart would not repair it yet" in nodes.gate(name, patience=0).refused()
+
+    for expected in ([name], []):
+        steps.stop(name)
+        steps.back(name)
+        nodes.gate().succeeded()
+        nodes.run_jobs()
+        nodes.run_jobs()
+        assert recorded(nodes) == expected
+
+
+def test_check_mode_records_nothing_and_an_interrupted_rotation_does(nodes, monkeypatch):
+    name, write = standbys_of(nodes)[0], Server.write
+    Steps(nodes).stop(name)
+    assert f"{name} would miss" in nodes.run("rotate_encryption_key", check_mode=True).succeeded().warnings
+    assert recorded(nodes) == []
+
+    def interrupt_after_rotation(server, path, body):
+        response = write(server, path, body)
+        if path == OPENBAO.api["rotate"]:
+            raise KeyboardInterrupt
+        return response
+
+    monkeypatch.setattr(Server, "write", interrupt_after_rotation)
+    with pytest.raises(KeyboardInterrupt):
+        nodes.run("rotate_encryption_key")
+    assert recorded(nodes) == [name]
+
+
+def test_policy_of_an_earlier_release_gives_a_warning(nodes):
+    name, path = standbys_of(nodes)[0], "sys/policies/acl/operator"
+    policy = nodes.root().read(path)["policy"]
+    nodes.root().write(path, {"policy": policy.replace("data/takeover/", "data/unused/")})
+    try:
+        result = miss_rotation(nodes, name)
+    finally:
+        nodes.root().write(path, {"policy": policy})
+    nodes.restart(name)
+
+    assert result["after"]["term"] == result["before"]["term"] + 1
+    assert "The status will not remind you" in result.warnings
+
+
+def test_job_removes_entries_of_the_active_node_and_of_former_members(nodes):
+    missed = dict.fromkeys((nodes.active(), "former"), Position(10**9, 99))
+    standbys.change_record(nodes.root(), lambda record: replace(record, missed=missed))
+
+    nodes.run_jobs()
+
+    assert recorded(nodes) == []
+
+
+def test_changed_audit_device_blocks_step_down_until_it_is_repaired(nodes):
+    active, name = nodes.active(), standbys_of(nodes)[1]
+    nodes.edit(name, '"discard"', '"stdout"')
+    nodes.restart(name)
+    nodes.edit(name, '"stdout"', '"discard"')
+    nodes.unseal()
+    nodes.gate().succeeded()
+
+    assert "its audit device 'first' differs" in nodes.run("step_down", node=active).refused()
+    nodes.run_jobs()
+    assert "its audit device 'first' differs" in nodes.run("step_down", node=active, ssh=False).refused()
+    assert nodes.rolling_restart() == [name]
+    assert nodes.run("takeover", ssh=False).succeeded()["problems"] == {}
+
+
+def test_standby_with_a_changed_cluster_port_is_repaired(nodes):
+    name = standbys_of(nodes)[0]
+    right, wrong = (f':{port}"' for port in (nodes.cluster[name].cluster_port, *free_ports(1)))
+    nodes.edit(name, right, wrong)
+    nodes.restart(name)
+    nodes.edit(name, wrong, right)
+    nodes.unseal()
+    root = nodes.root()
+    for number in range(BEHIND + 1):
+        root.write("secrets/counter", {"number": number})
+
+    assert "Raft entries behind" in nodes.run("takeover").succeeded()["problems"][name]
+    assert nodes.rolling_restart() == [name]
+
+
+def test_server_that_sealed_itself_gets_no_share_before_its_restart(nodes):
+    name, steps = standbys_of(nodes)[0], Steps(nodes)
+    steps.stop(name)
+    steps.rotate()
+    steps.wait()
+    steps.back(name)
+    nodes.elect(name)
+    nodes.wait(lambda: nodes.roles()[name] == "sealed", f"{name} to seal itself")
+
+    result = nodes.submit_shares()
+
+    assert f"No share was sent to {name}" in result.refused()
+    assert (result["blocked"], nodes.roles()[name]) == ([name], "sealed")
+    nodes.restart(name)
+    assert nodes.submit_shares().succeeded()["active"]

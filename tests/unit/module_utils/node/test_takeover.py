@@ -1,0 +1,88 @@
+"""The takeover rule, its record, and the signs of a missing encryption key."""
+
+from __future__ import annotations
+
+import json
+from pathlib import Path
+
+import pytest
+
+from ansible_collections.egi.secrets.plugins.module_utils.cluster import rolling
+from ansible_collections.egi.secrets.plugins.module_utils.cluster.health import AutopilotState
+from ansible_collections.egi.secrets.plugins.module_utils.node import missing_key, takeover
+from ansible_collections.egi.secrets.plugins.module_utils.node.takeover import Standby
+from ansible_collections.egi.secrets.plugins.module_utils.node.takeover_record import AUDIT_VALID, Position, Record
+from ansible_collections.egi.secrets.plugins.module_utils.raft import BEHIND, Peer
+from ansible_collections.egi.secrets.plugins.plugin_utils.rolling_nodes import rolling_nodes
+
+SAMPLE = Path(__file__).parents[3] / "samples/takeover/standbys.json"
+FAR = {"behind": BEHIND + 1}
+CAUSES = [{"missed_rotation": True}, {"missing_key": 2}, {"changed_audit": "file"}, FAR]
+
+
+def named(obstacles):
+    return [each.node for each in obstacles]
+
+
+def test_unknown_facts_and_a_small_lag_are_no_obstacle():
+    assert takeover.obstacles([Standby("a"), Standby("b", behind=BEHIND)]) == []
+
+
+@pytest.mark.parametrize("cause", CAUSES)
+def test_only_the_affected_standbys_may_be_stopped(cause):
+    standbys = [Standby("a", **cause), Standby("b", **cause), Standby("c")]
+
+    assert [named(takeover.against_stop(standbys, node)) for node in "abcd"] == [[], [], ["a", "b"], ["a", "b"]]
+
+
+@pytest.mark.parametrize("cause", CAUSES)
+def test_step_down_needs_one_successor_and_no_harmful_one(cause):
+    assert named(takeover.against_step_down([Standby("a", **cause), Standby("b")])) == ([] if cause == FAR else ["a"])
+    assert named(takeover.against_step_down([Standby("a", **cause)])) == ["a"]
+
+
+@pytest.mark.parametrize(("other", "stopped", "tolerance"), [(2, "a", 1), (0, "a", 0), (2, "c", 0)])
+def test_only_a_repair_excuses_standbys_that_report_a_missing_key(other, stopped, tolerance):
+    raft = AutopilotState(0, {name: Peer(name, healthy=name == "c") for name in "abc"})
+
+    assert raft.for_repair([Standby("a", missing_key=2), Standby("b", missing_key=other)], stopped).tolerance == tolerance
+
+
+def test_missed_rotation_is_a_pending_restart_that_goes_first():
+    state = {"server": None, "versions": {"running": "2.7.2"}, "filesystems": {}}
+    common = {"vault_version": "2.7.2", "rolling_restart_takeover": {"missed_rotation": ["id-b"], "repairs": ["id-b"]}}
+    hosts = [
+        {"inventory_hostname": name, "vault_node_id": f"id-{name}", "vault_server_state": state | {"restart_pending": why}}
+        for name, why in (("a", ["x changed"]), ("b", []), ("c", []))
+    ]
+
+    plan = rolling.plan(rolling_nodes(host | common for host in hosts))
+
+    assert plan == ["1. b: it has missed a rotation of the encryption key", "2. a: x changed"]
+
+
+def test_stored_record_is_read_and_its_audit_entry_expires():
+    record = Record.from_response(json.loads(SAMPLE.read_text()))
+
+    assert record.missed == {"vault-ifca": Position(4711, 2)}
+    assert record.request_body()["options"] == {"cas": 3}
+    assert [record.standby("vault-infn", 1798810000 + age).changed_audit for age in (60, AUDIT_VALID)] == ["file", ""]
+
+
+@pytest.mark.parametrize("text", ["", "[]", "{}", '{"missed": {"a": 1}}'])
+def test_damaged_record_is_empty_and_can_be_replaced(text):
+    record = Record.from_response({"data": {"record": text}, "metadata": {"version": 7}})
+
+    assert (record.nodes, record.version) == ([], 7)
+
+
+@pytest.mark.parametrize(
+    ("line", "expected"),
+    [
+        ('[ERROR] core: error performing key upgrades: error="no decryption key available for term 2"', True),
+        ('[ERROR] core: error performing key upgrades: error="context canceled"', False),
+        ("[INFO]  http: TLS handshake error: x [ERROR] core: error performing key upgrades: y", False),
+    ],
+)
+def test_journal_shows_a_server_that_has_sealed_itself(line, expected):
+    assert missing_key.has_sealed_itself("1f", lambda _: f"2027-01-01T13:00:00.000Z {line}\n") is expected
