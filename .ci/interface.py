@@ -157,7 +157,7 @@ def commands(root: Path) -> Iterator[str]:
 def protocol(root: Path) -> Iterator[str]:
     """Yield the alerts, and the names and fields of docs/names.md, which tests/unit/test_names.py finds in the code."""
     for page in root.glob("docs/health-checks.md"):  # older releases do not have it
-        yield from (f"check {name}" for name in re.findall(r"^\| \[(\w+)\]", _text(page), re.MULTILINE))
+        yield from (f"check {name}" for name in re.findall(r"^(?:### |\| \[)(\w+)", _text(page), re.MULTILINE))
     yield from (f"alert {name}" for name in re.findall(r"- alert: (\w+)", _text(root / "files/alerts/secrets.yml")))
     for first, second in re.findall(r"(?m)^\| (`.+?) \| (.*?) \|", _text(root / "docs/names.md")):
         names = re.findall(r"`(.+?)`", first)

@@ -1,4 +1,4 @@
-"""Writes the alert rules and the table of health checks from the catalogue. With --check, fails if one is not fresh."""
+"""Writes the alert rules and the page of health checks from the catalogue. With --check, fails if one is not fresh."""
 
 from __future__ import annotations
 
@@ -24,22 +24,23 @@ PAGE = """\
 <!-- `make docs` generates this page from plugins/module_utils/health/checks/. -->
 
 This page lists every health check of the service. For troubleshooting, search it for the name that you see in the
-[status](runbooks/show-status.md), a [heartbeat](monitoring.md#heartbeats) or an [alert](monitoring.md#alerts), and follow
-the link to the runbook. The names of the checks stay the same in later releases.
+[status](runbooks/show-status.md), a [heartbeat](monitoring.md#heartbeats) or an [alert](monitoring.md#alerts). Each check
+has a heading with its name, followed by its meaning and its remedy. The names stay the same in later releases. If you cannot
+fix a warning now, [mute it](monitoring.md#mute-a-known-warning), so that it does not hide the next one.
 
-The tables have these columns:
+Each entry ends with these properties:
 
-- **Severity** is *critical* if users are affected or a node does not serve requests. A *warning* means that you should act
-  before that happens.
+- **Severity** is *critical* if users are affected, a node does not serve requests, or all backups have stopped. A *warning*
+  means that you should act before that happens.
 - **Scope** says whether the problem concerns one *host* or the whole *service*.
 - **Heartbeat** says [which heartbeat URL](monitoring.md#which-url-stops) is no longer called: that of the affected *node*,
   the *service* URL or the *warning* URL. A *routine* problem can last for days in a healthy service, so it stops only the
   warning URL, and never the URL of a node. *none* means that no heartbeat reports the problem, and is followed by the reason
   why a node cannot evaluate the check.
-- **Alert** gives the name of the Prometheus alert, and how long the problem must last before the alert fires. If the alert's
-  label `severity` differs from the severity of the check, the label follows the word "as". "Through another check" means
-  that the check has no rule of its own, so the delay of another check with the same alert applies. If a check has no alert,
-  only the status reports it.
+- **Alert** gives the name of the Prometheus alert, and how long the problem must last before the alert fires. The label
+  `check_severity` always has the severity of the check. If the label `severity` differs, its value follows the word "as".
+  "Through another check" means that the check has no rule of its own, so the delay and the labels of another check with the
+  same alert apply. If a check has no alert, only the status reports it.
 
 Only the nodes of the cluster run health checks on themselves. On other hosts, such as the DNS servers, you must run the
 status to find a failed systemd unit or an unsynchronised clock.
@@ -47,14 +48,14 @@ status to find a failed systemd unit or an unsynchronised clock.
 
 
 def heartbeat(check: model.Check) -> str:
-    """Return the cell of the column Heartbeat."""
+    """Return the value of the property Heartbeat."""
     if check.unseen:
-        return "node" if check.unseen == model.SILENCE else f"none: {check.unseen}"
+        return "node" if check.unseen == model.SILENCE else f"none ({check.unseen})"
     return check.channel
 
 
 def alert(check: model.Check) -> str:
-    """Return the cell of the column Alert."""
+    """Return the value of the property Alert."""
     if not check.alert:
         return "none"
     delay, label = "" if check.delay == "0m" else f" after {check.delay}", alerts.severity_label(check)
@@ -63,14 +64,19 @@ def alert(check: model.Check) -> str:
     return f"`{check.alert}`{delay}" + ("" if label == check.severity else f", as `{label}`")
 
 
-def tables() -> Iterator[str]:
-    """Yield the lines of a table for each subject."""
+def title(page: str) -> str:
+    """Return the text of the link to a runbook."""
+    return "the list of runbooks" if page.endswith("/index.md") else Path(page.partition("#")[0]).stem
+
+
+def sections() -> Iterator[str]:
+    """Yield the lines of a section for each subject."""
     for subject in catalogue.subjects().values():
-        yield f"\n## {(subject.__doc__ or '').splitlines()[0].partition('. ')[0].rstrip('.')}\n"
-        yield "| Check | Problem | Severity | Scope | Heartbeat | Alert |\n| --- | --- | --- | --- | --- | --- |"
-        for each in catalogue.checks_of(subject):
-            link = f"[{each.name}]({each.runbook.removeprefix('docs/')})"
-            yield f"| {link} | {each.summary} | {each.severity} | {each.scope} | {heartbeat(each)} | {alert(each)} |"
+        yield f"\n## {(subject.__doc__ or '').splitlines()[0].partition('. ')[0].rstrip('.')}"
+        for check in catalogue.checks_of(subject):
+            yield f"\n### {check.name}\n\n{check.summary}\n"
+            yield f"**Remedy:** {check.remedy} See [{title(check.runbook)}]({check.runbook.removeprefix('docs/')}).\n"
+            yield f"Severity: {check.severity}. Scope: {check.scope}. Heartbeat: {heartbeat(check)}. Alert: {alert(check)}."
 
 
 def rules() -> str:
@@ -86,7 +92,7 @@ def main() -> int:
     check = parser.parse_args().check
     for name, text in {
         "files/alerts/secrets.yml": rules(),
-        "docs/health-checks.md": PAGE + "\n".join([*tables(), ""]),
+        "docs/health-checks.md": PAGE + "\n".join([*sections(), ""]),
     }.items():
         if not check:
             (ROOT / name).write_text(text, encoding="utf-8")

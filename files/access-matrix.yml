@@ -198,7 +198,7 @@ rows:
     path: sys/quotas/rate-limit/matrix
     body: { rate: 1000000 }
     untried: u
-    may: { operator: rl, configurator: rudl }
+    may: { operator: rl, configurator: rudl, backup: rl }
   - { what: audit devices, kind: api, path: sys/audit, may: { operator: r, configurator: r } }
   - what: enable an audit device, which HashiCorp Vault allows and OpenBao refuses
     kind: api

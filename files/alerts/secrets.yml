@@ -19,22 +19,24 @@ groups:
         labels:
           severity: critical
           check: AuditFails
+          check_severity: critical
         annotations:
           summary: '{{ with $labels.instance }}{{ . }}: {{ end }}The audit log
             cannot be written, or the active node has written nothing for 120
             s.'
-          runbook: docs/runbooks/full-disk.md
+          runbook: docs/health-checks.md#auditfails
       - alert: SecretsAuditNotUnderstood
         expr: increase(secrets_audit_lines_not_understood_total{job="secrets"}[10m])
           > 0
         labels:
           severity: warning
           check: AuditNotUnderstood
+          check_severity: warning
         annotations:
           summary: '{{ with $labels.instance }}{{ . }}: {{ end }}The audit log
             has lines in an unknown format. Alerts about logins and tokens can
             be missing.'
-          runbook: docs/runbooks/ask-audit.md
+          runbook: docs/health-checks.md#auditnotunderstood
       - alert: SecretsAuditNotShipped
         expr: min_over_time(secrets_audit_shipping_queued{job="secrets"}[5m])
           > 0 or secrets_audit_shipping_failed_total{job="secrets"} > 0 or time()
@@ -43,22 +45,24 @@ groups:
         labels:
           severity: warning
           check: AuditNotShipped
+          check_severity: warning
         annotations:
           summary: '{{ with $labels.instance }}{{ . }}: {{ end }}The audit log
             does not arrive at the central host. See `journalctl -u rsyslog` on
             the node.'
-          runbook: docs/audit.md
+          runbook: docs/health-checks.md#auditnotshipped
       - alert: SecretsLoginsFail
         expr: sum(increase(secrets_logins_failed_total{job="secrets"}[10m])) >
           50
         labels:
           severity: warning
           check: LoginsFail
+          check_severity: warning
         annotations:
           summary: '{{ with $labels.instance }}{{ . }}: {{ end }}More than 50
             logins failed in 10 minutes. Check-in may have changed its keys, or
             somebody is guessing.'
-          runbook: docs/runbooks/ask-audit.md
+          runbook: docs/health-checks.md#loginsfail
       - alert: SecretsTokenProblem
         expr: increase(secrets_tokens_refused_total{job="secrets"}[10m]) > 0 or
           (time() - last_over_time(secrets_wrapped_expires_timestamp_seconds{job="secrets"}[1d])
@@ -66,22 +70,24 @@ groups:
         labels:
           severity: warning
           check: TokenProblem
+          check_severity: warning
         annotations:
           summary: '{{ with $labels.instance }}{{ . }}: {{ end }}A locker or a
             wrapped response was used twice, too late, never, or after a block.
             It may be stolen. To see whose it is, run egi.secrets.operate.ask_audit
             -e tokens=true.'
-          runbook: docs/runbooks/ask-audit.md
+          runbook: docs/health-checks.md#tokenproblem
       - alert: SecretsRootTokenUsed
         expr: increase(secrets_root_token_requests_total{job="secrets"}[10m])
           > 0
         labels:
           severity: critical
           check: RootTokenUsed
+          check_severity: critical
         annotations:
           summary: '{{ with $labels.instance }}{{ . }}: {{ end }}A root token
             was used. Check that an operator used it.'
-          runbook: docs/runbooks/revoke-root.md
+          runbook: docs/health-checks.md#roottokenused
       - alert: SecretsAutoUnsealStopped
         expr: max without (check, severity, scope) (secrets_health_check{job="secrets",
           check="AutoUnsealStopped"}) == 1
@@ -89,10 +95,11 @@ groups:
         labels:
           severity: warning
           check: AutoUnsealStopped
+          check_severity: warning
         annotations:
           summary: '{{ with $labels.instance }}{{ . }}: {{ end }}auto-unseal has
             not run for 5 min.'
-          runbook: docs/auto-unseal.md
+          runbook: docs/health-checks.md#autounsealstopped
       - alert: SecretsAutoUnsealProblem
         expr: max without (check, severity, scope) (secrets_health_check{job="secrets",
           check="AutoUnsealProblem"}) == 1
@@ -100,20 +107,22 @@ groups:
         labels:
           severity: warning
           check: AutoUnsealProblem
+          check_severity: warning
         annotations:
           summary: '{{ with $labels.instance }}{{ . }}: {{ end }}{{ $labels.what
             }}'
-          runbook: docs/auto-unseal.md
+          runbook: docs/health-checks.md#autounsealproblem
       - alert: SecretsRepeatedRestarts
         expr: max_over_time((max without (check, severity, scope) (secrets_health_check{job="secrets",
           check="RepeatedRestarts"}) == 1)[10m:15s])
         labels:
           severity: warning
           check: RepeatedRestarts
+          check_severity: warning
         annotations:
           summary: '{{ with $labels.instance }}{{ . }}: {{ end }}The node has
             unsealed itself at least 4 times in an hour. Find out why it restarts.'
-          runbook: docs/auto-unseal.md
+          runbook: docs/health-checks.md#repeatedrestarts
       - alert: SecretsBackupMissing
         expr: time() - max(secrets_backup_verified_timestamp_seconds{job=~"secrets|secrets-backup"}
           < time() + 900) > 3 * max(secrets_backup_interval_seconds{job=~"secrets|secrets-backup"})
@@ -121,10 +130,11 @@ groups:
         labels:
           severity: warning
           check: BackupMissing
+          check_severity: warning
         annotations:
           summary: '{{ with $labels.instance }}{{ . }}: {{ end }}No host has verified
             a backup for 3 times backup_interval.'
-          runbook: docs/backup.md
+          runbook: docs/health-checks.md#backupmissing
       - alert: SecretsBackupNotStored
         expr: max without (check, severity, scope) (secrets_health_check{job="secrets",
           check="BackupNotStored"}) == 1 or secrets_backup_newest_damaged{job="secrets-backup"}
@@ -134,10 +144,11 @@ groups:
         labels:
           severity: warning
           check: BackupNotStored
+          check_severity: warning
         annotations:
           summary: '{{ with $labels.instance }}{{ . }}: {{ end }}The newest backup
             is damaged, or older than 2 times backup_interval and 15 min.'
-          runbook: docs/backup.md
+          runbook: docs/health-checks.md#backupnotstored
       - alert: SecretsBackupNotCopied
         expr: max without (check, severity, scope) (secrets_health_check{job="secrets",
           check="BackupNotCopied"}) == 1 or secrets_backup_newest_copied{job="secrets-backup"}
@@ -146,10 +157,11 @@ groups:
         labels:
           severity: warning
           check: BackupNotCopied
+          check_severity: warning
         annotations:
           summary: '{{ with $labels.instance }}{{ . }}: {{ end }}The backups are
             not copied to S3 or SFTP.'
-          runbook: docs/backup.md
+          runbook: docs/health-checks.md#backupnotcopied
       - alert: SecretsBackupFromFuture
         expr: max without (check, severity, scope) (secrets_health_check{job="secrets",
           check="BackupFromFuture"}) == 1 or secrets_backup_future_dates{job="secrets-backup"}
@@ -157,10 +169,11 @@ groups:
         labels:
           severity: warning
           check: BackupFromFuture
+          check_severity: warning
         annotations:
           summary: '{{ with $labels.instance }}{{ . }}: {{ end }}Backups have
             a date in the future.'
-          runbook: docs/runbooks/wrong-clock.md
+          runbook: docs/health-checks.md#backupfromfuture
       - alert: SecretsBackupRoomLow
         expr: max without (check, severity, scope) (secrets_health_check{job="secrets",
           check="BackupRoomLow"}) == 1 or secrets_backup_room_low{job="secrets-backup"}
@@ -168,10 +181,11 @@ groups:
         labels:
           severity: warning
           check: BackupRoomLow
+          check_severity: warning
         annotations:
           summary: '{{ with $labels.instance }}{{ . }}: {{ end }}Disk space for
             backups is low, so older ones are pruned.'
-          runbook: docs/backup.md
+          runbook: docs/health-checks.md#backuproomlow
       - alert: SecretsRestoreNotRehearsed
         expr: time() - max(secrets_backup_rehearsed_timestamp_seconds{job=~"secrets|secrets-backup"})
           > 3024000 or count(topk(1, secrets_backup_keys_timestamp_seconds{job="secrets"})
@@ -180,32 +194,35 @@ groups:
         labels:
           severity: info
           check: RestoreNotRehearsed
+          check_severity: warning
         annotations:
           summary: '{{ with $labels.instance }}{{ . }}: {{ end }}No restore was
             rehearsed for 35 days, or since the last rekey.'
-          runbook: docs/runbooks/rehearse-restore.md
+          runbook: docs/health-checks.md#restorenotrehearsed
       - alert: SecretsOperatorKeyExpires
         expr: max by (operator) (secrets_health_check{job="secrets", check="OperatorKeyExpires"})
           == 1
         labels:
           severity: info
           check: OperatorKeyExpires
+          check_severity: warning
         annotations:
           summary: '{{ with $labels.instance }}{{ . }}: {{ end }}An operator''s
             PGP key expires within 60 days.{{ with $labels.operator }} ({{ . }}){{
             end }}'
-          runbook: docs/backup.md
+          runbook: docs/health-checks.md#operatorkeyexpires
       - alert: SecretsOperatorKeyUnusable
         expr: max by (operator) (secrets_health_check{job="secrets", check="OperatorKeyUnusable"})
           == 1
         labels:
           severity: warning
           check: OperatorKeyUnusable
+          check_severity: warning
         annotations:
           summary: '{{ with $labels.instance }}{{ . }}: {{ end }}An operator''s
             PGP key has expired or is revoked, and cannot decrypt new backups.{{
             with $labels.operator }} ({{ . }}){{ end }}'
-          runbook: docs/backup.md
+          runbook: docs/health-checks.md#operatorkeyunusable
       - alert: SecretsAuditFilesAltered
         expr: max by () (secrets_health_check{job="secrets", check="AuditFilesAltered"})
           == 1 or max(secrets_backup_audit_files_altered{job="secrets-backup"})
@@ -213,20 +230,36 @@ groups:
         labels:
           severity: warning
           check: AuditFilesAltered
+          check_severity: warning
         annotations:
           summary: '{{ with $labels.instance }}{{ . }}: {{ end }}Rotated audit
             files are altered or missing.'
-          runbook: docs/audit.md
+          runbook: docs/health-checks.md#auditfilesaltered
       - alert: SecretsRaftKeyNotReplaced
         expr: max by () (secrets_health_check{job="secrets", check="RaftKeyNotReplaced"})
           == 1
         labels:
           severity: critical
           check: RaftKeyNotReplaced
+          check_severity: warning
         annotations:
           summary: '{{ with $labels.instance }}{{ . }}: {{ end }}The TLS key of
             Raft was not replaced for 26 h. Do not restart any server.'
-          runbook: docs/runbooks/wrong-clock.md
+          runbook: docs/health-checks.md#raftkeynotreplaced
+      - alert: SecretsBackupsStopped
+        expr: max by () (secrets_health_check{job="secrets", check="BackupsStopped"})
+          == 1 unless on () (secrets_health_check{job="secrets", check="BackupsStopped"}
+          == 0 unless on (instance) vault_core_unsealed{job="secrets"} == 0)
+        for: 5m
+        labels:
+          severity: critical
+          check: BackupsStopped
+          check_severity: critical
+        annotations:
+          summary: '{{ with $labels.instance }}{{ . }}: {{ end }}No node has verified
+            a backup for 3 times backup_interval and 15 min, or the backup program
+            runs on none. The check pauses for 15 min after a restart or an election.'
+          runbook: docs/health-checks.md#backupsstopped
       - alert: SecretsNodeProblem
         expr: max without (check, severity, scope) (secrets_health_check{job="secrets",
           check="CertificateUntrusted"}) == 1
@@ -234,10 +267,11 @@ groups:
         labels:
           severity: warning
           check: CertificateUntrusted
+          check_severity: critical
         annotations:
           summary: '{{ with $labels.instance }}{{ . }}: {{ end }}{{ $labels.what
             }}'
-          runbook: docs/runbooks/stand-up.md
+          runbook: docs/health-checks.md#certificateuntrusted
       - alert: SecretsNodeProblem
         expr: max without (check, severity, scope) (secrets_health_check{job="secrets",
           check="ListenerSilent"}) == 1
@@ -245,20 +279,22 @@ groups:
         labels:
           severity: warning
           check: ListenerSilent
+          check_severity: critical
         annotations:
           summary: '{{ with $labels.instance }}{{ . }}: {{ end }}{{ $labels.what
             }}'
-          runbook: docs/runbooks/index.md
+          runbook: docs/health-checks.md#listenersilent
       - alert: SecretsCertificateExpires
         expr: max without (check, severity, scope) (secrets_health_check{job="secrets",
           check="CertificateExpires"}) == 1
         labels:
           severity: warning
           check: CertificateExpires
+          check_severity: warning
         annotations:
           summary: '{{ with $labels.instance }}{{ . }}: {{ end }}The certificate
             expires within 30 days, and is in the last 25 % of its lifetime.'
-          runbook: docs/runbooks/rotate-tls.md
+          runbook: docs/health-checks.md#certificateexpires
       - alert: SecretsNodeProblem
         expr: max without (check, severity, scope) (secrets_health_check{job="secrets",
           check="CaExpires"}) == 1
@@ -266,10 +302,11 @@ groups:
         labels:
           severity: warning
           check: CaExpires
+          check_severity: warning
         annotations:
           summary: '{{ with $labels.instance }}{{ . }}: {{ end }}{{ $labels.what
             }}'
-          runbook: docs/runbooks/rotate-tls.md
+          runbook: docs/health-checks.md#caexpires
       - alert: SecretsCertificateNotRenewed
         expr: max without (check, severity, scope) (secrets_health_check{job="secrets",
           check="CertificateNotRenewed"}) == 1
@@ -277,10 +314,11 @@ groups:
         labels:
           severity: warning
           check: CertificateNotRenewed
+          check_severity: warning
         annotations:
           summary: '{{ with $labels.instance }}{{ . }}: {{ end }}The node cannot
             renew its certificate.'
-          runbook: docs/acme.md
+          runbook: docs/health-checks.md#certificatenotrenewed
       - alert: SecretsClockWrong
         expr: max by () (secrets_health_check{job="secrets", check="ClockWrong"})
           == 1
@@ -288,10 +326,11 @@ groups:
         labels:
           severity: warning
           check: ClockWrong
+          check_severity: warning
         annotations:
           summary: '{{ with $labels.instance }}{{ . }}: {{ end }}The clocks of
             two nodes differ by more than 1 s.'
-          runbook: docs/runbooks/wrong-clock.md
+          runbook: docs/health-checks.md#clockwrong
       - alert: SecretsClockWrong
         expr: abs(node_time_seconds{job=~"secrets|secrets-backup|secrets-user-dns"}
           - timestamp(node_time_seconds{job=~"secrets|secrets-backup|secrets-user-dns"}))
@@ -300,10 +339,11 @@ groups:
         labels:
           severity: warning
           check: ClockDiffersFromPrometheus
+          check_severity: warning
         annotations:
           summary: '{{ with $labels.instance }}{{ . }}: {{ end }}The clock differs
             from that of Prometheus by more than 5 s.'
-          runbook: docs/runbooks/wrong-clock.md
+          runbook: docs/health-checks.md#clockdiffersfromprometheus
       - alert: SecretsNodeProblem
         expr: max without (check, severity, scope) (secrets_health_check{job="secrets",
           check="RaftKeyFromFuture"}) == 1
@@ -311,50 +351,55 @@ groups:
         labels:
           severity: warning
           check: RaftKeyFromFuture
+          check_severity: warning
         annotations:
           summary: '{{ with $labels.instance }}{{ . }}: {{ end }}{{ $labels.what
             }}'
-          runbook: docs/runbooks/wrong-clock.md
+          runbook: docs/health-checks.md#raftkeyfromfuture
       - alert: SecretsNoActiveNode
         expr: absent(vault_core_active{job="secrets"} == 1)
         for: 1m
         labels:
           severity: critical
           check: NoActiveNode
+          check_severity: critical
         annotations:
           summary: '{{ with $labels.instance }}{{ . }}: {{ end }}No node is active,
             so nobody can read or write secrets.'
-          runbook: docs/runbooks/show-status.md
+          runbook: docs/health-checks.md#noactivenode
       - alert: SecretsMembersWrong
         expr: count(vault_core_active{job="secrets"} == 1) > 1
         for: 5m
         labels:
           severity: warning
           check: TwoClusters
+          check_severity: critical
         annotations:
           summary: '{{ with $labels.instance }}{{ . }}: {{ end }}The nodes are
             not in the same cluster.'
-          runbook: docs/runbooks/recover-quorum.md
+          runbook: docs/health-checks.md#twoclusters
       - alert: SecretsHostUnreachable
         expr: up{job="secrets"} == 0
         for: 2m
         labels:
           severity: warning
           check: HostUnreachable
+          check_severity: critical
         annotations:
           summary: '{{ with $labels.instance }}{{ . }}: {{ end }}The host, or
             its node exporter, does not respond.'
-          runbook: docs/runbooks/index.md
+          runbook: docs/health-checks.md#hostunreachable
       - alert: SecretsServerStopped
         expr: up{job="secrets"} == 1 unless on (instance) vault_core_unsealed{job="secrets"}
         for: 1m
         labels:
           severity: warning
           check: ServerStopped
+          check_severity: critical
         annotations:
           summary: '{{ with $labels.instance }}{{ . }}: {{ end }}The server is
             stopped or does not respond.'
-          runbook: docs/runbooks/index.md
+          runbook: docs/health-checks.md#serverstopped
       - alert: SecretsNodeSealed
         expr: max by (instance, site) (vault_core_unsealed{job="secrets"}) ==
           0
@@ -362,10 +407,11 @@ groups:
         labels:
           severity: warning
           check: NodeSealed
+          check_severity: critical
         annotations:
           summary: '{{ with $labels.instance }}{{ . }}: {{ end }}The node is sealed.
             Operators must submit their unseal key shares.'
-          runbook: docs/runbooks/unseal.md
+          runbook: docs/health-checks.md#nodesealed
       - alert: SecretsServerStopped
         expr: max without (check, severity, scope) (secrets_health_check{job="secrets",
           check="ServerCrashed"}) == 1
@@ -373,10 +419,11 @@ groups:
         labels:
           severity: warning
           check: ServerCrashed
+          check_severity: critical
         annotations:
           summary: '{{ with $labels.instance }}{{ . }}: {{ end }}The server fails
             to start.'
-          runbook: docs/runbooks/damaged-node.md
+          runbook: docs/health-checks.md#servercrashed
       - alert: SecretsNodeSealed
         expr: max without (check, severity, scope) (secrets_health_check{job="secrets",
           check="DataDamaged"}) == 1
@@ -384,10 +431,11 @@ groups:
         labels:
           severity: warning
           check: DataDamaged
+          check_severity: critical
         annotations:
           summary: '{{ with $labels.instance }}{{ . }}: {{ end }}The server cannot
             use its data.'
-          runbook: docs/runbooks/damaged-node.md
+          runbook: docs/health-checks.md#datadamaged
       - alert: SecretsMembersWrong
         expr: max without (check, severity, scope) (secrets_health_check{job="secrets",
           check="NodeCutOff"}) == 1
@@ -395,10 +443,11 @@ groups:
         labels:
           severity: warning
           check: NodeCutOff
+          check_severity: critical
         annotations:
           summary: '{{ with $labels.instance }}{{ . }}: {{ end }}The node does
             not follow the active node.'
-          runbook: docs/runbooks/index.md
+          runbook: docs/health-checks.md#nodecutoff
       - alert: SecretsMembersWrong
         expr: max by () (secrets_health_check{job="secrets", check="MembersWrong"})
           == 1
@@ -406,10 +455,11 @@ groups:
         labels:
           severity: warning
           check: MembersWrong
+          check_severity: warning
         annotations:
           summary: '{{ with $labels.instance }}{{ . }}: {{ end }}A member is unhealthy,
             missing, or not in the inventory.'
-          runbook: docs/runbooks/index.md
+          runbook: docs/health-checks.md#memberswrong
       - alert: SecretsMembersWrong
         expr: vault_raft_storage_stats_applied_index{job="secrets"} < scalar(max(vault_raft_storage_stats_applied_index{job="secrets"}
           offset 1m)) - 200
@@ -417,10 +467,11 @@ groups:
         labels:
           severity: warning
           check: MemberBehind
+          check_severity: warning
         annotations:
           summary: '{{ with $labels.instance }}{{ . }}: {{ end }}The node is more
             than 200 Raft entries behind.'
-          runbook: docs/runbooks/index.md
+          runbook: docs/health-checks.md#memberbehind
       - alert: SecretsNoRedundancy
         expr: vault_autopilot_failure_tolerance{job="secrets"} == 0 and on (instance)
           vault_core_active{job="secrets"} == 1
@@ -428,10 +479,11 @@ groups:
         labels:
           severity: warning
           check: NoRedundancy
+          check_severity: warning
         annotations:
           summary: '{{ with $labels.instance }}{{ . }}: {{ end }}The service stops
             if one more node fails.'
-          runbook: docs/runbooks/replace-site.md
+          runbook: docs/health-checks.md#noredundancy
       - alert: SecretsKeyRotationMissed
         expr: max without (check, severity, scope) (secrets_health_check{job="secrets",
           check="KeyRotationMissed"}) == 1
@@ -439,40 +491,44 @@ groups:
         labels:
           severity: warning
           check: KeyRotationMissed
+          check_severity: warning
         annotations:
           summary: '{{ with $labels.instance }}{{ . }}: {{ end }}A standby cannot
             become active, because it has missed a rotation of the encryption
             key.'
-          runbook: docs/runbooks/rotate-encryption-key.md
+          runbook: docs/health-checks.md#keyrotationmissed
       - alert: SecretsChangedByHand
         expr: increase(secrets_configuration_changes_by_hand_total{job="secrets"}[10m])
           > 0
         labels:
           severity: warning
           check: ChangedByHand
+          check_severity: warning
         annotations:
           summary: '{{ with $labels.instance }}{{ . }}: {{ end }}Auth methods,
             roles, policies or mounts were changed without a playbook.'
-          runbook: docs/runbooks/show-drift.md
+          runbook: docs/health-checks.md#changedbyhand
       - alert: SecretsOldLoginsOpen
         expr: time() > min(secrets_old_logins_until_timestamp_seconds{job="secrets"})
         labels:
           severity: warning
           check: OldLoginsOpen
+          check_severity: warning
         annotations:
           summary: '{{ with $labels.instance }}{{ . }}: {{ end }}Access from before
             the migration is still open.'
-          runbook: docs/migration.md
+          runbook: docs/health-checks.md#oldloginsopen
       - alert: SecretsRootTokenUsed
         expr: max by () (secrets_health_check{job="secrets", check="RootTokenValid"})
           == 1
         labels:
           severity: critical
           check: RootTokenValid
+          check_severity: warning
         annotations:
           summary: '{{ with $labels.instance }}{{ . }}: {{ end }}An operator has
             a valid root token.'
-          runbook: docs/runbooks/generate-root.md
+          runbook: docs/health-checks.md#roottokenvalid
       - alert: SecretsCeremonyOpen
         expr: max by (what) (secrets_ceremony_open{job="secrets", what="attempt
           to make a root token"}) == 1
@@ -480,10 +536,11 @@ groups:
         labels:
           severity: warning
           check: RootAttemptOpen
+          check_severity: warning
         annotations:
           summary: '{{ with $labels.instance }}{{ . }}: {{ end }}An attempt to
             generate a root token is not finished.'
-          runbook: docs/runbooks/generate-root.md
+          runbook: docs/health-checks.md#rootattemptopen
       - alert: SecretsCeremonyOpen
         expr: max by (what) (secrets_ceremony_open{job="secrets", what="rekey"})
           == 1
@@ -491,10 +548,11 @@ groups:
         labels:
           severity: warning
           check: RekeyOpen
+          check_severity: warning
         annotations:
           summary: '{{ with $labels.instance }}{{ . }}: {{ end }}A rekey is not
             finished.'
-          runbook: docs/runbooks/rekey.md
+          runbook: docs/health-checks.md#rekeyopen
       - alert: SecretsCeremonyOpen
         expr: max by (what) (secrets_ceremony_open{job="secrets", what="installation"})
           == 1
@@ -502,10 +560,11 @@ groups:
         labels:
           severity: warning
           check: InstallationOpen
+          check_severity: warning
         annotations:
           summary: '{{ with $labels.instance }}{{ . }}: {{ end }}The first root
             token is still valid.'
-          runbook: docs/key-ceremony.md
+          runbook: docs/health-checks.md#installationopen
       - alert: SecretsBundlesDiffer
         expr: max without (check, severity, scope) (secrets_health_check{job="secrets",
           check="BundleDamaged"}) == 1
@@ -513,10 +572,11 @@ groups:
         labels:
           severity: warning
           check: BundleDamaged
+          check_severity: warning
         annotations:
           summary: '{{ with $labels.instance }}{{ . }}: {{ end }}The copy of the
             unseal bundle is damaged or unreadable.'
-          runbook: docs/key-ceremony.md
+          runbook: docs/health-checks.md#bundledamaged
       - alert: SecretsBundlesDiffer
         expr: count(count by (digest) (secrets_unseal_bundle{job="secrets"}))
           > 1 or count(secrets_unseal_bundle{job="secrets", digest="none"})
@@ -524,33 +584,36 @@ groups:
         labels:
           severity: warning
           check: BundlesDiffer
+          check_severity: warning
         annotations:
           summary: '{{ with $labels.instance }}{{ . }}: {{ end }}The nodes'' copies
             of the unseal bundle differ, or one is missing. egi.secrets.operate.unseal
             compares them.'
-          runbook: docs/key-ceremony.md
+          runbook: docs/health-checks.md#bundlesdiffer
       - alert: SecretsWritesStopped
         expr: max by () (secrets_health_check{job="secrets", check="WritesStopped"})
           == 1
         labels:
           severity: critical
           check: WritesStopped
+          check_severity: critical
         annotations:
           summary: '{{ with $labels.instance }}{{ . }}: {{ end }}Writes are blocked
             for all users, because disks of nodes are nearly full. Free disk space.'
-          runbook: docs/budgets.md
+          runbook: docs/health-checks.md#writesstopped
       - alert: SecretsOverBudget
         expr: max by (folder, reason) (secrets_health_check{job="secrets", check="OverBudget"})
           == 1
         labels:
           severity: warning
           check: OverBudget
+          check_severity: warning
         annotations:
           summary: '{{ with $labels.instance }}{{ . }}: {{ end }}A user or VO
             exceeds a storage quota (budget), so their writes are blocked.{{ with
             $labels.folder }} ({{ . }}){{ end }}{{ with $labels.reason }} ({{
             . }}){{ end }}'
-          runbook: docs/budgets.md
+          runbook: docs/health-checks.md#overbudget
       - alert: SecretsLimitsFail
         expr: max without (check, severity, scope) (secrets_health_check{job="secrets",
           check="LimitsFail"}) == 1
@@ -558,43 +621,47 @@ groups:
         labels:
           severity: warning
           check: LimitsFail
+          check_severity: warning
         annotations:
           summary: '{{ with $labels.instance }}{{ . }}: {{ end }}A job that limits
             disk usage has not worked for 15 min.{{ with $labels.part }} ({{ .
             }}){{ end }}'
-          runbook: docs/budgets.md
+          runbook: docs/health-checks.md#limitsfail
       - alert: SecretsAuditLarge
         expr: max without (check, severity, scope) (secrets_health_check{job="secrets",
           check="AuditLarge"}) == 1
         labels:
           severity: warning
           check: AuditLarge
+          check_severity: warning
         annotations:
           summary: '{{ with $labels.instance }}{{ . }}: {{ end }}The audit log
             has reached 70 % of the size at which files are deleted. Copy those
             that you need.'
-          runbook: docs/audit.md
+          runbook: docs/health-checks.md#auditlarge
       - alert: SecretsAuditDeleted
         expr: max without (check, severity, scope) (secrets_health_check{job="secrets",
           check="AuditDeleted"}) == 1
         labels:
           severity: critical
           check: AuditDeleted
+          check_severity: warning
         annotations:
           summary: '{{ with $labels.instance }}{{ . }}: {{ end }}Audit files were
             deleted early in the last 3 days. Somebody may be flooding the log
             on purpose.'
-          runbook: docs/audit.md
+          runbook: docs/health-checks.md#auditdeleted
       - alert: SecretsDataGrows
         expr: min(secrets_data_bytes{job="secrets"} - min_over_time(secrets_data_bytes{job="secrets"}[1h]))
           > 200e6
         labels:
           severity: warning
           check: DataGrows
+          check_severity: warning
         annotations:
           summary: '{{ with $labels.instance }}{{ . }}: {{ end }}The data has
             grown by more than 200 MB in an hour. Run egi.secrets.operate.show_usage.'
-          runbook: docs/runbooks/remove-user.md
+          runbook: docs/health-checks.md#datagrows
       - alert: SecretsDataLarge
         expr: max(secrets_data_bytes{job="secrets"} / (secrets_data_bytes{job="secrets"}
           + secrets_data_free_bytes{job="secrets"}) and secrets_data_bytes{job="secrets"}
@@ -603,10 +670,11 @@ groups:
         labels:
           severity: warning
           check: DataLarge
+          check_severity: warning
         annotations:
           summary: '{{ with $labels.instance }}{{ . }}: {{ end }}The data takes
             more than 500 MB and 25 % of its disk space on a node. Run egi.secrets.operate.show_usage.'
-          runbook: docs/runbooks/remove-user.md
+          runbook: docs/health-checks.md#datalarge
       - alert: SecretsBackupRecipientsOutdated
         expr: max without (check, severity, scope) (secrets_health_check{job="secrets",
           check="BackupRecipientsOutdated"}) == 1
@@ -614,10 +682,11 @@ groups:
         labels:
           severity: warning
           check: BackupRecipientsOutdated
+          check_severity: warning
         annotations:
           summary: '{{ with $labels.instance }}{{ . }}: {{ end }}The node has
             missed a change of the keys that can decrypt new backups.'
-          runbook: docs/backup.md
+          runbook: docs/health-checks.md#backuprecipientsoutdated
       - alert: SecretsHostSecretOutdated
         expr: max without (check, severity, scope) (secrets_health_check{job="secrets",
           check="HostSecretOutdated"}) == 1
@@ -625,11 +694,12 @@ groups:
         labels:
           severity: warning
           check: HostSecretOutdated
+          check_severity: warning
         annotations:
           summary: '{{ with $labels.instance }}{{ . }}: {{ end }}The node has
             missed a change of a DynDNS host secret, so it cannot move that generic
             name.'
-          runbook: docs/dns.md
+          runbook: docs/health-checks.md#hostsecretoutdated
       - alert: SecretsMetricsMissing
         expr: up{job="secrets"} == 1 unless on (instance) (secrets_logins_failed_total{job="secrets"}
           and on (instance) secrets_health_check{job="secrets"}) or time() - secrets_node_check_timestamp_seconds{job="secrets"}
@@ -638,10 +708,11 @@ groups:
         labels:
           severity: warning
           check: MetricsMissing
+          check_severity: warning
         annotations:
           summary: '{{ with $labels.instance }}{{ . }}: {{ end }}The node has
             no metrics of its audit log, or of its health checks. Run egi.secrets.deploy.monitoring.'
-          runbook: docs/monitoring.md
+          runbook: docs/health-checks.md#metricsmissing
       - alert: SecretsAlertsNotSent
         expr: sum by (integration) (increase(alertmanager_notifications_failed_total{job="secrets-alertmanager"}[10m]))
           > 0
@@ -649,11 +720,12 @@ groups:
         labels:
           severity: critical
           check: AlertsNotSent
+          check_severity: critical
         annotations:
           summary: '{{ with $labels.instance }}{{ . }}: {{ end }}Alertmanager
             cannot send notifications. See `journalctl -u prometheus-alertmanager`
             on its host.{{ with $labels.integration }} ({{ . }}){{ end }}'
-          runbook: docs/runbooks/test-alarm.md
+          runbook: docs/health-checks.md#alertsnotsent
       - alert: SecretsCheckFailed
         expr: max by () (secrets_health_check{job="secrets", check="CheckFailed"})
           == 1
@@ -661,10 +733,11 @@ groups:
         labels:
           severity: warning
           check: CheckFailed
+          check_severity: warning
         annotations:
           summary: '{{ with $labels.instance }}{{ . }}: {{ end }}A health check
             has crashed or cannot read its input, so a problem may go unnoticed.'
-          runbook: docs/upgrading.md
+          runbook: docs/health-checks.md#checkfailed
       - alert: SecretsNameNotServed
         expr: probe_success{job="secrets-https", generic_name="yes"} == 0 or on
           () max by () (secrets_health_check{job="secrets", check="NameNotServed"})
@@ -673,10 +746,11 @@ groups:
         labels:
           severity: critical
           check: NameNotServed
+          check_severity: critical
         annotations:
           summary: '{{ with $labels.instance }}{{ . }}: {{ end }}Users cannot
             reach a generic name.'
-          runbook: docs/failover.md
+          runbook: docs/health-checks.md#namenotserved
       - alert: SecretsFailoverProblem
         expr: max by () (secrets_health_check{job="secrets", check="FailoverStuck"})
           == 1
@@ -684,10 +758,11 @@ groups:
         labels:
           severity: warning
           check: FailoverStuck
+          check_severity: critical
         annotations:
           summary: '{{ with $labels.instance }}{{ . }}: {{ end }}A generic name
             must move but cannot, or no site accepts a write.'
-          runbook: docs/failover.md
+          runbook: docs/health-checks.md#failoverstuck
       - alert: SecretsFailoverProblem
         expr: max without (check, severity, scope) (secrets_health_check{job="secrets",
           check="FailoverProblem"}) == 1
@@ -695,10 +770,11 @@ groups:
         labels:
           severity: warning
           check: FailoverProblem
+          check_severity: warning
         annotations:
           summary: '{{ with $labels.instance }}{{ . }}: {{ end }}The failover
             checker reports a problem. `endpoint-failover status` lists it.'
-          runbook: docs/failover.md
+          runbook: docs/health-checks.md#failoverproblem
       - alert: SecretsCheckerSilent
         expr: max without (check, severity, scope) (secrets_health_check{job="secrets",
           check="CheckerSilent"}) == 1
@@ -706,10 +782,11 @@ groups:
         labels:
           severity: warning
           check: CheckerSilent
+          check_severity: warning
         annotations:
           summary: '{{ with $labels.instance }}{{ . }}: {{ end }}The failover
             checker has made no check for 20 s.'
-          runbook: docs/failover.md
+          runbook: docs/health-checks.md#checkersilent
       - alert: SecretsFailoverProblem
         expr: max without (check, severity, scope) (secrets_health_check{job="secrets",
           check="DnsServerSilent"}) == 1
@@ -717,10 +794,11 @@ groups:
         labels:
           severity: warning
           check: DnsServerSilent
+          check_severity: warning
         annotations:
           summary: '{{ with $labels.instance }}{{ . }}: {{ end }}A DNS server
             does not respond to the failover checker.'
-          runbook: docs/dns.md
+          runbook: docs/health-checks.md#dnsserversilent
       - alert: SecretsNameIsCname
         expr: max by (name) (secrets_health_check{job="secrets", check="NameIsCname"})
           == 1
@@ -728,11 +806,12 @@ groups:
         labels:
           severity: warning
           check: NameIsCname
+          check_severity: warning
         annotations:
           summary: '{{ with $labels.instance }}{{ . }}: {{ end }}A generic name
             is a CNAME, so it cannot be moved.{{ with $labels.name }} ({{ . }}){{
             end }}'
-          runbook: docs/dns.md
+          runbook: docs/health-checks.md#nameiscname
       - alert: SecretsDynDnsFails
         expr: max by (name) (endpoint_failover_dyndns_problem{job="secrets"} and
           on (instance) time() - endpoint_failover_last_check_timestamp_seconds{job="secrets"}
@@ -741,11 +820,12 @@ groups:
         labels:
           severity: warning
           check: DynDnsFails
+          check_severity: warning
         annotations:
           summary: '{{ with $labels.instance }}{{ . }}: {{ end }}The DynDNS server
             cannot update a generic name, or its certificate expires soon.{{ with
             $labels.name }} ({{ . }}){{ end }}'
-          runbook: docs/failover.md
+          runbook: docs/health-checks.md#dyndnsfails
       - alert: SecretsHoldTooLong
         expr: avg by (site) (endpoint_failover_hold_too_long{job="secrets"} and
           on (instance) time() - endpoint_failover_last_check_timestamp_seconds{job="secrets"}
@@ -754,11 +834,12 @@ groups:
         labels:
           severity: warning
           check: HoldTooLong
+          check_severity: warning
         annotations:
           summary: '{{ with $labels.instance }}{{ . }}: {{ end }}A site has been
             held for too long. If its maintenance is over, run egi.secrets.operate.restore_site.{{
             with $labels.site }} ({{ . }}){{ end }}'
-          runbook: docs/runbooks/restore-site.md
+          runbook: docs/health-checks.md#holdtoolong
       - alert: SecretsDowntimeIsOutage
         expr: avg by (site) (endpoint_failover_downtime_is_outage{job="secrets"})
           >= 0.5
@@ -766,11 +847,12 @@ groups:
         labels:
           severity: critical
           check: DowntimeIsOutage
+          check_severity: warning
         annotations:
           summary: '{{ with $labels.instance }}{{ . }}: {{ end }}A booked downtime
             of a site will make the service unavailable.{{ with $labels.site }}
             ({{ . }}){{ end }}'
-          runbook: docs/runbooks/book-downtime.md
+          runbook: docs/health-checks.md#downtimeisoutage
       - alert: SecretsDiskFull
         expr: node_filesystem_avail_bytes{job=~"secrets|secrets-backup|secrets-user-dns"}
           / node_filesystem_size_bytes{job=~"secrets|secrets-backup|secrets-user-dns"}
@@ -780,11 +862,12 @@ groups:
         labels:
           severity: critical
           check: DiskFull
+          check_severity: critical
         annotations:
           summary: '{{ with $labels.instance }}{{ . }}: {{ end }}Less than 10
             % of a filesystem is free. Without space for the audit log, the server
             stops.{{ with $labels.mountpoint }} ({{ . }}){{ end }}'
-          runbook: docs/runbooks/full-disk.md
+          runbook: docs/health-checks.md#diskfull
       - alert: SecretsNodeProblem
         expr: max without (check, severity, scope) (secrets_health_check{job="secrets",
           check="DiskUnreadable"}) == 1
@@ -792,10 +875,11 @@ groups:
         labels:
           severity: warning
           check: DiskUnreadable
+          check_severity: critical
         annotations:
           summary: '{{ with $labels.instance }}{{ . }}: {{ end }}{{ $labels.what
             }}'
-          runbook: docs/runbooks/index.md
+          runbook: docs/health-checks.md#diskunreadable
       - alert: SecretsNodeProblem
         expr: max without (check, severity, scope) (secrets_health_check{job="secrets",
           check="PortClosed"}) == 1
@@ -803,10 +887,11 @@ groups:
         labels:
           severity: warning
           check: PortClosed
+          check_severity: critical
         annotations:
           summary: '{{ with $labels.instance }}{{ . }}: {{ end }}{{ $labels.what
             }}'
-          runbook: docs/runbooks/unseal.md
+          runbook: docs/health-checks.md#portclosed
       - alert: SecretsNodeProblem
         expr: max without (check, severity, scope) (secrets_health_check{job="secrets",
           check="FirewallWrong"}) == 1
@@ -814,10 +899,11 @@ groups:
         labels:
           severity: warning
           check: FirewallWrong
+          check_severity: warning
         annotations:
           summary: '{{ with $labels.instance }}{{ . }}: {{ end }}{{ $labels.what
             }}'
-          runbook: docs/runbooks/stand-up.md
+          runbook: docs/health-checks.md#firewallwrong
       - alert: SecretsNodeProblem
         expr: max without (check, severity, scope) (secrets_health_check{job="secrets",
           check="ServerDisabled"}) == 1
@@ -825,10 +911,11 @@ groups:
         labels:
           severity: warning
           check: ServerDisabled
+          check_severity: warning
         annotations:
           summary: '{{ with $labels.instance }}{{ . }}: {{ end }}{{ $labels.what
             }}'
-          runbook: docs/runbooks/stand-up.md
+          runbook: docs/health-checks.md#serverdisabled
       - alert: SecretsNodeProblem
         expr: max without (check, severity, scope) (secrets_health_check{job="secrets",
           check="ReloadPending"}) == 1
@@ -836,10 +923,11 @@ groups:
         labels:
           severity: warning
           check: ReloadPending
+          check_severity: warning
         annotations:
           summary: '{{ with $labels.instance }}{{ . }}: {{ end }}{{ $labels.what
             }}'
-          runbook: docs/runbooks/rotate-tls.md
+          runbook: docs/health-checks.md#reloadpending
       - alert: SecretsRestartPending
         expr: max without (check, severity, scope) (secrets_health_check{job="secrets",
           check="RestartPending"}) == 1
@@ -847,10 +935,11 @@ groups:
         labels:
           severity: info
           check: RestartPending
+          check_severity: warning
         annotations:
           summary: '{{ with $labels.instance }}{{ . }}: {{ end }}The server runs
             with an old configuration or release.'
-          runbook: docs/runbooks/restart-pending.md
+          runbook: docs/health-checks.md#restartpending
       - alert: SecretsInodesLow
         expr: node_filesystem_files_free{job=~"secrets|secrets-backup|secrets-user-dns"}
           / node_filesystem_files{job=~"secrets|secrets-backup|secrets-user-dns"}
@@ -860,11 +949,12 @@ groups:
         labels:
           severity: critical
           check: InodesLow
+          check_severity: critical
         annotations:
           summary: '{{ with $labels.instance }}{{ . }}: {{ end }}Less than 5 %
             of the inodes of a filesystem are free.{{ with $labels.mountpoint
             }} ({{ . }}){{ end }}'
-          runbook: docs/runbooks/full-disk.md
+          runbook: docs/health-checks.md#inodeslow
       - alert: SecretsAuditNotRotated
         expr: max without (check, severity, scope) (secrets_health_check{job="secrets",
           check="AuditNotRotated"}) == 1
@@ -872,10 +962,11 @@ groups:
         labels:
           severity: warning
           check: AuditNotRotated
+          check_severity: warning
         annotations:
           summary: '{{ with $labels.instance }}{{ . }}: {{ end }}logrotate.timer
             is stopped or disabled.'
-          runbook: docs/runbooks/full-disk.md
+          runbook: docs/health-checks.md#auditnotrotated
       - alert: SecretsClockNotSynchronised
         expr: max without (check, severity, scope) (secrets_health_check{job="secrets",
           check="ClockNotSynchronised"}) == 1
@@ -883,20 +974,22 @@ groups:
         labels:
           severity: warning
           check: ClockNotSynchronised
+          check_severity: warning
         annotations:
           summary: '{{ with $labels.instance }}{{ . }}: {{ end }}The time service
             is stopped, or reaches no time server.'
-          runbook: docs/runbooks/wrong-clock.md
+          runbook: docs/health-checks.md#clocknotsynchronised
       - alert: SecretsTeamSecretDue
         expr: max by (what) (secrets_health_check{job="secrets", check="TeamSecretDue"})
           == 1
         labels:
           severity: info
           check: TeamSecretDue
+          check_severity: warning
         annotations:
           summary: '{{ with $labels.instance }}{{ . }}: {{ end }}{{ $labels.what
             }}'
-          runbook: docs/teams.md
+          runbook: docs/health-checks.md#teamsecretdue
       - alert: SecretsTeamRootPasswordOld
         expr: max by (what) (secrets_health_check{job="secrets", check="TeamRootPasswordOld"})
           == 1
@@ -904,20 +997,22 @@ groups:
         labels:
           severity: warning
           check: TeamRootPasswordOld
+          check_severity: warning
         annotations:
           summary: '{{ with $labels.instance }}{{ . }}: {{ end }}{{ $labels.what
             }}'
-          runbook: docs/teams.md
+          runbook: docs/health-checks.md#teamrootpasswordold
       - alert: SecretsTeamRightsChanged
         expr: max by (what) (secrets_health_check{job="secrets", check="TeamRightsChanged"})
           == 1
         labels:
           severity: warning
           check: TeamRightsChanged
+          check_severity: warning
         annotations:
           summary: '{{ with $labels.instance }}{{ . }}: {{ end }}{{ $labels.what
             }}'
-          runbook: docs/teams.md
+          runbook: docs/health-checks.md#teamrightschanged
       - alert: SecretsTeamWatchStopped
         expr: max without (check, severity, scope) (secrets_health_check{job="secrets",
           check="TeamWatchStopped"}) == 1 or on (instance) (up{job="secrets"}
@@ -927,10 +1022,11 @@ groups:
         labels:
           severity: warning
           check: TeamWatchStopped
+          check_severity: warning
         annotations:
           summary: '{{ with $labels.instance }}{{ . }}: {{ end }}team-watch has
             not worked for 30 min.'
-          runbook: docs/teams.md
+          runbook: docs/health-checks.md#teamwatchstopped
       - alert: SecretsUnitFailed
         expr: max without (check, severity, scope) (secrets_health_check{job="secrets",
           check="UnitFailed"}) == 1
@@ -938,21 +1034,23 @@ groups:
         labels:
           severity: warning
           check: UnitFailed
+          check_severity: warning
         annotations:
           summary: '{{ with $labels.instance }}{{ . }}: {{ end }}A systemd service
             or a scheduled job does not work.{{ with $labels.unit }} ({{ . }}){{
             end }}'
-          runbook: docs/runbooks/show-status.md
+          runbook: docs/health-checks.md#unitfailed
       - alert: SecretsTestAlarm
         expr: max without (check, severity, scope) (secrets_health_check{job="secrets",
           check="TestAlarm"}) == 1
         labels:
           severity: warning
           check: TestAlarm
+          check_severity: critical
         annotations:
           summary: '{{ with $labels.instance }}{{ . }}: {{ end }}This is a test
             alarm. Nothing is wrong.'
-          runbook: docs/runbooks/test-alarm.md
+          runbook: docs/health-checks.md#testalarm
       - alert: SecretsUpdatesOverdue
         expr: max without (check, severity, scope) (secrets_health_check{job="secrets",
           check="UpdatesOverdue"}) == 1
@@ -960,11 +1058,12 @@ groups:
         labels:
           severity: warning
           check: UpdatesOverdue
+          check_severity: warning
         annotations:
           summary: '{{ with $labels.instance }}{{ . }}: {{ end }}Security updates
             or a reboot are pending, and the last update was more than 30 days
             ago.'
-          runbook: docs/runbooks/update-hosts.md
+          runbook: docs/health-checks.md#updatesoverdue
       - alert: SecretsReleaseBehind
         expr: last_over_time((probe_failed_due_to_regex{job="secrets-release"}
           and probe_http_status_code{job="secrets-release"} == 200)[1d:1m]) ==
@@ -972,31 +1071,34 @@ groups:
         labels:
           severity: warning
           check: ReleaseBehind
+          check_severity: warning
         annotations:
           summary: '{{ with $labels.instance }}{{ . }}: {{ end }}vault_version
             is not the newest release. OpenBao fixes security bugs only in its
             newest release.'
-          runbook: docs/runbooks/upgrade-cluster.md
+          runbook: docs/health-checks.md#releasebehind
       - alert: SecretsReleaseUnknown
         expr: probe_http_status_code{job="secrets-release"} != 200
         for: 1d
         labels:
           severity: info
           check: ReleaseUnknown
+          check_severity: warning
         annotations:
           summary: '{{ with $labels.instance }}{{ . }}: {{ end }}vault_newest_release_url
             does not respond.'
-          runbook: docs/monitoring.md
+          runbook: docs/health-checks.md#releaseunknown
       - alert: SecretsUserDnsProblem
         expr: secrets_user_dns_problem{job="secrets-user-dns"} == 1
         for: 5m
         labels:
           severity: warning
           check: UserDnsProblem
+          check_severity: warning
         annotations:
           summary: '{{ with $labels.instance }}{{ . }}: {{ end }}{{ $labels.what
             }}'
-          runbook: docs/runbooks/user-dns.md
+          runbook: docs/health-checks.md#userdnsproblem
       - alert: SecretsUserDnsSilent
         expr: up{job="secrets-user-dns"} unless on (instance) time() - secrets_user_dns_check_timestamp_seconds{job="secrets-user-dns"}
           < 300
@@ -1004,41 +1106,70 @@ groups:
         labels:
           severity: warning
           check: UserDnsSilent
+          check_severity: warning
         annotations:
           summary: '{{ with $labels.instance }}{{ . }}: {{ end }}The host of the
             Dynamic DNS for users does not report.'
-          runbook: docs/runbooks/user-dns.md
+          runbook: docs/health-checks.md#userdnssilent
       - alert: SecretsLoginMethodFails
         expr: max by () (secrets_health_check{job="secrets", check="LoginMethodFails"})
           == 1
         labels:
           severity: critical
           check: LoginMethodFails
+          check_severity: critical
         annotations:
           summary: '{{ with $labels.instance }}{{ . }}: {{ end }}An auth method
             has failed 2 probes in a row: Check-in is unreachable or untrusted,
             it refuses the client secret, or logins hang.'
-          runbook: docs/runbooks/logins-fail.md
+          runbook: docs/health-checks.md#loginmethodfails
       - alert: SecretsMountLost
         expr: max by () (secrets_health_check{job="secrets", check="MountLost"})
           == 1
         labels:
           severity: critical
           check: MountLost
+          check_severity: critical
         annotations:
           summary: '{{ with $labels.instance }}{{ . }}: {{ end }}A mount was deleted
             with all its secrets.'
-          runbook: docs/runbooks/lost-mount.md
+          runbook: docs/health-checks.md#mountlost
       - alert: SecretsUsersPolicyMissing
         expr: max by () (secrets_health_check{job="secrets", check="UsersPolicyMissing"})
           == 1
         labels:
           severity: critical
           check: UsersPolicyMissing
+          check_severity: critical
         annotations:
           summary: '{{ with $labels.instance }}{{ . }}: {{ end }}A policy that
             gives users access to their secrets is missing.'
-          runbook: docs/runbooks/show-drift.md
+          runbook: docs/health-checks.md#userspolicymissing
+      - alert: SecretsUsersAccessBlocked
+        expr: max by () (secrets_health_check{job="secrets", check="UsersAccessBlocked"})
+          == 1
+        for: 2m
+        labels:
+          severity: critical
+          check: UsersAccessBlocked
+          check_severity: critical
+        annotations:
+          summary: '{{ with $labels.instance }}{{ . }}: {{ end }}A users'' policy
+            is empty, or a rate limit allows less than one request per second,
+            and no playbook has applied this.'
+          runbook: docs/health-checks.md#usersaccessblocked
+      - alert: SecretsUsersAccessChanged
+        expr: max by () (secrets_health_check{job="secrets", check="UsersAccessChanged"})
+          == 1
+        labels:
+          severity: warning
+          check: UsersAccessChanged
+          check_severity: warning
+        annotations:
+          summary: '{{ with $labels.instance }}{{ . }}: {{ end }}A users'' policy
+            or rate limit has differed for 5 minutes from what a playbook last
+            applied.'
+          runbook: docs/health-checks.md#usersaccesschanged
       - alert: SecretsUsersPathNotChecked
         expr: max without (check, severity, scope) (secrets_health_check{job="secrets",
           check="UsersPathNotChecked"}) == 1
@@ -1046,10 +1177,11 @@ groups:
         labels:
           severity: warning
           check: UsersPathNotChecked
+          check_severity: warning
         annotations:
           summary: '{{ with $labels.instance }}{{ . }}: {{ end }}Auth methods,
             mounts and policies were not checked for 15 minutes.'
-          runbook: docs/runbooks/logins-fail.md
+          runbook: docs/health-checks.md#userspathnotchecked
       - alert: SecretsSiteHeld
         expr: max by (site) (max_over_time(endpoint_failover_site_held{job="secrets"}[2m])
           unless on (instance) time() - endpoint_failover_last_check_timestamp_seconds{job="secrets"}
@@ -1058,6 +1190,7 @@ groups:
           < 90) >= 0.5
         labels:
           severity: none
+          check_severity: none
         annotations:
           summary: '{{ $labels.site }} is held for maintenance.'
           runbook: docs/runbooks/restore-site.md

@@ -107,7 +107,7 @@ path "operations/data/takeover/*" {
   capabilities = ["create", "read", "update"]
 }
 
-# The health checks have the same login: what they must check, the users' policies, and their results.
+# The health checks have the same login: what they must check, the users' policies and rate limits, and their results.
 path "operations/data/ledger/users-path" {
   capabilities = ["read"]
 }
@@ -118,6 +118,10 @@ path "sys/policies/acl/personal*" {
 
 path "sys/policies/acl/web*" {
   capabilities = ["read"]
+}
+
+path "sys/quotas/rate-limit/*" {
+  capabilities = ["read", "list"]
 }
 
 path "operations/data/health/*" {

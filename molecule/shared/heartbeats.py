@@ -22,7 +22,7 @@ class Call:
 
 
 class Receiver(ThreadingHTTPServer):
-    """Has a check with a secret URL for each name."""
+    """Has a check with a secret URL for each name. The checks accept only POST, so a GET is ignored with HTTP 200."""
 
     def __init__(self, address: str, names: Iterable[str]) -> None:
         super().__init__((address, 0), _Handler)
@@ -45,7 +45,7 @@ class _Handler(BaseHTTPRequestHandler):
 
     def do_GET(self) -> None:
         content = self.rfile.read(int(self.headers.get("Content-Length", 0)))
-        if check := self.server.checks.get(self.path):
+        if (check := self.server.checks.get(self.path)) and self.command == "POST":
             self.server.calls.append(Call(check, time.monotonic(), self.client_address[0], content))
         if check := self.server.checks.get(self.path.removesuffix("/log")):  # that endpoint changes no state
             self.server.reasons[check] = content.decode()

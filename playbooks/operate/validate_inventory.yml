@@ -2,7 +2,8 @@
 # Runbook: docs/runbooks/pull-request.md
 #
 # What it does    It checks the names and values of variables, auth methods, policies, VOs, teams, the operators' PGP keys, generic
-#                 names and storage quotas. To check secrets, TLS files, addresses and hosts too, run egi.secrets.deploy.check.
+#                 names, storage quotas and muted warnings. To check secrets, TLS files, addresses and hosts too, run
+#                 egi.secrets.deploy.check.
 # Requirements    The playbook works offline. It needs no host, no DNS, no token and no ansible-vault password.
 # Host down       Not affected, because it connects to no host.
 ---
@@ -41,6 +42,15 @@
       ansible.builtin.import_role:
         name: storage_limits
         tasks_from: preflight
+
+    - name: Validate the muted warnings
+      ansible.builtin.assert:
+        that: __mute_problems | length == 0
+        fail_msg: "{{ __mute_problems | join(' ') }} See docs/monitoring.md."
+        quiet: true
+      vars:
+        __mute_problems: "{{ monitoring_muted_warnings | default([]) | egi.secrets.mute_problems(groups, hostvars) }}"
+      run_once: true
 
     - name: Report the result
       egi.secrets.show:

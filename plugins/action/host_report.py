@@ -5,6 +5,7 @@ from __future__ import annotations
 import re
 from concurrent.futures import ThreadPoolExecutor
 from typing import Any
+from urllib.parse import urlsplit
 
 from ansible.errors import AnsibleConnectionFailure, AnsibleError
 from ansible.plugins.action import ActionBase
@@ -15,6 +16,7 @@ from ansible_collections.egi.secrets.plugins.module_utils.client.transport impor
 from ansible_collections.egi.secrets.plugins.module_utils.cluster import lock
 from ansible_collections.egi.secrets.plugins.module_utils.errors import SecretsError
 from ansible_collections.egi.secrets.plugins.module_utils.keys.preflight import measure_clock
+from ansible_collections.egi.secrets.plugins.module_utils.status import ports
 from ansible_collections.egi.secrets.plugins.plugin_utils import old_names, part_reports
 
 _TIMEOUT = 2.0  # seconds for the API
@@ -32,12 +34,17 @@ class ActionModule(ActionBase):
         self.variables = task_vars or {}
         options: dict[str, Any] = {"groups": self.variables["group_names"]}
         options["commands"] = part_reports.commands(lambda name: self._variable(name) if name in self.variables else None)
-        asked = None
-        with ThreadPoolExecutor(1) as pool:
+        asked, reachable = None, {}
+        with ThreadPoolExecutor() as pool:
             if "vault" in options["groups"]:
                 login = old_names.login(self.variables, self._templar.template) | {"login_role": "operator"}
-                asked = pool.submit(_ask, login, *(str(self._variable(name)) for name in _API))
+                node, url, address, ca_file = (str(self._variable(name)) for name in _API)
+                asked = pool.submit(_ask, login, node, url, address, ca_file)
                 options["node"] = dict(self._variable("__vault_server_state_options"))
+                reachable = {
+                    port: pool.submit(ports.is_reachable, urlsplit(url).hostname or "", address, port, ca_file, _TIMEOUT)
+                    for port in map(int, options["node"]["ports"])
+                }
                 options["member"] = self._variable("__vault_server_member_options")
                 try:
                     options["node"]["firewall_definition"] = self._variable("__vault_server_report_firewall")
@@ -45,6 +52,7 @@ class ActionModule(ActionBase):
                     result["firewall_error"] = str(error)
             found = self._read(options)
         api = asked.result() if asked else {}
+        api["unreachable_ports"] = [port for port, connected in reachable.items() if not connected.result()]
         # The short limit is for hosts that are down. This one is up, and may be behind a jump host.
         if "role" in api and found.get("unreachable") and _TIMED_OUT.search(found["msg"]):
             self._connection.set_option("timeout", max(_SLOW_SSH, self._connection.get_option("timeout")))

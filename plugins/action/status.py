@@ -7,10 +7,11 @@ from pathlib import Path
 from typing import Any
 
 from ansible_collections.egi.secrets.plugins.filter.hosts import with_report
+from ansible_collections.egi.secrets.plugins.module_utils.health import mutes
 from ansible_collections.egi.secrets.plugins.module_utils.status import access
 from ansible_collections.egi.secrets.plugins.module_utils.status.report import with_reports
 from ansible_collections.egi.secrets.plugins.module_utils.status.screen import screen
-from ansible_collections.egi.secrets.plugins.plugin_utils import old_names, part_reports, told, units_status
+from ansible_collections.egi.secrets.plugins.plugin_utils import muted_warnings, old_names, part_reports, told, units_status
 from ansible_collections.egi.secrets.plugins.plugin_utils.operation import Operation
 from ansible_collections.egi.secrets.plugins.plugin_utils.service_status import service_status
 
@@ -28,7 +29,10 @@ class ActionModule(Operation):
         others = [hostvars[host] for host in ours if host not in groups.get("vault", [])]
         status = service_status(nodes, options["clocks"], lock, [*nodes, *backups], others)
         units = units_status.reports([with_report(hostvars[host]) for host in ours])
-        status = with_reports(status, [*units, *part_reports.reports(self.variables, status.blocked)])
+        entries = self.variable(mutes.VARIABLE) if mutes.VARIABLE in self.variables else []
+        muted, invalid = muted_warnings.read(entries, groups, hostvars)
+        status = with_reports(status, [*units, *part_reports.reports(self.variables, status.blocked)], muted)
+        status.notes.extend(f"{problem} It mutes nothing." for problem in invalid)
         status.notes.extend(told.untold(groups, hostvars))
         login = ("vault_config_issuer", "vault_config_operator_client_ids")
         status.notes.extend(access.clients_notes(*(name in self.variables and self.variable(name) for name in login)))

@@ -134,6 +134,16 @@ def web_redirect_uris(hosts: Iterable[Mapping[str, Any]]) -> list[str]:
     return list(dict.fromkeys(found))
 
 
+def mute_problems(entries: object, groups: Mapping[str, list[str]], hostvars: Mapping[str, HostVars]) -> list[str]:
+    """Return a message for each invalid entry of monitoring_muted_warnings."""
+    if not entries:
+        return []
+    # Imported here, because each task that uses one of our filters loads this file.
+    from ansible_collections.egi.secrets.plugins.plugin_utils import muted_warnings  # noqa: PLC0415
+
+    return muted_warnings.read(entries, groups, hostvars)[1]
+
+
 class FilterModule:
     """Filters for hosts."""
 
@@ -144,6 +154,7 @@ class FilterModule:
             "disks_of_members": disks_of_members,
             "first_candidate": first_candidate,
             "has_active_node": has_active_node,
+            "mute_problems": mute_problems,
             "newest_recovery": newest_recovery,
             "product_profile": products.profile,
             "raft_members": raft_members,

@@ -41,7 +41,7 @@ parts:
   returned: success
   type: dict
 api:
-  description: C(role), C(clock) and C(lock) of a node, or C(error).
+  description: C(role), C(clock) and C(lock) of a node, or C(error); and its C(unreachable_ports).
   returned: for a node, also if SSH fails
   type: dict
 """

@@ -153,6 +153,7 @@ def service_status(
             "site": host["site_name"],
             "state": host.get("vault_server_state"),
             "api_role": host.get("vault_server_report", {}).get("api", {}).get("role", ""),
+            "unreachable_ports": host.get("vault_server_report", {}).get("api", {}).get("unreachable_ports", []),
             "address_error": one_line(host.get("vault_server_firewall_error") or ""),
         }
         | read_error(host)

@@ -87,10 +87,10 @@ tests:
       - eval_time: 8m
         alertname: SecretsNoActiveNode
         exp_alerts:
-          - exp_labels: { severity: critical, check: NoActiveNode }
+          - exp_labels: { severity: critical, check: NoActiveNode, check_severity: critical }
             exp_annotations:
               summary: No node is active, so nobody can read or write secrets.
-              runbook: docs/runbooks/show-status.md
+              runbook: docs/health-checks.md#noactivenode
 
   - name: a node that becomes active writes its first audit entries (a), or never does (b)
     interval: 1m

@@ -63,6 +63,13 @@ def test_a_problem_of_the_service_is_one_alert_although_all_nodes_report_it(tmp_
     expect(tmp_path, RULES, [(series, 'operator="alice"', ["SecretsOperatorKeyExpires"])])
 
 
+def test_the_end_of_all_backups_needs_all_unsealed_nodes(tmp_path):
+    two = {key: values for node in NODES[1:] for key, values in scraped(node, CASES["BackupsStopped"]).items()}
+    sealed, selector = {f'vault_core_unsealed{{job="secrets",instance="{FIRST}"}}': "0x5"}, 'check="BackupsStopped"'
+    three = two | scraped(FIRST, {})
+    expect(tmp_path, RULES, [(three, selector, []), (three | sealed, selector, ["SecretsBackupsStopped"])])
+
+
 def test_the_series_of_other_services_change_nothing(tmp_path):
     foreign = {
         re.sub(r'job="[\w-]+"', f'job="other-{name}"', key): values

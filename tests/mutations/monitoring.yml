@@ -53,3 +53,31 @@
   old: "if facts.recipients:"
   new: "if False:"
   test: tests/unit/module_utils/health/test_missed_changes.py::test_a_change_that_no_node_has_is_one_finding
+
+- fault: A critical check can be muted.
+  promise: docs/monitoring.md, mute a known warning
+  file: plugins/module_utils/health/mutes.py
+  old: 'if checks[name].severity == CRITICAL:'
+  new: 'if not checks:'
+  test: tests/unit/module_utils/health/test_mutes.py::test_a_node_ignores_a_mute_of_a_critical_check
+
+- fault: A mute never expires.
+  promise: docs/monitoring.md, mute a known warning
+  file: plugins/module_utils/health/mutes.py
+  old: 'if until <= now:'
+  new: 'if until <= 0:'
+  test: tests/unit/module_utils/health/test_mutes.py::test_a_muted_warning_hides_no_other_and_returns_when_the_mute_expires
+
+- fault: The death of a node that also repairs the logins raises no alarm.
+  promise: docs/monitoring.md, which URL stops
+  file: plugins/module_utils/programs/heartbeat/routing.py
+  old: 'HANDED_OVER = 1500'
+  new: 'HANDED_OVER = 0'
+  test: tests/unit/module_utils/health/test_heartbeat.py::test_a_death_that_ends_a_problem_still_raises_a_new_alarm
+
+- fault: Backups that cannot be restored hide the end of all backups.
+  promise: docs/health-checks.md, BackupsStopped
+  file: plugins/module_utils/health/checks/backups_stopped.py
+  old: 'any(backup["verified"] for backup in received)'
+  new: 'bool(received)'
+  test: tests/unit/module_utils/health/test_backups_stopped.py::test_it_raises_a_new_alarm_beside_a_lasting_warning

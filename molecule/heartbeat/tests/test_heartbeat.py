@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import datetime as dt
 import json
 import time
 from collections.abc import Iterator
@@ -38,10 +39,14 @@ class Service:
     def play(self, playbook: str, *arguments: str) -> Run:
         return self.controller.play(playbook, *arguments, jwt=Checkin(self.lab).token("alice"), password=True)
 
-    def expect_silence_of(self, *nodes: str) -> None:
+    def login(self, user: str, role: str) -> str:
+        login = {"jwt": Checkin(self.lab).token(user), "role": role}
+        return self.lab.api(self.lab.active(), "POST", "auth/jwt/login", login).body["auth"]["client_token"]
+
+    def expect_silence_of(self, *nodes: str, within: float = 420) -> None:
         """Wait until exactly these nodes would raise an alarm."""
         try:
-            wait_for(lambda: self.receiver.silent(GRACE) == set(nodes), 420, f"the silence of only {nodes}")
+            wait_for(lambda: self.receiver.silent(GRACE) == set(nodes), within, f"the silence of only {nodes}")
         finally:
             for node in self.lab.nodes:
                 print(node, self.lab.ssh(node, "cat /var/lib/secrets-heartbeat/report.json", check=False))
@@ -77,6 +82,7 @@ def service(lab: Lab, tmp_path_factory: pytest.TempPathFactory) -> Iterator[Serv
                 monitoring_heartbeat_interval=10,
                 monitoring_login_probe_interval=10,
                 storage_limits_interval=30,
+                storage_limits_person=1,
             )
             made = Service(lab, controller, receiver, controller.play("site", password=True))
             controller.play("operate.unseal", operator="bob")
@@ -194,6 +200,105 @@ def start_warning(lab: Lab, node: str, undo: ExitStack) -> None:
     lab.ssh(node, "systemctl disable cron")
 
 
+def test_an_empty_policy_and_a_changed_rate_limit_raise_alarms(lab: Lab, service: Service, undo: ExitStack) -> None:
+    first, _, last = service.order
+    undo.callback(service.play, "deploy.config")
+
+    def change(path: str, **content: object) -> None:
+        assert lab.api(lab.active(), "PUT", path, content, token=service.login("alice", "configurator")).status < 300
+
+    change("sys/quotas/rate-limit/requests-lockers", path="cubbyhole/", rate=7)
+    change("sys/quotas/rate-limit/requests-secrets", path="secrets/", rate=0.01)
+    change("sys/policies/acl/personal", policy="# to be written")
+    service.expect_silence_of(first, last, within=720)
+
+    assert "UsersAccessBlocked" in service.receiver.reasons[first]
+    assert "UsersAccessChanged" in service.receiver.reasons[last]
+    status = service.controller.run("operate.show_status")
+    assert (status.returncode, "Users are served" in status.text) == (2, False)
+    for words in ("policy personal is empty", "requests-secrets allows users less than one", "requests-lockers differs"):
+        assert words in status.text, status.output
+
+
+def test_the_status_names_the_ports_that_a_firewall_closes_to_it(lab: Lab, service: Service, undo: ExitStack) -> None:
+    rule = f"chain in {{ type filter hook input priority 0; ip saddr {lab.subnet}.1 tcp dport {{ 443, 8200 }} drop; }}"
+    for node in ("vault-infn", "vault-ifca"):  # one of them has the generic name
+        undo.callback(lab.ssh, node, "nft delete table inet only_members")
+        lab.ssh(node, "nft --file -", stdin=f"table inet only_members {{\n{rule}\n}}\n")
+
+    status = service.controller.run("operate.show_status")
+
+    assert (status.returncode, "Users are served" in status.text) == (0, False), status.output
+    assert "This controller cannot reach port 8200" in status.text
+
+
+def test_a_muted_warning_hides_no_other_and_returns_when_the_mute_ends(lab: Lab, service: Service, undo: ExitStack) -> None:
+    muted, other, last = service.order
+    start_warning(lab, muted, undo)
+    assert f"{{check: UnitFailed, host: {muted}, until:" in service.controller.run("operate.show_status").text
+    service.expect_silence_of(last)
+
+    until = dt.datetime.now(dt.UTC).replace(microsecond=0) + dt.timedelta(minutes=8)
+    entry = {"check": "UnitFailed", "host": muted, "until": until, "reason": "ticket 7"}
+    expired = entry | {"host": other, "until": dt.date(2020, 1, 1)}
+    service.controller.set(monitoring_muted_warnings=[entry, expired])
+    service.play("deploy.monitoring")
+    service.expect_silence_of()
+    status = service.controller.play("operate.show_status").text
+    assert f"(ticket 7): cron.service on {muted}" in status
+    assert "did not use the muted warnings" not in status
+
+    with ExitStack() as repair:
+        start_warning(lab, other, repair)
+        service.expect_silence_of(last)
+        assert service.receiver.reasons[last] == f"UnitFailed on {other}"
+    service.expect_silence_of()
+
+    service.expect_silence_of(last, within=720)
+    assert (service.receiver.reasons[last], time.time() > until.timestamp()) == (f"UnitFailed on {muted}", True)
+
+
+def test_a_misspelt_mute_is_refused(service: Service) -> None:
+    until = time.strftime("%Y-%m-%d", time.gmtime(time.time() + 2 * 86_400))
+    entries = json.dumps({"monitoring_muted_warnings": [{"check": "UnitFaild", "until": until, "reason": "known"}]})
+    for playbook in ("operate.validate_inventory", "deploy.monitoring"):
+        run = service.controller.run(playbook, "-e", entries, password=True)
+        assert (run.returncode, "Did you mean UnitFailed?" in run.text, run.recap("changed")) == (2, True, 0), run.output
+
+
+def test_a_user_over_the_quota_does_not_hide_the_end_of_all_backups(lab: Lab, service: Service, undo: ExitStack) -> None:
+    shared = undo.enter_context(receiving(f"{lab.subnet}.1", ["service", "warning"]))
+    undo.callback(service.play, "deploy.monitoring")
+    urls = {f"monitoring_heartbeat_{kind}_url": url for kind, url in shared.urls.items()}
+    service.play("deploy.monitoring", "-e", json.dumps(urls))
+
+    def as_user(method: str, name: str, content: object = None) -> None:
+        path = f"secrets/users/{Checkin(lab).people['ada']}/{name}"
+        assert lab.api(lab.active(), method, path, content, token=service.login("ada", "personal")).status < 300
+
+    for name in ("one", "two"):
+        undo.callback(as_user, "DELETE", name)
+        as_user("PUT", name, {"value": "x" * 700_000})
+    wait_for(lambda: shared.silent(GRACE) == {"warning"}, 420, "the silence of the warning URL")
+    assert "OverBudget" in shared.reasons["warning"]
+
+    for node in lab.nodes:
+        undo.callback(backups.take, lab, node)
+    for node in lab.nodes:
+        undo.callback(lab.ssh, node, f"mv {KEYS}.on {KEYS}")
+        lab.ssh(node, f"mv {KEYS} {KEYS}.on")
+    for node in lab.nodes:  # as if they had failed for a day
+        storage = json.loads(lab.ssh(node, f"cat {backups.SETTINGS}"))["storage"]
+        lab.ssh(node, f"flock /var/lib/secrets-backup/lock sh -c 'rm -f {storage}/2* /var/lib/secrets-backup/sent.json'")
+        lab.ssh(node, "touch --date=yesterday /etc/secrets-backup/ssh/id_ed25519")
+
+    # The check pauses for 15 minutes after an election.
+    wait_for(lambda: shared.silent(GRACE) == {"warning", "service"}, 1200, "the silence of the service URL")
+    assert "BackupsStopped" in shared.reasons["service"]
+    assert "[critical: BackupsStopped]" in service.controller.run("operate.show_status").text
+    service.expect_silence_of()
+
+
 def test_a_warning_hides_neither_the_loss_of_checkin_nor_a_death(lab: Lab, service: Service, undo: ExitStack) -> None:
     """The worst case: the node dies whose URL is already silent, for a warning that no other node sees."""
     first, second, last = service.order
@@ -259,8 +364,7 @@ def test_a_drain_with_an_end_goes_unnoticed_and_a_dead_node_does_not(lab: Lab, s
 
     wait_for(long_enough, 300, "calls for all nodes, long after the power cut")
     hold = f"operations/data/holds/{site}"
-    login = {"jwt": Checkin(lab).token("alice"), "role": "operator"}
-    token = lab.api(lab.active(), "POST", "auth/jwt/login", login).body["auth"]["client_token"]
+    token = service.login("alice", "operator")
     stored = lab.api(lab.active(), "GET", hold, token=token).body["data"]["data"]
     ended = lab.api(lab.active(), "PUT", hold, {"data": stored | {"until": int(time.time()) + 5}}, token=token)
     assert ended.status == 200, "the hour is over, and the node is not back"

@@ -35,8 +35,15 @@ class Api:
 
     def read(self, path: str) -> dict[str, Any]:
         """Return the `data` of an object; empty if it does not exist."""
+        return self._data("GET", path)
+
+    def names(self, path: str) -> list[str]:
+        """Return the names of the objects below a path."""
+        return list(self._data("LIST", path).get("keys") or ())
+
+    def _data(self, method: str, path: str) -> dict[str, Any]:
         accept = (HTTPStatus.OK, HTTPStatus.NOT_FOUND)
-        with cluster.request(self._settings, self._member, "GET", path, token=self._token, accept=accept) as answer:
+        with cluster.request(self._settings, self._member, method, path, token=self._token, accept=accept) as answer:
             return http_client.json_object(answer.read()).get("data") or {}
 
     def record(self, path: str) -> dict[str, Any]:

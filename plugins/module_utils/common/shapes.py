@@ -34,6 +34,14 @@ def parse(shape: type[T], value: object) -> T:
     return cast("T", value)
 
 
+def parse_or_none(shape: type[T], value: object) -> T | None:
+    """Return the value if it matches a type, and otherwise None. Use it for data that its writer will replace."""
+    try:
+        return parse(shape, value)
+    except ShapeError:
+        return None
+
+
 def _check(shape: Any, value: object, path: tuple[str, ...]) -> None:  # noqa: ANN401 - any annotation
     origin, arguments = get_origin(shape), get_args(shape)
     if origin in (Union, UnionType):
@@ -47,7 +55,7 @@ def _check(shape: Any, value: object, path: tuple[str, ...]) -> None:  # noqa: A
             _check(arguments[0], item, (*path, str(index)))
     elif origin in (dict, Mapping) or is_typeddict(shape):
         _check_object(shape, value, path)
-    elif shape is not object and not _is_scalar(shape, value):
+    elif shape not in (object, Any) and not _is_scalar(shape, value):
         raise _error(path, f"is not {_SCALARS[shape]}")
 
 

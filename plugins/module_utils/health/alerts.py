@@ -11,6 +11,7 @@ from .checks.names import OLD_HOLD
 from .model import FOUND, HOST, METRIC, Check
 
 # Operators route alerts by the label `severity`, so these alerts keep the value that they were released with.
+# The label `check_severity` has the severity of the check.
 _RELEASED_SEVERITIES = {
     "critical": "AuditDeleted DowntimeIsOutage RaftKeyNotReplaced RootTokenUsed",
     "warning": "FailoverProblem HostUnreachable MembersWrong NodeProblem NodeSealed ServerStopped TestAlarm",
@@ -29,7 +30,7 @@ def rules() -> list[dict[str, Any]]:
     held = {
         "alert": "SecretsSiteHeld",
         "expr": _of_our_jobs(_SITE_HELD),
-        "labels": {"severity": "none"},
+        "labels": {"severity": "none", "check_severity": "none"},
         "annotations": {"summary": "{{ $labels.site }} is held for maintenance.", "runbook": RESTORE_SITE},
     }
     return [*(_rule(check) for check in catalogue.checks().values() if check.expression), held]
@@ -51,8 +52,8 @@ def _rule(check: Check) -> dict[str, Any]:
         "alert": check.alert,
         "expr": _of_our_jobs(check.expression.replace(FOUND, found)),
         **({} if check.delay == "0m" else {"for": check.delay}),
-        "labels": {"severity": severity_label(check), "check": check.name},
-        "annotations": {"summary": "{{ with $labels.instance }}{{ . }}: {{ end }}" + summary, "runbook": check.runbook},
+        "labels": {"severity": severity_label(check), "check": check.name, "check_severity": check.severity},
+        "annotations": {"summary": "{{ with $labels.instance }}{{ . }}: {{ end }}" + summary, "runbook": check.link},
     }
 
 

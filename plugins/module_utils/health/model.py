@@ -6,14 +6,17 @@ from collections.abc import Iterable
 from dataclasses import KW_ONLY, dataclass, field
 from typing import Final, Generic, Literal, TypeVar
 
+from ..node import pages
+
 T_co = TypeVar("T_co", covariant=True)
 
-CRITICAL: Final = "critical"  # users are affected, or a node does not serve
+CRITICAL: Final = "critical"  # users are affected, a node does not serve, or all backups have stopped
 WARNING: Final = "warning"
 HOST: Final = "host"
 SERVICE: Final = "service"
 NODE, ROUTINE = "node", "routine"  # with SERVICE and WARNING, the values of `Check.channel`
 
+PAGE = "docs/health-checks.md"
 METRIC = "secrets_health_check"
 FOUND = "$found"  # in `Check.promql`: the results that the nodes publish in METRIC
 ALL_HOSTS = 'job=~"secrets|secrets-backup|secrets-user-dns"'  # in `Check.promql`: not only the nodes
@@ -61,6 +64,11 @@ class Check:
     promql: str = ""
     routine: bool = False
     caused_by: tuple[str, ...] = ()
+
+    @property
+    def link(self) -> str:
+        """The heading with its name in the manual. An alert from the operators' own rules has only a runbook."""
+        return f"{PAGE}#{self.name.lower()}" if self.remedy else self.runbook
 
     @property
     def expression(self) -> str:
@@ -121,10 +129,18 @@ class Finding:
     def as_json(self) -> dict[str, str]:
         """Return it as an item of `todo` in the JSON of the status."""
         check = {"check": self.check.name, "severity": self.check.severity, "scope": self.check.scope}
-        return {"what": self.what, "runbook": self.runbook, "alert": self.alert, **check, "host": self.host}
+        return {
+            "what": self.what,
+            "runbook": self.runbook,
+            "alert": self.alert,
+            **check,
+            "host": self.host,
+            "link": self.check.link,
+        }
 
     def __str__(self) -> str:
-        return f"{self.what} See {self.runbook}."
+        runbook = "" if self.runbook in (pages.INDEX, self.check.link) else f" and {self.runbook}"
+        return f"{self.what} See {self.check.link}{runbook}."
 
 
 class Note(str):

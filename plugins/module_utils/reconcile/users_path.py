@@ -1,4 +1,4 @@
-"""Stores what programs/users_path checks: the logins and policies of users, and the accessor of each mount.
+"""Stores what programs/users_path checks: the logins, policies and rate limits of users, and the accessor of each mount.
 
 A mount that is deleted and created again has another accessor. The record is in the cluster, so a restore brings back both
 the mounts and the record that fits them.
@@ -10,16 +10,18 @@ from collections.abc import Iterator, Mapping
 
 from ..backup_base.api import packed, unpacked
 from ..client.server import Server
-from ..programs.users_path.records import EXPECTED
+from ..common import shapes
+from ..programs.users_path import access
+from ..programs.users_path.records import EXPECTED, Expected
 from . import budgets, ledger
 from .declare import Declaration
-from .objects import Ident
+from .objects import Ident, api_path
 from .postponed import NEW, USERS_LOGINS, USERS_POLICIES
 
 
 def known_mounts(server: Server) -> dict[str, str]:
     """Return the accessor that each mount should have. Call it before a run creates missing mounts."""
-    if stored := unpacked(server.read(EXPECTED) or {}):
+    if stored := _stored(server):
         return dict(stored["mounts"])
     # Release 1.2.0 kept no record. But an installation creates its mounts before its policies.
     is_lost = "secrets" not in _accessors(server) and server.read(f"sys/policies/acl/{budgets.JOB}")
@@ -46,21 +48,24 @@ def record(
     present = {path: accessors.get(path, "") for path in paths if path != ledger.MOUNT}
     changed = {path: accessor for path, accessor in present.items() if known.get(path, accessor) != accessor}
     lost = {path: accessor for path, accessor in changed.items() if not accessor or accessor != accepted}
-    expected = {
+    expected: Expected = {
         "mounts": present | {path: known[path] for path in lost},
         "policies": [
             each.name for each in declaration.policies if f"policy:{each.name.removesuffix(NEW)}" in USERS_POLICIES
         ],
         "logins": list(_logins(declaration)),
     }
-    if not check_mode and unpacked(server.read(EXPECTED) or {}) != expected:
-        server.write(EXPECTED, packed(expected))
+    if not check_mode:
+        stored = _stored(server)
+        expected["applied"] = _applied(server, declaration, expected["policies"], stored.get("applied") if stored else None)
+        if stored != expected:
+            server.write(EXPECTED, packed(expected))
     return lost, sorted(changed.keys() - lost.keys())
 
 
 def use_declared_name(server: Server, ident: Ident) -> None:
     """Check `<name>` in place of the role or policy `<name>.new`. Call it before the end of a migration deletes that."""
-    if not (expected := unpacked(server.read(EXPECTED) or {})):
+    if not (expected := _stored(server)):
         return
     expected["policies"] = [
         name.removesuffix(NEW) if Ident("policy", name) == ident else name for name in expected["policies"]
@@ -69,6 +74,31 @@ def use_declared_name(server: Server, ident: Ident) -> None:
         if Ident("role", f"{login['path']}/{login['role']}") == ident:
             login["role"] = login["role"].removesuffix(NEW)
     server.write(EXPECTED, packed(expected))
+
+
+def _stored(server: Server) -> Expected | None:
+    return shapes.parse_or_none(Expected, unpacked(server.read(EXPECTED) or {}))
+
+
+def _applied(server: Server, declaration: Declaration, policies: list[str], before: access.Applied | None) -> access.Applied:
+    """Read back what a run has applied, because the server normalises it.
+
+    A run leaves undeclared rate limits in place. One that blocks users is accepted only if it was there before the first
+    record, as after a migration. Otherwise a run would end the alarm without repairing anything.
+    """
+    texts = {name: found["policy"] for name in policies if (found := server.read(api_path(Ident("policy", name))))}
+    limits = access.rate_limits(server.names(access.RATE_LIMITS), server.read)
+    declared = {item.ident.name for item in declaration.objects if item.ident.kind == "quota"}
+    accepted = before["other_rate_limits"] if before else limits
+    return access.Applied(
+        policies=access.digests(texts),
+        rate_limits={name: limit for name, limit in limits.items() if name in declared},
+        other_rate_limits={
+            name: limit
+            for name, limit in limits.items()
+            if name not in declared and (limit == accepted.get(name) or not access.is_blocking(limit))
+        },
+    )
 
 
 def _accessors(server: Server) -> dict[str, str]:

@@ -9,11 +9,12 @@ from collections.abc import Mapping, Sequence
 from dataclasses import asdict, dataclass, field, replace
 from typing import TYPE_CHECKING, Any
 
-from ..health import catalogue, parsing
+from ..health import catalogue, mutes, parsing
 from ..health.facts import Facts, ServiceFacts
 from ..health.model import CRITICAL, WARNING, Finding, Report
 from ..health.nodes import UNSEALED, NodeStatus
 from ..node.checker_reports import holds
+from . import ports
 from .backups import NewestBackup, newest_backup
 from .names import last_accepted, last_moves, locations, served
 
@@ -42,6 +43,7 @@ class Status:
         bookings: the fields of each booked downtime that has not ended.
         dyndns_accepted: generic name → when its DynDNS server last accepted an update, s since the epoch; None: unknown.
         moves: generic name → its last move; see `last_moves`.
+        muted: the warnings that are not in `todo` because of a mute.
     """
 
     nodes: list[NodeStatus]
@@ -60,6 +62,7 @@ class Status:
     bookings: list[dict[str, Any]] = field(default_factory=list)
     dyndns_accepted: dict[str, float | None] = field(default_factory=dict)
     moves: dict[str, dict[str, Any]] = field(default_factory=dict)
+    muted: list[tuple[Finding, mutes.Mute]] = field(default_factory=list)
 
     @property
     def verdict(self) -> str:
@@ -68,7 +71,8 @@ class Status:
 
     def as_json(self) -> dict[str, Any]:
         """Return it with the types of JSON."""
-        return asdict(self) | {"verdict": self.verdict, "todo": [each.as_json() for each in self.todo]}
+        muted = [{**finding.as_json(), "until": mute.until, "reason": mute.reason} for finding, mute in self.muted]
+        return asdict(self) | {"verdict": self.verdict, "todo": [each.as_json() for each in self.todo], "muted": muted}
 
 
 def status_of(
@@ -87,6 +91,7 @@ def status_of(
     """
     facts = parsing.parse(hosts, service or ServiceFacts())
     nodes, report, found = facts.nodes, facts.checker, catalogue.evaluate(facts)
+    unreachable = ports.report(facts)
     return Status(
         nodes=nodes,
         cluster=_cluster(facts),
@@ -101,20 +106,28 @@ def status_of(
         backup=newest_backup(facts.backups),
         moves=last_moves(facts.checkers),
         todo=[*found.todo, *more],
-        notes=[*_limit_note(nodes), *found.notes, *_clock_note(nodes, facts), *_notes(root_token, facts)],
+        notes=[
+            *_limit_note(nodes),
+            *unreachable.notes,
+            *found.notes,
+            *_clock_note(nodes, facts),
+            *_notes(root_token, facts),
+        ],
         blocked=None if facts.drift is None else list(map(dict, facts.blocked)),
-        not_checked=_not_checked(nodes, facts) + found.not_checked,
+        not_checked=_not_checked(nodes, facts) + unreachable.not_checked + found.not_checked,
     )
 
 
-def with_reports(status: Status, reports: Sequence[Report]) -> Status:
+def with_reports(status: Status, reports: Sequence[Report], muted: Sequence[mutes.Mute] = ()) -> Status:
     """Return the status with what the optional parts report. Each cause is listed once, critical ones first."""
     todo = status.todo + [each for report in reports for each in report.todo]
     explained = {each.alert for each in todo}
     symptoms = [each for report in reports for each in report.symptoms if each.alert not in explained]
+    covered = [(finding, mutes.covering(finding, muted)) for finding in todo + symptoms]
     return replace(
         status,
-        todo=catalogue.causes(todo + symptoms),
+        todo=catalogue.causes([finding for finding, mute in covered if not mute]),
+        muted=[(finding, mute) for finding, mute in covered if mute],
         notes=status.notes + [each for report in reports for each in report.notes],
         not_checked=status.not_checked + [each for report in reports for each in report.not_checked],
     )

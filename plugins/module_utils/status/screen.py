@@ -6,19 +6,27 @@ import re
 import textwrap
 import time
 from collections.abc import Callable, Iterator, Mapping
+from dataclasses import fields
 from typing import Any
 
+from ..health import mutes
+from ..health.checks import backups_stopped, monitoring, users_path
 from ..health.model import CRITICAL, SERVICE, WARNING
 from ..health.nodes import NodeStatus
 from ..node.root_record import format_time
 from ..node.version import VERSION
 from ..programs.endpoint_failover.bookings import Booking
 from ..programs.endpoint_failover.model import MAX_TIME
+from .ports import USERS_ACCESS
 from .report import Status
 
 WIDTH = 110
 HEADINGS = ("NODE", "SITE", "STATE", "VERSION", "UP", "VOTER", "LAG", "CLOCK", "TLS", "DISK", "AUDIT", "RESTART")
 _BLOCKED_SHOWN = 3
+_MUTE_ADVICE = (
+    "To mute a warning that you cannot fix now, add its line to group_vars/all.yml, fill in the reason, and run "
+    "egi.secrets.deploy.monitoring:"
+)
 _DAY, _HOUR, _MINUTE = 86_400.0, 3_600.0, 60.0
 
 
@@ -32,7 +40,13 @@ def screen(status: Status, operators: Mapping[str, str] | None = None) -> str:
     widths = [max(len(row[column]) for row in table) for column in range(len(HEADINGS))]
     rows = ["  ".join(cell.ljust(width) for cell, width in zip(row, widths, strict=True)).rstrip() for row in table]
     facts = lines("", status.cluster, status.configuration, *_facts(status), *(f"Note: {each}" for each in status.notes))
-    return "\n".join([*lines(*_problems(status), ""), *rows, *facts])
+    if how_to_mute := mutes.suggested_lines(status.todo, time.time()):
+        facts += [*lines("", _MUTE_ADVICE), *how_to_mute]
+    muted = [
+        f"Muted until {_time(mute.until)} ({mute.reason}): {finding} [{finding.check.severity}: {finding.check.name}]"
+        for finding, mute in status.muted
+    ]
+    return "\n".join([*lines(*_problems(status), *muted, ""), *rows, *facts])
 
 
 def _named(text: str, operators: Mapping[str, str]) -> str:
@@ -54,8 +68,11 @@ def _problems(status: Status) -> Iterator[str]:
 
 
 def _no_problem(status: Status) -> str:
-    if status.not_checked:
-        return f"No problem was found. Not checked: {', '.join(status.not_checked)}."
+    left_out = f" Not checked: {', '.join(status.not_checked)}." if status.not_checked else ""
+    if count := len(status.muted):
+        return f"No problem was found, except {count} muted warning{'s' * (count > 1)}.{left_out}"
+    if left_out:
+        return f"No problem was found.{left_out}"
     return (
         "No problem was found. Release the held sites after their maintenance." if status.holds else "Nothing needs doing."
     )
@@ -68,13 +85,13 @@ def _facts(status: Status) -> Iterator[str]:
         yield f"The nodes were deployed with egi.secrets {versions}. This controller has {VERSION}.{advice}"
     if status.served is False:
         yield "A generic name is NOT served, or that is not known yet."
-    elif status.served and not any((each.check.severity, each.check.scope) == (CRITICAL, SERVICE) for each in status.todo):
+    elif status.served and not _access_in_doubt(status):
         yield "Users are served."
     yield from _names(status)
     for site, hold in status.holds.items():
         yield f"{site} is held {_hold(hold)}."
     for booking in status.bookings:
-        yield f"{Booking(**booking)}."
+        yield _booking(booking)
     blocked = sorted(status.blocked or (), key=lambda each: each["since"], reverse=True)
     for each in blocked[:_BLOCKED_SHOWN]:
         reason = f" since {each['since']} by {each['by']} ({each['why']})" if each["since"] else ""
@@ -97,6 +114,14 @@ def _facts(status: Status) -> Iterator[str]:
         )
 
 
+def _access_in_doubt(status: Status) -> bool:
+    """Return whether users may be locked out, although the generic names point to sites that work."""
+    checks = {finding.check for finding in status.todo} | {finding.check for finding, _ in status.muted}
+    outages = {check for check in checks if (check.severity, check.scope) == (CRITICAL, SERVICE)} - {backups_stopped.STOPPED}
+    unknown = checks & {monitoring.FAILED, users_path.OLD, users_path.CHANGED}
+    return bool(outages or unknown) or USERS_ACCESS in status.not_checked
+
+
 def _names(status: Status) -> Iterator[str]:
     for name, servers in status.names.items():
         locations = set(servers.values())
@@ -106,10 +131,16 @@ def _names(status: Status) -> Iterator[str]:
         if move := status.moves.get(name):
             verb = {"done": "last moved", "moving": "began to move"}.get(move["phase"], "failed to move")
             yield f"  It {verb} from {move['source']} to {move['target']} at {_time(move['at'])}: {move['why']}."
-        if accepted := status.dyndns_accepted.get(name):
+        if 0 < (accepted := status.dyndns_accepted.get(name) or 0) < MAX_TIME:
             yield f"  The DynDNS server last accepted an update of it on {time.strftime('%Y-%m-%d', time.gmtime(accepted))}."
     for alias, name in status.aliases.items():
         yield f"{alias} is an alias of {name}."
+
+
+def _booking(booking: Mapping[str, Any]) -> str:
+    if not 0 <= booking["start"] <= booking["end"] < MAX_TIME:
+        return f"{booking['site']} has a downtime at an unknown time."
+    return f"{Booking(**{field.name: booking[field.name] for field in fields(Booking)})}."
 
 
 def _hold(hold: Mapping[str, Any]) -> str:

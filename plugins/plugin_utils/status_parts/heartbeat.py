@@ -4,11 +4,12 @@ from __future__ import annotations
 
 from ansible.errors import AnsibleError
 
+from ansible_collections.egi.secrets.plugins.module_utils.health import mutes
 from ansible_collections.egi.secrets.plugins.module_utils.health.checks.monitoring import NO_HEARTBEAT
 from ansible_collections.egi.secrets.plugins.module_utils.health.model import (
     Report,
 )
-from ansible_collections.egi.secrets.plugins.plugin_utils import told
+from ansible_collections.egi.secrets.plugins.plugin_utils import muted_warnings, told
 from ansible_collections.egi.secrets.plugins.plugin_utils.part_reports import Reading, Variable
 
 
@@ -23,7 +24,7 @@ def command(variable: Variable) -> str:
 
 def report(reading: Reading) -> Report:
     """Return the nodes without a heartbeat. Why one is silent is only a note: that report can be a minute old."""
-    todo, notes = [], []
+    todo, notes, outdated = [], [], []
     for node in reading.hosts("vault"):
         name, found = node["inventory_hostname"], reading.printed(node)
         if found is None or not told.has_heartbeat(name, node):
@@ -37,4 +38,13 @@ def report(reading: Reading) -> Report:
             notes.append(f"The heartbeat of {name} is silent: {found['problems'][0]}")
         if found.get("not_shared"):
             notes.append(f"The heartbeat of {name} cannot share its results with the other nodes: {found['not_shared']}.")
+        if found and _in_effect(found.get("mutes"), reading) != _in_effect(node.get(mutes.VARIABLE), reading):
+            outdated.append(name)
+    if outdated:
+        what = f"The last heartbeat of {', '.join(outdated)} did not use the muted warnings of this inventory."
+        notes.append(f"{what} Run egi.secrets.deploy.monitoring.")
     return Report(todo, notes)
+
+
+def _in_effect(entries: object, reading: Reading) -> set[mutes.Mute]:
+    return set(muted_warnings.read(entries, reading.variables["groups"], reading.variables["hostvars"])[0])

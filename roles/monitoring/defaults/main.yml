@@ -26,6 +26,8 @@ monitoring_heartbeat_warning_url: ""
 monitoring_heartbeat_proxy: ""
 # Seconds between two heartbeats.
 monitoring_heartbeat_interval: 60
+# Warnings that stop no heartbeat until a date. Each has the keys check, until and reason, and optionally host.
+monitoring_muted_warnings: []
 
 # --- Forwarding of the audit log. rsyslog reads the TLS files as root, or on Ubuntu as the user syslog
 

@@ -44,6 +44,13 @@ argument_specs:
         description: >-
           Heartbeat URL that is called while there is no warning. If empty, the last healthy node reports a warning by no longer calling
           its own URL.
+      monitoring_muted_warnings:
+        type: list
+        elements: dict
+        default: []
+        description: >-
+          Warnings that stop no heartbeat until a date. Each has the keys C(check) (the name of a health check), C(until) (a date or a
+          time in UTC, at most 90 days ahead) and C(reason), and optionally C(host). Set the same list for all hosts.
       monitoring_heartbeat_proxy:
         type: str
         default: ""

@@ -36,7 +36,7 @@
           if not 0 < monitoring_audit_port | egi.secrets.integer < 65536 else '',
         "monitoring_audit_ca, monitoring_audit_certificate and monitoring_audit_key must be absolute paths on the node."
           if [monitoring_audit_ca, monitoring_audit_certificate, monitoring_audit_key] | reject('match', '/') | list else '',
-      ] | select | list }}
+      ] | select | list + monitoring_muted_warnings | egi.secrets.mute_problems(groups, hostvars) }}
   any_errors_fatal: true
 
 - name: Check that the host is supported, or continue without it if it is down

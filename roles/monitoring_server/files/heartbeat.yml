@@ -4,4 +4,4 @@ groups:
     rules:
       - alert: SecretsHeartbeat
         expr: vector(1) unless on () ALERTS{alertname="SecretsAlertsNotSent", alertstate="firing"}
-        labels: { severity: none }
+        labels: { severity: none, check_severity: none }

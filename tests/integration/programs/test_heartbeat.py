@@ -25,12 +25,11 @@ def node(tmp_path_factory):
         yield made
 
 
-def test_nodes_read_each_others_records_and_notice_a_damaged_one(node, monkeypatch):
+def test_nodes_read_each_others_records_and_skip_a_damaged_one(node, monkeypatch):
     monkeypatch.setattr(sharing.settings, "load", lambda _: node.known)
     assert sharing.exchange("a", RECORD, ["b", "c"]) == {}
     assert sharing.exchange("b", {"time": "soon"}, ["a", "c"]) == {"a": RECORD}
-    with pytest.raises(OSError, match="damaged"):
-        sharing.exchange("a", RECORD, ["b"])
+    assert sharing.exchange("c", RECORD, ["a", "b"]) == {"a": RECORD}
 
 
 def test_a_node_without_backups_says_what_to_deploy(tmp_path):

@@ -314,8 +314,10 @@ def test_the_end_of_a_migration_raises_no_alarm(node, monkeypatch):
     assert "personal.new" in Api(node.known).record(EXPECTED)["policies"]
 
     succession.replace_roles(node.root, old, {})
+    assert node.check()["access"] == {"changes": {}, "error": ""}
     succession.replace_policies(node.root, old)
 
+    assert node.check()["access"] == {"changes": {}, "error": ""}
     assert (node.causes(), node.check()["missing_policies"]) == ({}, [])
 
 

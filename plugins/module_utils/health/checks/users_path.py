@@ -10,12 +10,13 @@ from ...node import pages
 from ..facts import Facts, rule
 from ..model import CRITICAL, HOST, SERVICE, WARNING, Check, Finding, NotChecked, Note, Source
 from ..reports.state import NodeState
-from ..reports.users_path import Logins, PathReport, PathResult
+from ..reports.users_path import Change, Logins, PathReport, PathResult
 from .units import steady_for
 
 SOURCE = Source("users_path", "cat /var/lib/secrets-users-path/report.json", PathReport)
 FAILED_PROBES = 2  # in a row
 OLD_MINUTES = 15  # the job runs each minute
+CHANGED_MINUTES = 5  # a playbook records its changes sooner
 _FIRST_RUN = 300.0  # s after a start or an election, in which an old result is no problem
 
 # fmt: off
@@ -28,11 +29,21 @@ MOUNT = Check("MountLost", CRITICAL, SERVICE, pages.LOST_MOUNT, "A mount was del
 POLICY = Check("UsersPolicyMissing", CRITICAL, SERVICE, pages.DRIFT,
     "A policy that gives users access to their secrets is missing.",
     "Run `egi.secrets.deploy.config`.")
+BLOCKED = Check("UsersAccessBlocked", CRITICAL, SERVICE, pages.DRIFT,
+    "A users' policy is empty, or a rate limit allows less than one request per second, and no playbook has applied this.",
+    "Run `egi.secrets.deploy.config`. If the rate limit is not in the inventory, log in as a configurator and run "
+    "`bao delete sys/quotas/rate-limit/<name>`.", delay="2m")
+CHANGED = Check("UsersAccessChanged", WARNING, SERVICE, pages.DRIFT,
+    f"A users' policy or rate limit has differed for {CHANGED_MINUTES} minutes from what a playbook last applied.",
+    "Review the change with `egi.secrets.operate.show_drift`, and add it to the inventory if you want to keep it. Then run "
+    "`egi.secrets.deploy.config`.")
 OLD = Check("UsersPathNotChecked", WARNING, HOST, pages.LOGINS,
     f"Auth methods, mounts and policies were not checked for {OLD_MINUTES} minutes.",
     "Run `egi.secrets.site`, which installs the job and gives it its permissions.",
     delay="5m", caused_by=("secrets-users-path.timer", "secrets-users-path.service"))
 # fmt: on
+
+OF_RESULT = (LOGIN, MOUNT, POLICY, BLOCKED, CHANGED)  # all nodes derive these from the same shared result
 
 ADVICE = {
     "unreachable": "Check the identity provider, and the DNS and outgoing firewall of that node.",
@@ -71,15 +82,52 @@ def logins(facts: Facts) -> Iterator[Finding | Note | NotChecked]:
         yield from _logins(newest["logins"])
 
 
+@rule(BLOCKED, CHANGED)
+def access(facts: Facts) -> Iterator[Finding | Note | NotChecked]:
+    """Yield the policies and rate limits that differ from what was last applied."""
+    newest = _newest(facts)
+    if not newest or "access" not in newest:
+        return
+    if error := newest["access"]["error"]:
+        yield Note(f"The nodes cannot compare the users' policies and rate limits: {error.rstrip('.')}.")
+        yield NotChecked("the users' policies and rate limits")
+    for ident, change in newest["access"]["changes"].items():
+        kind, _, name = ident.partition(":")
+        what = f"The {'policy' if kind == 'policy' else 'rate limit'} {name}"
+        if not _counts(change, newest):
+            yield Note(f"{what} has just changed. Unless a playbook did that, this becomes a warning.")
+        elif not change["blocks"]:
+            yield CHANGED.found(f"{what} differs from what was last applied. Review it, and run egi.secrets.deploy.config.")
+        elif kind == "policy":
+            yield BLOCKED.found(f"{what} is empty, so users cannot reach their secrets. Run egi.secrets.deploy.config.")
+        else:
+            yield BLOCKED.found(
+                f"{what} allows users less than one request per second. Run egi.secrets.deploy.config, or delete the "
+                "limit if it is not in the inventory."
+            )
+
+
+def _counts(change: Change, result: PathResult) -> bool:
+    return change["blocks"] or result["time"] - change["since"] >= 60 * CHANGED_MINUTES
+
+
+def last_checked(facts: Facts) -> float:
+    """Return the time of the newest result, in seconds since the epoch; 0 without one."""
+    return newest["time"] if (newest := _newest(facts)) else 0
+
+
 def without_symptoms(facts: Facts) -> Facts:
     """Return the facts without the drift and the failed login that these checks report with better advice."""
     if not (newest := _newest(facts)):
         return facts
     deleted = {f"create mount:{each}" for each in newest["lost_mounts"]}
     deleted |= {f"create policy:{each}" for each in newest["missing_policies"]}
+    changes = newest["access"]["changes"] if "access" in newest else {}
+    changed = [ident for ident, change in changes.items() if _counts(change, newest)]
+    reported = deleted | {f"{action} {ident}" for ident in changed for action in ("create", "update")}
     probe = newest["logins"]
     no_login = probe["failed"] >= FAILED_PROBES and any("jwt" in each["paths"] for each in probe["failures"])
-    drift = facts.drift and [each for each in facts.drift if each not in deleted]
+    drift = facts.drift and [each for each in facts.drift if each not in reported]
     return replace(facts, drift=drift, drift_error="" if no_login else facts.drift_error)
 
 

@@ -21,6 +21,7 @@ class Backup(TypedDict):
 class Sent(TypedDict):
     """The last attempt to send a backup to one host."""
 
+    time: float  # of the last success; 0 without one
     problem: str
 
 

@@ -17,6 +17,7 @@ class Host(TypedDict):
     why: NotRequired[str]  # the reason for that. With a state: why the unseal bundle could not be read
     address_error: NotRequired[str]  # why the members' addresses are not known
     api_role: NotRequired[str]  # what its API reports to the controller
+    unreachable_ports: NotRequired[list[int]]  # API ports that the controller cannot connect to
 
 
 class Fault(TypedDict):

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from typing import TypedDict
+from typing import NotRequired, TypedDict
 
 
 class LoginFailure(TypedDict):
@@ -23,6 +23,20 @@ class Logins(TypedDict):
     not_checked: list[str]
 
 
+class Change(TypedDict):
+    """A policy or rate limit that differs from what was last applied."""
+
+    since: float
+    blocks: bool  # the policy is empty, or the rate is below one request per second
+
+
+class Comparison(TypedDict):
+    """The comparison of the users' policies and rate limits."""
+
+    changes: dict[str, Change]  # by the id of the object, such as policy:personal
+    error: str  # why it was not made
+
+
 class PathResult(TypedDict):
     """What the active node has found."""
 
@@ -32,6 +46,7 @@ class PathResult(TypedDict):
     intact: float | None  # the last time at which no mount was lost
     missing_policies: list[str]
     logins: Logins
+    access: NotRequired[Comparison]
 
 
 class PathReport(TypedDict):

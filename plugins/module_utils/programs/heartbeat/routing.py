@@ -6,15 +6,20 @@ their alarms, and each applies these rules to the same records. So one kind of p
 
 from __future__ import annotations
 
-from collections.abc import Collection, Iterable, Mapping
+from collections.abc import Collection, Iterable, Mapping, Sequence
 from dataclasses import dataclass
 from typing import TypedDict
 
+from ...health.checks import backups_stopped, users_path
 from ...health.model import HOST, NODE, ROUTINE, SERVICE, WARNING, Finding
+from ...health.mutes import Mute
 
 # If a node dies, its lasting alarms count for this many seconds more. Its URL may have been silent for a problem that only
 # this node saw. Another URL must then take that problem over, or the death would change nothing at the receiver.
 INHERITED = 3600
+# Such an alarm ends earlier if a newer result replaces it. But if the dead node's own URL was silent for it, the next URL
+# stays silent for this many seconds after the death: longer than the receiver's recommended delay.
+HANDED_OVER = 1500
 _NOT_SHARED = "{} does not share its results"
 _UNITS = {"m": 60, "h": 3600, "d": 86400}
 
@@ -27,7 +32,7 @@ class Alarm(TypedDict):
 
 
 class Record(TypedDict):
-    """What a node shares: when it has checked itself, and its alarms by their reason."""
+    """What a node shares: when it has checked itself, and its alarms by their reason (see `check_of`)."""
 
     time: float
     alarms: dict[str, Alarm]
@@ -58,13 +63,38 @@ def record_of(node: str, findings: Iterable[Finding], before: Record | None, now
     return Record(time=now, alarms=alarms)
 
 
+def check_of(reason: str) -> str:
+    """Return the check of an alarm. In the records of all releases, its name is the first word of the key."""
+    return reason.partition(" ")[0]
+
+
+def without_muted(records: Mapping[str, Record], mutes: Sequence[Mute]) -> dict[str, Record]:
+    """Return the records without the muted warnings. Nodes still share them, so that they count as soon as a mute ends."""
+    return {
+        node: _without(record, {mute.check for mute in mutes if mute.covers(mute.check, node)})
+        for node, record in records.items()
+    }
+
+
+def _without(record: Record, checks: Collection[str]) -> Record:
+    alarms = {reason: alarm for reason, alarm in record["alarms"].items() if check_of(reason) not in checks}
+    return Record(time=record["time"], alarms=alarms)
+
+
 def is_fresh(written: float, now: float, interval: float) -> bool:
     """Return whether a record is that of a node that works. All values are in seconds."""
     return abs(now - written) < 3 * interval + 60
 
 
 def due(
-    node: str, records: Mapping[str, Record], urls: Urls, *, held: Collection[str], away: Collection[str], interval: float
+    node: str,
+    records: Mapping[str, Record],
+    urls: Urls,
+    *,
+    held: Collection[str],
+    away: Collection[str],
+    interval: float,
+    path_checked: float,
 ) -> dict[str, list[str]]:
     """Return each URL that a serving node is responsible for, with the reasons not to call it.
 
@@ -75,14 +105,23 @@ def due(
         held: the nodes under maintenance. They count as healthy, so that a rolling restart moves no alarm.
         away: the other nodes that are down or under maintenance.
         interval: seconds between two runs.
+        path_checked: time of the newest result of secrets-users-path; 0 without one.
     """
     now = records[node]["time"]
-    alarms = {name: _counting(record, now, interval) for name, record in records.items()}
+    fresh = [name for name, record in records.items() if is_fresh(record["time"], now, interval)]
+    working = [name for name in fresh if all(alarm["channel"] != NODE for alarm in records[name]["alarms"].values())]
+    healthy = [name for name in urls.nodes if name in (*held, *working)] or [node]
+    alarms = {}
+    for name, record in records.items():
+        disproved = _not_unanimous(records[other] for other in fresh)
+        if name not in fresh and record["time"] < path_checked:
+            carried = _shared_urls(urls, [*healthy, name]) if now - record["time"] < HANDED_OVER else {}
+            disproved += [check.name for check in users_path.OF_RESULT if carried.get(check.channel) != urls.nodes[name]]
+        alarms[name] = _counting(_without(record, disproved), now, interval)
 
     def reasons(channel: str, nodes: Iterable[str] = alarms) -> list[str]:
         return sorted(reason for name in nodes for reason, each in alarms[name].items() if each["channel"] == channel)
 
-    fresh = [name for name, record in records.items() if is_fresh(record["time"], now, interval)]
     unheard = [_NOT_SHARED.format(name) for name in urls.nodes if name not in (*fresh, *away)]
     shared = {SERVICE: reasons(SERVICE, fresh if urls.service else alarms), WARNING: reasons(WARNING) + unheard}
 
@@ -90,25 +129,38 @@ def due(
     found |= {url: [] for name, url in urls.nodes.items() if name in held}
     found |= {urls.service: []} if urls.service else {}
     found |= {urls.warning: reasons(ROUTINE)} if urls.warning else {}
-    healthy = [url for name, url in urls.nodes.items() if name in held or (name in fresh and not reasons(NODE, [name]))]
-    healthy = healthy or [urls.nodes[node]]
-    for channel, url in ((SERVICE, urls.service or healthy[0]), (WARNING, urls.warning or healthy[-1])):
+    for channel, url in _shared_urls(urls, healthy).items():
         if url in found:
             found[url] += shared[channel]
     return found
 
 
+def _shared_urls(urls: Urls, healthy: Collection[str]) -> dict[str, str]:
+    """Return the URL that stops for problems of the service, and the one for warnings."""
+    of_nodes = [url for name, url in urls.nodes.items() if name in healthy]
+    return {SERVICE: urls.service or of_nodes[0], WARNING: urls.warning or of_nodes[-1]}
+
+
+def _not_unanimous(records: Iterable[Record]) -> list[str]:
+    """Return the checks that count only if all these nodes report them, and that one node does not report."""
+    check = backups_stopped.STOPPED.name
+    return [] if all(check in map(check_of, record["alarms"]) for record in records) else [check]
+
+
 def due_alone(
-    node: str, record: Record, urls: Urls, *, held: Collection[str], away: Collection[str]
+    node: str, record: Record, urls: Urls, *, held: Collection[str], away: Collection[str], active: bool
 ) -> dict[str, list[str]]:
     """Return the same for a node that cannot share its record.
 
     That failure is a warning, which stands for the node's other warnings. Its critical problems stop its own URL.
+    It must not call the shared URLs, because that would hide the others' problems. They go silent if no node can share, so
+    the `active` node sends the reason.
     """
     own = sorted(reason for reason, each in record["alarms"].items() if each["channel"] in (NODE, SERVICE))
     if not urls.warning and node == [name for name in urls.nodes if name not in away][-1]:
         own.append(_NOT_SHARED.format(node))
-    return {urls.nodes[node]: own} | {url: [] for name, url in urls.nodes.items() if name in held}
+    shared = {url: [_NOT_SHARED.format(node)] for url in (urls.service, urls.warning) if url and active}
+    return {urls.nodes[node]: own} | shared | {url: [] for name, url in urls.nodes.items() if name in held}
 
 
 def _counting(record: Record, now: float, interval: float) -> dict[str, Alarm]:

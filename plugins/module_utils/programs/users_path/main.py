@@ -1,4 +1,4 @@
-"""Check that users can log in, and that the mounts and policies of their secrets exist.
+"""Check that users can log in, and that the mounts and policies of their secrets exist and are unchanged.
 
 The active node checks, and stores the result in the cluster. Each node copies that result into its report.
 """
@@ -16,10 +16,11 @@ from typing import Any
 from ...backup_base import settings
 from ...backup_base.api import Api
 from ...backup_base.errors import BackupError
-from ...common import files
+from ...common import files, shapes
 from ...common.background import start
-from . import logins, revisions, standby
-from .records import EXPECTED, RESULT
+from ...health.reports.users_path import Comparison, PathResult
+from . import access, logins, revisions, standby
+from .records import EXPECTED, RESULT, Expected
 
 REPORT = Path("/var/lib/secrets-users-path/report.json")
 _SECONDS = 180.0  # for a run; less than the time limit of its unit
@@ -27,11 +28,7 @@ _GAP = 600.0  # s by which a probe may be late, and still follow the one before.
 
 
 def check(api: Api, interval: float) -> dict[str, Any]:
-    """Return the newest result; empty if there is none yet.
-
-    A result has the `time` and the `node` of the check, `lost_mounts` (path → accessor of the mount in its place, or empty),
-    `intact` (when no mount was lost; None if never), `missing_policies`, and `logins`. That is the result of `logins.probe`,
-    with its `time`, its `node`, and the number of probes that have `failed` in a row.
+    """Return the newest result, with the fields of `PathResult`; empty if there is none yet.
 
     Args:
         api: of this node.
@@ -40,21 +37,24 @@ def check(api: Api, interval: float) -> dict[str, Any]:
     Raises:
         BackupError: the cluster cannot be asked, or the active node has changed meanwhile.
     """
-    active_since, last = api.active_since(), api.record(RESULT)
+    active_since, stored = api.active_since(), api.record(RESULT)
     if active_since is None:
-        return last
-    if not (expected := api.record(EXPECTED)):
+        return stored
+    last = shapes.parse_or_none(PathResult, stored)
+    if not (expected := shapes.parse_or_none(Expected, api.record(EXPECTED))):
         raise BackupError("the cluster does not list what to check")
     now, mounts = time.time(), api.read("sys/mounts")
     present = {path: mounts.get(f"{path}/", {}).get("accessor", "") for path in expected["mounts"]}
     lost = {path: accessor for path, accessor in present.items() if accessor != expected["mounts"][path]}
+    policies = {name: found["policy"] for name in expected["policies"] if (found := api.read(f"sys/policies/acl/{name}"))}
     result = {
         "time": now,
         "node": api.node,
         "lost_mounts": lost,
-        "intact": last.get("intact") if lost else now,
-        "missing_policies": [name for name in expected["policies"] if not api.read(f"sys/policies/acl/{name}")],
-        "logins": _logins(api, expected, last.get("logins") or {"time": 0, "failed": 0}, interval),
+        "intact": (last["intact"] if last else None) if lost else now,
+        "missing_policies": [name for name in expected["policies"] if name not in policies],
+        "access": _access(api, expected, policies, last.get("access") if last else None, now),
+        "logins": _logins(api, expected, last["logins"] if last else {"time": 0, "failed": 0}, interval),
     }
     if api.active_since() != active_since:  # a probe that an election interrupts is no failure
         raise BackupError(f"{api.node} is no longer active")
@@ -62,7 +62,18 @@ def check(api: Api, interval: float) -> dict[str, Any]:
     return result
 
 
-def _logins(api: Api, expected: Mapping[str, Any], last: Mapping[str, Any], interval: float) -> Mapping[str, Any]:
+def _access(api: Api, expected: Expected, policies: Mapping[str, str], last: Comparison | None, now: float) -> Comparison:
+    if "applied" not in expected:
+        return Comparison(changes={}, error="an earlier release has applied them. Run egi.secrets.deploy.config")
+    before = last["changes"] if last else {}
+    try:
+        limits = access.rate_limits(api.names(access.RATE_LIMITS), api.read)
+    except BackupError as error:  # the logins must still be probed
+        return Comparison(changes=before, error=str(error))
+    return Comparison(changes=access.changes(expected["applied"], policies, limits, before, now), error="")
+
+
+def _logins(api: Api, expected: Expected, last: Mapping[str, Any], interval: float) -> Mapping[str, Any]:
     now = time.time()
     if 0 <= now - last["time"] < interval and last["failed"] != 1:  # the next run confirms a first failure
         return last

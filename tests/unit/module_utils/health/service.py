@@ -26,7 +26,7 @@ def parts(node, *, state=(), checker=(), backups=(), units=(), member=(), update
     for held, until in (hold or {}).items():
         report["sites"][held[6:]]["hold"] = {"by": "alice", "until": until, "why": "new disks"}
     deployed = {"deployed": printed.pop("deployed")} if "deployed" in printed else {}
-    printed |= {"checker": report, "backups": healthy.BACKUPS[LAST] | dict(backups)}
+    printed |= {"checker": report, "backups": None if backups is None else healthy.BACKUPS[LAST] | dict(backups)}
     return {
         "state": healthy.state(active=node == FIRST) | dict(state),
         "units": {"registered": ["a.timer"], "faults": [], "test_alarm": False} | dict(units),
@@ -43,7 +43,7 @@ def facts(node, *, peers=(), nodes=NODES, **changes):
     return local.facts_of(node, {name: name[6:] for name in nodes}, parts(node, **changes), others)
 
 
-def status(changes, nodes=NODES, peers=(), variables=()):
+def status(changes, nodes=NODES, peers=(), variables=(), *, mutes=(), unreachable_ports=()):
     """Return the status for node → the arguments of `parts`."""
     hosts = [
         with_report(
@@ -56,20 +56,23 @@ def status(changes, nodes=NODES, peers=(), variables=()):
                 "endpoint_failover_dyndns_url": "https://dyndns.example",
                 "vault_server_report": {
                     "parts": parts(node, **changes.get(node, {})),
-                    "api": {"clock": dict(peers).get(node, WELL).clock},
+                    "api": {
+                        "clock": dict(peers).get(node, WELL).clock,
+                        "unreachable_ports": dict(unreachable_ports).get(node, []),
+                    },
                 },
             }
         )
         for node in nodes
     ]
-    return with_reports(service_status(hosts, backups=hosts), [])
+    return with_reports(service_status(hosts, backups=hosts), [], mutes)
 
 
 class Heartbeats:
     """The heartbeat programs of all nodes, with a clock of their own. A dict stands for the records in the cluster."""
 
     def __init__(self, receiver, home, monkeypatch):
-        self.receiver, self.home, self.now = receiver, home, NOW
+        self.receiver, self.home, self.now, self.mutes = receiver, home, NOW, []
         self.changes, self.everywhere, self.dead, self.records, self.refused = {}, {}, set(), {}, set()
         monkeypatch.setattr(heartbeat, "time", SimpleNamespace(time=lambda: self.now))
         monkeypatch.setattr(heartbeat.sharing, "exchange", self._exchange)
@@ -84,6 +87,7 @@ class Heartbeats:
         urls = self.receiver.urls
         settings = {"node": node, "members": [{"node": name, "url": urls[name]} for name in NODES], "interval": 60}
         settings |= {"service_url": urls.get("service", ""), "warning_url": urls.get("warning", ""), "proxy": ""}
+        settings |= {"mutes": self.mutes, "node_ids": {name: name for name in NODES}}
         changes = {"peers": dict.fromkeys(self.dead, Peer())} | self.everywhere | self.changes.get(node, {})
         return heartbeat.beat(facts(node, **changes), settings, self.home / node)
 
@@ -95,3 +99,7 @@ class Heartbeats:
                 if node not in self.dead:
                     self.beat(node)
         return set(self.receiver.urls) - self.receiver.called_since(began)
+
+
+def url_of(kind, nodes):
+    return kind if kind in nodes.receiver.urls else {"service": FIRST, "warning": LAST}[kind]

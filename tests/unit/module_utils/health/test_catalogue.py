@@ -8,7 +8,7 @@ import sys
 
 import pytest
 
-from ansible_collections.egi.secrets.plugins.module_utils.health import catalogue, model
+from ansible_collections.egi.secrets.plugins.module_utils.health import alerts, catalogue, model
 from ansible_collections.egi.secrets.plugins.module_utils.status.screen import screen
 from ansible_collections.egi.secrets.plugins.plugin_utils import program_imports
 from shared.heartbeats import receiving
@@ -18,7 +18,8 @@ from tests.unit.module_utils.health.cases import CASES, on_node
 from tests.unit.module_utils.health.service import FIRST, LAST, NODES, NOW, SECOND, Heartbeats
 
 CHECKS = catalogue.checks()
-ON_NODES = [name for name, check in CHECKS.items() if not check.unseen]
+# One node alone cannot raise BackupsStopped: see test_backups_stopped.py.
+ON_NODES = [name for name, check in CHECKS.items() if not check.unseen and name != "BackupsStopped"]
 
 
 def test_each_check_has_an_example_or_says_why_only_the_controller_sees_it():
@@ -30,6 +31,28 @@ def test_each_check_has_an_example_or_says_why_only_the_controller_sees_it():
 def test_each_check_has_a_name_of_its_own_and_a_runbook():
     assert len({each for subject in catalogue.subjects().values() for each in catalogue.checks_of(subject)}) == len(CHECKS)
     assert [each.name for each in CHECKS.values() if not (ROOT / each.runbook.partition("#")[0]).is_file()] == []
+
+
+def test_each_check_links_to_a_heading_with_its_name_meaning_and_remedy():
+    for check in CHECKS.values():
+        page, anchor = check.link.split("#")
+        sections = re.split(r"\n#+ ", (ROOT / page).read_text())
+        (section,) = [text for text in sections if text.lower().startswith(f"{anchor}\n")]
+        assert section.startswith(f"{check.name}\n\n{check.summary}\n\n**Remedy:** {check.remedy}")
+        assert check.link in str(check.found("It fails."))
+        for playbook in re.findall(r"`egi\.secrets\.([\w.]+)", check.remedy):
+            assert (ROOT / f"playbooks/{playbook.replace('.', '/')}.yml").is_file()
+
+
+def test_each_alert_has_the_severity_and_the_link_of_its_check():
+    *rules, held = alerts.rules()
+    for rule in rules:
+        check = CHECKS[rule["labels"]["check"]]
+        assert (rule["labels"]["check_severity"], rule["annotations"]["runbook"]) == (check.severity, check.link)
+    assert {"check": "TwoClusters", "severity": "warning", "check_severity": "critical"} in [
+        rule["labels"] for rule in rules
+    ]
+    assert held["labels"]["check_severity"] == "none"
 
 
 def test_the_rules_and_the_table_are_those_of_the_catalogue():
@@ -69,7 +92,7 @@ def test_the_status_begins_with_its_verdict_and_the_critical_problems():
     assert text.index("WritesStopped]") < text.index("CaExpires]") < text.index("NODE")
     assert "Users are served" not in text
     assert status.as_json()["verdict"] == "critical"
-    assert {"what", "runbook", "alert", "check", "severity", "scope", "host"} == set(status.as_json()["todo"][0])
+    assert {"what", "runbook", "alert", "check", "severity", "scope", "host", "link"} == set(status.as_json()["todo"][0])
 
 
 def test_a_stopped_unit_is_listed_without_its_consequence():

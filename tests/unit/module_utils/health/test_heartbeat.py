@@ -12,30 +12,14 @@ import pytest
 
 from ansible_collections.egi.secrets.plugins.module_utils.node.peers import Peer
 from ansible_collections.egi.secrets.plugins.module_utils.programs.heartbeat import calls
-from shared.heartbeats import receiving
 from tests.unit.module_utils.health import service
 from tests.unit.module_utils.health.cases import CASES, on_node
-from tests.unit.module_utils.health.service import FIRST, LAST, NODES, NOW, SECOND, Heartbeats
+from tests.unit.module_utils.health.cases.users_path import reported
+from tests.unit.module_utils.health.service import FIRST, LAST, NODES, NOW, SECOND, url_of
 
 SAMPLES = Path(__file__).parents[3] / "samples"
 WARNING, OF_SERVICE, STOPPED = CASES["UpdatesOverdue"], CASES["WritesStopped"], on_node("ServerStopped")[1]
 MISSED = [{"key": "site ifca vault.example", "text": "ifca does not serve."}, {"key": "observer ifca", "text": "Silent."}]
-
-
-@pytest.fixture(params=[(), ("service", "warning")], ids=["three URLs", "five URLs"])
-def new(request, tmp_path, monkeypatch):
-    with receiving("127.0.0.1", [*NODES, *request.param]) as receiver:
-        yield Heartbeats(receiver, tmp_path, monkeypatch)
-
-
-@pytest.fixture
-def nodes(new):
-    assert new.silent(2) == set()
-    return new
-
-
-def url_of(kind, nodes):
-    return kind if kind in nodes.receiver.urls else {"service": FIRST, "warning": LAST}[kind]
 
 
 @pytest.mark.parametrize("seer", NODES)
@@ -170,16 +154,16 @@ def test_the_query_of_uptime_kuma_is_sent_and_only_a_success_counts(server, stat
 
 
 @pytest.mark.parametrize(
-    ("path", "seconds", "asked"),
+    ("path", "asked"),
     [
-        (KUMA, 599, []),
-        (KUMA, 600, ["/api/push/secret?status=down&msg=DiskFull+on+a"]),
-        (f"/ping/{'k' * 22}/a?create=1", 0, [f"/ping/{'k' * 22}/a/log?create=1"]),
-        (f"/hook/{'0' * 36}", 600, []),
+        (KUMA, ["/api/push/secret?status=down&msg=DiskFull+on+a"]),
+        (f"/ping/{'k' * 22}/a?create=1", [f"/ping/{'k' * 22}/a/log?create=1"]),
+        (f"/hook/{'0' * 36}", []),
     ],
 )
-def test_only_a_known_receiver_gets_a_reason(server, path, seconds, asked):
-    calls.explain(server.url + path, "DiskFull on a", seconds)
+def test_only_a_known_receiver_gets_a_reason(server, path, asked):
+    calls.log_reason(server.url + path, "DiskFull on a")
+    calls.report_down(server.url + path, "DiskFull on a")
     assert server.asked == asked
 
 
@@ -197,7 +181,7 @@ def test_uptime_kuma_is_told_down_only_after_a_problem_has_lasted(nodes, server)
     nodes.receiver.urls[FIRST] = server.url + KUMA
     nodes.beat(FIRST)
     nodes.changes[FIRST] = STOPPED
-    for seconds, requests in ((86_400, 1), (599, 1), (1, 2)):
+    for seconds, requests in ((86_400, 1), (599, 1), (1, 2), (60, 2)):
         nodes.now += seconds
         nodes.beat(FIRST)
         assert len(server.asked) == requests
@@ -217,3 +201,62 @@ def test_the_sample_report_keeps_the_alarm_of_another_node_during_an_election(ne
         new.now += 60
         new.beat(LAST)
     assert "UpdatesOverdue on vault-iisas" in new.receiver.reasons[url_of("warning", new)]
+
+
+def test_uptime_kuma_gets_one_down_for_each_outage_of_a_shared_url(nodes, server):
+    nodes.receiver.urls["service"] = server.url + KUMA
+    for outages in (1, 2):
+        nodes.everywhere = {}
+        nodes.silent(2)
+        nodes.everywhere = OF_SERVICE
+        nodes.silent(14)
+        assert sum("status=down" in path for path in server.asked) == outages
+
+
+def test_a_down_that_uptime_kuma_has_not_accepted_is_repeated(nodes, server):
+    nodes.receiver.urls[FIRST], nodes.changes[FIRST] = server.url + KUMA, STOPPED
+    for server.status in (200, 502, 200, 200):
+        nodes.now += 600
+        nodes.beat(FIRST)
+    assert len(server.asked) == 2
+
+
+def test_a_receiver_that_looks_like_healthchecks_but_refuses_post_gets_a_get(server, monkeypatch):
+    monkeypatch.delattr(Recorder, "do_POST")
+    path = f"/ping/{'0' * 36}"
+    assert (calls.call(server.url + path), server.asked) == ("", [path])
+
+
+@pytest.mark.parametrize("victim", NODES)
+def test_a_newer_result_replaces_the_failed_logins_of_a_dead_node(nodes, victim):
+    nodes.everywhere = WARNING | reported(failed=2)
+    before = nodes.silent(3)
+    nodes.dead.add(victim)
+    assert len(nodes.silent() - before) == 1
+    nodes.now += 1200 * (victim == url_of("service", nodes))  # see the next test
+    nodes.everywhere = WARNING | reported(time=nodes.now)
+    assert len(nodes.silent(2) - {victim}) == 1, "only the warning is left"
+
+
+@pytest.mark.parametrize("check", ["LoginMethodFails", "UsersAccessChanged"])
+@pytest.mark.parametrize("victim", NODES)
+def test_a_death_that_ends_a_problem_still_raises_a_new_alarm(nodes, victim, check):
+    nodes.everywhere = CASES[check]
+    before = nodes.silent(3)
+    nodes.dead, nodes.everywhere = {victim}, reported(time=nodes.now + 60)
+    (new_url,) = nodes.silent() - before
+    nodes.now += 900
+    assert new_url in nodes.silent(2)
+
+
+def test_each_silent_url_has_its_reason_if_no_node_can_share(nodes):
+    nodes.refused = set(NODES)
+    silent = nodes.silent()
+    assert silent == (nodes.receiver.urls.keys() - set(NODES) or {LAST})
+    assert all(nodes.receiver.reasons[url].endswith("does not share its results") for url in silent)
+
+
+@pytest.mark.parametrize("report", [{"record": {"time": 1}}, {"known_urls": 5}, {"silent_since": None}])
+def test_a_report_with_wrong_fields_is_replaced(new, report):
+    (new.home / FIRST).write_text(json.dumps(report))
+    assert new.beat(FIRST) == 0

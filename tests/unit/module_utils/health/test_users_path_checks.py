@@ -7,7 +7,8 @@ from dataclasses import replace
 import pytest
 
 from ansible_collections.egi.secrets.plugins.module_utils.health import catalogue
-from tests.unit.module_utils.health.cases.users_path import CASES, reported
+from ansible_collections.egi.secrets.plugins.module_utils.status.screen import screen
+from tests.unit.module_utils.health.cases.users_path import CASES, changed, reported
 from tests.unit.module_utils.health.service import FIRST, LAST, NODES, NOW, facts, status
 
 
@@ -21,6 +22,7 @@ def test_what_all_nodes_report_is_listed_once(name):
     [
         (reported(failed=1), "the logins"),
         (reported(not_checked=["client secret"]), "the client secret"),
+        (reported(access={"changes": {}, "error": "HTTP 403"}), "the users' policies and rate limits"),
         ({"users_path": {}}, "the users' logins and mounts"),
     ],
 )
@@ -44,6 +46,7 @@ def test_a_job_that_stops_does_not_end_an_alarm():
         (reported(lost_mounts={"secrets": ""}), "create mount:secrets", "restore_cluster"),
         (reported(), "create mount:secrets", "restore_cluster"),  # the job has not run since
         (CASES["UsersPolicyMissing"], "create policy:personal", "deploy.config"),
+        (CASES["UsersAccessBlocked"], "update policy:personal", "deploy.config"),
     ],
 )
 def test_a_deletion_is_not_also_listed_as_drift(report, drift, advice):
@@ -54,3 +57,12 @@ def test_a_deletion_is_not_also_listed_as_drift(report, drift, advice):
 def test_the_failed_login_of_the_status_is_no_second_problem():
     (found,) = catalogue.evaluate(replace(facts(FIRST, **reported(failed=2)), drift_error="No keys")).todo
     assert found.check.name == "LoginMethodFails"
+
+
+@pytest.mark.parametrize(
+    ("seconds", "blocks", "verdict"), [(299, False, "ok"), (300, False, "warning"), (0, True, "critical")]
+)
+def test_a_change_is_a_warning_after_five_minutes_and_a_lockout_is_critical_at_once(seconds, blocks, verdict):
+    found = status({FIRST: changed("quota:requests-secrets", seconds, blocks=blocks)})
+    assert (found.verdict, "Users are served" in screen(found)) == (verdict, verdict == "ok")
+    assert "rate limit requests-secrets" in screen(found)

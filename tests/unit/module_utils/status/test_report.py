@@ -287,15 +287,18 @@ def test_a_healthy_service_has_no_problems() -> None:
             ["Restart pending on vault-infn", "openbao.hcl", "restart-pending.md"],
         ),
         ({"reload_pending": ["another certificate"]}, ["Reload pending on vault-infn", "rotate_tls", "rotate-tls.md"]),
-        (STOPPED, ["The server on vault-infn is stopped", "index.md"]),
-        ({"server": None, "tls": tls(None)}, ["The server on vault-infn does not answer", "index.md"]),
+        (STOPPED, ["The server on vault-infn is stopped", "health-checks.md#"]),
+        ({"server": None, "tls": tls(None)}, ["The server on vault-infn does not answer", "health-checks.md#"]),
         ({"server": SEALED}, ["vault-infn is sealed", "operate.unseal", "unseal.md"]),
         ({"filesystems": {"/var/log/openbao": {"free_percent": 3.0}}}, ["3.0 %", "/var/log/openbao", "vault-infn"]),
         (
             {"filesystems": {"/var/lib/openbao": None}},
             ["The filesystem of /var/lib/openbao on vault-infn cannot be read"],
         ),
-        ({"server": server(leader=None)}, ["These nodes know no active node: vault-infn", "Run this again", "index.md"]),
+        (
+            {"server": server(leader=None)},
+            ["These nodes know no active node: vault-infn", "Run this again", "health-checks.md#"],
+        ),
         (
             {"server": server(leader="https://x:8200")},
             ["vault-iisas is active", "follow another one: vault-infn (https://x:8200)"],

@@ -17,7 +17,13 @@ def reported(failed=0, not_checked=(), **changes):
     return {"users_path": {"result": result | changes, "error": "", "errors": 0}}
 
 
+def changed(ident, seconds, *, blocks=False):
+    return reported(access={"changes": {ident: {"since": NOW - seconds, "blocks": blocks}}, "error": ""})
+
+
 CASES = {
+    "UsersAccessBlocked": changed("policy:personal", 0, blocks=True),
+    "UsersAccessChanged": changed("quota:requests-secrets", 300),
     "LoginMethodFails": reported(failed=2),
     "MountLost": reported(lost_mounts={"secrets": "kv_1a2b3c4d"}),
     "UsersPolicyMissing": reported(missing_policies=["personal"]),

@@ -1,0 +1,90 @@
+"""Compares the users' policies and rate limits with those that a controller last applied."""
+
+from __future__ import annotations
+
+import hashlib
+import re
+from collections.abc import Callable, Iterable, Iterator, Mapping
+from typing import Any, TypedDict
+
+from ...health.reports.users_path import Change
+
+RATE_LIMITS = "sys/quotas/rate-limit"
+_USERS_PATHS = ("secrets/", "cubbyhole/", "auth/token/", "auth/jwt/", "auth/oidc/", "auth/vo/")
+_COMMENT = re.compile(r"#[^\n]*|//[^\n]*|/\*.*?\*/", re.DOTALL)
+_DURING_MIGRATION = ".new"  # see reconcile/postponed.py
+
+
+class RateLimit(TypedDict):
+    """The settings of a rate limit quota: `rate` requests in `interval` seconds."""
+
+    path: str
+    role: str
+    rate: float
+    interval: float
+    block_interval: float
+
+
+class Applied(TypedDict):
+    """What the server had after the last run of the configuration."""
+
+    policies: dict[str, str]  # see `digests`
+    rate_limits: dict[str, RateLimit]  # those of the inventory
+    other_rate_limits: dict[str, RateLimit]  # such as those of a migrated service. They may be deleted at any time
+
+
+def digests(policies: Mapping[str, str]) -> dict[str, str]:
+    """Return the SHA-256 of each policy's text, by the name that the policy has after a migration."""
+    return {
+        name.removesuffix(_DURING_MIGRATION): hashlib.sha256(text.strip().encode()).hexdigest()
+        for name, text in policies.items()
+    }
+
+
+def rate_limits(names: Iterable[str], read: Callable[[str], Mapping[str, Any] | None]) -> dict[str, RateLimit]:
+    """Return those of the named rate limits that apply to users. `read` returns the data at an API path."""
+    return {
+        name: RateLimit(
+            path=quota["path"],
+            role=quota.get("role", ""),
+            rate=quota["rate"],
+            interval=quota["interval"],
+            block_interval=quota["block_interval"],
+        )
+        for name in names
+        if (quota := read(f"{RATE_LIMITS}/{name}")) and (not quota["path"] or quota["path"].startswith(_USERS_PATHS))
+    }
+
+
+def is_blocking(limit: RateLimit) -> bool:
+    """Return whether a rate limit allows less than one request per second."""
+    return limit["rate"] < max(1, limit["interval"])
+
+
+def changes(
+    applied: Applied, policies: Mapping[str, str], limits: Mapping[str, RateLimit], before: Mapping[str, Change], now: float
+) -> dict[str, Change]:
+    """Return the differences by the id of their object, such as `policy:personal`.
+
+    Args:
+        applied: what to compare with.
+        policies: name → text, of the users' policies that exist.
+        limits: result of `rate_limits`.
+        before: the previous result of this function.
+        now: seconds since the epoch.
+    """
+    return {
+        ident: Change(since=min(now, before[ident]["since"]) if ident in before else now, blocks=blocks)
+        for ident, blocks in _differences(applied, policies, limits)
+    }
+
+
+def _differences(
+    applied: Applied, policies: Mapping[str, str], limits: Mapping[str, RateLimit]
+) -> Iterator[tuple[str, bool]]:
+    for name, text in policies.items():
+        if digests({name: text}).items() - applied["policies"].items():
+            yield f"policy:{name}", not _COMMENT.sub("", text).strip()
+    accepted = applied["rate_limits"] | applied["other_rate_limits"]
+    yield from ((f"quota:{name}", is_blocking(limit)) for name, limit in limits.items() if limit != accepted.get(name))
+    yield from ((f"quota:{name}", False) for name in applied["rate_limits"] if name not in limits)

@@ -1,0 +1,19 @@
+"""Reads the muted warnings of an inventory."""
+
+from __future__ import annotations
+
+import time
+from collections.abc import Mapping, Sequence
+
+from ansible_collections.egi.secrets.plugins.module_utils.health import mutes
+from ansible_collections.egi.secrets.plugins.plugin_utils.host_results import HostVars
+
+
+def read(
+    entries: object, groups: Mapping[str, Sequence[str]], hostvars: Mapping[str, HostVars]
+) -> tuple[list[mutes.Mute], list[str]]:
+    """Return the mutes that are in effect now, and a message for each invalid entry."""
+    if not entries:
+        return [], []
+    node_ids = {name: str(hostvars[name]["vault_node_id"]) for name in groups.get("vault", ())}
+    return mutes.read(entries, {name: name for name in groups.get("all", ())} | node_ids, time.time())

@@ -1,0 +1,18 @@
+"""Fixtures for the tests of the health checks."""
+
+import pytest
+
+from shared.heartbeats import receiving
+from tests.unit.module_utils.health.service import NODES, Heartbeats
+
+
+@pytest.fixture(params=[(), ("service", "warning")], ids=["three URLs", "five URLs"])
+def new(request, tmp_path, monkeypatch):
+    with receiving("127.0.0.1", [*NODES, *request.param]) as receiver:
+        yield Heartbeats(receiver, tmp_path, monkeypatch)
+
+
+@pytest.fixture
+def nodes(new):
+    assert new.silent(2) == set()
+    return new
