@@ -24,7 +24,8 @@ checkin_clients:
     token_endpoint_auth_method: client_secret_basic
     client_secret: "{{ (checkin_credentials.stdout | from_json).web_client_secret_sha256 }}"  # a digest; see server.mjs
     grant_types: [authorization_code, "urn:ietf:params:oauth:grant-type:device_code"]
-    redirect_uris: "{{ groups['vault'] | map('extract', hostvars) | egi.secrets.web_redirect_uris }}"
+    # The spare hosts are registered in advance, because they can become nodes.
+    redirect_uris: "{{ (groups['vault'] + groups['spare']) | map('extract', hostvars) | egi.secrets.web_redirect_uris }}"
   # Stands for other issuers than EGI's, whose access tokens have the entitlements.
   - client_id: entitlements-in-token
     application_type: native

@@ -23,6 +23,8 @@
         content: "{{ lookup('ansible.builtin.file', 'checkin/server/interaction.mjs') }}"
       - path: /opt/checkin/server/keys.mjs
         content: "{{ lookup('ansible.builtin.file', 'checkin/server/keys.mjs') }}"
+      - path: /opt/checkin/server/like-keycloak.mjs
+        content: "{{ lookup('ansible.builtin.file', 'checkin/server/like-keycloak.mjs') }}"
       - path: /opt/checkin/server/pages.mjs
         content: "{{ lookup('ansible.builtin.file', 'checkin/server/pages.mjs') }}"
       - path: /opt/checkin/server/server.mjs

@@ -1,6 +1,7 @@
 // Configures oidc-provider with the paths, claims and access tokens of EGI Check-in, which is a Keycloak.
 import { claimsByScope, scopes, tokenClaimsOf } from './claims.mjs';
 import { publicKeys } from './keys.mjs';
+import { refuseUnknownScopes } from './like-keycloak.mjs';
 import * as pages from './pages.mjs';
 import { personBySubject, settings } from './settings.mjs';
 import { Store } from './store.mjs';
@@ -55,6 +56,7 @@ export function configuration(keys) {
     clients: settings.clients,
     claims: claimsByScope,
     scopes,
+    extraParams: { scope: refuseUnknownScopes },
     findAccount,
     loadExistingGrant: grantWithoutConsent,
     extraTokenClaims: async (ctx, token) => tokenClaimsOf(token.accountId, token.scope?.split(' ') ?? [], token.clientId),

@@ -9,6 +9,7 @@ import { configuration, routes } from './configuration.mjs';
 import { acceptEmptySecret } from './empty-secret.mjs';
 import { interaction } from './interaction.mjs';
 import { readKeys } from './keys.mjs';
+import { addIdTokenClaims, deviceRefusals } from './like-keycloak.mjs';
 import { settings, tls } from './settings.mjs';
 import { removeExpired } from './store.mjs';
 import { userinfo } from './userinfo.mjs';
@@ -24,6 +25,8 @@ provider.Client.prototype.compareClientSecret = function compareClientSecret(sec
   return expected.length === actual.length && timingSafeEqual(actual, expected);
 };
 provider.on('server_error', (ctx, error) => console.error(ctx.method, ctx.path, error));
+addIdTokenClaims(provider);
+provider.use(deviceRefusals);
 provider.use(acceptEmptySecret);
 provider.use(userinfo(settings.issuer, routes.userinfo, keys));
 provider.use(interaction(provider));
@@ -43,7 +46,7 @@ const server = createServer(tls, (request, response) => {
 
 removeExpired();
 setInterval(removeExpired, HOUR).unref();
-server.listen(settings.port, () => {
+server.listen({ port: settings.port, host: settings.address }, () => {
   console.log(`${settings.issuer} signs with key ${keys.signing[0].kid}`);
   if (process.env.NOTIFY_SOCKET) execFileSync('systemd-notify', ['--ready']);
 });
