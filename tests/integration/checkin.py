@@ -42,6 +42,8 @@ class Checkin(Provider):
         self.userinfo: dict[str, dict[str, Any]] = {}  # by access token
         self.refusals: dict[str, dict[str, str]] = {}  # by path; sent in the place of the answer
         self.client_secret = ""  # that a device login needs; empty: any
+        self.unregistered: list[str] = []  # redirect URIs and scopes that the web client may not use
+        self.authorizations: list[str] = []  # the redirect URI of each authorization request
         self.tls: ssl.SSLContext | None = None  # while it is served
         self.is_away = False
         self.hanging: dict[str, tuple[threading.Event, threading.Event]] = {}  # by path: the request has come; it may end
@@ -81,6 +83,17 @@ class Checkin(Provider):
         code = secrets.token_hex()
         self.codes[code] = {"subject": subject, "aud": WEB_CLIENT, "azp": WEB_CLIENT, "nonce": asked["nonce"], **claims}
         return f"state={asked['state']}&code={code}"
+
+    def check_request(self, query: str) -> tuple[int, str, str]:
+        """Return the status, the redirect and the page for an authorization request of a user who is not signed in."""
+        fields = {name: values[0] for name, values in parse_qs(query).items()}
+        uri = fields["redirect_uri"]
+        self.authorizations.append(uri)
+        if uri in self.unregistered:
+            return 400, "", "<p>Invalid parameter: redirect_uri</p>"
+        if set(fields["scope"].split()) & set(self.unregistered):
+            return 302, f"{uri}?error=invalid_scope", ""
+        return (302, f"{uri}?error=login_required", "") if fields.get("prompt") == "none" else (200, "", "<h1>Sign in</h1>")
 
     def confirm(self, address: str, subject: str, **claims: Any) -> None:
         """Have somebody confirm the code in the address that a device shows."""
@@ -135,12 +148,22 @@ def checkin(authority: Authority, port: int) -> Iterator[Checkin]:
                 return
             if made.is_away:
                 return
-            refusal = made.refusals.get(self.path)
-            if self.path == "/device" and made.client_secret not in ("", *parse_qs(form).get("client_secret", [])):
-                refusal = {"error": "unauthorized_client"}
-            body = json.dumps(refusal or made.answer(self.path, form, bearer)).encode()
-            self.send_response(400 if refusal else 200)
-            self.send_header("Content-Type", "application/json")
+            path, _, query = self.path.partition("?")
+            if path == "/device" and made.client_secret not in ("", *parse_qs(form).get("client_secret", [])):
+                self.respond(401, "", {"error": "unauthorized_client"})
+            elif refusal := made.refusals.get(path):
+                self.respond(400, "", refusal)
+            elif path == "/auth":
+                self.respond(*made.check_request(query))
+            else:
+                self.respond(200, "", made.answer(self.path, form, bearer))
+
+        def respond(self, status: int, location: str, content: str | dict[str, Any]) -> None:
+            body = (content if isinstance(content, str) else json.dumps(content)).encode()
+            self.send_response(status)
+            if location:
+                self.send_header("Location", location)
+            self.send_header("Content-Type", "text/html" if isinstance(content, str) else "application/json")
             self.send_header("Content-Length", str(len(body)))
             self.end_headers()
             self.wfile.write(body)

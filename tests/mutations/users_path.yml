@@ -8,6 +8,6 @@
 - fault: A probe that Check-in leaves unanswered blocks a step-down, and with it all reads.
   promise: docs/runbooks/logins-fail.md
   file: plugins/module_utils/programs/users_path/logins.py
-  old: "    provider.disconnect(document)\n"
+  old: "            provider.disconnect(document)\n"
   new: ""
   test: tests/integration/programs/test_users_path.py::test_a_probe_that_hangs_does_not_block_a_step_down_and_is_no_failure

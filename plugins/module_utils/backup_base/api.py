@@ -28,9 +28,11 @@ class Api:
         _, leader = self.anonymous("GET", "sys/leader")
         return str(leader.get("active_time")) if leader.get("is_self") else None
 
-    def anonymous(self, method: str, path: str, body: Mapping[str, str] | None = None) -> tuple[int, dict[str, Any]]:
-        """Send a request without a token. Return the status and the content of any answer."""
-        with cluster.request(self._settings, self._member, method, path, body, accept=range(600)) as answer:
+    def anonymous(
+        self, method: str, path: str, body: Mapping[str, str] | None = None, *, timeout: float = 0.0
+    ) -> tuple[int, dict[str, Any]]:
+        """Send a request without a token. Return the status and the content of any response. See `cluster.request`."""
+        with cluster.request(self._settings, self._member, method, path, body, accept=range(600), timeout=timeout) as answer:
             return answer.status, http_client.json_object(answer.read())
 
     def read(self, path: str) -> dict[str, Any]:

@@ -173,14 +173,17 @@ def request(
     *,
     token: str = "",
     accept: Container[int] = range(200, 300),
+    timeout: float = 0.0,
 ) -> Iterator[http.client.HTTPResponse]:
     """Send a request to a member, and yield its answer. A body of bytes is sent as it is.
+
+    `timeout` replaces the default number of seconds to wait for the response.
 
     Raises:
         BackupError: there is no answer, or its status is not in `accept`.
     """
     connection = _connection(settings, member)
-    target, patience = http_client.api_path(path), _FIRST_BYTE if token else _TIMEOUT
+    target, patience = http_client.api_path(path), timeout or (_FIRST_BYTE if token else _TIMEOUT)
     try:
         with http_client.request(connection, method, target, body, token=token, patience=patience) as answer:
             if answer.status not in accept:

@@ -156,6 +156,11 @@ def _log_in(server: Server, credentials: Credentials) -> Secret:
                 f"The operators' login auth/{OPERATORS_AUTH} does not exist. The operator with the first root token creates "
                 "it with egi.secrets.site. If it was deleted, see docs/runbooks/generate-root.md."
             ) from None
+        if any("audience claim" in reason for reason in error.reasons):
+            raise ReconcileError(
+                f"The login at auth/{OPERATORS_AUTH} was refused: {'; '.join(error.reasons)}. Set OIDC_ACCESS_TOKEN to an "
+                f"access token, not an ID token. Its audience must match vault_config_audiences: see {_RUNBOOK}."
+            ) from None
         client = ", from a client in vault_config_operator_client_ids" if is_about_the_client(error) else ""
         raise ReconcileError(
             f"The login at auth/{OPERATORS_AUTH} with role {credentials.login_role} was refused: HTTP "

@@ -12,7 +12,7 @@ from ..backup_base.api import packed, unpacked
 from ..client.server import Server
 from ..common import shapes
 from ..programs.users_path import access
-from ..programs.users_path.records import EXPECTED, Expected
+from ..programs.users_path.records import EXPECTED, Expected, Login
 from . import budgets, ledger
 from .declare import Declaration
 from .objects import Ident, api_path
@@ -105,7 +105,7 @@ def _accessors(server: Server) -> dict[str, str]:
     return {path.rstrip("/"): each["accessor"] for path, each in (server.read("sys/mounts") or {}).items()}
 
 
-def _logins(declaration: Declaration) -> Iterator[dict[str, str]]:
+def _logins(declaration: Declaration) -> Iterator[Login]:
     """Yield how to probe each login method of users: with its role `personal`, or else with its first role."""
     objects = {each.ident: each.content for each in declaration.objects}
     for path in USERS_LOGINS:
@@ -121,6 +121,8 @@ def _logins(declaration: Declaration) -> Iterator[dict[str, str]]:
             "kind": "token" if role.get("role_type") == "jwt" else oidc_kind,
             "role": ident.name.rpartition("/")[2],
             "redirect_uri": next(iter(role.get("allowed_redirect_uris") or ()), ""),
+            # Only `vault login` needs the http URI, and Check-in may refuse to register it.
+            "web_uris": [uri for uri in role.get("allowed_redirect_uris") or () if uri.startswith("https:")],
             "issuer": config["oidc_discovery_url"],
             "ca": config.get("oidc_discovery_ca_pem") or "",
         }

@@ -5,6 +5,7 @@ from __future__ import annotations
 import json
 import os
 import subprocess
+import time
 from concurrent.futures import ThreadPoolExecutor
 from contextlib import contextmanager
 from dataclasses import dataclass
@@ -16,7 +17,7 @@ import pytest
 from ansible_collections.egi.secrets.plugins.module_utils.backup_base import cluster
 from ansible_collections.egi.secrets.plugins.module_utils.backup_base.api import Api
 from ansible_collections.egi.secrets.plugins.module_utils.backup_base.errors import BackupError
-from ansible_collections.egi.secrets.plugins.module_utils.backup_base.settings import Member, Settings
+from ansible_collections.egi.secrets.plugins.module_utils.backup_base.settings import Settings
 from ansible_collections.egi.secrets.plugins.module_utils.common.own_server import SOURCE
 from ansible_collections.egi.secrets.plugins.module_utils.errors import RefusedError
 from ansible_collections.egi.secrets.plugins.module_utils.migration import succession
@@ -24,11 +25,11 @@ from ansible_collections.egi.secrets.plugins.module_utils.programs.users_path im
 from ansible_collections.egi.secrets.plugins.module_utils.programs.users_path.records import EXPECTED, RESULT
 from ansible_collections.egi.secrets.plugins.module_utils.reconcile import postponed
 from tests.integration.plugins import REPOSITORY
+from tests.integration.programs.users_path_job import job_settings, status_of
 from tests.integration.servers import Authority, wait_for
-from tests.integration.test_access import Service, running
+from tests.integration.test_access import CALLBACK, Service, running
 from tests.integration.test_monitoring import counted
 from tests.tls_services import context_of
-from tests.unit.module_utils.health.service import FIRST, status
 
 pytestmark = pytest.mark.long
 
@@ -53,10 +54,12 @@ class Node:
         assert not found["error"]
         return found["result"]
 
+    def status(self):
+        return status_of(json.loads(self.file.read_text()))
+
     def critical(self):
         """Return the critical problems that the status makes of the last report."""
-        todo = status({FIRST: {"users_path": json.loads(self.file.read_text())}}).todo
-        return [each.check.name for each in todo if each.check.severity == "critical"]
+        return [each.check.name for each in self.status().todo if each.check.severity == "critical"]
 
     def causes(self):
         return {each["cause"]: each["paths"] for each in self.check()["logins"]["failures"]}
@@ -78,13 +81,7 @@ class Node:
 def started(home, product="openbao", **variables):
     with running(home, product, **variables) as service, pytest.MonkeyPatch.context() as patch:
         patch.setenv("no_proxy", "*")
-        server, root, role = service.server.cluster.servers[0], service.server.client(), "auth/approle/role/backup"
-        (home / "approle").mkdir()
-        (home / "approle/role-id").write_text(root.read(f"{role}/role-id")["role_id"])
-        (home / "approle/secret-id").write_text(root.write(f"{role}/secret-id", {})["data"]["secret_id"])
-        (home / "ca.crt").write_text(server.ca_file.read_text())
-        members = (Member("one", server.url, "127.0.0.1", host="one"),)
-        yield Node(service, Settings("one", home, home, home, 1, 1, 1, 1, 1, members, directory=home), home / "report.json")
+        yield Node(service, job_settings(service.server, home), home / "report.json")
 
 
 @pytest.fixture(scope="module")
@@ -98,6 +95,7 @@ def node(shared_node):
     shared_node.root.delete(RESULT)
     yield shared_node
     shared_node.service.checkin.refusals.clear()
+    shared_node.service.checkin.unregistered.clear()
 
 
 def test_a_new_installation_is_healthy_and_the_check_can_read_no_secret(node):
@@ -191,10 +189,83 @@ def test_a_wrong_client_secret_is_named_and_not_stored(node, monkeypatch):
     assert "horse" not in node.file.read_text()
 
 
-def test_without_the_device_grant_the_secret_is_not_checked(node):
-    node.service.checkin.refusals["/device"] = {"error": "invalid_grant"}
-    found = node.check()["logins"]
-    assert (found["failures"], found["not_checked"]) == ([], ["client secret"])
+def test_missing_device_grant_is_an_alarm_only_after_device_logins_have_worked(node):
+    refusals = node.service.checkin.refusals
+    refusal = refusals["/device"] = {"error": "unauthorized_client", "error_description": "No Device Authorization Grant"}
+    assert (node.causes(), node.status().not_checked) == ({}, ["the client secret"])
+    assert any("`fedcloud secret login`) do not work" in note for note in node.status().notes)
+
+    refusals.clear()
+    node.check()
+    refusals["/device"] = refusal
+    assert node.causes() == node.causes() == {"device_grant": ["vo"]}
+    assert node.critical() == ["LoginMethodFails"]
+
+    node.root.delete(RESULT)  # as the runbook says, if the grant was withdrawn on purpose
+    assert node.causes() == {}
+
+
+@pytest.mark.parametrize(
+    ("missing", "check"), [(CALLBACK, "RedirectUriNotRegistered"), ("entitlements", "LoginMethodFails")]
+)
+def test_unregistered_redirect_uri_or_scope_is_named(node, missing, check):
+    node.service.checkin.unregistered.append(missing)
+    for _ in range(2):
+        node.check(300)
+    (finding,) = node.status().todo
+    assert (finding.check.name, missing in finding.what) == (check, True)
+
+
+def test_periodic_probes_test_one_redirect_uri_each_until_one_is_refused(node):
+    checkin, uris, always_due = node.service.checkin, node.check()["logins"]["accepted_uris"], 1e-9
+    checkin.authorizations.clear()
+    for _ in range(3):
+        node.check(always_due)
+    assert checkin.authorizations == uris[:3]
+
+    checkin.unregistered += uris
+    assert [failure["cause"] for failure in node.check(always_due)["logins"]["failures"]] == ["redirect"]
+    checkin.unregistered.clear()
+    assert node.check(always_due)["logins"]["accepted_uris"] == uris
+
+
+@pytest.mark.parametrize(("path", "subject"), [("/auth", "the web logins"), ("/device", "the device logins")])
+def test_unknown_response_of_the_provider_is_not_checked(node, path, subject):
+    node.service.checkin.refusals[path] = {"error": "Robots are not allowed", "link": "/auth?redirect_uri=x"}
+    assert (node.causes(), node.status().todo) == ({}, [])
+    assert subject in node.status().not_checked
+
+
+def test_connection_reset_closes_no_connection_to_the_provider(node, monkeypatch):
+    closed, send = [], cluster.http_client.request
+
+    def reset_logins(connection, method, target, *arguments, **options):
+        if target.endswith("jwt/login"):
+            raise ConnectionResetError
+        return send(connection, method, target, *arguments, **options)
+
+    monkeypatch.setattr(provider, "disconnect", closed.append)
+    monkeypatch.setattr(cluster.http_client, "request", reset_logins)
+    assert (node.causes(), closed) == ({"dropped": ["jwt"]}, [])
+
+
+def test_slow_provider_is_no_failure_and_keeps_its_connections(node, monkeypatch):
+    closed, respond = [], node.service.checkin.answer
+
+    def slowly(path, *arguments):
+        time.sleep(12 if path == "/certs" else 0)  # both the node and the server request it
+        return respond(path, *arguments)
+
+    monkeypatch.setattr(provider, "disconnect", closed.append)
+    monkeypatch.setattr(node.service.checkin, "answer", slowly)
+    assert (node.causes(), closed) == ({}, [])
+
+
+def test_probe_starts_no_request_that_could_outlast_the_job(node, monkeypatch):
+    monkeypatch.setattr(logins, "_START_SECONDS", 0)
+    node.service.checkin.devices.clear()
+    assert (node.causes(), node.service.checkin.devices) == ({}, {})
+    assert "the device logins" in node.status().not_checked
 
 
 @pytest.mark.parametrize(
@@ -219,7 +290,7 @@ def test_deleted_roles_and_policies_are_found_and_a_run_repairs_them(node):
 @pytest.mark.parametrize("path", [DISCOVERY, "/certs"])
 @pytest.mark.parametrize("by", ["probe", "runbook"])
 def test_logins_that_hang_are_found_and_recover_without_a_login(node, path, by, monkeypatch):
-    monkeypatch.setattr(logins, "ANSWER_SECONDS", 3)
+    monkeypatch.setattr(logins, "HANG_SECONDS", 3)
     if by == "runbook":
         monkeypatch.setattr(provider, "disconnect", lambda _: None)
     node.restart()
@@ -237,7 +308,7 @@ def test_logins_that_hang_are_found_and_recover_without_a_login(node, path, by, 
 @ROOT
 @pytest.mark.parametrize("path", [DISCOVERY, "/certs", "/device"])
 def test_a_probe_that_hangs_does_not_block_a_step_down_and_is_no_failure(node, path, monkeypatch):
-    monkeypatch.setattr(logins, "ANSWER_SECONDS", 600)  # so that only the step-down can end the probe
+    monkeypatch.setattr(logins, "HANG_SECONDS", 600)  # so that only the step-down can end the probe
     monkeypatch.setattr(cluster, "_TIMEOUT", 600)
     node.root.write(SECRET, {"password": "1"})
     node.restart()

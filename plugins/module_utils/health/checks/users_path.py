@@ -22,8 +22,12 @@ _FIRST_RUN = 300.0  # s after a start or an election, in which an old result is 
 # fmt: off
 LOGIN = Check("LoginMethodFails", CRITICAL, SERVICE, pages.LOGINS,
     f"An auth method has failed {FAILED_PROBES} probes in a row: Check-in is unreachable or untrusted, it refuses the "
-    "client secret, or logins hang.",
+    "web client's secret or settings, or logins hang.",
     "Run the status, which names the cause, and follow the runbook's steps for that cause.")
+REDIRECT = Check("RedirectUriNotRegistered", WARNING, SERVICE, pages.LOGINS,
+    "Check-in refuses some redirect URIs, so users cannot sign in to the web UI under those names.",
+    "Register the URIs that the status lists for the web client at Check-in.",
+    delay="5m", routine=True)
 MOUNT = Check("MountLost", CRITICAL, SERVICE, pages.LOST_MOUNT, "A mount was deleted with all its secrets.",
     "Restore a backup from before the deletion. A new mount does not bring the secrets back.")
 POLICY = Check("UsersPolicyMissing", CRITICAL, SERVICE, pages.DRIFT,
@@ -43,12 +47,19 @@ OLD = Check("UsersPathNotChecked", WARNING, HOST, pages.LOGINS,
     delay="5m", caused_by=("secrets-users-path.timer", "secrets-users-path.service"))
 # fmt: on
 
-OF_RESULT = (LOGIN, MOUNT, POLICY, BLOCKED, CHANGED)  # all nodes derive these from the same shared result
+OF_RESULT = (LOGIN, REDIRECT, MOUNT, POLICY, BLOCKED, CHANGED)  # all nodes derive these from the same shared result
 
 ADVICE = {
     "unreachable": "Check the identity provider, and the DNS and outgoing firewall of that node.",
     "untrusted": "Check that certificate, and vault_config_issuer_ca_file.",
-    "secret": "Correct vault_config_web_client_secret, and run egi.secrets.deploy.config.",
+    "secret": "Correct vault_config_web_client_secret or vault_config_web_client_id, and run egi.secrets.deploy.config.",
+    "secret_method": "Allow client_secret_post for the web client at the identity provider.",
+    "redirect": "Register the URIs of vault_config_web_redirect_uris for the web client at the identity provider.",
+    "scope": "Allow the scopes for the web client at the identity provider, or correct vault_config_web_scopes.",
+    "code_grant": "Allow the grant type `authorization code` for the web client at the identity provider.",
+    "device_grant": "Device logins do not work until you allow the grant type `device code` for the web client again.",
+    "pkce": "Make PKCE optional for the web client at the identity provider.",
+    "dropped": "Read the server's journal on that node.",
     "hangs": "Close that node's connections to the provider with `ss --kill`. Do not make it step down.",
     "cached": "Make another node active: run egi.secrets.operate.drain_site, then egi.secrets.operate.restore_site.",
     "refused": "Run egi.secrets.deploy.config.",
@@ -75,7 +86,7 @@ def secrets(facts: Facts) -> Iterator[Finding]:
         yield from _secrets(newest)
 
 
-@rule(LOGIN)
+@rule(LOGIN, REDIRECT)
 def logins(facts: Facts) -> Iterator[Finding | Note | NotChecked]:
     """Yield the failed probes in the newest result."""
     if newest := _newest(facts):
@@ -165,6 +176,13 @@ def _secrets(result: PathResult) -> Iterator[Finding]:
 
 def _logins(probe: Logins) -> Iterator[Finding | Note | NotChecked]:
     yield from (NotChecked(f"the {each}") for each in probe["not_checked"])
+    yield from map(Note, probe.get("notes", ()))
+    uris = probe.get("unregistered_uris")
+    if uris and not any(failure["cause"] == "redirect" for failure in probe["failures"]):
+        yield REDIRECT.found(
+            f"Web logins fail with the redirect URIs {', '.join(uris)} because the identity provider refuses them. "
+            "Register them there for the web client."
+        )
     for failure in probe["failures"]:
         paths = ", ".join(f"auth/{path}" for path in failure["paths"])
         what = f"The probe of the logins at {paths} fails on {probe['node']}: {failure['detail']}."

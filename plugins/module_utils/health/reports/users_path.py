@@ -21,6 +21,10 @@ class Logins(TypedDict):
     failed: int  # probes in a row
     failures: list[LoginFailure]
     not_checked: list[str]
+    notes: NotRequired[list[str]]
+    accepted_uris: NotRequired[list[str]]  # registered redirect URIs, the least recently tested first
+    unregistered_uris: NotRequired[list[str]]
+    device_worked: NotRequired[bool]  # in this probe or an earlier one
 
 
 class Change(TypedDict):

@@ -1,126 +1,202 @@
-"""Probes the login methods on the active node, without a person's credentials.
+"""Probes the login methods on the active node, without a user's credentials.
 
 A careless probe would harm the server in two ways (builtin/credential/jwt in OpenBao's source):
 
 - If its first discovery for a device login fails, it remembers that the provider has no device login. So the server is
-  probed only after the provider has answered this node.
+  probed only after the provider has responded to this node.
 - Its requests to the provider have no time limit. One that hangs blocks logins, and during a step-down all requests. So a
-  probe that gets no answer closes the connections to the provider, and does so early if the node steps down.
+  probe that gets no response closes the connections to the provider, and does so early if the node steps down.
 """
 
 from __future__ import annotations
 
 import base64
 import json
-import re
 import secrets
 import time
-from collections.abc import Callable, Mapping, Sequence
+from collections.abc import Mapping, Sequence
 from concurrent.futures import wait
 from functools import cache, partial
-from http import HTTPStatus
 from typing import Any
+from urllib.parse import parse_qsl, urlencode
 
 from ...backup_base.api import Api
 from ...backup_base.errors import BackupError
 from ...common import http_client
 from ...common.background import start
-from . import provider
-from .provider import ProbeError
+from ...health.reports.users_path import Logins
+from . import provider, registration
+from .provider import NotCheckedError, ProbeError
+from .records import Login
 
-Login = Mapping[str, str]  # `path`, `kind`, `role`, `redirect_uri`, `issuer` and `ca`
-
-ANSWER_SECONDS = 9.0  # less than the time limit of the request itself
+HANG_SECONDS = 40.0  # one login can need two requests to a slow provider
+_START_SECONDS = 120.0  # no request starts later, so that the job does not end while one hangs
 _POLL_SECONDS = 1.0
 _LEADER_SECONDS = 4.0  # a busy server must not look like one whose step-down is blocked
-# Check-in answers invalid_grant to a client without the device grant. Other providers say it in words.
-_NO_GRANT = re.compile(r"invalid_grant|unsupported_grant_type|not allowed|grant.type", re.IGNORECASE)
-_WRONG_SECRET = re.compile(r"invalid_client|unauthorized_client|401 Unauthorized")
+_NAMES = {"token": "logins with an access token", "browser": "web logins", "device": "device logins"}
 
 
-def probe(api: Api, logins: Sequence[Login]) -> dict[str, Any]:
-    """Return the `failures`, each with `cause`, `detail` and the `paths` of its logins, and what was `not_checked`."""
+def probe(api: Api, logins: Sequence[Login], last: Logins | None, *, every_uri: bool) -> Logins:
+    """Probe the auth methods. In the result, `failed` counts only this probe.
+
+    Args:
+        api: of this node.
+        logins: what to probe.
+        last: the previous result, if there is one.
+        every_uri: test all redirect URIs. Otherwise, those that the provider has accepted take turns.
+    """
+    uris = [uri for login in logins for uri in login.get("web_uris", ())]
+    accepted = [uri for uri in last.get("accepted_uris", ()) if uri in uris] if last and not every_uri else []
+    has_device = any(login["kind"] == "device" for login in logins)
+    run, began = _Probe(api, accepted, has_device and bool(last and last.get("device_worked"))), time.time()
     failures: dict[tuple[str, str], list[str]] = {}
-    secret_checked = False
-    discoveries = cache(lambda issuer, ca: start(partial(provider.discover, issuer, ca)))  # also keeps a failure
+    not_checked = []
     for login in logins:
         try:
-            document = discoveries(login["issuer"], login["ca"]).result()
-            secret_checked |= _KINDS[login["kind"]](api, login, document)
+            run.check(login)
         except ProbeError as error:
             failures.setdefault((error.cause, str(error)), []).append(login["path"])
-    has_secret = any(each["kind"] != "token" for each in logins)
+        except NotCheckedError as error:
+            not_checked.append(_NAMES[login["kind"]])
+            run.notes.append(f"The {_NAMES[login['kind']]} were not checked: {error}.")
+    if any(login["kind"] != "token" for login in logins) and not run.secret_accepted and not failures:
+        not_checked.append("client secret")
     return {
+        "time": began,
+        "node": api.node,
+        "failed": int(bool(failures)),
         "failures": [{"cause": cause, "detail": detail, "paths": paths} for (cause, detail), paths in failures.items()],
-        "not_checked": ["client secret"] if has_secret and not secret_checked and not failures else [],
+        "not_checked": not_checked,
+        "notes": run.notes,
+        "accepted_uris": run.accepted_uris,
+        "unregistered_uris": run.unregistered_uris,
+        "device_worked": run.device_worked,
     }
 
 
-def _token(api: Api, login: Login, document: Mapping[str, Any]) -> bool:
-    """Log in with a token of an unknown key. The server must fetch the provider's keys before it can refuse that."""
-    parts: tuple[object, ...] = ({"alg": "RS256", "kid": "egi-secrets-probe"}, {}, "no signature")
-    token = ".".join(base64.urlsafe_b64encode(json.dumps(each).encode()).decode().rstrip("=") for each in parts)
-    _, answer = _ask(api, document, f"auth/{login['path']}/login", {"role": login["role"], "jwt": token})
-    if "failed to verify id token signature" not in (reasons := http_client.reasons(answer)):
-        raise ProbeError("refused", f"the server answers: {reasons}")
-    return False
+class _Probe:
+    """The requests of one probe, and what they have shown. `Logins` describes the attributes."""
+
+    def __init__(self, api: Api, accepted_uris: list[str], device_worked: bool) -> None:
+        self.accepted_uris, self.device_worked, self.secret_accepted = accepted_uris, device_worked, False
+        self.unregistered_uris: list[str] = []
+        self.notes: list[str] = []
+        self._api, self._last_start = api, time.monotonic() + _START_SECONDS
+        self._discoveries = cache(lambda issuer, ca: start(partial(provider.discover, issuer, ca)))  # also keeps a failure
+
+    def check(self, login: Login) -> None:
+        """Probe one auth method. Raise ProbeError or NotCheckedError unless it works."""
+        {"token": self._token, "browser": self._browser, "device": self._device}[login["kind"]](login)
+
+    def _token(self, login: Login) -> None:
+        """Log in with a token of an unknown key. The server must fetch the provider's keys before it can refuse that."""
+        parts: tuple[object, ...] = ({"alg": "RS256", "kid": "egi-secrets-probe"}, {}, "no signature")
+        token = ".".join(base64.urlsafe_b64encode(json.dumps(part).encode()).decode().rstrip("=") for part in parts)
+        reasons = http_client.reasons(self._post(login, "login", {"jwt": token}))
+        if "failed to verify id token signature" not in reasons:
+            raise _server_error(reasons)
+
+    def _browser(self, login: Login) -> None:
+        """Begin a login as the web UI does, and send its request to the provider. This does not use the client secret."""
+        url, reasons = self._begin(login)
+        if not url:
+            raise _server_error(reasons)
+        uris = login.get("web_uris", [])
+        known = [uri for uri in self.accepted_uris if uri in uris]
+        for uri in uris:
+            if uri not in known:
+                self._test_uri(login, url, uri)
+        if known and not self._test_uri(login, url, known[0]):  # the registration has changed
+            for uri in known[1:]:
+                self._test_uri(login, url, uri)
+        if uris and set(uris) <= set(self.unregistered_uris):
+            raise ProbeError("redirect", f"{login['issuer']} refuses every redirect URI, such as {uris[0]}")
+
+    def _test_uri(self, login: Login, url: str, uri: str) -> bool:
+        """With `prompt=none`, the provider validates the request, but does not begin a sign-in."""
+        self._require_time()
+        endpoint, _, query = url.partition("?")
+        fields = dict(parse_qsl(query)) | {"redirect_uri": uri, "prompt": "none"}
+        response = provider.authorize(f"{endpoint}?{urlencode(fields)}", login["ca"])
+        accepted = registration.accepts_redirect_uri(login["issuer"], response, uri, fields.get("scope", ""))
+        self.accepted_uris = [other for other in self.accepted_uris if other != uri]
+        (self.accepted_uris if accepted else self.unregistered_uris).append(uri)
+        return accepted
+
+    def _device(self, login: Login) -> None:
+        """Device logins are optional, so a missing grant is a failure only if they have worked before."""
+        try:
+            self._begin_device(login)
+        except ProbeError as error:
+            if error.cause != registration.NO_DEVICE_GRANT or self.device_worked:
+                raise
+            self.notes.append(
+                f"Device logins (`fedcloud secret login`) do not work: {error}. To offer them, allow the grant type "
+                "`device code` for the web client."
+            )
+        else:
+            self.device_worked = self.secret_accepted = True
+
+    def _begin_device(self, login: Login) -> None:
+        """Begin a device login, for which the server sends its client secret. Nobody confirms it, so it expires."""
+        if provider.DEVICE_ENDPOINT not in self._discovery(login):
+            raise ProbeError(registration.NO_DEVICE_GRANT, f"{login['issuer']} has no device authorization endpoint")
+        url, reasons = self._begin(login)
+        if url:
+            return
+        if "no device auth endpoint" in reasons:
+            raise ProbeError("cached", "the server has cached a failed discovery request, but the provider responds now")
+        if refusal := reasons.partition("error authorizing device: ")[2]:
+            raise registration.device_error(login["issuer"], refusal)
+        if "error decoding issuer response" not in reasons:
+            raise _server_error(reasons)
+        if reasons.endswith("response:"):  # the server treats a failed connection as an empty response
+            raise ProbeError("unreachable", f"the device authorization endpoint of {login['issuer']} cannot be read")
+        raise NotCheckedError(f"the server cannot parse the response of {login['issuer']}")
+
+    def _begin(self, login: Login) -> tuple[str, str]:
+        """Begin an OIDC login. Return the URL for the user, or else the server's reasons."""
+        body = {"redirect_uri": login["redirect_uri"], "client_nonce": secrets.token_hex()}
+        response = self._post(login, "oidc/auth_url", body)
+        if url := (response.get("data") or {}).get("auth_url"):
+            return str(url), ""
+        return "", http_client.reasons(response) if response.get("errors") else "no sign-in URL. Its journal has the reason"
+
+    def _post(self, login: Login, action: str, body: Mapping[str, str]) -> dict[str, Any]:
+        """Send a request that makes the server call the provider, and do not leave that call hanging."""
+        api, document = self._api, self._discovery(login)
+        self._require_time()
+        if api.active_since() is None:  # a standby would forward it to a host whose connections this one cannot close
+            raise BackupError(f"{api.node} is no longer active")
+        path, deadline = f"auth/{login['path']}/{action}", time.monotonic() + HANG_SECONDS
+        request = start(partial(api.anonymous, "POST", path, {"role": login["role"], **body}, timeout=2 * HANG_SECONDS))
+        while not wait([request], _POLL_SECONDS).done and time.monotonic() < deadline and not _steps_down(api):
+            pass
+        if not request.done():
+            provider.disconnect(document)
+            raise ProbeError("hangs", "the provider responds to the node, but the server does not respond to a login")
+        try:
+            return request.result()[1]
+        except BackupError as error:
+            raise ProbeError("dropped", f"the connection to the server failed: {error}") from None
+
+    def _discovery(self, login: Login) -> dict[str, Any]:
+        return self._discoveries(login["issuer"], login["ca"]).result()
+
+    def _require_time(self) -> None:
+        if time.monotonic() > self._last_start:
+            raise NotCheckedError("the earlier requests of the probe took too long")
 
 
-def _browser(api: Api, login: Login, document: Mapping[str, Any]) -> bool:
-    """Begin a login as the web page does. The server does not use its client secret for that."""
-    if reasons := _begin(api, login, document):
-        raise ProbeError("refused", f"the server answers: {reasons}")
-    return False
+def _server_error(reasons: str) -> ProbeError:
+    return ProbeError("refused", f"the server responds: {reasons}")
 
 
-def _device(api: Api, login: Login, document: Mapping[str, Any]) -> bool:
-    """Begin a device login, for which the server sends its client secret. Nobody confirms it, so it expires."""
-    if provider.DEVICE_ENDPOINT not in document:
-        return False
-    if not (reasons := _begin(api, login, document)):
-        return True
-    if "no device auth endpoint" in reasons:
-        raise ProbeError("cached", "the server has cached a failed discovery request, although the provider answers now")
-    if _NO_GRANT.search(reasons):
-        return False
-    if _WRONG_SECRET.search(reasons):
-        raise ProbeError("secret", f"{login['issuer']} refuses the client id or the client secret")
-    raise ProbeError("refused", f"the server answers: {reasons}")
-
-
-# Each returns whether the provider has accepted the client secret.
-_KINDS: dict[str, Callable[[Api, Login, Mapping[str, Any]], bool]] = {
-    "token": _token,
-    "browser": _browser,
-    "device": _device,
-}
-
-
-def _begin(api: Api, login: Login, document: Mapping[str, Any]) -> str:
-    """Return why an OIDC login cannot begin; empty if it can."""
-    body = {"role": login["role"], "redirect_uri": login["redirect_uri"], "client_nonce": secrets.token_hex()}
-    status, answer = _ask(api, document, f"auth/{login['path']}/oidc/auth_url", body)
-    if status != HTTPStatus.OK:
-        return http_client.reasons(answer)
-    return "" if (answer.get("data") or {}).get("auth_url") else "no URL to sign in at. Its journal has the reason"
-
-
-def _ask(api: Api, document: Mapping[str, Any], path: str, body: Mapping[str, str]) -> tuple[int, dict[str, Any]]:
-    """Send a request that makes the server call the provider, and do not leave that call hanging."""
-    if api.active_since() is None:  # a standby would forward it to a host whose connections this one cannot close
-        raise BackupError(f"{api.node} is no longer active")
-    deadline, request = time.monotonic() + ANSWER_SECONDS, start(partial(api.anonymous, "POST", path, body))
-    while not wait([request], _POLL_SECONDS).done and time.monotonic() < deadline and _stays_active(api):
-        pass
-    if request.done() and not request.exception():
-        return request.result()
-    provider.disconnect(document)
-    raise ProbeError("hangs", "the provider answers the node, but the server does not answer a login")
-
-
-def _stays_active(api: Api) -> bool:
-    """While a step-down waits for a request, the server does not answer who is active."""
+def _steps_down(api: Api) -> bool:
+    """While a step-down waits for a request, the server does not report which node is active."""
     try:
-        return start(api.active_since).result(_LEADER_SECONDS) is not None
-    except (TimeoutError, BackupError):
+        return start(api.active_since).result(_LEADER_SECONDS) is None
+    except TimeoutError:
+        return True
+    except BackupError:  # such as a connection reset, which says nothing about the login
         return False

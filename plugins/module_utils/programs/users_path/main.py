@@ -18,7 +18,7 @@ from ...backup_base.api import Api
 from ...backup_base.errors import BackupError
 from ...common import files, shapes
 from ...common.background import start
-from ...health.reports.users_path import Comparison, PathResult
+from ...health.reports.users_path import Comparison, Logins, PathResult
 from . import access, logins, revisions, standby
 from .records import EXPECTED, RESULT, Expected
 
@@ -54,7 +54,7 @@ def check(api: Api, interval: float) -> dict[str, Any]:
         "intact": (last["intact"] if last else None) if lost else now,
         "missing_policies": [name for name in expected["policies"] if name not in policies],
         "access": _access(api, expected, policies, last.get("access") if last else None, now),
-        "logins": _logins(api, expected, last["logins"] if last else {"time": 0, "failed": 0}, interval),
+        "logins": _logins(api, expected, last["logins"] if last else None, interval),
     }
     if api.active_since() != active_since:  # a probe that an election interrupts is no failure
         raise BackupError(f"{api.node} is no longer active")
@@ -73,13 +73,14 @@ def _access(api: Api, expected: Expected, policies: Mapping[str, str], last: Com
     return Comparison(changes=access.changes(expected["applied"], policies, limits, before, now), error="")
 
 
-def _logins(api: Api, expected: Expected, last: Mapping[str, Any], interval: float) -> Mapping[str, Any]:
+def _logins(api: Api, expected: Expected, last: Logins | None, interval: float) -> Logins:
     now = time.time()
-    if 0 <= now - last["time"] < interval and last["failed"] != 1:  # the next run confirms a first failure
+    if last and 0 <= now - last["time"] < interval and last["failed"] != 1:  # the next run confirms a first failure
         return last
-    found = logins.probe(api, expected["logins"])
-    before = last["failed"] if now - last["time"] < interval + _GAP else 0
-    return found | {"time": now, "node": api.node, "failed": before + 1 if found["failures"] else 0}
+    found = logins.probe(api, expected["logins"], last, every_uri=not interval)
+    if found["failed"] and last and now - last["time"] < interval + _GAP:
+        found["failed"] += last["failed"]
+    return found
 
 
 def report(look: Callable[[], dict[str, Any]], file: Path) -> dict[str, Any]:

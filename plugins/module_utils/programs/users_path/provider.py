@@ -8,16 +8,17 @@ from __future__ import annotations
 import ssl
 from collections.abc import Iterable, Mapping
 from contextlib import suppress
+from dataclasses import dataclass
 from typing import Any
 from urllib.error import HTTPError, URLError
 from urllib.parse import urlsplit
-from urllib.request import Request, urlopen
+from urllib.request import HTTPHandler, HTTPSHandler, OpenerDirector, ProxyHandler, Request, urlopen
 
 from ...common import commands, http_client
 from ...common.background import start
 
 DEVICE_ENDPOINT = "device_authorization_endpoint"
-_STEP_SECONDS, _SECONDS = 10.0, 40.0  # for one address or one read, and for a whole request
+_STEP_SECONDS, _SECONDS = 20.0, 40.0  # for one address or one read, and for a whole request
 _LARGEST = 1 << 20  # bytes
 
 
@@ -25,8 +26,24 @@ class ProbeError(Exception):
     """A probe has failed. `cause` is one of the keys of `ADVICE` in health/checks/users_path.py."""
 
     def __init__(self, cause: str, detail: str) -> None:
-        super().__init__(" ".join(detail.split())[:300].rstrip("."))
+        super().__init__(_one_line(detail))
         self.cause = cause
+
+
+class NotCheckedError(Exception):
+    """A probe shows neither that a login works nor that it fails."""
+
+    def __init__(self, detail: str) -> None:
+        super().__init__(_one_line(detail))
+
+
+@dataclass(frozen=True)
+class Response:
+    """An HTTP response. `location` is the target of a redirect, or empty."""
+
+    status: int
+    location: str
+    text: str
 
 
 def discover(issuer: str, ca: str) -> dict[str, Any]:
@@ -39,14 +56,34 @@ def discover(issuer: str, ca: str) -> dict[str, Any]:
     Raises:
         ProbeError: the server could not use the provider now.
     """
-    trusted = ssl.create_default_context(cadata=ca.encode("ascii", "ignore").decode() or None)
-    trusted.verify_flags = ssl.VERIFY_X509_PARTIAL_CHAIN  # as the server, which also trusts an intermediate CA alone
+    trusted = _trust(ca)
     document = _get(f"{issuer.rstrip('/')}/.well-known/openid-configuration", trusted)
     if document.get("issuer") != issuer:
         raise ProbeError("unreachable", f"the discovery document of {issuer} has the issuer {document.get('issuer')}")
     if not _get(str(document.get("jwks_uri")), trusted).get("keys"):
         raise ProbeError("unreachable", f"{issuer} publishes no keys")
     return document
+
+
+def authorize(url: str, ca: str) -> Response:
+    """Send an authorization request as a browser does, but do not follow a redirect.
+
+    Raises:
+        NotCheckedError: there is no response. Browsers may still reach that endpoint.
+    """
+
+    def read() -> Response:
+        opener = OpenerDirector()
+        for handler in (ProxyHandler(), HTTPHandler(), HTTPSHandler(context=_trust(ca))):
+            opener.add_handler(handler)
+        with opener.open(_request(url), timeout=_STEP_SECONDS) as response:
+            text = response.read(_LARGEST).decode(errors="replace")
+            return Response(response.status, response.headers.get("Location", ""), text)
+
+    try:
+        return start(read).result(_SECONDS)
+    except http_client.FAILURES as error:
+        raise NotCheckedError(f"{url.partition('?')[0]} cannot be read: {str(error) or 'timed out'}") from None
 
 
 def disconnect(document: Mapping[str, Any]) -> None:
@@ -69,13 +106,26 @@ def _endpoints(urls: Iterable[str]) -> set[str]:
     return found
 
 
+def _one_line(text: str) -> str:
+    return "".join(filter(str.isprintable, " ".join(text.split())))[:300].rstrip(".")
+
+
+def _trust(ca: str) -> ssl.SSLContext:
+    trusted = ssl.create_default_context(cadata=ca.encode("ascii", "ignore").decode() or None)
+    trusted.verify_flags = ssl.VERIFY_X509_PARTIAL_CHAIN  # as the server, which also trusts an intermediate CA alone
+    return trusted
+
+
+def _request(url: str) -> Request:
+    if urlsplit(url).scheme not in ("https", "http"):
+        raise ValueError("not an HTTP URL")
+    return Request(url, headers={"User-Agent": "egi-secrets-probe", "Accept-Language": "en"})  # noqa: S310 - checked above
+
+
 def _get(url: str, trusted: ssl.SSLContext) -> dict[str, Any]:
     def read() -> dict[str, Any]:  # with urllib, which follows redirects and uses a proxy as the server does
-        if urlsplit(url).scheme not in ("https", "http"):
-            raise ValueError("not an HTTP URL")
-        request = Request(url, headers={"User-Agent": "egi-secrets-probe"})  # noqa: S310 - checked above
-        with urlopen(request, timeout=_STEP_SECONDS, context=trusted) as answer:  # noqa: S310 - checked above
-            return http_client.json_object(answer.read(_LARGEST))
+        with urlopen(_request(url), timeout=_STEP_SECONDS, context=trusted) as response:  # noqa: S310 - HTTP only
+            return http_client.json_object(response.read(_LARGEST))
 
     try:
         return start(read).result(_SECONDS)

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from typing import Any, NotRequired, TypedDict
+from typing import NotRequired, TypedDict
 
 from .access import Applied
 
@@ -10,10 +10,22 @@ EXPECTED = "operations/data/ledger/users-path"  # what to check; reconcile/users
 RESULT = "operations/data/health/users-path"  # what the active node has found
 
 
+class Login(TypedDict):
+    """How to probe an auth method."""
+
+    path: str
+    kind: str  # token, browser or device
+    role: str
+    redirect_uri: str  # one that the role allows
+    issuer: str
+    ca: str  # PEM; empty: the system's CAs
+    web_uris: NotRequired[list[str]]  # redirect URIs that must be registered at the provider
+
+
 class Expected(TypedDict):
     """What to check."""
 
     mounts: dict[str, str]  # path → accessor
     policies: list[str]
-    logins: list[dict[str, Any]]  # see logins.py
+    logins: list[Login]
     applied: NotRequired[Applied]  # a controller of release 1.3.0 removes it

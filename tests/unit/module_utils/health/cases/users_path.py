@@ -5,13 +5,14 @@ from tests.unit.module_utils.status.test_report import NODES, NOW
 FAILURE = {"cause": "unreachable", "detail": "Connection refused", "paths": ["jwt", "oidc"]}
 
 
-def reported(failed=0, not_checked=(), **changes):
+def reported(failed=0, not_checked=(), unregistered=(), **changes):
     logins = {
         "time": NOW,
         "node": NODES[0],
         "failed": failed,
         "failures": [FAILURE] * bool(failed),
         "not_checked": not_checked,
+        "unregistered_uris": unregistered,
     }
     result = {"time": NOW, "node": NODES[0], "lost_mounts": {}, "intact": NOW, "missing_policies": [], "logins": logins}
     return {"users_path": {"result": result | changes, "error": "", "errors": 0}}
@@ -25,6 +26,7 @@ CASES = {
     "UsersAccessBlocked": changed("policy:personal", 0, blocks=True),
     "UsersAccessChanged": changed("quota:requests-secrets", 300),
     "LoginMethodFails": reported(failed=2),
+    "RedirectUriNotRegistered": reported(unregistered=["https://new.example.org/ui/vault/auth/oidc/oidc/callback"]),
     "MountLost": reported(lost_mounts={"secrets": "kv_1a2b3c4d"}),
     "UsersPolicyMissing": reported(missing_policies=["personal"]),
     "UsersPathNotChecked": reported(time=NOW - 3600),
