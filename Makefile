@@ -35,6 +35,7 @@ PLAY := ansible-playbook
 TOOL_PACKAGES := gnupg openssh-client python3-venv scdaemon
 DEBIAN_PACKAGES := $(TOOL_PACKAGES) curl iptables mmdebstrap netavark aardvark-dns nftables podman runc shellcheck iproute2 debian-archive-keyring rclone vde-switch vde-wirefilter
 BROWSER_PACKAGES := chromium chromium-driver libnss3-tools
+JAVA_PACKAGES := default-jre-headless maven
 TANG_PACKAGES := clevis tang-common
 
 ##@ The demo: three servers on this machine, without root
@@ -113,7 +114,7 @@ mutations: $(CACHE)/openbao/bao  ## insert known faults into the code, and check
 FULL_STORIES := membership upgrade+failover site-down access auto-unseal keys tls acme cluster monitoring+on-call heartbeat recovery migration keep-hosts installed new-release user-dns teams budgets downtime dns product delivery lab-itself
 SEQUENCES := tests/integration/cluster/test_sequences.py
 FULL_KILLS := site upgrade-cluster rekey replace-site
-FULL_PARTS := $(addprefix kill-,$(FULL_KILLS)) $(FULL_STORIES) integration sequences test simulation
+FULL_PARTS := $(addprefix kill-,$(FULL_KILLS)) $(FULL_STORIES) integration sequences test keycloak simulation
 FULL_NEEDS := $(HOSTS_NEED) test-programs $(CACHE)/openbao/bao $(CACHE)/acme $(CACHE)/browser-packages $(CACHE)/tang-packages $(CACHE)/python-3.13 $(CACHE)/python-3.9
 PARTS ?= $(FULL_PARTS)
 # The story new-release keeps its earlier name.
@@ -138,6 +139,7 @@ test-part: $(FULL_NEEDS)  ## run one part of test-full in this checkout; a skipp
 	  test) $(MAKE) --keep-going test test-on-hosts ;;
 	  integration) pytest --quiet --numprocesses 2 -m long tests/unit tests/integration --ignore $(SEQUENCES) ;;
 	  sequences) pytest --quiet --numprocesses 4 $(SEQUENCES) ;;  # they mostly wait
+	  keycloak) $(MAKE) $(CACHE)/keycloak/ready; pytest --quiet tests/keycloak ;;
 	  simulation) .ci/long-simulation ;;
 	  kill-*) LONG=1 KILLS=$${PART#kill-} .ci/stories every-kill ;;
 	  *) LONG=1 WITHOUT_SHORT=1 .ci/stories "$$PART" ;;  # the part `test` has the story `short`
@@ -220,8 +222,9 @@ $(CACHE)/packages: PACKAGES := $(DEBIAN_PACKAGES)
 $(CACHE)/packages: | require-server
 $(CACHE)/browser-packages: PACKAGES := $(BROWSER_PACKAGES)
 $(CACHE)/tang-packages: PACKAGES := $(TANG_PACKAGES)
+$(CACHE)/java-packages: PACKAGES := $(JAVA_PACKAGES)
 $(CACHE)/bench-packages: PACKAGES := wrk
-$(addprefix $(CACHE)/,tool-packages packages browser-packages tang-packages bench-packages): Makefile | require-debian
+$(addprefix $(CACHE)/,tool-packages packages browser-packages tang-packages java-packages bench-packages): Makefile | require-debian
 	@mkdir -p $(@D)
 	$(ONE_APT)
 	# dpkg-query fails for unknown packages, which are missing too.
@@ -240,6 +243,11 @@ $(addprefix $(CACHE)/,tool-packages packages browser-packages tang-packages benc
 $(CACHE)/openbao/bao: roles/vault_server/vars/main/releases.yml inventories/lab/group_vars/all/main.yml | require-server $(VENV)/ready
 	@$(PLAY) playbooks/lab/obtain-release.yml
 	touch $@  # a hard link has the time of the download
+
+# Only the part `keycloak` needs Java and Maven.
+$(CACHE)/keycloak/ready: tests/keycloak/install | $(CACHE)/java-packages
+	@$< $(@D)
+	touch $@
 
 # An S3 server for one test, which is skipped where micromamba is not installed.
 $(CACHE)/seaweedfs:

@@ -57,7 +57,7 @@ def is_input(file: str, part: str) -> bool:
     of_a_story = folders[0] == "molecule" and folders[1] != "shared" and "tests" in folders
     if part == "test":
         return True
-    if part in ("integration", "sequences", "simulation"):
+    if part in ("integration", "keycloak", "sequences", "simulation"):
         return not of_a_story
     if of_a_story:
         return folders[1] in (["every-kill"] if part.startswith("kill-") else part.split("+"))

@@ -6,7 +6,7 @@ import os
 import re
 import subprocess
 from collections.abc import Iterator
-from contextlib import contextmanager
+from contextlib import AbstractContextManager, contextmanager
 from pathlib import Path
 
 from selenium import webdriver
@@ -185,22 +185,29 @@ def names(lab: Lab) -> dict[str, str]:
     return {name: lab.subnet + octet for octet, several in lines for name in several.split()}
 
 
+def chromium(lab: Lab, origin: str, home: Path) -> AbstractContextManager[Browser]:
+    """Start a browser for a lab. See `started` for the arguments."""
+    return started([lab.state / "ca/ca.crt"], names(lab), origin, home)
+
+
 @contextmanager
-def chromium(lab: Lab, origin: str, home: Path) -> Iterator[Browser]:
+def started(ca_files: list[Path], addresses: dict[str, str], origin: str, home: Path) -> Iterator[Browser]:
     """Start a browser with a new profile.
 
     Args:
-        lab: the lab.
+        ca_files: the CAs that it trusts.
+        addresses: the IP address of each host name.
         origin: URL of the service, such as https://vault.services.lab.test:8200.
         home: an empty directory for the profile.
     """
     trust = home / ".pki/nssdb"
     trust.mkdir(parents=True)
-    for words in (["-N", "--empty-password"], ["-A", "-n", "lab", "-t", "C,,", "-i", str(lab.state / "ca/ca.crt")]):
+    imports = [["-A", "-n", f"ca-{number}", "-t", "C,,", "-i", str(file)] for number, file in enumerate(ca_files)]
+    for words in (["-N", "--empty-password"], *imports):
         subprocess.run(["certutil", "-d", f"sql:{trust}", *words], check=True, capture_output=True)
     options = webdriver.ChromeOptions()
     options.binary_location = "/usr/bin/chromium"
-    rules = ", ".join(f"MAP {name} {address}" for name, address in names(lab).items())
+    rules = ", ".join(f"MAP {name} {address}" for name, address in addresses.items())
     flags = [
         *("headless=new", "no-sandbox", "disable-gpu", "disable-quic", "no-first-run", "disable-background-networking"),
         *("disable-component-update", "disable-sync", "window-size=1280,900"),
