@@ -1121,8 +1121,21 @@ groups:
         annotations:
           summary: '{{ with $labels.instance }}{{ . }}: {{ end }}An auth method
             has failed 2 probes in a row: Check-in is unreachable or untrusted,
-            it refuses the client secret, or logins hang.'
+            it refuses the web client''s secret or settings, or logins hang.'
           runbook: docs/health-checks.md#loginmethodfails
+      - alert: SecretsRedirectUriNotRegistered
+        expr: max by () (secrets_health_check{job="secrets", check="RedirectUriNotRegistered"})
+          == 1
+        for: 5m
+        labels:
+          severity: warning
+          check: RedirectUriNotRegistered
+          check_severity: warning
+        annotations:
+          summary: '{{ with $labels.instance }}{{ . }}: {{ end }}Check-in refuses
+            some redirect URIs, so users cannot sign in to the web UI under those
+            names.'
+          runbook: docs/health-checks.md#redirecturinotregistered
       - alert: SecretsMountLost
         expr: max by () (secrets_health_check{job="secrets", check="MountLost"})
           == 1
