@@ -11,3 +11,10 @@
   old: "            provider.disconnect(document)\n"
   new: ""
   test: tests/integration/programs/test_users_path.py::test_a_probe_that_hangs_does_not_block_a_step_down_and_is_no_failure
+
+- fault: A connection reset counts as a hang, so the probe cuts the logins of users.
+  promise: docs/runbooks/logins-fail.md
+  file: plugins/module_utils/programs/users_path/logins.py
+  old: "if not request.done():"
+  new: "if not request.done() or request.exception():"
+  test: tests/integration/programs/test_users_path.py::test_connection_reset_closes_no_connection_to_the_provider

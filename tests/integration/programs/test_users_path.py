@@ -18,11 +18,12 @@ from ansible_collections.egi.secrets.plugins.module_utils.backup_base import clu
 from ansible_collections.egi.secrets.plugins.module_utils.backup_base.api import Api
 from ansible_collections.egi.secrets.plugins.module_utils.backup_base.errors import BackupError
 from ansible_collections.egi.secrets.plugins.module_utils.backup_base.settings import Settings
+from ansible_collections.egi.secrets.plugins.module_utils.common import shapes
 from ansible_collections.egi.secrets.plugins.module_utils.common.own_server import SOURCE
 from ansible_collections.egi.secrets.plugins.module_utils.errors import RefusedError
 from ansible_collections.egi.secrets.plugins.module_utils.migration import succession
 from ansible_collections.egi.secrets.plugins.module_utils.programs.users_path import logins, main, provider
-from ansible_collections.egi.secrets.plugins.module_utils.programs.users_path.records import EXPECTED, RESULT
+from ansible_collections.egi.secrets.plugins.module_utils.programs.users_path.records import EXPECTED, RESULT, Expected
 from ansible_collections.egi.secrets.plugins.module_utils.reconcile import postponed
 from tests.integration.plugins import REPOSITORY
 from tests.integration.programs.users_path_job import job_settings, status_of
@@ -133,6 +134,18 @@ def test_the_check_continues_with_the_records_of_the_sample(node, request):
 
     assert (found["missing_policies"], found["logins"]["failures"], found["logins"]["not_checked"]) == ([], [], [])
     assert (list(found["lost_mounts"]), found["intact"]) == (["secrets"], 1798748668.1845536), "this mount is another one"
+
+
+def test_sample_with_the_state_of_the_registration_is_read(node):
+    sample = REPOSITORY / "tests/samples/031ad4f7/users-path"
+    records = json.loads((sample / "operations.json").read_text())
+    node.file.write_text((sample / "report.json").read_text())
+    assert [finding.check.name for finding in node.status().todo] == ["LoginMethodFails", "RedirectUriNotRegistered"]
+    assert CALLBACK in shapes.parse(Expected, json.loads(records[EXPECTED]["record"]))["logins"][1]["web_uris"]
+
+    node.root.write(RESULT, {"data": records[RESULT]})
+    node.service.checkin.refusals["/device"] = {"error": "invalid_grant"}
+    assert node.causes() == {"device_grant": ["vo"]}, "the sample records that device logins have worked"
 
 
 def test_the_provider_is_probed_once_in_an_interval_and_only_by_the_active_node(node, monkeypatch):
