@@ -1,11 +1,14 @@
 """The nodes notice a users' policy or a rate limit that differs from what was last applied."""
 
+import json
+
 import pytest
 
 from ansible_collections.egi.secrets.plugins.module_utils.backup_base.api import Api, packed
 from ansible_collections.egi.secrets.plugins.module_utils.backup_base.errors import BackupError
 from ansible_collections.egi.secrets.plugins.module_utils.programs.users_path.access import RATE_LIMITS
 from ansible_collections.egi.secrets.plugins.module_utils.programs.users_path.records import EXPECTED, RESULT
+from tests.integration.plugins import REPOSITORY
 from tests.integration.programs.test_users_path import started
 
 pytestmark = pytest.mark.long
@@ -96,3 +99,22 @@ def test_records_with_other_fields_are_replaced(node):
 def test_the_job_cannot_change_a_rate_limit(node):
     with pytest.raises(BackupError, match="403"):
         Api(node.known).store(LIMIT, {})
+
+
+def test_the_comparison_continues_with_the_records_of_the_sample(node, request):
+    sample, own = REPOSITORY / "tests/samples/3bcad51f/users-path", Api(node.known).record(EXPECTED)
+    request.addfinalizer(node.configure)
+    node.file.write_text((sample / "report.json").read_text())
+    assert node.critical() == ["UsersAccessBlocked"]
+    records = {
+        path: json.loads(data["record"]) for path, data in json.loads((sample / "operations.json").read_text()).items()
+    }
+    # The servers of the sample no longer exist.
+    node.root.write(EXPECTED, packed(records[EXPECTED] | {"logins": own["logins"], "mounts": own["mounts"]}))
+    node.root.write(RESULT, packed(records[RESULT]))
+    node.root.write(POLICY, {"policy": "# empty"})
+
+    found = node.check()
+
+    since = min(records[RESULT]["time"], found["time"])
+    assert found["access"]["changes"]["policy:personal"] == {"since": since, "blocks": True}

@@ -11,7 +11,7 @@ from pathlib import Path
 import pytest
 
 from ansible_collections.egi.secrets.plugins.module_utils.node.peers import Peer
-from ansible_collections.egi.secrets.plugins.module_utils.programs.heartbeat import calls
+from ansible_collections.egi.secrets.plugins.module_utils.programs.heartbeat import calls, report
 from tests.unit.module_utils.health import service
 from tests.unit.module_utils.health.cases import CASES, on_node
 from tests.unit.module_utils.health.cases.users_path import reported
@@ -256,7 +256,12 @@ def test_each_silent_url_has_its_reason_if_no_node_can_share(nodes):
     assert all(nodes.receiver.reasons[url].endswith("does not share its results") for url in silent)
 
 
-@pytest.mark.parametrize("report", [{"record": {"time": 1}}, {"known_urls": 5}, {"silent_since": None}])
-def test_a_report_with_wrong_fields_is_replaced(new, report):
-    (new.home / FIRST).write_text(json.dumps(report))
+@pytest.mark.parametrize("content", [{"record": {"time": 1}}, {"known_urls": 5}, {"silent_since": None}])
+def test_a_report_with_wrong_fields_is_replaced(new, content):
+    (new.home / FIRST).write_text(json.dumps(content))
     assert new.beat(FIRST) == 0
+
+
+def test_the_sample_report_with_a_mute_is_read_completely():
+    sample = SAMPLES / "3bcad51f/heartbeat-report.json"
+    assert report.read(sample).items() >= json.loads(sample.read_text()).items()
