@@ -30,7 +30,7 @@ def write(directory: Path, error: str) -> None:
     files.write(directory / RESULT, json.dumps({"time": time.time(), "error": error}))
 
 
-def read(directory: Path) -> dict[str, Any] | None:
+def read(directory: Path) -> Renewal | None:
     """Return `source`, `interval` (s), and `time` and `error` of the last run; None if the role is not installed.
 
     Before the first run, `time` is that of the installation.
@@ -39,11 +39,12 @@ def read(directory: Path) -> dict[str, Any] | None:
         settings = files.read_json(directory / SETTINGS)
         found = {"source": settings["source"], "interval": settings["interval"]}
         found |= {"time": (directory / SETTINGS).stat().st_mtime, "error": ""}
+        renewal = shapes.parse(Renewal, found)
     except (OSError, ValueError, KeyError):
         return None
     with suppress(OSError, ValueError):
-        found |= files.read_json(directory / RESULT)
-    return found
+        renewal = shapes.parse(Renewal, found | files.read_json(directory / RESULT))
+    return renewal
 
 
 def renews(state: Mapping[str, Any]) -> bool:
@@ -55,7 +56,7 @@ def problem(state: Mapping[str, Any]) -> str:
     """Return why a node's own renewal does not work; empty if it works, or if the node has none."""
     if not renews(state):
         return ""
-    renewal = shapes.parse(Renewal, state["tls"]["renewal"])
+    renewal: Renewal = state["tls"]["renewal"]
     if (age := state["time"] - renewal["time"]) > 2 * renewal["interval"] + _LONGEST_RUN:
         return (
             f"No run has ended for {age / 3600:.1f} h. Read `journalctl -u secrets-certificate`, and run egi.secrets.site."

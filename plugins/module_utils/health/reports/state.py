@@ -4,6 +4,8 @@ from __future__ import annotations
 
 from typing import NotRequired, TypedDict
 
+from ...node.renewal_record import Renewal
+
 
 class Process(TypedDict):
     """The server's process."""
@@ -98,6 +100,7 @@ class Tls(TypedDict):
     listeners: list[Listener]
     authorities: list[str]
     trust: list[Authority]
+    renewal: NotRequired[Renewal | None]
 
 
 class AuditFile(TypedDict):

@@ -8,6 +8,8 @@ from typing import Any
 
 import pytest
 
+from ansible_collections.egi.secrets.plugins.module_utils.common import shapes
+from ansible_collections.egi.secrets.plugins.module_utils.health.reports.checker import CheckerReport
 from ansible_collections.egi.secrets.plugins.module_utils.programs.endpoint_failover import metrics, status
 from ansible_collections.egi.secrets.plugins.module_utils.programs.endpoint_failover.lock import Lock
 from ansible_collections.egi.secrets.plugins.module_utils.programs.endpoint_failover.memory import AlarmState, Memory
@@ -114,6 +116,7 @@ def test_alarms_that_have_lasted_are_marked(settings: Settings) -> None:
 
 def test_the_report_is_json_before_the_first_check(settings: Settings) -> None:
     found = json.loads(json.dumps(status.report(settings), allow_nan=False))
+    shapes.parse(CheckerReport, found)  # as the health checks read it
     assert (found["age"], found["names"][NAME]["at"], found["sites"]["infn"]["names"][NAME]["serving"]) == (None, None, None)
 
 
