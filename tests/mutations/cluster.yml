@@ -899,6 +899,20 @@
   new: check_mode=False
   test: tests/integration/keys/test_rekey.py::test_the_encryption_key_is_rotated
 
+- fault: A standby that has missed a key rotation counts as a reserve.
+  promise: docs/runbooks/rotate-encryption-key.md
+  file: plugins/module_utils/node/takeover.py
+  old: "if self.missed_rotation or self.missing_key:"
+  new: "if self.missing_key:"
+  test: tests/unit/module_utils/health/test_takeover.py::test_standby_that_cannot_take_over_is_no_reserve
+
+- fault: A restart with old data clears the record of a missed key rotation.
+  promise: docs/runbooks/rotate-encryption-key.md
+  file: plugins/module_utils/programs/users_path/standby.py
+  old: record, audit, report.started_with)
+  new: record, audit, report.applied)
+  test: tests/integration/cluster/test_takeover.py::test_only_a_restart_with_caught_up_data_clears_the_record
+
 # Two operators at once
 
 - fault: A second operator changes the service at the same time.

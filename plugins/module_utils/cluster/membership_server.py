@@ -126,6 +126,10 @@ def _read(inputs: Inputs, active: session.ActiveNode) -> tuple[list[Host], list[
         indexes = applied_indexes(inputs.apis, states)
         serving = {state.name for state in states if state.role in ("active", "standby")}
         peers = [replace(peer, index=indexes.get(peer.name, peer.index), answers=peer.name in serving) for peer in peers]
+        # Such a standby sends no heartbeats, but it still votes. Its restart must wait until a lost member is replaced.
+        lacking = standbys.without_key(inputs.apis, [name for name in serving if name not in indexes])
+        newest = max((peer.index for peer in peers), default=0)
+        peers = [replace(peer, healthy=True, index=newest) if peer.name in lacking else peer for peer in peers]
     roles = {state.name: state.role for state in states}
     hosts = [
         Host(disk["name"], roles.get(disk["name"], "unreachable"), disk["has_data"], disk.get("damage"))

@@ -68,6 +68,11 @@ def read(server: Server, apis: list[Api], states: Sequence[NodeState], hosts: Se
     return Standbys(unsealed, too_early, {name: each.index for name, each in positions.items() if each.index})
 
 
+def without_key(apis: list[Api], names: Sequence[str]) -> list[str]:
+    """Return which of these nodes report a missing encryption key."""
+    return [name for name, position in _positions(apis, names).items() if position.term]
+
+
 def _positions(apis: list[Api], names: Sequence[str]) -> dict[str, Position]:
     """Return how far the data of these nodes is. A node that lacks a key may report that key's term instead of an index."""
     asked = [api for api in apis if api.node.name in names]

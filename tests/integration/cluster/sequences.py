@@ -101,6 +101,10 @@ class Steps:
         self.nodes.kept_sealed.discard(name)
         self.nodes.replace(name)
 
+    def replace_other_standby(self, name: str) -> None:
+        (other,) = set(NAMES) - {name, self.nodes.active()}
+        self.replace(other)
+
     def rotate(self) -> None:
         missed = self.nodes.run("rotate_encryption_key", ssh=False).succeeded()["missed"]
         print(f"  missed by: {missed}")

@@ -20,6 +20,8 @@ FIXED = {
     "missed_rotation": ("stop n3, rotate, wait, back n3", ["n3"]),
     # The node cannot read who is active, so autopilot reports it as unhealthy, and its API reports no Raft index.
     "election_between_missed_rotations": ("stop n3, rotate, step_down, rotate, wait, back n3", ["n3"]),
+    # The replacement must not wait for that node's health, because the node's restart needs all members.
+    "lost_member_before_the_repair": ("stop n3, rotate, step_down, wait, back n3, replace_other_standby n3", ["n3"]),
 }
 
 

@@ -41,7 +41,7 @@ audit "file" "first" {
 
 @contextmanager
 def three_nodes(directory: Path, authority: Authority, people) -> Iterator[ThreeNodes]:
-    """Run the cluster. At first, n1 is active."""
+    """Run the cluster."""
     cluster = Cluster(directory, list(NAMES), authority, patience=3)
     with Network(cluster.servers) as network:
         try:
@@ -208,6 +208,7 @@ class ThreeNodes:
         (server.directory / "raft").mkdir()
         (server.directory / "takeover.json").unlink(missing_ok=True)
         self.restart(name)
+        self.wait(lambda: "dead" in self._membership(remove=[name])["plan"][0], f"autopilot to miss {name}")
         self._membership(remove=[name], act=name)
         self.unseal()
         assert self._membership()["next"]["kind"] == "done"
