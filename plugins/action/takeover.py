@@ -6,7 +6,7 @@ from typing import Any
 
 from ansible_collections.egi.secrets.plugins.module_utils.client import session
 from ansible_collections.egi.secrets.plugins.module_utils.client.nodes import active_node, observe_nodes
-from ansible_collections.egi.secrets.plugins.module_utils.cluster import standbys
+from ansible_collections.egi.secrets.plugins.module_utils.cluster import key_rotation, standbys
 from ansible_collections.egi.secrets.plugins.module_utils.node import takeover
 from ansible_collections.egi.secrets.plugins.plugin_utils import arguments
 from ansible_collections.egi.secrets.plugins.plugin_utils.operation import Operation
@@ -17,13 +17,20 @@ class ActionModule(Operation):
     """See plugins/modules/takeover.py."""
 
     def operate(self, options: dict[str, Any]) -> dict[str, Any]:
-        """Remove the entry of a restarted node from the record, and apply the rule to each standby."""
+        """Update the record for a restarted or a new node, and apply the rule to each standby."""
         apis, hosts, restarted = arguments.connection(options), self.hosts(options["members"]), options["restarted"]
         leader, _ = active_node(apis)
         with session.as_operator(options, leader) as server:
             changed = bool(restarted) and restarted in standbys.read_record(server).nodes
             if changed and not self.check_mode:
                 standbys.change_record(server, lambda record: record.without(restarted))
+            joined = options["joined"]
+            if joined and key_rotation.record_new_member(server, leader, joined, check_mode=self.check_mode):
+                changed = True
+                self.warn(
+                    f"{joined} may have loaded an encryption key from before the last rotation. When it is a member, run "
+                    "egi.secrets.operate.upgrade_cluster, which restarts it."
+                )
             found = takeover.obstacles(standbys.read(server, apis, observe_nodes(apis), host_facts(hosts)).unsealed)
         missed = [each.node for each in found if each.cause is takeover.Cause.KEY]
         pending = [host["vault_node_id"] for host in hosts if (host.get("vault_server_state") or {}).get("restart_pending")]

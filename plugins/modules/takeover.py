@@ -18,6 +18,12 @@ options:
       - Before that restart, run M(egi.secrets.wait_until_healthy) with C(restart), which waits until the node has caught up.
     type: str
     default: ""
+  joined:
+    description:
+      - Raft node id of a node that has just joined. If the cluster has recorded a key rotation and has fewer than 20,000
+        Raft entries, the node may have loaded an old key. It is then recorded as having missed the rotation.
+    type: str
+    default: ""
 extends_documentation_fragment: [egi.secrets.operation, egi.secrets.operation.login]
 attributes:
   check_mode: {support: full}

@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 import time
-from collections.abc import Collection, Mapping, Sequence
+from collections.abc import Collection, Sequence
 from contextlib import suppress
 from dataclasses import dataclass, replace
 
@@ -17,6 +17,8 @@ from . import standbys
 from .health import AUTOPILOT, AutopilotState
 
 _REPLICATION = 20.0  # seconds for a healthy standby to apply an entry; much less than the server's two minutes
+# By this index, Raft has removed the start of its log: it takes a snapshot every 8192 entries, and keeps about 10,000.
+_COMPACTED = 20_000
 _PAUSE = 0.2
 
 
@@ -43,12 +45,25 @@ def rotate(server: Server, apis: list[Api], path: str, term: int, *, check_mode:
     if check_mode:
         return Rotation(sorted({*absent, *earlier} - {server.node.name}))
     # Before the rotation, because the run can be interrupted directly after it.
-    _record(server, dict.fromkeys(absent, Position(index + 1, term)))
+    _record(server, absent, Position(index + 1, term))
     server.write(path, {})
     index, still_absent = _absent_members(server, apis)
     # The new key is encrypted with the previous one, so a node that lacks that key misses this rotation too.
     missed = sorted({*still_absent, *earlier} - {server.node.name})
-    return Rotation(missed, _record(server, dict.fromkeys(missed, Position(index, term)), replacing=absent))
+    return Rotation(missed, _record(server, missed, Position(index, term), replacing=absent))
+
+
+def record_new_member(server: Server, leader: Api, name: str, *, check_mode: bool) -> bool:
+    """Record a new member if it can lack the current key, and return whether it can.
+
+    While the log is complete, a new member replays it, and is unsealed with the first keyring that it sees. Later it gets a
+    snapshot, which has the current keyring.
+    """
+    now = Position(leader.raft_index(), standbys.read_record(server).rotated)
+    at_risk = now.term > 0 and now.index < _COMPACTED
+    if at_risk and not check_mode:
+        _record(server, [name], now)
+    return at_risk
 
 
 def _absent_members(server: Server, apis: list[Api]) -> tuple[int, list[str]]:
@@ -75,11 +90,12 @@ def _absent_members(server: Server, apis: list[Api]) -> tuple[int, list[str]]:
         time.sleep(_PAUSE)
 
 
-def _record(server: Server, missed: Mapping[str, Position], replacing: Collection[str] = ()) -> bool:
-    """Store these entries in place of those of some nodes. Return False if the cluster's configuration does not allow it."""
+def _record(server: Server, missed: Collection[str], rotation: Position, replacing: Collection[str] = ()) -> bool:
+    """Store who has missed a rotation, in place of the entries of some nodes. Return False if this login cannot."""
 
     def change(record: Record) -> Record:
-        return replace(record, missed={**record.without(*replacing).missed, **missed})
+        entries = {**record.without(*replacing).missed, **dict.fromkeys(missed, rotation)}
+        return replace(record, missed=entries, rotated=rotation.term)
 
     try:
         standbys.change_record(server, change)

@@ -13,6 +13,8 @@ Behaviour of the server (OpenBao 2.7.2) that this code depends on:
 * **Never join by POST sys/storage/raft/join.** A wrong key would give an error then. But if retry_join gets an answer
   afterwards, a later rekey on that node can make all shares useless: see stored_numbers.py.
 * While a node joins, only sys/health answers.
+* A node that joins tries its shares once, on the first keyring that it receives. If it replays a log with a rekey, that can
+  be an older keyring. It then stays sealed, and needs the shares again.
 
 After a rekey, a node that was down may need the old shares, and does not always show this. The next operator sees only the
 nonce of an attempt, so the nonce must show which of the two sets it has: an attempt is started again until the last bit of
@@ -51,6 +53,10 @@ _NONCE_ATTEMPTS = 40
 # Responses to a last share while the node is joining with the shares of an earlier run. It looks like any sealed node then.
 # The second one means that the node has joined, but the cluster's encrypted root key has not arrived yet.
 _JOINING = ("raft is already initialized", "invalid key size 0")
+
+
+class _StillSealedError(NodeError):
+    """A node has accepted a threshold of shares, and has not been unsealed by them."""
 
 
 @dataclass(frozen=True)
@@ -522,6 +528,20 @@ class _Run:
         return marked
 
     def _unseal_member(self, api: Api) -> None:
+        node = self.results[api.node.name]
+        try:
+            self._try_key_sets(api)
+        except _StillSealedError:  # not earlier: shares that arrive during the server's own attempt would unseal it twice
+            if not node.joining or self._ask(api, api.is_joining):
+                raise
+            node.attempt_reset = True
+            node.messages.append(
+                f"{api.node.name} has joined the cluster but stayed sealed, which can happen after a rekey. Your shares are "
+                "sent again. If it needs more, operators who ran this before must run it again."
+            )
+            self._try_key_sets(api)
+
+    def _try_key_sets(self, api: Api) -> None:
         status = self._ask(api, api.seal_status)
         if not status.sealed:
             return
@@ -636,7 +656,7 @@ class _Run:
             time.sleep(_POLL)
         if not answers:
             raise self._blocked(api)
-        raise NodeError(
+        raise _StillSealedError(
             name,
             f"{name} has all its shares, but is still sealed after {self.timeouts.unseal:g} s. Read its journal. A node "
             "that joins must reach the active node on the cluster port (8201).",

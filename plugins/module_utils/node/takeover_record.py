@@ -45,12 +45,14 @@ class Record:
         missed: node → the last rotation that it has missed.
         audit: audit device of the active node → SHA-256 of its settings.
         changed_audit: standby → its device that differs from `audit`.
+        rotated: the term of the key that the last recorded rotation has added; 0 if there was none.
         version: of the stored record; 0 if there is none.
     """
 
     missed: Mapping[str, Position] = field(default_factory=dict)
     audit: Mapping[str, str] = field(default_factory=dict)
     changed_audit: Mapping[str, ChangedAudit] = field(default_factory=dict)
+    rotated: int = 0
     version: int = field(default=0, compare=False)
 
     @classmethod
@@ -68,6 +70,7 @@ class Record:
                 {node: Position(int(each["index"]), int(each["term"])) for node, each in found["missed"].items()},
                 dict(found["audit"]),
                 {node: ChangedAudit(each["device"], float(each["time"])) for node, each in found["changed_audit"].items()},
+                int(found.get("rotated", 0)),
             )
         except (AttributeError, KeyError, TypeError, ValueError):
             return cls()

@@ -62,6 +62,12 @@
       ansible.builtin.set_fact:
         membership_unseal: "{{ hostvars[__membership_participants | first].vault_cluster_unseal }}"
 
+- name: Record whether the new member can have loaded an old encryption key
+  egi.secrets.takeover:
+    members: "{{ __membership_participants + __membership_leaving_voters }}"
+    joined: "{{ membership_plan.next.name }}"
+  run_once: true
+
 # The new host has Raft data now.
 - name: Read the state of the hosts again
   ansible.builtin.include_role:

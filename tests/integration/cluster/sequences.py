@@ -105,6 +105,12 @@ class Steps:
         (other,) = set(NAMES) - {name, self.nodes.active()}
         self.replace(other)
 
+    def fill_log(self) -> None:
+        """Write so much that a new member is unsealed before it has replayed the later steps."""
+        root = self.nodes.root()
+        for number in range(1500):
+            root.write("secrets/filler", {"value": f"{number:020000}"})
+
     def rotate(self) -> None:
         missed = self.nodes.run("rotate_encryption_key", ssh=False).succeeded()["missed"]
         print(f"  missed by: {missed}")

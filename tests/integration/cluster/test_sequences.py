@@ -15,13 +15,15 @@ from tests.integration.cluster.three_nodes import three_nodes
 pytestmark = pytest.mark.long
 
 SEEDS = [int(seed) for seed in os.environ.get("SEQUENCE_SEEDS", "").split()] or range(1, 11)
-# Name → the steps, and the nodes that need a repair afterwards.
+# Name → the steps, and whether n3 needs a repair afterwards.
 FIXED = {
-    "missed_rotation": ("stop n3, rotate, wait, back n3", ["n3"]),
+    "missed_rotation": ("stop n3, rotate, wait, back n3", True),
     # The node cannot read who is active, so autopilot reports it as unhealthy, and its API reports no Raft index.
-    "election_between_missed_rotations": ("stop n3, rotate, step_down, rotate, wait, back n3", ["n3"]),
+    "election_between_missed_rotations": ("stop n3, rotate, step_down, rotate, wait, back n3", True),
     # The replacement must not wait for that node's health, because the node's restart needs all members.
-    "lost_member_before_the_repair": ("stop n3, rotate, step_down, wait, back n3, replace_other_standby n3", ["n3"]),
+    "lost_member_before_the_repair": ("stop n3, rotate, step_down, wait, back n3, replace_other_standby n3", True),
+    "new_member_after_rekey": ("fill_log, rekey, stop n3, replace n3", False),
+    "new_member_after_rotation": ("fill_log, stop n3, rotate, wait, replace n3", True),
 }
 
 
@@ -35,7 +37,7 @@ def nodes(tmp_path_factory, authority, people):
 def test_fixed_sequence(nodes, steps, repaired):
     sequences.play(nodes, steps.split(", "))
 
-    assert sequences.verify(nodes) == repaired
+    assert ("n3" in sequences.verify(nodes)) is repaired
 
 
 @pytest.mark.parametrize("seed", SEEDS)

@@ -172,7 +172,8 @@ class ThreeNodes:
         return self.ceremony.run(operation, nodes=nodes, timeout=15.0, jwt=self._provider.token(OPERATOR), **options)
 
     def submit_shares(self) -> Result:
-        return self.run("unseal", names=[name for name in NAMES if name not in self.kept_sealed], **self._keys())
+        names = [name for name in NAMES if name not in self.kept_sealed]
+        return self.run("unseal", names=names, unseal_timeout=40, **self._keys())
 
     def unseal(self) -> None:
         result = self.submit_shares()
@@ -211,6 +212,7 @@ class ThreeNodes:
         self.wait(lambda: "dead" in self._membership(remove=[name])["plan"][0], f"autopilot to miss {name}")
         self._membership(remove=[name], act=name)
         self.unseal()
+        self.run("takeover", joined=name).succeeded()
         assert self._membership()["next"]["kind"] == "done"
 
     def gate(self, restart: str = "", patience: float = PATIENCE) -> Result:
