@@ -158,8 +158,8 @@ def test_the_status_says_what_the_returned_node_has_missed(lab, service):
     wait_for(lambda: faults.announce(NODE) or faults.health(NODE) == SEALED, 180, f"{NODE} to boot")
     service.play("operate/unseal.yml")
 
-    remedies = ("egi.secrets.deploy.backup", "egi.secrets.deploy.failover", "egi.secrets.operate.upgrade_cluster")
-    service.wait_for_status(lambda text: all(each in text for each in remedies) and "loss of 1" not in text, remedies)
+    problems = (f"recipients on {NODE} are outdated", f"secrets on {NODE} are outdated", f"{NODE} cannot take over")
+    service.wait_for_status(lambda text: all(each in text for each in problems) and "loss of 1" not in text, problems)
 
 
 def test_the_runbook_brings_the_site_back(lab, service):
@@ -175,7 +175,7 @@ def test_the_runbook_brings_the_site_back(lab, service):
     assert operators_of_backups(lab, NODE) == ["alice", "bob"]
     assert serves_certificate_of_inventory(lab, NODE)
     assert servers() == before
-    service.wait_for_status(lambda text: "loss of 1" in text and "egi.secrets.deploy." not in text, "a repaired node")
+    service.wait_for_status(lambda text: "loss of 1" in text and "outdated" not in text, "a repaired node")
 
 
 def test_the_returned_node_takes_over(lab, service, jwt):
