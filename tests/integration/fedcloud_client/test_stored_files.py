@@ -37,8 +37,10 @@ def test_a_token_that_release_1_2_has_cached_is_used(user):
 
 
 @pytest.mark.parametrize(("name", "before"), [("replaced", OLD), ("deleted", OLD), ("created", None)])
-def test_a_change_in_the_sample_is_undone(user, name, before):
-    sample, login = SAMPLES / "74e14aeb/undo", user.caches_login()
+@pytest.mark.parametrize("commit", ["74e14aeb", "f4d5bfca"])
+def test_a_change_in_the_sample_is_undone(user, commit, name, before):
+    user.runs("delete", name)  # all cases use the same folder
+    sample, login = SAMPLES / commit / "undo", user.caches_login()
     locker = user.service.locker(json.loads(login.read_text())["token"], num_uses=0)
     for path, copy in json.loads((sample / "copies.json").read_text()).items():
         user.service.server.client(locker).write(path, copy)
