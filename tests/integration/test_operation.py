@@ -55,6 +55,7 @@ def start(place: Path, *tasks: dict[str, Any]) -> subprocess.Popen[str]:
             **os.environ,
             "ANSIBLE_CONFIG": str(ROOT / "ansible.cfg"),
             "ANSIBLE_COLLECTIONS_PATH": f"{ROOT}/collections:{place}",
+            "ANSIBLE_REMOTE_TMP": str(place / "tmp"),  # the default is in the home directory of /etc/passwd, not in HOME
             "PYTHONUNBUFFERED": "1",
             "VAULT_TOKEN": TOKEN,
         },

@@ -158,4 +158,6 @@ def main(only: str, on_lab: bool) -> int:
 
 
 if __name__ == "__main__":
+    if sys.argv[1:] not in ([], ["--check"]):
+        sys.exit(__doc__)
     sys.exit(check() if sys.argv[1:] == ["--check"] else main(os.environ.get("ONLY", ""), bool(os.environ.get("ON_LAB"))))
