@@ -204,8 +204,8 @@ def test_an_empty_policy_and_a_changed_rate_limit_raise_alarms(lab: Lab, service
     first, _, last = service.order
     undo.callback(service.play, "deploy.config")
 
-    def change(path: str, **content: object) -> None:
-        assert lab.api(lab.active(), "PUT", path, content, token=service.login("alice", "configurator")).status < 300
+    def change(target: str, **content: object) -> None:
+        assert lab.api(lab.active(), "PUT", target, content, token=service.login("alice", "configurator")).status < 300
 
     change("sys/quotas/rate-limit/requests-lockers", path="cubbyhole/", rate=7)
     change("sys/quotas/rate-limit/requests-secrets", path="secrets/", rate=0.01)
