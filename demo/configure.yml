@@ -4,7 +4,7 @@
   hosts: vault
   gather_facts: false
   tasks:
-    - name: Configure logins, policies, VOs and quotas
+    - name: Configure auth methods, policies, VOs and quotas
       ansible.builtin.import_role:
         name: egi.secrets.vault_config
         tasks_from: configure

@@ -21,7 +21,7 @@
   ansible.builtin.import_playbook: deploy/vault.yml
   vars: {__site_checked: true}
 
-- name: Configure logins, policies and VOs
+- name: Configure auth methods, policies and VOs
   ansible.builtin.import_playbook: deploy/config.yml
   vars: {__site_checked: true}
 
@@ -54,7 +54,7 @@
   strategy: linear
   gather_facts: false
   tasks:
-    - name: Say who does what next in the first key ceremony
+    - name: Print the next step of the first key ceremony
       ansible.builtin.import_role:
         name: vault_cluster
         tasks_from: next-step

@@ -33,7 +33,7 @@
       when: >-
         __site_deploys | default(false) or group_names | intersect(['vault', 'backup', 'dns', 'dyndns', 'user_dns', 'monitoring']) != []
 
-    - name: Refuse a first installation while a member is down
+    - name: Fail if a member is down during the first installation
       ansible.builtin.include_role:
         name: vault_cluster
         tasks_from: require-cluster
@@ -46,7 +46,7 @@
   become: true
   max_fail_percentage: 0
   tasks:
-    - name: Refuse hosts that wait for the data of an old Vault
+    - name: Fail if the hosts are reserved for an unfinished migration
       ansible.builtin.include_role:
         name: migration
         tasks_from: guard
@@ -57,7 +57,7 @@
         name: vault_server
         tasks_from: preflight
 
-    - name: Check the logins, policies and VOs
+    - name: Check the auth methods, policies and VOs
       ansible.builtin.import_role:
         name: vault_config
         tasks_from: preflight
@@ -156,7 +156,7 @@
   gather_facts: false
   max_fail_percentage: 0
   tasks:
-    - name: Check their settings
+    - name: Check the settings of the team hosts
       ansible.builtin.import_role:
         name: team_host
         tasks_from: preflight

@@ -21,7 +21,7 @@
       ansible.builtin.import_role:
         name: reachability
 
-    - name: Refuse hosts that wait for the data of an old Vault
+    - name: Fail if the hosts are reserved for an unfinished migration
       ansible.builtin.include_role:
         name: migration
         tasks_from: guard
@@ -35,7 +35,7 @@
             tasks_from: lock
           run_once: true
 
-        - name: Configure logins, policies, VOs and quotas
+        - name: Configure auth methods, policies, VOs and quotas
           ansible.builtin.import_role:
             name: vault_config
 
@@ -45,7 +45,7 @@
             name: vault_cluster
             tasks_from: unlock
 
-    - name: Record the use of old logins on nodes that have joined since the migration
+    - name: Record legacy logins on nodes that have joined since the migration
       ansible.builtin.include_role:
         name: migration
         tasks_from: watch-new-nodes
@@ -53,7 +53,7 @@
         migration_moved: "{{ vault_config_outcome.moved }}"
       when: vault_config_outcome.moved | default(0) > 0
 
-    - name: Take a backup, so that a restore does not bring removed logins back
+    - name: Take a backup, so that a restore does not bring back revoked access
       ansible.builtin.include_role:
         name: backup
         tasks_from: after-revocation

@@ -23,7 +23,7 @@
       ansible.builtin.import_role:
         name: reachability
 
-    - name: Refuse hosts that wait for the data of an old Vault
+    - name: Fail if the hosts are reserved for an unfinished migration
       ansible.builtin.include_role:
         name: migration
         tasks_from: guard

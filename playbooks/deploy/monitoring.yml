@@ -33,7 +33,7 @@
         tasks_from: preflight
       when: not __site_checked | default(false)
 
-    - name: Install the check of the users' logins, mounts and policies
+    - name: Install the health check of the users' auth methods, mounts and policies
       ansible.builtin.include_role:
         name: monitoring
         tasks_from: users-path
@@ -45,7 +45,7 @@
         name: monitoring
       when: monitoring_clients | length > 0
 
-    - name: Send the audit log to a central host, or stop that
+    - name: Enable or disable forwarding of the audit log to a central host
       ansible.builtin.include_role:
         name: monitoring
         tasks_from: "{{ 'ship-audit' if monitoring_audit_host else 'stop-shipping-audit' }}"

@@ -5,7 +5,7 @@
 #
 # Host down       Continues on the other hosts, and names the hosts that it has not reached.
 ---
-- name: Install the watch of the teams' secrets
+- name: Deploy the monitoring of team secrets
   hosts: "{{ 'vault' if groups['team_hosts'] | default([]) else lookup('egi.secrets.hosts', 'vault') }}"  # a team needs no members
   strategy: linear
   gather_facts: false
@@ -20,18 +20,18 @@
       ansible.builtin.import_role:
         name: reachability
 
-    - name: Install the watch
+    - name: Install team-watch
       ansible.builtin.include_role:
         name: team_secrets
       when: team_secrets_teams | default([]) | length > 0
 
-    - name: Look for the watch of teams that have left the inventory
+    - name: Check whether team-watch is still installed although no team is declared
       ansible.builtin.stat:
         path: /etc/team-watch
       register: team_secrets_installed
       when: team_secrets_teams | default([]) | length == 0
 
-    - name: Remove the watch
+    - name: Remove team-watch
       ansible.builtin.include_role:
         name: team_secrets
         tasks_from: remove

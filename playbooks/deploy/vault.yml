@@ -22,13 +22,13 @@
       ansible.builtin.import_role:
         name: reachability
 
-    - name: Refuse a first installation while a member is down
+    - name: Fail if a member is down during the first installation
       ansible.builtin.include_role:
         name: vault_cluster
         tasks_from: require-cluster
       when: not __site_checked | default(false) and __reachability_down | length > 0
 
-    - name: Refuse hosts that wait for the data of an old Vault
+    - name: Fail if the hosts are reserved for an unfinished migration
       ansible.builtin.include_role:
         name: migration
         tasks_from: guard
@@ -67,7 +67,7 @@
             name: vault_cluster
             tasks_from: unlock
 
-    - name: Say who does what next in the first key ceremony
+    - name: Print the next step of the first key ceremony
       ansible.builtin.import_role:
         name: vault_cluster
         tasks_from: next-step

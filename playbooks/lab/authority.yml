@@ -31,7 +31,7 @@
     - name: Create a new CA
       when: trust == 'both' and lab_trusted | length == 1
       block:
-        - name: Create its key and certificate
+        - name: Create the new CA's key and certificate
           ansible.builtin.include_tasks: tasks/authority.yml
           vars:
             lab_authority: "{{ lab_next }}"

@@ -1,7 +1,7 @@
 # Installs what the Dynamic DNS for users needs from others, beside the lab's Check-in: pebble as a CA with ACME, and a WebDAV server
 # for the dumps. Both use the host's certificate from checkin.yml. The story `acme` uses the CA too, with settings of its own.
 ---
-- name: Install a CA and a store for dumps
+- name: Install an ACME CA and storage for database dumps
   hosts: "{{ lab_outside_hosts | default('checkin' if groups['user_dns'] | length > 0 else 'all:!all') }}"
   strategy: linear
   become: true
@@ -31,7 +31,7 @@
         update_cache: true
         install_recommends: false
 
-    - name: Write their settings and units
+    - name: Write the settings and units of pebble and rclone
       egi.secrets.host_files:
         files:
           - path: /etc/checkin/pebble.json
@@ -55,7 +55,7 @@
                              % (lab_pebble.certificate, lab_pebble.privateKey)) }}
       register: lab_outside_written
 
-    - name: Start them
+    - name: Start pebble and rclone
       ansible.builtin.systemd_service:
         name: "{{ item }}"
         enabled: true

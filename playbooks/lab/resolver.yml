@@ -46,7 +46,7 @@
         mode: "0644"
         unsafe_writes: true  # podman mounts this file, so it cannot be replaced
 
-    - name: Wait until the resolver answers for the generic names
+    - name: Wait until the resolver resolves the generic names
       ansible.builtin.command:
         argv: [dig, +time=2, +tries=1, "@127.0.0.1", "{{ item }}", SOA]
       loop: "{{ lab_zones }}"

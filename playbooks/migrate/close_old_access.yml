@@ -10,7 +10,7 @@
 # Host down       Continues on the other hosts, and names the hosts that it has not reached.
 # If interrupted  Run the playbook again.
 ---
-- name: Close the old service's logins
+- name: Disable legacy access after the migration
   hosts: "{{ lookup('egi.secrets.hosts', 'vault') }}"
   strategy: linear
   gather_facts: false
@@ -38,19 +38,19 @@
             name: migration
             tasks_from: read-uses
 
-        - name: Revoke the old tokens and lockers, and delete the old logins, roles, policies and groups
+        - name: Revoke the old tokens and lockers, and delete the old auth methods, roles, policies and groups
           egi.secrets.close_old_access:
             uses: "{{ __migration_known_uses }}"
             shut_out: "{{ shut_out | default(false) | egi.secrets.boolean }}"
           run_once: true
           register: migration_closing
 
-        - name: Stop noting their use
+        - name: Stop recording legacy logins
           ansible.builtin.import_role:
             name: migration
             tasks_from: stop-watching
 
-        - name: Report what was closed
+        - name: Report which legacy access was disabled
           egi.secrets.show:
             msg: "{{ [migration_closing.message] + (__migration_unknown_uses if migration_closing is changed else []) }}"
           run_once: true

@@ -39,7 +39,7 @@
         name: migration
         tasks_from: check-old-reachable
 
-    - name: Leave out the old hosts that are down
+    - name: Skip the old hosts that are down
       ansible.builtin.meta: end_host
       when: inventory_hostname in migration_old_hosts_down
 
@@ -48,7 +48,7 @@
         name: migration
         tasks_from: check-old-host
 
-    - name: Refuse an old script that could move the names back
+    - name: Check that no old script can point the generic names back
       ansible.builtin.import_role:
         name: migration
         tasks_from: check-old-scripts
@@ -58,7 +58,7 @@
         name: migration
         tasks_from: install-fence
 
-- name: Move the service
+- name: Migrate the service
   hosts: "{{ lookup('egi.secrets.hosts', 'vault') }}"
   strategy: linear
   gather_facts: false
@@ -107,12 +107,12 @@
     - name: Copy the service
       when: migration_record.state != 'serving'
       block:
-        - name: Empty the new hosts, and start the first one
+        - name: Wipe the new hosts, and start the first one
           ansible.builtin.import_role:
             name: migration
             tasks_from: reset
 
-        - name: Close the old service. The pause begins
+        - name: Block user access to the old service (the downtime begins)
           ansible.builtin.import_role:
             name: migration
             tasks_from: close-old-service
@@ -124,7 +124,7 @@
             snapshot: "{{ migration_snapshot_file }}"
           run_once: true
 
-        - name: Restore it on the first node
+        - name: Restore the old service's snapshot on the first node
           ansible.builtin.import_role:
             name: migration
             tasks_from: restore
@@ -148,19 +148,19 @@
             unchanged_since: "{{ migration_snapshot_file }}"
           run_once: true
 
-        - name: Print the proof
+        - name: Print the result of the verification
           egi.secrets.show:
             msg: ["{{ migration_proof.message }}", "{{ migration_converted.message }}"]
           run_once: true
 
       rescue:
-        - name: Open the old service again
+        - name: Restore user access to the old service
           ansible.builtin.import_role:
             name: migration
             tasks_from: fence
           vars: {migration_side: old, migration_closed: false}
 
-        - name: Delete the copy
+        - name: Delete the copied data from the new hosts
           ansible.builtin.import_role:
             name: migration
             tasks_from: wipe
@@ -170,7 +170,7 @@
             msg: The service has not moved, and the old one is open again. Correct the error above, and run this again.
           run_once: true
 
-    - name: Record that the new hosts serve. From here on, no playbook deletes their data
+    - name: Record that the new hosts are in production, so that no playbook deletes their data
       ansible.builtin.import_role:
         name: migration
         tasks_from: write-state
@@ -180,24 +180,24 @@
           names: "{{ migration_record.names | default(migration_names.addresses) }}"
           moved: "{{ migration_record.moved | default(now().timestamp() | int) }}"
 
-    - name: Open the new service
+    - name: Allow user access to the new service
       ansible.builtin.import_role:
         name: migration
         tasks_from: fence
       vars: {migration_side: new, migration_closed: false}
 
-    - name: Point the generic names at it. The pause ends
+    - name: Point the generic names at the new service (the downtime ends)
       ansible.builtin.import_role:
         name: migration
         tasks_from: point-names
       vars: {migration_side: new}
 
-    - name: Keep the unseal bundle, and forget the old keys
+    - name: Save the unseal bundle, and discard the old unseal keys
       ansible.builtin.import_role:
         name: migration
         tasks_from: finish
 
-    - name: Say what is next
+    - name: Print the next steps
       egi.secrets.show:
         msg:
           - The service has moved. It has no backups and no failover yet.

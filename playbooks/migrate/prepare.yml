@@ -31,7 +31,7 @@
         quiet: true
       run_once: true
 
-    - name: Refuse certificates by ACME
+    - name: Fail if the nodes are set to use ACME
       ansible.builtin.assert:
         that: vault_server_tls_source | default('files') != 'acme' and not node_certificate_http | default(false) | egi.secrets.boolean
         fail_msg: >-
@@ -56,7 +56,7 @@
         name: migration
         tasks_from: read-state
 
-    - name: Refuse hosts of a service that has users
+    - name: Fail if the new hosts already have data of a service
       ansible.builtin.import_role:
         name: migration
         tasks_from: refuse-data
@@ -79,7 +79,7 @@
             name: vault_config
             tasks_from: declare-objects
 
-        - name: Check that the old service can move
+        - name: Check that the old service can be migrated
           ansible.builtin.import_role:
             name: migration
             tasks_from: check-old-service
@@ -96,7 +96,7 @@
       ansible.builtin.meta: end_play
       when: ansible_check_mode
 
-    - name: Delete the copy of an earlier run
+    - name: Delete the data that an earlier run copied
       ansible.builtin.import_role:
         name: migration
         tasks_from: wipe
@@ -105,7 +105,7 @@
       ansible.builtin.include_role:
         name: vault_server
 
-    - name: Record that the hosts are for a copy
+    - name: Record that the hosts are reserved for the migration
       ansible.builtin.import_role:
         name: migration
         tasks_from: write-state
@@ -117,18 +117,18 @@
         name: migration
         tasks_from: install-fence
 
-    - name: Close the new hosts to users
+    - name: Block user access to the new hosts
       ansible.builtin.import_role:
         name: migration
         tasks_from: fence
       vars: {migration_side: new, migration_closed: true}
 
-    - name: Forget keys that were given before
+    - name: Discard unseal keys that were submitted earlier
       ansible.builtin.import_role:
         name: migration
         tasks_from: forget-keys
 
-    - name: Wait for the old keys
+    - name: Wait for the old unseal keys
       ansible.builtin.import_role:
         name: migration
         tasks_from: wait-for-keys

@@ -54,9 +54,9 @@
       vars:
         migration_next: {rehearsal_passed: false}
 
-    - name: Make a copy, and test it
+    - name: Copy the old service, and test the copy
       block:
-        - name: Empty the new hosts, and start the first one
+        - name: Wipe the new hosts, and start the first one
           ansible.builtin.import_role:
             name: migration
             tasks_from: reset
@@ -68,7 +68,7 @@
             snapshot: "{{ migration_snapshot_file }}"
           run_once: true
 
-        - name: Restore it on the first node
+        - name: Restore the old service's snapshot on the first node
           ansible.builtin.import_role:
             name: migration
             tasks_from: restore
@@ -86,7 +86,7 @@
           run_once: true
           register: migration_proof
 
-        - name: Print the proof
+        - name: Print the result of the verification
           egi.secrets.show:
             msg: ["{{ migration_proof.message }}", "{{ migration_converted.message }}"]
           run_once: true
@@ -101,19 +101,19 @@
               vars:
                 __vault_config_copy_bundle: "{{ migration_converted.bundle }}"
 
-            - name: Close the old access on the copy
+            - name: Disable legacy access on the copy
               egi.secrets.close_old_access:
                 copy_bundle: "{{ migration_converted.bundle }}"
               run_once: true
               register: migration_closing
 
-            - name: Report what was closed on the copy
+            - name: Report which legacy access was disabled on the copy
               egi.secrets.show:
                 msg: "{{ migration_closing.message }}"
               run_once: true
 
       always:
-        - name: Delete the copy
+        - name: Delete the copied data from the new hosts
           ansible.builtin.import_role:
             name: migration
             tasks_from: wipe
@@ -130,12 +130,12 @@
       vars:
         migration_next: {rehearsal_passed: true}
 
-    - name: Forget the old keys
+    - name: Discard the old unseal keys
       ansible.builtin.import_role:
         name: migration
         tasks_from: forget-keys
 
-    - name: Say what is next
+    - name: Print the next steps
       egi.secrets.show:
         msg:
           - The rehearsal has passed. The copy is deleted, and the old keys are forgotten.

@@ -41,7 +41,7 @@
         name: migration
         tasks_from: read-state
 
-    - name: Check that there is a move to roll back
+    - name: Check that there is a migration to roll back
       ansible.builtin.assert:
         that: migration_record.state != 'none'
         fail_msg: No move to these hosts has begun, or it is rolled back already. Nothing was changed.
@@ -75,18 +75,18 @@
       ansible.builtin.meta: end_play
       when: ansible_check_mode
 
-    - name: Close the new service, unless users have written to it
+    - name: Block user access to the new service, unless users have written to it
       ansible.builtin.include_role:
         name: migration
         tasks_from: close-new-service
       when: migration_record.state == 'serving'
 
-    - name: Remove the checkers, which would move the names
+    - name: Remove the failover checkers, so that they do not move the generic names
       ansible.builtin.include_role:
         name: endpoint_failover
         tasks_from: retire
 
-    - name: Open the old service
+    - name: Allow user access to the old service
       ansible.builtin.import_role:
         name: migration
         tasks_from: fence
@@ -99,12 +99,12 @@
       vars: {migration_side: old}
       when: migration_record.state == 'returning'
 
-    - name: Forget the old keys
+    - name: Discard the old unseal keys
       ansible.builtin.import_role:
         name: migration
         tasks_from: forget-keys
 
-    - name: Delete the copy of a move that was interrupted
+    - name: Delete the data that an interrupted migration copied
       ansible.builtin.import_role:
         name: migration
         tasks_from: wipe
@@ -116,7 +116,7 @@
         tasks_from: retire-new-service
       when: migration_record.state == 'returning'
 
-    - name: Say what is next
+    - name: Print the next steps
       egi.secrets.show:
         msg:
           - The old service is open. Give its cron script the new host secrets, so that it can move the names again.

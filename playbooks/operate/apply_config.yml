@@ -28,7 +28,7 @@
       run_once: true
       when: groups['old_vault'] | default([]) | length > 0
 
-    - name: Validate the logins, policies and VOs
+    - name: Validate the auth methods, policies and VOs
       ansible.builtin.import_role:
         name: vault_config
         tasks_from: validate
@@ -57,7 +57,7 @@
             name: vault_cluster
             tasks_from: unlock
 
-    - name: Take a backup, so that a restore does not bring removed logins back
+    - name: Take a backup, so that a restore does not bring back revoked access
       ansible.builtin.include_role:
         name: backup
         tasks_from: after-revocation

@@ -16,7 +16,7 @@
 #                 reported, but is not an error.
 # Host down       Reports in its result what is missing because of that host.
 ---
-- name: Ask the audit logs
+- name: Search the audit logs
   hosts: "{{ lookup('egi.secrets.hosts', 'vault') }}"
   strategy: linear
   gather_facts: false
@@ -29,7 +29,7 @@
             lines: int, rotate: bool }
       run_once: true
 
-    - name: Check the question
+    - name: Validate the search options
       egi.secrets.audit_question:
         path: "{{ path | default(omit) }}"
         person: "{{ person | default(omit) }}"
@@ -75,7 +75,7 @@
       run_once: true
       register: answer
 
-    - name: Print the answer
+    - name: Print the search results
       egi.secrets.show:
         msg: "{{ answer.screen }}"
       run_once: true

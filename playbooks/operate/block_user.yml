@@ -14,7 +14,7 @@
 # Host down       Reports in its result what is missing because of that host.
 # If interrupted  Run the playbook again.
 ---
-- name: Block a person
+- name: Block a user
   hosts: "{{ lookup('egi.secrets.hosts', 'vault') }}"
   strategy: linear
   gather_facts: false
@@ -24,14 +24,14 @@
         options: { person: str, why: str, all_wrapped: bool, new_backup: bool }
       run_once: true
 
-    - name: Hold the lock, so that monitoring does not report a change by hand
+    - name: Hold the lock, so that monitoring does not report a manual change
       block:
         - name: Take the lock if it is free
           ansible.builtin.import_role:
             name: vault_cluster
             tasks_from: try-lock
 
-        - name: Close the logins, and end the tokens
+        - name: Block the user's logins, and revoke their tokens
           ansible.builtin.import_role:
             name: vault_config
             tasks_from: change-person
@@ -53,13 +53,13 @@
             tasks_from: unlock
 
 # One play, so that the backup is also taken if the host of the Dynamic DNS fails.
-- name: Block the person in the Dynamic DNS for users, and take a backup
+- name: Block the user in the Dynamic DNS for users, and take a backup
   hosts: "{{ lookup('egi.secrets.hosts', 'vault', 'user_dns') }}"
   strategy: linear
   gather_facts: false
   become: true
   tasks:
-    - name: Close the API and the web page, end the secrets of the hosts, and remove their records
+    - name: Block access to the API and the web UI, revoke the host secrets, and remove the DNS records
       ansible.builtin.include_role:
         name: user_dns
         tasks_from: follow-cluster

@@ -68,7 +68,7 @@
             name: vault_cluster
             tasks_from: lock
 
-        - name: Hold the site, and move names and leadership to other sites
+        - name: Put the site into maintenance, and move the generic names and the leadership to other sites
           ansible.builtin.import_role:
             name: endpoint_failover
             tasks_from: drain

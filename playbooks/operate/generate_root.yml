@@ -13,7 +13,7 @@
 # Host down       Continues on the other hosts, and names the hosts that it has not reached.
 # If interrupted  Run the playbook again. It revokes any token that the interrupted run left behind.
 ---
-- name: Make a root token from shares
+- name: Generate a root token from shares
   hosts: "{{ lookup('egi.secrets.hosts', 'vault') }}"
   strategy: linear
   gather_facts: false
@@ -35,7 +35,7 @@
         name: vault_cluster
         tasks_from: root-preflight
 
-    - name: Start or continue the operators' attempt
+    - name: Start or continue the root token generation
       ansible.builtin.import_role:
         name: vault_cluster
         tasks_from: start-root-attempt

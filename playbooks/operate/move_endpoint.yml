@@ -47,7 +47,7 @@
             name: endpoint_failover
             tasks_from: read-status
 
-        - name: Move the names
+        - name: Point the generic names to the selected site
           ansible.builtin.import_role:
             name: endpoint_failover
             tasks_from: move

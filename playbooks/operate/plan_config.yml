@@ -20,7 +20,7 @@
         options: { as_job: bool, plan_file: str, fail_on_drift: bool }
       run_once: true
 
-    - name: Validate the logins, policies and VOs
+    - name: Validate the auth methods, policies and VOs
       ansible.builtin.import_role:
         name: vault_config
         tasks_from: validate

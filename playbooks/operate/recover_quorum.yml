@@ -128,7 +128,7 @@
         unknown: "{{ lost_hosts | difference((unreachable + examined) | map(attribute='inventory_hostname')) }}"
 
     # From this host and from the controller: one of them may be cut off.
-    - name: Look for an answer of the lost servers
+    - name: Check whether the lost servers respond
       ansible.builtin.uri: &health
         url: "https://{{ '[' ~ address ~ ']' if ':' in address else address }}:{{ vault_api_port }}/v1/sys/seal-status"
         validate_certs: false  # any answer counts, also one with a bad certificate. No token or share is sent
@@ -140,7 +140,7 @@
       failed_when: false  # a lost server does not answer
       check_mode: false
 
-    - name: Look for an answer of the lost servers from the controller
+    - name: Check whether the lost servers respond to the controller
       ansible.builtin.uri: *health
       vars: *address
       loop: "{{ lost_hosts }}"
@@ -167,7 +167,7 @@
              | map(attribute='item') }}
         alive: "{{ (with_data + answering) | unique }}"
 
-    - name: Require wiped or fenced hosts, if the nodes unseal themselves
+    - name: Require that the lost hosts are wiped or isolated, if auto-unseal is installed
       ansible.builtin.include_role:
         name: auto_unseal
         tasks_from: require-fenced
@@ -192,7 +192,7 @@
         path: "{{ data_dir }}/raft/peers.json"
       register: peers
 
-    - name: Copy the data, which may be the last copy
+    - name: Back up the Raft data, because no other copy may exist
       when: not peers.stat.exists
       block:
         - name: Remove the copy of an earlier recovery
@@ -265,7 +265,7 @@
   gather_facts: false
   become: true
   tasks:
-    - name: Record that the Raft log begins anew
+    - name: Record that the Raft index was reset
       ansible.builtin.import_role:
         name: backup
         tasks_from: record-restore
@@ -283,7 +283,7 @@
         tasks_from: unseal
       when: not ansible_check_mode
 
-    - name: Say what is next
+    - name: Print the next steps
       ansible.builtin.debug:
         msg: >-
           {{ 'The checks have passed. Nothing was changed.' if ansible_check_mode else

@@ -25,7 +25,7 @@
         name: reachability
         tasks_from: find
 
-    - name: Open a backup with the operators' shares
+    - name: Restore a backup to a temporary server, and submit your shares
       ansible.builtin.import_role:
         name: backup
         tasks_from: open

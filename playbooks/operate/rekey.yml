@@ -61,7 +61,7 @@
             tasks_from: rekey-step
           vars: { vault_cluster_step: begin }
 
-        - name: Submit old shares, so that the server makes new ones
+        - name: Submit old shares, so that the server generates new ones
           ansible.builtin.import_role:
             name: vault_cluster
             tasks_from: rekey-step

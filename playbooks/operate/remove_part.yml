@@ -27,7 +27,7 @@
         fail_msg: The inventory has no host or group '{{ host | default('') }}'. Name one with -e host=. Nothing was changed.
         quiet: true
 
-- name: Remove an optional part
+- name: Remove an optional component
   hosts: "{{ lookup('egi.secrets.hosts', host | default('')) }}"
   strategy: linear
   gather_facts: false
@@ -42,7 +42,7 @@
       team_host: [team_hosts]
       user_dns: [user_dns, dyndns]
   tasks:
-    - name: Refuse a part that the inventory declares
+    - name: Fail if the component is still enabled in the inventory
       ansible.builtin.assert:
         that: __part_groups[part | default('')] | intersect(group_names) | length == 0
         fail_msg: >-
@@ -59,7 +59,7 @@
         name: "{{ 'monitoring' if part == 'heartbeat' else part }}"
         tasks_from: "{{ 'remove-heartbeat' if part == 'heartbeat' else 'remove' }}"
 
-    - name: Say what is left
+    - name: Report what was removed and what remains
       egi.secrets.show:
         msg: >-
           {{ ansible_play_hosts | join(', ') }}: {{ part }} is removed{{ ', with its data and keys' if __host_program_wipe

@@ -11,7 +11,7 @@
 # Host down       Continues on the other hosts, and names the hosts that it has not reached.
 # If interrupted  Run the playbook again. Until then, the user may be blocked.
 ---
-- name: Remove a person
+- name: Remove a user
   hosts: "{{ lookup('egi.secrets.hosts', 'vault', 'backup') }}"
   strategy: linear
   gather_facts: false
@@ -25,7 +25,7 @@
         options: { person: str, new_backup: bool }
       run_once: true
 
-    - name: Check the subject and the login
+    - name: Check the user's subject and the operator's login
       ansible.builtin.import_role:
         name: vault_config
         tasks_from: change-person
@@ -61,7 +61,7 @@
             wants_new: "{{ new_backup | default(true) | egi.secrets.boolean }}"
           run_once: true
 
-        - name: End the person's tokens, and delete the folder and the entities
+        - name: Revoke the user's tokens, and delete their folder and entities
           ansible.builtin.import_role:
             name: vault_config
             tasks_from: change-person
@@ -92,7 +92,7 @@
   gather_facts: false
   become: true
   tasks:
-    - name: Keep a block in the Dynamic DNS, or name the hosts that stay
+    - name: Keep the user's block in the Dynamic DNS, or list their remaining hosts
       ansible.builtin.include_role:
         name: user_dns
         tasks_from: follow-cluster

@@ -74,7 +74,7 @@
          | selectattr('vault_node_id', 'in', membership_remove) | map(attribute='inventory_hostname') }}
     vault_cluster_hosts: "{{ groups['vault'] + membership_leaving }}"  # a member that leaves may be the active node
   tasks:
-    - name: Refuse hosts that have another server
+    - name: Fail if a host has a server that this collection did not install
       ansible.builtin.include_role:
         name: vault_server
         tasks_from: check-host
@@ -106,7 +106,7 @@
             tasks_from: snapshot
           when: membership_plan.removals | length > 0
 
-        - name: Make one change after the other
+        - name: Add and remove members one at a time
           ansible.builtin.include_role:
             name: membership
             tasks_from: change
@@ -118,7 +118,7 @@
             name: membership
             tasks_from: verify
 
-        - name: Release removed sites
+        - name: End the maintenance of removed sites
           ansible.builtin.include_role:
             name: endpoint_failover
             tasks_from: release-unknown-sites

@@ -178,7 +178,7 @@
                 data_dir: "{{ vault_server_data_dir | default(profile.paths.data_dir) }}"
                 snapshot: "{{ copied_snapshot }}"
 
-            - name: Record that the next start is with data, for later rekeys
+            - name: Record that the server next starts with existing data, which a rekey requires
               ansible.builtin.include_role:
                 name: vault_cluster
                 tasks_from: record-starts
@@ -207,7 +207,7 @@
             mode: "0600"
           loop: "{{ opened.bundles | dict2items | rejectattr('key', 'eq', 'unseal-bundle.json') }}"
       always:
-        - name: Remove the opened backup from this controller
+        - name: Remove the decrypted backup from this controller
           ansible.builtin.file:
             path: "{{ opened_directory }}"
             state: absent
@@ -233,7 +233,7 @@
   gather_facts: false
   become: true
   tasks:
-    - name: Record that the Raft log begins anew
+    - name: Record that the Raft index was reset
       ansible.builtin.import_role:
         name: backup
         tasks_from: record-restore
@@ -246,13 +246,13 @@
   vars:
     first_node: *first_node
   tasks:
-    - name: Remove the mark of the restore
+    - name: Remove the restore-in-progress marker
       ansible.builtin.file:
         path: "{{ (vault_product | egi.secrets.product_profile).paths.config_dir }}/restore-in-progress"
         state: absent
       when: inventory_hostname == first_node
 
-    - name: Say what is next
+    - name: Print the next steps
       ansible.builtin.debug:
         msg: >-
           The data is restored.
@@ -266,7 +266,7 @@
       run_once: true
       when: not ansible_check_mode
 
-    - name: Say which revocations the restore has undone
+    - name: Report which revocations the restore has undone
       egi.secrets.show:
         msg:
           - >-

@@ -45,7 +45,7 @@
             name: vault_cluster
             tasks_from: lock
 
-        - name: Open a backup with the operators' shares
+        - name: Restore a backup to a temporary server, and submit your shares
           ansible.builtin.import_role:
             name: backup
             tasks_from: open

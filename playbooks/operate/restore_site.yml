@@ -10,7 +10,7 @@
 # Host down       Continues on the other hosts, and names the hosts that it has not reached.
 # If interrupted  Run the playbook again.
 ---
-- name: Release a drained site
+- name: End the maintenance of a drained site
   hosts: "{{ lookup('egi.secrets.hosts', 'vault') }}"
   strategy: linear
   gather_facts: false
@@ -29,16 +29,16 @@
         tasks_from: find
 
     # The checkers see such a node as sealed or stopped, and the run would wait for it.
-    - name: Refuse a site whose server cannot start or use its data
+    - name: Check that the site's server can start and use its data
       when: site_name == endpoint_failover_site and __reachability_contact.rc | default(1) == 0
       any_errors_fatal: true
       block:
-        - name: Read the state of its node
+        - name: Read the state of the site's node
           ansible.builtin.import_role:
             name: vault_server
             tasks_from: read-state
 
-        - name: Name the damage
+        - name: Fail if the node is damaged
           ansible.builtin.fail:
             msg: "{{ __vault_server_damage }} Nothing was changed."
           when: vault_server_state.damage is not none
@@ -50,24 +50,24 @@
             name: vault_cluster
             tasks_from: lock
 
-        - name: Wait until the site serves, and release it
+        - name: Wait until the site is available, and end its maintenance
           ansible.builtin.import_role:
             name: endpoint_failover
             tasks_from: restore
 
-        - name: End its booked downtime, if one has started
+        - name: End the site's booked downtime, if one has started
           egi.secrets.site_booking:
             site: "{{ endpoint_failover_site }}"
             state: ended
           run_once: true
           register: __endpoint_failover_booked
 
-        - name: Let the checkers read the bookings at once
+        - name: Make the checkers read the booked downtimes immediately
           ansible.builtin.import_role:
             name: endpoint_failover
             tasks_from: nudge
 
-        - name: Report that the site is released
+        - name: Report that the site's maintenance has ended
           ansible.builtin.debug:
             msg: >-
               {{ site }} {{ 'would be' if ansible_check_mode else 'is' }} released. Names stay where they are while that site serves. To

@@ -9,7 +9,7 @@
 # Host down       Refuses to run, and changes nothing.
 # If interrupted  Run the playbook again.
 ---
-- name: Restore the users' hosts
+- name: Restore the database of the Dynamic DNS for users
   hosts: "{{ lookup('egi.secrets.hosts', 'user_dns', expected=true) }}"
   strategy: linear
   gather_facts: false
@@ -20,7 +20,7 @@
         options: { dump: str }
       run_once: true
 
-    - name: Require the host
+    - name: Require SSH to the Dynamic DNS host
       ansible.builtin.import_role:
         name: reachability
         tasks_from: require
@@ -34,12 +34,12 @@
       vars:
         user_dns_dump: "{{ dump | default('') }}"
 
-    - name: Apply the blocks, and compare the zones with the database
+    - name: Apply the user blocks, and compare the zones with the database
       ansible.builtin.import_role:
         name: user_dns
         tasks_from: repair
 
-    - name: Say what follows
+    - name: Print the next steps
       egi.secrets.show:
         msg: Users can work again. Tell them that secrets from after the dump no longer work. Then run egi.secrets.operate.show_status.
       when: not ansible_check_mode

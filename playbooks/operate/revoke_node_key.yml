@@ -33,7 +33,7 @@
         quiet: true
       run_once: true
 
-    - name: Delete the keys on each member
+    - name: Delete the node's tang keys on each member
       ansible.builtin.include_role:
         name: auto_unseal
         tasks_from: revoke
@@ -58,7 +58,7 @@
       run_once: true
       when: not ansible_check_mode
 
-    - name: Say what is next
+    - name: Print the next steps
       ansible.builtin.debug:
         msg: >-
           No member can open the key of {{ node }} any more.

@@ -50,12 +50,12 @@
             __vault_config_most_entities: 500  # each takes a request; show_drift reads all
       rescue:
         # Only the host that ran the failed task has its result.
-        - name: Keep the error of the comparison for the status
+        - name: Save the comparison error for the status
           ansible.builtin.set_fact:
             vault_cluster_compare_error: "{{ ansible_failed_result.msg | default('no reason given') }}"
           when: ansible_failed_result is defined
 
-    - name: Read what is left of an old Vault's logins
+    - name: Read which legacy access is still enabled after a migration
       ansible.builtin.include_role:
         name: migration
         tasks_from: read-old-access
@@ -87,7 +87,7 @@
         msg: "{{ 'See ' ~ vault_cluster_status_file ~ '.' if output == 'json' else vault_cluster_status.screen }}"
       run_once: true
 
-    - name: Fail if something needs doing
+    - name: Fail if the status has problems
       ansible.builtin.fail:
         msg: >-
           {{ vault_cluster_status.todo | join('\n') if output == 'json'

@@ -8,7 +8,7 @@
 # Options         -e lines=50 shows more folders.
 # Host down       Not affected, because it only needs the API of the active node.
 ---
-- name: Show who stores the most
+- name: Show which folders use the most storage
   hosts: "{{ lookup('egi.secrets.hosts', 'vault') }}"
   strategy: linear
   gather_facts: false

@@ -9,7 +9,7 @@
 # Host down       Not affected, unless you select that node.
 # If interrupted  No action is needed, because the alarm expires.
 ---
-- name: Cause a test alarm
+- name: Trigger a test alarm
   hosts: "{{ lookup('egi.secrets.hosts', 'vault') }}"
   strategy: linear
   gather_facts: false
@@ -37,11 +37,11 @@
         quiet: true
       run_once: true
 
-    - name: Continue with that node
+    - name: Continue only on the selected node
       ansible.builtin.meta: end_host
       when: inventory_hostname != __test_alarm_node
 
-    - name: End the run if that node is down
+    - name: End the run if the selected node is down
       ansible.builtin.import_role:
         name: reachability
 
@@ -52,7 +52,7 @@
       changed_when: false
       check_mode: false
 
-    - name: Refuse a node that tells nobody
+    - name: Fail if the node has no notifications configured
       ansible.builtin.assert:
         that: __test_alarm_ways.stdout | length > 0
         fail_msg: >-
@@ -66,7 +66,7 @@
         systemd-run --quiet --collect --unit=secrets-test-alarm --property=RuntimeMaxSec={{ __test_alarm_lasts | quote }} sleep infinity
       changed_when: true
 
-    - name: Say what must happen now
+    - name: Print which notifications to expect
       egi.secrets.show:
         msg: >-
           {{ inventory_hostname }} reports a test alarm for {{ __test_alarm_lasts }}.

@@ -8,7 +8,7 @@
 # Host down       Reports in its result what is missing because of that host.
 # If interrupted  Run the playbook again.
 ---
-- name: Unblock a person
+- name: Unblock a user
   hosts: "{{ lookup('egi.secrets.hosts', 'vault') }}"
   strategy: linear
   gather_facts: false
@@ -44,7 +44,7 @@
             name: vault_cluster
             tasks_from: unlock
 
-- name: Unblock the person in the Dynamic DNS for users
+- name: Unblock the user in the Dynamic DNS for users
   hosts: "{{ lookup('egi.secrets.hosts', 'user_dns') }}"
   strategy: linear
   gather_facts: false

@@ -29,12 +29,12 @@
         name: vault_server
         tasks_from: read-state
 
-    - name: Refuse nodes that a recovery of the quorum has left behind
+    - name: Check that no node has data from before a quorum recovery
       ansible.builtin.import_role:
         name: vault_server
         tasks_from: refuse-old-members
 
-    - name: Refuse a member with an empty disk
+    - name: Check that no member has an empty disk
       ansible.builtin.import_role:
         name: vault_server
         tasks_from: refuse-empty-disk

@@ -36,7 +36,7 @@
             name: vault_cluster
             tasks_from: lock
 
-        - name: Install the server's release and configuration, and finish the node of an interrupted run
+        - name: Install the server's release and configuration, and resume an interrupted run
           ansible.builtin.import_role:
             name: rolling_restart
             tasks_from: prepare

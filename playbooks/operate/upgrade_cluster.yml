@@ -14,7 +14,7 @@
 # If interrupted  The cluster keeps running. Run the playbook again. It finishes the current node, and then continues. If more shares
 #                 are needed, the run ends without an error and says who must continue.
 ---
-- name: Restart servers until all run what the inventory asks for
+- name: Restart the servers that have a pending upgrade or configuration change
   hosts: "{{ lookup('egi.secrets.hosts', 'vault') }}"
   strategy: linear
   gather_facts: false
@@ -37,7 +37,7 @@
             name: vault_cluster
             tasks_from: lock
 
-        - name: Install the release, and finish the node of an interrupted run
+        - name: Install the release, and resume an interrupted run
           ansible.builtin.import_role:
             name: rolling_restart
             tasks_from: prepare
@@ -53,11 +53,11 @@
             tasks_from: plan
 
         # Ansible cannot loop over a block, so these steps are in roles/rolling_restart/tasks/restart-node.yml:
-        #   1. Check that the cluster can lose the node                    check-node.yml
-        #   2. Drain its site: names and leadership move, the TTL passes   drain-node.yml
+        #   1. Check that the cluster stays available without the node     check-node.yml
+        #   2. Drain the node's site, and wait for the DNS TTL             drain-node.yml
         #   3. Restart the node, or roll it back if it does not start      restart.yml of the role vault_server
         #   4. Unseal the node, or end the run for the next operator       unseal.yml
-        #   5. Wait until the node has caught up, and release its site     release-node.yml
+        #   5. Wait until the node has caught up, and end the maintenance  release-node.yml
         - name: For one node after the other - drain, restart, unseal, wait until healthy
           ansible.builtin.include_role:
             name: rolling_restart

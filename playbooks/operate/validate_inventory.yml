@@ -17,7 +17,7 @@
       run_once: true
       register: __checked_input
 
-    - name: Validate the logins, policies and VOs
+    - name: Validate the auth methods, policies and VOs
       ansible.builtin.import_role:
         name: vault_config
         tasks_from: validate
@@ -32,13 +32,13 @@
         name: endpoint_failover
         tasks_from: check-names
 
-    - name: Validate the members, and the candidates of the names
+    - name: Validate the members, and the candidate sites of the generic names
       egi.secrets.validate:
         what: declared_members
       run_once: true
       register: __checked_members
 
-    - name: Validate the budgets and the limits
+    - name: Validate the storage quotas and the limits
       ansible.builtin.import_role:
         name: storage_limits
         tasks_from: preflight

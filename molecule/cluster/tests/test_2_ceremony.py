@@ -52,7 +52,7 @@ def test_the_controller_keeps_no_secret(lab: Lab, secrets: list[str]) -> None:
 
 def test_the_controller_keeps_no_tls_key_in_a_temporary_file(lab: Lab) -> None:
     """The run is killed after a module had the keys of all nodes. It must not have written them to a file."""
-    killed = lab.kill_at("deploy/vault.yml", lambda header, _: "Refuse unusable TLS files" in header)
+    killed = lab.kill_at("deploy/vault.yml", lambda header, _: "Fail if the TLS files are unusable" in header)
     assert killed.returncode < 0, killed.output[-3000:]
     keys = [line for path in lab.state.glob("tls/*.key") for line in lab.secret(path).splitlines()]
     lines = [line for line in keys if not line.startswith("-----")]

@@ -143,7 +143,7 @@ def test_an_old_host_that_cannot_be_reached_stops_the_move_before_the_pause(stor
     run = story.run("migrate/move.yml", "-i", str(tmp_path / "down.yml"), fails=True)
 
     assert "The old host old-ifca cannot be reached by SSH" in run.text
-    assert "PLAY [Move the service]" not in run.text
+    assert "PLAY [Migrate the service]" not in run.text
 
 
 def test_a_move_without_the_other_operator_opens_the_old_service_again(story):

@@ -59,7 +59,11 @@ def test_the_next_run_completes_those_that_were_killed_while_a_site_was_held(lab
     asked = "info" if "debug" in log_level(lab) else "debug"
     level = f"vault_server_log_level={asked}"
     homes = json.dumps({"vault_cluster_gnupg_homes": [str(lab.state / "gpg" / name) for name in ("alice", "bob")]})
-    for task in ("Hold the site", "Release the site", "Back up the running release and configuration"):
+    for task in (
+        "Put the site into maintenance",
+        "End the site's maintenance",
+        "Back up the running release and configuration",
+    ):
         killed = lab.kill_at(PLAYBOOK, at_task(task), "-e", homes, "-e", level, jwt=jwt)
         assert killed.returncode < 0, f"{task}\n{killed.output[-3000:]}"
 

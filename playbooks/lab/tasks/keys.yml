@@ -32,7 +32,7 @@
     lab_authority_name: "{{ lab_resource }} CA"
   when: (lab_state_dir ~ '/ca/ca.crt') is not file  # authority.yml can have replaced it
 
-- name: Link the CA's certificate to the place that the example has
+- name: Link the CA's certificate to the path that the example inventory uses
   ansible.builtin.file:
     src: ../ca/ca.crt
     dest: "{{ lab_state_dir }}/tls/ca.crt"

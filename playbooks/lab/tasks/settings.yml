@@ -35,7 +35,7 @@
     mode: "0644"
 
 # start-host creates them.
-- name: Update the copies of hosts whose own name is on loopback  # noqa: command-instead-of-module - mounted, so written in place
+- name: Update the hosts files that have a loopback name  # noqa: command-instead-of-module - mounted, so written in place
   ansible.builtin.shell:
     cmd: sed -E 's/^[0-9.]+ ({{ item }}\.)/127.0.1.1 \1/' hosts > hosts-{{ item }}
     chdir: "{{ lab_state_dir }}"

@@ -1,4 +1,4 @@
-- name: Check that the risk is accepted
+- name: Check that the inventory accepts the risk of auto-unseal
   ansible.builtin.import_role:
     name: vault_cluster
     tasks_from: preflight
@@ -8,7 +8,7 @@
     name: vault_server
     tasks_from: read-state
 
-- name: Refuse to give shares to nodes that a recovery of the quorum has left behind
+- name: Check that no node with data from before a quorum recovery gets shares
   ansible.builtin.import_role:
     name: vault_server
     tasks_from: refuse-old-members

@@ -1,5 +1,5 @@
 # Not auto_unseal_enabled: after it was set to false, the nodes hold shares until the next rekey.
-- name: Look for auto-unseal
+- name: Look for an installation of auto-unseal
   ansible.builtin.stat:
     path: "{{ __auto_unseal_config_dir }}"
   register: auto_unseal_installed

@@ -29,14 +29,14 @@
 - name: Start the services, and give the node its key
   when: not ansible_check_mode
   block:
-    - name: Start tang and the watch, or restart them with new files
+    - name: Start the tang and auto-unseal services, or restart them if their files changed
       egi.secrets.units:
         units:
           - { name: auto-unseal-tang.service, files: "{{ __auto_unseal_files }}" }
           - { name: auto-unseal.service, files: "{{ __auto_unseal_files }}" }
 
     # The public keys of tang come by SSH: its own protocol has no TLS.
-    - name: Encrypt the node's key for the tang of each other member
+    - name: Encrypt the node's key for the tang server of each other member
       ansible.builtin.command:
         argv: ["{{ __auto_unseal_command }}", bind]
         stdin: "{{ __auto_unseal_advertisements | to_json }}"

@@ -2,7 +2,7 @@
 - name: Find out whether auto-unseal is installed
   ansible.builtin.import_tasks: look.yml
 
-- name: Check that the lost hosts are wiped or fenced
+- name: Check that the lost hosts are wiped or isolated
   ansible.builtin.assert:
     that: auto_unseal_unfenced | length == 0
     fail_msg: >-

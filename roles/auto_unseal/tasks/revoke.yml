@@ -1,5 +1,5 @@
 # auto_unseal_node: Raft node id. On that node itself, this deletes its own key and all keys of its tang.
-- name: Delete the keys that open the node's key
+- name: Delete the tang keys that can decrypt the node's key
   ansible.builtin.command:
     argv: ["{{ __auto_unseal_command }}", revoke, "{{ auto_unseal_node }}"]
     removes: "{{ __auto_unseal_config_dir }}/settings.json"

@@ -7,7 +7,7 @@
     group: root
     mode: "0644"
 
-- name: Create keys of tang for new members, and delete those of other hosts
+- name: Create tang keys for new members, and delete those of other hosts
   ansible.builtin.command:
     argv: ["{{ __auto_unseal_command }}", advertise]
   register: __auto_unseal_advertised

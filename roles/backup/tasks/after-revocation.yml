@@ -1,6 +1,6 @@
 # Takes a backup after access was revoked, so that a restore of the newest backup does not bring that access back.
 # The revocation itself needs only the API. So without SSH, sudo or backups, this warns and does not fail.
-- name: Take a backup that has the change
+- name: Take a backup that includes the change
   ansible.builtin.import_tasks: take-where-possible.yml
 
 - name: Report the backup

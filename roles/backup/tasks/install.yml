@@ -22,6 +22,6 @@
     - __backup_in_run | map('extract', hostvars, ['__host_program_account', 'changed']) is any
       or __backup_library in __backup_in_run | map('extract', hostvars, ['__host_program_written', 'changed_paths']) | flatten
 
-- name: Give the server's binary to hosts that only store backups
+- name: Copy the server's binary to hosts that only store backups
   ansible.builtin.include_tasks: copy-binary.yml
   when: __backup_hosts | length > groups['vault'] | length

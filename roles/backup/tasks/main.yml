@@ -1,8 +1,8 @@
 ---
-- name: End the role if the run has no member
+- name: Skip the backups if this run includes no cluster node
   when: __backup_members_in_run | length == 0
   block:
-    - name: Report that the run has no member
+    - name: Report that this run includes no cluster node
       ansible.builtin.debug:
         msg: The backups were not deployed, because this run has no host of the group vault. Backups that are installed continue.
       run_once: true
@@ -91,7 +91,7 @@
   changed_when: false
   when: __backup_member and not ansible_check_mode
 
-- name: Create the login for taking snapshots
+- name: Create the credentials for taking snapshots
   ansible.builtin.include_role:
     name: host_program
     tasks_from: login
@@ -99,7 +99,7 @@
     __host_program_spec: "{{ __backup_program }}"
   when: __backup_member
 
-- name: Enforce the budgets of users, and the limit of the audit log
+- name: Enforce the storage quotas and the size limit of the audit log
   ansible.builtin.include_role:
     name: storage_limits
   when: __backup_member

@@ -30,7 +30,7 @@
       ] | select | list }}
   any_errors_fatal: true  # the other hosts need the settings of this one
 
-- name: Validate the budgets and the limits
+- name: Validate the storage quotas and the limits
   ansible.builtin.import_role:
     name: storage_limits
     tasks_from: preflight

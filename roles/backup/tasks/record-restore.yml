@@ -13,7 +13,7 @@
     mode: "0644"
   when: __backup_state.stat.exists and not ansible_check_mode
 
-- name: Request a backup as soon as the cluster serves
+- name: Request a backup as soon as the cluster is available
   ansible.builtin.command:
     argv: [runuser, -u, "{{ __backup_user }}", --, touch, "{{ __backup_requested }}"]
   changed_when: true

@@ -1,5 +1,5 @@
 # For a host that is no longer a member. The backups that it has received stay.
-- name: Remove the jobs of the limits
+- name: Remove the jobs that enforce the storage limits
   ansible.builtin.import_role:
     name: storage_limits
     tasks_from: remove

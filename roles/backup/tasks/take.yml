@@ -13,7 +13,7 @@
   failed_when: false  # it also fails if only one host did not get the backup. The hosts' reports decide
   when: __backup_take_new
 
-- name: Let the other hosts verify it
+- name: Verify the backup on the other hosts
   ansible.builtin.shell: |
     {{ 'systemctl start secrets-backup' if __backup_take_new else '' }}
     secrets-backup status

@@ -22,7 +22,7 @@
   register: __dns_server_new_key
   when: __dns_server_is_primary
 
-- name: Read that key
+- name: Read this role's TSIG key
   ansible.builtin.slurp:
     src: /etc/bind/operator.key
   register: __dns_server_key_file

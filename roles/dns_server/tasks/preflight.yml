@@ -33,7 +33,7 @@
   loop_control: { label: "{{ item.1 }}" }
   run_once: true
 
-- name: Keep the zones of users apart from the generic names
+- name: Check that user zones have their own key and contain no generic name
   ansible.builtin.assert:
     that:
       - item.names | default([]) | length == 0

@@ -48,5 +48,5 @@
     connection_limit_port: "{{ dyndns_server_port }}"
     connection_limit_exempt: "{{ dyndns_server_rate_limit_exempt }}"
 
-- name: Verify the answer and the certificate
+- name: Verify the server's response and certificate
   ansible.builtin.import_tasks: verify.yml

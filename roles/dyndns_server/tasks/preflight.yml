@@ -41,7 +41,7 @@
   register: __dyndns_server_checked
   no_log: "{{ hide_secrets }}"
 
-- name: Refuse an invalid certificate or key
+- name: Fail if the certificate or key is invalid
   ansible.builtin.assert:
     that: __dyndns_server_checked.problems | length == 0
     fail_msg: "{{ __dyndns_server_checked.problems | join(' ') }} Nothing was changed."

@@ -1,4 +1,4 @@
-- name: Wait until the server refuses a request without a login, with its new certificate
+- name: Wait until the server uses its new certificate and rejects an unauthenticated request
   ansible.builtin.command:
     argv: ["{{ ansible_facts.egi_secrets_python }}", -I, "-",
            "{{ dyndns_server_name }}", "{{ dyndns_server_port }}", /etc/dyndns/server.crt]
@@ -12,7 +12,7 @@
   failed_when: false  # the last task fails, with the server's log
   when: not ansible_check_mode
 
-- name: Fail if the server does not answer as expected
+- name: Fail if the server does not respond as expected
   when: not ansible_check_mode and __dyndns_server_answer.rc != 0
   block:
     - name: Read the log
@@ -21,7 +21,7 @@
       register: __dyndns_server_log
       changed_when: false
 
-    - name: Fail with the answer and the log
+    - name: Fail with the response and the log
       ansible.builtin.fail:
         msg: >-
           The DynDNS server on {{ inventory_hostname }} must answer 'badauth' with the certificate in /etc/dyndns, but

@@ -11,10 +11,10 @@
   run_once: true
   register: __endpoint_failover_booked
 
-- name: Let the checkers read the bookings at once
+- name: Make the checkers read the booked downtimes immediately
   ansible.builtin.import_tasks: nudge.yml
 
-- name: Report the bookings of the site
+- name: Report the site's booked downtimes
   egi.secrets.show:
     msg: "{{ __endpoint_failover_booked.messages }}"
   run_once: true

@@ -1,12 +1,12 @@
 # The drain, for a caller that has just let the checkers test all sites (read-status.yml).
 # The reasons for a refusal are in plugins/module_utils/failover/drain.py.
-- name: Refuse the drain if the other sites cannot take over
+- name: Check that the other sites can take over
   egi.secrets.check_drain:
     site: "{{ endpoint_failover_site }}"
     patience: 30  # seconds, enough for the cluster to recover from an election
   run_once: true
 
-- name: Hold the site
+- name: Put the site into maintenance
   egi.secrets.site_hold:
     site: "{{ endpoint_failover_site }}"
     duration: "{{ endpoint_failover_duration }}"
@@ -15,10 +15,10 @@
   run_once: true
   register: endpoint_failover_hold
 
-- name: Let the checkers read the hold at once
+- name: Notify the checkers of the maintenance
   ansible.builtin.import_tasks: nudge.yml
 
-- name: Wait until the names have left the site, and their TTL has passed
+- name: Wait until the generic names point to other sites, and their TTL has passed
   egi.secrets.wait_for_site:
     site: "{{ endpoint_failover_site }}"
     state: drained

@@ -6,13 +6,13 @@
   run_once: true
   register: __endpoint_failover_plan
 
-- name: Resolve the address of the host whose checker moves them
+- name: Resolve the address of the host whose checker moves the generic names
   ansible.builtin.import_role:
     name: delegation
   vars:
     delegation_targets: ["{{ __endpoint_failover_plan.checker }}"]
 
-- name: Move the names
+- name: Point the generic names to the selected site
   ansible.builtin.command:
     argv: >-
       {{ ['runuser', '-u', 'endpoint-failover', '--', '/usr/local/bin/endpoint-failover', 'move', '--to', endpoint_failover_to]
@@ -24,7 +24,7 @@
   failed_when: false  # the next task shows the reason
   when: not ansible_check_mode
 
-- name: Check that the names were moved
+- name: Check that the generic names were moved
   ansible.builtin.assert:
     that: __endpoint_failover_move.rc == 0
     fail_msg: "{{ __endpoint_failover_move.stderr | trim }}"
@@ -32,7 +32,7 @@
   run_once: true
   when: __endpoint_failover_move is not skipped
 
-- name: Send a request to each name
+- name: Send a request to each generic name
   ansible.builtin.command:
     argv: [runuser, -u, endpoint-failover, --, /usr/local/bin/endpoint-failover, reach]
   delegate_to: "{{ __endpoint_failover_plan.checker }}"
@@ -41,7 +41,7 @@
   changed_when: false
   check_mode: false
 
-- name: Report which site answers
+- name: Report which site responds
   egi.secrets.show:
     msg: "{{ __endpoint_failover_reach.stdout_lines }}"
   run_once: true

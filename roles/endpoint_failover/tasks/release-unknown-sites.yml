@@ -1,11 +1,11 @@
 # Otherwise a new site with the same name would be on hold from the start.
-- name: Read the holds
+- name: Read the maintenance holds
   egi.secrets.site_hold:
     state: read
   run_once: true
   register: __endpoint_failover_held
 
-- name: Release sites that are not in the inventory
+- name: End the maintenance of sites that are not in the inventory
   egi.secrets.site_hold:
     site: "{{ item }}"
     state: released

@@ -14,7 +14,7 @@
       loop: [/etc/cron.d/endpoint-failover, /etc/endpoint-failover/dyndns]
 
     # A new run ends the running one. This one ends after one check.
-    - name: End the running checker
+    - name: Stop the running checker
       ansible.builtin.command:
         argv: [runuser, -u, endpoint-failover, --, /usr/local/bin/endpoint-failover, check, --once]
       changed_when: true

@@ -39,7 +39,7 @@
     - endpoint_failover_verify | egi.secrets.boolean
     - __endpoint_failover_first_status is not skipped and __endpoint_failover_changed
 
-- name: Try the way to move a name
+- name: Send a test update to the DynDNS service
   ansible.builtin.command:
     argv: [/usr/local/bin/endpoint-failover, try-dyndns]
   register: endpoint_failover_dyndns_trial

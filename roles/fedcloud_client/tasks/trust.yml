@@ -15,14 +15,14 @@
     excludes: "{{ __fedcloud_client_authorities | map('hash', 'sha256') | map('regex_replace', '^(.{16}).*', '*-\\1.crt') }}"
   register: __fedcloud_client_old_cas
 
-- name: Remove these CAs
+- name: Remove the undeclared CAs
   ansible.builtin.file:
     path: "{{ item }}"
     state: absent
   loop: "{{ __fedcloud_client_old_cas.files | map(attribute='path') }}"
 
 # Otherwise OpenSSL finds no other CA with the same name.
-- name: Remove the links to them from the system's CA store
+- name: Remove the links to undeclared CAs from the system's CA store
   ansible.builtin.command:
     argv: [find, "{{ __fedcloud_client_ca_store }}", -xtype, l, -lname, "*{{ __fedcloud_client_ca_prefix }}*", -print, -delete]
   register: __fedcloud_client_old_links

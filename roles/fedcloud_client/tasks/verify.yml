@@ -1,5 +1,5 @@
 # On Python 3.11, `fedcloud --help` loads all of EGI's client.
-- name: Start both parts of the command as an ordinary user
+- name: Test the fedcloud command as an unprivileged user
   ansible.builtin.command:
     argv: [runuser, -u, nobody, --, env, HOME=/nonexistent, sh, -ec,
            /usr/local/bin/fedcloud secret --help; /usr/local/bin/fedcloud --help]

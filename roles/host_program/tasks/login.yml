@@ -1,5 +1,5 @@
 # Each host has its own secret id. The accessor beside it is not secret, and shows whether the cluster still knows the secret id.
-- name: Give each host a login
+- name: Create AppRole credentials for each host
   vars:
     __host_program_present: "{{ __host_program_spec.login.hosts | select('in', ansible_play_hosts) }}"
     __host_program_held: >-
@@ -42,7 +42,7 @@
       register: __host_program_stored
       when: inventory_hostname in __host_program_answer.issued | default({})
 
-    - name: Report hosts without a login
+    - name: Report hosts without credentials
       ansible.builtin.debug:
         msg: >-
           {{ __host_program_spec.command | basename }}

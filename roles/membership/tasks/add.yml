@@ -25,7 +25,7 @@
     name: vault_cluster
     tasks_from: lock
 
-- name: Let the members that will leave work with the new host
+- name: Prepare the departing members for the new host
   ansible.builtin.include_tasks: prepare-leaving-member.yml
   loop: "{{ __membership_leaving_voters }}"
   loop_control: { loop_var: membership_former }
@@ -49,7 +49,7 @@
 - name: Restart the new host's server if a wrong share has blocked it
   when: membership_unseal.blocked | default([]) | length > 0
   block:
-    - name: Restart it, and submit the shares again
+    - name: Restart the new host's server, and submit the shares again
       ansible.builtin.include_role:
         name: vault_cluster
         tasks_from: restart-blocked
@@ -62,7 +62,7 @@
       ansible.builtin.set_fact:
         membership_unseal: "{{ hostvars[__membership_participants | first].vault_cluster_unseal }}"
 
-- name: Record whether the new member can have loaded an old encryption key
+- name: Record whether the new member may have loaded an old encryption key
   egi.secrets.takeover:
     members: "{{ __membership_participants + __membership_leaving_voters }}"
     joined: "{{ membership_plan.next.name }}"
@@ -80,7 +80,7 @@
   vars:
     __membership_sealed: "{{ membership_unseal.nodes | default([]) | selectattr('sealed', 'true') | map(attribute='name') }}"
   block:
-    - name: Print who must continue
+    - name: Print which operators must run the playbook next
       ansible.builtin.debug:
         msg: >-
           NOT FINISHED: {{ membership_unseal.messages | join(' ') | replace('egi.secrets.operate.unseal', __membership_playbook) }}

@@ -7,10 +7,10 @@
 - name: Wait until all members are healthy, and plan the next change
   ansible.builtin.include_tasks: plan.yml
 
-- name: Empty the disk of a host that will join
+- name: Wipe the data of a host that will join
   when: membership_plan.next.kind == 'empty'  # it has data of an earlier membership or of another cluster
   block:
-    - name: Stop its server and empty its disk
+    - name: Stop the joining host's server, and wipe its data
       ansible.builtin.include_tasks: stop-former-member.yml
       loop: "{{ groups['vault'] }}"
       loop_control: { loop_var: membership_former }

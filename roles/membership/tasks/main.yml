@@ -9,7 +9,7 @@
   vars:
     vault_cluster_hosts: "{{ groups['vault'] + membership_leaving }}"  # a member that leaves may be the active node
   block:
-    - name: Refuse hosts that have another server
+    - name: Fail if a host has a server that this collection did not install
       ansible.builtin.include_role:
         name: vault_server
         tasks_from: check-host
@@ -35,7 +35,7 @@
           ansible.builtin.include_tasks: snapshot.yml
           when: membership_plan.removals | length > 0
 
-        - name: Make one change after the other
+        - name: Add and remove members one at a time
           ansible.builtin.include_tasks: change.yml
           loop: "{{ membership_plan.changes }}"
           loop_control: { loop_var: membership_change }
@@ -43,7 +43,7 @@
         - name: Verify the members, and close their firewalls to all other hosts
           ansible.builtin.import_tasks: verify.yml
 
-        - name: Release removed sites
+        - name: End the maintenance of removed sites
           ansible.builtin.include_role:
             name: endpoint_failover
             tasks_from: release-unknown-sites

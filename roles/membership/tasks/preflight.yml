@@ -29,7 +29,7 @@
   when: membership_wipe_backups | egi.secrets.boolean
 
 # A host that joins gets the data of the active node, which an older release may not be able to read.
-- name: Refuse a version that is older than that of the members
+- name: Fail if the inventory's version is older than the members' version
   egi.secrets.validate:
     what: versions
     note: Nothing was changed.

@@ -1,11 +1,11 @@
 ---
 # Needs: membership_former, a member that is removed after the new host has joined. Until then it votes, and can be the active node.
-- name: Reach the host
+- name: Connect to the host
   ansible.builtin.import_tasks: reach-former-member.yml
   vars:
     __membership_removed: false
 
-- name: Open its firewall to the new host
+- name: Open the departing member's firewall to the new host
   ansible.builtin.include_role:
     name: vault_server
     tasks_from: admit-members
@@ -15,7 +15,7 @@
     vault_cluster_port: "{{ hostvars[membership_former].vault_cluster_port }}"  # noqa: var-naming[no-role-prefix] - of the inventory
   when: __membership_reached
 
-- name: Make it step down if its firewall cannot be opened
+- name: Make the departing member step down if its firewall cannot be opened
   egi.secrets.step_down:
     node: "{{ hostvars[membership_former].vault_node_id }}"
   run_once: true

@@ -1,6 +1,6 @@
 ---
 # Needs: membership_former, a host of the inventory that is not a member of Raft.
-- name: Reach the host
+- name: Connect to the host
   ansible.builtin.import_tasks: reach-former-member.yml
   vars:
     __membership_removed: true
@@ -33,7 +33,7 @@
     vault_server_data_dir: "{{ __membership_former_data_dir }}"
   when: __membership_reached
 
-- name: Stop the renewal of its certificate
+- name: Stop certificate renewal on the former member
   ansible.builtin.include_role:
     name: node_certificate
     tasks_from: retire
@@ -42,7 +42,7 @@
     node_certificate_wipe: "{{ membership_wipe | egi.secrets.boolean and membership_former not in groups['vault'] }}"
   when: __membership_reached
 
-- name: Remove its keys for auto-unseal
+- name: Remove the former member's auto-unseal keys
   ansible.builtin.include_role:
     name: auto_unseal
     tasks_from: remove
@@ -50,7 +50,7 @@
   when: __membership_reached
 
 # Before its settings are removed.
-- name: Find the directory of its backups
+- name: Find the former member's backup directory
   egi.secrets.former_member:
     name: "{{ membership_former }}"
     product: "{{ vault_product }}"
@@ -60,7 +60,7 @@
   register: __membership_former_files
   when: __membership_reached and membership_former not in groups['vault']
 
-- name: Stop its backups
+- name: Stop the former member's backups
   ansible.builtin.include_role:
     name: backup
     tasks_from: retire
@@ -74,32 +74,32 @@
     apply: { delegate_to: "{{ membership_former }}", run_once: true }
   when: __membership_reached
 
-- name: Stop its heartbeat
+- name: Stop the former member's heartbeat
   ansible.builtin.include_role:
     name: monitoring
     tasks_from: remove-heartbeat
     apply: { delegate_to: "{{ membership_former }}", run_once: true }
   when: __membership_reached
 
-- name: Remove its check of the users' path
+- name: Remove the former member's health check of user access
   ansible.builtin.include_role:
     name: monitoring
     tasks_from: remove-users-path
     apply: { delegate_to: "{{ membership_former }}", run_once: true }
   when: __membership_reached
 
-- name: Remove the watch of the teams' secrets
+- name: Remove the monitoring of team secrets
   ansible.builtin.include_role:
     name: team_secrets
     tasks_from: remove
     apply: { delegate_to: "{{ membership_former }}", run_once: true }
   when: __membership_reached
 
-- name: Say what is left on a host that leaves
+- name: Report what remains on the former member
   when: __membership_reached and membership_former not in groups['vault']
   run_once: true
   block:
-    - name: Delete its backups if the operator wants that, and list the rest
+    - name: Delete the former member's backups if requested, and list the remaining files
       egi.secrets.former_member:
         name: "{{ membership_former }}"
         product: "{{ vault_product }}"
@@ -110,6 +110,6 @@
       delegate_to: "{{ membership_former }}"
       register: __membership_left
 
-    - name: Print what is left
+    - name: Print the remaining files
       egi.secrets.show:
         msg: "{{ __membership_left.left }}"

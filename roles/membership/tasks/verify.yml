@@ -7,7 +7,7 @@
 - name: Wait until every member is a healthy voter that has caught up
   ansible.builtin.include_tasks: plan.yml
 
-- name: Check that no change is left
+- name: Check that no membership change is pending
   ansible.builtin.assert:
     that: membership_plan.next.kind == 'done'
     fail_msg: "These changes are left: {{ membership_plan.plan | join(' ') }} Run {{ __membership_playbook }} again."

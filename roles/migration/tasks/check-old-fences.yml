@@ -7,7 +7,7 @@
   run_once: true
   register: __migration_fences
 
-- name: Refuse a connection that reaches another host
+- name: Fail if an SSH connection reaches the wrong host
   ansible.builtin.assert:
     that: __migration_reached == [item.item]
     fail_msg: >-

@@ -15,7 +15,7 @@
   ignore_unreachable: true
   register: __migration_pinged
 
-- name: Refuse an old host that cannot be reached
+- name: Fail if an old host is unreachable
   ansible.builtin.assert:
     that: __migration_unreached | length == 0
     fail_msg: >-

@@ -1,4 +1,4 @@
-- name: Check that the old service can move
+- name: Check that the old service can be migrated
   egi.secrets.check_old_service:
     members: "{{ __migration_old }}"
     down: "{{ migration_old_hosts_down }}"

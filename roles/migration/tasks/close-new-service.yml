@@ -1,7 +1,7 @@
 # migration_lose_writes: go on whatever users have written.
-- name: Close the new service, unless users have written to it
+- name: Block user access to the new service, unless users have written to it
   block:
-    - name: Close the new hosts to users
+    - name: Block user access to the new hosts
       ansible.builtin.import_tasks: fence.yml
       vars: {migration_side: new, migration_closed: true}
 
@@ -11,17 +11,17 @@
         - name: Read the unseal bundle
           ansible.builtin.import_tasks: read-bundle.yml
 
-        - name: Check that no user has written
+        - name: Check that no user has written to the new service
           egi.secrets.check_no_writes:
             bundle: "{{ migration_bundle.content | b64decode }}"
             snapshot: "{{ migration_snapshot_file }}"
           run_once: true
   rescue:
-    - name: Open the new hosts again
+    - name: Restore user access to the new hosts
       ansible.builtin.import_tasks: fence.yml
       vars: {migration_side: new, migration_closed: false}
 
-    - name: End the rollback
+    - name: Abort the rollback
       ansible.builtin.fail:
         msg: >-
           Nothing was rolled back: see the error above. The new service is open. If it cannot be asked, or its writes may be lost, add

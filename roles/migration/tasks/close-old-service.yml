@@ -1,8 +1,8 @@
-- name: Close the old hosts to users
+- name: Block user access to the old hosts
   ansible.builtin.import_tasks: fence.yml
   vars: {migration_side: old, migration_closed: true}
 
-- name: Check from a new node that the old hosts are closed
+- name: Check from a new node that access to the old hosts is blocked
   ansible.builtin.wait_for:
     host: "{{ hostvars[item].vault_connect_address or hostvars[item].vault_node_fqdn }}"
     port: "{{ hostvars[item].vault_api_port | egi.secrets.integer }}"

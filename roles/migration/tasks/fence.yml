@@ -1,9 +1,9 @@
 # migration_side: old or new. migration_closed: whether users are kept away from it.
-- name: Check that each old host is the one whose firewall was written there
+- name: Check that each old host has its own firewall file
   ansible.builtin.import_tasks: check-old-fences.yml
   when: migration_side == 'old' and migration_closed
 
-- name: Close or open the service for users
+- name: Block or allow user access to the service
   ansible.builtin.systemd_service:
     name: "{{ __migration_fence }}"
     state: "{{ 'reloaded' if migration_closed else 'stopped' }}"
@@ -26,7 +26,7 @@
       changed_when: false
       failed_when: false  # the next task says what to do
 
-    - name: Refuse a node that is open to users
+    - name: Fail if the node's firewall does not block users
       ansible.builtin.assert:
         that: __migration_loaded.rc == 0
         success_msg: "{{ inventory_hostname }} is closed to users."

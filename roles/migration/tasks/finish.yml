@@ -1,7 +1,7 @@
 - name: Read the unseal bundle
   ansible.builtin.import_tasks: read-bundle.yml
 
-- name: Keep the unseal bundle on this controller
+- name: Save the unseal bundle on this controller
   ansible.builtin.copy:
     content: "{{ migration_bundle.content | b64decode }}"
     dest: "{{ vault_cluster_bundle_file | expanduser | realpath }}"
@@ -11,10 +11,10 @@
   become: false
   run_once: true
 
-- name: Forget the old keys
+- name: Discard the old unseal keys
   ansible.builtin.import_tasks: forget-keys.yml
 
-- name: Note when the old logins are used
+- name: Start recording legacy logins
   ansible.builtin.import_tasks: watch.yml
   vars:
     migration_moved: "{{ migration_record.moved }}"

@@ -1,4 +1,4 @@
-- name: End the program that keeps the old keys
+- name: Stop the program that holds the old unseal keys
   ansible.builtin.systemd_service:
     name: secrets-migration-keys.service
     state: stopped

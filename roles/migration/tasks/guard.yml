@@ -2,7 +2,7 @@
 - name: Read the state of the migration
   ansible.builtin.import_tasks: read-state.yml
 
-- name: Check that the service has moved
+- name: Check that the service has been migrated
   ansible.builtin.assert:
     that: migration_record.state == 'serving'
     fail_msg: >-

@@ -10,7 +10,7 @@
     name: nftables
   when: not __migration_nft.stat.exists
 
-- name: Write the firewall that closes the service, without loading it
+- name: Write the firewall that blocks user access, without loading it
   ansible.builtin.template:
     src: fence.nft.j2
     dest: /etc/secrets-migration-fence.nft

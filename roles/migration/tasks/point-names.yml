@@ -8,7 +8,7 @@
   run_once: true
   register: __migration_pointed
 
-- name: Report the names
+- name: Report where the generic names point
   egi.secrets.show:
     msg: "{{ __migration_pointed.message }}"
   run_once: true

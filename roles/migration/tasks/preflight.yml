@@ -16,7 +16,7 @@
     name: vault_cluster
     tasks_from: preflight
 
-- name: Check the logins, policies and VOs
+- name: Check the auth methods, policies and VOs
   ansible.builtin.import_role:
     name: vault_config
     tasks_from: preflight
@@ -40,10 +40,10 @@
     quiet: true
   run_once: true
 
-- name: Check that the old service can move
+- name: Check that the old service can be migrated
   ansible.builtin.import_tasks: check-old-service.yml
 
-- name: Check that the old keys were given
+- name: Check that the old unseal keys were submitted
   egi.secrets.check_old_keys:
     cluster_name: "{{ vault_cluster_name }}"
     root_token_operator: "{{ vault_cluster_root_token_operator }}"

@@ -1,8 +1,8 @@
 # For show_status, which must not fail.
-- name: Read when the old logins were last used
+- name: Read when the legacy logins were last used
   ansible.builtin.import_tasks: read-uses.yml
 
-- name: Read which old logins are open
+- name: Read which legacy logins are still enabled
   egi.secrets.read_old_access:
     uses: "{{ __migration_known_uses }}"
     until: "{{ migration_until | string }}"

@@ -1,4 +1,4 @@
-- name: Read when the old logins were last used
+- name: Read when the legacy logins were last used
   ansible.builtin.slurp:
     src: /var/lib/secrets-migration-uses/uses.json
   register: __migration_uses

@@ -4,7 +4,7 @@
     get_checksum: false
   register: __migration_raft
 
-- name: Refuse hosts of a service that has users
+- name: Fail if the new hosts already have data of a service
   ansible.builtin.assert:
     that: migration_record.state == 'copy' or (migration_record.state == 'none' and not __migration_raft.stat.exists)
     fail_msg: >-

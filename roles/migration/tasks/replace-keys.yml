@@ -1,4 +1,4 @@
-- name: Open the copy, revoke the old root tokens, and replace the keys by PGP shares
+- name: Unseal the copy, revoke the old root tokens, and replace the unseal keys with PGP-encrypted shares
   egi.secrets.replace_old_keys:
     node_snapshot: "{{ __migration_dir }}/last.snap"
     socket: "{{ __migration_profile.paths.socket }}"

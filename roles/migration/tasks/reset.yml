@@ -1,4 +1,4 @@
-- name: Close the new hosts to users
+- name: Block user access to the new hosts
   ansible.builtin.import_tasks: fence.yml
   vars: {migration_side: new, migration_closed: true}
 
@@ -13,7 +13,7 @@
     enabled: true
   when: inventory_hostname == __migration_first
 
-- name: Check that this controller reaches the closed hosts
+- name: Check that the new hosts' firewall allows this controller
   ansible.builtin.wait_for:
     host: "{{ vault_connect_address or vault_node_fqdn }}"
     port: "{{ vault_api_port | egi.secrets.integer }}"

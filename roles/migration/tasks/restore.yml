@@ -15,7 +15,7 @@
         data_dir: "{{ __migration_data_dir }}"
         snapshot: "{{ __migration_dir }}/last.snap"
 
-    - name: Record that the next start is with data, for later rekeys
+    - name: Record that the server next starts with existing data, which a rekey requires
       ansible.builtin.include_role:
         name: vault_cluster
         tasks_from: record-starts

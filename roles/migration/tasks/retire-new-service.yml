@@ -1,7 +1,7 @@
-- name: Stop noting the use of old logins
+- name: Stop recording legacy logins
   ansible.builtin.import_tasks: stop-watching.yml
 
-- name: Record that the Raft log will begin anew
+- name: Record that the Raft index will be reset
   ansible.builtin.include_role:
     name: backup
     tasks_from: record-restore
@@ -16,12 +16,12 @@
     name: monitoring
     tasks_from: remove-heartbeat
 
-- name: Remove the check of the users' path
+- name: Remove the health check of user access
   ansible.builtin.include_role:
     name: monitoring
     tasks_from: remove-users-path
 
-- name: Remove the watch of the teams' secrets
+- name: Remove the monitoring of team secrets
   ansible.builtin.include_role:
     name: team_secrets
     tasks_from: remove

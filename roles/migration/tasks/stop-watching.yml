@@ -1,4 +1,4 @@
-- name: Remove the program and the last uses
+- name: Remove the program that records legacy logins, and its records
   ansible.builtin.import_role:
     name: host_program
     tasks_from: remove

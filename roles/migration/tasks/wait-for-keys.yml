@@ -2,7 +2,7 @@
 - name: Install the program
   ansible.builtin.import_tasks: install-program.yml
 
-- name: Start the program that keeps the old keys
+- name: Start the program that holds the old unseal keys
   when: inventory_hostname == __migration_first
   block:
     - name: Copy the snapshot to the first node
@@ -14,7 +14,7 @@
         mode: "0600"
 
     # Without a network, its temporary servers cannot reach other systems.
-    - name: Start the program, which ends after a day
+    - name: Start the program with a time limit of one day
       ansible.builtin.command:
         argv:
           - systemd-run
@@ -45,7 +45,7 @@
         request: {do: status}
       register: __migration_keys
 
-    - name: Say what is next
+    - name: Print the next steps
       egi.secrets.show:
         msg:
           - "The new hosts are ready. Within a day, {{ __migration_keys.threshold }} holders of old keys run this, each on their computer:"

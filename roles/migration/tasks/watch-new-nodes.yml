@@ -1,10 +1,10 @@
 # For deploy/config.yml, while the old access is open. The status would miss the logins at a node that has joined after the move.
-- name: Look for the noted uses of old logins
+- name: Look for records of legacy logins
   ansible.builtin.stat:
     path: /var/lib/secrets-migration-uses/uses.json
     get_checksum: false
   register: __migration_noted
 
-- name: Note the uses on this node too
+- name: Record legacy logins on this node too
   ansible.builtin.include_tasks: watch.yml
   when: not __migration_noted.stat.exists and not ansible_check_mode

@@ -4,7 +4,7 @@
     name: vault_server
     tasks_from: declare-audit
 
-- name: Note when the old logins are used
+- name: Start recording legacy logins
   when: vault_server_audit_files | length > 0
   block:
     - name: Find the host's Python

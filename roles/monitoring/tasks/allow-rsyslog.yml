@@ -11,7 +11,7 @@
   when: __monitoring_rsyslog_user | length > 0
 
 # Otherwise it would run, and send nothing. AppArmor needs the targets of links.
-- name: Check that this user can read the TLS files
+- name: Check that rsyslog's user can read the TLS files
   ansible.builtin.command:
     argv: "{{ ['runuser', '-u', __monitoring_rsyslog_user, '--', 'sh', '-c', __monitoring_script, 'sh'] + __monitoring_rsyslog_tls }}"
   vars:

@@ -33,6 +33,6 @@
       register: __monitoring_heartbeat_report
       changed_when: false
 
-    - name: Warn if the receiver has refused it
+    - name: Warn if the receiver has rejected the heartbeat
       egi.secrets.show:
         msg: "{{ (__monitoring_heartbeat_report.stdout | from_json).refused | default([]) | map('regex_replace', '^', 'WARNING: ') }}"

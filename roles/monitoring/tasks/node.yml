@@ -3,7 +3,7 @@
     name: vault_server
     tasks_from: declare-check
 
-- name: Install the node's own check, the services, and the directories of the metrics
+- name: Install the node's health check, the services, and the metrics directories
   ansible.builtin.include_role:
     name: host_program
   vars:

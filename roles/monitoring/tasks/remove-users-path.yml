@@ -1,5 +1,5 @@
 # For a node that leaves the cluster.
-- name: Remove the check of the users' path
+- name: Remove the health check of user access
   ansible.builtin.import_role:
     name: host_program
     tasks_from: remove

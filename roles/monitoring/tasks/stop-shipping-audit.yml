@@ -4,7 +4,7 @@
     path: /etc/systemd/system/rsyslog.service.d/secrets-audit.conf
   register: __monitoring_audit_drop_in
 
-- name: Continue only if it was
+- name: Continue only if the audit log was forwarded
   ansible.builtin.meta: end_role
   when: not __monitoring_audit_drop_in.stat.exists
 
@@ -35,7 +35,7 @@
     name: rsyslog.service
     state: restarted
 
-- name: Leave rsyslog out of the status
+- name: Exclude rsyslog from the status
   ansible.builtin.file:
     path: /var/lib/egi-secrets-units/rsyslog.service
     state: absent

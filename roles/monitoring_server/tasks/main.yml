@@ -11,7 +11,7 @@
   ansible.builtin.meta: end_role
   when: ansible_check_mode and __monitoring_server_packages is changed
 
-- name: Write their command lines, the CA of the service, the alert rules and the status page
+- name: Write the services' options, the CA certificate, the alert rules and the status page
   egi.secrets.host_files:
     files:
       - path: /etc/default/prometheus
@@ -55,7 +55,7 @@
   egi.secrets.units:
     units: "{{ __monitoring_server_service_files | dict2items(key_name='name', value_name='files') }}"
 
-- name: Wait until Prometheus answers
+- name: Wait until Prometheus responds
   ansible.builtin.uri:
     url: "http://{{ monitoring_server_address }}:9090/-/ready"
   register: __monitoring_server_ready

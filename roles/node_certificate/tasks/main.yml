@@ -23,7 +23,7 @@
   no_log: "{{ hide_secrets }}"
   when: __node_certificate_renews or __node_certificate_answers
 
-- name: Answer HTTP-01 on port 80
+- name: Serve HTTP-01 challenges on port 80
   ansible.builtin.import_tasks: http.yml
   when: __node_certificate_answers
 
@@ -31,7 +31,7 @@
   ansible.builtin.include_tasks: renewal.yml
   when: __node_certificate_renews
 
-- name: Remove the parts that this node does not use
+- name: Remove the components that this node does not use
   ansible.builtin.include_tasks: remove.yml
   vars:
     __node_certificate_unused: "{{ ([] if __node_certificate_renews else ['renewal']) + ([] if __node_certificate_answers else ['http']) }}"

@@ -1,5 +1,5 @@
 # A new cluster must not take the names from a service that runs, such as the one that it will replace.
-- name: Check that no host answers at the generic names
+- name: Check that no host responds at the generic names
   ansible.builtin.wait_for:
     host: "{{ item.name }}"
     port: "{{ item.port | default(vault_api_port) | egi.secrets.integer }}"
@@ -13,11 +13,11 @@
   failed_when: false  # the result decides on the next tasks
   when: not node_certificate_take_names | egi.secrets.boolean
 
-- name: Set the names at which a host answers
+- name: List the generic names that are in use
   ansible.builtin.set_fact:
     __node_certificate_names_in_use: "{{ __node_certificate_names.results | selectattr('msg', 'defined') | map(attribute='item.name') }}"
 
-- name: Report names that stay where they are
+- name: Report generic names that were not moved
   ansible.builtin.debug:
     msg: >-
       A host answers at {{ __node_certificate_names_in_use | join(' and ') }}, so no generic name was moved. If it is not a member, the CA

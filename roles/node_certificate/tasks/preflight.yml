@@ -29,7 +29,7 @@
       changed_when: false
       check_mode: false
 
-    - name: Refuse another web server
+    - name: Fail if another process uses port 80
       ansible.builtin.assert:
         that: __node_certificate_port.stdout_lines | reject('search', 'secrets-certificate-http') | length == 0
         fail_msg: >-
@@ -40,7 +40,7 @@
       any_errors_fatal: true
 
 # A client that uses our web server can make its files only after the first run.
-- name: Check the files of the site's own client
+- name: Check the files of the site's own ACME client
   when: vault_server_tls_source == 'node' and not __node_certificate_answers
   block:
     - name: Look for the certificate and the key
@@ -51,7 +51,7 @@
       loop: ["{{ node_certificate_file }}", "{{ node_certificate_key_file }}"]
       register: __node_certificate_own
 
-    - name: Refuse missing files
+    - name: Fail if the certificate or the key is missing
       ansible.builtin.assert:
         that: __node_certificate_missing | length == 0
         fail_msg: >-

@@ -38,7 +38,7 @@
     excludes: "{{ python_environment_home | basename }}"
   register: python_environment_others
 
-- name: Check whether the environment is complete, and open to all users
+- name: Check whether the environment is complete and readable by all users
   ansible.builtin.command:
     argv: [runuser, -u, nobody, --, test, -e, "{{ python_environment_home }}/complete"]
   register: python_environment_check

@@ -7,7 +7,7 @@
     public: false
     rolespec_validate: false
 
-- name: Check that the cluster can lose the node
+- name: Check that the cluster stays available without the node
   egi.secrets.wait_until_healthy:
     versions: "{{ __rolling_restart_done }}"
     restart: "{{ hostvars[rolling_restart_node].vault_node_id }}"

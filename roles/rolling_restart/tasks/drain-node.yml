@@ -1,21 +1,21 @@
 ---
 # Moves the generic names and the leadership away from rolling_restart_node.
-- name: Read where the generic names are
+- name: Read where the generic names point
   ansible.builtin.import_role:
     name: endpoint_failover
     tasks_from: read-status
     public: false
 
 # Otherwise a checker may move a name to a site that is restarted later, and the name moves twice.
-- name: Find sites that can take the names and need no further restart
+- name: Find sites that can take over the generic names and need no further restart
   egi.secrets.plan_moves:
     away_from: "{{ rolling_restart_plan.order[rolling_restart_turn:] | map('extract', hostvars, 'site_name') }}"
   run_once: true
   register: __rolling_restart_names
 
-- name: Move the names in advance
+- name: Move the generic names in advance
   block:
-    - name: Move the names
+    - name: Point the generic names to the selected site
       ansible.builtin.include_role:
         name: endpoint_failover
         tasks_from: move

@@ -1,13 +1,13 @@
 ---
 # A server that does not answer may be restarting in a loop, and still needs its previous release for a rollback.
-- name: Remove the backup of the previous version where the server answers
+- name: Remove the rollback copies on nodes whose server responds
   ansible.builtin.file:
     path: "{{ (vault_product | egi.secrets.product_profile).paths.previous_dir }}"
     state: absent
   changed_when: false  # the backup exists only during a restart
   when: __rolling_restart_server_answers
 
-- name: Refuse members with an empty disk
+- name: Check that no member has an empty disk
   ansible.builtin.import_role:
     name: vault_server
     tasks_from: refuse-empty-disk
@@ -15,7 +15,7 @@
     rolespec_validate: false
 
 # A process that does not answer may hang or restart in a loop. It is waited for as well, and rolled back if necessary.
-- name: Start stopped servers, and wait for those that do not answer
+- name: Start stopped servers, and wait for those that do not respond
   ansible.builtin.include_role:
     name: vault_server
     tasks_from: start
@@ -44,13 +44,13 @@
   register: rolling_restart_takeover
   when: __rolling_restart_held | length > 0
 
-- name: Wait until the finished node has caught up
+- name: Wait until the node of the interrupted run has caught up
   egi.secrets.wait_until_healthy:
     restart: "{{ rolling_restart_takeover.repairs | first | default('') }}"
   run_once: true
   when: __rolling_restart_held | length > 0
 
-- name: End the drain of the finished node's site
+- name: End the maintenance that the interrupted run started
   ansible.builtin.include_role:
     name: endpoint_failover
     tasks_from: restore

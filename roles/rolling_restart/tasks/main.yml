@@ -3,7 +3,7 @@
 #
 # The files of this role import other roles where they can, because an include is a task on every host. They validate the variables of
 # another role only at its first use.
-- name: Restart servers until all run what the inventory asks for
+- name: Restart the servers that have a pending upgrade or configuration change
   any_errors_fatal: true
   block:
     - name: Check members, versions and free disk space
@@ -16,7 +16,7 @@
             name: vault_cluster
             tasks_from: lock
 
-        - name: Install the release, and finish the node of an interrupted run
+        - name: Install the release, and resume an interrupted run
           ansible.builtin.import_tasks: prepare.yml
 
         - name: Take a snapshot and test it

@@ -1,6 +1,6 @@
 ---
 # Only now: the DNS names of the service may have moved while the snapshot was taken.
-- name: Read where the generic names are
+- name: Read where the generic names point
   ansible.builtin.import_role:
     name: endpoint_failover
     tasks_from: read-status
@@ -16,7 +16,7 @@
     msg: "{{ rolling_restart_plan.description }}"
   run_once: true
 
-- name: Report that no name is moved
+- name: Report that the generic names cannot be moved without a DynDNS service
   ansible.builtin.debug:
     msg: The inventory has no DynDNS service. Users of a generic name are not served while the node behind it restarts.
   run_once: true

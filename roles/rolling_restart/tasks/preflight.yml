@@ -1,5 +1,5 @@
 ---
-- name: Check that all members take part
+- name: Check that this run includes all members
   ansible.builtin.import_role:
     name: vault_cluster
     tasks_from: require-all-members

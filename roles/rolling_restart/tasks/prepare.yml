@@ -1,5 +1,5 @@
 ---
-- name: Read which sites are held
+- name: Read which sites are in maintenance
   egi.secrets.site_hold:
     state: read
   run_once: true
@@ -66,7 +66,7 @@
   run_once: true
   register: rolling_restart_takeover
 
-- name: Check that the cluster can lose a node
+- name: Check that the cluster stays available without one node
   egi.secrets.wait_until_healthy:
     restart: "{{ rolling_restart_takeover.repairs | first | default('') }}"
   run_once: true

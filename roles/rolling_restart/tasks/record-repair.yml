@@ -5,7 +5,7 @@
     restarted: "{{ hostvars[rolling_restart_node].vault_node_id }}"
   run_once: true
 
-- name: Let the other nodes read the record at once, for the status
+- name: Make the other nodes read the restart record immediately, to update the status
   ansible.builtin.systemd_service:
     name: secrets-users-path.service
     state: started

@@ -20,7 +20,7 @@
   run_once: true
   when: __rolling_restart_active_node_is_next
 
-- name: End the hold of the node's site
+- name: End the maintenance of the node's site
   ansible.builtin.import_role:
     name: endpoint_failover
     tasks_from: restore

@@ -1,14 +1,14 @@
 ---
 # The steps for one node, rolling_restart_node, as docs/runbooks/upgrade-cluster.md numbers them.
-- name: 1. Check that the cluster can lose the node
+- name: 1. Check that the cluster stays available without the node
   ansible.builtin.import_tasks: check-node.yml
 
-- name: 2. Drain its site
+- name: 2. Drain the node's site
   ansible.builtin.import_tasks: drain-node.yml
 
 - name: 3. Restart the node
   block:
-    - name: Check that the cluster can still lose the node
+    - name: Check again that the cluster stays available without the node
       egi.secrets.wait_until_healthy:
         versions: "{{ __rolling_restart_done }}"
         restart: "{{ hostvars[rolling_restart_node].vault_node_id }}"
@@ -37,5 +37,5 @@
 - name: 4. Unseal the node, or end the run for the next operator
   ansible.builtin.import_tasks: unseal.yml
 
-- name: 5. Wait until the node has caught up, and release its site
+- name: 5. Wait until the node has caught up, and end its site's maintenance
   ansible.builtin.import_tasks: release-node.yml

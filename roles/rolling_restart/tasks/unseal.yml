@@ -24,7 +24,7 @@
 - name: End the run if shares of other operators are missing
   when: __rolling_restart_sealed | length > 0
   block:
-    - name: Print who must continue
+    - name: Print which operators must run the playbook next
       ansible.builtin.debug:
         msg: >-
           NOT FINISHED:

@@ -1,6 +1,6 @@
 ---
 # The steps of update_hosts.yml for one host, rolling_restart_node.
-- name: Check that the cluster can lose the node
+- name: Check that the cluster stays available without the node
   ansible.builtin.import_tasks: check-node.yml
 
 - name: Move the generic names and the leadership to other sites
@@ -10,7 +10,7 @@
 - name: Update the host
   when: inventory_hostname == rolling_restart_node
   block:
-    - name: Mark the host for a reboot, which the next run makes if this one is interrupted
+    - name: Mark the host for a reboot, in case this run is interrupted
       ansible.builtin.file:
         path: /run/reboot-required  # Debian's own mark, which goes with the reboot
         state: touch
@@ -23,7 +23,7 @@
       environment:
         NEEDRESTART_SUSPEND: "1"  # otherwise it may restart the server
 
-- name: Check that the cluster can still lose the node
+- name: Check again that the cluster stays available without the node
   egi.secrets.wait_until_healthy:
     versions: "{{ __rolling_restart_done }}"
     restart: "{{ hostvars[rolling_restart_node].vault_node_id }}"
@@ -64,7 +64,7 @@
         tasks_from: read-state
         rolespec_validate: false
 
-    - name: Wait until the server answers
+    - name: Wait until the server responds
       ansible.builtin.include_role:
         name: vault_server
         tasks_from: start
@@ -75,5 +75,5 @@
 - name: Unseal the node, or end the run for the next operator
   ansible.builtin.import_tasks: unseal.yml
 
-- name: Wait until the node has caught up, and release its site
+- name: Wait until the node has caught up, and end its site's maintenance
   ansible.builtin.import_tasks: release-node.yml

@@ -37,7 +37,7 @@
   register: rolling_restart_health
   when: not ansible_check_mode
 
-- name: Keep two releases
+- name: Remove all but two releases
   ansible.builtin.import_role:
     name: vault_server
     tasks_from: remove-old-releases

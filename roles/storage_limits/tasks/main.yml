@@ -1,4 +1,4 @@
-- name: Write the settings and the units of the limits
+- name: Write the settings and the units of the storage limits
   egi.secrets.host_files:
     files:
       - {path: "{{ __storage_limits_state_dir }}", state: directory}
@@ -16,7 +16,7 @@
       - path: /etc/systemd/system/secrets-audit-limit.service
         content: "{{ lookup('ansible.builtin.template', 'secrets-audit-limit.service.j2') }}"
 
-- name: Start the timers of the limits, and restart rsyslog if it runs without the rule for the audit log
+- name: Start the timers of the storage limits, and restart rsyslog if it has not loaded the audit log rule
   egi.secrets.units:
     units:
       - {name: rsyslog.service, state: current, files: ["{{ __storage_limits_rsyslog_rule }}"]}

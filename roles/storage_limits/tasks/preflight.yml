@@ -1,4 +1,4 @@
-- name: Validate the budgets and the limits
+- name: Validate the storage quotas and the limits
   egi.secrets.validate:
     what: limits
     note: See docs/budgets.md. Nothing was changed.

@@ -1,4 +1,4 @@
-- name: Remove the jobs of the limits
+- name: Remove the jobs that enforce the storage limits
   ansible.builtin.import_role:
     name: host_program
     tasks_from: remove

@@ -29,14 +29,14 @@
         mode: "0755"
       - { path: /usr/local/bin/team-gpg, state: link, target: team-secrets }
 
-- name: Give the host its login
+- name: Create the host's credentials
   ansible.builtin.include_role:
     name: host_program
     tasks_from: login
   vars:
     __host_program_spec: "{{ __team_host_program }}"
 
-- name: Use the login
+- name: Run the tasks that need the host's credentials
   when: __host_program_has_login and not ansible_check_mode
   block:
     - name: Start the timer
@@ -48,7 +48,7 @@
       register: __team_host_run
       changed_when: (__team_host_run.stdout | default('{}', true) | from_json).changes | default([]) | length > 0
 
-    - name: Report a locked root, keys that others could read, and certificates that are not valid yet
+    - name: Report a locked root account, keys that others could read, and certificates that are not valid yet
       ansible.builtin.debug:
         msg: "{{ inventory_hostname }}: {{ __team_host_warnings | join(' ') }}"
       when: __team_host_warnings | length > 0

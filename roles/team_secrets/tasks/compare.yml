@@ -1,5 +1,5 @@
 # Included by the role vault_config, for show_drift and the status.
-- name: Find policies that go around an approval
+- name: Find policies that bypass an approval
   egi.secrets.teams:
     teams: "{{ team_secrets_teams }}"
   run_once: true

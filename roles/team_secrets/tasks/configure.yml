@@ -1,5 +1,5 @@
 # Included by the role vault_config, after it has written the teams' mounts, logins and policies.
-- name: Create the teams' keys, end the tokens of former members, and read all policies
+- name: Create the teams' keys, revoke the tokens of former members, and read all policies
   egi.secrets.teams:
     login_role: configurator
     bundle: "{{ __vault_config_copy_bundle | default(omit) }}"  # in the rehearsal of a migration
@@ -13,7 +13,7 @@
   run_once: true
   when: __team_secrets_configured.messages | length > 0
 
-- name: Fail if a policy goes around an approval
+- name: Fail if a policy bypasses an approval
   ansible.builtin.fail:
     msg: "{{ __team_secrets_configured.bypasses | join('\n') }}"
   run_once: true

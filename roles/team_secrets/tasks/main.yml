@@ -35,7 +35,7 @@
       - path: "{{ __team_secrets_config_dir }}/ca.crt"
         content: "{{ lookup('egi.secrets.pem', vault_cluster_ca_file, variable='vault_cluster_ca_file') }}"
 
-- name: Give the node its login
+- name: Create the node's credentials
   ansible.builtin.include_role:
     name: host_program
     tasks_from: login
@@ -43,7 +43,7 @@
     __host_program_spec: "{{ __team_secrets_program }}"
 
 # It reports changes of rights from its first run on.
-- name: Start the timer, and run the watch for the first time
+- name: Start the timer, and run team-watch for the first time
   egi.secrets.units:
     units: [{ name: team-watch.timer, run: once }]
   when: __host_program_has_login

@@ -1,5 +1,5 @@
 # Included by the role vault_config, whose variables it reads. Changes nothing.
-- name: Validate the teams, and that no declared policy or role goes around an approval
+- name: Validate the teams, and check that no declared policy or role bypasses an approval
   egi.secrets.teams:
     validate_only: true
     teams: "{{ team_secrets_teams }}"

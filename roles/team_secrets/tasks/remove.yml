@@ -1,5 +1,5 @@
 # After the last team has left the inventory. The teams' secrets are in the cluster, and stay.
-- name: Remove the watch
+- name: Remove team-watch
   ansible.builtin.import_role:
     name: host_program
     tasks_from: remove

@@ -44,7 +44,7 @@
   run_once: true
   register: tls_rotation_plan
 
-- name: Show the step
+- name: Show the current step of the rotation
   egi.secrets.show:
     msg: "{{ tls_rotation_plan.description }}"
   run_once: true

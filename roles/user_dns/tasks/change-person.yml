@@ -1,7 +1,7 @@
 # Blocks or unblocks user_dns_person on this host. After a removal, only says what the person keeps.
-- name: Change the person, or keep the error for the next task
+- name: Update the user, and save any error for the next task
   block:
-    - name: Block or unblock the person in the Dynamic DNS
+    - name: Block or unblock the user in the Dynamic DNS
       ansible.builtin.command:
         argv: >-
           {{ [__user_dns_command, {'blocked': 'block', 'unblocked': 'unblock', 'removed': 'kept'}[user_dns_person_state], '--json']
@@ -13,7 +13,7 @@
       ignore_unreachable: true
   rescue:
     # failed_when does not apply if sudo fails.
-    - name: Keep the error
+    - name: Save the error
       ansible.builtin.set_fact:
         __user_dns_person: { msg: "{{ ansible_failed_result.msg }}" }
 
@@ -37,6 +37,6 @@
   egi.secrets.show:
     msg: "{{ (__user_dns_person.stdout | from_json).changed + (__user_dns_person.stdout | from_json).notes }}"
 
-- name: End the secrets and sessions, and remove the records
+- name: Revoke the user's host secrets and sessions, and remove their DNS records
   ansible.builtin.include_tasks: repair.yml
   when: user_dns_person_state == 'blocked'

@@ -6,7 +6,7 @@
   failed_when: false  # this service must be repairable while the cluster is down. The last task warns
   when: __user_dns_has_cluster and lookup('egi.secrets.has_login')
 
-- name: Block them on this host
+- name: Block the same users on this host
   ansible.builtin.command:
     argv: "{{ [__user_dns_command, 'block', '--json', '--all-of-cluster', '--'] + __user_dns_cluster.subjects }}"
   register: __user_dns_copied
@@ -14,19 +14,19 @@
   failed_when: __user_dns_copied.rc != 0 and not __user_dns_copied.stderr is search('invalid choice')  # a restore before the upgrade
   when: __user_dns_cluster.subjects is defined and not ansible_check_mode
 
-- name: Show the new blocks, and those that the cluster does not have
+- name: Show newly blocked users, and users who are blocked only on this host
   egi.secrets.show:
     msg: "{{ __user_dns_lines }}"
   vars:
     __user_dns_lines: "{{ (__user_dns_copied.stdout | from_json).changed + (__user_dns_copied.stdout | from_json).notes }}"
   when: __user_dns_copied.rc | default(1) == 0 and __user_dns_lines | length > 0
 
-- name: Look whether this host has ever got the blocks
+- name: Check whether the list of blocked users was ever copied to this host
   ansible.builtin.stat:
     path: "{{ __user_dns_state }}/blocks-copied"
   register: __user_dns_ever_copied
 
-- name: Warn that blocks can be missing
+- name: Warn that blocked users may still have access
   egi.secrets.show:
     msg: >-
       WARNING: the blocks of the cluster were not copied to {{ inventory_hostname }}, so blocked people may be able to use the Dynamic DNS.

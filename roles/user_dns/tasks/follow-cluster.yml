@@ -1,11 +1,11 @@
 # Does here what the entry point change-person of the role vault_config has done in the play before.
-- name: Require the result of the cluster
+- name: Check that this run includes a node of the cluster
   ansible.builtin.assert:
     that: __user_dns_in_cluster | length > 0
     fail_msg: No node of the cluster is in this run. Run it without --limit. Nothing was changed.
     quiet: true
 
-- name: Apply it to the Dynamic DNS
+- name: Apply the same change to the Dynamic DNS
   ansible.builtin.include_tasks: change-person.yml
   vars:
     user_dns_person: "{{ __user_dns_in_cluster[0].subject }}"

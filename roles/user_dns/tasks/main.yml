@@ -35,7 +35,7 @@
         name: dyndns_server
         tasks_from: database
 
-    - name: Copy the blocks of the cluster, before a new host serves users
+    - name: Copy the list of blocked users from the cluster, before a new host serves users
       ansible.builtin.import_tasks: copy-blocks.yml
 
     - name: Start the services
@@ -43,7 +43,7 @@
         name: dyndns_server
         tasks_from: service
 
-    - name: Verify the answer and the certificate
+    - name: Verify the server's response and certificate
       ansible.builtin.import_role:
         name: dyndns_server
         tasks_from: verify
@@ -60,7 +60,7 @@
   egi.secrets.units:
     units: [{ name: user-dns-repair.timer }, { name: user-dns-status.timer }]
 
-- name: Apply the blocks, and write missing records to DNS
+- name: Apply the user blocks, and write missing records to DNS
   ansible.builtin.import_tasks: repair.yml
 
 # In each run, so that a wrong user_dns_copy_to shows at once.

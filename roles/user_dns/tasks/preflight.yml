@@ -48,7 +48,7 @@
   register: __user_dns_checked
   no_log: "{{ hide_secrets }}"
 
-- name: Refuse an invalid certificate or key
+- name: Fail if the certificate or key is invalid
   ansible.builtin.assert:
     that: __user_dns_checked.problems | length == 0
     fail_msg: "{{ __user_dns_checked.problems | join(' ') }} Nothing was changed."

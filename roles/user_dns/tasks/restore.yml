@@ -7,7 +7,7 @@
   check_mode: false
   when: user_dns_dump | length == 0
 
-- name: Ask for a dump
+- name: Fail if no dump is selected
   ansible.builtin.fail:
     msg: |-
       Choose a dump with -e dump=<name>. Each name has the time in UTC, and the number of hosts. Nothing was changed.
@@ -24,13 +24,13 @@
     mode: "0600"
   when: __user_dns_dump_file is file
 
-- name: Fetch the dump from its place off the host
+- name: Download the dump from remote storage
   ansible.builtin.shell: >-
     /usr/local/sbin/user-dns-dump --fetch {{ user_dns_dump | basename | quote }}
     || { echo 'The dump was not found. Without -e dump=, this playbook lists them. Nothing was changed.' >&2; exit 1; }
   changed_when: true
 
-- name: Copy the blocks of the cluster, before the secrets of the dump work
+- name: Copy the list of blocked users from the cluster, before the restored host secrets become valid
   ansible.builtin.import_tasks: copy-blocks.yml
 
 - name: Replace the database

@@ -1,5 +1,5 @@
 # Old name of an entry point: docs/upgrading.md.
-- name: Warn of the old name
+- name: Warn that the old name was used
   egi.secrets.renamed:
     old: the entry point compare of the role vault_cluster
     new: the entry point compare-bundles

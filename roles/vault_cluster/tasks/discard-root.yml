@@ -5,7 +5,7 @@
   vars:
     delegation_targets: ["{{ __vault_cluster_leader }}"]
 
-- name: Cancel the attempt in progress
+- name: Cancel the root token generation in progress
   egi.secrets.root_attempt:
     socket: "{{ __vault_cluster_profile.paths.socket }}"
     attempt_path: "{{ __vault_cluster_profile.api.generate_root_attempt }}"
@@ -15,7 +15,7 @@
   run_once: true
   register: __vault_cluster_cancelled
 
-- name: Write or remove the record on each node
+- name: Write or remove the root token record on each node
   ansible.builtin.import_tasks: write-root-record.yml
   vars:
     vault_cluster_root_record: "{{ vault_cluster_root_token.record | default('') }}"

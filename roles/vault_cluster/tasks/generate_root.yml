@@ -1,5 +1,5 @@
 # Old name of an entry point: docs/upgrading.md.
-- name: Warn of the old name
+- name: Warn that the old name was used
   egi.secrets.renamed:
     old: the entry point generate_root of the role vault_cluster
     new: the playbook egi.secrets.operate.generate_root
@@ -7,7 +7,7 @@
 - name: Check the nodes, the unseal bundle and the active node
   ansible.builtin.import_tasks: root-preflight.yml
 
-- name: Start or continue the operators' attempt
+- name: Start or continue the root token generation
   ansible.builtin.import_tasks: start-root-attempt.yml
 
 - name: Submit your shares

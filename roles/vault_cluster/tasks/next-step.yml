@@ -1,6 +1,6 @@
 ---
 # The last task of each run of the first key ceremony.
-- name: Say who does what next
+- name: Print the next step for each operator
   egi.secrets.next_step:
     nodes: "{{ vault_cluster_unseal.nodes | default([]) }}"
     root_token: "{{ vault_cluster_init.root_token }}"

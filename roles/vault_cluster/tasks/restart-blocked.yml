@@ -28,7 +28,7 @@
     msg: "{{ vault_node_id }} had sealed itself because it lacked the encryption key, so it is restarted before it is unsealed."
   when: vault_node_id in vault_cluster_blocked and vault_server_state.sealed_itself | default(false)
 
-- name: Note that the server runs as a new process
+- name: Record that the server runs as a new process
   ansible.builtin.set_fact:
     vault_server_state: "{{ vault_server_state | combine({'sealed_itself': false}) }}"  # noqa: var-naming[no-role-prefix] - of vault_server
   when: vault_node_id in vault_cluster_blocked and vault_server_state.sealed_itself | default(false)

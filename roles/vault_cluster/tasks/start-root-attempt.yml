@@ -9,7 +9,7 @@
   vars:
     delegation_targets: ["{{ __vault_cluster_leader }}"]
 
-- name: Start or continue the operators' attempt
+- name: Start or continue the root token generation
   egi.secrets.generate_root:
     operator: "{{ vault_cluster_root_for }}"
     records: "{{ ansible_play_hosts | map('extract', hostvars) | egi.secrets.root_records }}"
@@ -26,7 +26,7 @@
   run_once: true
   when: vault_cluster_root_attempt.messages | default([]) | length > 0
 
-- name: Write the record to each node
+- name: Write the root token record to each node
   ansible.builtin.import_tasks: write-root-record.yml
   vars:
     vault_cluster_root_record: "{{ vault_cluster_root_attempt.record | default('') }}"

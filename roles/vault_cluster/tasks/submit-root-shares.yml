@@ -17,7 +17,7 @@
   run_once: true
   register: vault_cluster_root_attempt
 
-- name: Write the record to each node
+- name: Write the root token record to each node
   ansible.builtin.import_tasks: write-root-record.yml
   vars:
     vault_cluster_root_record: "{{ vault_cluster_root_attempt.record | default('') }}"

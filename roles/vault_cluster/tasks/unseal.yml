@@ -13,5 +13,5 @@
   run_once: true
   when: __vault_cluster_shares_complete
 
-- name: Say who does what next in the first key ceremony
+- name: Print the next step of the first key ceremony
   ansible.builtin.import_tasks: next-step.yml

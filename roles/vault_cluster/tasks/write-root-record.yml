@@ -1,6 +1,6 @@
 ---
 # vault_cluster_root_record: the record as JSON, without secrets. Empty: remove the file.
-- name: Write or remove the record on the node
+- name: Write or remove the root token record on the node
   egi.secrets.host_files:
     files:
       - path: "{{ __vault_cluster_root_record }}"

@@ -1,5 +1,5 @@
 # vault_config_person: who. vault_config_person_state: blocked, unblocked or removed. Sets vault_config_person_changed.
-- name: Block, unblock or remove the person
+- name: Block, unblock or remove the user
   egi.secrets.person:
     person: "{{ vault_config_person }}"
     state: "{{ vault_config_person_state }}"

@@ -23,7 +23,7 @@
   run_once: true
   when: __vault_config_root_valid
 
-- name: Configure mounts, logins, policies, VOs and quotas
+- name: Configure mounts, auth methods, policies, VOs and quotas
   egi.secrets.configure:
     login_role: configurator
     prefer_access_token: "{{ __vault_config_root_valid }}"  # tests the operators' login before the root token is revoked

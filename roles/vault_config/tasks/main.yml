@@ -7,12 +7,12 @@
     timeout: 0
   register: vault_config_member
 
-- name: Say why the configuration is skipped
+- name: Report why the configuration is skipped
   ansible.builtin.debug:
     msg: "{{ __vault_config_not_ready }}"
   run_once: true
   when: __vault_config_not_ready | length > 0
 
-- name: Configure logins, policies, mounts and quotas through the API
+- name: Configure auth methods, policies, mounts and quotas through the API
   ansible.builtin.include_tasks: configure.yml
   when: __vault_config_not_ready | length == 0

@@ -2,7 +2,7 @@
 - name: Validate the configuration, unless nothing is configured
   when: vault_config_issuer | length > 0
   block:
-    - name: Validate the settings of the logins
+    - name: Validate the settings of the auth methods
       egi.secrets.validate:
         what: logins
       run_once: true
@@ -28,7 +28,7 @@
         tasks_from: preflight
       when: __vault_config_has_teams
 
-    - name: Validate mounts, logins, policies, VOs and quotas
+    - name: Validate mounts, auth methods, policies, VOs and quotas
       egi.secrets.configure:
         validate_only: true
         operator_client_ids: "{{ __vault_config_operator_clients if __vault_config_program_clients else vault_config_operator_client_ids }}"
@@ -38,7 +38,7 @@
         concurrency: "{{ vault_config_concurrency }}"
       run_once: true
 
-    - name: Say which login members of VOs do not get
+    - name: Report which login method is unavailable to VO members
       ansible.builtin.debug:
         msg: "{{ __vault_config_vo_limits }}"
       run_once: true

@@ -1,5 +1,5 @@
 # For the rehearsal of a migration, after the preflight. __vault_config_copy_bundle: the copy's unseal bundle, with its root token.
-- name: Configure mounts, logins, policies, VOs and quotas on the copy
+- name: Configure mounts, auth methods, policies, VOs and quotas on the copy
   egi.secrets.configure:
     bundle: "{{ __vault_config_copy_bundle }}"
     isolated: true

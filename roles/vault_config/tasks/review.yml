@@ -1,5 +1,5 @@
 # Needs only the API, and a login with the role __vault_config_login_role. In check mode, it only prints the plan.
-- name: Plan or apply the changes of logins, policies and VOs
+- name: Plan or apply the changes of auth methods, policies and VOs
   egi.secrets.configure:
     review: true
     login_role: "{{ __vault_config_login_role }}"

@@ -1,5 +1,5 @@
 # Old name of an entry point: docs/upgrading.md.
-- name: Warn of the old name
+- name: Warn that the old name was used
   egi.secrets.renamed:
     old: the entry point show_drift of the role vault_config
     new: the entry point show-drift

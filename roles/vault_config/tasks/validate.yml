@@ -18,5 +18,5 @@
         quiet: true
       run_once: true
 
-    - name: Validate the logins, policies and VOs
+    - name: Validate the auth methods, policies and VOs
       ansible.builtin.import_tasks: preflight.yml

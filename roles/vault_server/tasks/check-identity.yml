@@ -12,7 +12,7 @@
     members: "{{ groups['vault'] | map('extract', hostvars, 'vault_node_id') }}"
   register: __vault_server_others
 
-- name: Refuse a host with another server
+- name: Fail if the host has another server
   ansible.builtin.assert:
     that:
       - __vault_server_others.refused | length == 0

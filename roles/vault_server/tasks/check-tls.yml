@@ -22,7 +22,7 @@
   any_errors_fatal: true
   no_log: "{{ hide_secrets }}"
 
-- name: Refuse unusable TLS files
+- name: Fail if the TLS files are unusable
   ansible.builtin.assert:
     that: __vault_server_problems | length == 0
     fail_msg: "{{ __vault_server_problems | unique | join(' ') }}"

@@ -1,5 +1,5 @@
 # Gives the settings of plugins/module_utils/health/local.py to the role monitoring. Contacts no host.
-- name: Set the settings of the node's own check
+- name: Define the settings of the node's health check
   ansible.builtin.set_fact:
     vault_server_check_settings:
       node: "{{ vault_node_id }}"

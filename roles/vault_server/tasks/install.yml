@@ -1,6 +1,6 @@
 # Needs vault_server_release, from preflight.yml.
 # Otherwise the next start would run an untested build, and the old build would be lost.
-- name: Refuse another build of the running release
+- name: Fail if the running binary is a different build of the same version
   ansible.builtin.assert:
     that: vault_server_state.binary.sha256 == vault_server_release.sha256
     fail_msg: >-

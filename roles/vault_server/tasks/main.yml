@@ -6,7 +6,7 @@
 - name: Read the state of the node
   ansible.builtin.import_tasks: read-state.yml
 
-- name: Check that no node was left behind by a recovery
+- name: Check that no node has data from before a quorum recovery
   ansible.builtin.import_tasks: refuse-old-members.yml
 
 - name: Check that all live members are in the inventory
@@ -40,7 +40,7 @@
   ansible.builtin.import_tasks: refuse-empty-disk.yml
 
 # A node that goes back to files keeps its timer until egi.secrets.operate.rotate_tls installs them.
-- name: Let the node renew its own certificate, or end that
+- name: Enable or disable automatic certificate renewal
   ansible.builtin.include_role:
     name: node_certificate
   when:
@@ -93,7 +93,7 @@
       the other, run egi.secrets.operate.upgrade_cluster.
   when: vault_server_state.restart_pending | length > 0
 
-- name: End the check of a host without a server
+- name: End check mode early for a host that has no server yet
   when: __vault_server_unit_missing
   block:
     - name: Report what cannot be checked

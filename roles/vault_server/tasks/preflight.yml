@@ -23,7 +23,7 @@
   vars:
     __vault_server_first_installation: "{{ not vault_cluster_bundle_file | default('/') is exists }}"  # the first ceremony writes it
 
-- name: Refuse a host of another architecture than the release
+- name: Fail if the release does not match the host's architecture
   ansible.builtin.assert:
     that: ansible_facts.egi_secrets_architecture == vault_server_release.architecture or not vault_server_release.architecture
     fail_msg: >-

@@ -28,7 +28,7 @@
   changed_when: false
   when: not ansible_check_mode
 
-- name: Refuse a binary of another version
+- name: Fail if the binary's version differs from vault_version
   ansible.builtin.assert:
     that: ('v' ~ vault_version) in (__vault_server_binary_version.stdout | replace(',', ' ') | split)
     fail_msg: >-

@@ -1,5 +1,5 @@
 # Needs vault_server_state. A server that only fails to start is not refused: this run may repair the cause.
-- name: Refuse a server that cannot use its data
+- name: Fail if the server cannot use its data
   ansible.builtin.assert:
     that: not __vault_server_damaged
     fail_msg: "{{ __vault_server_damage }}"

@@ -16,7 +16,7 @@
   any_errors_fatal: true  # the next tasks submit shares to all nodes at once
   when: not vault_server_allow_empty_disk | egi.secrets.boolean
 
-- name: Refuse an empty disk with --limit
+- name: Fail if a node has an empty disk and --limit is used
   ansible.builtin.assert:
     that: vault_server_state.has_raft_data is not false or ansible_play_hosts_all | length == groups['vault'] | length
     fail_msg: >-

@@ -1,5 +1,5 @@
 # Hosts that were declared lost can come back with their disks. The reasons are in plugins/module_utils/node/recoveries.py.
-- name: Refuse nodes with data from before a recovery of the quorum
+- name: Fail if a node has data from before a quorum recovery
   egi.secrets.validate:
     what: recovery
     note: Nothing was changed.

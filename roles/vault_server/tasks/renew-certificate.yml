@@ -1,13 +1,13 @@
 # Installs the certificate of the inventory and reloads the server. If a listener does not serve it, the old one is restored.
 # Needs the results of preflight.yml.
-- name: End the node's own renewal
+- name: Disable automatic certificate renewal
   when: vault_server_state.tls.renewal is not none
   block:
-    - name: Remove its timer
+    - name: Remove the renewal timer
       ansible.builtin.include_role:
         name: node_certificate
 
-    - name: Read which certificate the timer has left
+    - name: Read which certificate the last renewal installed
       ansible.builtin.include_tasks: read-state.yml
 
 - name: Back up the certificate and key in use

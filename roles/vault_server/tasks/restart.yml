@@ -14,7 +14,7 @@
         state: restarted
         daemon_reload: true
 
-    - name: Wait until the server answers with the new release
+    - name: Wait until the server responds with the new release
       egi.secrets.run_module: {module: egi.secrets.node_state, options: "{{ __vault_server_read_options }}"}
       register: __vault_server_answer
       until: >-

@@ -6,7 +6,7 @@
   changed_when: false
 
 # The reload below registers the log again, also when it skips that task.
-- name: Keep the end of the log
+- name: Save the last lines of the log
   ansible.builtin.set_fact:
     __vault_server_log_of_new_pair: "{{ __vault_server_log_end }}"
 

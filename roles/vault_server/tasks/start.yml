@@ -13,7 +13,7 @@
         state: started
         daemon_reload: true
 
-    - name: Wait until the server answers
+    - name: Wait until the server responds
       egi.secrets.run_module: {module: egi.secrets.node_state, options: "{{ __vault_server_state_options }}"}
       register: __vault_server_answer
       until: (__vault_server_answer.state.server or {}).get('health') is mapping
