@@ -53,7 +53,7 @@ def stand_up(lab: Lab, controller: Controller, receiver: Receiver) -> None:
     assert last_words(second).startswith("Next: alice runs egi.secrets.site, with an access token")
     assert last_words(last).startswith("The key ceremony is complete.")
     assert [run.text.count("without a lock") for run in (first, second, last)] == [1, 0, 0]
-    unwanted = ("new access token", "cannot connect", "cannot send", "Nobody is told")
+    unwanted = ("new access token", "cannot connect", "cannot send", "Nobody is notified", "No notifications are configured")
     assert [words for words in unwanted if words in last.text] == []
     assert receiver.called_since(0) == set(lab.nodes)
     assert sorted(lab.api(node, "GET", "sys/health").status for node in lab.nodes) == [200, 429, 429]

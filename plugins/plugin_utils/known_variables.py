@@ -92,7 +92,7 @@ def problems(name: str, value: object, spec: Mapping[str, Any]) -> Iterator[str]
         except ValueError as error:
             yield f"{name} {error}"
     elif wanted == "list" and isinstance(value, str) and name.endswith(_LOOPED):
-        yield f"""{name} is a text, but must be a list. With -e, write -e '{{"{name}": [...]}}'."""
+        yield f"""{name} is a string, but must be a list. With -e, write -e '{{"{name}": [...]}}'."""
     elif wanted == "list" and isinstance(value, list):
         for each in value:
             if isinstance(each, Mapping):

@@ -19,7 +19,7 @@ from ansible_collections.egi.secrets.plugins.plugin_utils.rolling_nodes import h
 
 Check = Callable[[drain.Service, str], list[str]]
 
-NO_ACTIVE_NODE = "No active node answers. See egi.secrets.operate.show_status."
+NO_ACTIVE_NODE = "No active node responds. See egi.secrets.operate.show_status."
 PAUSE = 0.5  # s
 _URL = "endpoint_failover_dyndns_url"
 

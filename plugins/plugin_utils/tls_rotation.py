@@ -58,8 +58,8 @@ def external_problems(results: Iterable[Mapping[str, Any]], phase: str) -> list[
             )
         elif not state["certificate"] and phase == "drop":
             problems.append(
-                f"{state['node']} does not answer ({state['errors'].get('', 'no reason given')}), so it is unknown whether "
-                f"{variable} contains its CA. Run this again when it answers."
+                f"{state['node']} does not respond ({state['errors'].get('', 'no reason given')}), so it is unknown whether "
+                f"{variable} contains its CA. Run this again when it responds."
             )
     return problems
 
@@ -172,7 +172,7 @@ def silent_problems(listeners: Iterable[Mapping[str, Any]]) -> list[str]:
         listeners: state of all listeners, from the module tls_listeners.
     """
     return [
-        f"{each['node']} does not answer this controller on port {each['port']}, so its certificate is unknown. If a "
+        f"{each['node']} does not respond to this controller on port {each['port']}, so its certificate is unknown. If a "
         "restart is pending for a new port, run egi.secrets.operate.upgrade_cluster. Otherwise check the firewalls."
         for each in listeners
         if each["certificate"] is None

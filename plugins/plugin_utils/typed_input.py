@@ -81,7 +81,7 @@ def unknown_options(
     for name in _others(given, {*options, *known.words, "_raw_params"}, own):
         similar = [*spelling.meant(name, [*options, *known.specs])]
         similar += [each for each in options if name in _SYNONYMS.get(each, ())]
-        unknown = f"-e {name}= is no option of this playbook, and no variable of its roles."
+        unknown = f"-e {name}= is not an option of this playbook or a variable of its roles."
         if meant := next((each for each in similar if each not in given), ""):
             stops = meant in options or meant.startswith(_ONLY_OURS) or name in typed
             yield Finding(f"{unknown} Did you mean -e {meant}=? {_if_own(name)}", stops)
@@ -148,7 +148,7 @@ def repeated_keys(place: str, text: str, ours: Collection[str]) -> Iterator[Find
                 name, line = str(key.value), key.start_mark.line + 1
                 stops = in_ours or name in ours
                 if name in lines and name != "<<":
-                    twice = f"{name} stands twice in {place}, in lines {lines[name]} and {line}"
+                    twice = f"{name} appears twice in {place}, in lines {lines[name]} and {line}"
                     yield Finding(f"{twice}. Ansible ignores the first one. Keep only one.", stops)
                 lines[name] = line
                 todo.append((value, stops))

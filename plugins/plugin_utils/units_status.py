@@ -46,7 +46,7 @@ def _not_read(host: HostVars) -> Report:
         return Report()
     if is_left_out(host) or not groups & {"dns", "dyndns"}:  # operators need no access to the hosts of teams
         return Report(not_checked=[name])
-    what = f"{name} could not be read: {read_error(host).get('why')}. Check that it runs: without it, names may not move."
+    what = f"{name} could not be read: {read_error(host).get('why')}. Check that it runs: failover may not work without it."
     return Report([DNS_HOST.found(what, name)])
 
 

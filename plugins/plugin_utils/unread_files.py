@@ -22,8 +22,8 @@ def defaults(sources: Iterable[str]) -> Iterator[str]:
     for folder in dict.fromkeys(path.parent for path in paths if path.is_file()):
         for file in filter(_is_plugin, sorted(folder.glob("*.y*ml"))):
             yield (
-                f"Ansible has not read {file}, because -i names only a file beside it. Variables such as vault_node_fqdn "
-                f"have no default without it. Name the folder: -i {folder}"
+                f"Ansible has not read {file}, because -i names another file in that folder. Variables such as "
+                f"vault_node_fqdn have no default without it. Name the folder: -i {folder}"
             )
 
 

@@ -58,14 +58,14 @@ endpoint_names: [{name: x, port: "44 3"}]
     for words in (
         "vault_config_voss. Did you mean vault_config_vos?",
         "vault_api_prot. Did you mean vault_api_port?",
-        "vault_config_operators stands twice in",
-        "subject stands twice in",
+        "vault_config_operators appears twice in",
+        "subject appears twice in",
         "vault_server_ui is 'flase'. Write true or false.",
         "endpoint_names.port is '44 3'",
         "Did you mean -e for=?",
         "Did you mean -e site=?",
         """Write -e "why='disk change'".""",
-        "vault_server_extra_ports is a text, but must be a list",
+        "vault_server_extra_ports is a string, but must be a list",
     ):
         assert words in output
     assert "sesame" not in output
@@ -104,7 +104,7 @@ vault_server_afresh: "no"
     assert code == 0, output
     assert "backup_hour. Did you mean backup_hourly?" in output
     assert "vault_config_vos2. The nearest name is vault_config_vos." in output
-    assert ("variable vault_db_password" in output, "-e ticket=" in output, "server stands twice" in output) == (True,) * 3
+    assert ("variable vault_db_password" in output, "-e ticket=" in output, "server appears twice" in output) == (True,) * 3
     assert [name for name in ("backup_dailyy", "monitoring_my", "vault_versions", "afresh") if name in output] == []
 
 

@@ -114,7 +114,7 @@ def test_external_services(old: Authority) -> None:
     )
     silent = {"listeners": [strange | {"certificate": None, "errors": {"": "timed out"}}], "item": peer}
     assert tls.external_problems([silent], "trust") == []
-    assert "does not answer (timed out)" in tls.external_problems([silent], "drop")[0]
+    assert "does not respond (timed out)" in tls.external_problems([silent], "drop")[0]
 
 
 def test_expired_certificate_can_be_replaced_in_one_step(old: Authority, new: Authority) -> None:
@@ -137,7 +137,7 @@ def test_listener_that_does_not_answer() -> None:
     seen: dict[int, object] = {443: None, 8200: {"serial": "1"}}
     listeners = [{"node": "vault-infn", "port": port, "certificate": each} for port, each in seen.items()]
     (problem,) = tls.silent_problems(listeners)
-    assert "vault-infn does not answer this controller on port 443" in problem
+    assert "vault-infn does not respond to this controller on port 443" in problem
 
 
 def test_older_certificate_is_refused(old: Authority) -> None:

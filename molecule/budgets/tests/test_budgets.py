@@ -130,7 +130,7 @@ def test_the_status_and_the_metrics_name_the_folder_and_the_deleted_files(lab: L
     adas = folder(people, "ada").removeprefix("secrets/")
     said = lab.run("operate/show_status.yml", jwt=jwt).text
     assert f"Writes to {adas} are refused" in said
-    assert "has deleted audit files before their time" in said
+    assert "has deleted audit files early" in said
     assert f'secrets_budget_stopped{{folder="{adas}"' in lab.ssh(lab.active(), "cat /var/lib/secrets-metrics/*/*.prom")
 
 

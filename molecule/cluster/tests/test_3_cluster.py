@@ -230,7 +230,7 @@ def test_manual_changes_are_found_and_corrected(lab: Lab) -> None:
     for by_hand, _ in DRIFT.values():
         lab.ssh("vault-infn", by_hand)
     status = lab.run("operate/show_status.yml").text
-    assert "The firewall of vault-infn does not admit exactly the members to the cluster port" in status
+    assert "The firewall of vault-infn has a wrong list of members for the cluster port" in status
     assert "The server on vault-infn will not start at the next boot" in status
     run = lab.play("deploy/vault.yml", "--diff")
     text = " ".join([run.text, *run.changes])

@@ -21,7 +21,7 @@ from shared.lab import Lab, Run, leaks, wait_for
 from shared.new_operators import NAME, assert_all_is_well, controller_with_inventory
 
 GRACE = 60  # s. The nodes call every 10 s, and the machine may be busy
-NOBODY = "WARNING: Nobody is told of problems"
+NOBODY = "WARNING: No notifications are configured"
 KEYS = "/etc/secrets-backup/.ssh/authorized_keys"
 CERTIFICATE = "/etc/dyndns/server"
 TRY_DYNDNS = "endpoint-failover try-dyndns"

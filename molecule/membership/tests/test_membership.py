@@ -303,7 +303,7 @@ def test_a_damaged_member_is_not_unsealed_and_the_runbook_replaces_its_data(lab:
     assert lab.api(node, "GET", "sys/seal-status").body["progress"] == 0
 
     restart_after(lab, node, f"cp -a /srv/kept/vault.db {DATABASE}; rm -r /srv/kept; truncate -s 64K {DATABASE}")
-    cut = f"cannot use its data: {DATABASE} is cut off"
+    cut = f"cannot use its data: {DATABASE} is truncated"
     assert_told(lab.run("operate/show_status.yml"), node, cut)
     assert_told(lab.run("operate/restore_site.yml", "-e", f"site={node.removeprefix('vault-')}", jwt=jwt), node, cut)
     assert_told(sites.replace(jwt, "-e", f"remove={node}", "-e", "wipe=true"), node, cut)

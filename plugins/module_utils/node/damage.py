@@ -87,7 +87,7 @@ def data_problem(log: Path) -> str:
     if has_keyring == has_term:
         return ""
     lost, kept = (database, log) if has_term else (log, database)
-    return f"{lost} is missing or has lost its content, although {kept.name} is that of a member"
+    return f"{lost} is missing or has lost its content, although {kept.name} shows that the node was a member"
 
 
 def crash_reason(unit: Mapping[str, object], runner: Callable[[Sequence[str]], str]) -> str:
@@ -122,7 +122,7 @@ def _cut(file: Path) -> str:
         return ""
     magic, page_size, pages = _META.unpack(first.ljust(_META.size, b"\0"))
     needed = page_size * pages
-    return f"{file} is cut off after {size} of {needed} bytes" if magic == _MAGIC and size < needed else ""
+    return f"{file} is truncated after {size} of {needed} bytes" if magic == _MAGIC and size < needed else ""
 
 
 def contains(file: Path, text: bytes) -> bool:

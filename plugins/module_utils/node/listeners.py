@@ -120,12 +120,12 @@ def problems(state: ListenerState, expected: str | None = None) -> list[str]:
     """
     where = f"{state.listener} at {state.listener.address}"
     if state.certificate is None:
-        return [f"{where} does not answer ({state.errors.get('', 'no reason given')})."]
+        return [f"{where} does not respond ({state.errors.get('', 'no reason given')})."]
     found = [f"{where} is not accepted as {name}: {reason}." for name, reason in state.errors.items()]
     if expected not in (None, state.certificate.sha256):
         found.append(f"{where} still serves the certificate with the serial number {state.certificate.serial}.")
     if not state.serves and not found:
-        found.append(f"{where} does not serve: sys/health answers {state.status or 'nothing'}.")
+        found.append(f"{where} does not serve: sys/health returns {state.status or 'nothing'}.")
     return found
 
 

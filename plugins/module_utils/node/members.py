@@ -140,7 +140,7 @@ def member_problems(members: Sequence[Member], expected: Sequence[str]) -> list[
         problems.append(f"These hosts were not reached, and the others are not a majority: {', '.join(absent)}.")
     for member in members:
         if not member.answers:
-            problems.append(f"The server on {member.name} does not answer on its Unix socket. Check its journal.")
+            problems.append(f"The server on {member.name} does not respond on its Unix socket. Check its journal.")
         elif not member.initialized:
             problems.append(f"{member.name} has not joined the cluster yet. It joins when another node is unsealed.")
         elif member.sealed:
@@ -177,7 +177,7 @@ def cluster_problems(
         names = ", ".join(member.name for member in active)
         problems.append(
             f"Several nodes report that they are active: {names}. Run this again in a few seconds. "
-            "If it stays, there are two clusters: unseal nothing, and see docs/runbooks/recover-quorum.md#two-clusters."
+            "If it persists, there are two clusters: unseal nothing, and see docs/runbooks/recover-quorum.md#two-clusters."
         )
     elif active:
         autopilot = active[0].autopilot
@@ -202,7 +202,7 @@ def standby_problems(members: Sequence[Member], *, all_unsealed: bool) -> list[s
     """
     active = [member for member in members if member.active]
     standbys = [member for member in members if not member.active]
-    advice = "Run this again in a few seconds. If it stays, check their journal and the cluster port."
+    advice = "Run this again in a few seconds. If it persists, check their journal and the cluster port."
     problems = []
     without_leader = [member.name for member in standbys if member.leader is None]
     if without_leader and (active or not all_unsealed):

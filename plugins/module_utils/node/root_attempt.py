@@ -280,8 +280,8 @@ class SocketApi:
         except http_client.FAILURES as error:
             raise UnreachableError(
                 "",
-                f"The server does not answer {method} {path} on its Unix socket {self._path} ({type(error).__name__}). Find "
-                "the cause with egi.secrets.operate.show_status, then run this again.",
+                f"The server does not respond to {method} {path} on its Unix socket {self._path} ({type(error).__name__}). "
+                "Find the cause with egi.secrets.operate.show_status, then run this again.",
             ) from None
         try:
             parsed = http_client.json_object(text)

@@ -19,10 +19,10 @@ QUESTIONS = """\
 Ask one of these questions:
   -e path=secrets/vos/<vo>       who used this path, or a path below it; -e changes=true leaves out reads,
                                  -e refused=true shows only requests that failed
-  -e person=<subject or name>    what this person did; also with -e path=…
+  -e person=<subject or name>    what this user did; also with -e path=…
                                  -e rotate=true lists each secret that they have read or written
   -e policy=<name>               who changed this policy
-  -e tokens=true                 lockers and wrapped answers that were opened twice, late or never
+  -e tokens=true                 lockers and wrapped responses that were opened twice, late or never
 The period is the last 24 hours, or -e since=2026-12-01 -e before=2026-12-02T12:00, in UTC."""
 
 Value = TypeVar("Value")
@@ -145,7 +145,7 @@ def screen(
     ]
     nothing = f"{'No readable entry matches' if damaged else 'Nothing was found'} {period}. {_searched(search)}"
     if all(result.get("begins") == "" for result in found) or begins > search["until"]:
-        nothing = f"It is not known, because the audit files have nothing from that period. {_searched(search)}"
+        nothing = f"The result is unknown, because the audit files have nothing from that period. {_searched(search)}"
     summary = (
         [f"Found {count} {period}. {_searched(search)}", *_summary(totals, top)] if count else [error(results) or nothing]
     )
@@ -160,7 +160,9 @@ def screen(
     subjects = sorted({match[0] for cell in cells for match in _SUBJECT.finditer(cell)} | _named(table, names))
     text += ["", *(f"{names.get(each, _short(each))} is {each}" for each in subjects)] if subjects else []
     missing = [
-        f"{node} is missing in this answer: {_reason(result)}." for node, result in results.items() if "count" not in result
+        f"{node} is missing from this result: {_reason(result)}."
+        for node, result in results.items()
+        if "count" not in result
     ]
     return "\n".join([*text, *([""] if missing or damaged else []), *missing, *damaged])
 
@@ -215,7 +217,7 @@ def error(results: Mapping[str, Mapping[str, Any]]) -> str:
     """Return why the answer cannot be trusted, or an empty text. Some nodes that cannot be reached are no error."""
     unread = [node for node, result in results.items() if result.get("unreadable")]
     if unread:
-        return f"The audit log of {', '.join(unread)} could not be read, so the answer is incomplete."
+        return f"The audit log of {', '.join(unread)} could not be read, so the result is incomplete."
     return "" if any("count" in result for result in results.values()) else "No node could be searched."
 
 

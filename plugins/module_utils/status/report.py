@@ -185,14 +185,14 @@ def _clock_note(nodes: Sequence[NodeStatus], facts: ServiceFacts) -> list[str]:
     unknown = [node.node for node in nodes if node.state in UNSEALED and node.clock is None]
     if not unknown:
         return []
-    why = facts.clocks_error or "its API does not answer this controller"
+    why = facts.clocks_error or "its API does not respond to this controller"
     return [f"The clock of {', '.join(unknown)} could not be read, and may be wrong: {why.rstrip('.')}."]
 
 
 def _notes(root_token: RootToken | None, facts: ServiceFacts) -> list[str]:
     notes = []
     if root_token is None:
-        notes.append("No node that answered has an unseal bundle. See docs/key-ceremony.md.")
+        notes.append("No reachable node has an unseal bundle. See docs/key-ceremony.md.")
     elif root_token.revoked_at is None:
         notes.append(
             f"The first root token is still valid, and {root_token.operator} can decrypt it. If {root_token.operator} runs "

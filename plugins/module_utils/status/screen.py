@@ -39,7 +39,9 @@ def screen(status: Status, operators: Mapping[str, str] | None = None) -> str:
     table = [list(HEADINGS), *(_row(node) for node in status.nodes)]
     widths = [max(len(row[column]) for row in table) for column in range(len(HEADINGS))]
     rows = ["  ".join(cell.ljust(width) for cell, width in zip(row, widths, strict=True)).rstrip() for row in table]
-    facts = lines("", status.cluster, status.configuration, *_facts(status), *(f"Note: {each}" for each in status.notes))
+    # Some notes are also printed by other playbooks, as warnings. Here, only the verdict may say WARNING.
+    notes = [f"Note: {note.removeprefix('WARNING: ')}" for note in status.notes]
+    facts = lines("", status.cluster, status.configuration, *_facts(status), *notes)
     if how_to_mute := mutes.suggested_lines(status.todo, time.time()):
         facts += [*lines("", _MUTE_ADVICE), *how_to_mute]
     muted = [
@@ -97,7 +99,7 @@ def _facts(status: Status) -> Iterator[str]:
         reason = f" since {each['since']} by {each['by']} ({each['why']})" if each["since"] else ""
         yield f"Blocked: {each['subject']}{reason}."
     if more := len(blocked[_BLOCKED_SHOWN:]):
-        yield f"{more} more people are blocked. -e output=json lists all."
+        yield f"{more} more users are blocked. -e output=json lists all."
     if status.lock is not None:
         yield status.lock or "Nobody is changing the service."
     backup = status.backup

@@ -40,9 +40,9 @@ def report(reading: Reading) -> Report:
         if found and "alerts" in found:
             alerts.update(_finding(each) for each in found["alerts"] if each["labels"].get("severity") != "none")
         elif found is not None:
-            why = one_line(found.get("error", "Alertmanager does not answer"))
+            why = one_line(found.get("error", "Alertmanager does not respond"))
         if why:
-            what = f"The alerts of {host['inventory_hostname']} could not be read: {why}. Perhaps nobody gets alerts."
+            what = f"The alerts of {host['inventory_hostname']} could not be read: {why}. Alerts may not be delivered."
             todo.append(NOT_READ.found(f"{what} Start the host, and run egi.secrets.deploy.monitoring."))
     return Report(
         todo,

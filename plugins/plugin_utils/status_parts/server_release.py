@@ -30,7 +30,7 @@ def report(reading: Reading) -> Report:
     running = {node["vault_server_state"]["versions"]["running"] for node in nodes if node.get("vault_server_state")}
     if older := sorted(each for each in running if each and numbers(each) < numbers(newest)):
         what = (
-            f"The servers run {', '.join(older)}, but {newest} is released. OpenBao corrects security faults "
+            f"The servers run {', '.join(older)}, but {newest} is released. OpenBao fixes security bugs "
             "only in its newest release. Set vault_version, and run egi.secrets.operate.upgrade_cluster."
         )
         found.todo.append(RELEASE_BEHIND.found(what))

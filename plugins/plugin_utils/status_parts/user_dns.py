@@ -37,7 +37,7 @@ def report(reading: Reading) -> Report:
             continue
         notes.append(f"Hosts in the Dynamic DNS for users: {found['hosts']}.")
         if missing := [each for each in subjects if each.lower() not in found.get("blocked", ())]:
-            todo.append(OPEN_BLOCK.found(f"{name} is open to blocked people: {', '.join(missing)}. {_COPY}"))
+            todo.append(OPEN_BLOCK.found(f"{name} is still open to blocked users: {', '.join(missing)}. {_COPY}"))
         elif reading.blocked is None and not found.get("blocks_copied"):
-            notes.append(f"WARNING: {name} has never got the blocks of the cluster. {_COPY}")
+            notes.append(f"WARNING: {name} has never received the list of blocked users. {_COPY}")
     return Report(todo, notes, left_out)

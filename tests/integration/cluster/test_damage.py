@@ -94,7 +94,7 @@ def test_a_missing_file_is_named_also_after_the_server_has_made_a_new_one(server
 def test_a_cut_file_is_named_before_and_with_the_crash(server: Server, name: str) -> None:
     file = server.directory / "raft" / name
     os.truncate(file, 8192)
-    assert f"{file} is cut off after 8192 of" in damage_of(server)["why"]
+    assert f"{file} is truncated after 8192 of" in damage_of(server)["why"]
 
     crash(server)
 

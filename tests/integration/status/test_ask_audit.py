@@ -159,7 +159,7 @@ def test_tokens_that_may_be_stolen(log_dir: Path) -> None:
     )  # fmt: skip
     assert done.returncode == 0, done.stdout + done.stderr
     answer = done.stdout.partition("PLAY RECAP")[0]
-    assert "vault-ifca is missing in this answer" in answer
+    assert "vault-ifca is missing from this result" in answer
     assert "hmac" not in answer
     rows = [line for line in answer.splitlines() if f" {ADA} " in line and "owner:" not in line]
     kinds = [(row.split()[3], " ".join(row.split()[4:6]), row.split()[-1]) for row in rows]
@@ -258,9 +258,11 @@ def test_the_summary_counts_the_lines_that_are_not_shown(tmp_path: Path) -> None
 def test_the_answer_says_that_the_history_is_gone(tmp_path: Path) -> None:
     """As after a restore."""
     (tmp_path / "audit.log").touch()
-    assert answer_to(tmp_path, path="secrets")[0].startswith("It is not known")
+    assert answer_to(tmp_path, path="secrets")[0].startswith("The result is unknown")
     write_log(tmp_path, ["secrets/new"])
-    assert answer_to(tmp_path, path="secrets", since="2026-11-01", before="2026-11-30")[0].startswith("It is not known")
+    assert answer_to(tmp_path, path="secrets", since="2026-11-01", before="2026-11-30")[0].startswith(
+        "The result is unknown"
+    )
     found, coverage, _ = answer_to(tmp_path, path="secrets/old", since="2026-11-01")
     assert found.startswith("Nothing was found from 2026-12-01 12:30:00 to")
     assert coverage == "Nothing is known before 2026-12-01 12:30:00. The audit files begin: one 2026-12-01 12:30:00."

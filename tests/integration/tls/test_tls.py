@@ -214,10 +214,10 @@ def test_certificate_that_strict_clients_refuse(node: Node, authority: Authority
 
 def test_sealed_and_stopped_nodes(node: Node, authority: Authority) -> None:
     node.server.restart()
-    assert "does not serve: sys/health answers 503" in node.check(authority.ca_file)["problems"][0]
+    assert "does not serve: sys/health returns 503" in node.check(authority.ca_file)["problems"][0]
     node.server.kill()
     gone = node.check(authority.ca_file)
-    assert "does not answer (Connection refused)" in gone["problems"][0]
+    assert "does not respond (Connection refused)" in gone["problems"][0]
     assert gone["listeners"][0]["certificate"] is None
 
 

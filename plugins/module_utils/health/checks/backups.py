@@ -157,7 +157,7 @@ def rehearsal(facts: Facts) -> list[Finding]:
         why = f"No restore was rehearsed for {(median_time(reports) - since) / _DAY:.0f} days"
     else:
         return []
-    return [NOT_REHEARSED.found(f"{why}. A threshold of operators runs {_REHEARSE}, one after the other.")]
+    return [NOT_REHEARSED.found(f"{why}. Run {_REHEARSE} with the other share-holders, one at a time.")]
 
 
 @rule(AUDIT_ALTERED)
@@ -247,7 +247,7 @@ def _date_problem(report: BackupReport) -> str:
         return ""
     return (
         f"Backups at {{}} have a date in the future: {len(future)}, such as {future[-1]}. They do not count as new. Check "
-        "the host's clock. If it is right now, delete these files, or wait until they expire."
+        "the host's clock. If the clock is correct, delete these files, or wait until they expire."
     )
 
 
@@ -258,9 +258,9 @@ def _room_problem(report: BackupReport) -> str:
     needed, size = max(each["needed"] for each in rooms) / 1e9, min(each["size"] for each in rooms) / 1e9
     thinned = any(each["thinned"] is not None for each in rooms)
     return (
-        f"The backups of a sender need {needed:.1f} GB at {{}}, and have room for {size:.1f} GB. "
-        f"{'Older ones are thinned out' if thinned else 'Near that size, older ones will be thinned out'}. Raise "
-        "backup_limit, make space on the disk, or keep fewer."
+        f"The backups of a sender need {needed:.1f} GB at {{}}, and may use {size:.1f} GB. "
+        f"{'Older ones are pruned' if thinned else 'Near that size, older ones will be pruned'}. Raise "
+        "backup_limit, free disk space, or shorten the retention."
     )
 
 

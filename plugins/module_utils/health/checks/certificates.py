@@ -106,7 +106,7 @@ def _listeners_todo(name: str, listeners: Sequence[Listener]) -> list[Finding]:
             what = f"Clients do not trust the certificate of {name} on {where}: {why}. Correct it and run egi.secrets.site."
             todo.append(UNTRUSTED.found(what, name))
         else:
-            what = f"The server on {name} is running but does not answer on {where}: {why}. Check its journal."
+            what = f"The server on {name} is running but does not respond on {where}: {why}. Check its journal."
             todo.append(LISTENER.found(what, name))
     return todo
 
@@ -117,7 +117,7 @@ def unused_authorities(hosts: Sequence[Host]) -> list[str]:
     trusted = {each["sha256"]: each["subject"] for one in tls for each in one["trust"]}
     unused = sorted(name for sha, name in trusted.items() if not any(sha in one["authorities"] for one in tls))
     return [
-        f"The nodes trust the CA {name}, but no listener has a certificate of it. A change of the CA is in progress: see "
+        f"The nodes trust the CA {name}, but no listener uses a certificate from it. A change of the CA is in progress: see "
         f"{pages.ROTATE}."
         for name in unused
     ]

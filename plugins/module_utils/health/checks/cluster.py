@@ -191,7 +191,7 @@ def _down_todo(down: Sequence[NodeStatus], members: int) -> Iterator[Finding]:
     lost = [node.node for node in down if node.state == "unreachable" and not node.api_role]
     if 2 * len(lost) > members > len(lost):
         what = f"{', '.join(lost)} cannot be reached, so the cluster may have no quorum. Start one of them, and unseal it."
-        yield NO_QUORUM.found(f"{what} If they are lost for good, run egi.secrets.operate.recover_quorum.")
+        yield NO_QUORUM.found(f"{what} If they are permanently lost, run egi.secrets.operate.recover_quorum.")
     for node in down:
         if node.state != "sealed":
             yield (NOT_READ if node.serves else _BY_STATE[node.state]).found(_down_sentence(node), node.node)
@@ -203,7 +203,7 @@ def _down_todo(down: Sequence[NodeStatus], members: int) -> Iterator[Finding]:
 def _down_sentence(node: NodeStatus) -> str:
     advice = "Check that its host is running. Then unseal it with egi.secrets.operate.unseal."
     if node.api_role:
-        advice = f"Its API answers: it is {node.api_role}. Repair SSH. On a slow line, add -e ansible_ssh_timeout=20."
+        advice = f"Its API responds: it is {node.api_role}. Repair SSH. On a slow link, add -e ansible_ssh_timeout=20."
     return {
         "unreachable": f"{node.node} cannot be reached by SSH{f' ({node.why})' if node.why else ''}. {advice}",
         "failed": f"The state of {node.node} could not be read: {node.why or 'no reason given'}. If this is about sudo, add "
@@ -211,7 +211,7 @@ def _down_sentence(node: NodeStatus) -> str:
         "stopped": f"The server on {node.node} is stopped. Start it (systemctl start on that host), then unseal it.",
         damage.CRASHED: f"The server on {node.node} {node.why}.",
         damage.DAMAGED: f"The server on {node.node} {node.why}. Do not unseal it.",
-        "no answer": f"The server on {node.node} does not answer on its Unix socket. Check its journal.",
+        "no answer": f"The server on {node.node} does not respond on its Unix socket. Check its journal.",
         "not joined": f"{node.node} has not joined the cluster yet. It joins when another node is unsealed.",
     }[node.state]
 
@@ -237,7 +237,7 @@ def _disks_todo(states: Mapping[str, NodeState], members: Sequence[Member]) -> d
     serving = {member.name for member in members if member.answers and not member.sealed}
     sentences |= {
         name: f"{name} is not a member of Raft, but its disk has the data of a removed member. "
-        f"{'If this stays for a minute, run' if name in serving else 'Run'} "
+        f"{'If this lasts for a minute, run' if name in serving else 'Run'} "
         f"{run.format(name)} -e wipe=true, which deletes that data and adds it as a new member."
         for name in removed_members(members, full)
     }

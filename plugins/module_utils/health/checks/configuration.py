@@ -51,7 +51,7 @@ def findings(facts: Facts) -> Iterator[Finding]:
     yield from map(OPEN_BLOCK.found, facts.open_blocks)
     yield from map(DRIFT.found, facts.grants[:_SHOWN])
     if more := len(facts.grants[_SHOWN:]):
-        yield DRIFT.found(f"{more} more rights are not in the inventory. Run egi.secrets.operate.show_drift.")
+        yield DRIFT.found(f"{more} more permissions are not in the inventory. Run egi.secrets.operate.show_drift.")
     if drift := facts.drift:
         rest = [f"{len(drift) - _SHOWN} more"] if drift[_SHOWN:] else []
         yield DRIFT.found(

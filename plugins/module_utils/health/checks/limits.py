@@ -55,15 +55,15 @@ DATA_LARGE = Check("DataLarge", WARNING, SERVICE, pages.REMOVE_USER,
 # fmt: on
 
 _SHOWN = 5  # folders
-_STORED = "Writes to {folder} are refused: it stores {used}, and its budget is {budget}."
+_STORED = "Writes to {folder} are refused: it stores {used}, and its storage quota is {budget}."
 _WRITTEN = "Writes of {folder} to {place} are refused: they count {used} {period}, and the limit is {budget}."
-_WRAPPED = "Reads and writes of {folder} are refused: wrapped answers count {used} {period}, and the limit is {budget}."
+_WRAPPED = "Reads and writes of {folder} are refused: wrapped responses count {used} {period}, and the limit is {budget}."
 _GUESSED = (
-    "The lockers of {folder} are suspended: wrapped answers of unknown size count {used} {period}, and the limit is "
+    "The lockers of {folder} are suspended: wrapped responses of unknown size count {used} {period}, and the limit is "
     "{budget}."
 )
 _REASONS = {"stored": _STORED, "written": _WRITTEN, "wrapped": _WRAPPED}
-_PERIODS = {"hour": "in the last hour", "day": "in the last day", "life": "until their TTLs are over"}
+_PERIODS = {"hour": "in the last hour", "day": "in the last day", "life": "until they expire"}
 
 
 @rule(JOB_FAILS)
@@ -95,7 +95,7 @@ def audit_logs(facts: Facts) -> Iterator[Finding]:
 
 def _stops(host: str, budgets: LimitsJob) -> Iterator[Finding]:
     if budgets.get("everybody"):
-        what = "The writes of all users are refused, because disks of nodes are nearly full. Make space."
+        what = "The writes of all users are refused, because disks of nodes are nearly full. Free disk space."
         stays = f" {host} does not step down: {budgets['stays_active']}." if budgets.get("stays_active") else ""
         yield WRITES_STOPPED.found(what + stays)
     # Release 1.1.0 reports one stop for each folder, without a place and a period.
@@ -109,7 +109,7 @@ def _stops(host: str, budgets: LimitsJob) -> Iterator[Finding]:
         what = text.format(folder=stop["folder"], **words)
         yield OVER_BUDGET.found(what, folder=stop["folder"], reason=stop["reason"])
     if stopped[_SHOWN:]:
-        yield OVER_BUDGET.found(f"More folders are over their budgets: {len(stopped) - _SHOWN}.")
+        yield OVER_BUDGET.found(f"More folders exceed their quotas: {len(stopped) - _SHOWN}.")
 
 
 def _audit_log(host: str, log: LimitsJob, now: float) -> Iterator[Finding]:
@@ -117,5 +117,5 @@ def _audit_log(host: str, log: LimitsJob, now: float) -> Iterator[Finding]:
         what = f"The audit log of {host} takes {size_text(log['used'])}. Above {size_text(log['room'])}, files are deleted."
         yield AUDIT_LARGE.found(what, host)
     if now - log.get("deleted", 0) < _DELETED:
-        what = f"{host} has deleted audit files before their time, {(now - log['deleted']) / 3600:.0f} h ago."
+        what = f"{host} has deleted audit files early to free disk space, {(now - log['deleted']) / 3600:.0f} h ago."
         yield AUDIT_DELETED.found(what, host)

@@ -157,7 +157,7 @@ def _location_problem(location: Name, report: CheckerReport, name: str) -> str:
     if at == NO_RECORD:
         return f"DNS has no record of {_NAMES}. {_MOVE}"
     if at not in report["sites"]:
-        return f"DNS has {_NAMES} at {at}, {'more than one address' if ', ' in at else 'which is not a site'}. {_MOVE}"
+        return f"DNS points {_NAMES} to {at}, {'more than one address' if ', ' in at else 'which is not a site'}. {_MOVE}"
     state = report["sites"][at]["names"][name]
     if state["serving"] is None:
         return f"No checker knows yet whether {at} serves {_NAMES}. Run this again in a few seconds."

@@ -57,7 +57,7 @@ def settings(facts: Facts) -> Iterator[Finding]:
             yield RELOAD.found(what, name)
         if state["running"] and state["firewall_correct"] is False:  # None: it could not be compared
             what = (
-                f"The firewall of {name} does not admit exactly the members to the cluster port. Run "
+                f"The firewall of {name} has a wrong list of members for the cluster port. Run "
                 "egi.secrets.deploy.vault. After an interrupted egi.secrets.operate.replace_site, run that again instead."
             )
             yield FIREWALL.found(what, name)
@@ -84,7 +84,7 @@ def _ports_todo(name: str, state: NodeState, *, unsealed: bool) -> Iterator[Find
     """Yield the ports on which the server does not listen. Without its cluster port it can still be unsealed and active."""
     missing = {port: f"{process} uses it" for port, process in taken(state["ports"], state["process"]).items()}
     if unsealed and not state["restart_pending"]:  # the restart may open a new port
-        missing |= {port: "no process does" for port, holder in state["ports"].items() if not holder}
+        missing |= {port: "the port is closed" for port, holder in state["ports"].items() if not holder}
     for port, why in missing.items():
         what = (
             f"The server on {name} does not listen on port {port}: {why}. If the port is new in the inventory, run "

@@ -51,12 +51,12 @@ def findings(facts: Facts) -> Iterator[Finding | Note | NotChecked]:
         steady = min(cluster, steady_for([facts.states[host]])) if host in facts.states else None
         for fault in found["faults"]:
             if is_excused(fault, steady):
-                what = f"{fault['unit']} on {host} has failed before a restart or an election was over: {fault['reason']}."
+                what = f"{fault['unit']} on {host} has failed before or during a restart or an election: {fault['reason']}."
                 yield Note(f"{what} Its timer tries again.")
             else:
                 yield FAILED.found(sentence(host, fault), host, unit=fault["unit"])
         if found["test_alarm"]:
-            what = f"A test alarm is on at {host}. It ends by itself, or with `systemctl stop {TEST_ALARM}` there."
+            what = f"A test alarm is active on {host}. It ends by itself, or with `systemctl stop {TEST_ALARM}` there."
             yield TEST.found(what, host)
         if not found["registered"]:
             yield NotChecked(f"the units of {host} (run egi.secrets.site)")
@@ -91,7 +91,7 @@ def steady_for(states: Iterable[NodeState | None]) -> float:
 
 
 def is_excused(fault: Fault, steady: float | None) -> bool:
-    """Return whether a job has failed before a restart or an election was over. Its next run shows whether it works.
+    """Return whether a job failed before or during a restart or an election. Its next run shows whether it works.
 
     Args:
         fault: as `units.read` gives it.

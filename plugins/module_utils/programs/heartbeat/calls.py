@@ -42,11 +42,11 @@ def _request(url: str, proxy: str, body: bytes | None = None) -> tuple[int, str]
         with opener.open(url, body, _TIMEOUT) as answer:
             status, start = answer.status, answer.read(len(_UNKNOWN_CHECK))
     except OSError as error:
-        return 0, f"{host} does not answer{' through the proxy' if proxy else ''}: {getattr(error, 'reason', error)}"
+        return 0, f"{host} does not respond{' through the proxy' if proxy else ''}: {getattr(error, 'reason', error)}"
     except http_client.FAILURES as error:  # their messages can have the URL
         return 0, f"the request to {host} has failed: {type(error).__name__}"
     if status not in _ACCEPTED:
-        return status, f"{host} answers with HTTP {status}"
+        return status, f"{host} responds with HTTP {status}"
     return status, f"{host} does not know this URL" if start == _UNKNOWN_CHECK else ""
 
 

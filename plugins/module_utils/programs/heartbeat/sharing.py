@@ -31,6 +31,6 @@ def exchange(node: str, record: Record, others: Iterable[str], directory: Path =
     try:
         return background.start(run).result(_TIMEOUT)
     except (BackupError, TimeoutError) as error:
-        raise OSError(str(error) or f"the cluster has not answered within {_TIMEOUT:g} s") from None
+        raise OSError(str(error) or f"the cluster has not responded within {_TIMEOUT:g} s") from None
     except (AttributeError, KeyError, TypeError, ValueError):
         raise OSError("the cluster has sent an unexpected response") from None

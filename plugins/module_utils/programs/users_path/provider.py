@@ -131,7 +131,7 @@ def _get(url: str, trusted: ssl.SSLContext) -> dict[str, Any]:
         return start(read).result(_SECONDS)
     except HTTPError as error:
         error.close()
-        raise ProbeError("unreachable", f"{url} answers with HTTP {error.code}") from None
+        raise ProbeError("unreachable", f"{url} responds with HTTP {error.code}") from None
     except http_client.FAILURES as error:
         reason = error.reason if isinstance(error, URLError) else error
         if isinstance(reason, ssl.SSLCertVerificationError):

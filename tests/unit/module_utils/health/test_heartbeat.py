@@ -150,7 +150,7 @@ KUMA = "/api/push/secret?status=up&msg=OK&ping="
 @pytest.mark.parametrize(("status", "problem"), [(200, ""), (302, "HTTP 302"), (404, "HTTP 404")])
 def test_the_query_of_uptime_kuma_is_sent_and_only_a_success_counts(server, status, problem):
     server.status = status
-    assert (calls.call(server.url + KUMA), server.asked) == (problem and f"127.0.0.1 answers with {problem}", [KUMA])
+    assert (calls.call(server.url + KUMA), server.asked) == (problem and f"127.0.0.1 responds with {problem}", [KUMA])
 
 
 @pytest.mark.parametrize(
@@ -174,7 +174,7 @@ def test_a_proxy_gets_its_password_but_not_the_path_of_an_https_url(server, monk
     server.status = 403
     error = calls.call("https://receiver.invalid/secret", proxy)
     assert (server.asked, server.login) == (["http://receiver.invalid/secret", "receiver.invalid:443"], "Basic bWU6aGlkZGVu")
-    assert error == "receiver.invalid does not answer through the proxy: Tunnel connection failed: 403 Forbidden"
+    assert error == "receiver.invalid does not respond through the proxy: Tunnel connection failed: 403 Forbidden"
 
 
 def test_uptime_kuma_is_told_down_only_after_a_problem_has_lasted(nodes, server):

@@ -110,7 +110,7 @@ def test_the_answer_names_operators_and_missing_nodes() -> None:
     assert "jo      read" in answer
     assert "secrets/users/4b960000…/?[2Jx" in answer
     assert f"jo is {JO}" in answer
-    assert "b is missing in this answer: timed out." in answer
+    assert "b is missing from this result: timed out." in answer
 
 
 def test_a_token_that_was_used_normally_or_invented_is_no_problem() -> None:

@@ -68,4 +68,4 @@ def test_timeout_is_not_a_refused_certificate(silent: Unresponsive, authority: A
 
     assert state.certificate is None
     assert "timed out" in state.errors[""]
-    assert "does not answer" in " ".join(listeners.problems(state))
+    assert "does not respond" in " ".join(listeners.problems(state))

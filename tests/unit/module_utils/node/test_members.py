@@ -55,7 +55,7 @@ def test_each_problem_is_reported(wrong: Autopilot, word: str) -> None:
 @pytest.mark.parametrize(
     ("member", "word"),
     [
-        (replace(STANDBY, answers=False), "does not answer"),
+        (replace(STANDBY, answers=False), "does not respond"),
         (replace(STANDBY, initialized=False), "not joined"),
         (replace(STANDBY, sealed=True), "sealed"),
         (replace(STANDBY, cluster_id="other"), "different clusters"),

@@ -45,7 +45,7 @@ def test_users_are_served_unless_a_name_is_at_a_node_that_is_down():
 def test_a_node_without_ssh_is_healthy_if_its_api_says_so():
     status = with_ifca(UNREACHABLE | {"api_role": "standby"})
     assert "all healthy" in status.cluster
-    assert "Its API answers: it is standby. Repair SSH." in status.todo[0].what
+    assert "Its API responds: it is standby. Repair SSH." in status.todo[0].what
 
 
 @pytest.mark.parametrize("down", [{"host": UNREACHABLE}, {"state": STOPPED}, {"state": {"server": SEALED}}])

@@ -86,7 +86,7 @@ def test_an_alert_is_a_problem_and_so_is_a_silent_alertmanager(tmp_path):
         (todo,) = status_with("monitoring", "monitoring", {"a": result["stdout"]}).todo
         return todo.what
 
-    assert "Alertmanager is not installed. Perhaps nobody gets alerts" in problem()
+    assert "Alertmanager is not installed. Alerts may not be delivered" in problem()
     with HTTPServer(("127.0.0.1", 0), Alertmanager) as server:
         (tmp_path / "prometheus-alertmanager").write_text(f'ARGS="--web.listen-address=127.0.0.1:{server.server_port}"')
         threading.Thread(target=server.handle_request, daemon=True).start()

@@ -139,7 +139,7 @@ WIPE = "egi.secrets.operate.replace_site -e remove=vault-infn -e wipe=true, whic
     [
         (STOPPED, f"removed member. Run {WIPE}"),
         ({"server": SEALED}, f"removed member. Run {WIPE}"),
-        ({}, f"removed member. If this stays for a minute, run {WIPE}"),
+        ({}, f"removed member. If this lasts for a minute, run {WIPE}"),
     ],
 )
 def test_a_removed_member_with_old_data_is_wiped_not_unsealed(change: dict[str, Any], words: str) -> None:
@@ -196,7 +196,7 @@ def test_ports_on_which_the_server_does_not_listen() -> None:
     assert todo.what.startswith("The server on vault-infn does not listen on port 8201: nginx (pid 9) uses it.")
     assert todo.runbook == UNSEAL
     (todo,) = changed(ports={"8200": own, "8201": None}).todo
-    assert todo.what.startswith("The server on vault-infn does not listen on port 8201: no process does.")
+    assert todo.what.startswith("The server on vault-infn does not listen on port 8201: the port is closed.")
     pending = changed(ports={"8200": own, "8201": None, "443": None}, restart_pending=["openbao.hcl changed"])
     assert "does not listen" not in str(pending.todo), "the restart opens the port"
     assert changed(ports={"8200": own, "8201": {"pid": None, "command": None}}).todo == [], "the process is unknown"
@@ -208,7 +208,7 @@ def test_ports_on_which_the_server_does_not_listen() -> None:
 def test_a_wrong_firewall_and_a_disabled_unit_are_reported() -> None:
     todo = changed(firewall_correct=False, starts_at_boot=False).todo
     assert [each.runbook for each in todo] == ["docs/runbooks/stand-up.md"] * 2
-    assert "The firewall of vault-infn does not admit exactly the members" in todo[0].what
+    assert "The firewall of vault-infn has a wrong list of members" in todo[0].what
     assert "The server on vault-infn will not start at the next boot" in todo[1].what
     assert changed(firewall_correct=None).todo == [], "it could not be compared"
 
@@ -288,7 +288,7 @@ def test_a_healthy_service_has_no_problems() -> None:
         ),
         ({"reload_pending": ["another certificate"]}, ["Reload pending on vault-infn", "rotate_tls", "rotate-tls.md"]),
         (STOPPED, ["The server on vault-infn is stopped", "health-checks.md#"]),
-        ({"server": None, "tls": tls(None)}, ["The server on vault-infn does not answer", "health-checks.md#"]),
+        ({"server": None, "tls": tls(None)}, ["The server on vault-infn does not respond", "health-checks.md#"]),
         ({"server": SEALED}, ["vault-infn is sealed", "operate.unseal", "unseal.md"]),
         ({"filesystems": {"/var/log/openbao": {"free_percent": 3.0}}}, ["3.0 %", "/var/log/openbao", "vault-infn"]),
         (
@@ -320,10 +320,10 @@ def test_certificates_that_expire_or_are_not_trusted() -> None:
 def test_a_listener_that_does_not_answer() -> None:
     status = changed(tls=tls(None, None))
     (todo,) = status.todo
-    assert "is running but does not answer on ports 8200, 8201: Connection refused." in todo.what
+    assert "is running but does not respond on ports 8200, 8201: Connection refused." in todo.what
     assert [node.tls_days for node in status.nodes] == [100, None, 100]
     (todo,) = changed(tls=tls(100, None)).todo
-    assert "The server on vault-infn is running but does not answer on port 8201" in todo.what
+    assert "The server on vault-infn is running but does not respond on port 8201" in todo.what
     (todo,) = changed(**STOPPED, tls=tls(None)).todo
     assert "is stopped" in todo.what, "the missing listener is a consequence"
 
@@ -337,7 +337,7 @@ def test_a_ca_that_expires_is_reported_early() -> None:
 def test_a_ca_that_is_being_replaced_is_a_note() -> None:
     status = changed(tls=tls(100, trust=("a", "old")))
     assert status.todo == []
-    assert any("The nodes trust the CA CN=old, but no listener has a certificate of it" in each for each in status.notes)
+    assert any("The nodes trust the CA CN=old, but no listener uses a certificate from it" in each for each in status.notes)
     silent = [host | {"state": host["state"] | {"tls": tls(None) | {"authorities": []}}} for host in hosts()]
     assert not any("change of the CA" in each for each in status_of(silent, REVOKED).notes), (
         "without a listener this is unknown"
@@ -442,10 +442,16 @@ def test_clocks_are_reported_only_if_the_difference_is_certain() -> None:
     assert (clock(0.0123, 0.004), clock(-2.34, 0.1), clock(0.001, 0.004)) == ("+12 ms", "-2.3 s", "<4 ms")
 
 
+def test_a_note_is_not_also_labelled_as_a_warning() -> None:
+    status = replace(beside(), notes=["WARNING: No notifications are configured."])
+    assert "Note: No notifications are configured." in screen(status).splitlines()
+
+
 def test_an_unreadable_clock_is_a_note() -> None:
     (note,) = beside(clocks={"vault-iisas": (0.0, 0.01)}).notes
     assert note == (
-        "The clock of vault-infn, vault-ifca could not be read, and may be wrong: its API does not answer this controller."
+        "The clock of vault-infn, vault-ifca could not be read, and may be wrong: "
+        "its API does not respond to this controller."
     )
     (note,) = beside(clocks={}, clocks_error="The CA file is empty.").notes
     assert (
@@ -474,8 +480,11 @@ def serving(value: bool | None, why: str = "") -> dict[str, Any]:
         ({"names": placed(None, ("infn", ""), ("ifca", ""))}, "The DNS servers have different records of vault.example."),
         ({"names": placed(None)}, "No checker has asked the DNS servers for vault.example yet"),
         ({"names": placed("no record", ("", ""))}, "DNS has no record of vault.example. The checkers move it"),
-        ({"names": placed("192.0.2.9", ("192.0.2.9", ""))}, "DNS has vault.example at 192.0.2.9, which is not a site."),
-        ({"names": placed("infn, ifca", ("infn, ifca", ""))}, "DNS has vault.example at infn, ifca, more than one address."),
+        ({"names": placed("192.0.2.9", ("192.0.2.9", ""))}, "DNS points vault.example to 192.0.2.9, which is not a site."),
+        (
+            {"names": placed("infn, ifca", ("infn, ifca", ""))},
+            "DNS points vault.example to infn, ifca, more than one address.",
+        ),
         (
             {"sites": serving(False, "sealed")},
             "DNS sends users of vault.example to infn, which does not serve them (sealed).",

@@ -119,13 +119,13 @@ MAIL = {"monitoring_server_mail_to": "a@example.org", "monitoring_server_smtp": 
 @pytest.mark.parametrize(
     ("monitors", "variables", "words"),
     [
-        ([], {}, "Nobody is told of problems"),
+        ([], {}, "No notifications are configured"),
         ([], URLS, ""),
         ([], {"monitoring_heartbeat_urls": dict.fromkeys(NODES[1:], "")}, "if vault-iisas fails"),
         ([], {"monitoring_clients": ["192.0.2.1"]}, ""),
         (["m"], {}, "Nobody gets the alerts of m. Set"),
         (["m"], MAIL | {"monitoring_server_smtp": ""}, "no role installs one"),
-        (["m"], MAIL, "Nobody is told if m fails"),
+        (["m"], MAIL, "Nobody is notified if m fails"),
         (["m"], MAIL | {"monitoring_server_heartbeat_url": "https://example.org"}, ""),
         (["m"], MAIL | URLS, ""),
     ],
@@ -141,5 +141,5 @@ def test_the_example_warns_until_it_has_urls_whose_password_is_not_needed():
         return told.untold(variables["groups"], variables["hostvars"])
 
     secret = EncryptedString(ciphertext="$ANSIBLE_VAULT;1.1;AES256\n00")
-    assert "Nobody is told of problems" in warnings()[0]
+    assert "No notifications are configured" in warnings()[0]
     assert warnings(monitoring_heartbeat_urls=dict.fromkeys(NODES, secret)) == []
