@@ -115,8 +115,8 @@
         - name: Print the age of the data
           ansible.builtin.debug:
             msg: >-
-              The backup was taken on {{ opened.taken }} UTC by {{ opened.sender }}. Changes after that are lost. All tokens and lockers
-              end: users log in again, and create new lockers.
+              The backup was taken on {{ opened.taken }} UTC by {{ opened.sender }}. Changes after that are lost. All tokens and lockers are
+              revoked, so users must log in again and create new lockers.
           run_once: true
 
         - name: Use the unseal bundle of the backup
@@ -256,11 +256,16 @@
       ansible.builtin.debug:
         msg: >-
           The data is restored.
-          {{ 'The generic names point at ' ~ first_node ~ ', so users can work as soon as it is unsealed.' if pointed else
+          {{ 'The generic names point at ' ~ first_node ~ ', so users can work ' ~ available if pointed else
              'The generic names were NOT moved. Users cannot work until they point at ' ~ first_node ~ '. ' ~ why }}
-          Next, operators run egi.secrets.operate.unseal until all nodes are unsealed, some of them twice. Then run egi.secrets.site with
-          an access token. It takes the first backup, and installs the checkers that move the names after a failure.
+          {{ 'All nodes are unsealed. Next,' if all_unsealed else
+             'Next, the operators run egi.secrets.operate.unseal in turn, until it reports that all nodes are unsealed. Then' }}
+          run egi.secrets.site with an access token. It takes the first backup, and installs the failover checkers.
       vars:
+        # The unseal task is skipped if all nodes were already unsealed.
+        node_states: "{{ vault_cluster_unseal.nodes | default(vault_cluster_preflight.nodes) }}"
+        all_unsealed: "{{ node_states | selectattr('sealed', 'false') | length == groups['vault'] | length }}"
+        available: "{{ 'again.' if all_unsealed else 'as soon as it is unsealed.' }}"
         pointed: "{{ endpoint_failover_declared.settings | length > 0 and endpoint_failover_pointed.msg is undefined }}"
         why: "{{ endpoint_failover_pointed.msg | default(endpoint_failover_pointed.message) }}"
       run_once: true
@@ -274,7 +279,7 @@
             (egi.secrets.operate.block_user) and erasures (egi.secrets.operate.remove_user). Logins that you have removed from the
             inventory since then work until you run egi.secrets.operate.apply_config. Check the holds and booked downtimes too.
           - >-
-            Logins of programs whose credentials of that time are valid again: {{ opened.approles | join(', ') or 'none' }}.
+            AppRoles whose credentials from that time are valid again: {{ opened.approles | join(', ') or 'none' }}.
             Credentials that were created later do not work. If you have replaced one since then, replace it again:
             docs/runbooks/restore-cluster.md#repeat-later-revocations
       run_once: true

@@ -41,7 +41,7 @@ requirements: ["stdout_callback = egi.secrets.brief in ansible.cfg"]
 _INTERVAL = 20.0  # seconds between two lines of progress without a terminal
 _OWN_RESULT = ("/playbooks/operate/", "/playbooks/migrate/")
 _DEBUG = ("debug", "ansible.builtin.debug", "ansible.legacy.debug")
-_SSH = "ssh: "  # Ansible's advice ends so, and the reason follows
+_SSH = "ssh: "  # in Ansible's error message, the reason follows this prefix
 _ERROR_LINES = 10  # of the output of a command that failed
 
 
@@ -92,10 +92,12 @@ class CallbackModule(Default):
     @_unless_verbose
     def v2_runner_on_ok(self, result: CallbackTaskResult) -> None:
         """Print warnings and the message of `debug`, and remember a change."""
+        if result.task.when and "validate_argument_spec" not in result.task.action:
+            self.log_progress()  # only the result shows that a conditional task was not skipped
         for each in _parts(result.result):
             self.warn(each)
         if not (result.task.loop or result.task.loop_with):
-            self.tell(result)
+            self.print_message(result)
         if result.result.get("changed") and self.lists_changes:
             self.changed.append(result.host.get_name())
 
@@ -111,7 +113,7 @@ class CallbackModule(Default):
 
     @_unless_verbose
     def v2_runner_on_unreachable(self, result: CallbackTaskResult) -> None:
-        """Name a host that the playbook continues without, or that ends it."""
+        """Report an unreachable host, unless the task expects that."""
         reasons = self.reasons(result)
         if not result.task.ignore_unreachable:
             why = " ".join(reasons.rpartition(_SSH)[2].split())
@@ -133,14 +135,19 @@ class CallbackModule(Default):
         super().v2_playbook_on_stats(stats)
 
     def begin_task(self, task: Task) -> None:
-        """Report the task before, and show this one."""
+        """Report the previous task, and show this one."""
         self.end_task()
         self.task_name = str(task.name or task.action)
-        certain = not task.when and "validate_argument_spec" not in task.action  # a line stays, also for a skipped task
-        if certain and not self.on_terminal and time.monotonic() - self.progress_at > _INTERVAL:
+        certain = not task.when and "validate_argument_spec" not in task.action  # do not log a task that may be skipped
+        if certain:
+            self.log_progress()
+        self.progress(f"... {self.task_name}")
+
+    def log_progress(self) -> None:
+        """Print the name of the current task to a file or a pipe, at most once in each interval."""
+        if not self.on_terminal and time.monotonic() - self.progress_at > _INTERVAL:
             self.progress_at = time.monotonic()
             terminal.say(f"... {self.task_name}")
-        self.progress(f"... {self.task_name}")
 
     def end_task(self) -> None:
         """Print the changes and the failures of the task, once for all hosts with the same result."""
@@ -165,7 +172,7 @@ class CallbackModule(Default):
             self.progress("")
             Display().warning(str(warning))
 
-    def tell(self, result: CallbackTaskResult) -> None:
+    def print_message(self, result: CallbackTaskResult) -> None:
         """Print the message of `debug`, once for all hosts."""
         if result.task.action in _DEBUG and (text := _message(result.result)) not in self.messages:
             self.messages.add(text)
@@ -179,7 +186,7 @@ class CallbackModule(Default):
     @_unless_verbose
     def v2_runner_item_on_ok(self, result: CallbackTaskResult) -> None:
         """Print the message of `debug`."""
-        self.tell(result)
+        self.print_message(result)
 
     @_unless_verbose
     def v2_runner_item_on_failed(self, result: CallbackTaskResult) -> None:

@@ -1,0 +1,56 @@
+"""Progress lines and final advice describe what a run has really done."""
+
+from __future__ import annotations
+
+from types import SimpleNamespace
+
+import pytest
+from ansible.parsing.dataloader import DataLoader
+from ansible.template import Templar
+
+from ansible_collections.egi.secrets.plugins.callback import brief
+from tests.inventories import ROOT
+
+
+@pytest.mark.parametrize(("event", "expected"), [("ok", ["... Remove the member"]), ("skipped", [])])
+def test_a_log_file_shows_a_conditional_task_only_if_it_ran(monkeypatch, event, expected):
+    printed = []
+    monkeypatch.setenv("TERM", "dumb")
+    monkeypatch.setenv(brief.terminal.HAS_PROGRESS, "")
+    monkeypatch.setattr(brief.terminal, "say", printed.append)
+    callback = brief.CallbackModule()
+    callback.progress_at = float("-inf")
+    task = SimpleNamespace(name="Remove the member", action="command", when=["leaving"], loop=None, loop_with=None)
+
+    callback.begin_task(task)
+    getattr(callback, f"v2_runner_on_{event}")(SimpleNamespace(task=task, result={}))
+
+    assert printed == expected
+
+
+@pytest.mark.parametrize(
+    ("unseal", "advised"),
+    [
+        ({"nodes": [{"sealed": False}, {"sealed": True}]}, True),
+        ({"nodes": [{"sealed": False}, {"sealed": None}]}, True),
+        ({"nodes": [{"sealed": False}, {"sealed": False}]}, False),
+        ({"skipped": True}, False),
+    ],
+)
+def test_a_restore_advises_to_unseal_only_if_a_node_may_be_sealed(unseal, advised):
+    plays = DataLoader().load_from_file(str(ROOT / "playbooks/operate/restore_cluster.yml"), trusted_as_template=True)
+    (task,) = (task for task in plays[-1]["tasks"] if "ansible.builtin.debug" in task)
+    variables = {
+        **task["vars"],
+        "groups": {"vault": ["one", "two"]},
+        "first_node": "one",
+        "endpoint_failover_declared": {"settings": {"names": ["vault.example.org"]}},
+        "endpoint_failover_pointed": {"message": ""},
+        "vault_cluster_preflight": {"nodes": [{"sealed": "nodes" in unseal}] * 2},
+        "vault_cluster_unseal": unseal,
+    }
+
+    message = Templar(DataLoader(), variables=variables).template(task["ansible.builtin.debug"]["msg"])
+
+    assert ("egi.secrets.operate.unseal" in message) is advised
+    assert "run egi.secrets.site" in message
