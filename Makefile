@@ -1,4 +1,4 @@
-# The only entry point. `make` alone prints what there is to make.
+# The only entry point. `make` alone lists the targets.
 SHELL := /bin/bash
 .SHELLFLAGS := -eu -o pipefail -c
 .ONESHELL:
@@ -64,7 +64,7 @@ lab-shell:  ## open a shell on a host of the lab: make lab-shell HOST=vault-infn
 	exec ssh -i $(LAB)/ssh/id_ed25519 -o UserKnownHostsFile=$(LAB)/ssh/known_hosts -o StrictHostKeyChecking=yes root@$(LAB_SUBNET).$$address
 
 .PHONY: lab-token
-lab-token:  ## print an access token of a lab person: make lab-token USER=ada [CLIENT=entitlements-in-token]
+lab-token:  ## print an access token of a lab user: make lab-token USER=ada [CLIENT=entitlements-in-token]
 	@$(MAKE) --silent $(VENV)/ready >&2  # so that standard output has only the token
 	playbooks/lab/files/lab-token $(if $(filter command line,$(origin USER)),"$$USER") $(if $(CLIENT),--client "$$CLIENT")
 
@@ -117,7 +117,7 @@ FULL_KILLS := site upgrade-cluster rekey replace-site
 FULL_PARTS := $(addprefix kill-,$(FULL_KILLS)) $(FULL_STORIES) integration sequences test keycloak simulation
 FULL_NEEDS := $(HOSTS_NEED) test-programs $(CACHE)/openbao/bao $(CACHE)/acme $(CACHE)/browser-packages $(CACHE)/tang-packages $(CACHE)/python-3.13 $(CACHE)/python-3.9
 PARTS ?= $(FULL_PARTS)
-# The story new-release keeps its earlier name.
+# The scenario new-release keeps its earlier name.
 override PARTS := $(PARTS:takeover=new-release)
 override export PART := $(PART:takeover=new-release)
 LANES ?= 2
@@ -142,7 +142,7 @@ test-part: $(FULL_NEEDS)  ## run one part of test-full in this checkout; a skipp
 	  keycloak) $(MAKE) $(CACHE)/keycloak/ready; pytest --quiet tests/keycloak ;;
 	  simulation) .ci/long-simulation ;;
 	  kill-*) LONG=1 KILLS=$${PART#kill-} .ci/stories every-kill ;;
-	  *) LONG=1 WITHOUT_SHORT=1 .ci/stories "$$PART" ;;  # the part `test` has the story `short`
+	  *) LONG=1 WITHOUT_SHORT=1 .ci/stories "$$PART" ;;  # the part `test` has the scenario `short`
 	esac
 test-parts:
 	@echo $(FULL_PARTS)
@@ -166,7 +166,7 @@ bench-lab: $(VENV)/ready $(CACHE)/bench-packages  ## measure the status, request
 	python bench/user_dns.py
 	python bench/restore.py
 
-##@ Upkeep
+##@ Maintenance
 .PHONY: release
 release: export REQUIRE_PROGRAMS := 1
 release: $(CACHE)/monitoring check $(CACHE)/importer/ready  ## check the last commit, build it into artefacts/release, and print the results of test-full
@@ -194,7 +194,7 @@ docs: $(VENV)/ready  ## write the generated pages and the alert rules, and build
 	sphinx-build --quiet --fresh-env --fail-on-warning --conf-dir docs . .cache/site
 
 .PHONY: interface
-interface: $(VENV)/ready  ## add new public names to meta/interface.txt, which `make check` keeps
+interface: $(VENV)/ready  ## add new public names to meta/interface.txt, so that `make check` fails if one is removed
 	python .ci/interface.py --add
 
 .PHONY: clean

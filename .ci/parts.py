@@ -22,7 +22,7 @@ from dataclasses import asdict, dataclass
 from pathlib import Path
 
 CHECKOUT = Path(__file__).resolve().parents[1]
-# Stories read nothing below these paths, except the files in READ_BY_STORIES.
+# Scenarios read nothing below these paths, except the files in READ_BY_STORIES.
 NOT_FOR_STORIES = ("docs/", "tests/", ".github/", "README.md", "CHANGELOG.md", "CONTRIBUTING.md", "meta/interface.txt")
 READ_BY_STORIES = (
     "docs/audit.md",
@@ -54,12 +54,12 @@ def files_of(tree: Path) -> list[str]:
 def is_input(file: str, part: str) -> bool:
     """Return whether a file can change the result of a part. In doubt, it can."""
     folders = file.split("/")
-    of_a_story = folders[0] == "molecule" and folders[1] != "shared" and "tests" in folders
+    is_scenario_test = folders[0] == "molecule" and folders[1] != "shared" and "tests" in folders
     if part == "test":
         return True
     if part in ("integration", "keycloak", "sequences", "simulation"):
-        return not of_a_story
-    if of_a_story:
+        return not is_scenario_test
+    if is_scenario_test:
         return folders[1] in (["every-kill"] if part.startswith("kill-") else part.split("+"))
     return file.startswith(READ_BY_STORIES) or not file.startswith(NOT_FOR_STORIES)
 
@@ -85,7 +85,7 @@ def frozen(checkout: Path) -> Iterator[Path]:
         for name in files_of(checkout):
             (copy / name).parent.mkdir(parents=True, exist_ok=True)
             shutil.copy2(checkout / name, copy / name, follow_symlinks=False)  # with its time, or make would install again
-        # The story `installed` installs the last commit.
+        # The scenario `installed` installs the last commit.
         _git(copy, "add", "--all")
         identity = ("-c", "user.name=test-full", "-c", "user.email=test-full@lab.test", "-c", "commit.gpgsign=false")
         _git(copy, *identity, "commit", "--quiet", "--no-verify", "--allow-empty", "--message", "The checkout as it is")

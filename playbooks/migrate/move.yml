@@ -167,7 +167,7 @@
 
         - name: Report the failed cutover
           ansible.builtin.fail:
-            msg: The service has not moved, and the old one is open again. Correct the error above, and run this again.
+            msg: The cutover failed, and users can reach the old service again. Correct the error above, and run this playbook again.
           run_once: true
 
     - name: Record that the new hosts are in production, so that no playbook deletes their data
@@ -200,6 +200,6 @@
     - name: Print the next steps
       egi.secrets.show:
         msg:
-          - The service has moved. It has no backups and no failover yet.
+          - The service was migrated. It has no backups and no failover yet.
           - Next, unset VAULT_TOKEN, set OIDC_ACCESS_TOKEN, and run egi.secrets.site.
       run_once: true

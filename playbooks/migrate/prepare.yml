@@ -35,8 +35,8 @@
       ansible.builtin.assert:
         that: vault_server_tls_source | default('files') != 'acme' and not node_certificate_http | default(false) | egi.secrets.boolean
         fail_msg: >-
-          The nodes are set to use ACME, but the generic names point at the old service, so the CA cannot validate them here. Move with
-          certificates in files, and change to ACME afterwards (docs/acme.md). Nothing was changed.
+          The nodes are set to use ACME, but the generic names point at the old service, so the CA cannot validate them here. Migrate with
+          certificate files, and change to ACME afterwards (docs/acme.md). Nothing was changed.
         quiet: true
 
     - name: Require the operators' addresses

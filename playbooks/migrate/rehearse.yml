@@ -138,6 +138,6 @@
     - name: Print the next steps
       egi.secrets.show:
         msg:
-          - The rehearsal has passed. The copy is deleted, and the old keys are forgotten.
-          - For the next rehearsal or the move, run egi.secrets.migrate.prepare again.
+          - The rehearsal has passed. The copy was deleted, and the old unseal keys were discarded.
+          - Before the next rehearsal or the cutover, run egi.secrets.migrate.prepare again.
       run_once: true

@@ -44,7 +44,7 @@
     - name: Check that there is a migration to roll back
       ansible.builtin.assert:
         that: migration_record.state != 'none'
-        fail_msg: No move to these hosts has begun, or it is rolled back already. Nothing was changed.
+        fail_msg: No migration to these hosts has begun, or it was already rolled back. Nothing was changed.
         quiet: true
       run_once: true
 
@@ -119,6 +119,6 @@
     - name: Print the next steps
       egi.secrets.show:
         msg:
-          - The old service is open. Give its cron script the new host secrets, so that it can move the names again.
-          - Other operators move their unseal bundle away, if they have one. For the next move, begin with egi.secrets.migrate.prepare.
+          - Users can reach the old service again. Give its cron script the new host secrets, so that DNS failover works again.
+          - Other operators must move their unseal bundle aside, if they have one. To migrate again, run egi.secrets.migrate.prepare.
       run_once: true

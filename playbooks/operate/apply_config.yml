@@ -24,7 +24,7 @@
 
     - name: Refuse to run during the migration from an old Vault
       ansible.builtin.fail:
-        msg: The inventory has the group old_vault. Run egi.secrets.deploy.config, which asks the hosts how far the move is.
+        msg: The inventory has the group old_vault. Run egi.secrets.deploy.config, which checks the state of the migration first.
       run_once: true
       when: groups['old_vault'] | default([]) | length > 0
 

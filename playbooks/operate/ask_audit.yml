@@ -54,7 +54,7 @@
     - name: Require an audit file
       ansible.builtin.assert:
         that: vault_server_audit_files | length > 0
-        fail_msg: vault_server_audit_devices has no device with a file_path. Search the place that its devices write to.
+        fail_msg: vault_server_audit_devices has no device with a file_path. Search where its devices log to, such as syslog.
         quiet: true
       run_once: true
 

@@ -118,8 +118,8 @@
       ansible.builtin.assert:
         that: unknown | length == 0
         fail_msg: >-
-          {{ unknown | join(', ') }} could not be examined, and may have the data of a member. Run this without --limit. If the host answers
-          by SSH, make sudo work there. Nothing was changed.
+          {{ unknown | join(', ') }} could not be examined, and may have the data of a member. Run this without --limit. If the host is
+          reachable by SSH, make sudo work there. Nothing was changed.
         quiet: true
       run_once: true
       vars:

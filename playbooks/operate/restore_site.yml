@@ -70,8 +70,9 @@
         - name: Report that the site's maintenance has ended
           ansible.builtin.debug:
             msg: >-
-              {{ site }} {{ 'would be' if ansible_check_mode else 'is' }} released. Names stay where they are while that site serves. To
-              move them, run egi.secrets.operate.move_endpoint. {{ __endpoint_failover_booked.messages | join(' ') }}
+              {{ site }} {{ 'would be' if ansible_check_mode else 'is' }} released. The generic names stay at their current sites while
+              those are available. To move them, run egi.secrets.operate.move_endpoint.
+              {{ __endpoint_failover_booked.messages | join(' ') }}
           run_once: true
 
       always:

@@ -41,5 +41,7 @@
 
     - name: Print the next steps
       egi.secrets.show:
-        msg: Users can work again. Tell them that secrets from after the dump no longer work. Then run egi.secrets.operate.show_status.
+        msg: >-
+          Users can work again. Notify them that host secrets created after the dump no longer work. Then run
+          egi.secrets.operate.show_status.
       when: not ansible_check_mode

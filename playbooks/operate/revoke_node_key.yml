@@ -45,7 +45,7 @@
       ansible.builtin.assert:
         that: missed | length == 0
         fail_msg: >-
-          The key of {{ node }} is NOT revoked at {{ missed | join(', ') }}, which can still open it. Run this again, without --limit, as
+          The key of {{ node }} is NOT revoked at {{ missed | join(', ') }}, which can still decrypt it. Run this again, without --limit, as
           soon as SSH works there. Until then, have that site block port {{ auto_unseal_port | default(8210) }}.
         quiet: true
       run_once: true
@@ -61,7 +61,7 @@
     - name: Print the next steps
       ansible.builtin.debug:
         msg: >-
-          No member can open the key of {{ node }} any more.
+          No member can decrypt the key of {{ node }} any more.
           {{ 'NOT FINISHED: ' ~ node ~ ' was not reached, so its tang still has the stolen keys. When it is back, run this again before the
           rekey. If it is lost, run egi.secrets.operate.replace_site instead.'
           if node in groups['vault'] and node not in reached | map(attribute='inventory_hostname') else '' }}

@@ -29,5 +29,5 @@
         msg: "{{ usage.screen + [advice] }}"
       vars:
         advice: >-
-          To stop a user, run egi.secrets.operate.block_user -e person=<subject>. To delete their folder, see docs/runbooks/remove-user.md.
+          To block a user, run egi.secrets.operate.block_user -e person=<subject>. To delete their folder, see docs/runbooks/remove-user.md.
       run_once: true

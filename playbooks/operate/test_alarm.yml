@@ -56,8 +56,8 @@
       ansible.builtin.assert:
         that: __test_alarm_ways.stdout | length > 0
         fail_msg: >-
-          {{ inventory_hostname }} has neither a heartbeat nor metrics, so nobody would be told. Set monitoring_heartbeat_urls, or add a
-          monitoring host (docs/monitoring.md). Then run egi.secrets.site.
+          {{ inventory_hostname }} has neither a heartbeat nor metrics, so no notification would be sent. Set monitoring_heartbeat_urls, or
+          add a monitoring host (docs/monitoring.md). Then run egi.secrets.site.
         quiet: true
 
     - name: Start the test alarm  # noqa: command-instead-of-module - the module starts no transient unit

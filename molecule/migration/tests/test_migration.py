@@ -40,7 +40,7 @@ def test_the_survey_describes_the_old_service(story):
 
 
 def test_site_does_not_start_an_empty_service_under_the_names(story):
-    assert "its service has not moved to these hosts" in story.run(SITE, fails=True).text
+    assert "its service has not been migrated to these hosts" in story.run(SITE, fails=True).text
 
 
 def test_the_new_hosts_are_prepared_and_the_holders_give_their_keys(story):
@@ -77,7 +77,7 @@ def test_the_copy_of_a_killed_rehearsal_is_closed(story):
     outside = f"runuser -u openbao -- timeout 5 bash -c '< /dev/tcp/{story.lab.addresses['checkin']}/443' && echo yes"
     assert story.lab.ssh("vault-iisas", outside, check=False) == ""
     assert story.lab.ssh("vault-iisas", outside.replace("openbao", "root")) == "yes\n"
-    assert "has not moved" in story.run("deploy/failover.yml", fails=True).text
+    assert "has not been migrated" in story.run("deploy/failover.yml", fails=True).text
 
 
 def test_the_rehearsal_fails_until_the_obstacle_is_removed_and_leaves_nothing(story):
@@ -166,7 +166,7 @@ def test_a_move_that_is_killed_in_the_pause_is_finished_by_the_next_run(story):
 
     assert story.named_hosts() == ["vault-infn", "vault-ifca"]
     assert [story.reaches("vm-job", node) for node in ("old-infn", "vault-infn")] == [False, True]
-    assert "users work there" in story.run("migrate/prepare.yml", fails=True).text
+    assert "and is in use" in story.run("migrate/prepare.yml", fails=True).text
 
 
 def test_the_way_back_is_open_until_a_user_writes(story):

@@ -157,7 +157,7 @@ def test_site_yml_leaves_new_certificates_to_rotate_tls(lab: Lab) -> None:
     run = lab.play("deploy/vault.yml")
     assert served(lab) == before
     for node in lab.nodes:
-        assert f"{node} serves another certificate than the one in the inventory" in run.text
+        assert f"{node} serves a different certificate from the one in the inventory" in run.text
         assert lab.ssh(node, "cat /etc/openbao/tls/server.crt").encode() == files[node]
 
 

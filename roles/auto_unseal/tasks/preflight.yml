@@ -23,7 +23,7 @@
              or auto_unseal_port | egi.secrets.integer in __auto_unseal_taken else '',
         "auto_unseal_patience is %s, but must be 0 to 90 seconds." % (auto_unseal_patience | egi.secrets.integer)
           if not 0 <= auto_unseal_patience | egi.secrets.integer <= 90 else '',
-        "%s shares %s with another member, but tang knows a member by its address." % (vault_node_id, __auto_unseal_shared | join(', '))
+        "%s shares %s with another member, but tang needs a unique address for each." % (vault_node_id, __auto_unseal_shared | join(', '))
           if __auto_unseal_shared else '',
         "vault_node_id is '%s', but auto-unseal needs letters, digits, '.', '_' and '-'." % vault_node_id
           if vault_node_id is not match('[A-Za-z0-9][A-Za-z0-9._-]*$') else '',

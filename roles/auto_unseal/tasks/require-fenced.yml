@@ -7,7 +7,7 @@
     that: auto_unseal_unfenced | length == 0
     fail_msg: >-
       The nodes unseal themselves. If {{ auto_unseal_unfenced | join(' and ') }} come back and cannot reach {{ inventory_hostname }}, they
-      can form a second cluster. Have their disks wiped, or have them fenced: kept off, or without a network. Then add
+      can form a second cluster. Have their disks wiped, or have the hosts isolated (powered off or disconnected from the network). Then add
       -e fenced={{ auto_unseal_lost | join(',') }}. See docs/runbooks/recover-quorum.md. Nothing was changed.
     quiet: true
   when: auto_unseal_installed.stat.exists or auto_unseal_enabled | egi.secrets.boolean

@@ -66,6 +66,6 @@
   ansible.builtin.fail:
     msg: >-
       {{ __backup_shares.not_restored | length }} of the secrets could not be restored: see the reasons above. Correct the cause. Then the
-      operators run this again, which keeps the restored secrets.
+      operators must run this playbook again. Secrets that were already restored are kept.
   run_once: true
   when: __backup_shares.not_restored | default([]) | length > 0

@@ -24,6 +24,6 @@
     - name: Fail with the response and the log
       ansible.builtin.fail:
         msg: >-
-          The DynDNS server on {{ inventory_hostname }} must answer 'badauth' with the certificate in /etc/dyndns, but
-          it answers: {{ __dyndns_server_answer.stdout_lines | join(', ') }}. Its log ends with:
+          The DynDNS server on {{ inventory_hostname }} should respond with 'badauth' and use the certificate in /etc/dyndns, but the result
+          is: {{ __dyndns_server_answer.stdout_lines | join(', ') }}. Its log ends with:
           {{ __dyndns_server_log.stdout_lines | join(' | ') }}. Correct the cause, and run egi.secrets.deploy.dyndns again.

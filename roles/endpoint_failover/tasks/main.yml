@@ -33,5 +33,6 @@
       ansible.builtin.debug:
         msg: >-
           No failover checkers{{ ' (the installed ones are removed)' if __endpoint_failover_installed.stat.exists else '' }}: the inventory
-          has no {{ 'endpoint_failover_dyndns_url' if endpoint_failover_names else 'endpoint_names' }}, so no name moves when a site fails.
+          has no {{ 'endpoint_failover_dyndns_url' if endpoint_failover_names else 'endpoint_names' }}, so DNS is not updated when a site
+          fails.
       run_once: true

@@ -24,8 +24,8 @@
     - name: Abort the rollback
       ansible.builtin.fail:
         msg: >-
-          Nothing was rolled back: see the error above. The new service is open. If it cannot be asked, or its writes may be lost, add
-          -e lose_writes=true.
+          Nothing was rolled back: see the error above. Users can still reach the new service. If it does not respond, or if you accept the
+          loss of its writes, add -e lose_writes=true.
       run_once: true
 
 - name: Record that the rollback has begun

@@ -31,5 +31,5 @@
         that: __migration_loaded.rc == 0
         success_msg: "{{ inventory_hostname }} is closed to users."
         fail_msg: >-
-          {{ inventory_hostname }} has not loaded the firewall that keeps users away. Check that ansible_host and DNS lead to a different
+          {{ inventory_hostname }} has not loaded the firewall that blocks user access. Check that ansible_host and DNS lead to a different
           machine for each old and new host. Then run egi.secrets.migrate.prepare again.

@@ -6,8 +6,8 @@
   ansible.builtin.assert:
     that: migration_record.state == 'serving'
     fail_msg: >-
-      The inventory has the group old_vault, and its service has not moved to these hosts. Follow docs/migration.md. If the old service is
-      gone, remove the group. Nothing was changed.
+      The inventory has the group old_vault, and its service has not been migrated to these hosts. Follow docs/migration.md. If the old
+      service is gone, remove the group. Nothing was changed.
     quiet: true
   run_once: true
   any_errors_fatal: true

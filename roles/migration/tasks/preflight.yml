@@ -35,8 +35,8 @@
   ansible.builtin.assert:
     that: vault_cluster_bundle_file | expanduser is not exists
     fail_msg: >-
-      {{ vault_cluster_bundle_file }} has the keys of another cluster, such as that of an earlier move. Move it away; do not delete it.
-      Nothing was changed.
+      {{ vault_cluster_bundle_file }} has the keys of another cluster, for example from an earlier migration. Move the file elsewhere, but
+      do not delete it. Nothing was changed.
     quiet: true
   run_once: true
 

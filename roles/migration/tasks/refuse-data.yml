@@ -9,6 +9,6 @@
     that: migration_record.state == 'copy' or (migration_record.state == 'none' and not __migration_raft.stat.exists)
     fail_msg: >-
       {{ __migration_state_advice[migration_record.state] | default('') if migration_record.state != 'none' else
-         inventory_hostname ~ ' has Raft data, which the move would delete. If nobody needs it, stop its server and empty '
+         inventory_hostname ~ ' has Raft data, which the migration would delete. If nobody needs it, stop its server and empty '
          ~ __migration_data_dir ~ '.' }} Nothing was changed.
     quiet: true

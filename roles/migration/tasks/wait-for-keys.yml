@@ -48,6 +48,6 @@
     - name: Print the next steps
       egi.secrets.show:
         msg:
-          - "The new hosts are ready. Within a day, {{ __migration_keys.threshold }} holders of old keys run this, each on their computer:"
+          - "The new hosts are ready. Within a day, {{ __migration_keys.threshold }} holders of old keys must run this on their computers:"
           - "  ssh -t {{ vault_node_fqdn }} sudo secrets-migration key"
           - Then run egi.secrets.migrate.rehearse or egi.secrets.migrate.move.

@@ -29,7 +29,7 @@ __migration_record: >-
 __migration_new_record: "{{ migration_record | combine({'format': 1}, migration_next) }}"
 __migration_state_advice:
   none: The new hosts are not prepared. Run egi.secrets.migrate.prepare.
-  serving: The service has moved to these hosts, and users work there. To go back, run egi.secrets.migrate.roll_back.
+  serving: The service was migrated to these hosts, and is in use. To roll back, run egi.secrets.migrate.roll_back.
   returning: A rollback was interrupted. Run egi.secrets.migrate.roll_back again.
 
 __migration_program:  # for the role host_program
@@ -60,4 +60,4 @@ __migration_known_uses: "{{ __migration_all_uses.values() | select | map('b64dec
 __migration_unknown_uses: >-
   {{ ['The last uses of old logins on ' ~ __migration_without_uses | join(', ') ~ ' are not known.'] if __migration_without_uses else [] }}
 __migration_uses_note: "{{ __migration_unknown_uses if __migration_open.notes | default([]) | length > 1 else [] }}"
-__migration_not_read: The old service's logins may still be open. To list them, set OIDC_ACCESS_TOKEN.
+__migration_not_read: Legacy access may still be enabled. To check it, set OIDC_ACCESS_TOKEN.

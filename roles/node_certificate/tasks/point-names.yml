@@ -20,7 +20,7 @@
 - name: Report generic names that were not moved
   ansible.builtin.debug:
     msg: >-
-      A host answers at {{ __node_certificate_names_in_use | join(' and ') }}, so no generic name was moved. If it is not a member, the CA
+      A host responds at {{ __node_certificate_names_in_use | join(' and ') }}, so no generic name was moved. If it is not a member, the CA
       cannot validate the name. To take the names from that host, add -e node_certificate_take_names=true.
   run_once: true
   when: __node_certificate_names_in_use | length > 0

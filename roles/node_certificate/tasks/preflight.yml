@@ -55,8 +55,8 @@
       ansible.builtin.assert:
         that: __node_certificate_missing | length == 0
         fail_msg: >-
-          {{ inventory_hostname }} does not have {{ __node_certificate_missing | join(' and ') }}. Run the site's client there, or correct
-          node_certificate_file and node_certificate_key_file. Nothing was changed.
+          {{ inventory_hostname }} does not have {{ __node_certificate_missing | join(' and ') }}. Run the site's ACME client there, or
+          correct node_certificate_file and node_certificate_key_file. Nothing was changed.
         quiet: true
       vars:
         __node_certificate_missing: "{{ __node_certificate_own.results | rejectattr('stat.exists') | map(attribute='item') }}"

@@ -18,7 +18,7 @@
 
 - name: Report that the generic names cannot be moved without a DynDNS service
   ansible.builtin.debug:
-    msg: The inventory has no DynDNS service. Users of a generic name are not served while the node behind it restarts.
+    msg: The inventory has no DynDNS service. A generic name is unavailable while the node that it points to restarts.
   run_once: true
   when:
     - endpoint_failover_names | default([]) | length > 0

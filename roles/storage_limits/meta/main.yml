@@ -1,7 +1,7 @@
 ---
 galaxy_info:
   author: EGI Cloud operators
-  description: Budgets of people and VOs, and a limit for the audit log
+  description: Storage quotas of users and VOs, and a limit for the audit log
   license: Apache-2.0
   min_ansible_version: "2.19"
   platforms:

@@ -20,7 +20,7 @@
 - name: Stop after a rollback
   ansible.builtin.fail:
     msg: >-
-      {{ hostvars[tls_rotation_node].vault_server_certificate_rolled_back }}. The other nodes serve. Those after it were not changed.
-      Correct its TLS files in the inventory, and run egi.secrets.operate.rotate_tls again.
+      {{ hostvars[tls_rotation_node].vault_server_certificate_rolled_back }}. The other nodes are available, and no further node was
+      changed. Correct this node's TLS files in the inventory, and run egi.secrets.operate.rotate_tls again.
   run_once: true
   when: hostvars[tls_rotation_node].vault_server_certificate_rolled_back is defined

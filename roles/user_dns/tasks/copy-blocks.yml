@@ -29,7 +29,7 @@
 - name: Warn that blocked users may still have access
   egi.secrets.show:
     msg: >-
-      WARNING: the blocks of the cluster were not copied to {{ inventory_hostname }}, so blocked people may be able to use the Dynamic DNS.
+      WARNING: the blocks of the cluster were not copied to {{ inventory_hostname }}, so blocked users may be able to use the Dynamic DNS.
       {{ __user_dns_cluster.msg | default('') }}
       Run egi.secrets.deploy.user_dns with an operator's access token in OIDC_ACCESS_TOKEN.
   vars:

@@ -60,7 +60,7 @@
 - name: Report that rotate_tls must install the certificate
   ansible.builtin.debug:
     msg: >-
-      {{ inventory_hostname }} serves another certificate than the one in the inventory. To install the new one, run
+      {{ inventory_hostname }} serves a different certificate from the one in the inventory. To install the new one, run
       egi.secrets.operate.rotate_tls.
   when: __vault_server_pair_deferred and vault_server_state.tls.served is not none
 

@@ -77,4 +77,4 @@ def test_a_new_cluster_takes_no_name_from_a_host_that_answers(
         output = play(tmp_path, "point-names", variables)
     assert "failed=0" in output, output
     assert ("endpoint_failover : Point the generic names at the node" in output) is moved
-    assert ("A host answers at localhost" in output) is not moved
+    assert ("A host responds at localhost" in output) is not moved
