@@ -7,12 +7,13 @@ from typing import Any
 
 from ansible_collections.egi.secrets.plugins.module_utils.client import session
 from ansible_collections.egi.secrets.plugins.module_utils.client.nodes import active_node
-from ansible_collections.egi.secrets.plugins.module_utils.client.server import Server
+from ansible_collections.egi.secrets.plugins.module_utils.client.server import FORBIDDEN, NOT_FOUND, Server
 from ansible_collections.egi.secrets.plugins.module_utils.cluster import lock, lock_owner
 from ansible_collections.egi.secrets.plugins.module_utils.errors import (
     LockedError,
     NoLeaderError,
     NoLoginYetError,
+    RefusedError,
     SecretsError,
 )
 from ansible_collections.egi.secrets.plugins.module_utils.raft import ELECTION
@@ -25,7 +26,7 @@ class ActionModule(Operation):
     """See plugins/modules/run_lock.py."""
 
     def operate(self, options: dict[str, Any]) -> dict[str, Any]:
-        """Run the operation."""
+        """Take, release or read the lock, depending on `state`."""
         kept = options["kept"]
         try:
             outcome = {"held": self._take, "released": self._release, "read": self._read}[options["state"]](options)
@@ -77,9 +78,7 @@ class ActionModule(Operation):
                 raise
             if options["required"]:
                 raise LockedError(
-                    f"The lock cannot be taken, so nothing was changed: {error} Where permission is denied: a VAULT_TOKEN "
-                    "is used before OIDC_ACCESS_TOKEN, also when it has expired (unset VAULT_TOKEN). Otherwise run "
-                    "egi.secrets.deploy.config, which writes the operators' policy."
+                    f"The lock cannot be taken, so nothing was changed: {error}{_advice(error, options)}"
                 ) from None
             why = "No node is active." if isinstance(error, NoLeaderError) else error
             return lock.LockResult(messages=(f"This run works without a lock, so do not start another one. {why}",))
@@ -99,6 +98,19 @@ class ActionModule(Operation):
         except SecretsError as error:
             sentence = f"The lock could not be released. It expires after {options['lease']} s: {error}"
             return lock.LockResult(messages=(sentence,))
+
+
+def _advice(error: SecretsError, options: dict[str, Any]) -> str:
+    """Return the remedy for a denied request or a missing mount. Other errors get no additional advice."""
+    if not isinstance(error, RefusedError) or error.status not in (FORBIDDEN, NOT_FOUND):
+        return ""
+    configure = "egi.secrets.deploy.config, which writes the operators' policy and creates the lock's mount."
+    if error.status == FORBIDDEN and options["token"]:
+        return (
+            " VAULT_TOKEN takes precedence over OIDC_ACCESS_TOKEN. If it has expired, run `unset VAULT_TOKEN`. "
+            f"Otherwise run {configure}"
+        )
+    return f" Run {configure}"
 
 
 def _this_run(options: dict[str, Any], server: Server) -> lock.Run:

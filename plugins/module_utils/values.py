@@ -42,7 +42,7 @@ def integer(value: object) -> int:
     """Return a whole number."""
     text = str(int(value) if isinstance(value, float) and value.is_integer() else value).strip()
     if not re.fullmatch(_INTEGER, text):
-        raise ValueError(f"is {_shown(value)}. Write a whole number, with digits only and no zero in front.")
+        raise ValueError(f"is {_shown(value)}. Write a whole number, with digits only and no leading zero.")
     return int(text)
 
 

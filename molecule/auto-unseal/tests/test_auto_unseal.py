@@ -107,7 +107,7 @@ def test_it_is_refused_until_the_risk_is_accepted(story: Story, lab: Lab) -> Non
     run = story.run(REKEY, auto_unseal_risk_accepted=False)
 
     assert (run.returncode != 0, run.changes) == (True, [])
-    assert "one operator alone, can make a root token and open backups" in run.text
+    assert "one operator alone, can generate a root token and decrypt backups" in run.text
 
 
 @pytest.mark.long

@@ -66,7 +66,7 @@ def test_impossible_requests_are_refused(stage: Stage, jwt: str) -> None:
         assert "Without ifca only 1 of 3 members would be left, and 2 are needed" in text
         assert "No other site could take" in text
         assert "infn does not serve" in refused(stage, "move_endpoint", "to=infn")
-        assert "infn does not serve" in refused(stage, "restore_site", "site=infn", jwt=jwt)
+        assert "infn is not available" in refused(stage, "restore_site", "site=infn", jwt=jwt)
     stage.ready()
     assert {stage.site_of(name) for name in stage.names} <= {*before, "ifca"}
 

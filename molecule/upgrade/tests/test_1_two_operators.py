@@ -113,7 +113,7 @@ def test_another_controller_takes_over_the_lock_on_request(lab: Lab, alice: str,
     (label,) = set(re.findall(r"-e take_over=([0-9a-f]{8})", told.text))
 
     run = lab.play(UPGRADE, *keyrings(lab), *OLD, "-e", f"take_over={label}", operator="bob", jwt=bob)
-    assert "-e take_over has its label" in run.text
+    assert "you requested it with -e take_over" in run.text
 
 
 def elsewhere(lab: Lab, jwt: str) -> None:

@@ -154,8 +154,9 @@ class Api:
         if not isinstance(shares, list) or len(shares) != len(share_keys) or not isinstance(token, str):
             raise NodeError(
                 self.node.name,
-                f"{self.node.name} is initialised, but its answer does not contain one message for each share: the keys are "
-                "lost. The node has no data yet: stop its server, empty its Raft directory, start it, and run this again.",
+                f"{self.node.name} is initialised, but its response does not contain one message for each share: the keys "
+                "are lost. The node has no data yet: stop its server, empty its Raft directory, start it, and run this "
+                "again.",
             )
         return InitAnswer(shares=[str(share) for share in shares], root_token=token)
 
@@ -190,7 +191,10 @@ class Api:
         answers that it has joined. Any other one fails to get a challenge. Never name a leader: see keys/unseal.py.
         """
         try:
-            self._checked(lambda: self._transport.send("POST", "sys/storage/raft/join", json={"retry": False}), "answer")
+            self._checked(
+                lambda: self._transport.send("POST", "sys/storage/raft/join", json={"retry": False}),
+                "report whether it has joined",
+            )
         except RefusedError as error:
             if "failed to join raft cluster" not in " ".join(error.reasons):
                 raise
@@ -235,7 +239,7 @@ class Api:
         except TimedOutError:
             raise UnreachableError(
                 name,
-                f"{name} ({url}{at}) did not answer in time. Check that its server is running and that the controller can "
+                f"{name} ({url}{at}) did not respond in time. Check that its server is running and that the controller can "
                 f"reach port {self.node.port}.",
             ) from None
         except NoAnswerError as error:
@@ -255,7 +259,7 @@ class Api:
         if not isinstance(body, dict):
             raise NodeError(
                 self.node.name,
-                f"{self.node.name} ({self.node.url}) answered HTTP {answer.status_code} without a JSON object, so it is not "
+                f"{self.node.name} ({self.node.url}) returned HTTP {answer.status_code} without a JSON object, so it is not "
                 "an OpenBao or Vault server. Correct vault_api_address or vault_connect_address.",
             )
         return body

@@ -51,4 +51,7 @@ def erase(server: Server, folders: Iterable[str]) -> tuple[int, str]:
         todo += [path for entries in listed for path in entries]
         errors += map(str, refused.values())
     count = len(deleted)
-    return count, f"Deleted secrets: {count}. Entries that are left: {len(errors)}. The first: {errors[0]}" if errors else ""
+    return (
+        count,
+        f"Deleted secrets: {count}. Entries that are left: {len(errors)}. First error: {errors[0]}" if errors else "",
+    )

@@ -153,8 +153,8 @@ def _log_in(server: Server, credentials: Credentials) -> Secret:
             ) from None
         if error.status == HTTPStatus.FORBIDDEN and _login_is_missing(server):
             raise NoLoginYetError(
-                f"The operators' login auth/{OPERATORS_AUTH} does not exist. The operator with the first root token creates "
-                "it with egi.secrets.site. If it was deleted, see docs/runbooks/generate-root.md."
+                f"The operators' auth method auth/{OPERATORS_AUTH} does not exist. The operator with the first root token "
+                "creates it with egi.secrets.site. If it was deleted, see docs/runbooks/generate-root.md."
             ) from None
         if any("audience claim" in reason for reason in error.reasons):
             raise ReconcileError(

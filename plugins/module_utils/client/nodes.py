@@ -109,14 +109,20 @@ def active_node(apis: list[Api], patience: float = RESTART) -> tuple[Api, Health
     """
     wait = Wait(max(ELECTION, patience), stuck_timeout=patience)
     while True:
-        standbys = 0
+        standbys, responded = 0, False
         for api, health in _health_as_it_arrives(apis):
             if health.role == "active":
                 return api, health
             standbys += health.role == "standby"
+            responded = True
         if wait.is_over("no node is active. An election is in progress.", possible=2 * standbys > len(apis)):
             break
         time.sleep(_PAUSE)
+    if not responded:
+        raise NoLeaderError(
+            "The cluster has no active node that this controller can reach: no node responds. Check DNS, the network and "
+            "the certificates. If the servers are stopped, start them and run egi.secrets.operate.unseal."
+        )
     raise NoLeaderError(
         "The cluster has no active node. Unseal a majority of its members first: egi.secrets.operate.unseal."
     )
@@ -151,7 +157,7 @@ def applied_indexes(apis: list[Api], states: Sequence[NodeState]) -> dict[str, i
 def wedged_sentence(name: str) -> str:
     """Return the message about a server that answers only sys/health."""
     return (
-        f"{name} answers sys/health but hangs on all other requests: while it was joining, it received a share that does "
-        "not belong to this cluster. Restart its server (systemctl restart on that host) and run this again. It has no data "
-        "yet."
+        f"{name} responds to sys/health but hangs on all other requests: while it was joining, it received a share that "
+        "does not belong to this cluster. Restart its server (systemctl restart on that host) and run this again. It has "
+        "no data yet."
     )

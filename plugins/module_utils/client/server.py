@@ -114,7 +114,7 @@ class Server:
             if status == TOO_MANY:
                 over = limit.is_over(f"{self.node.name} limits the rate of requests.")
             else:
-                over = not _no_leader(status, text) or election.is_over("no node is active. An election is going on.")
+                over = not _no_leader(status, text) or election.is_over("no node is active. An election is in progress.")
             if over:
                 break
             time.sleep(_PAUSE)
@@ -154,7 +154,7 @@ class Server:
         cause = f"TLS: {original}" if isinstance(original, ssl.SSLError) else type(original).__name__
         return UnreachableError(
             self.node.name,
-            f"{self.node.name} ({self.node.url}) did not answer {method} {shortened(path)} ({cause}). Check the cluster "
+            f"{self.node.name} ({self.node.url}) did not respond to {method} {shortened(path)} ({cause}). Check the cluster "
             "with egi.secrets.operate.show_status, then run this again.",
         )
 

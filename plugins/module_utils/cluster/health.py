@@ -120,7 +120,7 @@ class AutopilotState:
         """
         servers = state["servers"]
         if not isinstance(servers, Mapping):
-            raise TypeError("autopilot's servers are no object")
+            raise TypeError("autopilot's server list is not a JSON object")
         return cls(
             int(str(state["failure_tolerance"])),
             {
@@ -203,7 +203,7 @@ def gate_problems(
     ]
     if not problems and autopilot.tolerance < tolerance:
         problems.append(
-            f"The cluster has {len(states)} members and survives the loss of {autopilot.tolerance}. A restart would be an "
-            "outage."
+            f"The cluster has {len(states)} members and survives the loss of {autopilot.tolerance}. A restart would cause "
+            "an outage."
         )
     return problems

@@ -274,13 +274,13 @@ def taken_over(state: State, stored: StoredLock, now: int) -> str:
     lease = stored.lease
     if lease is None:
         return (
-            "This run took over a lock that it cannot read, because -e take_over has its label. Another run may have left "
-            "work unfinished: check with egi.secrets.operate.show_status."
+            "This run took over a lock that it cannot read, because you requested it with -e take_over. Another run may "
+            "have left work unfinished: check with egi.secrets.operate.show_status."
         )
     why = {
         "expired": f"it expired at {_time(lease.until)}",
         "ended": f"process {lease.run.process.pid} on this controller has ended",
-        "abandoned": "-e take_over has its label",
+        "abandoned": "you requested it with -e take_over",
     }[state]
     return (
         f"This run took over the lock of another run, because {why}. {_holder(lease, now)}. That run may have left work "

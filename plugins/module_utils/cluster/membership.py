@@ -121,7 +121,7 @@ def peers_of(configuration: Mapping[str, object], autopilot: Mapping[str, object
     """
     config, states = configuration["config"], autopilot["servers"]
     if not isinstance(config, Mapping) or not isinstance(states, Mapping):
-        raise TypeError("Raft's configuration or autopilot's servers are no object")
+        raise TypeError("Raft's configuration or autopilot's server list is not a JSON object")
     return [
         Peer(
             name=str(each["node_id"]),
@@ -170,16 +170,16 @@ def _no_active_node(hosts: Sequence[Host]) -> str:
     if len(active) == 1:
         return f"{active[0]} is the active node but does not return the members. Check its journal, then run this again."
     if active:
-        return f"{' and '.join(active)} both report that they are active, which lasts for a moment. Run this again."
+        return f"{' and '.join(active)} both report that they are active, which is temporary. Run this again."
     serving = sum(host.serves for host in hosts)
     state = f"No host of the inventory is the active node, and {serving} of {len(hosts)} are unsealed."
     if serving <= len(hosts) // 2:
         return f"{state} Unseal a majority first: egi.secrets.operate.unseal."
     return (
         f"{state} An election is in progress, or the active node is missing in the inventory's group vault. Run this again. "
-        "If the message stays, add that node to the group: `sys/leader` of the other nodes returns its address. To remove "
-        "it, put it into the group spare instead, and name it in -e remove=. If its name already leads to a new host, stop "
-        "the old server."
+        "If the error persists, add that node to the group: `sys/leader` of the other nodes returns its address. To remove "
+        "it, put it into the group spare instead, and name it in -e remove=. If its name already resolves to a new host, "
+        "stop the old server."
     )
 
 
@@ -332,7 +332,7 @@ class _Planner:
                 return Step(
                     Kind.WAIT,
                     host.name,
-                    f"{host.name} cannot be reached by SSH. Repair the host or the connection. If it is lost for good, "
+                    f"{host.name} cannot be reached by SSH. Repair the host or the connection. If it is permanently lost, "
                     f"remove it with -e remove={host.name}.",
                 )
         return None
@@ -354,7 +354,7 @@ class _Planner:
                 return Step(
                     Kind.WAIT,
                     name,
-                    f"{name} is still running: it answers, but autopilot reports it as unhealthy. A running member is "
+                    f"{name} is still running: it responds, but autopilot reports it as unhealthy. A running member is "
                     "removed last, after the others are healthy. Repair the connection between it and the active node. If "
                     "that is not possible, stop its server.",
                 )
@@ -376,7 +376,7 @@ class _Planner:
                 return Step(
                     Kind.REFUSE,
                     name,
-                    f"{name} was reinstalled, but Raft still counts its old data. Remove the old member with "
+                    f"{name} was reinstalled, but Raft still lists it as a voter. Remove the old member with "
                     f"-e remove={name}. The host then joins as a new one.",
                 )
         newest = max((peer.index for peer in self.peers.values()), default=0)
@@ -433,7 +433,8 @@ class _Planner:
         if healthy >= len(voters) // 2 + 1:
             return ""
         return (
-            f"Without {name}, {healthy} of {len(voters)} voters would be healthy, which is no quorum. Repair others first."
+            f"Without {name}, {healthy} of {len(voters)} voters would be healthy, which is not a quorum. Repair the other "
+            "members first."
         )
 
     def _member_problem(self, peer: Peer, newest: int) -> str:
@@ -446,7 +447,7 @@ class _Planner:
                 else "Check its journal, disk and clock. If its address changed, run egi.secrets.site, which opens the "
                 "firewalls to it."
             )
-            lost = f" If it is lost for good, remove it with -e remove={peer.name}." if host and host.lost else ""
+            lost = f" If it is permanently lost, remove it with -e remove={peer.name}." if host and host.lost else ""
             return f"Autopilot reports {peer.name} as unhealthy. {advice} Nothing else is changed until it is healthy.{lost}"
         if not peer.voter:
             return f"{peer.name} is not a voter yet."

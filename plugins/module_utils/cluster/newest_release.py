@@ -47,9 +47,9 @@ def newest(url: str) -> str:
             if re.fullmatch(r"v?\d+\.\d+\.\d+", each["tag_name"]) and not each.get("prerelease")
         ]
     except (*FAILURES, EOFError, zlib.error, KeyError, TypeError) as error:
-        raise UnknownError(f"vault_newest_release_url does not tell the newest release: {error}.") from None
+        raise UnknownError(f"Cannot read the newest release from vault_newest_release_url: {error}.") from None
     if not tags:
-        raise UnknownError("vault_newest_release_url does not tell the newest release: its answer has no version.")
+        raise UnknownError("Cannot read the newest release from vault_newest_release_url: the response has no version.")
     return ".".join(map(str, max(map(numbers, tags))))
 
 

@@ -154,7 +154,7 @@ def plan(nodes: Sequence[Node]) -> list[str]:
     by_name = {node.name: node for node in nodes}
     names = order(nodes)
     if not names:
-        return ["All nodes run what the inventory asks for. No restart is needed."]
+        return ["All nodes match the inventory. No restart is needed."]
     lines = []
     for number, name in enumerate(names, start=1):
         node = by_name[name]

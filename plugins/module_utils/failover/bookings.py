@@ -31,7 +31,7 @@ def period(start: str, end: str, duration: str, zone: str) -> tuple[int, int]:
     """Return start and end of a downtime, s since the epoch. Raise HoldError if they are not valid."""
     since = moment("start", start, zone)
     if bool(end) == bool(duration):
-        raise HoldError("A downtime needs one end. Give either -e for=2h, or -e end=<time>.")
+        raise HoldError("A downtime needs exactly one end time. Give either -e for=2h, or -e end=<time>.")
     until = moment("end", end, zone) if end else since + holds.seconds(duration)
     if until <= since:
         raise HoldError(f"The downtime ends at {shown(until)}, which is not after its start, {shown(since)}.")
@@ -59,11 +59,17 @@ def added(booked: Sequence[Booking], new: Booking, now: float, notice: float) ->
     if new.end > now + _FARTHEST:
         raise HoldError("The downtime ends more than a year from now. Check the dates.")
     if not (new.by + new.why).isprintable():
-        raise HoldError("why and by must each be one line of text.")
+        raise HoldError("The options why and by must each be one line of text.")
     for each in others:
         if each.overlaps(new.start if each.site == new.site else new.drain, new.end):
-            why = "Give the same start to change it." if each.site == new.site else "Two sites must not be away together."
-            raise HoldError(f"{each}. It overlaps this one, with the time for the drain. {why} {cancel_advice(each)}")
+            why = (
+                "Give the same start to change it."
+                if each.site == new.site
+                else "Two sites must not be down at the same time."
+            )
+            raise HoldError(
+                f"{each}. It overlaps the new booking, including the time for the drain. {why} {cancel_advice(each)}"
+            )
     return [*others, new]
 
 
@@ -83,8 +89,8 @@ def require_free(booked: Sequence[Booking] | None, site: str, now: float, second
     for each in booked:
         if each.site != site and each.overlaps(now, now + seconds):
             raise HoldError(
-                f"{each}. This work can last until {shown(now + seconds)}, and two sites must not be away together. Do it "
-                f"afterwards, or give the hold a shorter time. {cancel_advice(each)}"
+                f"{each}. This work can last until {shown(now + seconds)}, and two sites must not be down at the same "
+                f"time. Do it afterwards, or shorten the hold. {cancel_advice(each)}"
             )
 
 

@@ -14,8 +14,8 @@ from ..programs.endpoint_failover.model import CNAME_TO
 from ..raft import BEHIND
 
 NO_REPORT = (
-    "No checker reports to the cluster, so it is unknown which sites serve. See `endpoint-failover status` on the nodes, "
-    "and run egi.secrets.deploy.failover."
+    "No checker reports to the cluster, so it is unknown which sites are available. See `endpoint-failover status` on the "
+    "nodes, and run egi.secrets.deploy.failover."
 )
 
 
@@ -80,7 +80,7 @@ class Service:
         role, peer = self.sites[site].role, self.raft.peers.get(self.sites[site].node)
         if role not in ("active", "standby"):
             return role
-        return "" if peer and peer.healthy else "it has lost the active node"
+        return "" if peer and peer.healthy else "it has lost contact with the active node"
 
     def verdicts(self, name: str, site: str) -> dict[str, bool]:
         """Return for each checker that reports whether it sees a site serve a name."""
@@ -165,7 +165,7 @@ def _obstacle(service: Service, name: str, site: str) -> str:
 
 def _dns_problems(service: Service, site: str) -> list[str]:
     return [
-        f"No DNS server answers for {name}. Check that {' and '.join(each.answers)} run, and that your computer can reach "
+        f"No DNS server responds for {name}. Check that {' and '.join(each.answers)} run, and that your computer can reach "
         "their DNS port."
         for name, each in service.names.items()
         if site in each.candidates and all(answer is None for answer in each.answers.values())
@@ -175,7 +175,7 @@ def _dns_problems(service: Service, site: str) -> list[str]:
 def leaving_problems(service: Service, site: str) -> list[str]:
     """Return which names may still be at a site, as sentences."""
     return _dns_problems(service, site) + [
-        f"{name} is still at {place}."
+        f"{name} still points to {place}."
         for name, each in service.names.items()
         for place in sorted({place for answer in each.answers.values() for place in answer or ()})
         if place == site or place not in service.sites  # an unknown address may be the site's previous one
@@ -186,7 +186,7 @@ def silent_dns_servers(service: Service, site: str) -> list[str]:
     """Return a sentence for each DNS server that does not answer for a name that may be at a site."""
     names = [each for each in service.names.values() if site in each.candidates]
     silent = {server for each in names for server, answer in each.answers.items() if answer is None}
-    return [f"DNS server {server} does not answer, and may still have the address of {site}." for server in sorted(silent)]
+    return [f"DNS server {server} does not respond, and may still have the address of {site}." for server in sorted(silent)]
 
 
 def ttl_left(service: Service, site: str) -> int:
@@ -204,7 +204,7 @@ def release_problems(service: Service, site: str) -> list[str]:
     """Return why a site cannot be released yet, as sentences. The report of its own checker does not count."""
     if why := service.node_problem(site):
         playbook = "unseal" if why == "sealed" else "show_status"
-        return [f"{site} does not serve ({why}). Run egi.secrets.operate.{playbook}."]
+        return [f"{site} is not available ({why}). Run egi.secrets.operate.{playbook}."]
     own, newest = service.raft.peers[service.sites[site].node].index, max(each.index for each in service.raft.peers.values())
     if newest - own > BEHIND:
         return [f"{site} has applied Raft entry {own} of {newest} and is catching up. Wait, then run this playbook again."]

@@ -32,9 +32,9 @@ def seconds(text: str) -> int:
     try:
         found = math.ceil(values.duration(text, needs_unit=True))
     except ValueError as error:
-        raise HoldError(f"The time of the hold {error}") from None
+        raise HoldError(f"The duration of the hold {error}") from None
     if not 0 < found <= _LONGEST:
-        raise HoldError(f"'{text}' is not a duration of 1s to 10y. To hold a site until it is released, give none.")
+        raise HoldError(f"'{text}' is not a duration of 1s to 10y. To hold a site until it is released, omit it.")
     return found
 
 

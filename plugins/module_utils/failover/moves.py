@@ -59,18 +59,18 @@ def move_problems(report: Report | None, site: str, names: Sequence[str]) -> lis
     """
     if not report:
         return [
-            f"No checker made a check within {FRESH:g} s, so it is unknown which sites serve. See `endpoint-failover "
-            "status` on the nodes, and run egi.secrets.deploy.failover."
+            f"No checker has run a check in the last {FRESH:g} s, so it is unknown which sites are available. See "
+            "`endpoint-failover status` on the nodes, and run egi.secrets.deploy.failover."
         ]
     if site not in report["sites"]:
-        return [f"to is '{site}'. Set it to one of the sites {', '.join(report['sites'])}, such as -e to=infn."]
+        return [f"-e to is '{site}'. Set it to one of the sites {', '.join(report['sites'])}, such as -e to=infn."]
     unknown = [name for name in names if name not in report["names"]]
     if unknown:
         alias = report.get("aliases", {}).get(unknown[0])
         return [
             f"{unknown[0]} is an alias, which follows its generic name. Set -e name={alias['alias_of']}."
             if alias
-            else f"name is '{', '.join(unknown)}'. Set it to one of the generic names {', '.join(report['names'])}."
+            else f"-e name is '{', '.join(unknown)}'. Set it to one of the generic names {', '.join(report['names'])}."
         ]
     movable = [name for name, each in report["names"].items() if site in each["candidates"]]
     refused = [name for name in names if name not in movable]
@@ -91,7 +91,7 @@ def move_problems(report: Report | None, site: str, names: Sequence[str]) -> lis
         )
     for name in names or movable:
         if not serves(report, site, name):
-            why = report["sites"][site]["names"][name]["why"] or "not for long enough yet"
+            why = report["sites"][site]["names"][name]["why"] or "it has not been up for long enough"
             found.append(f"{site} does not serve {name} ({why}). See egi.secrets.operate.show_status.")
         elif lost := _lost_aliases(report, site, name):
             found.append(

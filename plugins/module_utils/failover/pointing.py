@@ -29,7 +29,7 @@ def addresses(names: Sequence[Name]) -> dict[str, str]:
     for name in names:
         answers = _answers(name)
         if not answers:
-            raise DnsError(f"No DNS server of {name.name} answers this controller. Use a network that reaches port 53.")
+            raise DnsError(f"No DNS server of {name.name} responds to this controller. Use a network that reaches port 53.")
         if answers[0]:
             found[name.name] = answers[0][0]
     return found

@@ -328,9 +328,9 @@ def restored(backup: Bundle, current: Bundle | None, accepted: str) -> Bundle:
             return backup
         why = "They do not belong to this controller's unseal bundle" if current else "This controller has no unseal bundle"
         raise BundleError(
-            f"The keys in the backup are {backup.bundle_id}. {why}. Compare this id with `bundle_id` in another operator's "
-            "copy, or in the one that you keep away from the sites. If it is correct, run this again with "
-            f"-e bundle_id={backup.bundle_id}. Nothing was changed."
+            f"The keys in the backup have the id {backup.bundle_id}. {why}. Compare this id with `bundle_id` in another "
+            "operator's copy, or in your off-site copy. If it is correct, run this again with -e "
+            f"bundle_id={backup.bundle_id}. Nothing was changed."
         )
     if backup.bundle_id == current.bundle_id:  # also when this is repeated
         return replace(current, pending=backup.pending, previous=None)

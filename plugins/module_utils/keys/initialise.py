@@ -103,10 +103,10 @@ def decide(
             )
         raise CeremonyError(
             f"{_listed(initialised)} {_is(initialised)} initialised, but neither the controller ({bundle_file}) nor any "
-            "node has the unseal bundle: the answer of sys/init or the bundle was lost. If this cluster was never unsealed, "
-            f"it has no data: on {_listed(initialised)}, stop the server, empty its Raft directory and start it, then run "
-            f"this again. Otherwise restore {bundle_file} from another operator's controller or a backup. Without it, "
-            "nobody can unseal the cluster."
+            "node has the unseal bundle: the response to sys/init or the bundle was lost. If this cluster was never "
+            f"unsealed, it has no data: on {_listed(initialised)}, stop the server, empty its Raft directory and start it, "
+            f"then run this again. Otherwise restore {bundle_file} from another operator's controller or a backup. Without "
+            "it, nobody can unseal the cluster."
         )
     if unread and not copies:
         raise CeremonyError(

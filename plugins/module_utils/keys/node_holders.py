@@ -28,7 +28,7 @@ def check(threshold: int, *, risk_accepted: bool) -> list[str]:
     if not risk_accepted:
         failures.append(
             "auto_unseal_enabled gives each node a threshold of shares. Then root on one node, and so one operator alone, "
-            "can make a root token and open backups. Read docs/security.md. If all operators accept that, set "
+            "can generate a root token and decrypt backups. Read docs/security.md. If all operators accept that, set "
             "auto_unseal_risk_accepted: true in the inventory."
         )
     if threshold == 1:
@@ -61,7 +61,7 @@ def load(public_keys: Mapping[str, str], threshold: int, *, risk_accepted: bool)
             except PgpError:
                 raise CeremonyError(
                     f"The key of {node} cannot encrypt. Run egi.secrets.operate.revoke_node_key -e node={node}, "
-                    "then this again."
+                    "then run this playbook again."
                 ) from None
     return keys
 
@@ -77,7 +77,7 @@ def refuse_shared_keys(keys: Mapping[str, PublicKey]) -> None:
         if same and node.startswith(NODE_PREFIX):
             raise CeremonyError(
                 f"{node} has the same key as {', '.join(same)}. Run egi.secrets.operate.revoke_node_key "
-                f"-e node={node.removeprefix(NODE_PREFIX)}, then this again."
+                f"-e node={node.removeprefix(NODE_PREFIX)}, then run this playbook again."
             )
 
 

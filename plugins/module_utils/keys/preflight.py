@@ -93,8 +93,8 @@ def check_shares(operators: list[Operator], threshold: int) -> list[str]:
     elif len(operators) > 1:
         failures += [
             f"vault_cluster_operators: {operator.name} has {operator.shares} shares, and vault_cluster_threshold is "
-            f"{threshold}: {operator.name} alone could unseal the cluster and make root tokens. Give {operator.name} fewer "
-            "shares, or raise the threshold."
+            f"{threshold}: {operator.name} alone could unseal the cluster and generate root tokens. Give {operator.name} "
+            "fewer shares, or raise the threshold."
             for operator in operators
             if operator.shares >= threshold
         ]
@@ -125,8 +125,8 @@ def check_membership(states: list[NodeState]) -> tuple[list[str], list[str]]:
         listed = "; ".join(f"{' and '.join(names)} in {cluster_id}" for cluster_id, names in members.items())
         failures.append(
             f"The nodes of group `vault` belong to {len(members)} clusters ({listed}). Sealed nodes are not listed. Find "
-            "out which cluster has the users' secrets, and delete nothing before. Then move the other nodes to the group "
-            "`spare`."
+            "out which cluster has the users' secrets, and do not delete anything until you know. Then move the other "
+            "nodes to the group `spare`."
         )
     return failures, warnings
 

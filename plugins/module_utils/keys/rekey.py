@@ -124,7 +124,7 @@ def run(
         result = RekeyResult(bundle, bundle)
         if step == "begin" and _needs_repair(bundle, rekey):
             declared = replace(declared, anew=True)
-            result.messages.append("The cluster stores the numbers of earlier shares. A new rekey stores the right ones.")
+            result.messages.append("The stored threshold and share count are outdated. A new rekey corrects them.")
         decision = decide(bundle, declared, attempt, (status.threshold, status.shares))
         if step == "begin" and decision.action == "begin":
             _check_start(request, bundle)
@@ -182,7 +182,7 @@ def _check_start(request: Request, bundle: Bundle) -> None:
         raise CeremonyError(
             f"{', '.join(bundle.previous.unproven)} may still need the shares from before the last rekey, so no new rekey "
             "was started. Start its server, run egi.secrets.operate.unseal, and run this again when the node has caught "
-            "up. If the node is lost for good, replace it first (egi.secrets.operate.replace_site)."
+            "up. If the node is permanently lost, replace it first (egi.secrets.operate.replace_site)."
         )
 
 
@@ -239,7 +239,7 @@ class _Run:
             self._close(attempt)
         elif step == "close" and decision.action in ("begin", "begin proof", "switch") and self.bundle.pending is not None:
             # Another node became active since the first step of this run.
-            why = "The server's attempt is not the one of this run any more." if decision.cancel else decision.why
+            why = "The server now has a different rekey attempt." if decision.cancel else decision.why
             if decision.action == "switch":
                 why = "The new shares are valid, but the unseal bundle does not record this yet."
             self.result.messages.append(f"{why} Run {PLAYBOOK} again.")
@@ -402,7 +402,7 @@ class _Run:
         nonce = self.server.restart_verification() if progress else attempt.verifying
         if progress or pending.verified:
             self.result.messages.append(
-                "The verification had other shares than the unseal bundle records, so it was started again. Operators who "
+                "The server's verification progress did not match the unseal bundle, so it was started again. Operators who "
                 "verified before must run this again."
             )
         self._write(pending=replace(pending, verifying=nonce, verified=()))
@@ -428,7 +428,7 @@ class _Run:
             self.server.cancel()
             raise CeremonyError(
                 "The server does not accept the new shares that it made, so the rekey was cancelled. The old shares are "
-                f"still valid. Run {PLAYBOOK} again. If the message comes again, read the journal of the active node."
+                f"still valid. Run {PLAYBOOK} again. If the error persists, read the journal of the active node."
             )
         return submitted
 
@@ -487,8 +487,8 @@ class _Run:
             stored = self.server.stored_numbers()
         except SecretsError as error:
             self.result.problem = (
-                f"The keys were replaced, but it is not known whether the cluster stores their numbers. {error} Restart no "
-                f"node, and run {PLAYBOOK} again, which checks this."
+                "The keys were replaced, but it is not known whether the cluster has stored the new threshold and share "
+                f"count. {error} Do not restart any node. Run {PLAYBOOK} again, which checks this."
             )
             return
         if stored != new.numbers:

@@ -83,7 +83,7 @@ def _continue(bundle: Bundle, pending: Pending, attempt: Attempt, declared: Decl
     if pending.shares and attempt.verifying:
         return Decision("verify")
     if pending.shares or attempt.verifying:
-        why = f"The answer with the new shares was lost, so the rekey is started again. {_STILL_VALID}"
+        why = f"The response with the new shares was lost, so the rekey is started again. {_STILL_VALID}"
         return Decision("begin", why, cancel=True)
     return Decision("give")
 

@@ -139,8 +139,8 @@ class RekeyServer:
         if not started.matches(RecordedAttempt(started.nonce, threshold, holders)):
             self.cancel()
             raise CeremonyError(
-                f"{self.server.node.name} started a rekey for other shares or keys than it received. The rekey was "
-                "cancelled, and the old shares are still valid. Check that server: it may have been changed."
+                f"{self.server.node.name} started a rekey with shares or keys that differ from the request. The rekey was "
+                "cancelled, and the old shares are still valid. Check that server: it may have been tampered with."
             )
         return started
 

@@ -78,7 +78,7 @@ def grant(apis: list[Api], record: Record, key: PublicKey, homes: list[str], *, 
         api.revoke_token(first)
         if api.token_policies(first) is not None:
             raise CeremonyError(
-                f"{api.node.name} still accepts {_FROM_SHARES} after its revocation. Run this again. If the message stays, "
+                f"{api.node.name} still accepts {_FROM_SHARES} after its revocation. Run this again. If the error persists, "
                 "read that server's journal."
             )
     now = float(api.health().second)
@@ -241,7 +241,7 @@ def _check_root_tokens(server: Server, record: Record, keep: set[str]) -> list[s
         created = format_time(token["creation_time"])
         if is_leftover(token, record):
             server.write("auth/token/revoke-accessor", {"accessor": token["accessor"]})
-            messages.append(f"The root token of {created}, which a killed run left, is revoked.")
+            messages.append(f"The root token that a killed run created on {created} is revoked.")
         else:
             ends = token.get("expire_time")  # with the server's offset
             expiry = f"expires on {format_time(datetime.fromisoformat(ends).timestamp())}" if ends else "never expires"

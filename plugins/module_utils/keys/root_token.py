@@ -127,8 +127,8 @@ def revoke(apis: list[Api], bundle: Bundle, bundle_file: str, homes: list[str], 
         api.revoke_token(token)
         if api.token_policies(token) is not None:
             raise CeremonyError(
-                f"{api.node.name} still accepts the first root token after its revocation. Run this again. If the message "
-                "stays, read that server's journal."
+                f"{api.node.name} still accepts the first root token after its revocation. Run this again. If the error "
+                "persists, read that server's journal."
             )
     marked = bundles.mark_revoked(bundle, f"{datetime.datetime.now(datetime.UTC):%Y-%m-%dT%H:%M:%SZ}")
     try:

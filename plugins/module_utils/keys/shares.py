@@ -255,7 +255,7 @@ def pending_from(content: object) -> Pending | None:
     if pending.shares and (pending.keys.holders != pending.attempt.holders):
         raise ValueError("the new shares do not match the requested share-holders")
     if (pending.closing and not pending.shares) or (pending.proof and not pending.closing):
-        raise ValueError("the state of its rekey is not possible")
+        raise ValueError("the state of its rekey is inconsistent")
     if pending.proving not in (("new", "old") if pending.proof else ("",)):
         raise ValueError(f"proving is {pending.proving!r}")
     return pending

@@ -25,12 +25,13 @@ def problem(bundle: Bundle, keys: KeySet, stored: Numbers) -> str:
     )
     if keys.fits(stored):
         return (
-            f"{found} {stored[0]} of these shares unseal a node. Run egi.secrets.operate.rekey to store the right numbers."
+            f"{found} {stored[0]} of these shares unseal a node. Run egi.secrets.operate.rekey to correct the stored "
+            "threshold and share count."
         )
     earlier = [each.bundle_id for each in bundle.replaces if (each.threshold, each.shares) == stored]
     return (
-        f"{found} No shares unseal a node, so do not restart or seal one that is unsealed. Restore the last backup from "
-        f"before that rekey with egi.secrets.operate.restore_cluster. It needs the retired shares in "
+        f"{found} A sealed node cannot be unsealed, so do not restart or seal one that is unsealed. Restore the last "
+        "backup from before that rekey with egi.secrets.operate.restore_cluster. It needs the retired shares in "
         f"unseal-bundle.retired-{earlier[-1][:12] if earlier else '<id>'}.json."
     )
 

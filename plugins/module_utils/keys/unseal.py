@@ -369,11 +369,11 @@ def _check_states(states: list[NodeState], damages: list[str]) -> None:
     if damages and not any(state.initialized for state in states):
         raise CeremonyError(" ".join(["No share was sent.", *damages]))
     if all(state.role == "unreachable" for state in states):
-        raise CeremonyError("No node answers. " + " ".join(state.problem for state in states))
+        raise CeremonyError("No node responds. " + " ".join(state.problem for state in states))
     if not any(state.initialized for state in states):
         down = [state.name for state in states if state.role == "unreachable"]
-        first = f"Start {', '.join(down)} first: it did not answer and may be initialised. " if down else ""
-        raise CeremonyError(f"No node that answers is initialised. {first}Run egi.secrets.site to initialise the cluster.")
+        first = f"Start {', '.join(down)} first: it did not respond and may be initialised. " if down else ""
+        raise CeremonyError(f"No reachable node is initialised. {first}Run egi.secrets.site to initialise the cluster.")
 
 
 def _refuse_old_numbers(bundle: Bundle, name: str, numbers: Numbers) -> None:
@@ -445,7 +445,7 @@ class _Run:
             messages += node.messages
             failures += node.failures
             if node.state.role == "unreachable" and not (node.blocked or node.refused):
-                messages.append(f"{node.state.problem} It was skipped. Run {UNSEAL_PLAYBOOK} when it answers again.")
+                messages.append(f"{node.state.problem} It was skipped. Run {UNSEAL_PLAYBOOK} when it responds again.")
             elif node.missing and not node.failures and not (check_mode and self.shares.count >= node.missing):
                 messages.append(self._missing_message(node))
         changed = any(node.changed for node in self.results.values())
@@ -675,7 +675,7 @@ class _Run:
 
     def _wait_for_active(self) -> Api | None:
         wait = Wait(self.timeouts.leader)
-        while (leader := self._active()) is None and not wait.is_over("no node is active. An election is going on."):
+        while (leader := self._active()) is None and not wait.is_over("no node is active. An election is in progress."):
             time.sleep(_POLL)
         return leader
 

@@ -80,7 +80,7 @@ def writer(server: Server, folder: str, suffix: str = "") -> Iterator[dict[str, 
         CeremonyError: the folder or the suffix is not valid.
     """
     if not re.fullmatch(r"(\.restored-\w+)?", suffix):  # it becomes part of a policy
-        raise CeremonyError(f"The host wants to add {suffix!r} to the names of secrets. Nothing was restored.")
+        raise CeremonyError(f"The host returned the invalid suffix {suffix!r} for secret names. Nothing was restored.")
     with temporary_approle(server, NAME, _policy(folder, suffix)) as login:
         yield login
 
@@ -117,13 +117,16 @@ def outcome(state: Mapping[str, Any]) -> str:
             "-e changes=true. Then run this again with the time of the deletion in -e before=."
         )
     taken, written = f"{dt.datetime.fromtimestamp(state['taken'], dt.UTC):%Y-%m-%d %H:%M}", len(state["written"])
+    advice = "Later changes are lost: notify the user."
+    if state.get("suffix"):
+        advice = f"Existing secrets keep their current values, and their copies end in {state['suffix']}: notify the user."
     return "\n".join(
         [
             *(f"restored      {places.shown(each)}" for each in state["written"]),
             *(f"kept          {places.shown(each)}" for each in state["kept"]),
             *(f"NOT RESTORED  {places.shown(each)}: {reason}" for each, reason in failed.items()),
             f"{written} secret{'' if written == 1 else 's'} of {path} restored, as of {taken} UTC. Not changed, because "
-            f"they exist: {len(state['kept'])}. Not restored: {len(failed)}. Later changes are lost: tell the user.",
+            f"they exist: {len(state['kept'])}. Not restored: {len(failed)}. {advice}",
             *([_BESIDE] if state["kept"] and not state.get("suffix") else []),
         ]
     )

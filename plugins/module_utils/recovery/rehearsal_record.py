@@ -20,7 +20,7 @@ def check(file: Path) -> None:
     elif file.is_dir():
         problem = "it is a directory"
     elif not os.access(file if file.exists() else file.parent, os.W_OK):
-        problem = "you may not write to it"
+        problem = "you do not have write permission"
     else:
         return
     raise CeremonyError(

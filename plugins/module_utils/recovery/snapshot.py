@@ -91,7 +91,7 @@ class Draft:
             self._index = snapshots.check(self.path)
         except BackupError as error:
             raise SnapshotError(
-                f"The active node sent no complete snapshot ({error}): check its journal and its disk, and run this again."
+                f"The active node sent an incomplete snapshot ({error}): check its journal and its disk, and run this again."
             ) from None
         self._name = f"{self._label}-{dt.datetime.now(dt.UTC):%Y%m%dT%H%M%SZ}{SUFFIX}"
         self.downloaded = True
@@ -192,6 +192,6 @@ def _writing(directory: Path) -> Iterator[None]:
         yield
     except OSError as error:
         raise SnapshotError(
-            f"The snapshot cannot be written to {directory} ({error.strerror}): make room, or correct "
+            f"The snapshot cannot be written to {directory} ({error.strerror}): free disk space, or correct "
             "vault_cluster_snapshot_dir."
         ) from None

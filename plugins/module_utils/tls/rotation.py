@@ -202,7 +202,7 @@ def _untrusted_renewals(
     if phase == "certificates":
         other_ca = _from_another_ca(served, renewals)
         found += [
-            f"{client.name} did not answer, so its CAs are unknown, but {_and(each.node for each in other_ca)} would get "
+            f"{client.name} did not respond, so its CAs are unknown, but {_and(each.node for each in other_ca)} would get "
             "certificates of another CA. Start it, and run this again."
             for client in clients
             if client.trusts is None and other_ca
@@ -218,7 +218,7 @@ def _description(
     names: Mapping[str, str],
 ) -> str:
     silent = [client.name for client in clients if client.trusts is None]
-    later = f" No answer from {_and(silent)}: run this again later." if silent else ""
+    later = f" No response from {_and(silent)}: run this again later." if silent else ""
     if phase == "trust":
         new = _new_cas(clients)
         step = "Step 1 of 3, trust" if new - _cas_of(served) else "Trust"
@@ -256,7 +256,7 @@ def _next(
             else "put certificates of the new CA into the inventory, and run this again"
         )
         return (
-            "Run egi.secrets.site, which gives the CA to the backups, the monitoring and teams. Tell users who have their "
+            "Run egi.secrets.site, which gives the CA to the backups, the monitoring and teams. Notify users who have their "
             f"own copy of the CA. When they have updated it, {then}."
         )
     if phase == "certificates" and any(client.removed for client in clients):

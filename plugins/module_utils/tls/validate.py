@@ -205,7 +205,7 @@ def _chain_problems(
         yield f"{certificate} has a SHA-1 signature in {_subjects(weak)}, which clients refuse. Have it issued again."
     elif not valid_with:
         yield (
-            f"{certificate} does not lead to {ca}: its issuer {leaf.issuer.rfc4514_string()!r} is not in that file, and no "
+            f"{certificate} does not chain to {ca}: its issuer {leaf.issuer.rfc4514_string()!r} is not in that file, and no "
             "intermediate certificate connects them. Append the intermediate certificates to the certificate file."
         )
 

@@ -174,9 +174,16 @@ def test_no_login_and_a_refused_login(service: Configured) -> None:
     assert "It expires after" in message
 
 
+def test_invalid_token_gets_advice_to_unset_it(service: Configured) -> None:
+    assert "unset VAULT_TOKEN" in lock(service, token="not-a-valid-token").refused()
+
+
 def test_without_an_active_node_recovery_works_without_the_lock(service: Configured) -> None:
     nowhere = [{**service.cluster.arguments[0], "url": "https://one.bao.test:1"}]
-    assert "operate.unseal" in lock(service, nodes=nowhere).refused()
+    message = lock(service, nodes=nowhere).refused()
+    assert "operate.unseal" in message
+    assert "Check DNS" in message
+    assert "VAULT_TOKEN" not in message
     assert not lock(service, nodes=nowhere, required=False).succeeded()["held"]
 
 
@@ -200,7 +207,7 @@ def test_a_good_token_is_not_blamed_before_the_first_configuration(tmp_path: Pat
         new = Configured.start(cluster, POLICIES)
 
         assert lock(new, required=False).succeeded()["messages"] == []
-        assert "login auth/jwt does not exist" in lock(new).refused()
+        assert "auth method auth/jwt does not exist" in lock(new).refused()
 
         new.run().succeeded()
         new.log_in("operator")

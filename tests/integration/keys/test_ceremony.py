@@ -124,7 +124,7 @@ def test_a_blocked_node_is_reported_with_the_remedy(ceremony: Ceremony) -> None:
     with pytest.raises(UnreachableError):
         ceremony.api(n2).submit_share(ceremony.clear_share(1), 1.0)
     told = ceremony.unseal("alice", "bob", timeout=3.0).succeeded()
-    assert any("n2 answers sys/health but hangs" in text and "Restart its server" in text for text in told["messages"])
+    assert any("n2 responds to sys/health but hangs" in text and "Restart its server" in text for text in told["messages"])
     assert states(told["nodes"])["n3"] == (True, 0)
     n2.restart()
     assert states(ceremony.unseal("alice", "bob").succeeded()["nodes"])["n2"] == (True, 0)

@@ -451,7 +451,7 @@ def test_killed_after_the_server_made_the_token_and_discarded(turns: Turns) -> N
     assert turns.token(state="absent", record=remembered).succeeded()["record"]
     assert len(turns.root_tokens(first)) == len(before) + 1
     assert turns.turn("alice", "bob", operator="bob")["complete"]
-    assert "which a killed run left" in str(turns.token("bob").succeeded()["messages"])
+    assert "that a killed run created" in str(turns.token("bob").succeeded()["messages"])
     turns.token("bob", state="absent").succeeded()
     assert {token["accessor"] for token in turns.root_tokens(first)} == before
 

@@ -263,7 +263,7 @@ def test_the_rekey_restarts_when_another_node_becomes_active(rekey: Rekey) -> No
     rekey.run("carol", steps=STEPS[:1], anew=True)
     rekey.step_down()  # between two steps of a run, which must report this
     told = rekey.run("carol", steps=STEPS[1:])
-    assert "lost the attempt" in told or "is not the one of this run" in told, "the active node may have Alice's attempt"
+    assert "lost the attempt" in told or "a different rekey attempt" in told, "the active node may have Alice's attempt"
     assert "Run egi.secrets.operate.rekey again." in told
     rekey.run("bob")
     rekey.run("alice")  # the server makes the new shares, and gets one for the verification

@@ -170,7 +170,7 @@ def test_shares_that_fit_the_old_numbers_unseal_and_a_rekey_repairs_them(crossed
     closed = replace_keys(crossed, 2, 2)[-1]
     assert cut_power(crossed) == [(2, 3), (2, 3)]
 
-    assert "Run egi.secrets.operate.rekey to store the right numbers" in crossed.compare().warnings
+    assert "Run egi.secrets.operate.rekey to correct the stored threshold" in crossed.compare().warnings
     assert crossed.ceremony.unseal("alice", "bob").succeeded()["active"]
     assert "stores 2 of 3 shares" in closed.refused()
     assert json.loads(closed["bundle"]) == crossed.bundle

@@ -642,8 +642,8 @@ def test_a_drain_asks_each_dns_server_and_waits_for_the_ttl(service: Service, mo
     waits: list[float] = []
     monkeypatch.setattr(wait_for_site, "time", SimpleNamespace(sleep=waits.append))
     with servers.DnsServer(saying(SITES["infn"])) as old, servers.DnsServer(saying(SITES["ifca"])) as new:
-        assert f"{NAME} is still at infn" in wait_for_infn(service, "drained", new.port, old.port).refused()
-        assert "ns1 does not answer" in wait_for_infn(service, "drained", new.port, 9).succeeded().warnings
+        assert f"{NAME} still points to infn" in wait_for_infn(service, "drained", new.port, old.port).refused()
+        assert "ns1 does not respond" in wait_for_infn(service, "drained", new.port, 9).succeeded().warnings
     assert waits == [61]
 
 

@@ -94,7 +94,7 @@ def test_a_read_is_repeated_once_after_a_broken_connection(answers):
     server, given = answers
     given += [BROKEN, DONE, BROKEN, BROKEN]
     assert server.read("x") == {"a": 1}
-    with pytest.raises(UnreachableError, match=r"did not answer GET x \(TLS: \[SSL"):
+    with pytest.raises(UnreachableError, match=r"did not respond to GET x \(TLS: \[SSL"):
         server.read("x")
 
 

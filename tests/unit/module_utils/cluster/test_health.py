@@ -49,7 +49,7 @@ def test_problems_of_an_absent_member_are_ignored() -> None:
     states = [*NODES[:2], NodeState("c", "unreachable", None)]
     autopilot = AutopilotState(0, {**HEALTHY.peers, "c": Peer("c", healthy=False)})
     assert gate_problems(states, autopilot, {"c": "2.7.2"}, tolerance=0, absent=["c"]) == []
-    assert "A restart would be an outage" in gate_problems(states, autopilot, {}, absent=["c"])[0]
+    assert "A restart would cause an outage" in gate_problems(states, autopilot, {}, absent=["c"])[0]
 
 
 def test_a_healthy_cluster_has_no_problems() -> None:
@@ -75,7 +75,7 @@ def test_other_problems_block_the_next_restart() -> None:
     assert gate_problems([*NODES[:2], node("c", "sealed")], HEALTHY, {}) == ["c is sealed."]
     assert gate_problems(NODES, None, {}) == ["No active node reports the state of Raft."]
     assert gate_problems(NODES, replace(HEALTHY, tolerance=0), {}) == [
-        "The cluster has 3 members and survives the loss of 0. A restart would be an outage."
+        "The cluster has 3 members and survives the loss of 0. A restart would cause an outage."
     ]
     assert gate_problems(NODES, replace(HEALTHY, tolerance=0), {}, tolerance=0) == [], "nothing is restarted"
     assert gate_problems(NODES, HEALTHY, {"c": "2.7.2"}) == ["c runs 2.7.1 and should run 2.7.2."]

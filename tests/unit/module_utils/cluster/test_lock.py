@@ -113,7 +113,7 @@ def test_a_label_takes_over_only_the_lock_that_it_names() -> None:
     kv = Kv()
     label = cast("Lease", take(kv, ALICE).after).label
     assert f"-e take_over={label}" in refused(kv, BOB)
-    assert "-e take_over has its label" in take(kv, BOB, take_over=label).messages[0]
+    assert "you requested it with -e take_over" in take(kv, BOB, take_over=label).messages[0]
     assert "bob has held" in refused(kv, ALICE, take_over=label)
 
 

@@ -142,7 +142,7 @@ def test_a_dead_site_is_removed_before_its_successor_joins() -> None:
 def test_no_removal_costs_the_quorum() -> None:
     step = next_step(hosts(*THREE, ifca=LOST), peers(*THREE, dead=("infn", "ifca")), request("ifca"))
     assert (step.kind, step.name) == (Kind.WAIT, "ifca")
-    assert "Without ifca, 1 of 2 voters would be healthy, which is no quorum" in step.why
+    assert "Without ifca, 1 of 2 voters would be healthy, which is not a quorum" in step.why
 
 
 def test_five_sites_and_back_to_three() -> None:

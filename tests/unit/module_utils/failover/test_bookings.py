@@ -58,8 +58,8 @@ def test_times_have_the_offset_of_their_day(given, start, hours):
         (("2027-04-01 22:00-02:00", "", "4h", ""), "range"),
         (("2027-04-01T22:00-02:00", "", "4h", ROME), "range"),
         (("", "", "1h", ""), "start is empty"),
-        (("2027-03-01T08:00Z", "", "", ""), "needs one end"),
-        (("2027-03-01T08:00Z", "2027-03-01T09:00Z", "1h", ""), "needs one end"),
+        (("2027-03-01T08:00Z", "", "", ""), "needs exactly one end"),
+        (("2027-03-01T08:00Z", "2027-03-01T09:00Z", "1h", ""), "needs exactly one end"),
         (("2027-03-01T08:00Z", "2027-03-01T09:00+01:00", "", ""), "not after its start"),
     ],
 )

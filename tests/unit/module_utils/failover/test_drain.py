@@ -67,7 +67,7 @@ def test_a_site_can_be_drained(service: drain.Service) -> None:
             "(ifca: it does not serve the alias b)",
         ),
         (with_name(candidates=["infn"]), "there is no other candidate"),
-        (with_name(answers={"ns0": None}), "No DNS server answers for a"),
+        (with_name(answers={"ns0": None}), "No DNS server responds for a"),
         (with_sites(*SITES, report=None), "No checker reports"),
     ],
 )
@@ -80,9 +80,9 @@ def test_a_site_that_is_needed_cannot_be_drained(service: drain.Service, reason:
     ("first", "second", "problems", "silent"),
     [
         (["ifca"], ["ifca"], [], 0),
-        (["ifca"], ["ifca", "infn"], ["a is still at infn"], 0),
+        (["ifca"], ["ifca", "infn"], ["a still points to infn"], 0),
         (None, ["ifca"], [], 1),
-        (None, None, ["No DNS server answers for a"], 2),
+        (None, None, ["No DNS server responds for a"], 2),
     ],
 )
 def test_a_name_has_left_if_no_dns_server_has_it_at_the_site(
@@ -105,7 +105,7 @@ def test_the_ttl_starts_when_the_name_leaves_the_site(phase: str, at: float, lef
 @pytest.mark.parametrize(
     ("service", "reason"),
     [
-        (with_sites("infn", role="sealed"), "infn does not serve (sealed)"),
+        (with_sites("infn", role="sealed"), "infn is not available (sealed)"),
         (with_peer("infn", index=10), "infn has applied Raft entry 10 of 100000"),
         (with_sites("iisas", "ifca", report={"a": {"infn": "doubt"}}), "No other site reports that infn serves a"),
         (with_sites(*SITES, report=None), "No other site reports"),
@@ -123,7 +123,7 @@ def test_one_checker_that_disagrees_does_not_prevent_the_release() -> None:
 
 
 def test_a_name_at_an_unknown_address_may_still_be_at_the_site() -> None:
-    assert drain.leaving_problems(with_name(answers={"ns0": ["192.0.2.1"]}), "infn") == ["a is still at 192.0.2.1."]
+    assert drain.leaving_problems(with_name(answers={"ns0": ["192.0.2.1"]}), "infn") == ["a still points to 192.0.2.1."]
 
 
 def test_standby_that_cannot_take_over_blocks_only_the_drain_of_the_active_node() -> None:

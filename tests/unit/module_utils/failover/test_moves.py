@@ -86,7 +86,7 @@ def test_old_reports_are_ignored() -> None:
     assert freshest([stopped]) is None
     assert freshest([stopped, checker("infn", FRESH)]) is not None
     (problem,) = moves.move_problems(freshest([stopped]), "infn", [])
-    assert "No checker made a check" in problem
+    assert "No checker has run a check" in problem
 
 
 def test_names_are_not_moved_to_unsuitable_sites() -> None:

@@ -371,7 +371,7 @@ def test_a_token_that_expires_during_the_search_is_skipped(status: int, reason: 
     server = Tokens(RefusedError("n1", status, [reason], "n1 refused."))
     told, swept = _revoke_leftovers(server, RECORD, set())  # type: ignore[arg-type]
     assert (server.revoked, swept) == (["left"], True)
-    assert "which a killed run left, is revoked" in told[0]
+    assert "that a killed run created" in told[0] and "is revoked" in told[0]
 
 
 def test_a_failed_search_is_reported_and_is_no_error() -> None:

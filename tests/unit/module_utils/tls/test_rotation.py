@@ -118,9 +118,9 @@ def test_certificate_of_an_undeclared_ca_is_refused() -> None:
 def test_client_without_an_answer_blocks_another_ca() -> None:
     silent = [replace(client, trusts=None) if client.name == "vm" else client for client in clients(BOTH, BOTH)]
     (problem,) = decide(silent, served(OLD), renewals(NEW), NAMES).problems
-    assert problem.startswith("vm did not answer, so its CAs are unknown, but vault-iisas and vault-infn would get")
+    assert problem.startswith("vm did not respond, so its CAs are unknown, but vault-iisas and vault-infn would get")
     assert decide(silent, served(OLD), renewals(OLD), NAMES).problems == []
-    assert decide(silent, served(OLD), [], NAMES).description.endswith("No answer from vm: run this again later.")
+    assert decide(silent, served(OLD), [], NAMES).description.endswith("No response from vm: run this again later.")
 
 
 def test_certificate_of_an_unknown_ca_can_be_replaced() -> None:

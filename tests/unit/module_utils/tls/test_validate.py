@@ -116,14 +116,14 @@ def test_key_of_another_certificate_is_refused() -> None:
 
 
 def test_another_ca_with_the_same_name_is_refused() -> None:
-    assert "does not lead to ca_variable" in check(*Issuer("root").issue()).problems[0]
+    assert "does not chain to ca_variable" in check(*Issuer("root").issue()).problems[0]
 
 
 def test_intermediate_certificate_in_the_certificate_file() -> None:
     middle = Issuer("middle", ROOT)
     certificate, key = middle.issue()
 
-    assert "does not lead to" in check(certificate, key).problems[0]
+    assert "does not chain to" in check(certificate, key).problems[0]
     assert check(certificate + pem(middle.certificate), key).problems == ()
 
 
