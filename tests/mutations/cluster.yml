@@ -1308,8 +1308,8 @@
 - fault: An alarm of a single checker is not shown.
   promise: docs/runbooks/show-status.md
   file: plugins/module_utils/health/checks/names.py
-  old: return todo + _alarms(current, known)
-  new: return todo + _alarms([best], known)
+  old: return found + _alarms(current, known)
+  new: return found + _alarms([best], known)
   test: tests/unit/module_utils/status/test_report.py::test_equal_alarms_are_shown_once_with_their_checkers
 
 - fault: The status for scripts is not JSON.

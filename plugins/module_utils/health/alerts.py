@@ -26,7 +26,7 @@ _SITE_HELD = f"""max by (site) (max_over_time(endpoint_failover_site_held[2m])
 
 
 def rules() -> list[dict[str, Any]]:
-    """Return a rule for each check that Prometheus can see, and one by which Alertmanager knows of maintenance."""
+    """Return a rule for each check that Prometheus can see, and one that reports maintenance to Alertmanager."""
     held = {
         "alert": "SecretsSiteHeld",
         "expr": _of_our_jobs(_SITE_HELD),

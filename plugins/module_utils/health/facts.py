@@ -1,4 +1,4 @@
-"""What the checks judge. The controller has the facts of all hosts. A node has its own, like a status with --limit."""
+"""The input of the checks. The controller has the facts of all hosts. A node has its own, like a status with --limit."""
 
 from __future__ import annotations
 
@@ -33,10 +33,10 @@ class ServiceFacts:
 
     Attributes:
         clocks: node → seconds that its clock is ahead of the controller's, and the possible error in seconds.
-        clocks_error: why no clock could be read; empty if only the missing nodes did not answer.
+        clocks_error: why no clock could be read; empty if only the missing nodes did not respond.
         checkers: report of each checker; None if it gives none.
         backups: report of `secrets-backup status` for each host that was reached; None if it gives none.
-        lock: sentence on the holder of the lock; empty if it is free; None if it could not be read.
+        lock: message about the holder of the lock; empty if it is free; None if it could not be read.
         lock_error: why it could not be read although there is a login.
         names: generic names in the inventory that checkers move.
         aliases: alias → its generic name, by the inventory.
@@ -44,9 +44,9 @@ class ServiceFacts:
         drift_error: why it was not compared although there is a login.
         not_compared: a message for each part that the comparison left out.
         foreign: objects of the configuration that this project did not create.
-        updates: host → what Debian wants to update there; None if apt-get fails.
-        grants: a message for each right that was given outside the inventory.
-        blocked: `subject`, `by`, `since` and `why` of each blocked person.
+        updates: host → its pending Debian updates; None if apt-get fails.
+        grants: a message for each permission that was granted outside the inventory.
+        blocked: `subject`, `by`, `since` and `why` of each blocked user.
         open_blocks: a message for each block that is not complete.
         parts: node, or name of another host → what `node.report.read` has returned there.
         away: for a node's own evaluation, the other nodes that are down or under maintenance.
@@ -167,7 +167,7 @@ class Facts(ServiceFacts):
 
     @cached_property
     def maintenance(self) -> dict[str, Hold]:
-        """Node → the hold of its site. A hold that has lasted too long may be forgotten, so it excuses nothing."""
+        """Node → the hold of its site. A hold that has lasted too long may be forgotten, so it is left out."""
         if not self.checker:
             return {}
         holds = {name: site["hold"] for name, site in self.checker["sites"].items() if site["hold"]}
@@ -185,7 +185,7 @@ class Facts(ServiceFacts):
         return self.states[node]["time"]
 
     def _role_for_checkers(self, node: NodeStatus) -> str:
-        """Return the role of a node that answers the controller too slowly, if its API works for the checkers."""
+        """Return the role of a node that responds to the controller too slowly, if its API works for the checkers."""
         report = self.checker
         if not (report and report["names"] and node.site in report["sites"] and _SLOW_SSH.search(node.why)):
             return ""

@@ -18,7 +18,7 @@ from .nodes import NOT_ASKED
 
 
 def read(settings: Mapping[str, Any], apt_cache: Path | None = None) -> Facts:
-    """Read this node as the status does, and ask the others.
+    """Read this node as the status does, and query the APIs of the other nodes.
 
     Args:
         settings: `node` (Raft node id), `options` (of the module node_state), `member` (options of the module member_state),
@@ -43,7 +43,7 @@ def facts_of(node: str, sites: Mapping[str, str], parts: Mapping[str, Any], othe
         node: its Raft node id.
         sites: Raft node id → site, of all members.
         parts: result of `report.read`.
-        others: the answers of the other members.
+        others: the responses of the other members.
     """
     own = {"state": parts["state"], "why": parts["member"].get("error", "")}
     hosts = [

@@ -144,7 +144,7 @@ class Finding:
 
 
 class Note(str):
-    """A sentence for the status that is not a problem."""
+    """A message in the status that is not a problem."""
 
 
 class NotChecked(str):

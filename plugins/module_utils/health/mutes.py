@@ -102,7 +102,7 @@ def _suggestion(name: str, known: Iterable[str]) -> str:
 
 
 def covering(finding: Finding, mutes: Sequence[Mute]) -> Mute | None:
-    """Return the mute whose end makes a finding count again; None unless it is muted on all its hosts."""
+    """Return the mute that covers a finding and expires first; None unless the finding is muted on all its hosts."""
     longest = []
     for host in finding.host.split(", "):
         if not (matching := [mute for mute in mutes if mute.covers(finding.check.name, host)]):

@@ -27,11 +27,11 @@ class NodeStatus:
         voter: it is a voter of Raft.
         behind: number of Raft entries that it is behind the active node.
         clock: seconds that its clock is ahead of the controller's, and the possible error in seconds.
-        tls_days: days until the served certificate expires; None if no listener answers.
+        tls_days: days until the served certificate expires; None if no listener responds.
         disk_free: free space in percent, in the fuller of the filesystems of the data and the audit log.
         audit_age: seconds since the last entry in the audit file.
         restart_pending: reasons for a pending restart.
-        api_role: what its API tells the controller: active, standby, sealed or uninitialised; empty without an answer.
+        api_role: the role that its API reports: active, standby, sealed or uninitialised; empty without a response.
         deployed_with: version of this collection that deployed it; empty if that was before 1.1.0.
     """
 
@@ -53,7 +53,7 @@ class NodeStatus:
 
     @property
     def serves(self) -> bool:
-        """Whether it is known to be unsealed. If SSH fails, only its API tells that."""
+        """Whether it is known to be unsealed. If SSH fails, this comes from its API."""
         return self.state in UNSEALED or (self.state in ("unreachable", "failed") and self.api_role in UNSEALED)
 
 

@@ -41,7 +41,7 @@ NOT_UNDERSTOOD = Check("AuditNotUnderstood", WARNING, HOST, pages.ASK_AUDIT,
     "Look for damaged lines in the audit log. If an upgrade of the server has changed the format, upgrade this "
     "collection.",
     unseen=HISTORY, promql="increase(secrets_audit_lines_not_understood_total[10m]) > 0")
-# Entries wait, rsyslog has given up on the central host, or it does not run.
+# Three causes: entries are queued, rsyslog has failed to deliver some, or rsyslog is not running.
 NOT_SHIPPED = Check("AuditNotShipped", WARNING, HOST, pages.AUDIT,
     "The audit log does not arrive at the central host. See `journalctl -u rsyslog` on the node.",
     "Check that rsyslog runs on the node, and that it can connect to the central host.", delay="5m",
@@ -70,10 +70,10 @@ def findings(facts: Facts) -> Iterator[Finding]:
     """Yield the problems of the active node's audit files. Standbys forward requests and write little."""
     for name, state in facts.states.items():
         if facts.members[name].active:
-            yield from _audit_todo(name, state, has_checkers=bool(facts.names) or facts.checker is not None)
+            yield from _audit_findings(name, state, has_checkers=bool(facts.names) or facts.checker is not None)
 
 
-def _audit_todo(name: str, state: NodeState, *, has_checkers: bool) -> list[Finding]:
+def _audit_findings(name: str, state: NodeState, *, has_checkers: bool) -> list[Finding]:
     found = []
     for path, audit in state["audit"].items():
         if not audit:

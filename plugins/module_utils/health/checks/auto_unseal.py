@@ -57,7 +57,7 @@ def findings(facts: Facts) -> Iterator[Finding]:
             what = f"auto-unseal does not run on {name}. See `journalctl -u auto-unseal` there, or run egi.secrets.site."
             yield STOPPED.found(what, name)
             continue
-        if not facts.away:  # the tang of a node that is away cannot answer
+        if not facts.away:  # the Tang server of an absent node cannot respond
             yield from (PROBLEM.found(each, name) for each in found["problems"])
         if found["unseals"] >= _REPEATED:
             what = f"{name} has unsealed itself {found['unseals']} times in the last hour. Find out why it restarts."

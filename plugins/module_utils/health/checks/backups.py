@@ -21,7 +21,7 @@ from ..model import (
 from ..reports.backups import Backup, BackupReport, Rehearsal
 
 MISSED = 2  # backups in a row that a host may miss
-GRACE = 900.0  # seconds beside that, to send and verify one
+GRACE = 900.0  # additional seconds to send and verify a backup
 _DEPLOY = "Run egi.secrets.deploy.backup."
 _HOUR = 3600.0
 _DAY = 24 * _HOUR
@@ -82,11 +82,13 @@ RAFT_KEY_OLD = Check("RaftKeyNotReplaced", WARNING, SERVICE, pages.CLOCK,
 
 @rule(NOT_STORED)
 def storage(facts: Facts) -> list[Finding]:
-    """Return the hosts without a recent backup. Without an active node, that is no problem of its own."""
+    """Return the hosts without a recent backup. Without an active node, missing backups are only a symptom."""
     reports = facts.backups
     without = ", ".join(host for host, report in reports.items() if report is None)
-    todo = [NOT_STORED.found(f"{without} cannot take or store backups. {_DEPLOY}", without)] if without else []
-    return todo + _by_cause(NOT_STORED, facts, lambda host, own: _problem(host, own, reports, has_leader=facts.has_leader))
+    findings = [NOT_STORED.found(f"{without} cannot take or store backups. {_DEPLOY}", without)] if without else []
+    return findings + _by_cause(
+        NOT_STORED, facts, lambda host, own: _problem(host, own, reports, has_leader=facts.has_leader)
+    )
 
 
 @rule(NOT_COPIED)
@@ -97,14 +99,14 @@ def copies(facts: Facts) -> list[Finding]:
 
 @rule(FUTURE)
 def future_dates(facts: Facts) -> list[Finding]:
-    """Return the hosts with backups that a wrong clock has dated."""
+    """Return the hosts with backups that are dated in the future."""
     return _by_cause(FUTURE, facts, lambda _, report: _date_problem(report))
 
 
 @rule(ROOM_LOW)
 def disk_space(facts: Facts) -> list[Finding]:
     """Return the hosts with too little disk space for their backups."""
-    return _by_cause(ROOM_LOW, facts, lambda _, report: _room_problem(report))
+    return _by_cause(ROOM_LOW, facts, lambda _, report: _disk_space_problem(report))
 
 
 def _by_cause(check: Check, facts: Facts, problem_of: Callable[[str, BackupReport], str]) -> list[Finding]:
@@ -140,7 +142,7 @@ def operator_keys(facts: Facts) -> list[Finding]:
 
 @rule(NOT_REHEARSED)
 def rehearsal(facts: Facts) -> list[Finding]:
-    """Return whether the operators must open a backup with their shares again."""
+    """Return a finding if a restore rehearsal is due."""
     reports = facts.backups
     known = [report for report in reports.values() if report]
     if not known:
@@ -162,7 +164,7 @@ def rehearsal(facts: Facts) -> list[Finding]:
 
 @rule(AUDIT_ALTERED)
 def audit_files(facts: Facts) -> list[Finding]:
-    """Return the rotated audit files that differ from what other hosts remember."""
+    """Return the rotated audit files that differ from what other hosts have recorded."""
     reports = facts.backups
     found: dict[tuple[str, str], set[str]] = {}
     for report in filter(None, reports.values()):
@@ -178,7 +180,7 @@ def audit_files(facts: Facts) -> list[Finding]:
 
 @rule(RAFT_KEY_OLD)
 def raft_key(facts: Facts) -> list[Finding]:
-    """Return whether the backups show that Raft's TLS key is not replaced any more. node/raft_key.py says why."""
+    """Return a finding if the backups show that Raft's TLS key is no longer rotated. See node/raft_key.py."""
     reports = facts.backups
     age = max((report.get("raft_key_unchanged", 0) for report in reports.values() if report), default=0)
     what = (
@@ -196,7 +198,7 @@ def last_rehearsal(reports: Reports) -> Rehearsal | None:
 
 
 def median_time(reports: Reports) -> float:
-    """Return the time, also if the clock of one of three hosts is wrong."""
+    """Return the median of the hosts' clocks, which is correct even if one of three is wrong."""
     return float(statistics.median_high(report["now"] for report in reports.values() if report))
 
 
@@ -251,12 +253,12 @@ def _date_problem(report: BackupReport) -> str:
     )
 
 
-def _room_problem(report: BackupReport) -> str:
-    rooms = report.get("low_room", {}).values()  # older releases do not report it
-    if not rooms:
+def _disk_space_problem(report: BackupReport) -> str:
+    spaces = report.get("low_room", {}).values()  # older releases do not report it
+    if not spaces:
         return ""
-    needed, size = max(each["needed"] for each in rooms) / 1e9, min(each["size"] for each in rooms) / 1e9
-    thinned = any(each["thinned"] is not None for each in rooms)
+    needed, size = max(each["needed"] for each in spaces) / 1e9, min(each["size"] for each in spaces) / 1e9
+    thinned = any(each["thinned"] is not None for each in spaces)
     return (
         f"The backups of a sender need {needed:.1f} GB at {{}}, and may use {size:.1f} GB. "
         f"{'Older ones are pruned' if thinned else 'Near that size, older ones will be pruned'}. Raise "

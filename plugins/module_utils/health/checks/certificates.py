@@ -21,7 +21,7 @@ from ..reports.host import Host
 from ..reports.state import Listener, NodeState
 
 TLS_DAYS = 30  # a certificate that expires sooner is a problem, but only in the last part of its lifetime
-CA_DAYS = 120  # more for a CA: a new one takes three runs, with time for users between them
+CA_DAYS = 120  # longer, because a change of CA takes three playbook runs, and users need time between them
 _DAY = 86_400.0
 
 # fmt: off
@@ -80,39 +80,39 @@ def tls_todo(name: str, state: NodeState) -> list[Finding]:
         name: Raft node id of the node.
         state: result of the module node_state.
     """
-    # If the server does not answer on its Unix socket either, that is reported instead.
-    todo = _listeners_todo(name, state["tls"]["listeners"]) if state["running"] and state.get("server") else []
-    # If no listener answers, the certificate on disk counts, which will be served.
+    # If the server does not respond on its Unix socket either, that is reported instead.
+    findings = _listener_findings(name, state["tls"]["listeners"]) if state["running"] and state.get("server") else []
+    # If no listener responds, check the certificate on disk, because the server will load it.
     first = soonest(served_by(state)) or state["tls"]["file"]
     if first and days_left(first, state["time"]) < min(TLS_DAYS, first["lifetime_seconds"] * WARNING_SHARE / _DAY):
         what = f"The certificate of {name} expires on {first['not_after']}."
         advice = "Get a new one and run egi.secrets.operate.rotate_tls, or egi.secrets.site if it has expired already."
         if renewal_record.renews(state):
             advice = f"The node has not renewed it in time: {pages.ACME}."
-        todo.append(EXPIRES.found(f"{what} {advice}", name))
-    return todo
+        findings.append(EXPIRES.found(f"{what} {advice}", name))
+    return findings
 
 
-def _listeners_todo(name: str, listeners: Sequence[Listener]) -> list[Finding]:
-    """Return the ports of a running server that do not answer or are not trusted, with one problem for each cause."""
+def _listener_findings(name: str, listeners: Sequence[Listener]) -> list[Finding]:
+    """Return the ports of a running server that do not respond or are not trusted, with one problem for each cause."""
     ports: dict[tuple[bool, str], list[str]] = {}
     for listener in listeners:
         for server_name, why in listener["errors"].items():
             ports.setdefault((bool(server_name), why), []).append(str(listener["port"]))
-    todo = []
-    for (answered, why), numbers in ports.items():
+    findings = []
+    for (responded, why), numbers in ports.items():
         where = f"port{'s' if numbers[1:] else ''} {', '.join(numbers)}"
-        if answered:
+        if responded:
             what = f"Clients do not trust the certificate of {name} on {where}: {why}. Correct it and run egi.secrets.site."
-            todo.append(UNTRUSTED.found(what, name))
+            findings.append(UNTRUSTED.found(what, name))
         else:
             what = f"The server on {name} is running but does not respond on {where}: {why}. Check its journal."
-            todo.append(LISTENER.found(what, name))
-    return todo
+            findings.append(LISTENER.found(what, name))
+    return findings
 
 
 def unused_authorities(hosts: Sequence[Host]) -> list[str]:
-    """Return a note for each CA that nodes trust but no listener uses. Ignores nodes on which no listener answers."""
+    """Return a note for each CA that nodes trust but no listener uses. Ignores nodes on which no listener responds."""
     tls = [host["state"]["tls"] for host in hosts if host["state"] and served_by(host["state"])]
     trusted = {each["sha256"]: each["subject"] for one in tls for each in one["trust"]}
     unused = sorted(name for sha, name in trusted.items() if not any(sha in one["authorities"] for one in tls))

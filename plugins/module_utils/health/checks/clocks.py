@@ -20,7 +20,7 @@ from ..model import (
 )
 from ..reports.state import NodeState
 
-CLOCK_SECONDS = 1.0  # a larger certain difference between the clocks of two nodes is a problem
+CLOCK_SECONDS = 1.0  # largest allowed difference between two nodes' clocks, after subtracting the measurement error
 OUTSIDE_SECONDS = 5.0  # the same between a host and Prometheus, whose measurement includes the time of its request
 _EARLY = 300.0  # seconds. A Raft key that is so little ahead becomes valid before anybody can act
 
@@ -67,7 +67,7 @@ def clock_todo(clocks: Mapping[str, tuple[float, float]]) -> list[Finding]:
 
 
 def raft_key_todo(name: str, state: NodeState) -> list[Finding]:
-    """Return the problem of a node, by its Raft node id and the result of the module node_state."""
+    """Return a finding if a node has written a Raft key with a future date."""
     date = state.get("raft_key_written")
     if not date or date < state["time"] + _EARLY:
         return []

@@ -35,7 +35,7 @@ from ..reports.checker import Hold
 from ..reports.state import NodeState
 
 SOURCE = takeover.SOURCE
-MIN_MEMBERS = 3  # fewer cannot lose one
+MIN_MEMBERS = 3  # a smaller cluster cannot survive the loss of a member
 
 # fmt: off
 NO_ACTIVE = Check("NoActiveNode", CRITICAL, SERVICE, pages.STATUS, "No node is active, so nobody can read or write secrets.",
@@ -113,7 +113,7 @@ def servers(facts: Facts) -> Iterator[Finding | Note]:
     down = [node for node in facts.down if node.node not in outside]
     planned = [node for node in down if _is_planned(node, facts)]
     yield from outside.values()
-    yield from _down_todo([node for node in down if node not in planned], len(facts.nodes))
+    yield from _down_findings([node for node in down if node not in planned], len(facts.nodes))
     yield from (_maintenance_note(node, facts.maintenance[node.node]) for node in planned)
 
 
@@ -122,18 +122,18 @@ def membership(facts: Facts) -> Iterator[Finding]:
     """Yield the problems of the cluster that do not follow from a node that is down or lags."""
     lagging = [node.node for node in facts.nodes if (node.behind or 0) > BEHIND and node.voter is not False]
     lagging += [name for name, member in facts.members.items() if member.missing_key]  # these send no heartbeats
-    yield from _members_todo(facts, {*not_members(facts), *(node.node for node in facts.down), *lagging, *facts.away})
+    yield from _membership_findings(facts, {*not_members(facts), *(node.node for node in facts.down), *lagging, *facts.away})
 
 
 def not_members(facts: Facts) -> dict[str, Finding]:
     """Return node → problem, for the nodes that unsealing would not bring back into the cluster."""
     states = facts.states
-    disks = _new_hosts_todo(states, facts.members) | _disks_todo(states, list(facts.members.values()))
+    disks = _new_host_findings(states, facts.members) | _disk_findings(states, list(facts.members.values()))
     damaged = [node.node for node in facts.nodes if node.state == damage.DAMAGED]  # their files must be moved away first
-    return {name: each for name, each in disks.items() if name not in damaged} | _old_todo(states, facts.nodes)
+    return {name: each for name, each in disks.items() if name not in damaged} | _left_behind_findings(states, facts.nodes)
 
 
-def _members_todo(facts: Facts, reported: Collection[str]) -> Iterator[Finding]:
+def _membership_findings(facts: Facts, reported: Collection[str]) -> Iterator[Finding]:
     unsealed, size = [facts.members[node.node] for node in facts.nodes if node.state in UNSEALED], len(facts.nodes)
     all_unsealed, active = len(unsealed) == size, sum(each.active for each in unsealed)
     split = active > 1 or len({each.cluster_id for each in unsealed if each.cluster_id}) > 1
@@ -186,7 +186,7 @@ def _maintenance_note(node: NodeStatus, hold: Hold) -> Note:
     )
 
 
-def _down_todo(down: Sequence[NodeStatus], members: int) -> Iterator[Finding]:
+def _down_findings(down: Sequence[NodeStatus], members: int) -> Iterator[Finding]:
     """Yield the problems of nodes that do not serve. Sealed nodes are one problem, because one run unseals them all."""
     lost = [node.node for node in down if node.state == "unreachable" and not node.api_role]
     if 2 * len(lost) > members > len(lost):
@@ -194,13 +194,13 @@ def _down_todo(down: Sequence[NodeStatus], members: int) -> Iterator[Finding]:
         yield NO_QUORUM.found(f"{what} If they are permanently lost, run egi.secrets.operate.recover_quorum.")
     for node in down:
         if node.state != "sealed":
-            yield (NOT_READ if node.serves else _BY_STATE[node.state]).found(_down_sentence(node), node.node)
+            yield (NOT_READ if node.serves else _BY_STATE[node.state]).found(_down_message(node), node.node)
     if sealed := [node.node for node in down if node.state == "sealed"]:
         hosts, (are, them) = ", ".join(sealed), ("are", "them") if sealed[1:] else ("is", "it")
         yield SEALED.found(f"{hosts} {are} sealed. Unseal {them} with egi.secrets.operate.unseal.", hosts)
 
 
-def _down_sentence(node: NodeStatus) -> str:
+def _down_message(node: NodeStatus) -> str:
     advice = "Check that its host is running. Then unseal it with egi.secrets.operate.unseal."
     if node.api_role:
         advice = f"Its API responds: it is {node.api_role}. Repair SSH. On a slow link, add -e ansible_ssh_timeout=20."
@@ -216,35 +216,35 @@ def _down_sentence(node: NodeStatus) -> str:
     }[node.state]
 
 
-def _old_todo(states: Mapping[str, NodeState], nodes: Sequence[NodeStatus]) -> dict[str, Finding]:
-    """Return node → problem, where a recovery of the quorum has left it behind."""
+def _left_behind_findings(states: Mapping[str, NodeState], nodes: Sequence[NodeStatus]) -> dict[str, Finding]:
+    """Return node → problem, for the nodes whose data is from before a quorum recovery."""
     roles = {node.node: node.api_role or node.state for node in nodes}
-    of_all = {node.node: states.get(node.node) for node in nodes}
-    todo = [TWO_CLUSTERS.found(each) for each in recoveries.problems(of_all, roles)]
-    return dict.fromkeys(recoveries.left_behind(of_all, roles), todo[0]) if todo else {}
+    all_states = {node.node: states.get(node.node) for node in nodes}
+    findings = [TWO_CLUSTERS.found(each) for each in recoveries.problems(all_states, roles)]
+    return dict.fromkeys(recoveries.left_behind(all_states, roles), findings[0]) if findings else {}
 
 
-def _disks_todo(states: Mapping[str, NodeState], members: Sequence[Member]) -> dict[str, Finding]:
+def _disk_findings(states: Mapping[str, NodeState], members: Sequence[Member]) -> dict[str, Finding]:
     """Return node → problem, where its disk and Raft's members contradict each other. Unsealing would not help there."""
     empty = [name for name, state in states.items() if state.get("has_raft_data") is False]
     full = [name for name, state in states.items() if state.get("has_raft_data") is True]
     run = "egi.secrets.operate.replace_site -e remove={}"
-    sentences = {
+    messages = {
         name: f"{name} is a member of Raft, but has no Raft data. Check that the filesystem with its data is mounted. If "
         f"the data is lost, remove it and add it as a new member: run {run.format(name)}."
         for name in members_without_data(members, empty)
     }
     serving = {member.name for member in members if member.answers and not member.sealed}
-    sentences |= {
+    messages |= {
         name: f"{name} is not a member of Raft, but its disk has the data of a removed member. "
         f"{'If this lasts for a minute, run' if name in serving else 'Run'} "
         f"{run.format(name)} -e wipe=true, which deletes that data and adds it as a new member."
         for name in removed_members(members, full)
     }
-    return {name: NO_MEMBER.found(sentence, name) for name, sentence in sentences.items()}
+    return {name: NO_MEMBER.found(message, name) for name, message in messages.items()}
 
 
-def _new_hosts_todo(states: Mapping[str, NodeState], members: Mapping[str, Member]) -> dict[str, Finding]:
+def _new_host_findings(states: Mapping[str, NodeState], members: Mapping[str, Member]) -> dict[str, Finding]:
     """Return node → problem, where a host has never joined. It cannot be started or unsealed yet."""
     has_leader = any(member.active for member in members.values())
     found = {}

@@ -40,7 +40,7 @@ OLD_LOGINS = Check("OldLoginsOpen", WARNING, SERVICE, pages.MIGRATION, "Access f
 
 @rule(DRIFT, NOT_COMPARED, OPEN_BLOCK, ADDRESSES)
 def findings(facts: Facts) -> Iterator[Finding]:
-    """Yield the differences from the inventory, and why they could not be found."""
+    """Yield the differences from the inventory, or the reason why the comparison failed."""
     facts = without_symptoms(facts)
     for host in facts.hosts:
         if host["state"] and (why := host.get("address_error")):

@@ -109,11 +109,11 @@ def open_rekey(bundle: Mapping[str, Any]) -> list[str]:
 
 
 def root_todo(records: Iterable[str], attempts: Sequence[RootAttempt], now: float) -> list[Finding]:
-    """Return what needs doing, one problem for each cause.
+    """Return the findings about valid root tokens and unfinished attempts.
 
     Args:
         records: the records on the nodes, as JSON.
-        attempts: answer of each node to sys/generate-root/attempt.
+        attempts: response of each node to sys/generate-root/attempt.
         now: present time in seconds since the epoch.
     """
     record = newest(records)

@@ -82,7 +82,7 @@ def quotas(facts: Facts) -> Iterator[Finding]:
     """Yield the writes that are blocked."""
     for host, report in facts.limits.items():
         if report.get("limits"):
-            yield from _stops(host, report["limits"]["budgets"])
+            yield from _blocked_writes(host, report["limits"]["budgets"])
 
 
 @rule(AUDIT_LARGE, AUDIT_DELETED)
@@ -93,7 +93,7 @@ def audit_logs(facts: Facts) -> Iterator[Finding]:
             yield from _audit_log(host, report["limits"]["audit-limit"], report["now"])
 
 
-def _stops(host: str, budgets: LimitsJob) -> Iterator[Finding]:
+def _blocked_writes(host: str, budgets: LimitsJob) -> Iterator[Finding]:
     if budgets.get("everybody"):
         what = "The writes of all users are refused, because disks of nodes are nearly full. Free disk space."
         stays = f" {host} does not step down: {budgets['stays_active']}." if budgets.get("stays_active") else ""

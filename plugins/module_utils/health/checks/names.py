@@ -77,7 +77,7 @@ DNS_HOST = Check("DnsHostUnreachable", WARNING, HOST, pages.DNS,
 
 NO_RECORD = "no record"  # as in the checker's model.py
 _REINSTALL = "Check `journalctl -t endpoint-failover` on the {nodes}, and reinstall {them} with egi.secrets.deploy.failover."
-_NAMES = "\0"  # placeholder for the names in a sentence, so that equal sentences can be merged
+_NAMES = "\0"  # placeholder for the names in a message, so that equal messages can be merged
 _NOT_MOVED = ("nowhere", "stuck", "cname")  # first word of the keys of alarms about a name that cannot be moved
 # First word of the key of an alarm → its check, if that is not the general one.
 _KINDS = {"outage": OUTAGE, "dyndns": DYNDNS, "hold": OLD_HOLD, "cname": CNAME}
@@ -128,32 +128,36 @@ def checkers_todo(
     if not has_leader:
         known |= {"cluster", "login"} | {f"{kind} {name}" for kind in ("nowhere", "stuck") for name in best["names"]}
     misplaced: dict[str, list[str]] = {}
-    todo = []
+    found = []
     for name, location in best["names"].items():
         at = f"site {location['at']} {name}"
         if cname := location.get("cname"):
-            todo.append(CNAME.found(cname_problem(name, cname), name=name))
+            found.append(CNAME.found(cname_problem(name, cname), name=name))
             known |= {at, f"cname {name}", f"dns {name} differ"}
         if at in known or any(f"{kind} {name}" in raised for kind in _NOT_MOVED):  # the alarm has the reason
             continue
         if problem := _location_problem(location, best, name):
             misplaced.setdefault(problem, []).append(name)
             known |= {at, f"dns {name} differ"}
-    todo += [NOT_SERVED.found(each.replace(_NAMES, ", ".join(those))) for each, those in misplaced.items()]
+    found += [NOT_SERVED.found(each.replace(_NAMES, ", ".join(affected))) for each, affected in misplaced.items()]
     if names:
-        todo += _silent(reports, current, [each for each in sites if each not in held])
-        todo += map(UNKNOWN_NAME.found, _unknown_names(current, names))
-    return todo + _alarms(current, known)
+        found += _silent(reports, current, [each for each in sites if each not in held])
+        found += map(UNKNOWN_NAME.found, _unknown_names(current, names))
+    return found + _alarms(current, known)
 
 
 def _location_problem(location: Name, report: CheckerReport, name: str) -> str:
-    """Return what is wrong with the location of a name, as a sentence about `_NAMES`; empty if nothing is."""
-    at, answers = location["at"], location["servers"].values()
+    """Return what is wrong with the location of a name, with the placeholder `_NAMES`; empty if nothing is."""
+    at, responses = location["at"], location["servers"].values()
     if at is None:
-        if not answers:
+        if not responses:
             return f"No checker has asked the DNS servers for {_NAMES} yet. Run this again in a few seconds."
         # If no DNS server answers, the checkers raise an alarm.
-        return "" if all(answer["error"] for answer in answers) else f"The DNS servers have different records of {_NAMES}."
+        return (
+            ""
+            if all(response["error"] for response in responses)
+            else f"The DNS servers have different records of {_NAMES}."
+        )
     if at == NO_RECORD:
         return f"DNS has no record of {_NAMES}. {_MOVE}"
     if at not in report["sites"]:
@@ -226,10 +230,10 @@ def _alarms(current: Sequence[CheckerReport], known: Collection[str]) -> list[Fi
 def _dns_alarms(report: CheckerReport) -> dict[str, str]:
     """Return key of the alarm → text, for each DNS server that did not answer the checker."""
     return {
-        f"dns {name} {server}": f"DNS server {server} does not answer for {name}: {answer['error']}."
+        f"dns {name} {server}": f"DNS server {server} does not answer for {name}: {response['error']}."
         for name, each in report["names"].items()
-        for server, answer in each["servers"].items()
-        if answer["error"]
+        for server, response in each["servers"].items()
+        if response["error"]
     }
 
 

@@ -70,17 +70,17 @@ def settings(facts: Facts) -> Iterator[Finding]:
 def ports(facts: Facts) -> Iterator[Finding]:
     """Yield the closed ports of each node."""
     for name, state in facts.states.items():
-        yield from _ports_todo(name, state, unsealed=not facts.members[name].sealed)
+        yield from _port_findings(name, state, unsealed=not facts.members[name].sealed)
 
 
 @rule(DISK_FULL, DISK_MISSING)
 def disks(facts: Facts) -> Iterator[Finding]:
     """Yield the full and unreadable filesystems of each node."""
     for name, state in facts.states.items():
-        yield from _filesystems_todo(name, state["filesystems"])
+        yield from _filesystem_findings(name, state["filesystems"])
 
 
-def _ports_todo(name: str, state: NodeState, *, unsealed: bool) -> Iterator[Finding]:
+def _port_findings(name: str, state: NodeState, *, unsealed: bool) -> Iterator[Finding]:
     """Yield the ports on which the server does not listen. Without its cluster port it can still be unsealed and active."""
     missing = {port: f"{process} uses it" for port, process in taken(state["ports"], state["process"]).items()}
     if unsealed and not state["restart_pending"]:  # the restart may open a new port
@@ -94,7 +94,7 @@ def _ports_todo(name: str, state: NodeState, *, unsealed: bool) -> Iterator[Find
         yield PORT.found(what, name)
 
 
-def _filesystems_todo(name: str, filesystems: Mapping[str, Filesystem | None]) -> list[Finding]:
+def _filesystem_findings(name: str, filesystems: Mapping[str, Filesystem | None]) -> list[Finding]:
     found = []
     for path, filesystem in filesystems.items():
         if not filesystem:

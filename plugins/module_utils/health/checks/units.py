@@ -34,7 +34,7 @@ TEST = Check("TestAlarm", CRITICAL, HOST, pages.TEST_ALARM, "This is a test alar
 # fmt: on
 
 _SETTLING = 30.0  # s after a start or an election, in which a job that began before it can still fail
-_SENTENCES = {
+_MESSAGES = {
     "failed": "{unit} on {host} has failed: {reason}. Read `journalctl -u {unit}` there. After the repair, run "
     "`systemctl restart {unit}`.",
     "stopped": "{unit} on {host} is stopped. Run `systemctl start {unit}` there.",
@@ -64,7 +64,7 @@ def findings(facts: Facts) -> Iterator[Finding | Note | NotChecked]:
 
 def sentence(host: str, fault: Fault) -> str:
     """Return the message for a fault that `units.read` has found on a host."""
-    return _SENTENCES[fault["state"]].format(host=host, **fault)
+    return _MESSAGES[fault["state"]].format(host=host, **fault)
 
 
 def steady_for(states: Iterable[NodeState | None]) -> float:
@@ -91,10 +91,10 @@ def steady_for(states: Iterable[NodeState | None]) -> float:
 
 
 def is_excused(fault: Fault, steady: float | None) -> bool:
-    """Return whether a job failed before or during a restart or an election. Its next run shows whether it works.
+    """Return whether a job failed before or during the last restart or election. Its next run shows whether it works.
 
     Args:
         fault: as `units.read` gives it.
-        steady: result of `steady_for`; None for a host that is no node.
+        steady: result of `steady_for`; None for a host that is not a node.
     """
     return steady is not None and "ago" in fault and fault["ago"] > steady - _SETTLING

@@ -22,7 +22,7 @@ from ..model import (
 OVERDUE = Check("UpdatesOverdue", WARNING, HOST, pages.UPDATE,
     f"Security updates or a reboot are pending, and the last update was more than {OVERDUE_DAYS} days ago.",
     "Run `egi.secrets.operate.update_hosts`.", delay="1d")
-# Only answers count: without one, the exporter reports no failed comparison.
+# Only successful responses count: without one, the exporter reports no failed comparison.
 RELEASE_BEHIND = Check("ReleaseBehind", WARNING, SERVICE, pages.UPGRADE,
     "vault_version is not the newest release. OpenBao fixes security bugs only in its newest release.",
     "Set `vault_version`, and run `egi.secrets.operate.upgrade_cluster`. Then run `egi.secrets.deploy.monitoring`.",
