@@ -654,8 +654,8 @@
 - fault: What a thief did with somebody's lockers is missing among what this person did
   promise: docs/runbooks/ask-audit.md, "What did this person do?"
   file: plugins/module_utils/node/audit_log.py
-  old: people.append(entity.encode())
-  new: people.append(people[0])
+  old: user_marks.append(entity.encode())
+  new: user_marks.append(user_marks[0])
   test: tests/unit/module_utils/node/test_audit_log.py::test_a_person_is_found_with_their_lockers
 - fault: A wrapped answer that a thief opened first is not reported
   promise: docs/runbooks/ask-audit.md, "opened twice"

@@ -1,1 +1,1 @@
-"""What modules run on hosts. Needs only the standard library."""
+"""Code that the Ansible modules run on hosts. Needs only the standard library."""

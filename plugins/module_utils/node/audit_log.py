@@ -35,8 +35,8 @@ _MOST_VALUES = 1000
 _OTHER_FORM = (ValueError, KeyError, TypeError, AttributeError, OverflowError, RecursionError)
 _TIME = rb'"time":"(\d{4}-\d\d-\d\dT\d\d:\d\d:\d\d)(?:\.\d+)?Z","type":"re(?:quest|sponse)"'
 _TIME_FIRST, _TIME_LAST = re.compile(b"{" + _TIME), re.compile(_TIME + b"}$")
-_TAIL = 80  # bytes at the end of a line in which `_TIME_LAST` is
-_READS = ("read", "list", "scan", "help", "login")  # operations that change nothing begin so
+_TAIL = 80  # bytes at the end of a line that are searched for `_TIME_LAST`
+_READS = ("read", "list", "scan", "help", "login")  # prefixes of the operations that change nothing
 _LOGINS = ("/login", "/oidc/callback")
 _POLL = "/oidc/poll"  # of the device flow. The log does not show whether it still waits, or was refused
 _OPENINGS = ("sys/wrapping/unwrap", "sys/wrapping/rewrap")
@@ -130,11 +130,11 @@ def lines(files: Iterable[Path], since: str, until: str, damaged: list[str] | No
         files: to read.
         since: start of the period in UTC, such as 2026-12-01T12:00:00.
         until: its end.
-        damaged: gets the places of single lines that are no entries, as a crash or a full disk leaves them. Before these,
-            it gets files whose gzip is cut or damaged. They are read up to the damage.
+        damaged: collects the positions of single invalid lines, which a crash or a full disk can leave. Truncated or
+            damaged gzip files are inserted at the start. They are read up to the damage.
 
     Raises:
-        ValueError: two lines in a row, or all lines of a file, are no entries.
+        ValueError: two lines in a row, or all lines of a file, are not audit entries.
     """
     places, ended = [] if damaged is None else damaged, False
     for path in files:
@@ -201,21 +201,21 @@ def _known_form() -> Iterator[None]:
 def requests(log: Iterable[bytes], search: Search, limit: int, totals: Totals | None = None) -> tuple[list[Request], int]:
     """Return the newest `limit` requests that match, oldest first, and how many match. `totals` counts all of them."""
     paths = [f'"path":"{_escaped(path.partition(SHORTENED)[0])}'.encode() for path in search.paths]
-    people = [_escaped(search.person.partition(SHORTENED)[0]).encode()] if search.person else []
+    user_marks = [_escaped(search.person.partition(SHORTENED)[0]).encode()] if search.person else []
     person, below = _pattern([search.person], ""), _pattern(search.paths, "(/.*)?")
     newest: list[tuple[str, int, Request]] = []  # a heap: the log is not exactly in the order of time
     count, known = 0, set[str]()
 
     def may_match(line: bytes) -> bool:
-        return all(not marks or any(mark in line for mark in marks) for marks in (paths, people))
+        return all(not marks or any(mark in line for mark in marks) for marks in (paths, user_marks))
 
     for entry in _finished(log, may_match):
         request, entity = _request(entry), _entity(entry)
         if search.person:
-            if not person.fullmatch(request.person) and entity.encode() not in people:
+            if not person.fullmatch(request.person) and entity.encode() not in user_marks:
                 continue
-            if entity and entity.encode() not in people:
-                people.append(entity.encode())  # requests with the person's lockers have only this
+            if entity and entity.encode() not in user_marks:
+                user_marks.append(entity.encode())  # requests with the user's lockers have only the entity id
         if search.changes and request.operation.startswith(_READS):
             continue
         if search.refused and request.outcome == "ok":
@@ -327,7 +327,7 @@ def _time(entry: Json) -> str:
 
 
 def _person(auth: Json) -> str:
-    """Return the subject of a person, the name of a service, or the entity of a locker's owner."""
+    """Return the subject of a user, the name of a service, or the entity of a locker's owner."""
     name = str(auth.get("display_name") or "")
     service = (auth.get("metadata") or {}).get("role_name")
     if service:
@@ -364,7 +364,7 @@ def _used(entry: Json) -> TokenUse | None:
         hmac = (given.get("data") or {}).get("token") or hmac
         if request.path == "sys/wrapping/lookup" and "waiting" in (given.get("data") or {}):  # `secrets-for-vm --wait`
             return None
-        if request.outcome == "refused":  # the login has no right to ask, which says nothing about the token
+        if request.outcome == "refused":  # the caller lacks permission, which says nothing about the wrapping token
             return None
         what = "refused" if request.outcome == "failed" else "opened" if request.path in _OPENINGS else ""
     elif request.outcome != "ok":

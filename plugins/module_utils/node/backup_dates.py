@@ -1,4 +1,4 @@
-"""The dates that a wrong clock has given to backups."""
+"""Handles backup timestamps that come from a wrong clock."""
 
 from __future__ import annotations
 

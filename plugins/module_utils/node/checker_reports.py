@@ -11,7 +11,7 @@ R = TypeVar("R", bound=Report)
 
 # s. A checker makes a check every few seconds. Older reports do not show the current state.
 FRESH = 20.0
-ROLLING_RESTART = "the rolling restart"  # holds sites by this name, and needs an operator if it has stopped
+ROLLING_RESTART = "the rolling restart"  # author of its holds. An interrupted rolling restart needs an operator
 
 
 def report_in(result: Mapping[str, Any]) -> Report | None:
@@ -46,13 +46,13 @@ def _unreliability(report: Report) -> tuple[bool, int, float]:
 
 def _unknown(report: Report) -> int:
     """Return for how many sites and names the report does not know whether they serve."""
-    return sum(under["serving"] is None for site in report["sites"].values() for under in site["names"].values())
+    return sum(probe["serving"] is None for site in report["sites"].values() for probe in site["names"].values())
 
 
 def serves(report: Report, site: str, name: str) -> bool:
     """Whether a site is up for a name, and served in the last check."""
-    under = report["sites"][site]["names"][name]
-    return under["serving"] is True and not under["why"]
+    probe = report["sites"][site]["names"][name]
+    return probe["serving"] is True and not probe["why"]
 
 
 def cname_problem(name: str, target: str) -> str:

@@ -1,7 +1,7 @@
 """Finds firewalls between hosts, also before a server listens.
 
-A host answers with a TCP reset if nothing listens on a port. A firewall drops the packet, or answers with ICMP.
-A firewall that answers with a reset is not found.
+A host responds with a TCP reset if nothing listens on a port. A firewall drops the packet, or responds with ICMP.
+A firewall that responds with a reset is not found.
 """
 
 from __future__ import annotations
@@ -21,7 +21,7 @@ def states(targets: Sequence[tuple[Sequence[str], int]]) -> list[str]:
     """Try all targets at the same time. Each has the addresses or names of one host, and a port.
 
     Returns:
-        For each, the state at the first address that answers. BLOCKED if none does, UNKNOWN if no name resolves.
+        For each, the state at the first address that responds. BLOCKED if none does, UNKNOWN if no name resolves.
     """
     with ThreadPoolExecutor(len(targets) or 1) as pool:
         return list(pool.map(lambda target: _state(*target), targets))

@@ -1,7 +1,7 @@
-"""Tells a server that cannot use its data, or cannot start, from a sealed or a stopped one.
+"""Distinguishes a server that cannot use its data, or cannot start, from a sealed or a stopped one.
 
 The API does not show the first: without vault.db, a server asks for shares like any sealed one, and then never joins. With
-a file that is cut, it can start, and crash when it reads the missing part.
+a truncated file, it can start, and crash when it reads the missing part.
 
 The files are those of bbolt. Their first page is described in https://github.com/etcd-io/bbolt, internal/common/meta.go.
 """
@@ -25,7 +25,7 @@ _MAGIC = 0xED0CDAED
 # Results of a unit that was not stopped or killed by somebody.
 _FAILURES = ("exit-code", "core-dump", "oom-kill", "protocol", "resources", "start-limit-hit")
 _GO_CRASH = ("panic: ", "fatal error: ", "[signal ")
-_LOGGED = re.compile(r"\d{4}-\d\d-\d\dT|\{")  # the log and audit records, which can have the text of strangers
+_LOGGED = re.compile(r"\d{4}-\d\d-\d\dT|\{")  # the log and audit records, which can contain untrusted text
 _JOURNAL_LINES, _REASON_LENGTH = 20_000, 400  # Go prints the stacks of all goroutines after the reason
 
 
@@ -77,10 +77,10 @@ def data_problem(log: Path) -> str:
     """
     database = log.parent.parent / "vault.db"
     try:
-        if cut := _cut(database) or _cut(log):
-            return cut
+        if truncated := _truncation(database) or _truncation(log):
+            return truncated
         has_keyring, has_term = contains(database, _KEYRING), contains(log, _TERM)
-    except PermissionError:  # this reader's problem
+    except PermissionError:  # this process lacks permission, which is not damage
         return ""
     except OSError as error:
         return f"the files in {database.parent} cannot be read ({error.strerror})"
@@ -107,14 +107,14 @@ def crash_reason(unit: Mapping[str, object], runner: Callable[[Sequence[str]], s
 def _reason_in(printed: str) -> str:
     lines = [line for line in printed.splitlines() if line.strip() and not _LOGGED.match(line)]
     reason = [line for line in lines if line.startswith(_GO_CRASH)][:2]
-    if not reason and not any(line.startswith("==> ") for line in lines):  # after the banner, they are no errors
+    if not reason and not any(line.startswith("==> ") for line in lines):  # after the banner, output is not an error message
         reason = lines[-3:]
     text = "; ".join(" ".join(line.split()).rstrip(".") for line in reason)
     return "".join(filter(str.isprintable, text))[:_REASON_LENGTH]
 
 
-def _cut(file: Path) -> str:
-    """Return a sentence if a file ends before its last page. bbolt grows a file before it counts the new pages."""
+def _truncation(file: Path) -> str:
+    """Return a message if a file ends before its last page. bbolt grows a file before it counts the new pages."""
     try:
         with file.open("rb") as handle:
             first, size = handle.read(_META.size), file.stat().st_size

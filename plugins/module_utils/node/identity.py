@@ -1,4 +1,4 @@
-"""Tells which node this host is, by its server's configuration. Needs only the standard library.
+"""Identifies the node on this host from its server's configuration. Needs only the standard library.
 
 Host names prove nothing: cloud images choose their own. A deployment keeps the configuration true, because it makes the same
 check before it writes one.

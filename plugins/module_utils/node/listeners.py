@@ -48,10 +48,10 @@ class ListenerState:
 
     Attributes:
         listener: the listener.
-        certificate: the server's certificate; None if it did not answer.
+        certificate: the server's certificate; None if it did not respond.
         chain: SHA-256 of all certificates that it sent, the server's first.
         authorities: SHA-256 of the CAs in the CA file that the certificate is valid with, even if it has expired.
-        status: HTTP status of sys/health; None without an answer.
+        status: HTTP status of sys/health; None without a response.
         errors: by name, the reason why clients with the CA file refuse the certificate; "" for a failed connection.
     """
 
@@ -104,7 +104,7 @@ def check(listener: Listener, ca: str) -> ListenerState:
 
 
 def served_chain(listener: Listener) -> tuple[str, ...]:
-    """Return the SHA-256 of each certificate that a listener sends, or () if it does not answer."""
+    """Return the SHA-256 of each certificate that a listener sends, or () if it does not respond."""
     try:
         return tuple(map(certificates.fingerprint, _handshake(listener, _unverified())))
     except (OSError, ValueError):
@@ -164,7 +164,7 @@ def _handshake(listener: Listener, context: ssl.SSLContext, name: str = "") -> l
 
 
 def _is_valid_with(listener: Listener, root: bytes) -> bool:
-    """Return whether the certificate is valid with this CA. Raises OSError if the listener does not answer."""
+    """Return whether the certificate is valid with this CA. Raises OSError if the listener does not respond."""
     try:
         _handshake(listener, _trusting([root]))
     except (ssl.SSLError, ValueError):
@@ -173,7 +173,7 @@ def _is_valid_with(listener: Listener, root: bytes) -> bool:
 
 
 def _refusal(listener: Listener, ca: str, name: str) -> str:
-    """Return why clients refuse the certificate, or "". Raises OSError if the listener does not answer."""
+    """Return why clients refuse the certificate, or "". Raises OSError if the listener does not respond."""
     try:
         context = ssl.SSLContext(ssl.PROTOCOL_TLS_CLIENT)
         context.verify_flags |= ssl.VERIFY_X509_STRICT  # the default of Python 3.13
@@ -188,8 +188,8 @@ def _health(listener: Listener, roots: Sequence[bytes]) -> int | None:
     with suppress(*http_client.FAILURES):
         name, trusted = listener.names[0], _trusting(roots)
         connection = http_client.TlsConnection(name, listener.port, trusted, TIMEOUT, address=listener.address)
-        with http_client.request(connection, "GET", "/v1/sys/health") as answer:
-            return answer.status
+        with http_client.request(connection, "GET", "/v1/sys/health") as response:
+            return response.status
     return None
 
 

@@ -62,7 +62,7 @@ def root_attempt(socket: Path, path: str, record: str) -> dict[str, Any]:
         record: path of the record of generate_root. Empty: do not read it.
 
     Returns:
-        `record`: text of the record. `attempt`: the server's answer, or None. `now`: the node's time in whole seconds since
+        `record`: text of the record. `attempt`: the API response, or None. `now`: the node's time in whole seconds since
         the epoch, for comparison with the times of tokens. The controller's clock can differ.
     """
     try:

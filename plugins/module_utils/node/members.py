@@ -35,7 +35,7 @@ class Member:
 
     Attributes:
         name: its Raft node id in the inventory.
-        answers: the server answers on its Unix socket.
+        answers: the server responds on its Unix socket.
         initialized: it has the data of a cluster, or is configured to join one.
         sealed: it is sealed.
         active: it is the active node.
@@ -93,7 +93,7 @@ def voter_problems(autopilot: Autopilot, expected: Sequence[str], reported: Coll
         reported: expected members whose problem is reported elsewhere.
 
     Returns:
-        Sentences; empty if there is no problem.
+        Messages; empty if there is no problem.
     """
     problems = []
     unlisted = sorted(set(autopilot.nodes) - set(expected))
@@ -132,7 +132,7 @@ def member_problems(members: Sequence[Member], expected: Sequence[str]) -> list[
         expected: Raft node ids in the inventory.
 
     Returns:
-        Sentences; empty if there is no problem.
+        Messages; empty if there is no problem.
     """
     problems = []
     absent = sorted(set(expected) - {member.name for member in members})
@@ -156,7 +156,7 @@ def member_problems(members: Sequence[Member], expected: Sequence[str]) -> list[
 def cluster_problems(
     members: Sequence[Member], expected: Sequence[str], *, all_unsealed: bool, reported: Collection[str] = ()
 ) -> list[str]:
-    """Return how nodes that answer differ from one cluster of exactly the expected members.
+    """Return how the responding nodes differ from one cluster of exactly the expected members.
 
     Args:
         members: reports of the nodes that were reached.
@@ -165,7 +165,7 @@ def cluster_problems(
         reported: expected members whose problem is reported elsewhere.
 
     Returns:
-        Sentences; empty if there is no problem.
+        Messages; empty if there is no problem.
     """
     problems = []
     clusters = {member.cluster_id for member in members if member.cluster_id}
@@ -198,7 +198,7 @@ def standby_problems(members: Sequence[Member], *, all_unsealed: bool) -> list[s
         all_unsealed: every expected member is among them. Then `cluster_problems` reports a missing active node.
 
     Returns:
-        Sentences; empty if there is no problem.
+        Messages; empty if there is no problem.
     """
     active = [member for member in members if member.active]
     standbys = [member for member in members if not member.active]

@@ -18,10 +18,10 @@ _REQUESTS, _PAUSE = 10, 0.1  # together a second, in which the server's time cha
 
 @dataclass(frozen=True)
 class Peer:
-    """What the API of another node answers.
+    """The state that another node's API reports.
 
     Attributes:
-        sealed: None if it does not answer.
+        sealed: None if it does not respond.
         clock: seconds that its clock is ahead of this node's, and the possible error in seconds.
     """
 
@@ -30,7 +30,7 @@ class Peer:
 
 
 def ask(member: Mapping[str, str], ca_file: str, limit: float) -> Peer:
-    """Ask a node. The server tells whole seconds, so ask again until it is clear whether its clock is within the limit.
+    """Query a node. The server reports whole seconds, so repeat until it is clear whether its clock is within the limit.
 
     Args:
         member: has its `api` (a URL) and its `address`.
@@ -54,5 +54,5 @@ def ask(member: Mapping[str, str], ca_file: str, limit: float) -> Peer:
 def _health(member: Mapping[str, str], ca_file: str) -> dict[str, Any]:
     url, trusted = urlsplit(member["api"]), ssl.create_default_context(cafile=ca_file)
     connection = http_client.TlsConnection(url.hostname or "", url.port, trusted, _TIMEOUT, address=member["address"])
-    with http_client.request(connection, "GET", "/v1/sys/health") as answer:
-        return http_client.json_object(answer.read())
+    with http_client.request(connection, "GET", "/v1/sys/health") as response:
+        return http_client.json_object(response.read())

@@ -1,4 +1,4 @@
-"""Which code the programs of the role host_program have on a host, to compare it with that of the controller."""
+"""Checksums of the programs that the role host_program has installed, for comparison with the controller's code."""
 
 from __future__ import annotations
 

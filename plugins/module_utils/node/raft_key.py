@@ -1,8 +1,8 @@
-"""Finds a TLS key of Raft that a wrong clock has made.
+"""Detects a Raft TLS key that was created while the clock was wrong.
 
 The active node replaces that key daily, and dates it by its own clock (vault/raft.go of OpenBao). A key from the future
 breaks nothing while the members' connections stay open. After a restart, none can be opened until that date. No API shows
-the key, but the server logs when it writes one. The journal forgets, so the backups watch the key too.
+the key, but the server logs when it writes one. Journal entries expire, so the backup program also checks the key.
 """
 
 from __future__ import annotations
@@ -17,7 +17,7 @@ _EMPTY = "security barrier not initialized"  # the server has no data, so it no 
 def written(unit: str, runner: Callable[[Sequence[str]], str]) -> float | None:
     """Return the date of the last key that the server has written, in seconds since the epoch; None if none is known."""
     query = ["journalctl", "--quiet", "--output=cat", "--reverse", "--lines=1", "--since=-4d"]
-    # With the logger's name, and to the end of the line: strangers can put text into the messages about failed handshakes.
+    # With the logger's name, and to the end of the line: any client can put text into the messages about failed handshakes.
     pattern = rf"--grep=^\S+ \[INFO\] +core(\.raft)?: ({_WRITTEN}|{_EMPTY})$"
     line = runner([*query, pattern, f"_SYSTEMD_UNIT={unit}", "_TRANSPORT=stdout"])
     try:

@@ -40,7 +40,7 @@ def left_behind(states: States, roles: Mapping[str, str]) -> list[str]:
 
 
 def problems(states: States, roles: Mapping[str, str]) -> list[str]:
-    """Return a sentence if there are such nodes. Arguments: see `left_behind`."""
+    """Return a message if nodes have data from before the last recovery. Arguments: see `left_behind`."""
     old = left_behind(states, roles)
     if not old:
         return []

@@ -1,4 +1,4 @@
-"""Reads all that the status needs from a host, at the same time. Changes nothing of the service."""
+"""Reads everything that the status needs from a host, in parallel. Does not change the service."""
 
 from __future__ import annotations
 
@@ -40,7 +40,7 @@ def read(
         member: `bundle`, `root_record` and `attempt_path` of the module member_state, for such a host.
         commands: name of an optional part → the shell command that prints its report.
         wake: is called before the checker is asked.
-        apt_cache: file for the answer of apt, if the caller cannot write to /run.
+        apt_cache: cache file for the output of apt, if the caller cannot write to /run.
 
     Raises:
         OSError: the state of the node or of the units cannot be read.

@@ -1,7 +1,7 @@
 """Generate a root token from key shares, on the active node. Submits shares only to an attempt that a playbook started.
 
 Anybody who reaches a standby can start, cancel or disturb such an attempt (docs/security.md, Endpoints). So each run
-compares the present attempt with the recorded one, and sends its nonce with each share. The server refuses any other nonce.
+compares the current attempt with the recorded one, and sends its nonce with each share. The server refuses any other nonce.
 
 Measured with OpenBao 2.7.2: if a complete set of shares is wrong, the server removes the shares and keeps the attempt. The
 attempt ends when it is complete, or when another node becomes active.
@@ -32,7 +32,7 @@ AnyShare = TypeVar("AnyShare")
 
 @dataclass(frozen=True)
 class Attempt:
-    """The server's present attempt. `message` is the token, PGP ciphertext in base64, once the attempt is complete."""
+    """The server's current attempt. `message` is the token, PGP ciphertext in base64, once the attempt is complete."""
 
     started: bool
     nonce: str
@@ -43,7 +43,7 @@ class Attempt:
 
     @classmethod
     def parse(cls, answer: Mapping[str, Any]) -> Attempt:
-        """Return the attempt in an answer of sys/generate-root."""
+        """Return the attempt in a response from sys/generate-root."""
         return cls(
             started=bool(answer.get("started")),
             nonce=str(answer.get("nonce") or ""),
@@ -91,7 +91,7 @@ class AttemptResult:
     """The result of `submit_shares`.
 
     Attributes:
-        attempt: the present attempt.
+        attempt: the current attempt.
         given: indexes of its shares.
         changed: whether this run changed it.
         messages: what was wrong with previous attempts.
@@ -243,14 +243,14 @@ class SocketApi:
         path: path of the socket.
         attempt: path of the endpoint for attempts, below /v1/, from products.py.
         update: path of the endpoint for shares.
-        timeout: seconds to wait for each answer.
+        timeout: seconds to wait for each response.
     """
 
     def __init__(self, path: Path, attempt: str, update: str, timeout: float) -> None:
         self._path, self._attempt, self._update, self._timeout = path, attempt, update, timeout
 
     def status(self) -> Attempt:
-        """Return the present attempt. Waits for the end of an election."""
+        """Return the current attempt. Waits for the end of an election."""
         deadline = time.monotonic() + ELECTION
         while True:
             try:
@@ -265,7 +265,7 @@ class SocketApi:
         return Attempt.parse(self._request("PUT", self._attempt, {"pgp_key": pgp_key}))
 
     def cancel(self) -> None:
-        """Cancel the present attempt."""
+        """Cancel the current attempt."""
         self._request("DELETE", self._attempt)
 
     def submit(self, nonce: str, key: str) -> Attempt:

@@ -163,7 +163,7 @@ def unit_of(name: str, runner: Runner = run) -> Json:
 
 
 def unit_after_start(name: str, runner: Runner = run) -> Json:
-    """Return the state of a unit after a short start. systemd forgets a failure each time that it tries again."""
+    """Return the state of a unit. Wait briefly if it is starting, because systemd clears the failure at each retry."""
     deadline = time.monotonic() + _START
     while True:
         unit = unit_of(name, runner)
@@ -363,8 +363,8 @@ def filesystem_of(path: Path) -> Json | None:
 def get(unix_socket: Path, path: str, status: int = http.client.OK) -> str | None:
     """Return the response to GET /v1/`path` through the Unix socket, or None if it has another HTTP status."""
     try:
-        with http_client.request(http_client.UnixConnection(unix_socket, _TIMEOUT), "GET", f"/v1/{path}") as answer:
-            return answer.read().decode(errors="replace") if answer.status == status else None
+        with http_client.request(http_client.UnixConnection(unix_socket, _TIMEOUT), "GET", f"/v1/{path}") as response:
+            return response.read().decode(errors="replace") if response.status == status else None
     except http_client.FAILURES:
         return None
 

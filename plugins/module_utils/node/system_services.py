@@ -15,7 +15,7 @@ from . import units
 _TIME_SERVICES = ("systemd-timesyncd.service", "chrony.service", "ntpsec.service", "openntpd.service")
 _LOGROTATE = "logrotate.timer"
 _CONTAINER = Path("/run/systemd/container")
-_FIRST_ANSWER = 900.0  # s after the start of a time service, in which it may have reached no server yet
+_SYNC_GRACE = 900.0  # s after the start of a time service, in which it may have reached no server yet
 _TIMEOUT = 10.0  # s
 
 
@@ -34,7 +34,7 @@ def _is_synchronised(services: list[units.Properties]) -> bool | None:
     if not services or _CONTAINER.exists():  # the site has masked it, or the clock belongs to another host
         return None
     started = max(int(each["ExecMainStartTimestampMonotonic"]) for each in services) / 1e6
-    if time.monotonic() - started < _FIRST_ANSWER:
+    if time.monotonic() - started < _SYNC_GRACE:
         return None
-    answer = commands.run(["timedatectl", "show", "--property=NTPSynchronized", "--value"], _TIMEOUT).stdout
-    return {"yes": True, "no": False}.get(answer.strip())
+    output = commands.run(["timedatectl", "show", "--property=NTPSynchronized", "--value"], _TIMEOUT).stdout
+    return {"yes": True, "no": False}.get(output.strip())

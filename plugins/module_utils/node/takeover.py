@@ -85,6 +85,6 @@ def against_step_down(standbys: Sequence[Standby]) -> list[Obstacle]:
 
 
 def against_stop(standbys: Sequence[Standby], node: str) -> list[Obstacle]:
-    """Return why a node must not be stopped. One that cannot take over may always be stopped, which its repair needs."""
+    """Return why a node must not be stopped. A standby that cannot take over may always be stopped for repair."""
     found = obstacles(standbys)
     return [] if any(each.node == node for each in found) else found

@@ -53,7 +53,7 @@ def apply(wanted: Sequence[Wanted], *, check: bool = False) -> list[str]:
 
     Raises:
         UnitError: it is the unit of a server, or does not exist, or has failed.
-        OSError: systemd does not answer.
+        OSError: systemd does not respond.
     """
     if servers := [each.name for each in wanted if each.name.removesuffix(".service") in SERVERS]:
         raise UnitError(f"{servers[0]} is a server. To restart it, run egi.secrets.operate.upgrade_cluster.")
@@ -116,7 +116,7 @@ def _steps(wanted: Wanted, unit: Properties, *, check: bool) -> Iterator[str]:
     if wanted.state != "current":
         yield from ["enable"] if unit["UnitFileState"] in ("disabled", "enabled-runtime") else []
         if not runs:
-            yield from ["reset-failed"] if unit["ActiveState"] == "failed" else []  # it may have used up its starts
+            yield from ["reset-failed"] if unit["ActiveState"] == "failed" else []  # it may have reached its start limit
             yield "start"
             return
     if runs and (unit["SubState"].startswith("auto-restart") or _is_outdated(wanted, unit, check=check)):
@@ -164,7 +164,7 @@ def _drop_in(job: str) -> Path:
 
 
 def _register(wanted: Wanted) -> bool:
-    """Let the status know a unit. Return whether that was a change."""
+    """Register a unit, so that the status checks it. Return whether anything changed."""
     if wanted.state in ("stopped", "current"):
         return False
     job = units.job_of(wanted.name)

@@ -48,7 +48,7 @@ def show(names: Iterable[str]) -> dict[str, Properties]:
     """Return systemd's properties of each unit.
 
     Raises:
-        OSError: systemd does not answer.
+        OSError: systemd does not respond.
     """
     if not (asked := list(names)):
         return {}
@@ -72,7 +72,7 @@ def read() -> dict[str, Any]:
     failed, how many seconds `ago`.
 
     Raises:
-        OSError: systemd does not answer.
+        OSError: systemd does not respond.
     """
     names = registered()
     jobs = [job for job in map(job_of, names) if job]

@@ -1,4 +1,4 @@
-"""The updates that Debian has for a host, and when they have waited too long."""
+"""The pending Debian updates of a host, and whether they are overdue."""
 
 from __future__ import annotations
 
@@ -6,7 +6,7 @@ from collections.abc import Sequence
 from dataclasses import dataclass
 
 OVERDUE_DAYS = 30
-# As read-updates.yml of the role rolling_restart. apt takes a second, so its answer stays in the file $kept until the
+# As read-updates.yml of the role rolling_restart. apt takes a second, so its output is cached in the file $kept until the
 # packages change.
 SCRIPT = rf"""
 booted=$(systemctl show --timestamp=us+utc --property=UserspaceTimestamp --value)
@@ -24,7 +24,7 @@ cat $kept
 
 @dataclass(frozen=True)
 class HostUpdates:
-    """What Debian wants to do on a host.
+    """The pending updates and reboot of a host.
 
     Attributes:
         packages: number of packages with an update.
