@@ -1,1 +1,1 @@
-"""What show_status and ask_audit tell the operator. Runs on the controller."""
+"""Builds the output of show_status and ask_audit. Runs on the controller."""

@@ -1,4 +1,4 @@
-"""Checks an operator's question to the audit logs, and formats the answer of all nodes."""
+"""Validates an operator's audit log query, and formats the results of all nodes."""
 
 from __future__ import annotations
 
@@ -78,7 +78,7 @@ def question(options: Mapping[str, Any], operators: Iterable[Mapping[str, str]],
 
 
 def _api_paths(path: str) -> list[str]:
-    """Return the paths to search. `bao kv` hides the second part of a path in the teams' mount, and people do too."""
+    """Return the paths to search. `bao kv` hides the second part of a path in the teams' mount, so users omit it."""
     if path == "teams":
         return [path, "team_keys"]
     mount, _, rest = path.partition("/")
@@ -99,7 +99,7 @@ def screen(
     operators: Iterable[Mapping[str, str]],
     lines: int = LIMIT,
 ) -> str:
-    """Return the answer as text.
+    """Return the search result as text.
 
     Args:
         results: node → result of the module `audit_log`, or of its failure.
@@ -214,7 +214,7 @@ def _searched(search: Mapping[str, Any]) -> str:
 
 
 def error(results: Mapping[str, Mapping[str, Any]]) -> str:
-    """Return why the answer cannot be trusted, or an empty text. Some nodes that cannot be reached are no error."""
+    """Return why the result cannot be trusted, or an empty string. It is not an error if only some nodes are down."""
     unread = [node for node, result in results.items() if result.get("unreadable")]
     if unread:
         return f"The audit log of {', '.join(unread)} could not be read, so the result is incomplete."
@@ -278,7 +278,7 @@ def _problem(history: Sequence[TokenUse], until: str) -> str:
     expiry = ""
     if first.what == "created":
         expiry = f"{datetime.fromisoformat(first.time[:19]) + timedelta(seconds=first.ttl):{_FORMAT}}"
-    if kinds == {"refused"}:  # invented, or from before the period
+    if kinds == {"refused"}:  # a token that never existed, or one from before the period
         return ""
     if "refused" in kinds:
         if "opened" in kinds:

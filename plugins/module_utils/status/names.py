@@ -15,7 +15,7 @@ def locations(report: CheckerReport | None) -> dict[str, dict[str, str]]:
     if report is None:
         return {}
     return {
-        name: {server: answer["error"] or answer["at"] or NO_RECORD for server, answer in each["servers"].items()}
+        name: {server: response["error"] or response["at"] or NO_RECORD for server, response in each["servers"].items()}
         for name, each in report["names"].items()
     }
 
@@ -30,7 +30,7 @@ def last_accepted(reports: Sequence[CheckerReport | None]) -> dict[str, float | 
 
 
 def served(report: CheckerReport | None, down: Collection[str]) -> bool | None:
-    """Return whether each name is at a site that serves it, and that is not among these; None without a report."""
+    """Return whether each name is at a site that serves it, and that is not in `down`; None without a report."""
     if report is None:
         return None
     places = {name: each["at"] for name, each in report["names"].items()}

@@ -27,7 +27,7 @@ def is_reachable(name: str, address: str, port: int, ca_file: str, timeout: floa
 
 
 def report(facts: Facts) -> Report:
-    """Return a note for each serving node with unreachable ports. It is no problem: the controller may be at fault."""
+    """Return a note for each serving node with unreachable ports. It is only a note: the controller may be at fault."""
     notes, affects_users = [], False
     for host in facts.hosts:
         node, state = host["node_id"], host["state"]

@@ -28,16 +28,16 @@ class Status:
 
     Attributes:
         nodes: the hosts of the inventory's group vault.
-        cluster: sentence on the cluster.
-        configuration: sentence on logins, policies and mounts, compared with the inventory.
+        cluster: summary of the cluster's state.
+        configuration: summary of auth methods, policies and mounts, compared with the inventory.
         names: generic name → DNS server → site, address, `no record`, or the reason why it is not known.
         aliases: alias → its generic name.
         holds: site → `by`, `until` (seconds since the epoch; 0: until released) and `why`.
-        lock: sentence on the holder of the lock; empty if it is free; None if it could not be read.
+        lock: message about the holder of the lock; empty if it is free; None if it could not be read.
         backup: the newest verified backup; None if there is none.
         todo: problems; empty if there are none.
         notes: facts that are not problems.
-        blocked: `subject`, `by`, `since` and `why` of each blocked person; None if that could not be read.
+        blocked: `subject`, `by`, `since` and `why` of each blocked user; None if that could not be read.
         not_checked: parts of the service that may have problems, because they were not checked.
         served: whether each generic name is at a site that serves it; None if no checker reports.
         bookings: the fields of each booked downtime that has not ended.
@@ -141,7 +141,7 @@ def _not_checked(nodes: Sequence[NodeStatus], facts: ServiceFacts) -> list[str]:
 
 
 def _cluster(facts: Facts) -> str:
-    """Return the sentence on the cluster. Autopilot notices a lost member late, so the state of the nodes counts too."""
+    """Return the summary of the cluster's state. Autopilot notices a lost member late, so node states count too."""
     active = next((member for member in facts.members.values() if member.active and member.autopilot), None)
     if active is None or active.autopilot is None:
         by_api = [node.node for node in facts.nodes if node.serves and "active" in (node.state, node.api_role)]

@@ -31,10 +31,10 @@ _DAY, _HOUR, _MINUTE = 86_400.0, 3_600.0, 60.0
 
 
 def screen(status: Status, operators: Mapping[str, str] | None = None) -> str:
-    """Return the status as text. `operators` has the name for each subject, which is all that a hold knows of its author."""
+    """Return the status as text. `operators` maps subjects to names, because a hold stores only its author's subject."""
 
-    def lines(*sentences: str) -> list[str]:
-        return [line for each in sentences for line in _wrapped(_named(each, operators or {})) or [""]]
+    def lines(*messages: str) -> list[str]:
+        return [line for each in messages for line in _wrapped(_named(each, operators or {})) or [""]]
 
     table = [list(HEADINGS), *(_row(node) for node in status.nodes)]
     widths = [max(len(row[column]) for row in table) for column in range(len(HEADINGS))]
@@ -128,8 +128,8 @@ def _names(status: Status) -> Iterator[str]:
     for name, servers in status.names.items():
         locations = set(servers.values())
         where = f"at {locations.pop()}" if len(locations) == 1 else "at different places"
-        answers = "; ".join(f"{server}: {at}" for server, at in servers.items())
-        yield f"{name} is {where} (DNS server {answers})."
+        responses = "; ".join(f"{server}: {at}" for server, at in servers.items())
+        yield f"{name} is {where} (DNS server {responses})."
         if move := status.moves.get(name):
             verb = {"done": "last moved", "moving": "began to move"}.get(move["phase"], "failed to move")
             yield f"  It {verb} from {move['source']} to {move['target']} at {_time(move['at'])}: {move['why']}."
