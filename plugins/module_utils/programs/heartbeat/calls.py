@@ -11,7 +11,7 @@ from urllib.parse import parse_qsl, urlencode, urlsplit
 
 from ...common import http_client
 
-KUMA_PATIENCE = 600  # s. Uptime Kuma takes a reason only with `down`, which it reports at once: a reboot must fit in
+KUMA_PATIENCE = 600  # s, enough for a reboot. Uptime Kuma accepts a reason only with `down`, and then notifies at once
 _TIMEOUT = 10.0  # s
 _ACCEPTED = range(200, 300)
 _METHOD_REFUSED = (403, 404, 405, 501)
@@ -39,8 +39,8 @@ def _request(url: str, proxy: str, body: bytes | None = None) -> tuple[int, str]
     opener.add_handler(urllib.request.HTTPSHandler() if url.startswith("https:") else urllib.request.HTTPHandler())
     opener.addheaders = [("User-Agent", "secrets-heartbeat")]
     try:
-        with opener.open(url, body, _TIMEOUT) as answer:
-            status, start = answer.status, answer.read(len(_UNKNOWN_CHECK))
+        with opener.open(url, body, _TIMEOUT) as response:
+            status, start = response.status, response.read(len(_UNKNOWN_CHECK))
     except OSError as error:
         return 0, f"{host} does not respond{' through the proxy' if proxy else ''}: {getattr(error, 'reason', error)}"
     except http_client.FAILURES as error:  # their messages can have the URL

@@ -33,35 +33,35 @@ def beat(facts: Facts, settings: Mapping[str, Any], report_file: Path) -> int:
         report_file: also keeps what the next run needs.
     """
     node, now, proxy = settings["node"], time.time(), settings["proxy"]
-    of_nodes = {each["node"]: each["url"] for each in settings["members"] if each["url"]}
-    urls = routing.Urls(of_nodes, settings["service_url"], settings["warning_url"])
-    names = {url: name for name, url in (*of_nodes.items(), ("the service", urls.service), ("the warnings", urls.warning))}
+    node_urls = {each["node"]: each["url"] for each in settings["members"] if each["url"]}
+    urls = routing.Urls(node_urls, settings["service_url"], settings["warning_url"])
+    names = {url: name for name, url in (*node_urls.items(), ("the service", urls.service), ("the warnings", urls.warning))}
     kept = report.read(report_file)
     kept.update({"time": now, "refused": [], "mutes": settings.get("mutes", [])})
     findings = [each for each in local.findings(facts) if _OWN_JOB not in each.labels]
     record = kept["record"] = routing.record_of(node, findings, kept["record"], now)
     due = _due(facts, settings, urls, record, kept)
-    is_well = facts.has_leader and not any(each.check.channel == NODE for each in findings)
+    is_healthy = facts.has_leader and not any(each.check.channel == NODE for each in findings)
     silent_before, kept["silent_since"] = kept["silent_since"], {}
     reported_before, kept["reported_down"] = kept["reported_down"], []
     for url, reasons in due.items():
         key = hashlib.sha256(url.encode()).hexdigest()[:16]
         # A receiver raises no alarm before the first call.
-        is_new = key not in kept["known_urls"] and is_well and (url == of_nodes[node] or url not in of_nodes.values())
+        is_new = key not in kept["known_urls"] and is_healthy and (url == node_urls[node] or url not in node_urls.values())
         if reasons and not is_new:
             print(f"The heartbeat of {names[url]} is silent: {'; '.join(reasons)}.")
             since = kept["silent_since"][key] = silent_before.get(key, now)
             calls.log_reason(url, "; ".join(reasons), proxy)
             if now - since >= calls.KUMA_PATIENCE:
-                must_report = key not in reported_before and (url == of_nodes[node] or facts.members[node].active)
+                must_report = key not in reported_before and (url == node_urls[node] or facts.members[node].active)
                 error = calls.report_down(url, "; ".join(reasons), proxy) if must_report else ""
                 kept["reported_down"] += [] if error else [key]
         elif error := calls.call(url, proxy):
             kept["refused"].append(f"The heartbeat of {names[url]} was not accepted: {error}. Check its URL, and the proxy.")
         else:
             kept["known_urls"] = sorted({*kept["known_urls"], key})
-            kept["called"] = now if url == of_nodes[node] else kept["called"]
-    kept["problems"] = _messages(due.get(of_nodes[node], []), findings)
+            kept["called"] = now if url == node_urls[node] else kept["called"]
+    kept["problems"] = _messages(due.get(node_urls[node], []), findings)
     files.write(report_file, json.dumps(kept), durable=False)
     for line in (*(f"Silent: {each}" for each in kept["problems"]), *kept["refused"]):
         print(line)

@@ -82,7 +82,7 @@ def _without(record: Record, checks: Collection[str]) -> Record:
 
 
 def is_fresh(written: float, now: float, interval: float) -> bool:
-    """Return whether a record is that of a node that works. All values are in seconds."""
+    """Return whether a record is recent enough to show that its node works. All values are in seconds."""
     return abs(now - written) < 3 * interval + 60
 
 
@@ -117,13 +117,13 @@ def due(
         if name not in fresh and record["time"] < path_checked:
             carried = _shared_urls(urls, [*healthy, name]) if now - record["time"] < HANDED_OVER else {}
             disproved += [check.name for check in users_path.OF_RESULT if carried.get(check.channel) != urls.nodes[name]]
-        alarms[name] = _counting(_without(record, disproved), now, interval)
+        alarms[name] = _active_alarms(_without(record, disproved), now, interval)
 
     def reasons(channel: str, nodes: Iterable[str] = alarms) -> list[str]:
         return sorted(reason for name in nodes for reason, each in alarms[name].items() if each["channel"] == channel)
 
-    unheard = [_NOT_SHARED.format(name) for name in urls.nodes if name not in (*fresh, *away)]
-    shared = {SERVICE: reasons(SERVICE, fresh if urls.service else alarms), WARNING: reasons(WARNING) + unheard}
+    not_sharing = [_NOT_SHARED.format(name) for name in urls.nodes if name not in (*fresh, *away)]
+    shared = {SERVICE: reasons(SERVICE, fresh if urls.service else alarms), WARNING: reasons(WARNING) + not_sharing}
 
     found: dict[str, list[str]] = {urls.nodes[node]: reasons(NODE, [node])}
     found |= {url: [] for name, url in urls.nodes.items() if name in held}
@@ -150,7 +150,7 @@ def _not_unanimous(records: Iterable[Record]) -> list[str]:
 def due_alone(
     node: str, record: Record, urls: Urls, *, held: Collection[str], away: Collection[str], active: bool
 ) -> dict[str, list[str]]:
-    """Return the same for a node that cannot share its record.
+    """Return the URLs and reasons, as `due` does, for a node that cannot share its record.
 
     That failure is a warning, which stands for the node's other warnings. Its critical problems stop its own URL.
     It must not call the shared URLs, because that would hide the others' problems. They go silent if no node can share, so
@@ -163,7 +163,7 @@ def due_alone(
     return {urls.nodes[node]: own} | shared | {url: [] for name, url in urls.nodes.items() if name in held}
 
 
-def _counting(record: Record, now: float, interval: float) -> dict[str, Alarm]:
+def _active_alarms(record: Record, now: float, interval: float) -> dict[str, Alarm]:
     if is_fresh(record["time"], now, interval):
         latest = record["time"]
     elif abs(now - record["time"]) < INHERITED:

@@ -16,10 +16,10 @@ _TIMEOUT = 20.0  # s
 
 
 def exchange(node: str, record: Record, others: Iterable[str], directory: Path = settings.DIRECTORY) -> dict[str, Record]:
-    """Store the record of this node, and return those of the others. `directory` has the login of the backups.
+    """Store the record of this node, and return those of the others. `directory` has the backup credentials.
 
     Raises:
-        OSError: the cluster does not answer, or refuses this node.
+        OSError: the cluster does not respond, or refuses this node.
     """
 
     def run() -> dict[str, Record]:

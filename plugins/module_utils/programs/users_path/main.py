@@ -24,7 +24,7 @@ from .records import EXPECTED, RESULT, Expected
 
 REPORT = Path("/var/lib/secrets-users-path/report.json")
 _SECONDS = 180.0  # for a run; less than the time limit of its unit
-_GAP = 600.0  # s by which a probe may be late, and still follow the one before. A restored result is usually older
+_GAP = 600.0  # s by which a probe may be late and still count as consecutive. A restored result is usually older
 
 
 def check(api: Api, interval: float) -> dict[str, Any]:
@@ -56,7 +56,7 @@ def check(api: Api, interval: float) -> dict[str, Any]:
         "access": _access(api, expected, policies, last.get("access") if last else None, now),
         "logins": _logins(api, expected, last["logins"] if last else None, interval),
     }
-    if api.active_since() != active_since:  # a probe that an election interrupts is no failure
+    if api.active_since() != active_since:  # a probe that an election interrupts is not a failure
         raise BackupError(f"{api.node} is no longer active")
     api.store(RESULT, result)
     return result
@@ -83,11 +83,11 @@ def _logins(api: Api, expected: Expected, last: Logins | None, interval: float) 
     return found
 
 
-def report(look: Callable[[], dict[str, Any]], file: Path) -> dict[str, Any]:
+def report(run_check: Callable[[], dict[str, Any]], file: Path) -> dict[str, Any]:
     """Write and return the report: the last `result`, and the `error` of this run with the number of `errors` in a row."""
     last = files.read_or_empty(file)
     try:
-        found = {"result": start(look).result(_SECONDS), "error": "", "errors": 0}
+        found = {"result": start(run_check).result(_SECONDS), "error": "", "errors": 0}
     except Exception as error:  # such as a damaged record. A failed unit would fail site.yml
         found = {"result": last.get("result", {}), "error": str(error) or "timed out", "errors": last.get("errors", 0) + 1}
     files.write(file, json.dumps(found), durable=False)

@@ -1,7 +1,7 @@
 """Updates this node's entries in the takeover record, and copies the record into a report for the health checks.
 
 A missed rotation is repaired when the server starts with data that includes it. The server does not say with which data it
-has started. So each run notes how far the data is, and after a restart the last note is the lower limit.
+has started. So each run records the node's Raft position, and after a restart the last one is a lower bound.
 """
 
 from __future__ import annotations
@@ -31,8 +31,8 @@ class _Report:
 
     Attributes:
         start: identifies the last start of the server.
-        applied: how far the node's data was when the server last reported it.
-        started_with: how far the data was at least at that start.
+        applied: the last Raft position that the server reported.
+        started_with: a lower bound for the Raft position at that start.
         record: the text of the record.
         time: when the record was read, in seconds since the epoch.
     """
