@@ -1,4 +1,4 @@
-"""Finds options of Ansible with which a playbook of this collection would not do what it says."""
+"""Finds options of Ansible with which a playbook of this collection would skip required tasks."""
 
 from __future__ import annotations
 

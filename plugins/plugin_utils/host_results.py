@@ -1,4 +1,4 @@
-"""Tells from the results of the tasks of the status why a host was not read."""
+"""Determines from task results why the status could not read a host."""
 
 from __future__ import annotations
 
@@ -7,23 +7,23 @@ from typing import Any
 
 HostVars = Mapping[str, Any]
 
-_SSH = "ssh: "  # Ansible's advice ends so, and the reason follows
+_SSH = "ssh: "  # in Ansible's error message, the reason follows this text
 
 
 def is_left_out(host: HostVars) -> bool:
-    """Return whether --limit has excluded a host that is no node."""
+    """Return whether --limit has excluded a host that is not a node."""
     return "vault" not in host.get("group_names", ["vault"]) and "vault_server_report" not in host
 
 
 def read_error(host: HostVars) -> dict[str, str]:
     """Return `missing` and `why` of a host, as `status_of` expects them; empty if the host was read."""
-    answers = [host[each] for each in ("vault_server_state_result", "vault_cluster_member") if host.get(each)]
-    for answer in answers:
-        if answer.get("unreachable"):
-            return {"missing": "unreachable", "why": one_line(str(answer.get("msg") or "").rpartition(_SSH)[2])}
+    results = [host[each] for each in ("vault_server_state_result", "vault_cluster_member") if host.get(each)]
+    for result in results:
+        if result.get("unreachable"):
+            return {"missing": "unreachable", "why": one_line(str(result.get("msg") or "").rpartition(_SSH)[2])}
     if "vault_cluster_read_error" in host:
         return {"missing": "failed", "why": one_line(str(host["vault_cluster_read_error"]))}
-    return {} if answers else {"missing": "not asked"}
+    return {} if results else {"missing": "not asked"}
 
 
 def one_line(text: str) -> str:

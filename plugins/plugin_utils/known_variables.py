@@ -23,9 +23,9 @@ READERS: dict[str, Callable[[Any], object]] = {
     "time": values.time,
     "secret": values.path,
 }
-# Argument specs have no type for durations, so the end of the name tells.
+# Argument specs have no type for durations, so they are recognised by the suffix of the name.
 _DURATIONS = ("_ttl", "_retention", "_hold", "_duration")
-# Templates loop over these lists. Of a text, they would take each letter.
+# Templates loop over these lists. Given a string, they would loop over its characters.
 _LOOPED = ("_addresses", "_ports", "_exempt", "_clients", "_ipv4", "_ipv6", "_names")
 # The variables of docs/variables.intro.md that have neither an argument spec nor a default.
 _SHARED: dict[str, dict[str, Any]] = {
@@ -41,13 +41,13 @@ _SHARED: dict[str, dict[str, Any]] = {
 
 @dataclass(frozen=True)
 class Known:
-    """What the collection knows.
+    """The variables of the collection.
 
     Attributes:
         specs: the argument spec of each documented variable.
         defaults: what the inventory plugin sets.
         words: all words in roles and playbooks, such as old names and the names of results.
-        prefixes: the beginnings of our variables.
+        prefixes: the prefixes of our variable names.
     """
 
     specs: Mapping[str, Mapping[str, Any]]
@@ -84,7 +84,7 @@ def is_read(name: str, spec: Mapping[str, Any]) -> bool:
 
 
 def problems(name: str, value: object, spec: Mapping[str, Any]) -> Iterator[str]:
-    """Yield a sentence for each part of a value that its reader refuses. The roles' argument specs check the rest."""
+    """Yield a message for each part of a value that its reader refuses. The roles' argument specs check the rest."""
     wanted = kind(name, spec)
     if wanted in READERS and not (value == "" and wanted in ("duration", "time", "secret")):  # empty: not given
         try:

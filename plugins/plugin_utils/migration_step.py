@@ -26,7 +26,7 @@ _CONCURRENCY = 4
 
 
 class MigrationStep(Operation):
-    """An operation of the move from an old Vault."""
+    """A step of the migration from an old Vault."""
 
     @abstractmethod
     def step(self, options: dict[str, Any]) -> dict[str, Any]:
@@ -45,7 +45,7 @@ class MigrationStep(Operation):
         return [_old_token()]
 
     def ask_holder(self, request: dict[str, Any]) -> dict[str, Any]:
-        """Return the answer of the program that keeps the old keys on the task's host. Needs `_requires_connection`."""
+        """Return the response of the program that keeps the old keys on the task's host. Needs `_requires_connection`."""
         done = self.run_on_host("egi.secrets.old_keys", {"request": request})
         if done.get("failed") or done.get("unreachable"):
             raise MigrationError(done["msg"])
@@ -73,7 +73,7 @@ def root_login(options: Mapping[str, Any], bundle: bundles.Bundle) -> Iterator[S
 
 
 def host_problems(options: Mapping[str, Any]) -> list[str]:
-    """Return a sentence for each old host that does not answer, unless it is in the option `down`."""
+    """Return a message for each old host that does not respond, unless it is in the option `down`."""
     apis = arguments.connection(options)
     names = options["members"] or [api.node.name for api in apis]
     return old_service.host_problems(dict(zip(names, apis, strict=True)), options["down"])

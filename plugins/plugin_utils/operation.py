@@ -107,9 +107,9 @@ class Operation(ActionBase):
         """Return the value of a variable of the task. Unlike `hosts`, this includes the variables of its role."""
         return self._templar.template(self.variables[name])
 
-    def warn(self, sentence: str) -> None:
+    def warn(self, message: str) -> None:
         """Show a warning."""
-        Display().warning(sentence)
+        Display().warning(message)
 
     def run_on_host(self, module: str, options: Mapping[str, Any], *, secret: bool = False) -> dict[str, Any]:
         """Run a module on the task's host, and return its result.
@@ -148,8 +148,8 @@ class Operation(ActionBase):
 
     def _arguments(self, name: str) -> tuple[dict[str, Any], dict[str, Any]]:
         """Warn of old names. Return the task's arguments, and the options that only a module of an old name takes."""
-        for sentence in old_names.variable_warnings(self.variables):
-            self.warn(sentence)
+        for message in old_names.variable_warnings(self.variables):
+            self.warn(message)
         called = self._task.action.rpartition(".")[2]
         if called == name:
             return self._task.args, {}
@@ -219,7 +219,7 @@ class _Progress(io.StringIO):
 
 @contextlib.contextmanager
 def _ended_by_interrupt() -> Iterator[None]:
-    """Have Ctrl-C raise KeyboardInterrupt, so that an operation revokes its login. An Ansible worker would end at once."""
+    """Make Ctrl-C raise KeyboardInterrupt, so that an operation revokes its token. An Ansible worker would end at once."""
 
     def interrupt(_number: int, _frame: FrameType | None) -> None:
         signal.signal(signal.SIGTERM, signal.SIG_IGN)  # which ansible-playbook sends next

@@ -1,4 +1,4 @@
-"""What only the controller can read of an optional part: a file in status_parts/, with two functions.
+"""Adds optional components to the status on the controller. Each has a file in status_parts/, with two functions.
 
 command(variable) -> str      Optional. A shell command that prints a JSON object on this host and changes nothing.
                               Empty if the part is not declared there. `$PYTHON` is the host's Python.
@@ -33,7 +33,7 @@ class Reading:
     Attributes:
         part: name of its file.
         variables: of the task, with the registered results.
-        blocked: `subject` and `why` of each blocked person; None if that could not be read.
+        blocked: `subject` and `why` of each blocked user; None if that could not be read.
     """
 
     part: str

@@ -15,7 +15,7 @@ from ansible.utils.display import Display
 
 
 def turn_on(connection: ConnectionBase) -> str:
-    """Turn pipelining on. Return why a secret must not be sent all the same, or an empty string."""
+    """Turn pipelining on. Return why a secret still must not be sent, or an empty string."""
     if C.config.get_config_value("DEFAULT_DEBUG"):
         return "with ANSIBLE_DEBUG Ansible would print it. Unset it, and run this again."
     with contextlib.suppress(AnsibleError, KeyError):  # a type of connection without this option
@@ -37,6 +37,6 @@ def require(connection: ConnectionBase) -> None:
     """
     problem = turn_on(connection)
     if problem:
-        sentence = f"No secret was sent: {problem}"
-        Display().warning(sentence)  # no_log hides the message of a failed task
-        raise AnsibleActionFail(sentence)
+        message = f"No secret was sent: {problem}"
+        Display().warning(message)  # no_log hides the message of a failed task
+        raise AnsibleActionFail(message)

@@ -69,8 +69,8 @@ def _stored(hosts: Iterable[HostVars]) -> dict[str, tuple[int, int]]:
     }
 
 
-def _backup_hosts_todo(backups: Iterable[HostVars]) -> list[Finding]:
-    """Return the backup hosts beside the nodes that could not be read."""
+def _backup_host_findings(backups: Iterable[HostVars]) -> list[Finding]:
+    """Return a finding for each backup host that is not a node and could not be read."""
     return [
         NOT_STORED.found(f"{host['inventory_hostname']} stores backups, but could not be read: {why}.")
         for host in backups
@@ -80,9 +80,9 @@ def _backup_hosts_todo(backups: Iterable[HostVars]) -> list[Finding]:
 
 def _clocks(hosts: Iterable[HostVars], result: Mapping[str, Any]) -> dict[str, Any]:
     """Return the fields of `ServiceFacts` about clocks, from the hosts' reports or the result of the module clocks."""
-    answers = {host["vault_node_id"]: host.get("vault_server_report", {}).get("api", {}) for host in hosts}
-    found = {name: each["clock"] for name, each in answers.items() if "clock" in each} | dict(result.get("clocks") or {})
-    errors = [answers[host["vault_node_id"]].get("error") for host in hosts if host.get("vault_server_state")]
+    responses = {host["vault_node_id"]: host.get("vault_server_report", {}).get("api", {}) for host in hosts}
+    found = {name: each["clock"] for name, each in responses.items() if "clock" in each} | dict(result.get("clocks") or {})
+    errors = [responses[host["vault_node_id"]].get("error") for host in hosts if host.get("vault_server_state")]
     return {
         "clocks": {name: (float(offset), float(error)) for name, (offset, error) in found.items()},
         "clocks_error": str(result.get("msg") or next(filter(None, errors), "")),
@@ -130,7 +130,7 @@ def service_status(
         clocks: result of the module clocks.
         lock: result of the module run_lock; None or skipped if there was no login.
         backups: variables of the hosts that store backups, with their reports.
-        others: variables of all hosts that are no nodes.
+        others: variables of all hosts that are not nodes.
     """
     known, backups, copies, problems = list(hosts), list(backups), {}, []
     for host in known:
@@ -141,12 +141,12 @@ def service_status(
         except BundleError as error:
             problems.append(str(error))
     try:
-        kept = bundles.reconcile(copies) if copies else None
+        bundle = bundles.reconcile(copies) if copies else None
     except BundleError as error:
         problems.append(str(error))
-        kept = next(iter(copies.values()))
-    todo = [*map(keys.DIFFER.found, problems), *_backup_hosts_todo(backups)]
-    todo += [keys.OLD_NUMBERS.found(each) for each in stored_numbers.problems(kept, _stored(known))] if kept else []
+        bundle = next(iter(copies.values()))
+    findings = [*map(keys.DIFFER.found, problems), *_backup_host_findings(backups)]
+    findings += [keys.OLD_NUMBERS.found(each) for each in stored_numbers.problems(bundle, _stored(known))] if bundle else []
     states = [
         {
             "node_id": host["vault_node_id"],
@@ -178,6 +178,6 @@ def service_status(
         **_configuration(_comparison(known)),
         **_clocks(known, clocks or {}),
     )
-    status = status_of(states, kept.root_token if kept else None, todo, facts)
+    status = status_of(states, bundle.root_token if bundle else None, findings, facts)
     left_out = [host["inventory_hostname"] for host in backups if is_left_out(host)]
     return dataclasses.replace(status, not_checked=status.not_checked + left_out)

@@ -50,8 +50,8 @@ class SiteOperation(Operation):
                 time.sleep(PAUSE)
         if errors or not service:
             raise HoldError(" ".join([*errors, consequence]))
-        for sentence in warnings:
-            self.warn(sentence)
+        for warning in warnings:
+            self.warn(warning)
         return service
 
     def require_drainable(self, options: dict[str, Any]) -> None:
@@ -76,7 +76,7 @@ class SiteOperation(Operation):
         return options
 
     def _dyndns_url(self) -> str:
-        """Return the URL of the DynDNS service. Names that the task gives itself are moved by one, whichever it is."""
+        """Return the URL of the DynDNS service. If the task passes its own names, assume that a service exists."""
         if "generic_names" in self._task.args:
             return "any"
         return str(self.variable(_URL) or "") if _URL in self.variables else ""

@@ -166,7 +166,7 @@ def _is_in_use(tls: Mapping[str, Any]) -> bool:
 
 
 def silent_problems(listeners: Iterable[Mapping[str, Any]]) -> list[str]:
-    """Return a message for each listener that does not answer. Otherwise the new certificate would be blamed for it.
+    """Return a message for each listener that does not respond. Otherwise the new certificate would be blamed for it.
 
     Args:
         listeners: state of all listeners, from the module tls_listeners.

@@ -1,4 +1,4 @@
-"""Whether the inventory names somebody who is told of a problem. It needs no password of ansible-vault."""
+"""Checks that the inventory configures notifications. This does not need the ansible-vault password."""
 
 from __future__ import annotations
 
@@ -13,7 +13,7 @@ _PAGE = "See docs/monitoring.md."
 
 
 def untold(groups: Mapping[str, Sequence[str]], hostvars: Mapping[str, HostVars]) -> list[str]:
-    """Return a warning for each kind of problem of which nobody would be told."""
+    """Return a warning for each kind of problem that would cause no notification."""
     nodes, monitors = groups.get("vault", ()), groups.get("monitoring", ())
     without = [node for node in nodes if not has_heartbeat(node, hostvars[node])]
     if monitors:

@@ -37,7 +37,7 @@ _SYNONYMS = {
 
 @dataclass(frozen=True)
 class Finding:
-    """A sentence for the operator, and whether the run must stop."""
+    """A message for the operator, and whether the run must stop."""
 
     sentence: str
     stops: bool
@@ -100,7 +100,7 @@ def unknown_variables(
         variables: those of the host, not rendered.
         known: the collection's variables.
         own: names and patterns of the operator's own variables.
-        seen: keeps what each name may mean, for the next host.
+        seen: cache of the spelling suggestions for each name, shared between hosts.
     """
     for name in _others(variables, known.words, own):
         if name not in seen:
@@ -116,7 +116,7 @@ def unknown_variables(
 
 
 def used_in_templates(value: object) -> set[str]:
-    """Return the words in the templates of a value that is not rendered. A variable that another one uses is no mistake."""
+    """Return the words in the templates of a value that is not rendered. A variable that another one uses is not a typo."""
     if isinstance(value, str):
         return set(re.findall(r"\w+", value)) if "{{" in value or "{%" in value else set()
     inner = value.values() if isinstance(value, Mapping) else value if isinstance(value, list) else ()
@@ -124,7 +124,7 @@ def used_in_templates(value: object) -> set[str]:
 
 
 def repeated_keys(place: str, text: str, ours: Collection[str]) -> Iterator[Finding]:
-    """Find keys that stand twice in a mapping of a YAML text. Ansible keeps the last one.
+    """Find keys that appear twice in a mapping of a YAML text. Ansible keeps the last one.
 
     Args:
         place: name of the file.
@@ -132,16 +132,16 @@ def repeated_keys(place: str, text: str, ours: Collection[str]) -> Iterator[Find
         ours: our variables. A key of other variables only gives a warning.
     """
     try:
-        todo = [(node, False) for node in yaml.compose_all(text.encode(errors="replace"), _LOADER)]
+        queue = [(node, False) for node in yaml.compose_all(text.encode(errors="replace"), _LOADER)]
     except yaml.YAMLError:
         return
-    visited = set()  # an alias can lead back
-    for node, in_ours in todo:
+    visited = set()  # YAML aliases can form a cycle
+    for node, in_ours in queue:
         if id(node) in visited:
             continue
         visited.add(id(node))
         if isinstance(node, yaml.SequenceNode):
-            todo += [(each, in_ours) for each in node.value]
+            queue += [(each, in_ours) for each in node.value]
         elif isinstance(node, yaml.MappingNode):
             lines: dict[str, int] = {}
             for key, value in node.value:
@@ -151,7 +151,7 @@ def repeated_keys(place: str, text: str, ours: Collection[str]) -> Iterator[Find
                     twice = f"{name} appears twice in {place}, in lines {lines[name]} and {line}"
                     yield Finding(f"{twice}. Ansible ignores the first one. Keep only one.", stops)
                 lines[name] = line
-                todo.append((value, stops))
+                queue.append((value, stops))
 
 
 def _others(names: Iterable[str], known: Collection[str], own: Iterable[str]) -> list[str]:

@@ -17,7 +17,7 @@ from ansible_collections.egi.secrets.plugins.plugin_utils import program_imports
 from ansible_collections.egi.secrets.plugins.plugin_utils.host_results import HostVars, is_left_out, read_error
 
 GROUPS = ("vault", "backup", "dns", "dyndns", "user_dns", "monitoring", "team_hosts")
-_TOLD_ELSEWHERE = {
+_REPORTED_ELSEWHERE = {
     "vault",
     "backup",
     "user_dns",
@@ -37,12 +37,12 @@ def reports(hosts: Sequence[HostVars]) -> Iterator[Report]:
             continue
         if others := [command for command, each in parts["programs"].items() if _is_foreign(**each)]:
             foreign.setdefault(", ".join(others), []).append(name)
-    yield Report([_foreign_todo(commands, names) for commands, names in foreign.items()])
+    yield Report([_other_release_finding(commands, names) for commands, names in foreign.items()])
 
 
 def _not_read(host: HostVars) -> Report:
     name, groups = host["inventory_hostname"], set(host["group_names"])
-    if groups & _TOLD_ELSEWHERE:
+    if groups & _REPORTED_ELSEWHERE:
         return Report()
     if is_left_out(host) or not groups & {"dns", "dyndns"}:  # operators need no access to the hosts of teams
         return Report(not_checked=[name])
@@ -62,7 +62,7 @@ def _own_digest(package: str) -> str:
     return digest(file.read_bytes() for file in files)
 
 
-def _foreign_todo(commands: str, hosts: Sequence[str]) -> Finding:
+def _other_release_finding(commands: str, hosts: Sequence[str]) -> Finding:
     what = (
         f"Programs of another release than this controller's are on {', '.join(hosts)}: {commands}. Run egi.secrets.site "
         "from the newer release. If the inventory no longer declares one, run egi.secrets.operate.remove_part."

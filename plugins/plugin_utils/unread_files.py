@@ -1,4 +1,4 @@
-"""Finds files of an inventory that Ansible does not read, and says nothing about."""
+"""Finds files of an inventory that Ansible silently ignores."""
 
 from __future__ import annotations
 
@@ -15,7 +15,7 @@ _PLUGIN = re.compile(rb"""(?m)^plugin: *["']?egi\.secrets\.defaults\b""")
 
 
 def defaults(sources: Iterable[str]) -> Iterator[str]:
-    """Yield a sentence if -i names one file of a folder, and leaves out the file with the plugin egi.secrets.defaults."""
+    """Yield a message if -i names one file of a folder, and leaves out the file with the plugin egi.secrets.defaults."""
     paths = [Path(each) for each in sources]
     if any(_is_plugin(file) for path in paths for file in (path, *path.glob("*.y*ml"))):
         return
@@ -28,7 +28,7 @@ def defaults(sources: Iterable[str]) -> Iterator[str]:
 
 
 def variables(sources: Iterable[str], groups: Mapping[str, Collection[str]]) -> Iterator[str]:
-    """Yield a sentence for each file in group_vars and host_vars that another one hides, or whose group is misspelt.
+    """Yield a message for each file in group_vars and host_vars that another one hides, or whose group is misspelt.
 
     Of `name`, `name.yml`, `name.yaml` and `name.json`, Ansible reads only the first that exists, even an empty folder.
     """

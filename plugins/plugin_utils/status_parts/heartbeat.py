@@ -24,7 +24,7 @@ def command(variable: Variable) -> str:
 
 def report(reading: Reading) -> Report:
     """Return the nodes without a heartbeat. Why one is silent is only a note: that report can be a minute old."""
-    todo, notes, outdated = [], [], []
+    findings, notes, outdated = [], [], []
     for node in reading.hosts("vault"):
         name, found = node["inventory_hostname"], reading.printed(node)
         if found is None or not told.has_heartbeat(name, node):
@@ -33,7 +33,7 @@ def report(reading: Reading) -> Report:
             what = (
                 f"{name} sends no heartbeat. Add it to monitoring_heartbeat_urls if it is missing, and run egi.secrets.site."
             )
-            todo.append(NO_HEARTBEAT.found(what, name))
+            findings.append(NO_HEARTBEAT.found(what, name))
         elif found["problems"]:
             notes.append(f"The heartbeat of {name} is silent: {found['problems'][0]}")
         if found.get("not_shared"):
@@ -43,7 +43,7 @@ def report(reading: Reading) -> Report:
     if outdated:
         what = f"The last heartbeat of {', '.join(outdated)} did not use the muted warnings of this inventory."
         notes.append(f"{what} Run egi.secrets.deploy.monitoring.")
-    return Report(todo, notes)
+    return Report(findings, notes)
 
 
 def _in_effect(entries: object, reading: Reading) -> set[mutes.Mute]:

@@ -1,4 +1,4 @@
-"""What is left of an old Vault's logins, in the status."""
+"""Reports legacy access that is still enabled after a migration."""
 
 from __future__ import annotations
 
@@ -10,6 +10,6 @@ from ansible_collections.egi.secrets.plugins.plugin_utils.part_reports import Re
 
 
 def report(reading: Reading) -> Report:
-    """Return what read-old-access.yml of the role migration has found. That needs a login, so it is no command."""
+    """Return what read-old-access.yml of the role migration has found. That needs a token, so there is no `command`."""
     found = reading.variables.get("migration_old_access") or {}
     return Report([OLD_LOGINS.found(each) for each in found.get("todo", [])], list(found.get("notes", [])))

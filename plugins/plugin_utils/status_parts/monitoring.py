@@ -34,7 +34,7 @@ def command(variable: Variable) -> str:
 
 def report(reading: Reading) -> Report:
     """Return the alerts that are sent now, and the hosts whose alerts are not known."""
-    hosts, todo, alerts = reading.hosts("monitoring"), [], set[Finding]()
+    hosts, findings, alerts = reading.hosts("monitoring"), [], set[Finding]()
     for host in hosts:
         found, why = reading.printed(host), read_error(host).get("why")
         if found and "alerts" in found:
@@ -43,9 +43,9 @@ def report(reading: Reading) -> Report:
             why = one_line(found.get("error", "Alertmanager does not respond"))
         if why:
             what = f"The alerts of {host['inventory_hostname']} could not be read: {why}. Alerts may not be delivered."
-            todo.append(NOT_READ.found(f"{what} Start the host, and run egi.secrets.deploy.monitoring."))
+            findings.append(NOT_READ.found(f"{what} Start the host, and run egi.secrets.deploy.monitoring."))
     return Report(
-        todo,
+        findings,
         not_checked=[host["inventory_hostname"] for host in hosts if is_left_out(host)],
         symptoms=sorted(alerts, key=str),
     )

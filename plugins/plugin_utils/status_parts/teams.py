@@ -1,4 +1,4 @@
-"""Ways around the approval of a team, in the status. Finding them needs a login."""
+"""Reports policies that can bypass a team's approval. Finding them needs an operator's token."""
 
 from __future__ import annotations
 

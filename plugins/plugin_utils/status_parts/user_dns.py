@@ -21,7 +21,7 @@ def command(variable: Variable) -> str:
 
 def report(reading: Reading) -> Report:
     """Return what its hosts report, and compare their blocks with those of the cluster."""
-    todo, notes, left_out = [], [], []
+    findings, notes, left_out = [], [], []
     subjects = [each["subject"] for each in reading.blocked or () if each["why"] != REMOVAL]
     for host in reading.hosts("user_dns"):
         name, found = f"The Dynamic DNS for users on {host['inventory_hostname']}", reading.printed(host)
@@ -30,14 +30,16 @@ def report(reading: Reading) -> Report:
             continue
         if not found:
             why = read_error(host).get("why") or "it is not installed. Run egi.secrets.deploy.user_dns"
-            todo.append(SILENT.found(f"{name} could not be read: {why}.", host["inventory_hostname"]))
+            findings.append(SILENT.found(f"{name} could not be read: {why}.", host["inventory_hostname"]))
             continue
-        todo += [PROBLEM.found(f"Dynamic DNS for users: {each}", host["inventory_hostname"]) for each in found["problems"]]
-        if found["hosts"] is None:  # it does not answer, which is one of these problems
+        findings += [
+            PROBLEM.found(f"Dynamic DNS for users: {each}", host["inventory_hostname"]) for each in found["problems"]
+        ]
+        if found["hosts"] is None:  # it does not respond, which is one of these problems
             continue
         notes.append(f"Hosts in the Dynamic DNS for users: {found['hosts']}.")
         if missing := [each for each in subjects if each.lower() not in found.get("blocked", ())]:
-            todo.append(OPEN_BLOCK.found(f"{name} is still open to blocked users: {', '.join(missing)}. {_COPY}"))
+            findings.append(OPEN_BLOCK.found(f"{name} is still open to blocked users: {', '.join(missing)}. {_COPY}"))
         elif reading.blocked is None and not found.get("blocks_copied"):
             notes.append(f"WARNING: {name} has never received the list of blocked users. {_COPY}")
-    return Report(todo, notes, left_out)
+    return Report(findings, notes, left_out)
