@@ -72,7 +72,7 @@ endpoint_names: [{name: x, port: "44 3"}]
 
 
 @pytest.mark.long
-def test_what_is_no_duration_stops_a_playbook(tmp_path):
+def test_invalid_duration_stops_a_playbook(tmp_path):
     code, output = play(tmp_path, "vault_config_login_ttl: an hour", "-e", "for=soon")
 
     assert code == 2, output
@@ -80,7 +80,7 @@ def test_what_is_no_duration_stops_a_playbook(tmp_path):
     assert "'an hour', which is not a duration" in output
 
 
-def test_peoples_own_variables_at_most_give_a_warning(tmp_path):
+def test_custom_variables_cause_at_most_a_warning(tmp_path):
     variables = """
 egi_secrets_own_variables: [backup_dailyy, "monitoring_my_*"]
 backup_dailyy: 1

@@ -115,7 +115,7 @@ def test_the_reason_of_a_module_that_fails_on_the_host_is_shown(played: tuple[di
     assert (results["module fails"]["failed"], results["module fails"]["msg"]) == (True, "No backup is open on this host.")
 
 
-def test_ctrl_c_lets_it_revoke_its_login(tmp_path: Path) -> None:
+def test_operation_can_revoke_its_token_after_ctrl_c(tmp_path: Path) -> None:
     """What an operation waits for is shown while it waits."""
     with start(tmp_path, {"test.own.own": {"does": "wait", "place": str(tmp_path)}}) as playbook:
         try:

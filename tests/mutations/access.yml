@@ -498,7 +498,7 @@
   file: plugins/plugin_utils/operation.py
   old: "        raise KeyboardInterrupt\n"
   new: "        __import__('os')._exit(1)\n"
-  test: tests/integration/test_operation.py::test_ctrl_c_lets_it_revoke_its_login
+  test: tests/integration/test_operation.py::test_operation_can_revoke_its_token_after_ctrl_c
 - fault: A message shows a token that has a line break
   promise: docs/security.md, Secrets and Ansible
   file: plugins/module_utils/client/transport.py
@@ -656,7 +656,7 @@
   file: plugins/module_utils/node/audit_log.py
   old: user_marks.append(entity.encode())
   new: user_marks.append(user_marks[0])
-  test: tests/unit/module_utils/node/test_audit_log.py::test_a_person_is_found_with_their_lockers
+  test: tests/unit/module_utils/node/test_audit_log.py::test_search_for_a_user_includes_their_lockers
 - fault: A wrapped answer that a thief opened first is not reported
   promise: docs/runbooks/ask-audit.md, "opened twice"
   file: plugins/module_utils/node/audit_log.py

@@ -904,7 +904,7 @@
   file: plugins/module_utils/node/takeover.py
   old: "if self.missed_rotation or self.missing_key:"
   new: "if self.missing_key:"
-  test: tests/unit/module_utils/health/test_takeover.py::test_standby_that_cannot_take_over_is_no_reserve
+  test: tests/unit/module_utils/health/test_takeover.py::test_standby_that_cannot_take_over_gives_no_redundancy
 
 - fault: A restart with old data clears the record of a missed key rotation.
   promise: docs/runbooks/rotate-encryption-key.md
@@ -1110,7 +1110,7 @@
   file: plugins/module_utils/health/checks/backups.py
   old: if failed and not failed["verified"]
   new: if failed is None
-  test: tests/unit/module_utils/status/test_backups.py::test_a_backup_that_cannot_be_restored_is_told_at_once
+  test: tests/unit/module_utils/status/test_backups.py::test_unrestorable_backup_is_reported_immediately
 
 - fault: A killed run leaves a temporary server, which may be unsealed.
   promise: An interrupted test of a snapshot leaves no server running
@@ -1486,7 +1486,7 @@
   file: plugins/module_utils/health/checks/backups.py
   old: "due[-1].get(\"copied_to\") =="
   new: "due[-1].get(\"copied_to\") !="
-  test: tests/unit/module_utils/status/test_backups.py::test_backups_that_are_not_copied_to_the_remote_are_told
+  test: tests/unit/module_utils/status/test_backups.py::test_missing_remote_copies_are_reported
 
 - fault: A backup that could not be copied is never tried again.
   promise: docs/backup.md
@@ -1556,14 +1556,14 @@
   file: plugins/module_utils/health/facts.py
   old: 'if node.site in current}'
   new: 'if node.site in holds}'
-  test: tests/unit/module_utils/health/test_heartbeat.py::test_a_hold_without_an_end_excuses_a_node_everywhere_until_it_is_too_long
+  test: tests/unit/module_utils/health/test_heartbeat.py::test_hold_without_an_end_suppresses_alarms_until_it_is_too_old
 
 - fault: One user's budget stops the heartbeat.
   promise: docs/monitoring.md, heartbeats
   file: plugins/module_utils/health/checks/limits.py
   old: 'routine=True'
   new: 'routine=False'
-  test: tests/unit/module_utils/health/test_heartbeat.py::test_a_budget_stops_no_url_of_a_node
+  test: tests/unit/module_utils/health/test_heartbeat.py::test_exceeded_quota_does_not_stop_a_node_heartbeat
 
 - fault: A changed audit device is accepted, and no standby can become active.
   promise: docs/runbooks/change-setting.md

@@ -73,7 +73,7 @@
   file: plugins/module_utils/programs/heartbeat/routing.py
   old: 'HANDED_OVER = 1500'
   new: 'HANDED_OVER = 0'
-  test: tests/unit/module_utils/health/test_heartbeat.py::test_a_death_that_ends_a_problem_still_raises_a_new_alarm
+  test: tests/unit/module_utils/health/test_heartbeat.py::test_node_failure_that_ends_a_problem_still_raises_a_new_alarm
 
 - fault: Backups that cannot be restored hide the end of all backups.
   promise: docs/health-checks.md, BackupsStopped

@@ -10,4 +10,4 @@
   file: plugins/plugin_utils/status_parts/user_dns.py
   old: if each.lower() not in found.get("blocked", ())
   new: if False
-  test: tests/unit/module_utils/status/test_access.py::test_a_missing_block_is_a_problem_and_a_doubt_is_a_note
+  test: tests/unit/module_utils/status/test_access.py::test_missing_block_is_a_problem_and_unverified_blocks_are_a_note

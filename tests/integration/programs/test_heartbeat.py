@@ -38,7 +38,7 @@ def test_a_node_without_backups_says_what_to_deploy(tmp_path):
 
 
 @pytest.mark.parametrize(("offset", "problems"), [(0, 0), (0.8, 0), (-0.8, 0), (3, 1), (-3, 1)])
-def test_the_clock_of_a_peer_is_judged_as_by_the_status(node, monkeypatch, offset, problems):
+def test_peer_clock_is_checked_as_in_the_status(node, monkeypatch, offset, problems):
     monkeypatch.setattr(peers, "time", SimpleNamespace(time=lambda: time.time() + offset, sleep=time.sleep))
     member = {"api": node.known.members[0].url, "address": "127.0.0.1"}
     peer = peers.ask(member, str(node.known.directory / "ca.crt"), CLOCK_SECONDS)

@@ -408,7 +408,7 @@ def test_the_end_of_a_migration_raises_no_alarm(node, monkeypatch):
 @pytest.mark.parametrize(
     ("method", "source", "count"), [("jwt", SOURCE, 0), ("approle", SOURCE, 1), ("jwt", "192.0.2.1", 1)]
 )
-def test_only_the_probe_of_the_logins_is_no_failed_login(tmp_path: Path, method: str, source: str, count: int) -> None:
+def test_only_the_login_probe_is_excluded_from_failed_logins(tmp_path: Path, method: str, source: str, count: int) -> None:
     request = {"operation": "update", "path": f"auth/{method}/login", "remote_address": source}
     entry = json.dumps({"type": "response", "request": request, "error": "refused"}, separators=(",", ":"))
     (tmp_path / "audit.log").write_text(f"{entry}\n")

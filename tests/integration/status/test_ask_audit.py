@@ -1,4 +1,4 @@
-"""Questions to the audit log of a real server: the playbook ask_audit.yml, and what it runs."""
+"""Searches in the audit log of a real server: the playbook ask_audit.yml, and what it runs."""
 
 from __future__ import annotations
 
@@ -34,7 +34,7 @@ FOLDER = f"secrets/users/{ADA}"
 
 @pytest.fixture(scope="module", params=["openbao", "vault"])
 def log_dir(request: pytest.FixtureRequest, tmp_path_factory: pytest.TempPathFactory) -> Path:
-    """The directory of an audit log with the requests of two people, a policy change, lockers and wrapped answers."""
+    """The directory of an audit log with the requests of two users, a policy change, lockers and wrapped responses."""
     if request.param == "vault":
         need("vault")
     return logged(request.param, tmp_path_factory.getbasetemp() / f"audit-{request.param}")
@@ -89,7 +89,7 @@ def use(service: Configured) -> None:
     session = Transport(service.cluster.servers[0].node, str(service.cluster.ca_file), 30).session
 
     def wrap(ttl: str = "1s") -> str:
-        """Read a secret, and return the wrapping token of the answer."""
+        """Read a secret, and return the wrapping token of the response."""
         answer = session.get(f"{ada.node.url}/v1/{FOLDER}/web", headers={"X-Vault-Token": token, "X-Vault-Wrap-TTL": ttl})
         return str(answer.json()["wrap_info"]["token"])
 
@@ -111,13 +111,13 @@ def use(service: Configured) -> None:
 
 
 def search(log_dir: Path, **question: Any) -> list[str]:
-    """Return the lines of the answer, without the summary before its table."""
+    """Return the lines of the result, without the summary before its table."""
     lines = answer_to(log_dir, **question)
     return lines[lines.index("") + 1 :] if lines[0].startswith("Found") else lines[:1]
 
 
 def answer_to(log_dir: Path, **question: Any) -> list[str]:
-    """Search the log as the playbook does. Return the lines of the answer."""
+    """Search the log as the playbook does. Return the lines of the result."""
     wanted = run_plugin("audit_question", **question)["search"]
     found = run_plugin("audit_log", file=str(log_dir / "audit.log"), **wanted).succeeded()
     nodes, lines = [{"name": "one", "audit_log": found.values}], question.get("lines", 200)
@@ -133,7 +133,7 @@ def test_who_used_a_path(log_dir: Path) -> None:
     ]
 
 
-def test_what_a_person_did(log_dir: Path) -> None:
+def test_search_by_user(log_dir: Path) -> None:
     rows = [line.split()[2:] for line in search(log_dir, person=BEN) if BEN in line]
     assert rows == [
         [BEN, "login", "as", "personal", "127.0.0.1", "ok", "auth/jwt/login"],
@@ -177,7 +177,7 @@ def test_failed_logins(log_dir: Path) -> None:
     assert rows == [["refused", "auth/jwt/login"], ["refused", "auth/approle/login"]]
 
 
-def test_another_order_of_keys_gives_the_same_answer(log_dir: Path, tmp_path: Path) -> None:
+def test_order_of_json_keys_does_not_change_the_result(log_dir: Path, tmp_path: Path) -> None:
     entries = map(json.loads, (log_dir / "audit.log").read_text().splitlines())
     (tmp_path / "audit.log").write_text("".join(json.dumps(dict(reversed(each.items()))) + "\n" for each in entries))
     assert search(tmp_path, path=FOLDER) == search(log_dir, path=FOLDER)
@@ -222,19 +222,19 @@ def write_log(folder: Path, paths: list[str], **more: Any) -> None:
     ],
     ids=str,
 )
-def test_paths_and_people_as_they_are_printed(tmp_path: Path, question: dict[str, Any]) -> None:
+def test_search_accepts_paths_and_users_as_printed(tmp_path: Path, question: dict[str, Any]) -> None:
     write_log(tmp_path, [f"secrets/users/{SUBJECT}/my db"])
     lines = search(tmp_path, since="2026-12-01 12:29:00 UTC", before="2026-12-01T13:31+01:00", **question)
     assert lines[1].endswith("secrets/users/7d21c0aa…/my db"), lines
 
 
-def test_an_empty_answer_says_what_was_searched(tmp_path: Path) -> None:
+def test_empty_result_says_what_was_searched(tmp_path: Path) -> None:
     write_log(tmp_path, [f"secrets/users/{SUBJECT}/db"])
     (line,) = search(tmp_path, path="users/7d21c0ab…", person="ada", since="2026-12-01")
     assert line.endswith("Searched: requests of 'ada' in 'secrets/users/7d21c0ab…' and below.")
 
 
-def test_the_hint_leads_through_all_matches_of_one_moment(tmp_path: Path) -> None:
+def test_paging_shows_all_matches_with_the_same_timestamp(tmp_path: Path) -> None:
     paths = [f"secrets/vos/x/{number}" for number in range(450)]
     write_log(tmp_path, paths)
     seen, more = [], {}
@@ -255,7 +255,7 @@ def test_the_summary_counts_the_lines_that_are_not_shown(tmp_path: Path) -> None
     assert sum(line.endswith(" (24)") for line in answer_to(tmp_path, path="vos/x", since="2026-12-01", lines=1000)) == 50
 
 
-def test_the_answer_says_that_the_history_is_gone(tmp_path: Path) -> None:
+def test_result_says_that_older_entries_are_missing(tmp_path: Path) -> None:
     """As after a restore."""
     (tmp_path / "audit.log").touch()
     assert answer_to(tmp_path, path="secrets")[0].startswith("The result is unknown")

@@ -1,4 +1,4 @@
-"""Which URLs go silent, with a receiver that answers as Healthchecks does."""
+"""Which URLs go silent, with a receiver that responds as Healthchecks does."""
 
 from __future__ import annotations
 
@@ -24,7 +24,7 @@ MISSED = [{"key": "site ifca vault.example", "text": "ifca does not serve."}, {"
 
 @pytest.mark.parametrize("seer", NODES)
 @pytest.mark.parametrize("victim", NODES)
-def test_a_warning_then_a_problem_of_the_service_then_a_death_each_raise_a_new_alarm(nodes, seer, victim):
+def test_warning_service_problem_and_node_failure_each_raise_a_new_alarm(nodes, seer, victim):
     nodes.changes[seer] = WARNING
     assert nodes.silent(2) == {url_of("warning", nodes)}
     nodes.changes[seer] = WARNING | OF_SERVICE
@@ -51,7 +51,7 @@ def test_the_alarms_of_a_dead_node_end_after_an_hour(nodes):
     assert nodes.silent(2) == {LAST}
 
 
-def test_a_budget_stops_no_url_of_a_node(nodes):
+def test_exceeded_quota_does_not_stop_a_node_heartbeat(nodes):
     nodes.everywhere = CASES["OverBudget"]
     assert nodes.silent(2) == {"warning"} & set(nodes.receiver.urls)
 
@@ -68,7 +68,7 @@ def test_a_slow_rolling_restart_changes_nothing(nodes, standing):
 
 
 @pytest.mark.parametrize("forgotten", [False, True])
-def test_a_hold_without_an_end_excuses_a_node_everywhere_until_it_is_too_long(nodes, forgotten):
+def test_hold_without_an_end_suppresses_alarms_until_it_is_too_old(nodes, forgotten):
     alarms = MISSED + [{"key": "hold ifca", "text": "Too long."}] * forgotten
     nodes.everywhere, nodes.dead = {"hold": {LAST: 0}, "checker": {"alarms": alarms}}, {LAST}
     status = service.status(dict.fromkeys(NODES, nodes.everywhere) | {LAST: nodes.everywhere | STOPPED})
@@ -92,14 +92,14 @@ def test_a_node_that_cannot_share_is_a_warning_and_reports_critical_problems_its
 
 
 @pytest.mark.parametrize("victim", NODES)
-def test_a_warning_hides_no_death_even_if_no_node_can_share(nodes, victim):
+def test_warning_does_not_hide_a_node_failure_when_sharing_fails(nodes, victim):
     nodes.refused, nodes.everywhere = set(NODES), WARNING
     before = nodes.silent()
     nodes.dead.add(victim)
     assert set() < before < nodes.silent(1)
 
 
-def test_its_own_last_failure_does_not_silence_it_for_ever(nodes):
+def test_heartbeat_ignores_the_failure_of_its_own_unit(nodes):
     nodes.everywhere = {"units": {"faults": [{"unit": "secrets-heartbeat.service", "state": "failed", "reason": ""}]}}
     assert nodes.silent(2) == set()
 
@@ -177,7 +177,7 @@ def test_a_proxy_gets_its_password_but_not_the_path_of_an_https_url(server, monk
     assert error == "receiver.invalid does not respond through the proxy: Tunnel connection failed: 403 Forbidden"
 
 
-def test_uptime_kuma_is_told_down_only_after_a_problem_has_lasted(nodes, server):
+def test_uptime_kuma_gets_down_only_for_a_lasting_problem(nodes, server):
     nodes.receiver.urls[FIRST] = server.url + KUMA
     nodes.beat(FIRST)
     nodes.changes[FIRST] = STOPPED
@@ -240,7 +240,7 @@ def test_a_newer_result_replaces_the_failed_logins_of_a_dead_node(nodes, victim)
 
 @pytest.mark.parametrize("check", ["LoginMethodFails", "UsersAccessChanged"])
 @pytest.mark.parametrize("victim", NODES)
-def test_a_death_that_ends_a_problem_still_raises_a_new_alarm(nodes, victim, check):
+def test_node_failure_that_ends_a_problem_still_raises_a_new_alarm(nodes, victim, check):
     nodes.everywhere = CASES[check]
     before = nodes.silent(3)
     nodes.dead, nodes.everywhere = {victim}, reported(time=nodes.now + 60)

@@ -56,7 +56,7 @@ def test_the_status_lists_a_muted_warning():
     assert (listed["check"], listed["host"], listed["until"]) == ("UpdatesOverdue", LAST, NOW + 16 * 3600)
 
 
-def test_the_lines_of_the_status_mute_all_its_warnings():
+def test_suggested_mute_entries_cover_all_warnings():
     changes = {FIRST: WARNING | CASES["OverBudget"], SECOND: CASES["DiskFull"], LAST: WARNING}
     entries = yaml.safe_load(screen(status(changes)).partition(f"\n{mutes.VARIABLE}:")[2])
     found = status(changes, mutes=valid(*(entry | {"reason": "known"} for entry in entries), now=time.time()))

@@ -33,7 +33,7 @@ def audit(path):
         ({FIRST: server(active=True, applied_index=5000), SECOND: server(applied_index=5000)}, "MemberBehind"),
     ],
 )
-def test_standby_that_cannot_take_over_is_no_reserve(changes, check):
+def test_standby_that_cannot_take_over_gives_no_redundancy(changes, check):
     found = status(changes)
 
     assert [each.check.name for each in found.todo] == [check]

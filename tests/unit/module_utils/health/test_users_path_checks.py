@@ -26,7 +26,7 @@ def test_what_all_nodes_report_is_listed_once(name):
         ({"users_path": {}}, "the users' logins and mounts"),
     ],
 )
-def test_what_is_not_known_is_neither_a_problem_nor_green(report, left_out):
+def test_unknown_result_is_neither_a_problem_nor_healthy(report, left_out):
     found = status({FIRST: report})
     assert (found.todo, left_out in found.not_checked) == ([], True)
 
@@ -54,7 +54,7 @@ def test_a_deletion_is_not_also_listed_as_drift(report, drift, advice):
     assert (found.check.severity, advice in found.what) == ("critical", True)
 
 
-def test_the_failed_login_of_the_status_is_no_second_problem():
+def test_login_failure_is_not_reported_twice():
     (found,) = catalogue.evaluate(replace(facts(FIRST, **reported(failed=2)), drift_error="No keys")).todo
     assert found.check.name == "LoginMethodFails"
 

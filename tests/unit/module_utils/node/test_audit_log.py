@@ -1,4 +1,4 @@
-"""Questions to audit logs: which files and entries are searched, and what the operator sees."""
+"""Searches in audit logs: which files and entries are searched, and what the operator sees."""
 
 from __future__ import annotations
 
@@ -32,7 +32,7 @@ def line(path: str, time: str = "2026-12-02T10:00:00.5Z", person: str = JO, numb
 
 
 def answered(*lines: bytes, **options: Any) -> str:
-    """Return the answer of one node, when a second one is down."""
+    """Return the result of one node, when a second one is down."""
     question = audit_answer.question(defaultdict(str, options), OPERATORS, NOW)
     assert question["problem"] == ""
     search = question["search"]
@@ -83,7 +83,7 @@ def test_a_path_is_found_as_the_server_escapes_it() -> None:
     assert audit_log.requests([escaped], Search(paths=("secrets/a&b",)), 9)[1] == 1
 
 
-def test_a_person_is_found_with_their_lockers() -> None:
+def test_search_for_a_user_includes_their_lockers() -> None:
     """The log has a locker's owner only as an entity."""
     locker = {"display_name": "token", "entity_id": f"id-{JO[:4]}"}
     log = [line("secrets/y"), line("secrets/x", person="other@egi.eu"), line(f"secrets/users/{JO}", person="other@egi.eu"),
@@ -105,7 +105,7 @@ def test_the_newest_lines_are_shown_with_the_number_of_others() -> None:
     assert "3 older lines are not shown. To see them, add -e before=" in answer
 
 
-def test_the_answer_names_operators_and_missing_nodes() -> None:
+def test_result_names_operators_and_missing_nodes() -> None:
     answer = answered(line(f"secrets/users/{JO}/\x1b[2Jx"), person="jo")
     assert "jo      read" in answer
     assert "secrets/users/4b960000…/?[2Jx" in answer
@@ -113,7 +113,7 @@ def test_the_answer_names_operators_and_missing_nodes() -> None:
     assert "b is missing from this result: timed out." in answer
 
 
-def test_a_token_that_was_used_normally_or_invented_is_no_problem() -> None:
+def test_normally_used_and_nonexistent_tokens_are_not_reported() -> None:
     wrapped: dict[str, Any] = {
         "response": {"wrap_info": {"token": "hmac-sha256:1", "ttl": 60, "creation_path": "secrets/x"}}
     }
@@ -134,7 +134,7 @@ def test_a_token_that_was_used_normally_or_invented_is_no_problem() -> None:
         ({"path": "x", "tokens": True}, "cannot be combined"),
     ],
 )
-def test_a_wrong_question_is_refused(options: dict[str, Any], words: str) -> None:
+def test_invalid_query_is_refused(options: dict[str, Any], words: str) -> None:
     assert words in audit_answer.question(defaultdict(str, options), OPERATORS, NOW)["problem"]
 
 

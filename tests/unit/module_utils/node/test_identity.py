@@ -21,7 +21,7 @@ MEMBERS = ["vault-iisas", "vault-infn"]
         ("vault-former", False, ""),  # wiped, so it can take a new name
     ],
 )
-def test_the_configuration_tells_the_node(tmp_path, product, configured, has_data, expected):
+def test_configuration_identifies_the_node(tmp_path, product, configured, has_data, expected):
     file = tmp_path / product.paths["config_dir"].lstrip("/") / product.config_file
     file.parent.mkdir(parents=True)
     file.write_text(f'storage "raft" {{\n  path    = "/srv/data"\n  node_id = "{configured}"\n}}\n')

@@ -58,7 +58,7 @@ def test_hashicorps_package_is_refused_for_both_products(tmp_path: Path, product
         (f"{UNIT}.d/a.conf", "ExecStart=\nExecStart=/usr/bin/bao server\n", f"{UNIT}.d/a.conf"),
     ],
 )
-def test_one_trace_is_enough(tmp_path: Path, file: str, text: str, named: str) -> None:
+def test_one_file_is_enough_to_detect_another_server(tmp_path: Path, file: str, text: str, named: str) -> None:
     assert found(tmp_path, {file: text}).refused == [named]
 
 

@@ -21,7 +21,7 @@ def authority(tmp_path: Path) -> Authority:
 
 
 class Unresponsive:
-    """A listener that does not answer one of its connections, the one with the number `silent_at`."""
+    """A listener that does not respond to one of its connections, the one with the number `silent_at`."""
 
     def __init__(self, context: ssl.SSLContext, silent_at: int) -> None:
         self._context = context

@@ -110,7 +110,7 @@ def test_autopilot_is_read_only_on_the_active_node() -> None:
     assert state.autopilot_from("vault_core_active 1\n") is None
 
 
-def test_a_missing_answer_of_the_server_is_null() -> None:
+def test_missing_server_response_is_null() -> None:
     answers = {"sys/seal-status": '{"sealed": true}', "sys/leader": "not JSON"}
 
     server = state.server_of(Path("/socket"), lambda _socket, path: answers.get(path))
@@ -153,7 +153,7 @@ def test_the_reason_of_a_crash_has_no_line_of_the_log() -> None:
     assert damage.crash_reason(unit, lambda _command: printed) == "Error: no certificate"
 
 
-def test_a_raft_log_that_cannot_be_read_is_a_damage_and_no_empty_disk(tmp_path: Path) -> None:
+def test_unreadable_raft_log_counts_as_damaged_not_as_empty(tmp_path: Path) -> None:
     log = tmp_path / "raft/raft.db"
     log.mkdir(parents=True)
 

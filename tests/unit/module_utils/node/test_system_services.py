@@ -1,4 +1,4 @@
-"""A container cannot have a time service, so systemd's answers are given here."""
+"""A container cannot have a time service, so the output of systemd is simulated."""
 
 from __future__ import annotations
 
@@ -20,7 +20,7 @@ from ansible_collections.egi.secrets.plugins.module_utils.node import system_ser
         ("loaded", 3600, "", None),
     ],
 )
-def test_only_a_time_service_that_has_had_its_time_is_judged(monkeypatch, tmp_path, *, load, age, answer, expected):
+def test_time_service_is_checked_only_after_its_grace_period(monkeypatch, tmp_path, *, load, age, answer, expected):
     started = str(int((time.monotonic() - age) * 1e6))
     unit = {"LoadState": load, "UnitFileState": "enabled", "ExecMainStartTimestampMonotonic": started}
     monkeypatch.setattr(system_services, "_CONTAINER", tmp_path / "none")

@@ -22,6 +22,6 @@ ADA = [{"subject": "Ada@egi.eu", "why": "stolen laptop"}]
     ],
     ids=str,
 )
-def test_a_missing_block_is_a_problem_and_a_doubt_is_a_note(printed, blocked, problems, notes):
+def test_missing_block_is_a_problem_and_unverified_blocks_are_a_note(printed, blocked, problems, notes):
     found = status_with("user_dns", "user_dns", {"names": {"hosts": 1, "problems": []} | printed}, blocked=blocked)
     assert (len(found.todo), sum("WARNING" in each for each in found.notes)) == (problems, notes)

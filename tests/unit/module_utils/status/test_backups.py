@@ -1,4 +1,4 @@
-"""Backups in the status: each cause is told once, with its reason."""
+"""Backups in the status: each cause is reported once, with its reason."""
 
 from __future__ import annotations
 
@@ -43,7 +43,7 @@ def test_a_new_installation_has_time_for_its_first_backup() -> None:
     assert newest_backup({"infn": report()}) is None
 
 
-def test_missing_backups_are_told_with_the_reason() -> None:
+def test_missing_backups_are_reported_with_the_reason() -> None:
     full = "ifca: The filesystem of /var/backups/secrets is full"
     assert todo(iisas=report(0.5, ifca=full), infn=report(0.5, ifca=full), ifca=report(9)) == [
         "No new verified backup for 9 h at ifca: The filesystem of /var/backups/secrets is full."
@@ -54,7 +54,7 @@ def test_missing_backups_are_told_with_the_reason() -> None:
     ]
 
 
-def test_without_an_active_node_missing_backups_are_a_consequence() -> None:
+def test_missing_backups_are_not_reported_without_an_active_node() -> None:
     assert todo(infn=report(9), has_leader=False) == []
 
 
@@ -66,13 +66,13 @@ def test_a_backup_that_was_not_verified_does_not_count() -> None:
     assert newest.age == 5 * HOUR
 
 
-def test_a_backup_that_cannot_be_restored_is_told_at_once() -> None:
+def test_unrestorable_backup_is_reported_immediately() -> None:
     assert todo(ifca=report(0.5, failed="The snapshot is old")) == [
         "The newest backup from infn at ifca cannot be restored: The snapshot is old."
     ]
 
 
-def test_backups_that_are_not_copied_to_the_remote_are_told() -> None:
+def test_missing_remote_copies_are_reported() -> None:
     host = report(0.5, 0.1) | {"copy_to": "s3:egi"}
     for backup, copied_to, problem in zip(host["backups"], ("s3:egi", ""), ("", "AccessDenied"), strict=True):
         backup.update(copied_to=copied_to, problem=problem)
@@ -147,6 +147,6 @@ def test_a_rehearsal_in_the_future_does_not_count() -> None:
 
 
 @pytest.mark.parametrize(("hours", "alerts"), [(24, []), (27, ["SecretsRaftKeyNotReplaced"])])
-def test_a_key_of_raft_that_is_not_replaced_is_told_once(hours: int, alerts: list[str]) -> None:
+def test_outdated_raft_key_is_reported_once(hours: int, alerts: list[str]) -> None:
     reports = dict.fromkeys("ab", report(0.5) | {"raft_key_unchanged": hours * HOUR})
     assert [each.alert for each in backups_todo(reports, has_leader=True)] == alerts

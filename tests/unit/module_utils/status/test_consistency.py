@@ -29,7 +29,7 @@ def with_ifca(host=None, state=None, held_by=""):
 
 
 @pytest.mark.parametrize("down", [{"host": UNREACHABLE}, {"state": STOPPED}, {"state": {"server": SEALED}}])
-def test_a_node_that_autopilot_has_not_missed_yet_is_not_healthy(down):
+def test_failed_node_is_unhealthy_before_autopilot_notices(down):
     assert with_ifca(**down).cluster == (
         "vault-iisas is the active node. 2 of 3 members work. The cluster cannot lose another member."
     )
@@ -66,19 +66,19 @@ def test_a_node_that_a_rolling_restart_has_left_sealed_needs_an_operator():
     ("facts", "left_out"),
     [({}, "the configuration"), ({"drift": [], "not_compared": ["A secret."]}, "a part of the configuration")],
 )
-def test_what_was_not_compared_is_not_called_well(facts, left_out):
+def test_unchecked_configuration_is_not_reported_as_healthy(facts, left_out):
     text = screen(beside(**facts))
     assert f"No problem was found. Not checked: {left_out}." in text
     assert "Nothing needs doing" not in text
 
 
-def test_a_right_outside_the_inventory_is_a_difference():
+def test_permission_outside_the_inventory_is_drift():
     status = beside(drift=[], grants=["entity:1 is not in the inventory."])
     assert status.configuration == "Configuration: differs from the inventory."
     assert [each.what for each in status.todo] == ["entity:1 is not in the inventory."]
 
 
-def test_blocked_people_are_listed_and_are_no_problem():
+def test_blocked_users_are_listed_but_are_not_a_problem():
     person = {"subject": "m@egi.eu", "by": "alice", "since": "2026-12-01 10:00 UTC", "why": "stolen laptop"}
     text = screen(beside(drift=[], blocked=[person]))
     assert "Blocked: m@egi.eu since 2026-12-01 10:00 UTC by alice (stolen laptop)." in text

@@ -1,4 +1,4 @@
-"""Trials of the DynDNS server and old holds in the status."""
+"""Test updates of the DynDNS server and old holds in the status."""
 
 from __future__ import annotations
 

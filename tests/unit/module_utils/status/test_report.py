@@ -27,7 +27,7 @@ REVOKED = RootToken("alice", "F" * 40, "", revoked_at="2026-11-01T00:00:00Z")
 
 
 def tls(*days: float | None, ca: float = 3000.0, trust: tuple[str, ...] = ("a",), **errors: str) -> dict[str, Any]:
-    """TLS state of a node. For each port from 8200: days until its certificate expires; None if it does not answer."""
+    """TLS state of a node. For each port from 8200: days until its certificate expires; None if it does not respond."""
     listeners = [
         {"port": port, "certificate": None, "errors": {"": "Connection refused"}}
         if each is None
@@ -110,7 +110,7 @@ def changed(**change: object) -> Status:
 @pytest.mark.parametrize(
     ("kind", "change"), [("crashed", STOPPED), ("damaged", STOPPED), ("damaged", {"server": SEALED}), ("damaged", BARE)]
 )
-def test_a_damaged_server_is_told_once_with_its_reason(kind: str, change: dict[str, Any]) -> None:
+def test_damaged_server_is_reported_once_with_the_reason(kind: str, change: dict[str, Any]) -> None:
     status = changed(**change, damage={"kind": kind, "why": "has this reason"})
 
     (todo,) = status.todo
@@ -317,7 +317,7 @@ def test_certificates_that_expire_or_are_not_trusted() -> None:
     assert "Clients do not trust the certificate of vault-infn on ports 8200, 8201: certificate has expired." in todo
 
 
-def test_a_listener_that_does_not_answer() -> None:
+def test_unresponsive_listener_is_reported() -> None:
     status = changed(tls=tls(None, None))
     (todo,) = status.todo
     assert "is running but does not respond on ports 8200, 8201: Connection refused." in todo.what

@@ -1,4 +1,4 @@
-"""Units, programs of other releases, waiting updates, and the warning that nobody is told."""
+"""Units, programs of other releases, waiting updates, and the warning about missing notifications."""
 
 from __future__ import annotations
 
@@ -53,7 +53,7 @@ def test_a_failed_job_is_named_with_its_reason_on_each_kind_of_host(group):
 @pytest.mark.parametrize(
     "other", [elected(15), {"process": {"pid": 7, "started": NOW - 10}}, {"server": SEALED}, {"report": DOWN}], ids=str
 )
-def test_an_election_or_a_restart_excuses_a_job_but_no_service(other):
+def test_election_or_restart_suppresses_failed_jobs_but_not_services(other):
     crashed = {"unit": "mtail.service", "state": "failed", "reason": "Out of memory"}
     found = status(host("a", faults=[FAILED, crashed]), host("b", **other))
     assert [each.what.split()[0] for each in found.todo] == ["mtail.service"]
@@ -61,17 +61,17 @@ def test_an_election_or_a_restart_excuses_a_job_but_no_service(other):
 
 
 @pytest.mark.parametrize("away", [{"server": SEALED}, {"report": DOWN}], ids=str)
-def test_a_node_that_is_away_excuses_no_job_of_another(away):
+def test_absent_node_does_not_suppress_failed_jobs_of_other_nodes(away):
     (todo,) = status(host("a", faults=[FAILED]), host("b", **elected(3600)), host("c", **away)).todo
     assert todo.what.startswith("secrets-budgets.service on a has failed")
 
 
-def test_a_sealed_node_excuses_its_own_jobs():
+def test_failed_jobs_of_a_sealed_node_are_not_a_problem():
     assert status(host("a", faults=[FAILED], server=SEALED), host("b", **elected(3600))).todo == []
 
 
 @pytest.mark.parametrize(("group", "problems", "left_out"), [("dyndns", 1, []), ("team_hosts", 0, ["a"]), ("backup", 0, [])])
-def test_a_host_that_is_down_is_told_once(group, problems, left_out):
+def test_host_that_is_down_is_reported_once(group, problems, left_out):
     found = status(host("a", group, report=DOWN))
     assert (len(found.todo), found.not_checked) == (problems, left_out)
 
@@ -130,7 +130,7 @@ MAIL = {"monitoring_server_mail_to": "a@example.org", "monitoring_server_smtp": 
         (["m"], MAIL | URLS, ""),
     ],
 )
-def test_who_is_told(monitors, variables, words):
+def test_missing_notification_settings_cause_a_warning(monitors, variables, words):
     found = told.untold({"vault": NODES, "monitoring": monitors}, dict.fromkeys([*NODES, *monitors], variables))
     assert [words in each for each in found] == [True] * bool(words)
 

@@ -17,7 +17,7 @@ def report(**variables):
     return server_release.report(Reading("server_release", {"groups": {"vault": ["a"]}, "hostvars": {"a": node}}, None))
 
 
-def test_only_the_wheel_is_noted_and_nobody_is_asked_by_default():
+def test_default_notes_the_pypi_source_and_does_not_query_upstream():
     assert "third party's wheel" in report().notes[0]
     assert report(vault_server_source="upstream") == Report()
 
