@@ -15,7 +15,7 @@
     - name: Check the controller's packages
       egi.secrets.requirements:
 
-# All groups of site.yml, so that it also runs with --limit.
+# This play includes all groups of site.yml, so that it also runs with --limit.
 - name: Check the input, and find the hosts that are down
   hosts: "{{ lookup('egi.secrets.hosts', 'vault', 'backup', 'dns', 'dyndns', 'user_dns', 'monitoring', 'team_hosts') }}"
   strategy: linear

@@ -32,7 +32,7 @@
         unless_worked: [dyndns-dump.service]  # each dump replaces the oldest one
         last: [secrets-heartbeat.service]
 
-    # The role endpoint_failover has tried it in this run, and only warned. The warning is enough if the cause is a host that is down.
+    # The role endpoint_failover has sent a test update in this run, and only warned. That is enough if the cause is a host that is down.
     - name: Fail if a checker cannot use the DynDNS server
       ansible.builtin.assert:
         that: __verify_dyndns_errors | length == 0

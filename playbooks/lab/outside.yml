@@ -1,5 +1,5 @@
-# Installs what the Dynamic DNS for users needs from others, beside the lab's Check-in: pebble as a CA with ACME, and a WebDAV server
-# for the dumps. Both use the host's certificate from checkin.yml. The story `acme` uses the CA too, with settings of its own.
+# Installs the external services of the Dynamic DNS for users on the lab's Check-in host: pebble as an ACME CA, and a WebDAV server for the
+# dumps. Both use the host's certificate from checkin.yml. The scenario `acme` uses the CA too, with its own settings.
 ---
 - name: Install an ACME CA and storage for database dumps
   hosts: "{{ lab_outside_hosts | default('checkin' if groups['user_dns'] | length > 0 else 'all:!all') }}"

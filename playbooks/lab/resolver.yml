@@ -31,7 +31,7 @@
         lab_resolvers: "{{ lab_resolv_conf.stdout | regex_findall('(?m)^nameserver\\s+([0-9.]+)') }}"
       register: lab_resolver_written
 
-    # In each run, because an interrupted one can have written the configuration without loading it.
+    # This always runs, because an interrupted run may have written the configuration without loading it.
     - name: Enable and restart the resolver
       ansible.builtin.systemd_service:
         name: unbound.service

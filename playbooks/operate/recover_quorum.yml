@@ -258,7 +258,7 @@
       vars:
         vault_server_members_changing: true
 
-# Before the cluster is active, so that a repeated run does this too. The node that is left may be behind the backups.
+# Do this before the cluster is active, so that a repeated run does it too. The surviving node may be behind the backups.
 - name: Update the hosts that store backups
   hosts: "{{ lookup('egi.secrets.hosts', 'vault', 'backup') }}"
   strategy: linear

@@ -25,7 +25,7 @@
     bundle_path: "{{ vault_cluster_bundle_file | expanduser | realpath }}"
     opened_directory: "{{ bundle_path | dirname }}/restore"
     profile: "{{ vault_product | egi.secrets.product_profile }}"
-    # The mark is there until the end of the playbook, the copied snapshot only until it is restored.
+    # The marker file exists until the end of the playbook. The copied snapshot exists only until it is restored.
     mark: "{{ profile.paths.config_dir }}/restore-in-progress"
     copied_snapshot: "{{ profile.paths.config_dir }}/restore.snap"
     interrupted: "{{ found.results[0].stat.exists }}"
@@ -215,7 +215,7 @@
           run_once: true
           become: false
 
-    # It is the first node that the shares unseal.
+    # The operators' shares unseal this node first.
     - name: Point the generic names at the first node
       ansible.builtin.include_role:
         name: endpoint_failover

@@ -34,7 +34,7 @@
     path: "{{ lab_state_dir }}/hosts"
     mode: "0644"
 
-# start-host creates them.
+# The script start-host creates these files.
 - name: Update the hosts files that have a loopback name  # noqa: command-instead-of-module - mounted, so written in place
   ansible.builtin.shell:
     cmd: sed -E 's/^[0-9.]+ ({{ item }}\.)/127.0.1.1 \1/' hosts > hosts-{{ item }}

@@ -1,4 +1,4 @@
-# After the members have changed. It needs no other host, and no Debian mirror.
+# Runs after a membership change. It needs no other host, and no Debian mirror.
 - name: Find out whether auto-unseal is installed
   ansible.builtin.import_tasks: look.yml
 

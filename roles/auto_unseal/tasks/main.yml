@@ -35,7 +35,7 @@
           - { name: auto-unseal-tang.service, files: "{{ __auto_unseal_files }}" }
           - { name: auto-unseal.service, files: "{{ __auto_unseal_files }}" }
 
-    # The public keys of tang come by SSH: its own protocol has no TLS.
+    # The public keys of tang are read over SSH, because tang's own protocol has no TLS.
     - name: Encrypt the node's key for the tang server of each other member
       ansible.builtin.command:
         argv: ["{{ __auto_unseal_command }}", bind]

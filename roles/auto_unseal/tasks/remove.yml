@@ -1,4 +1,4 @@
-# Also for a host that is no member any more. Debian's packages stay; they start nothing.
+# Also runs on former members. Debian's packages stay installed, but start no service.
 - name: Find out whether auto-unseal is installed
   ansible.builtin.import_tasks: look.yml
 

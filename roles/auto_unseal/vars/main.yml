@@ -23,7 +23,7 @@ __auto_unseal_program:  # for the role host_program
     - "{{ __auto_unseal_metrics_dir }}"
     - "{{ __auto_unseal_config_dir }}"  # last: it shows that something is left to remove
 
-# What its services read at their start.
+# Files that the services read when they start.
 __auto_unseal_files:
   - /etc/systemd/system/auto-unseal*.service
   - /usr/local/lib/auto-unseal

@@ -17,7 +17,7 @@
 - name: Install the program and its timer
   ansible.builtin.import_tasks: install.yml
 
-# The private keys never leave the host. A host that was installed again gets new ones, and the others learn them in the same run.
+# The private keys never leave the host. A reinstalled host gets new keys, and the other hosts get its public keys in the same run.
 - name: Create missing SSH and PGP keys
   ansible.builtin.command:
     argv: "{{ ['runuser', '-u', __backup_user, '--', 'secrets-backup', 'keys', inventory_hostname]
@@ -46,7 +46,7 @@
   vars:
     __backup_public_keys: "{{ __backup_keys.stdout | from_json }}"
 
-# An absent host is not a removed one. Each host keeps the keys and addresses that it has for it.
+# A host that is missing from this run was not necessarily removed, so the other hosts keep its keys and addresses.
 - name: Read the keys of the hosts that are not in this run
   ansible.builtin.slurp:
     src: "{{ __backup_config_dir }}/{{ item }}"
@@ -66,7 +66,7 @@
   egi.secrets.host_files:
     files: "{{ (__backup_ca + __backup_first if __backup_member else []) + __backup_keys_and_settings }}"
   vars:
-    # A new member takes a backup at once. Otherwise its turn, hours later, would be the first test of that.
+    # A new member takes a backup immediately. Otherwise a problem would show only at its first scheduled backup, hours later.
     __backup_first: >-
       {{ [{'path': __backup_requested, 'content': '', 'owner': __backup_user}] if __backup_keys is changed else [] }}
     __backup_ca:
@@ -108,7 +108,7 @@
   egi.secrets.units:
     units: [{name: secrets-backup.timer}]
 
-# After an installation or a restore. If this run is interrupted, the timers take it within five minutes.
+# Needed after an installation or a restore. If this run is interrupted, the timers take the backup within five minutes.
 - name: Take the first backup
   when:
     - not ansible_check_mode

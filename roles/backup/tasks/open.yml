@@ -17,7 +17,7 @@
   vars:
     delegation_targets: ["{{ __backup_to_open.host }}"]
 
-# Its log says why it failed. It ends when it was used, or after a day.
+# If the temporary server fails, its log has the reason. It stops after use, or after a day.
 - name: Restore the backup to a temporary server
   ansible.builtin.command:
     argv:

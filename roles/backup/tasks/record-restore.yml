@@ -1,4 +1,4 @@
-# After a restore, the Raft log begins anew. Earlier backups have higher indexes, and new ones would be refused as old.
+# A restore resets the Raft index. Earlier backups have higher indexes, so new backups would be rejected as outdated.
 - name: Check whether the backups are installed
   ansible.builtin.stat:
     path: "{{ __backup_state_dir }}"

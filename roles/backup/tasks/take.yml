@@ -46,8 +46,8 @@
     __backup_damaged: >-
       {{ __backup_reports | map(attribute='backups') | flatten | rejectattr('verified')
          | selectattr('received', 'ge', __backup_since | int) }}
-    # A date in the future is not new. The middle of the hosts' clocks decides, with the tolerance of the status.
+    # A backup dated in the future does not count as new. It is compared with the median host clock, with the status's tolerance.
     __backup_until: "{{ (__backup_reports | map(attribute='now') | sort)[__backup_reports | length // 2] | default(0) + 900 }}"
-    # A second earlier: the time of a backup is that of the active node.
+    # Allow one second, because a backup's timestamp comes from the clock of the active node.
     __backup_since: "{{ __backup_request.stdout_lines | default([], true) | first | default(1e12) | int - 1 if __backup_take_new else 0 }}"
   run_once: true

@@ -1,4 +1,4 @@
-# hostvars renders the variables of a host with its own inventory_hostname. As facts, they stay so for the rest of the run.
+# hostvars renders the variables of a host with its own inventory_hostname. Setting them as facts keeps these values for the run.
 - name: Resolve the SSH address of each target
   ansible.builtin.set_fact:  # noqa: var-naming[no-role-prefix] - Ansible's own variables
     ansible_host: "{{ hostvars[delegation_target].ansible_host | default(delegation_target) }}"

@@ -13,7 +13,7 @@
   no_log: "{{ hide_secrets }}"
   when: __dns_server_holders | length > 0
 
-# The directory is bind's. Unlike `template`, this module does not follow a link that this user has put there.
+# The user bind owns the directory. Unlike `template`, this module does not follow a link that this user has put there.
 - name: Write the zone file, {{ dns_zone }}
   egi.secrets.host_files:
     files:

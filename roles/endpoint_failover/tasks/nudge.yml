@@ -1,4 +1,4 @@
-# Does not wait for the check. A checker that is not reached makes it within 30 s.
+# Does not wait for the check. A checker that is not reached runs its next check within 30 s anyway.
 - name: Trigger a check
   ansible.builtin.raw: /usr/local/bin/endpoint-failover nudge
   changed_when: false

@@ -1,4 +1,4 @@
-# Before the lock, and without a login: only the inventory decides.
+# Runs before the lock is taken, and needs no login, because it reads only the inventory.
 - name: Check that the generic names can be moved
   ansible.builtin.assert:
     that: __endpoint_failover_enabled or endpoint_failover_names | length == 0

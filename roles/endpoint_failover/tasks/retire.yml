@@ -13,7 +13,7 @@
         state: absent
       loop: [/etc/cron.d/endpoint-failover, /etc/endpoint-failover/dyndns]
 
-    # A new run ends the running one. This one ends after one check.
+    # Starting a new checker stops the running one. The new checker exits after one check.
     - name: Stop the running checker
       ansible.builtin.command:
         argv: [runuser, -u, endpoint-failover, --, /usr/local/bin/endpoint-failover, check, --once]

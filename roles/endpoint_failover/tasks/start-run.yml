@@ -1,4 +1,4 @@
-# The running checker does not read its files again. The new run ends it and takes over, until cron starts the next one.
+# A running checker does not reload its files. A new process replaces it, and runs until cron starts the next one.
 - name: Start the checker with the new files
   ansible.builtin.command:
     argv:

@@ -47,7 +47,7 @@ __fedcloud_client_known_nodes:
     - https://vault-iisas.services.fedcloud.eu:8200
     - https://vault-infn.services.fedcloud.eu:8200
     - https://vault-ifca.services.fedcloud.eu:8200
-# With the endpoint in front, so that the nodes do not apply to another address that a user sets.
+# The endpoint comes first, so that these nodes are not used as a fallback if a user sets another address.
 __fedcloud_client_nodes: "{{ fedcloud_client_endpoint ~ '=' ~ fedcloud_client_nodes | join(',') if fedcloud_client_nodes else '' }}"
 __fedcloud_client_variables: >-
   {{ {'FEDCLOUD_VAULT_ENDPOINT': fedcloud_client_endpoint, 'VAULT_ADDR': fedcloud_client_endpoint,

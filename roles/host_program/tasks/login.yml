@@ -14,7 +14,7 @@
       failed_when: false  # the host has none yet
       check_mode: false
 
-    # The first host asks for all. Not run_once, because the hosts of a play can have different AppRoles.
+    # The first host sends the request for all hosts. run_once would be wrong, because the hosts of a play can have different AppRoles.
     - name: Create missing secret ids, and revoke those that no host has
       egi.secrets.service_identity:
         login_role: configurator

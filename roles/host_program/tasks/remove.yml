@@ -7,7 +7,7 @@
       {{ [__host_program_spec.login.directory | default('')] | select | product(['role-id', 'secret-id', 'secret-id.accessor'])
          | map('path_join') + __host_program_spec.paths + (__host_program_spec.data | default([]) if __host_program_wipes else []) }}
     __host_program_code: "{{ [__host_program_library, __host_program_spec.command] if __host_program_spec.command is defined else [] }}"
-    # Keys first. The last path shows the next run that something is left.
+    # Delete the keys first. While the last path exists, the next run knows that the removal is incomplete.
     __host_program_paths: "{{ __host_program_own[:-1] + __host_program_unit_files + __host_program_code + __host_program_own[-1:] }}"
     __host_program_there: >-
       {{ __host_program_found.stdout_lines if __host_program_marker in __host_program_found.stdout_lines | default([]) else [] }}

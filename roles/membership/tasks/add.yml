@@ -9,7 +9,7 @@
     vault_server_allow_empty_disk: "{{ vault_node_id == membership_plan.next.name }}"
   when: inventory_hostname in __membership_participants
 
-# Until now, the members' own firewalls have kept them from the new host's cluster port.
+# Until this point, the members' own firewalls have blocked their connections to the new host's cluster port.
 - name: Check the connections between the members and the new host
   ansible.builtin.include_role:
     name: vault_server

@@ -24,7 +24,7 @@
 - name: Remove a member
   when: membership_plan.next.kind in ['step down', 'remove']
   block:
-    # First, so that an interrupted run cannot leave a removed member that unseals itself.
+    # Do this first, so that an interrupted run cannot leave a removed member that unseals itself.
     - name: Revoke the member's key, if the nodes unseal themselves
       ansible.builtin.include_role:
         name: auto_unseal

@@ -49,7 +49,7 @@
     apply: { delegate_to: "{{ membership_former }}", run_once: true }
   when: __membership_reached
 
-# Before its settings are removed.
+# Do this before the backup settings are removed.
 - name: Find the former member's backup directory
   egi.secrets.former_member:
     name: "{{ membership_former }}"

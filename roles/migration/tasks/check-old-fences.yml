@@ -1,4 +1,4 @@
-# The move has written each host's name into its firewall. If two names lead to one machine, one of them is missing.
+# migrate.move has written each host's name into its firewall file. If two names lead to one machine, one of them is missing.
 - name: Read the firewall files of the old hosts
   ansible.builtin.slurp:
     src: /etc/secrets-migration-fence.nft

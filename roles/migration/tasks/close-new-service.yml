@@ -1,4 +1,4 @@
-# migration_lose_writes: go on whatever users have written.
+# migration_lose_writes: continue even if users have written to the new service.
 - name: Block user access to the new service, unless users have written to it
   block:
     - name: Block user access to the new hosts

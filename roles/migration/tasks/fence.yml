@@ -1,4 +1,4 @@
-# migration_side: old or new. migration_closed: whether users are kept away from it.
+# migration_side: old or new. migration_closed: whether user access to that side is blocked.
 - name: Check that each old host has its own firewall file
   ansible.builtin.import_tasks: check-old-fences.yml
   when: migration_side == 'old' and migration_closed
@@ -15,7 +15,7 @@
   register: __migration_fenced
   failed_when: __migration_fenced is failed and (migration_closed or 'not find' not in __migration_fenced.msg | default(''))
 
-# Each node answers for itself, without delegation. Only the firewall of a new node has this chain.
+# Each node checks itself, without delegation. Only the firewall of a new node has this chain.
 - name: Check that each new node has loaded its firewall
   when: migration_side == 'new' and migration_closed
   block:

@@ -1,4 +1,5 @@
-# For the playbooks of deploy/. They would start an empty service under the production names, or give checkers to a copy.
+# Stops the playbooks of deploy/ during a migration. They would start an empty service under the production names, or install failover
+# checkers on a copy.
 - name: Read the state of the migration
   ansible.builtin.import_tasks: read-state.yml
 

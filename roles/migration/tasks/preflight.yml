@@ -1,4 +1,4 @@
-# For the rehearsal and the move. Changes nothing.
+# For the rehearsal and the cutover. Changes nothing.
 - name: Require prepared hosts
   ansible.builtin.assert:
     that: migration_record.state == 'copy'

@@ -44,7 +44,7 @@
     state: stopped
     enabled: false
 
-# It opens the backups of the abandoned cluster, and would be in the way of the next move.
+# The bundle is needed for the backups of the abandoned cluster, but would block the next migration if it stayed in place.
 - name: Move this controller's unseal bundle away
   ansible.builtin.command:
     argv: [mv, "{{ __migration_own_bundle }}", "{{ __migration_own_bundle }}.rolled-back-{{ migration_record.moved }}"]

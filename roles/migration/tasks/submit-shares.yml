@@ -9,7 +9,7 @@
   vars:
     delegation_targets: ["{{ __migration_first }}"]
 
-# The bundle is not kept on this controller, since the keys of a rehearsal would be in the way later.
+# The bundle is not saved on this controller, because the keys of a rehearsal would block the cutover.
 - name: Submit your shares when they are needed, until the other run has ended
   egi.secrets.submit_new_shares:
     node_bundle: "{{ __migration_bundle }}"

@@ -1,4 +1,4 @@
-# For deploy/config.yml, while the old access is open. The status would miss the logins at a node that has joined after the move.
+# For deploy/config.yml, while legacy access is enabled. Otherwise the status would miss logins at a node that joined after the cutover.
 - name: Look for records of legacy logins
   ansible.builtin.stat:
     path: /var/lib/secrets-migration-uses/uses.json

@@ -1,4 +1,4 @@
-# migration_moved: when the service moved, in seconds since the epoch.
+# migration_moved: the time of the cutover, in seconds since the epoch.
 - name: Read the declared audit devices
   ansible.builtin.include_role:
     name: vault_server

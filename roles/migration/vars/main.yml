@@ -18,7 +18,7 @@ __migration_target:
   user_claim: "{{ vault_config_user_claim }}"
   issuer: "{{ vault_config_issuer }}"
 
-# The state of the move is in state.json on each new node. If a run was killed while it wrote them, the first in this list counts.
+# The migration state is in state.json on each new node. If a run was killed while it wrote them, the first in this list counts.
 #   returning  a rollback has begun      serving  users may have written      copy  the data can be deleted at any time
 __migration_records: >-
   {{ ansible_play_hosts | map('extract', hostvars) | map(attribute='__migration_state_file.content', default='')
@@ -39,7 +39,7 @@ __migration_program:  # for the role host_program
   units: [secrets-migration-uses.service]
   paths: [/var/lib/secrets-migration-uses, /var/lib/private/secrets-migration-uses]
 
-# The firewall that closes a service.
+# The firewall that blocks user access to a service.
 __migration_is_old: "{{ inventory_hostname in __migration_old }}"
 __migration_peers: "{{ groups['vault'] | map('extract', hostvars, 'vault_peer_addresses') | flatten }}"
 __migration_ports: >-
@@ -52,7 +52,7 @@ __migration_old_scripts: >-
   {{ __migration_scripts.results | map(attribute='content') | map('b64decode') | zip(__migration_scripts.results | map(attribute='item'))
      | selectattr('0', 'search', __migration_secrets) | map('last') | list if __migration_secrets else [] }}
 
-# For the status and the closing.
+# For show_status and close_old_access.
 __migration_all_uses: >-
   {{ dict(groups['vault'] | zip(groups['vault'] | map('extract', hostvars) | map(attribute='__migration_uses.content', default=''))) }}
 __migration_without_uses: "{{ __migration_all_uses | dict2items | rejectattr('value') | map(attribute='key') }}"

@@ -10,7 +10,7 @@
     create_home: false
   when: __monitoring_rsyslog_user | length > 0
 
-# Otherwise it would run, and send nothing. AppArmor needs the targets of links.
+# Without read access, rsyslog would run but send nothing. AppArmor needs the targets of links.
 - name: Check that rsyslog's user can read the TLS files
   ansible.builtin.command:
     argv: "{{ ['runuser', '-u', __monitoring_rsyslog_user, '--', 'sh', '-c', __monitoring_script, 'sh'] + __monitoring_rsyslog_tls }}"
@@ -31,7 +31,7 @@
           - { path: /etc/apparmor.d/rsyslog.d, state: directory }
           - { path: /etc/apparmor.d/rsyslog.d/secrets-audit, content: "{{ lookup('ansible.builtin.template', 'rsyslog-apparmor.j2') }}" }
 
-    # In each run, because an interrupted one can have written the rules without loading them.
+    # This always runs, because an interrupted run may have written the rules without loading them.
     - name: Load the profile
       ansible.builtin.command: "{{ __monitoring_rsyslog_apparmor.stat.path }}"
       changed_when: false

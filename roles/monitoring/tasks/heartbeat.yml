@@ -20,11 +20,11 @@
   egi.secrets.units:
     units: [{ name: secrets-heartbeat.timer }]
 
-# site.yml does this at its end, when all that the heartbeat checks is there.
+# site.yml does this at its end, when everything that the heartbeat checks is installed.
 - name: Test the heartbeat
   when: not ansible_check_mode and not __site_checked | default(false)
   block:
-    # The first start may join a run that has the old settings.
+    # If the job is already running, the first start only waits for that run, which has the old settings.
     - name: Send a heartbeat, and read its report  # noqa: command-instead-of-module - a failure of the job is only a warning
       ansible.builtin.shell: |
         systemctl start secrets-heartbeat.service

@@ -3,7 +3,7 @@
     names: "{{ ['prometheus-node-exporter'] + (['mtail', 'curl'] if __monitoring_is_node else []) }}"
   register: __monitoring_apt
 
-# Before the exporter has anything to show.
+# Restrict access before the exporter publishes any metrics.
 - name: Let only the monitoring hosts connect to the exporter
   ansible.builtin.import_role:
     name: connection_limit

@@ -22,7 +22,7 @@
         content: "{{ lookup('ansible.builtin.template', 'ship-audit.conf.j2') }}"
         validate: [[rsyslogd, -N1, -f, "%s"]]
 
-# It is not restarted without need, because it then sends the newest files again.
+# Restart rsyslog only if necessary, because it then sends the newest files again.
 - name: Start rsyslog, or restart it
   egi.secrets.units:
     units:

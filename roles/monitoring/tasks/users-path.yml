@@ -1,4 +1,4 @@
-# Checks logins, mounts and policies, for the status, the heartbeat and the metrics.
+# Checks auth methods, mounts and policies, for the status, the heartbeat and the metrics.
 - name: Install the health check of user access
   ansible.builtin.include_role:
     name: host_program

@@ -35,7 +35,7 @@
       - path: /etc/prometheus/consoles/index.html
         content: "{{ lookup('ansible.builtin.file', role_path | dirname | dirname ~ '/files/dashboards/status.html', rstrip=false) }}"
 
-# They name the files above, which the validation can read.
+# These files refer to the files above, which must already exist for the validation.
 - name: Write the configuration of the blackbox exporter, Prometheus and Alertmanager
   egi.secrets.host_files:
     files:

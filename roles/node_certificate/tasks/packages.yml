@@ -6,7 +6,7 @@
   changed_when: false
   when: __node_certificate_answers
 
-# Before the installation, which would start it with a default site on port 80.
+# Do this before the installation, which would start nginx with a default site on port 80.
 - name: Mask the unit of Debian's nginx
   ansible.builtin.file:
     path: /etc/systemd/system/nginx.service

@@ -13,7 +13,7 @@
 - name: Get a certificate
   when: not ansible_check_mode
   block:
-    # Checkers move names only to nodes that have a certificate. So a cluster without data must do it once itself.
+    # Checkers move generic names only to nodes that have a certificate. So a new cluster must point the names at itself once.
     - name: Point the generic names at a new cluster
       ansible.builtin.include_tasks: point-names.yml
       when:

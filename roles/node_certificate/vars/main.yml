@@ -19,7 +19,7 @@ __node_certificate_ca: >-
      if __node_certificate_has_ca else '' }}
 __node_certificate_packages: >-
   {{ (['certbot', 'openssl'] if __node_certificate_orders else []) + (['nginx'] if __node_certificate_answers else []) }}
-# Another web server on a member's port 80 would answer in the place of the member that has the challenge.
+# Another web server on a member's port 80 would respond instead of the member that has the challenge.
 __node_certificate_others: "{{ groups['vault'] | reject('eq', inventory_hostname) | sort | map('extract', hostvars) }}"
 __node_certificate_peers: >-
   {{ __node_certificate_others | map(attribute='node_certificate_http', default=true) | map('egi.secrets.boolean')

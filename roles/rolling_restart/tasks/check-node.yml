@@ -1,5 +1,5 @@
 ---
-# Begins the turn of rolling_restart_node.
+# The first step for each rolling_restart_node.
 - name: Renew the lock
   ansible.builtin.import_role:
     name: vault_cluster

@@ -1,5 +1,5 @@
 ---
-# A server that does not answer may be restarting in a loop, and still needs its previous release for a rollback.
+# A server that does not respond may be restarting in a loop, and still needs its previous release for a rollback.
 - name: Remove the rollback copies on nodes whose server responds
   ansible.builtin.file:
     path: "{{ (vault_product | egi.secrets.product_profile).paths.previous_dir }}"
@@ -14,7 +14,7 @@
     public: false
     rolespec_validate: false
 
-# A process that does not answer may hang or restart in a loop. It is waited for as well, and rolled back if necessary.
+# A process that does not respond may hang or restart in a loop. Wait for it too, and roll it back if necessary.
 - name: Start stopped servers, and wait for those that do not respond
   ansible.builtin.include_role:
     name: vault_server

@@ -1,5 +1,5 @@
 ---
-# Only now: the DNS names of the service may have moved while the snapshot was taken.
+# Do this after the snapshot, because the generic names may have moved while it was taken.
 - name: Read where the generic names point
   ansible.builtin.import_role:
     name: endpoint_failover

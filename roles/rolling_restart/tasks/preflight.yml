@@ -21,7 +21,7 @@
     apply: { any_errors_fatal: true }
   when: vault_server_state.damage is not none
 
-# Before the lock, which cannot be taken at a wrong API port.
+# Check this before taking the lock, which would fail with a wrong API port.
 - name: Check the changes of settings
   ansible.builtin.import_role:
     name: vault_server

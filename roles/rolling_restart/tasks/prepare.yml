@@ -33,7 +33,7 @@
 - name: Start stopped servers, and unseal sealed nodes
   ansible.builtin.import_tasks: finish-interrupted-run.yml
 
-# Not earlier: a node that an interrupted run has left stopped is needed for that downtime.
+# Check this only now: a node that an interrupted run left stopped must be started first, because it is needed during the downtime.
 - name: Refuse to restart nodes shortly before a booked downtime
   egi.secrets.site_hold:
     state: read

@@ -1,5 +1,5 @@
 ---
-# Before the unseal, because the run can end there. The next operator's run would restart rolling_restart_node again.
+# Record this before the unseal, where the run can end. Otherwise the next operator's run would restart rolling_restart_node again.
 - name: Record that the node was restarted with the current data
   egi.secrets.takeover:
     restarted: "{{ hostvars[rolling_restart_node].vault_node_id }}"

@@ -6,7 +6,7 @@
 - name: Move the generic names and the leadership to other sites
   ansible.builtin.import_tasks: drain-node.yml
 
-# The server is still running, so a failure costs nothing. The next run continues.
+# The server is still running, so a failure causes no outage. The next run continues.
 - name: Update the host
   when: inventory_hostname == rolling_restart_node
   block:

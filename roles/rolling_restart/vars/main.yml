@@ -13,7 +13,7 @@ __rolling_restart_done: >-
 __rolling_restart_is_repair: "{{ hostvars[rolling_restart_node].vault_node_id in rolling_restart_takeover.repairs }}"
 __rolling_restart_active_node_is_next: "{{ rolling_restart_plan.order[-2:-1] == [rolling_restart_node] }}"
 
-# Holds. All operators use the same holder, so that the next one can continue an interrupted run.
+# Maintenance holds. All operators use the same holder name, so that the next operator can continue an interrupted run.
 __rolling_restart_holder: the rolling restart
 __rolling_restart_holds: "{{ rolling_restart_holds.holds | dict2items | selectattr('key', 'in', __rolling_restart_sites) }}"
 __rolling_restart_held: "{{ __rolling_restart_holds | selectattr('value.by', 'eq', __rolling_restart_holder) | map(attribute='key') }}"

@@ -1,4 +1,4 @@
-# Included by the role vault_config, after it has written the teams' mounts, logins and policies.
+# Included by the role vault_config, after it has written the teams' mounts, auth roles and policies.
 - name: Create the teams' keys, revoke the tokens of former members, and read all policies
   egi.secrets.teams:
     login_role: configurator

@@ -1,4 +1,4 @@
-# The watch on each node. The role vault_config writes the teams' mounts, logins and policies.
+# Installs team-watch on each node. The role vault_config writes the teams' mounts, auth roles and policies.
 - name: Validate the teams
   egi.secrets.teams:
     validate_only: true
@@ -42,7 +42,7 @@
   vars:
     __host_program_spec: "{{ __team_secrets_program }}"
 
-# It reports changes of rights from its first run on.
+# team-watch reports only the changes of permissions that happen after its first run.
 - name: Start the timer, and run team-watch for the first time
   egi.secrets.units:
     units: [{ name: team-watch.timer, run: once }]

@@ -1,4 +1,4 @@
-# Blocks or unblocks user_dns_person on this host. After a removal, only says what the person keeps.
+# Blocks or unblocks user_dns_person on this host. After a removal, it only reports what the user still has here.
 - name: Update the user, and save any error for the next task
   block:
     - name: Block or unblock the user in the Dynamic DNS

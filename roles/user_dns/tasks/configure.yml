@@ -47,7 +47,7 @@
   vars:
     __host_program_spec: { user: { name: dyndns }, owned: [/var/lib/dyndns, /var/lib/secrets-metrics/user-dns] }
 
-# In each run, because an interrupted one can have written the file only.
+# This always runs, because an interrupted run may have written the file without updating the list.
 - name: Update the host's list of CAs
   ansible.builtin.command: update-ca-certificates
   changed_when: false  # the task before shows the change

@@ -1,4 +1,4 @@
-# Blocks the people whom the cluster has blocked. It unblocks nobody: a restore of the cluster can have lost a block.
+# Blocks the users who are blocked in the cluster. It unblocks nobody, because a restore of the cluster may have lost a block.
 - name: Read who is blocked in the cluster
   egi.secrets.blocked_people:
     ca_file: "{{ hostvars[groups['vault'][0]].vault_cluster_ca_file | default('') }}"

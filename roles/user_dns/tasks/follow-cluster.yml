@@ -1,4 +1,4 @@
-# Does here what the entry point change-person of the role vault_config has done in the play before.
+# Applies to the Dynamic DNS the change that change-person of the role vault_config made in the previous play.
 - name: Check that this run includes a node of the cluster
   ansible.builtin.assert:
     that: __user_dns_in_cluster | length > 0

@@ -63,7 +63,7 @@
 - name: Apply the user blocks, and write missing records to DNS
   ansible.builtin.import_tasks: repair.yml
 
-# In each run, so that a wrong user_dns_copy_to shows at once.
+# This always runs, so that a wrong user_dns_copy_to is noticed immediately.
 - name: Copy a dump off the host, and run the other jobs
   egi.secrets.units:
     units:

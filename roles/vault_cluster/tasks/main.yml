@@ -10,7 +10,7 @@
 - name: Initialise a new cluster, or compare the copies of the unseal bundle
   ansible.builtin.import_tasks: initialise.yml
 
-# It has the key shares, each encrypted with an operator's PGP key.
+# The bundle contains the key shares, each encrypted with an operator's PGP key.
 - name: Write the unseal bundle to each node
   ansible.builtin.import_tasks: write-bundle.yml
 

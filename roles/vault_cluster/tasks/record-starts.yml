@@ -7,7 +7,7 @@
       - path: "{{ __vault_cluster_drop_ins }}/started-with-data.conf"
         content: "{{ lookup('ansible.builtin.template', 'started-with-data.conf.j2') }}"
 
-# In each run, because an interrupted one may have written the file only. The server does not notice it.
+# This always runs, because an interrupted run may have written the file without loading it. The running server is not affected.
 - name: Reload systemd
   ansible.builtin.systemd_service:
     daemon_reload: true

@@ -1,4 +1,4 @@
-# vault_config_person: who. vault_config_person_state: blocked, unblocked or removed. Sets vault_config_person_changed.
+# vault_config_person: the user. vault_config_person_state: blocked, unblocked or removed. Sets vault_config_person_changed.
 - name: Block, unblock or remove the user
   egi.secrets.person:
     person: "{{ vault_config_person }}"

@@ -19,7 +19,7 @@
         group: "{{ vault_server_log_group }}"
         mode: "2750"  # the server's log files get this group, which can read them
 
-# The server needs all of them at its next start. If one is not valid, none is replaced.
+# The server needs all these files at its next start. If one is not valid, none is replaced.
 - name: Write configuration, units and firewall
   egi.secrets.host_files:
     files:

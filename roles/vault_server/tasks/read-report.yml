@@ -4,7 +4,7 @@
   egi.secrets.host_report:
   vars:
     __vault_server_report_firewall: "{{ lookup('ansible.builtin.template', 'peers.nft.j2') }}"
-    # A short attempt, on a new connection: one that Ansible has kept would hang for 30 s after the host has died.
+    # Try briefly on a new connection, because Ansible's persistent connection would hang for 30 s if the host has died.
     ansible_ssh_timeout: 3
     ansible_ssh_retries: 0
     ansible_control_path: none

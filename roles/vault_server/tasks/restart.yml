@@ -1,4 +1,4 @@
-# Restarts the server with the release and configuration of the inventory. If it does not answer, the previous ones are restored.
+# Restarts the server with the release and configuration of the inventory. If it does not respond, the previous ones are restored.
 # The first task is outside the block: if it fails, nothing was restarted, and there is nothing to restore.
 - name: Back up the running release and configuration, and select the new release
   egi.secrets.host_files:

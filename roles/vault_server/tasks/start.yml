@@ -1,4 +1,4 @@
-# Starts a stopped server with the files that an earlier run installed. If it does not answer, the previous ones are restored.
+# Starts a stopped server with the files that an earlier run installed. If it does not respond, the previous files are restored.
 - name: Start the server
   block:
     - name: Reset the count of failed starts

@@ -126,7 +126,7 @@ __vault_server_tls_pair:
     group: "{{ __vault_server_user }}"
     mode: "0640"
 # Whether rotate_tls.yml has to install the new certificate, one node at a time: the node serves another one that clients accept, or its
-# server runs but did not answer.
+# server runs but did not respond.
 __vault_server_pair_deferred: >-
   {{ false if __vault_server_owns_pair else
      (not vault_server_state.tls.error and vault_server_state.tls.served.sha256 != vault_server_tls_checked.certificate.sha256)
