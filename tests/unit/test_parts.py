@@ -41,7 +41,7 @@ def run(run_parts, checkout):
     return run
 
 
-def test_it_goes_on_after_a_failure_and_repeats_only_the_failed_part(run, checkout, capsys):
+def test_the_run_continues_after_a_failure_and_repeats_only_the_failed_part(run, checkout, capsys):
     (checkout / "molecule/dns/tests/test.py").write_text("false")
 
     assert [run(), run()] == [(False, ["dns", "tls"]), (False, ["dns"])]
@@ -59,13 +59,13 @@ def test_a_change_repeats_the_parts_that_it_can_affect(run, checkout, file, agai
     assert run() == (True, again)
 
 
-def test_an_edit_during_the_run_does_not_reach_it(run, checkout):
+def test_an_edit_during_the_run_does_not_affect_the_run(run, checkout):
     (checkout / "molecule/dns/tests/test.py").write_text(f"echo false > {checkout}/molecule/tls/tests/test.py")
 
     assert [run(), run()] == [(True, PARTS), (False, ["tls"])]
 
 
-def test_a_skipped_test_is_no_pass(tmp_path):
+def test_a_skipped_test_fails_the_part(tmp_path):
     (tmp_path / "test_one.py").write_text("import pytest\ndef test_it(): pytest.skip('no browser')\n")
 
     done = subprocess.run(

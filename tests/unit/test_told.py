@@ -1,4 +1,4 @@
-"""What roles tell people, rendered by Ansible itself."""
+"""Messages of the roles, rendered by Ansible itself."""
 
 from __future__ import annotations
 
@@ -14,7 +14,7 @@ ROLE = ROLES / "vault_cluster"
 KEY = {"before": {"term": 1, "install_time": "2026-11-23T10:00:00Z", "encryptions": 4711}, "after": {"term": 2}}
 
 
-def told(text: object, *, check_mode: bool = False, role: str = "vault_cluster", **variables: Any) -> Any:
+def render(text: object, *, check_mode: bool = False, role: str = "vault_cluster", **variables: Any) -> Any:
     """Render a text with the role's own variables."""
     own = variables_of(role)
     return Templar(DataLoader(), variables={**own, "ansible_check_mode": check_mode, **variables}).template(text)
@@ -35,7 +35,7 @@ def message_of(file: str) -> object:
 
 def rotation(*, check_mode: bool = False, interval: object = None) -> list[str]:
     rotated = {**KEY, "automatic": {"enabled": True, "max_operations": 3865470566, "interval": interval}}
-    shown: list[str] = told(message_of("rotate-encryption-key.yml"), check_mode=check_mode, vault_cluster_rotated=rotated)
+    shown: list[str] = render(message_of("rotate-encryption-key.yml"), check_mode=check_mode, vault_cluster_rotated=rotated)
     return shown
 
 
@@ -45,15 +45,15 @@ def discarded(*, cancelled: bool, check_mode: bool) -> list[str]:
         "vault_cluster_root_token": {"messages": [], "record": "{}"},
         "__vault_cluster_cancelled": {"changed": cancelled},
     }
-    shown: list[str] = told(text, check_mode=check_mode, **seen)
+    shown: list[str] = render(text, check_mode=check_mode, **seen)
     return shown
 
 
-def test_a_key_that_was_rotated() -> None:
+def test_rotation_reports_the_previous_and_the_new_key() -> None:
     assert "4711 times. New data is now encrypted with key 2. Stored data" in rotation()[0]
 
 
-def test_a_key_that_check_mode_does_not_rotate() -> None:
+def test_check_mode_reports_the_key_without_rotating_it() -> None:
     assert "Encryption key 1 of" in rotation(check_mode=True)[0]
     assert "4711 times. New data would be encrypted with key 2. Stored data" in rotation(check_mode=True)[0]
 
@@ -100,5 +100,5 @@ def test_only_a_cluster_that_waits_for_shares_is_left_unconfigured(servers: list
     hosts = {f"n{number}": {"vault_config_member": {"server": server}} for number, server in enumerate(servers)}
     play: dict[str, Any] = {"hostvars": hosts, "ansible_play_hosts": list(hosts), "groups": {"vault": list(hosts)}}
     text = variables_of("vault_config")["__vault_config_not_ready"]
-    said = told(text, role="vault_config", vault_config_issuer="https://provider.test", **play)
+    said = render(text, role="vault_config", vault_config_issuer="https://provider.test", **play)
     assert bool(said) is skipped
