@@ -259,7 +259,7 @@
           {{ 'The generic names point at ' ~ first_node ~ ', so users can work ' ~ available if pointed else
              'The generic names were NOT moved. Users cannot work until they point at ' ~ first_node ~ '. ' ~ why }}
           {{ 'All nodes are unsealed. Next,' if all_unsealed else
-             'Next, the operators run egi.secrets.operate.unseal in turn, until it reports that all nodes are unsealed. Then' }}
+          'Next, the operators run egi.secrets.operate.unseal in turn, until it reports that all nodes are unsealed. Then' }}
           run egi.secrets.site with an access token. It takes the first backup, and installs the failover checkers.
       vars:
         # The unseal task is skipped if all nodes were already unsealed.
