@@ -2,7 +2,7 @@
 
 It contains only PGP ciphertext, so it is not secret. But the server has no copy of the shares, so it must not be lost. The
 controller and every node have a copy. Two copies have the same keys if their `bundle_id` is the same. The bundle also
-records the progress of a rekey, so that another operator's run can continue it. The newest copy counts.
+records the progress of a rekey, so that another operator's run can continue it. The newest copy wins.
 """
 
 from __future__ import annotations
@@ -122,7 +122,7 @@ class Bundle:
     def fitting(self, node: str, numbers: Numbers) -> list[KeySet]:
         """Return the candidates that may unseal a node that reports these numbers, each with the node's threshold.
 
-        Those with the same numbers are first. The others count if the numbers are of earlier keys: see stored_numbers.py.
+        Exact matches come first. Others are included if the node reports outdated numbers: see stored_numbers.py.
         """
         history = [*((each.threshold, each.shares) for each in self.replaces), self.keys.numbers]
         earlier = {self.keys: history[:-1]} | ({self.previous.keys: history[:-2]} if self.previous else {})
@@ -134,7 +134,7 @@ class Bundle:
         ]
 
     def known_numbers(self) -> set[tuple[int, int]]:
-        """Return every threshold and number of shares that a member may report. A standby reports those of its start."""
+        """Return every threshold and number of shares that a member may report. A standby reports startup values."""
         pending = [self.pending.keys.numbers] if self.pending is not None and self.pending.closing else []
         return {self.keys.numbers, *pending, *((each.threshold, each.shares) for each in self.replaces)}
 
@@ -317,7 +317,7 @@ def restored(backup: Bundle, current: Bundle | None, accepted: str) -> Bundle:
 
     Args:
         backup: the bundle in the backup.
-        current: the controller's present copy; None: it has none.
+        current: the controller's current copy; None: it has none.
         accepted: id that an operator compared; empty: none.
 
     Raises:
@@ -454,7 +454,7 @@ def archive_abandoned(path: Path, old: Bundle, new: Bundle) -> None:
 
     Args:
         path: the bundle file.
-        old: its present content.
+        old: its current content.
         new: its next content.
 
     Raises:

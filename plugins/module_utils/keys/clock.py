@@ -1,6 +1,6 @@
 """Measures the differences between the members' clocks.
 
-sys/health returns the server's time S only in whole seconds, s. The request left at `sent` and the answer came at
+sys/health returns the server's time S only in whole seconds, s. The request left at `sent` and the response came at
 `received`, both on the controller's monotonic clock. So the server read its clock at a time t between them, when S was in
 [s, s + 1), and the offset S - t is in (s - received, s + 1 - sent).
 
@@ -48,12 +48,12 @@ class Judgement:
 
 
 def observe(sent: float, received: float, second: int) -> Offset:
-    """Return the bounds of the offset from one answer.
+    """Return the bounds of the offset from one response.
 
     Args:
         sent: controller's monotonic time in s, before the request.
-        received: the same, after the answer.
-        second: the server's time in the answer, in whole seconds since the epoch, rounded down.
+        received: the same, after the response.
+        second: the server's time in the response, in whole seconds since the epoch, rounded down.
     """
     return Offset(low=second - received, high=second + 1 - sent)
 

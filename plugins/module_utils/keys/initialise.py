@@ -1,7 +1,7 @@
 """Initialise the cluster, and compare the copies of its unseal bundle.
 
-The server returns the shares only once, in its answer to sys/init. So everything that could fail is tested before the
-request, and signals are blocked until the bundle is on disk. If the answer was lost anyway, the next run finds a cluster
+The server returns the shares only once, in its response to sys/init. So everything that could fail is tested before the
+request, and signals are blocked until the bundle is on disk. If the response was lost anyway, the next run finds a cluster
 that is initialised and has no bundle, and says how to start again.
 """
 
@@ -55,7 +55,7 @@ class InitialiseResult:
         changed: whether the cluster or the controller's bundle file was changed, or would be in check mode.
         bundle: the bundle. None: in check mode, there is none yet.
         before: summary of the controller's previous bundle, for the diff. None: it had none.
-        after: summary of its present bundle.
+        after: summary of its current bundle.
         messages: messages for the operator.
         warnings: differences between the inventory and the bundle, and nodes that may still need old shares.
         initialised: name of the node that this run has initialised. Empty: none.
@@ -128,7 +128,7 @@ def _check_numbers(states: list[NodeState], kept: Bundle, bundle_file: str) -> N
     for state in states:
         if state.status and state.initialized and state.status.threshold:
             reported = (state.status.threshold, state.status.shares)
-            # An unsealed node reports the numbers of its start, a sealed one those that it needs now.
+            # An unsealed node reports the values that it read at startup. A sealed node reports the stored values.
             if kept.fitting(state.name, reported) if state.sealed else reported in kept.known_numbers():
                 continue
             if old := stored_numbers.problems(kept, {state.name: reported}):
@@ -169,7 +169,7 @@ def _replaced_keys(kept: Bundle, plan: Plan) -> Iterator[str]:
 def make_bundle(
     answer_shares: list[str], answer_root: str, plan: Plan, keys: Mapping[str, PublicKey], created: str
 ) -> Bundle:
-    """Return the bundle for an answer of sys/init. Its shares are in the order of `holders`."""
+    """Return the bundle for a response of sys/init. Its shares are in the order of `holders`."""
     shares = tuple(
         Share(index, holder, keys[holder].fingerprint, message)
         for index, (holder, message) in enumerate(zip(holders(plan.operators), answer_shares, strict=True), start=1)
@@ -199,7 +199,7 @@ def run(
     Raises:
         CeremonyError: refused. BundleNotWrittenError: the bundle could not be written, and the error contains it.
         BundleError: copies differ or are damaged, or the controller's directory cannot be used.
-        NodeError: the node refused or did not answer.
+        NodeError: the node refused or did not respond.
         PgpError: a key cannot be used.
     """
     path = Path(bundle_file).expanduser()
@@ -259,7 +259,7 @@ def _initialise(api: Api, plan: Plan, keys: Mapping[str, PublicKey], path: Path)
     bundles.prepare_directory(path)
     with signals_blocked():
         try:
-            answer = api.initialise(share_keys, plan.threshold, encoded[plan.root_token_operator])
+            response = api.initialise(share_keys, plan.threshold, encoded[plan.root_token_operator])
         except UnreachableError as error:
             raise NodeError(
                 api.node.name,
@@ -272,7 +272,7 @@ def _initialise(api: Api, plan: Plan, keys: Mapping[str, PublicKey], path: Path)
                 "has ended: the bundle is then copied from the nodes.",
             ) from None
         created = f"{datetime.datetime.now(datetime.UTC):%Y-%m-%dT%H:%M:%SZ}"
-        made = make_bundle(answer.shares, answer.root_token, plan, keys, created)
+        made = make_bundle(response.shares, response.root_token, plan, keys, created)
         _write(path, made.render())
     return made
 
@@ -289,7 +289,7 @@ def _write(path: Path, text: str) -> None:
 
 
 def _archive_replaced(path: Path, old: Bundle, new: Bundle) -> None:
-    """Write the shares that the new content of the bundle file no longer has to files beside it."""
+    """Archive the shares that the new bundle drops, in files beside the bundle."""
     try:
         if old.bundle_id != new.bundle_id:
             bundles.archive(path, old)

@@ -13,7 +13,7 @@ _COMPLETE = (
 
 
 def sentence(nodes: Sequence[Mapping[str, Any]], root_holder: str) -> str:
-    """Return the last words of a run of the ceremony. Pure function.
+    """Return the closing message of a ceremony run, which names the next step. Pure function.
 
     Args:
         nodes: as the operation `unseal` returns them. Empty if all were unsealed before the run.

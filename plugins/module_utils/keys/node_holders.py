@@ -1,6 +1,6 @@
 """Nodes as holders of shares: docs/auto-unseal.md.
 
-A node holds a threshold of shares, which no person may. So nodes are never in vault_cluster_operators: their keys come from
+A node holds a threshold of shares, unlike any operator. So nodes are never in vault_cluster_operators: their keys come from
 the members themselves. The operators must still have a threshold without the nodes.
 """
 
@@ -18,7 +18,7 @@ _REKEY = "egi.secrets.operate.rekey"
 
 
 def declared(members: Collection[str]) -> tuple[str, ...]:
-    """Return the members that hold shares. A single one holds none, because no other site could open its key."""
+    """Return the members that hold shares. A single member holds none, because no other site could decrypt its key."""
     return tuple(sorted(members)) if len(members) > 1 else ()
 
 
@@ -82,7 +82,7 @@ def refuse_shared_keys(keys: Mapping[str, PublicKey]) -> None:
 
 
 def differences(keys: KeySet, nodes: Collection[str]) -> list[str]:
-    """Return a message if other nodes hold shares than the inventory declares."""
+    """Return a message if the nodes that hold shares differ from the inventory."""
     if set(keys.nodes) == set(nodes):
         return []
     return [

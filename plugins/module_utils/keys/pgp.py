@@ -17,7 +17,7 @@ from ..client.transport import Secret
 from ..errors import PgpError, SecretKeyError
 from ..node.pem import text_of
 
-# Seconds. gpg itself needs milliseconds; a person who enters a PIN or touches a smart card needs longer.
+# Seconds. gpg itself needs milliseconds; an operator who enters a PIN or touches a smart card needs longer.
 GPG_TIMEOUT = 30.0
 PINENTRY_TIMEOUT = 180.0
 
@@ -118,7 +118,7 @@ def load_public_key(path: str, now: datetime.datetime) -> PublicKey:
 
     Args:
         path: file with one armoured or binary OpenPGP public key.
-        now: present time, with a time zone.
+        now: current time, with a time zone.
 
     Raises:
         PgpError: the file cannot be read, or does not have exactly one public key that can encrypt. The message continues a

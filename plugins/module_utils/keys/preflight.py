@@ -40,8 +40,8 @@ class Report:
         initialized: whether any node is initialised.
         states: state of every node, in order.
         keys: operator → public key, without keys that cannot be used.
-        failures: problems that must be corrected first, one sentence each.
-        warnings: other problems, one sentence each.
+        failures: problems that must be corrected first, one message each.
+        warnings: other problems, one message each.
     """
 
     initialized: bool
@@ -136,7 +136,7 @@ def load_key(operator: Operator, now: datetime.datetime) -> PublicKey:
 
     Args:
         operator: the share-holder.
-        now: present time, with a time zone.
+        now: current time, with a time zone.
 
     Raises:
         PgpError: it cannot be used.
@@ -156,7 +156,7 @@ def check_keys(
     Args:
         operators: the share-holders.
         min_days: days that a key must stay valid.
-        now: present time, with a time zone.
+        now: current time, with a time zone.
 
     Returns:
         The keys that can encrypt; messages about keys that cannot, or expire soon; and messages about errors that are never
@@ -201,7 +201,7 @@ def measure_clocks(
     """Request the time from all nodes until it is clear whether their clocks are within `limit`.
 
     Args:
-        apis: the nodes that answer.
+        apis: the nodes that respond.
         limit: largest accepted difference between two clocks, in seconds.
         now: returns the controller's time in seconds.
         sleep: waits for a number of seconds.
@@ -233,7 +233,7 @@ def measure_clock(api: Api) -> tuple[Health, Offset]:
     """Ask one node for its time until its second changes. Return its health, and how far it is ahead of the controller.
 
     Raises:
-        SecretsError: it does not answer.
+        SecretsError: it does not respond.
     """
     offset, seconds = None, set()
     while True:
@@ -246,7 +246,7 @@ def measure_clock(api: Api) -> tuple[Health, Offset]:
 
 
 def clock_sentence(judgement: Judgement, limit: float) -> str:
-    """Return the problem with the clocks, or "". An undecided judgement counts by its estimate."""
+    """Return the problem with the clocks, or "". If the measurement is inconclusive, the estimate decides."""
     if judgement.verdict == "within" or (judgement.verdict == "undecided" and judgement.apart <= limit):
         return ""
     return (
@@ -283,12 +283,12 @@ def run(
     up = [api for api, state in zip(apis, states, strict=True) if state.role != "unreachable"]
     if up:
         judgement, _ = measure_clocks(up, max_clock_offset)
-        sentence = clock_sentence(judgement, max_clock_offset)
-        if sentence:
-            tolerable.append(sentence)
+        message = clock_sentence(judgement, max_clock_offset)
+        if message:
+            tolerable.append(message)
     now = datetime.datetime.now(datetime.UTC)
     report.keys, unusable, wrong = check_keys(operators, key_min_days, now)
     report.failures += wrong
     remedy = " A new key is used only after a rekey (egi.secrets.operate.rekey)." if initialised else ""
-    tolerable += [sentence + remedy for sentence in unusable]
+    tolerable += [message + remedy for message in unusable]
     return report

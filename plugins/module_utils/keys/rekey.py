@@ -42,7 +42,7 @@ _MATCH = "The keys match the inventory."
 
 
 class UnsafeLeaderError(CeremonyError):
-    """The active node may not store the numbers of new shares. Nothing was sent to it."""
+    """The active node may not store the new threshold and share count. Nothing was sent to it."""
 
 
 @dataclass(frozen=True)
@@ -55,7 +55,7 @@ class Request:
         key_min_days: days that a PGP key must stay valid.
         bundle_file: path of the controller's unseal bundle.
         gnupg_homes: GnuPG homes to search for secret keys.
-        anew: make new shares even if the present ones match the inventory.
+        anew: make new shares even if the current ones match the inventory.
         nodes: the nodes that hold shares too, as `node_holders.load` returns them.
         safe_nodes: the nodes that have initialised the cluster or were started with its data. None: not known.
     """
@@ -75,7 +75,7 @@ class RekeyResult:
     """The result of a step.
 
     Attributes:
-        bundle: the present bundle.
+        bundle: the current bundle.
         before: the bundle before the step.
         changed: whether the server or the bundle was changed.
         messages: messages for the operator.
@@ -151,7 +151,7 @@ def _declared_keys(request: Request, keys: Mapping[str, PublicKey]) -> DeclaredK
 
 
 def _needs_repair(bundle: Bundle, server: RekeyServer) -> bool:
-    """Return whether the last rekey has not stored its numbers. Refuse to go on if the shares do not fit the stored ones."""
+    """Return whether the stored threshold and share count are outdated. Raise if the shares cannot unseal with them."""
     if not bundle.replaces or bundle.pending is not None:
         return False
     stored = server.stored_numbers()
@@ -201,7 +201,7 @@ class _Run:
 
     @property
     def bundle(self) -> Bundle:
-        """The present bundle."""
+        """The current bundle."""
         return self.result.bundle
 
     @property
@@ -478,7 +478,7 @@ class _Run:
         )
 
     def confirm(self) -> None:
-        """See which members have applied the rekey. Report success only if Raft has the new numbers."""
+        """Check which members have applied the rekey. Report success only if Raft has the new threshold and share count."""
         old, new = self.result.before.keys, self.bundle.keys
         checked, messages, warnings = rekey_progress.check(self.bundle, self.apis)
         if checked != self.bundle:

@@ -23,7 +23,7 @@ class DeclaredKeys:
     Attributes:
         threshold: number of shares that unseal.
         holders: the holder of each share.
-        anew: make new shares even if the present ones match.
+        anew: make new shares even if the current ones match.
     """
 
     threshold: int
@@ -60,7 +60,7 @@ def decide(bundle: Bundle, declared: DeclaredKeys, attempt: Attempt | None, numb
     Args:
         bundle: the newest copy of the bundle.
         declared: the keys that the inventory declares.
-        attempt: the server's present attempt.
+        attempt: the server's current attempt.
         numbers: threshold and number of shares that the active node reports.
     """
     pending = bundle.pending
@@ -104,7 +104,7 @@ def _start(bundle: Bundle, declared: DeclaredKeys, attempt: Attempt | None, why:
 
 def _find_valid_keys(bundle: Bundle, pending: Pending, attempt: Attempt | None, numbers: tuple[int, int]) -> Decision:
     """Return how to find out which shares are valid, after the last share of the verification may have been sent."""
-    # The numbers of earlier keys show nothing, because the cluster may have kept them: see stored_numbers.py.
+    # The numbers of earlier keys prove nothing, because the cluster may have kept them: see stored_numbers.py.
     earlier = {(each.threshold, each.shares) for each in bundle.replaces}
     if numbers == pending.keys.numbers != bundle.keys.numbers and numbers not in earlier:
         return Decision("switch", cancel=attempt is not None)

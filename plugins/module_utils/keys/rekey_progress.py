@@ -73,7 +73,7 @@ def check(
 
 
 def todo(bundle: Bundle) -> list[str]:
-    """Return what operators still have to do for a rekey, as sentences. Pure function."""
+    """Return what operators still have to do for a rekey, as messages. Pure function."""
     return open_rekey(bundle_in(bundle.render()))
 
 

@@ -35,7 +35,7 @@ from .unseal import is_wrong_key
 
 @dataclass(frozen=True)
 class Attempt:
-    """The server's present attempt.
+    """The server's current attempt.
 
     Attributes:
         nonce: its nonce.
@@ -97,7 +97,7 @@ class RekeyServer:
         self._api = product.api
 
     def attempt(self) -> Attempt | None:
-        """Return the present attempt, or None."""
+        """Return the current attempt, or None."""
         found = self._request("GET", "rekey_init")
         return _attempt(found) if found.get("started") else None
 
@@ -145,7 +145,7 @@ class RekeyServer:
         return started
 
     def cancel(self) -> None:
-        """Cancel the present attempt, including its new shares.
+        """Cancel the current attempt, including its new shares.
 
         HashiCorp Vault needs the nonce for this from 1.20 on. Other servers ignore it.
         """
@@ -183,43 +183,43 @@ class RekeyServer:
         """Submit new shares that the verification does not have yet."""
         for share in shares:
             try:
-                answer = self._request("POST", "rekey_verify", {"key": share.reveal(), "nonce": nonce})
+                response = self._request("POST", "rekey_verify", {"key": share.reveal(), "nonce": nonce})
             except RefusedError as error:
                 if "incorrect key shares" in " ".join(error.reasons) or is_wrong_key(error):
                     return SubmitResult(0, wrong=True)
                 raise
-            if answer.get("complete"):
+            if response.get("complete"):
                 return SubmitResult(progress + 1, complete=True)
-            progress = int(answer.get("progress") or 0)
+            progress = int(response.get("progress") or 0)
         return SubmitResult(progress)
 
     def _submit(self, attempt: Attempt, progress: int, shares: list[Secret]) -> SubmitResult:
         for share in shares:
             try:
-                answer = self._request("POST", "rekey_update", {"key": share.reveal(), "nonce": attempt.nonce})
+                response = self._request("POST", "rekey_update", {"key": share.reveal(), "nonce": attempt.nonce})
             except RefusedError as error:
                 if "already been provided" in " ".join(error.reasons):
                     continue
                 raise
-            if answer.get("complete"):
-                messages = tuple(str(each) for each in answer.get("keys_base64") or [])
+            if response.get("complete"):
+                messages = tuple(str(each) for each in response.get("keys_base64") or [])
                 return SubmitResult(progress + 1, messages, complete=True)
-            progress = int(answer.get("progress") or 0)
+            progress = int(response.get("progress") or 0)
         return SubmitResult(progress)
 
     def _request(self, method: str, endpoint: str, body: Mapping[str, Any] | None = None) -> Mapping[str, Any]:
-        answer = self.server.request(method, self._api[endpoint], body) or {}
-        data = answer.get("data")  # OpenBao has the result here, HashiCorp Vault at the top level
-        return data if isinstance(data, dict) else answer
+        response = self.server.request(method, self._api[endpoint], body) or {}
+        data = response.get("data")  # OpenBao has the result here, HashiCorp Vault at the top level
+        return data if isinstance(data, dict) else response
 
 
-def _attempt(answer: Mapping[str, Any]) -> Attempt:
+def _attempt(response: Mapping[str, Any]) -> Attempt:
     return Attempt(
-        nonce=str(answer.get("nonce") or ""),
-        threshold=int(answer.get("t") or 0),
-        fingerprints=tuple(str(each).upper() for each in answer.get("pgp_fingerprints") or []),
-        progress=int(answer.get("progress") or 0),
-        required=int(answer.get("required") or 0),
-        verified=bool(answer.get("verification_required")),
-        verifying=str(answer.get("verification_nonce") or ""),
+        nonce=str(response.get("nonce") or ""),
+        threshold=int(response.get("t") or 0),
+        fingerprints=tuple(str(each).upper() for each in response.get("pgp_fingerprints") or []),
+        progress=int(response.get("progress") or 0),
+        required=int(response.get("required") or 0),
+        verified=bool(response.get("verification_required")),
+        verifying=str(response.get("verification_nonce") or ""),
     )

@@ -27,7 +27,7 @@ from .pgp import Keyrings, PublicKey, encrypt
 
 MARK = "generate-root"  # in the metadata of the tokens that this module creates
 _CONCURRENCY = 8
-# Answers to the accessor of a token that has expired. HashiCorp Vault: 403 or 404; OpenBao 2.7.2: 400 with this reason.
+# Responses to a lookup of an expired token. HashiCorp Vault: 403 or 404; OpenBao 2.7.2: 400 with this reason.
 _EXPIRED = (403, 404)
 _EXPIRED_REASON = "invalid accessor"
 _CLOCK_TOLERANCE = 2.0  # seconds. Clocks of members may differ by one second, and times are rounded to whole seconds
@@ -153,9 +153,9 @@ def discard(apis: list[Api], record: Record | None, homes: list[str], path: Path
 
 
 def remaining_record(record: Record | None, now: float) -> Record | None:
-    """Return what must stay recorded after an attempt was cancelled or a token has ended. None: nothing.
+    """Return what must stay recorded after an attempt was cancelled or a token has become invalid. None: nothing.
 
-    The attempt may have made a token whose answer was lost, or the search for root tokens may have failed. The next run
+    The attempt may have made a token whose response was lost, or the search for root tokens may have failed. The next run
     revokes such a token. For that it needs the time of the attempt, and the nonces that a node may still have in memory.
     """
     if record is None:
@@ -261,12 +261,12 @@ def is_leftover(token: Mapping[str, Any], record: Record) -> bool:
 
 def _lookup(server: Server, accessor: str) -> dict[str, Any]:
     try:
-        answer = server.write("auth/token/lookup-accessor", {"accessor": accessor})
+        response = server.write("auth/token/lookup-accessor", {"accessor": accessor})
     except RefusedError as error:  # it has just expired
         if error.status in _EXPIRED or any(_EXPIRED_REASON in reason for reason in error.reasons):
             return {}
         raise
-    return dict(answer.get("data") or {})
+    return dict(response.get("data") or {})
 
 
 def _decrypt(message: bytes, record: Record | None, homes: list[str], what: str) -> Secret:

@@ -52,7 +52,7 @@ def continue_attempt(
     if record.message or check_mode:
         return task_result(record, bundle, changed=check_mode, messages=messages)
     keyrings = Keyrings.open(given["gnupg_homes"])
-    answer = run_on_node(
+    response = run_on_node(
         {
             "fingerprint": record.fingerprint,
             "pgp_key": base64.b64encode(key.binary).decode(),
@@ -62,10 +62,10 @@ def continue_attempt(
             "shares": decrypt_shares(select_shares(bundle, record, keyrings), record, keyrings),
         }
     )
-    if answer.get("failed") or "nonce" not in answer:
-        return answer
-    record = updated_record(record, answer)
-    return task_result(record, bundle, changed=bool(answer["changed"]), messages=messages + answer["messages"])
+    if response.get("failed") or "nonce" not in response:
+        return response
+    record = updated_record(record, response)
+    return task_result(record, bundle, changed=bool(response["changed"]), messages=messages + response["messages"])
 
 
 def task_result(record: Record, bundle: Bundle, *, changed: bool, messages: list[str]) -> dict[str, Any]:

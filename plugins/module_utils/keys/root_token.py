@@ -24,7 +24,7 @@ class RootTokenRevokedError(ReconcileError):
 
 @dataclass
 class RevokeResult:
-    """The result of `revoke`: whether anything changed (or would in check mode), the present bundle, and messages."""
+    """The result of `revoke`: whether anything changed (or would in check mode), the current bundle, and messages."""
 
     changed: bool
     bundle: Bundle

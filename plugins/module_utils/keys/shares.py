@@ -65,7 +65,7 @@ class KeySet:
         return hashlib.sha256(covered.encode()).hexdigest()
 
     def fits(self, stored: Numbers) -> bool:
-        """Return whether these shares unseal a server that stores other numbers. It combines exactly its threshold."""
+        """Return whether these shares work with another stored threshold. The server combines exactly that many shares."""
         return self.threshold <= stored[0] <= len(self.shares)
 
     @property
@@ -75,7 +75,7 @@ class KeySet:
 
     @property
     def operators(self) -> list[str]:
-        """The people who hold shares, in order and without duplicates."""
+        """The operators who hold shares, in order and without duplicates."""
         return list(dict.fromkeys(share.operator for share in self.shares if not share.of_node))
 
     @property
@@ -168,7 +168,7 @@ class Previous:
 
     @property
     def keys(self) -> KeySet:
-        """These keys."""
+        """The replaced keys as a key set."""
         return KeySet(self.threshold, self.shares)
 
 

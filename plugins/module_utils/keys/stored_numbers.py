@@ -1,6 +1,6 @@
-"""A cluster that stores the threshold and the number of shares of earlier keys.
+"""Detects a cluster whose stored threshold and share count (its "numbers") are from before a rekey.
 
-A server (OpenBao 2.7.2) whose join by API has crossed with its retry_join believes that it is still joining, until its
+A server (OpenBao 2.7.2) whose join by API has raced with its retry_join believes that it is still joining, until its
 next start. If it is active during a rekey, it stores the new key, but not the new numbers, and reports success.
 
 A sealed node reports the stored numbers, and so does a node that has become active since the rekey. A standby with
@@ -18,7 +18,7 @@ RUNBOOK = "docs/runbooks/rekey.md"
 
 
 def problem(bundle: Bundle, keys: KeySet, stored: Numbers) -> str:
-    """Return what is wrong, and what to do, if the cluster stores other numbers than its valid keys have."""
+    """Return what is wrong, and what to do, if the stored threshold and share count do not match the valid keys."""
     found = (
         f"The cluster stores {stored[0]} of {stored[1]} shares, from before a rekey, but its keys are {keys.threshold} of "
         f"{len(keys.shares)}."
@@ -37,7 +37,7 @@ def problem(bundle: Bundle, keys: KeySet, stored: Numbers) -> str:
 
 
 def problems(bundle: Bundle, reported: Mapping[str, Numbers]) -> list[str]:
-    """Return a sentence if a node reports the numbers of earlier keys, and cannot have these keys any more.
+    """Return a message if a node reports the numbers of earlier keys, and cannot have these keys any more.
 
     Args:
         bundle: the cluster's unseal bundle.

@@ -7,12 +7,12 @@ Behaviour of the server (OpenBao 2.7.2) that this code depends on:
 * A share that the attempt already has is not counted twice.
 * A node that has not joined reports initialized=false until it has a join challenge from the active node. Its retry_join
   requests one every 2 s, and answers it after the last share. A wrong key in that state **blocks the node**: the request
-  never ends, only sys/health answers, and SIGTERM does not stop the server.
+  never ends, only sys/health responds, and SIGTERM does not stop the server.
   So a run that has a threshold of shares removes all others from the attempt of such a node. If operators take turns, the
   node is reported as blocked, and the playbook restarts it.
-* **Never join by POST sys/storage/raft/join.** A wrong key would give an error then. But if retry_join gets an answer
+* **Never join by POST sys/storage/raft/join.** A wrong key would give an error then. But if retry_join gets a response
   afterwards, a later rekey on that node can make all shares useless: see stored_numbers.py.
-* While a node joins, only sys/health answers.
+* While a node joins, only sys/health responds.
 * A node that joins tries its shares once, on the first keyring that it receives. If it replays a log with a rekey, that can
   be an older keyring. It then stays sealed, and needs the shares again.
 
@@ -44,9 +44,9 @@ UNSEAL_PLAYBOOK = "egi.secrets.operate.unseal"
 MISSING_KEY_HINT = "No keyring has a share-holder's secret key. Insert the smart card, or set vault_cluster_gnupg_homes."
 
 _POLL = 0.15  # seconds between requests
-# Seconds. A joining node answers the last share after its next retry_join, which comes every 2 s.
+# Seconds. A joining node responds to the last share after its next retry_join, which comes every 2 s.
 _SUBMIT_TIMEOUT = 15.0
-# A joining node that does not answer for this many seconds has received a wrong key.
+# A joining node that does not respond for this many seconds has received a wrong key.
 _BLOCKED_AFTER = 30.0
 # Attempts to get a nonce with the right last bit. Each has an even chance.
 _NONCE_ATTEMPTS = 40
@@ -123,7 +123,7 @@ class NodeResult:
         )
 
     def result(self) -> dict[str, object]:
-        """Return it as the operation returns it."""
+        """Return this node's entry in the task result."""
         return {
             "name": self.state.name,
             "role": self.state.role,
@@ -228,11 +228,11 @@ def submit(api: Api, shares: list[Secret], status: SealStatus, mark: int | None 
     Args:
         api: a node that is initialised and sealed.
         shares: the shares to send.
-        status: present seal status of the node.
+        status: current seal status of the node.
         mark: the mark that the nonce of a new attempt must have. None: any, because only one key set is possible.
 
     Raises:
-        NodeError: the node does not answer, or refuses for a reason other than a wrong key.
+        NodeError: the node does not respond, or refuses for a reason other than a wrong key.
     """
     others = status.progress
     try:
@@ -256,7 +256,7 @@ class SubmitResult:
     """The result of `submit`.
 
     Args:
-        status: the node's last answer.
+        status: the node's last response.
         restarted: whether the attempt had a wrong share and was started again.
         wrong: whether the submitted shares, without those of others, are not the key of this node.
     """
@@ -325,7 +325,7 @@ def run(
         sealed_themselves: nodes whose process was elected without the encryption key. These get no share either.
 
     Raises:
-        CeremonyError: no node is initialised, or none answers.
+        CeremonyError: no node is initialised, or none responds.
         PgpError: there are secret keys for shares, but none of the shares could be decrypted.
     """
     states = observe_nodes(apis)
@@ -591,7 +591,7 @@ class _Run:
         try:
             result = submit(api, shares, status, mark)
         except UnreachableError:
-            # The node is joining and will answer afterwards, or it received a wrong key and never will.
+            # The node is joining and will respond afterwards, or it received a wrong key and never will.
             self._wait_until_unsealed(api)
             return False
         except RefusedError as error:
@@ -630,7 +630,7 @@ class _Run:
         self._unseal_member(api)
 
     def _ask(self, api: Api, request: Callable[[], Result]) -> Result:
-        """Return the answer to a request. Wait for it while the node joins with the shares of another run."""
+        """Return the response to a request. Wait for it while the node joins with the shares of another run."""
         wait = Wait(_BLOCKED_AFTER)
         while True:
             try:
@@ -648,13 +648,13 @@ class _Run:
             try:
                 if not api.seal_status().sealed:
                     return
-                answers = True
+                responds = True
             except UnreachableError:
-                answers = False
-            if wait.is_over(f"{name} has all its shares, but is not unsealed yet.", possible=answers):
+                responds = False
+            if wait.is_over(f"{name} has all its shares, but is not unsealed yet.", possible=responds):
                 break
             time.sleep(_POLL)
-        if not answers:
+        if not responds:
             raise self._blocked(api)
         raise _StillSealedError(
             name,
@@ -663,7 +663,7 @@ class _Run:
         )
 
     def _blocked(self, api: Api) -> NodeError:
-        """Record whether a node that does not answer hangs in its join, and return the error."""
+        """Record whether a node that does not respond hangs in its join, and return the error."""
         api.health()  # raises if the server is down
         node = self.results[api.node.name]
         node.blocked = node.joining or not node.before.initialized
