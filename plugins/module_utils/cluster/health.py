@@ -27,7 +27,7 @@ class ClusterHealth:
 
     Attributes:
         leader: name of the active node; empty if there is none.
-        problems: sentences; empty if the next node may be restarted.
+        problems: messages; empty if the next node may be restarted.
     """
 
     leader: str
@@ -51,7 +51,7 @@ def wait_until_healthy(
         options: the operation's options; see `session.as_operator`.
         apis: APIs of all members.
         versions: node → version that it must run.
-        patience: seconds to wait at most; one minute at most for a node that is sealed or does not answer.
+        patience: seconds to wait at most; one minute at most for a node that is sealed or does not respond.
         tolerance: number of members that the cluster must be able to lose.
         absent: nodes whose problems are ignored.
         restart: the node that is restarted next; empty if none is, or if it is not known.
@@ -113,10 +113,10 @@ class AutopilotState:
 
     @classmethod
     def from_answer(cls, state: Mapping[str, object]) -> AutopilotState:
-        """Read the answer of sys/storage/raft/autopilot/state.
+        """Read the response of sys/storage/raft/autopilot/state.
 
         Raises:
-            KeyError, TypeError, ValueError: the answer has another format.
+            KeyError, TypeError, ValueError: the response has another format.
         """
         servers = state["servers"]
         if not isinstance(servers, Mapping):
@@ -140,7 +140,7 @@ class AutopilotState:
         return replace(self, peers=peers)
 
     def for_repair(self, unsealed: Sequence[takeover.Standby], node: str) -> AutopilotState:
-        """Return the state by which to judge the stop of a node. It differs only if that node cannot take over.
+        """Return the state that decides whether a node may stop. It differs only if that node cannot take over.
 
         The node's own health does not matter then. A standby that reports a missing key sends autopilot no heartbeats, but
         it still votes and stores entries. It counts as healthy, because two such standbys would block each other's repair.
@@ -177,7 +177,7 @@ def gate_problems(
         absent: nodes whose problems are ignored.
 
     Returns:
-        Sentences; empty if it may.
+        Messages; empty if it may.
     """
     nodes = {node.name: node for node in states if node.name not in absent}
     problems = [f"{name} is {node.role}." for name, node in nodes.items() if node.role not in ("active", "standby")]

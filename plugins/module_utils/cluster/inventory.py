@@ -19,7 +19,7 @@ _SHARED = ("vault_product", "vault_version", "vault_cluster_name", "vault_generi
 
 
 def problems(members: Mapping[str, Mapping[str, object]], *, with_addresses: bool = True) -> list[str]:
-    """Return a sentence for each mistake in the variables of the group `vault`.
+    """Return a message for each mistake in the variables of the group `vault`.
 
     Args:
         members: variables of each member, by its name in the inventory.
@@ -29,16 +29,16 @@ def problems(members: Mapping[str, Mapping[str, object]], *, with_addresses: boo
         (str(each.get("vault_product") or ""), str(each.get("vault_version", ""))) for each in members.values()
     )
     return [
-        *(sentence for host, variables in members.items() for sentence in _of_one(host, variables)),
+        *(message for host, variables in members.items() for message in _of_one(host, variables)),
         *(each for host in members if with_addresses for each in _of_peers(host, members[host].get("vault_peer_addresses"))),
-        *(sentence for release in releases for sentence in _of_release(*release)),
+        *(message for release in releases for message in _of_release(*release)),
         *_not_unique(members),
         *_not_shared(members),
     ]
 
 
 def audit_problems(members: Mapping[str, Mapping[str, object]], default: object) -> list[str]:
-    """Return a sentence if `vault_server_audit_devices` is not the same on all members.
+    """Return a message if `vault_server_audit_devices` is not the same on all members.
 
     With different options, a standby that becomes active fails to set up its audit devices, and no node becomes active.
 

@@ -91,7 +91,7 @@ def _absent_members(server: Server, apis: list[Api]) -> tuple[int, list[str]]:
 
 
 def _record(server: Server, missed: Collection[str], rotation: Position, replacing: Collection[str] = ()) -> bool:
-    """Store who has missed a rotation, in place of the entries of some nodes. Return False if this login cannot."""
+    """Record who missed a rotation, and drop the entries in `replacing`. Return False if the record is not writable."""
 
     def change(record: Record) -> Record:
         entries = {**record.without(*replacing).missed, **dict.fromkeys(missed, rotation)}

@@ -120,10 +120,10 @@ def _request_step_down(server: Server) -> None:
 
 
 def _active_nodes(apis: list[Api]) -> list[str]:
-    answers = in_parallel(apis, lambda api: api.health())
+    responses = in_parallel(apis, lambda api: api.health())
     return [
         api.node.name
-        for api, health in zip(apis, answers, strict=True)
+        for api, health in zip(apis, responses, strict=True)
         if not isinstance(health, SecretsError) and health.role == "active"
     ]
 

@@ -132,7 +132,7 @@ def decide(stored: StoredLock, run: Run, now: int, *, kept: int, take_over: str,
     Args:
         stored: the lock in the cluster.
         run: the run that wants the lock.
-        now: present time by the cluster's clock, in seconds since the epoch.
+        now: current time by the cluster's clock, in seconds since the epoch.
         kept: the version that this run wrote last. 0: it has not held the lock yet.
         take_over: label of the lock that the operator wants to take over. Empty: none.
         ended: returns whether a process has ended. False for a process on another controller.
@@ -178,7 +178,7 @@ def take(
     Args:
         server: the API, logged in as an operator.
         run: the run that wants the lock.
-        now: present time by the cluster's clock, in seconds since the epoch.
+        now: current time by the cluster's clock, in seconds since the epoch.
         lease: seconds until the lock expires.
         kept: see `decide`.
         take_over: see `decide`.
@@ -225,12 +225,12 @@ def read(server: Server) -> StoredLock:
 def _write(server: Server, content: Mapping[str, Any], replaces: int) -> int:
     """Write the key and return its new version, or 0 if its version is not `replaces` any more."""
     try:
-        answer = server.write(PATH, {"options": {"cas": replaces}, "data": content})
+        response = server.write(PATH, {"options": {"cas": replaces}, "data": content})
     except RefusedError as error:
         if error.outdated:
             return 0
         raise
-    return int(answer["data"]["version"])
+    return int(response["data"]["version"])
 
 
 def refusal(state: State, stored: StoredLock, now: int) -> str:

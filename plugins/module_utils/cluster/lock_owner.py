@@ -1,4 +1,4 @@
-"""Finds the process of the present ansible-playbook run, and whether that of another run has ended.
+"""Finds the process of the current ansible-playbook run, and whether that of another run has ended.
 
 Process ids are reused, so a process is identified by its id, its start time, the boot of its host, and its pid namespace.
 
@@ -112,7 +112,7 @@ def this_boot() -> str:
 
 
 def current() -> tuple[Process, str]:
-    """Return the process of the present ansible-playbook, and its playbook."""
+    """Return the process of the current ansible-playbook, and its playbook."""
     pid = playbook_process(os.getpid())
     entry = read_proc(pid)
     started, arguments = (entry.started, entry.arguments) if entry else (0, ())

@@ -3,7 +3,7 @@
 A pure function of Raft's configuration, the state of the inventory's hosts, and the members that the operator agrees to
 remove. Every change leaves a majority of the voters running. The next one waits until all members are healthy.
 
-1. Dead members are removed. This costs no quorum.
+1. Dead members are removed. This cannot break the quorum.
 2. Missing hosts are added, one at a time. Each is a non-voter until autopilot makes it a voter.
 3. Running members are removed, if enough members remain.
 
@@ -21,7 +21,7 @@ from enum import StrEnum
 from ..node.damage import DAMAGED, Damage, sentence, still_applies
 from ..raft import BEHIND, Peer
 
-MIN_VOTERS = 3  # fewer cannot lose one
+MIN_VOTERS = 3  # a smaller cluster cannot tolerate a failure
 DEAD = "it is dead"  # reason for a removal that comes before hosts are added
 
 
@@ -113,11 +113,11 @@ def peers_of(configuration: Mapping[str, object], autopilot: Mapping[str, object
     """Return the members of Raft.
 
     Args:
-        configuration: answer of sys/storage/raft/configuration.
-        autopilot: answer of sys/storage/raft/autopilot/state. A member that is missing there counts as unhealthy.
+        configuration: response of sys/storage/raft/configuration.
+        autopilot: response of sys/storage/raft/autopilot/state. A member that is missing there counts as unhealthy.
 
     Raises:
-        KeyError, TypeError, ValueError: an answer has another format.
+        KeyError, TypeError, ValueError: a response has another format.
     """
     config, states = configuration["config"], autopilot["servers"]
     if not isinstance(config, Mapping) or not isinstance(states, Mapping):
@@ -139,7 +139,7 @@ def next_step(hosts: Sequence[Host], peers: Sequence[Peer] | None, request: Requ
 
     Args:
         hosts: all hosts of the inventory's group vault, in its order.
-        peers: all members of Raft; None if no active node answered.
+        peers: all members of Raft; None if no active node responded.
         request: what the operator asks for.
     """
     if peers is None:
@@ -165,7 +165,7 @@ def next_step(hosts: Sequence[Host], peers: Sequence[Peer] | None, request: Requ
 
 
 def _no_active_node(hosts: Sequence[Host]) -> str:
-    """Return why no active node answered. It may be missing in the inventory, and is not asked then."""
+    """Return why no active node responded. It may be missing in the inventory, and is not asked then."""
     active = [host.name for host in hosts if host.role == "active"]
     if len(active) == 1:
         return f"{active[0]} is the active node but does not return the members. Check its journal, then run this again."
@@ -184,7 +184,7 @@ def _no_active_node(hosts: Sequence[Host]) -> str:
 
 
 def notes(hosts: Sequence[Host], peers: Sequence[Peer] | None, request: Request) -> list[str]:
-    """Return which parts of the request are not carried out but are no reason to stop."""
+    """Return which parts of the request are not carried out but do not stop the run."""
     if peers is None:
         return []
     planner = _Planner(hosts, peers, request)
@@ -201,7 +201,7 @@ def notes(hosts: Sequence[Host], peers: Sequence[Peer] | None, request: Request)
         for host in hosts
         if host.name in request.remove and host.has_data is None and not host.serves
     ]
-    # Repeating a run with the same options must succeed, so this is no error.
+    # Repeating a run with the same options must succeed, so this is not an error.
     gone = [
         f"{name} is neither a member of Raft ({', '.join(planner.peers)}) nor a host of the inventory. An earlier run has "
         "removed it, or the name is wrong."
@@ -222,7 +222,7 @@ def plan(hosts: Sequence[Host], peers: Sequence[Peer] | None, request: Request) 
 
     Args:
         hosts: all hosts of the inventory's group vault, in its order.
-        peers: all members of Raft; None if no active node answered.
+        peers: all members of Raft; None if no active node responded.
         request: what the operator asks for.
 
     Returns:
@@ -427,7 +427,7 @@ class _Planner:
         return None
 
     def _quorum_problem(self, name: str) -> str:
-        """Return why the voters that remain without a member are no quorum; empty if they are."""
+        """Return why the voters that remain without a member are not a quorum; empty if they are."""
         voters = [peer for peer in self.peers.values() if peer.voter and peer.name != name]
         healthy = sum(peer.healthy for peer in voters)
         if healthy >= len(voters) // 2 + 1:

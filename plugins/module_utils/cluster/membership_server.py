@@ -27,7 +27,7 @@ _CONFIGURATION = "sys/storage/raft/configuration"
 
 @dataclass(frozen=True)
 class Inputs:
-    """What the operation works with.
+    """The inputs of a membership change.
 
     Attributes:
         options: the operation's options; see `session.as_operator`.
@@ -48,7 +48,7 @@ class Plan:
 
     Attributes:
         steps: all steps; see `membership.plan`.
-        notes: what of the request is not carried out, a sentence each.
+        notes: the parts of the request that are skipped, a message each.
         peers: Raft node ids of all members of Raft.
     """
 
@@ -61,7 +61,7 @@ def make_plan(inputs: Inputs, patience: float) -> Plan:
     """Return the plan, after waiting for problems that may disappear by themselves.
 
     Args:
-        inputs: what the operation works with.
+        inputs: the inputs of the membership change.
         patience: seconds to wait at most.
 
     Raises:
@@ -83,7 +83,7 @@ def remove_member(inputs: Inputs, name: str) -> None:
     """Remove a member from Raft, if that is still the next step. The active node steps down first.
 
     Args:
-        inputs: what the operation works with.
+        inputs: the inputs of the membership change.
         name: Raft node id of the member.
 
     Raises:
@@ -119,7 +119,7 @@ def _next_step(inputs: Inputs, patience: float) -> Step:
 
 
 def _read(inputs: Inputs, active: session.ActiveNode) -> tuple[list[Host], list[Peer] | None]:
-    """Return the hosts of the inventory and the members of Raft; None if no active node answers."""
+    """Return the hosts of the inventory and the members of Raft; None if no active node responds."""
     states = observe_nodes(inputs.apis)
     peers = active.read(inputs.apis, states, _peers)
     if peers is not None:

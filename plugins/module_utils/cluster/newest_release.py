@@ -22,25 +22,25 @@ _LATEST = re.compile(r"(https://api\.github\.com/repos/[^/]+/[^/]+/releases)/lat
 
 
 class UnknownError(Exception):
-    """The URL does not tell the newest release."""
+    """The newest release cannot be read from the URL."""
 
 
 def list_url(url: str) -> str:
-    """Return the URL of the last releases for that of GitHub's latest one, and any other URL as it is."""
+    """Convert GitHub's latest-release URL to the URL of the release list. Other URLs are returned unchanged."""
     found = _LATEST.fullmatch(url)
     return f"{found[1]}?per_page=10" if found else url
 
 
 def newest(url: str) -> str:
-    """Return the highest version at a URL, such as 2.7.3. The answer is one release or a list; pre-releases do not count.
+    """Return the highest version at a URL, such as 2.7.3. The response is one release or a list; pre-releases do not count.
 
     Raises:
-        UnknownError: there is no answer, or it has no release.
+        UnknownError: there is no response, or it has no release.
     """
     try:
         request = urllib.request.Request(list_url(url), headers={"Accept-Encoding": "gzip"})  # noqa: S310
-        with urllib.request.urlopen(request, timeout=_TIMEOUT) as answer:  # noqa: S310 - the inventory may name a file
-            content = json.load(gzip.open(answer) if answer.headers["Content-Encoding"] == "gzip" else answer)  # noqa: SIM115
+        with urllib.request.urlopen(request, timeout=_TIMEOUT) as response:  # noqa: S310 - the inventory may name a file
+            content = json.load(gzip.open(response) if response.headers["Content-Encoding"] == "gzip" else response)  # noqa: SIM115
         tags = [
             each["tag_name"]
             for each in (content if isinstance(content, list) else [content])
@@ -54,7 +54,7 @@ def newest(url: str) -> str:
 
 
 def newer_pattern(version: str) -> str:
-    """Return a regular expression that finds a higher version in such an answer. A blackbox exporter cannot compare."""
+    """Return a regular expression that finds a higher version in such a response. A blackbox exporter cannot compare."""
     parts = [str(each) for each in numbers(version)]
     forms = [[*parts[:at], f"({_greater(parts[at])})", *[r"\d+"] * (2 - at)] for at in range(len(parts))]
     return '"tag_name": *"v?(' + "|".join(r"\.".join(form) for form in forms) + ')"'

@@ -180,8 +180,8 @@ def download(url: str, target: Path) -> Path:
     if scheme not in ("https", "file"):
         raise ReleaseError(f"{url}: use an https URL, or a file URL for a release on this controller.")
     try:
-        with urllib.request.urlopen(url, timeout=60) as answer, target.open("wb") as handle:  # noqa: S310 - checked above
-            shutil.copyfileobj(answer, handle, _CHUNK)
+        with urllib.request.urlopen(url, timeout=60) as response, target.open("wb") as handle:  # noqa: S310 - checked above
+            shutil.copyfileobj(response, handle, _CHUNK)
     except OSError as error:
         raise ReleaseError(f"{url} cannot be downloaded: {error}.{_ca_advice(str(error), 'SSL_CERT_FILE')}") from error
     return target
@@ -317,7 +317,7 @@ def _member_of_tar(archive: tarfile.TarFile, binary: str) -> IO[bytes]:
 
 
 def _refuse_outside(names: list[str]) -> None:
-    """Refuse names that lead out of an archive. They are never written here, but no honest release has one."""
+    """Reject path traversal in an archive. Such paths are never extracted here, but no genuine release has one."""
     for name in names:
         if name.startswith("/") or ".." in PurePosixPath(name).parts:
             raise ReleaseError(

@@ -56,7 +56,7 @@ def version_problems(product: Product, nodes: Sequence[Node]) -> list[str]:
         nodes: all members.
 
     Returns:
-        Sentences; empty if all can.
+        Messages; empty if all can.
     """
     problems = []
     if len({node.wanted for node in nodes}) > 1:

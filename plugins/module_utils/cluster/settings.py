@@ -51,7 +51,7 @@ class Wanted:
 
 
 def problems(wanted: Wanted, states: States) -> list[str]:
-    """Return a sentence for each change that is not safe, with the way to make it."""
+    """Return a message for each change that is not safe, with the safe procedure."""
     own = states[wanted.name]
     found = list(_node_problems(wanted, own)) if own.get("settings") else []
     drop_ins = (own.get("settings") or {}).get("writable_by_drop_ins", [])
@@ -64,7 +64,7 @@ def problems(wanted: Wanted, states: States) -> list[str]:
 
 
 def warnings(wanted: Wanted, states: States) -> list[str]:
-    """Return a sentence if the node gets another name, which works only while the old name leads to it."""
+    """Return a message if the node gets another name, which works only while the old name resolves to it."""
     own = states[wanted.name]
     stored = (own.get("settings") or {}).get("raft_address", "").rpartition(":")[0]
     if not own.get("has_raft_data") or stored in ("", wanted.raft_address.rpartition(":")[0]):

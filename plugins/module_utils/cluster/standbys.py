@@ -74,7 +74,7 @@ def without_key(apis: list[Api], names: Sequence[str]) -> list[str]:
 
 
 def _positions(apis: list[Api], names: Sequence[str]) -> dict[str, Position]:
-    """Return how far the data of these nodes is. A node that lacks a key may report that key's term instead of an index."""
+    """Return each node's replication position. A node that lacks a key may report that key's term instead of an index."""
     asked = [api for api in apis if api.node.name in names]
     found = dict.fromkeys(names, Position())
     for api, result in zip(asked, in_parallel(asked, lambda api: api.raft_index()), strict=True):

@@ -23,7 +23,7 @@ class Publisher:
 
 
 def archive(release: Release, publisher: Publisher, architecture: str, cache: Path) -> Release:
-    """Return a release as one of the source `archive`, with its URL and its signed checksum.
+    """Convert a release to the source `archive`, with its URL and its signed checksum.
 
     Args:
         release: its location is the URL of the folder with a folder v<version> for each release. Its checksum may be empty.
