@@ -45,34 +45,34 @@ def look_up_all(server: Server, token: Secret | None = None) -> Listing:
         token: the login for these requests, if it is not that of `server`.
 
     Raises:
-        RefusedError: the login may not look up tokens, or has ended.
+        RefusedError: the login may not look up tokens, or is no longer valid.
     """
-    answers, refused = server.try_each(_listed(server, token), lambda each: _ask(server, "lookup", each, token))
-    if refused and not any(answers):  # not even the login's own token
+    responses, refused = server.try_each(_listed(server, token), lambda each: _ask(server, "lookup", each, token))
+    if refused and not any(responses):  # not even the login's own token
         raise next(iter(refused.values()))
-    # The second list fails if the login has ended meanwhile, which also gives `permission denied`.
+    # The second list fails if the login token has become invalid, which also gives `permission denied`.
     unreadable = {each: refused[each] for each in _listed(server, token) if each in refused} if refused else {}
-    return Listing(list(filter(None, answers)), unreadable)
+    return Listing(list(filter(None, responses)), unreadable)
 
 
 def revoke(server: Server, accessors: Sequence[str], token: Secret | None = None) -> list[str]:
     """Revoke tokens, and verify it. Return the accessors of those that may still be valid. See `look_up_all`."""
     _, refused = server.try_each(accessors, lambda each: _ask(server, "revoke", each, token))
-    answers, _ = server.try_each(accessors, lambda each: _ask(server, "lookup", each, token))
-    return sorted({*refused, *(each["accessor"] for each in answers if each)})
+    responses, _ = server.try_each(accessors, lambda each: _ask(server, "lookup", each, token))
+    return sorted({*refused, *(each["accessor"] for each in responses if each)})
 
 
 def _listed(server: Server, token: Secret | None) -> list[str]:
-    answer = server.request("LIST", "auth/token/accessors", token=token, missing_ok=True) or {}
-    return list((answer.get("data") or {}).get("keys") or ())
+    response = server.request("LIST", "auth/token/accessors", token=token, missing_ok=True) or {}
+    return list((response.get("data") or {}).get("keys") or ())
 
 
 def _ask(server: Server, what: str, accessor: str, token: Secret | None) -> dict[str, Any]:
-    """Return the data of the answer; empty if the token has ended meanwhile."""
+    """Return the data of the response; empty if the token has expired or was revoked."""
     try:
-        answer = server.request("POST", f"auth/token/{what}-accessor", {"accessor": accessor}, token=token)
+        response = server.request("POST", f"auth/token/{what}-accessor", {"accessor": accessor}, token=token)
     except RefusedError as error:
         if not any(words in " ".join(error.reasons) for words in _ENDED):
             raise
         return {}
-    return (answer or {}).get("data") or {}
+    return (response or {}).get("data") or {}

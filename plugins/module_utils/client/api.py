@@ -1,6 +1,6 @@
 """The calls of the server's HTTP API that the key ceremony needs.
 
-There is one `Api` for each node. It repeats no request: sys/init answers only once, a share counts each time, and a check
+There is one `Api` for each node. It repeats no request: sys/init responds only once, a share counts each time, and a check
 of health must report a failure.
 
 Source of the calls: https://openbao.org/api-docs/system/ (the same in HashiCorp Vault).
@@ -23,7 +23,7 @@ try:
 except ImportError as missing:
     raise ImportError(f"{missing}. {install_advice()}") from missing
 
-# sys/init bootstraps Raft before it answers (2 s when measured). The answer is given only once.
+# sys/init bootstraps Raft before it responds (2 s when measured). The response is given only once.
 INIT_TIMEOUT = 60.0
 
 _HTTP_OK = 200
@@ -35,7 +35,7 @@ Result = TypeVar("Result")
 
 @dataclass(frozen=True)
 class SealStatus:
-    """Answer of sys/seal-status, and of sys/unseal.
+    """Response of sys/seal-status, and of sys/unseal.
 
     Args:
         initialized: whether it is initialised. False also for a node that has not joined its cluster yet.
@@ -60,7 +60,7 @@ class SealStatus:
 
 @dataclass(frozen=True)
 class Health:
-    """Answer of sys/health.
+    """Response of sys/health.
 
     Args:
         role: active, standby, sealed or uninitialised.
@@ -77,7 +77,7 @@ class Health:
 
 @dataclass(frozen=True)
 class InitAnswer:
-    """Answer of sys/init: PGP messages in base64, in the order of the keys in the request."""
+    """Response of sys/init: PGP messages in base64, in the order of the keys in the request."""
 
     shares: list[str]
     root_token: str
@@ -89,7 +89,7 @@ class Api:
     Args:
         node: the node.
         ca_file: PEM file with the CA of the node's certificate.
-        timeout: seconds to wait for the connection, and for each answer.
+        timeout: seconds to wait for the connection, and for each response.
 
     Raises:
         PemError: `ca_file` cannot be read.
@@ -108,10 +108,10 @@ class Api:
 
     def health(self) -> Health:
         """Return the node's role and time (GET sys/health)."""
-        answer = self._call(lambda: self._sys.read_health_status(method="GET"))
-        body = self._object(answer)
+        response = self._call(lambda: self._sys.read_health_status(method="GET"))
+        body = self._object(response)
         if "server_time_utc" not in body:
-            raise self._refused(answer, "return its health")
+            raise self._refused(response, "return its health")
         if not body.get("initialized"):
             role = "uninitialised"
         elif body.get("sealed"):
@@ -123,8 +123,8 @@ class Api:
 
     def raft_index(self) -> int:
         """Return the last Raft index that this node has applied to its disk (GET sys/leader), or 0 if it returns none."""
-        answer = self._checked(self._sys.read_leader_status, "return its Raft index")
-        return int(answer.get("raft_applied_index") or 0)
+        response = self._checked(self._sys.read_leader_status, "return its Raft index")
+        return int(response.get("raft_applied_index") or 0)
 
     def initialise(self, share_keys: list[str], threshold: int, root_token_key: str) -> InitAnswer:
         """Initialise the cluster on this node (PUT sys/init). The server returns the shares only once.
@@ -138,7 +138,7 @@ class Api:
             The encrypted shares in the order of `share_keys`, and the encrypted token.
 
         Raises:
-            NodeError: the node refused, or its answer was lost.
+            NodeError: the node refused, or its response was lost.
         """
         body = {
             "secret_shares": len(share_keys),
@@ -147,10 +147,10 @@ class Api:
             "root_token_pgp_key": root_token_key,
         }
         # hvac's own method has no timeout parameter.
-        answer = self._checked(
+        response = self._checked(
             lambda: self._transport.send("PUT", "sys/init", json=body, timeout=INIT_TIMEOUT), "initialise"
         )
-        shares, token = answer.get("keys_base64"), answer.get("root_token")
+        shares, token = response.get("keys_base64"), response.get("root_token")
         if not isinstance(shares, list) or len(shares) != len(share_keys) or not isinstance(token, str):
             raise NodeError(
                 self.node.name,
@@ -165,12 +165,12 @@ class Api:
 
         Args:
             share: the share in clear text.
-            timeout: seconds to wait. A joining node answers the last share only after it has joined.
+            timeout: seconds to wait. A joining node responds to the last share only after it has joined.
 
         Raises:
             RefusedError: the share, or the complete set of shares, is not this cluster's key. The server has then removed
                 all shares of the attempt.
-            UnreachableError: no answer in time.
+            UnreachableError: no response in time.
         """
         return _seal_status(
             self._checked(
@@ -181,8 +181,8 @@ class Api:
 
     def reset_unseal(self) -> SealStatus:
         """Remove all shares of the current unseal attempt (PUT sys/unseal, reset)."""
-        answer = self._checked(lambda: self._sys.submit_unseal_key(reset=True), "reset its unseal attempt")
-        return _seal_status(answer)
+        response = self._checked(lambda: self._sys.submit_unseal_key(reset=True), "reset its unseal attempt")
+        return _seal_status(response)
 
     def is_joining(self) -> bool:
         """Return whether the node lacks the cluster's data. Its seal status does not show that once it has a challenge.
@@ -208,10 +208,10 @@ class Api:
 
     def token(self, token: Secret) -> Mapping[str, Any] | None:
         """Return the properties of `token` (GET auth/token/lookup-self), or None if the token is not valid."""
-        answer = self._call(lambda: self._transport.send("GET", "auth/token/lookup-self", token))
-        if answer.status_code == 403:  # noqa: PLR2004
+        response = self._call(lambda: self._transport.send("GET", "auth/token/lookup-self", token))
+        if response.status_code == 403:  # noqa: PLR2004
             return None
-        data: Mapping[str, Any] = self._accepted(answer, "look up the token").get("data", {})
+        data: Mapping[str, Any] = self._accepted(response, "look up the token").get("data", {})
         return data
 
     def revoke_token(self, token: Secret) -> None:
@@ -224,10 +224,10 @@ class Api:
     def _checked(self, call: Callable[[], Response], action: str) -> Mapping[str, Any]:
         return self._accepted(self._call(call), action)
 
-    def _accepted(self, answer: Response, action: str) -> Mapping[str, Any]:
-        if not _HTTP_OK <= answer.status_code < _HTTP_REDIRECT:
-            raise self._refused(answer, action)
-        return self._object(answer)
+    def _accepted(self, response: Response, action: str) -> Mapping[str, Any]:
+        if not _HTTP_OK <= response.status_code < _HTTP_REDIRECT:
+            raise self._refused(response, action)
+        return self._object(response)
 
     def _call(self, call: Callable[[], Response]) -> Response:
         name, url = self.node.name, self.node.url
@@ -249,29 +249,29 @@ class Api:
                 f"and check its name, address and firewall for port {self.node.port}.",
             ) from None
 
-    def _object(self, answer: Response) -> Mapping[str, Any]:
-        if not answer.content:
+    def _object(self, response: Response) -> Mapping[str, Any]:
+        if not response.content:
             return {}
         try:
-            body = answer.json()
+            body = response.json()
         except ValueError:
             body = None
         if not isinstance(body, dict):
             raise NodeError(
                 self.node.name,
-                f"{self.node.name} ({self.node.url}) returned HTTP {answer.status_code} without a JSON object, so it is not "
-                "an OpenBao or Vault server. Correct vault_api_address or vault_connect_address.",
+                f"{self.node.name} ({self.node.url}) returned HTTP {response.status_code} without a JSON object, so it is "
+                "not an OpenBao or Vault server. Correct vault_api_address or vault_connect_address.",
             )
         return body
 
-    def _refused(self, answer: Response, action: str) -> RefusedError:
-        reasons = [str(reason) for reason in self._object(answer).get("errors") or []]
+    def _refused(self, response: Response, action: str) -> RefusedError:
+        reasons = [str(reason) for reason in self._object(response).get("errors") or []]
         reason = "; ".join(reasons) or "no reason given"
         return RefusedError(
             self.node.name,
-            answer.status_code,
+            response.status_code,
             reasons,
-            f"{self.node.name} did not {action}: HTTP {answer.status_code}, {reason}.",
+            f"{self.node.name} did not {action}: HTTP {response.status_code}, {reason}.",
         )
 
 

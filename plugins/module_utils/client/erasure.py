@@ -14,7 +14,7 @@ def erase(server: Server, folders: Iterable[str]) -> tuple[int, str]:
     """Delete all secrets in some folders of KV version 1.
 
     Args:
-        server: the API, with the rights to list and to delete.
+        server: the API, with permission to list and to delete.
         folders: each with a slash at its end.
 
     Returns:
@@ -23,7 +23,7 @@ def erase(server: Server, folders: Iterable[str]) -> tuple[int, str]:
     Raises:
         SecretsError: the node does not respond, is sealed or is not active.
     """
-    todo = list(folders)
+    pending = list(folders)
     deleted: list[str] = []
     errors: list[str] = []
 
@@ -44,11 +44,11 @@ def erase(server: Server, folders: Iterable[str]) -> tuple[int, str]:
             )
         return []
 
-    while todo:
-        short, long = [path for path in todo if len(path) <= _LONG], [path for path in todo if len(path) > _LONG]
-        batch, todo = (short, long) if short else (long, [])  # long paths come last
+    while pending:
+        short, long = [path for path in pending if len(path) <= _LONG], [path for path in pending if len(path) > _LONG]
+        batch, pending = (short, long) if short else (long, [])  # long paths come last
         listed, refused = server.try_each(batch, visit)
-        todo += [path for entries in listed for path in entries]
+        pending += [path for entries in listed for path in entries]
         errors += map(str, refused.values())
     count = len(deleted)
     return (

@@ -17,7 +17,7 @@ CLIENT_CLAIMS = ("azp", "client_id")  # the choices of vault_config_client_claim
 OPERATORS_AUTH = "jwt"  # path of the auth method that operators log in at
 REVIEW = "egi_secrets_review"  # the auth method and the role of the job that reviews changes
 _RUNBOOK = "docs/runbooks/logins-fail.md"
-_PROVIDER_ERRORS = ("error configuring token validator", "fetching keys")  # the server's words; the status is always 400
+_PROVIDER_ERRORS = ("error configuring token validator", "fetching keys")  # the server's errors; the status is always 400
 _NOT_CONFIGURED = ('" could not be found', "could not load configuration")  # the same, for a role and for the settings
 _PAUSE = 0.2
 _TEMPORARY = "30m"
@@ -70,15 +70,15 @@ def log_in(server: Server, jwt: Secret, path: str, role: str) -> tuple[Secret, i
 
     Raises:
         RefusedError: the login was refused.
-        UnreachableError: it got no answer.
-        ReconcileError: the answer contains no token.
+        UnreachableError: it got no response.
+        ReconcileError: the response contains no token.
     """
     try:
-        answer = server.request("POST", f"auth/{path}/login", {"jwt": jwt.reveal(), "role": role}) or {}
+        response = server.request("POST", f"auth/{path}/login", {"jwt": jwt.reveal(), "role": role}) or {}
     except UnreachableError as error:
         hint = f"If only logins hang, the server is waiting for the identity provider: see {_RUNBOOK}."
         raise UnreachableError(error.node, f"{error} {hint}") from None
-    auth = answer.get("auth") or {}
+    auth = response.get("auth") or {}
     if not auth.get("client_token"):
         raise ReconcileError(f"{server.node.name} returned no token for the login at auth/{path}. Run this again.")
     return Secret(str(auth["client_token"])), int(auth.get("lease_duration") or 0)
@@ -86,7 +86,7 @@ def log_in(server: Server, jwt: Secret, path: str, role: str) -> tuple[Secret, i
 
 @contextmanager
 def temporary_approle(server: Server, name: str, policy: str) -> Iterator[dict[str, str]]:
-    """Make a login with rights that no operator has all the time, and remove it afterwards.
+    """Create a temporary AppRole with permissions that operators normally lack, and remove it afterwards.
 
     Args:
         server: the API, with the login of a configurator.
@@ -97,11 +97,11 @@ def temporary_approle(server: Server, name: str, policy: str) -> Iterator[dict[s
         `role_id` and `secret_id`, for one login.
     """
     role = f"auth/approle/role/{name}"
-    rights = {"token_policies": [name], "token_no_default_policy": True, "token_ttl": _TEMPORARY}
-    rights |= {"secret_id_num_uses": 1, "secret_id_ttl": _TEMPORARY}
+    role_settings = {"token_policies": [name], "token_no_default_policy": True, "token_ttl": _TEMPORARY}
+    role_settings |= {"secret_id_num_uses": 1, "secret_id_ttl": _TEMPORARY}
     server.write(f"sys/policies/acl/{name}", {"policy": policy})
     try:
-        server.write(role, rights)
+        server.write(role, role_settings)
         role_id = (server.read(f"{role}/role-id") or {})["role_id"]
         yield {"role_id": role_id, "secret_id": server.write(f"{role}/secret-id", {})["data"]["secret_id"]}
     finally:
@@ -182,7 +182,7 @@ def _log_in_job(server: Server, id_token: Secret) -> Secret:
 
 
 def _login_is_missing(server: Server) -> bool:
-    """A blocked person gets 403 too. But a login that exists answers an empty request with 400."""
+    """A blocked user also gets 403, but an existing auth method returns 400 for an empty request."""
     try:
         server.request("POST", f"auth/{OPERATORS_AUTH}/login", {"jwt": ""})
     except RefusedError as error:

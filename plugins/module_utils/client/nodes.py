@@ -25,7 +25,7 @@ class NodeState:
         name: Raft node id.
         role: active, standby, sealed, uninitialised or unreachable.
         status: its seal status; None if it is unreachable.
-        problem: a sentence that says why it is unreachable; otherwise empty.
+        problem: a message that says why it is unreachable; otherwise empty.
         product: title of its product; empty if it is unreachable.
         second: its clock, in seconds since the epoch; 0 if it is not known.
     """
@@ -67,7 +67,7 @@ class NodeState:
 
 
 def observe_nodes(apis: list[Api]) -> list[NodeState]:
-    """Return the state of all nodes, read in parallel. If a node does not answer, its role is `unreachable`."""
+    """Return the state of all nodes, read in parallel. If a node does not respond, its role is `unreachable`."""
     return [
         NodeState(api.node.name, "unreachable", None, str(state)) if isinstance(state, SecretsError) else state
         for api, state in zip(apis, in_parallel(apis, _observe_node), strict=True)
@@ -79,12 +79,12 @@ def _observe_node(api: Api) -> NodeState:
     try:
         return NodeState(name, health.role, api.seal_status(), product=health.product, second=health.second)
     except UnreachableError:
-        # It hangs while joining (see unseal.py): only sys/health answers.
+        # It hangs while joining (see unseal.py): only sys/health responds.
         raise UnreachableError(name, wedged_sentence(name)) from None
 
 
 def mixed_products(states: Sequence[NodeState]) -> list[str]:
-    """Return a sentence if the nodes run both products. Such a cluster works until an OpenBao node becomes active."""
+    """Return a message if the nodes run both products. Such a cluster works until an OpenBao node becomes active."""
     products = sorted({state.product for state in states} - {""})
     if len(products) <= 1:
         return []
@@ -129,13 +129,13 @@ def active_node(apis: list[Api], patience: float = RESTART) -> tuple[Api, Health
 
 
 def _health_as_it_arrives(apis: list[Api]) -> Iterator[tuple[Api, Health]]:
-    """Yield the health of the nodes that answer, the fastest first. A caller that stops does not wait for a silent node."""
+    """Yield the health of the nodes that respond, the fastest first. A caller that stops does not wait for a silent node."""
     pool = ThreadPoolExecutor(max(1, len(apis)))
     asked = {pool.submit(api.health): api for api in apis}
     pool.shutdown(wait=False)
-    for answer in as_completed(asked):
+    for future in as_completed(asked):
         with suppress(SecretsError):
-            yield asked[answer], answer.result()
+            yield asked[future], future.result()
 
 
 def applied_indexes(apis: list[Api], states: Sequence[NodeState]) -> dict[str, int]:

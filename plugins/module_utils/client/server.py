@@ -38,7 +38,7 @@ class Server:
     Args:
         node: the active node.
         ca_file: PEM file with the CA of the node's certificate.
-        timeout: seconds to connect, and seconds to wait for each answer.
+        timeout: seconds to connect, and seconds to wait for each response.
         concurrency: number of parallel requests of `each`.
     """
 
@@ -61,21 +61,21 @@ class Server:
 
     def read(self, path: str) -> dict[str, Any] | None:
         """Return the `data` of an object, or None if it does not exist (GET)."""
-        answer = self.request("GET", path, missing_ok=True)
-        return None if answer is None else answer.get("data") or {}
+        response = self.request("GET", path, missing_ok=True)
+        return None if response is None else response.get("data") or {}
 
     def names(self, path: str) -> list[str]:
         """Return the names below a path (LIST)."""
-        answer = self.request("LIST", path, missing_ok=True)
-        return [str(name) for name in ((answer or {}).get("data") or {}).get("keys") or []]
+        response = self.request("LIST", path, missing_ok=True)
+        return [str(name) for name in ((response or {}).get("data") or {}).get("keys") or []]
 
     def fields(self, path: str) -> set[str]:
-        """Return the fields that the server reads in a write to a path; none if it does not tell (`bao path-help`)."""
-        answer = self._send("GET", path, self._token, params={"help": "1"})
-        return set(re.findall(r"^ {4}(\w+) \(.+\)$", str(_object(answer.content).get("help", "")), re.MULTILINE))
+        """Return the fields that the server reads in a write to a path; empty if it lists none (`bao path-help`)."""
+        response = self._send("GET", path, self._token, params={"help": "1"})
+        return set(re.findall(r"^ {4}(\w+) \(.+\)$", str(_object(response.content).get("help", "")), re.MULTILINE))
 
     def write(self, path: str, body: Mapping[str, Any]) -> dict[str, Any]:
-        """Write an object, and return the answer (POST)."""
+        """Write an object, and return the response (POST)."""
         return self.request("POST", path, body) or {}
 
     def delete(self, path: str) -> None:
@@ -101,16 +101,16 @@ class Server:
             token: token for this request only.
 
         Returns:
-            The JSON object of the answer, empty if there is none.
+            The JSON object of the response, empty if there is none.
 
         Raises:
-            RefusedError: the server answered with an error.
-            UnreachableError: it did not answer.
+            RefusedError: the server responded with an error.
+            UnreachableError: it did not respond.
         """
         limit, election = Wait(RATE_LIMIT_PATIENCE), Wait(ELECTION)
         while True:
-            answer = self._send(method, path, token or self._token, json=body)
-            status, text = answer.status_code, answer.content
+            response = self._send(method, path, token or self._token, json=body)
+            status, text = response.status_code, response.content
             if status == TOO_MANY:
                 over = limit.is_over(f"{self.node.name} limits the rate of requests.")
             else:
@@ -139,15 +139,15 @@ class Server:
         reasons = [" ".join(str(reason).split()).rstrip(".") for reason in _object(text).get("errors") or []]
         # Users choose the names of secrets, and the server's reason can repeat the name.
         path, why = shortened(path), " ".join(map(shortened, "; ".join(reasons).replace(path, shortened(path)).split()))
-        sentence = f"{self.node.name} refused {method} {path}: HTTP {status}, {why or 'without a reason'}."
-        error = RefusedError(self.node.name, status, reasons, sentence)
+        message = f"{self.node.name} refused {method} {path}: HTTP {status}, {why or 'without a reason'}."
+        error = RefusedError(self.node.name, status, reasons, message)
         if not error.redirected:
             return error
-        sentence = (
+        message = (
             f"{self.node.name} did not process {method} {path} because another node became active (HTTP {status}). Run this "
             "again."
         )
-        return RefusedError(self.node.name, status, reasons, sentence)
+        return RefusedError(self.node.name, status, reasons, message)
 
     def _unreachable(self, method: str, path: str, error: Exception) -> UnreachableError:
         original = original_error(error)
@@ -159,22 +159,22 @@ class Server:
         )
 
     def download(self, path: str, target: BinaryIO) -> None:
-        """Write the answer for a path to a file, in chunks (GET).
+        """Write the response for a path to a file, in chunks (GET).
 
         Args:
             path: below /v1/, not quoted.
             target: file that is open for writing.
 
         Raises:
-            RefusedError: the server answered with an error.
-            UnreachableError: it did not answer, or the answer is incomplete.
+            RefusedError: the server responded with an error.
+            UnreachableError: it did not respond, or the response is incomplete.
         """
         timeout = max(self._timeout, _FIRST_BYTE)
         try:
-            with self._transport.send("GET", path, self._token, timeout=timeout, stream=True) as answer:
-                if answer.status_code not in _OK:
-                    raise self._refusal("GET", path, answer.status_code, answer.content)
-                for chunk in answer.iter_content(_CHUNK):
+            with self._transport.send("GET", path, self._token, timeout=timeout, stream=True) as response:
+                if response.status_code not in _OK:
+                    raise self._refusal("GET", path, response.status_code, response.content)
+                for chunk in response.iter_content(_CHUNK):
                     target.write(chunk)
         except NoAnswerError as error:
             raise self._unreachable("GET", path, error) from None
@@ -204,7 +204,7 @@ class Server:
             The results of the calls that succeeded, and the error of each other item.
 
         Raises:
-            SecretsError: the node does not answer, is sealed or not active, or limits the rate. That concerns all items.
+            SecretsError: the node does not respond, is sealed or not active, or limits the rate. That concerns all items.
         """
         refused: dict[Item, RefusedError] = {}
 

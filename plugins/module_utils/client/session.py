@@ -40,7 +40,7 @@ def as_operator(params: Mapping[str, Any], api: Api) -> Iterator[Server]:
 
 @contextmanager
 def with_rights(params: Mapping[str, Any], api: Api, name: str, policy: str) -> Iterator[Server]:
-    """Log in with rights that no operator has all the time, and remove them afterwards.
+    """Log in with temporary permissions that operators normally lack, and remove them afterwards.
 
     Args:
         params: the operation's options, with the login of a configurator.
@@ -89,7 +89,7 @@ class ActiveNode:
         return "token is expired" in str(self.refusal)
 
     def read(self, apis: list[Api], states: Sequence[NodeState], reader: Callable[[Server], Answer]) -> Answer | None:
-        """Return what a function reads from the active node; None if there is none, or if it does not answer.
+        """Return what a function reads from the active node; None if there is none, or if it does not respond.
 
         Args:
             apis: APIs of all members.
@@ -123,6 +123,6 @@ class ActiveNode:
     def _log_out(self) -> None:
         self.name = ""
         self._server = None
-        with suppress(SecretsError):  # a login at a node that does not answer expires
+        with suppress(SecretsError):  # a login at a node that does not respond expires
             self._stack.close()
         self._stack = ExitStack()

@@ -1,4 +1,4 @@
-"""The controller's one way to a node: HTTPS through hvac. It sends a request once, and follows no redirect.
+"""The controller's only transport to a node: HTTPS through hvac. It sends a request once, and follows no redirect.
 
 `Node.connect_address` replaces the address that the node's name resolves to, as `curl --resolve` does; TLS is still verified
 against the name in the URL. The environment is ignored (`REQUESTS_CA_BUNDLE`, proxies, `VAULT_*`), so that it cannot change
@@ -95,7 +95,7 @@ class Transport(RawAdapter):  # type: ignore[misc]  # hvac has no types
     Args:
         node: the node.
         ca_file: PEM file with the CA of the node's certificate.
-        timeout: seconds to wait for the connection, and for each answer.
+        timeout: seconds to wait for the connection, and for each response.
         connections: number that threads can use at the same time, and that stay open.
 
     Raises:
@@ -117,7 +117,7 @@ class Transport(RawAdapter):  # type: ignore[misc]  # hvac has no types
         return address.rstrip("/") + path
 
     def send(self, method: str, path: str, token: Secret | None = None, **options: object) -> Response:
-        """Send one request, and return the answer, whatever its status.
+        """Send one request, and return the response, whatever its status.
 
         Args:
             method: an HTTP method, or LIST.
@@ -127,11 +127,11 @@ class Transport(RawAdapter):  # type: ignore[misc]  # hvac has no types
 
         Raises:
             RefusedError: the token cannot be sent.
-            NoAnswerError: the node did not answer.
+            NoAnswerError: the node did not respond.
         """
         headers = {"X-Vault-Token": token.reveal()} if token else {}
         try:
-            answer: Response = self.request(method, api_path(path), headers, **options)
+            response: Response = self.request(method, api_path(path), headers, **options)
         except (requests.exceptions.InvalidHeader, UnicodeError):  # the exception would show the token
             raise RefusedError(
                 self.node.name,
@@ -140,7 +140,7 @@ class Transport(RawAdapter):  # type: ignore[misc]  # hvac has no types
                 f"The token for {self.node.name} contains a character that is not allowed in tokens, such as a line break. "
                 "Set VAULT_TOKEN to the token as it was printed.",
             ) from None
-        return answer
+        return response
 
 
 class _VerifiedHttps(HTTPAdapter):
