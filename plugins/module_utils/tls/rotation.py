@@ -22,7 +22,7 @@ class Client:
     Attributes:
         name: for messages.
         variable: inventory variable of its CA file.
-        trusts: SHA-256 of the CAs that it trusts now; None if it did not answer.
+        trusts: SHA-256 of the CAs that it trusts now; None if it did not respond.
         declared: SHA-256 of the CAs in the inventory's file.
     """
 
@@ -33,7 +33,7 @@ class Client:
 
     @property
     def new(self) -> frozenset[str]:
-        """The declared CAs that it does not trust yet; empty if it did not answer."""
+        """The declared CAs that it does not trust yet; empty if it did not respond."""
         return frozenset() if self.trusts is None else self.declared - self.trusts
 
     @property
@@ -98,7 +98,7 @@ def decide(
 
     Args:
         clients: all clients whose CA files are in the inventory.
-        served: the certificates of all listeners that answer.
+        served: the certificates of all listeners that respond.
         renewals: the nodes that need another certificate.
         names: distinguished name of each CA by SHA-256.
         absent: members that are not in this run, so that their certificates and CAs are unknown.

@@ -68,7 +68,7 @@ def check(
         ca: the CAs that clients trust.
         names: DNS names that the certificate must have.
         now: current time, timezone-aware.
-        warn_days: days before the expiry from which on there is a warning, as in `vault_server_tls_warn_days`.
+        warn_days: days before the expiry at which warnings start, as in `vault_server_tls_warn_days`.
         system: `ca` is the CA store of the operating system, whose certificates are not validated.
 
     Raises:
@@ -105,8 +105,8 @@ def ca_problems(ca: Pem) -> list[str]:
     return list(_ca_problems(_certificates(ca), ca))
 
 
-def _identity(one: x509.Certificate) -> Certificate:
-    return certificates.read(one.public_bytes(serialization.Encoding.DER))
+def _identity(cert: x509.Certificate) -> Certificate:
+    return certificates.read(cert.public_bytes(serialization.Encoding.DER))
 
 
 def _expiry_warnings(chain: Sequence[x509.Certificate], now: dt.datetime, warn_days: int, certificate: Pem) -> Iterator[str]:
@@ -115,7 +115,7 @@ def _expiry_warnings(chain: Sequence[x509.Certificate], now: dt.datetime, warn_d
     left = first.not_valid_after_utc - now
     lifetime = chain[0].not_valid_after_utc - chain[0].not_valid_before_utc
     limit = dt.timedelta(days=warn_days)
-    if warn_days <= _USUAL_WARN_DAYS:  # who asks for an earlier warning gets it
+    if warn_days <= _USUAL_WARN_DAYS:  # a longer warning period is not capped
         limit = min(limit, lifetime * certificates.WARNING_SHARE)
     if dt.timedelta(0) <= left < limit:
         which = "" if first == chain[0] else f", the intermediate certificate {first.subject.rfc4514_string()!r},"
@@ -134,8 +134,8 @@ def _browser_warnings(leaf: x509.Certificate, key: Pem) -> Iterator[str]:
 def _certificates(pem: Pem, *, whole: bool = True) -> list[x509.Certificate]:
     try:
         found = x509.load_pem_x509_certificates(pem.text.encode())
-        for one in found if whole else ():  # the library parses these parts only when they are used
-            _ = one.subject, one.issuer, one.extensions, one.public_key(), _identity(one)
+        for cert in found if whole else ():  # the library parses these parts only when they are used
+            _ = cert.subject, cert.issuer, cert.extensions, cert.public_key(), _identity(cert)
     except Exception as error:  # it has many classes of errors
         raise PemError(f"{pem} contains an invalid certificate: {error}. Have it issued again.") from error
     return found
@@ -155,7 +155,7 @@ def _public(key: object) -> bytes:
 
 
 def _refuse_wrong_order(chain: Sequence[x509.Certificate], private: PrivateKeyTypes, certificate: Pem) -> None:
-    keys, own = [_public(one.public_key()) for one in chain], _public(private.public_key())
+    keys, own = [_public(cert.public_key()) for cert in chain], _public(private.public_key())
     if own in keys[1:] and own != keys[0]:
         raise PemError(
             f"{certificate} has the wrong order: the server's certificate is number {keys.index(own) + 1} of {len(keys)}. "
@@ -190,7 +190,9 @@ def _leads_to(chain: Sequence[x509.Certificate], root: x509.Certificate, now: dt
     for _ in range(MAX_CHAIN):
         if _issued_by(current, root):
             return True
-        above = next((one for one in chain[1:] if one != current and _issued_by(current, one) and _valid(one, now)), None)
+        above = next(
+            (cert for cert in chain[1:] if cert != current and _issued_by(current, cert) and _valid(cert, now)), None
+        )
         if above is None:
             break
         current = above
@@ -200,7 +202,7 @@ def _leads_to(chain: Sequence[x509.Certificate], root: x509.Certificate, now: dt
 def _chain_problems(
     chain: Sequence[x509.Certificate], valid_with: Sequence[x509.Certificate], certificate: Pem, ca: Pem
 ) -> Iterator[str]:
-    leaf, weak = chain[0], [one for one in chain if one.signature_algorithm_oid in _SHA1 and not _is_root(one)]
+    leaf, weak = chain[0], [cert for cert in chain if cert.signature_algorithm_oid in _SHA1 and not _is_root(cert)]
     if weak and not valid_with:
         yield f"{certificate} has a SHA-1 signature in {_subjects(weak)}, which clients refuse. Have it issued again."
     elif not valid_with:
@@ -218,15 +220,15 @@ def _ca_problems(roots: Sequence[x509.Certificate], ca: Pem) -> Iterator[str]:
     OpenSSL finds an issuer by its name. Among several, it uses the one whose key identifier is in the certificate (RFC 5280,
     section 4.2.1.1). Without identifiers it uses the first one, and refuses certificates of the other.
     """
-    for place, one in enumerate(roots):
-        if not _is_root(one):
+    for place, cert in enumerate(roots):
+        if not _is_root(cert):
             yield (
-                f"{ca} contains {one.subject.rfc4514_string()!r}, which is not self-signed. Move intermediate certificates "
+                f"{ca} contains {cert.subject.rfc4514_string()!r}, which is not self-signed. Move intermediate certificates "
                 "to the certificate file, after the server's certificate. Keep only root CAs here."
             )
-        if any(_is_ambiguous(one, other) for other in roots[:place]):
+        if any(_is_ambiguous(cert, other) for other in roots[:place]):
             yield (
-                f"{ca} contains two certificates of {one.subject.rfc4514_string()!r} that clients cannot distinguish. The "
+                f"{ca} contains two certificates of {cert.subject.rfc4514_string()!r} that clients cannot distinguish. The "
                 "new CA needs another name, or both need subject key identifiers."
             )
 
@@ -235,66 +237,66 @@ def _strict_problems(
     chain: Sequence[x509.Certificate], valid_with: Sequence[x509.Certificate], certificate: Pem, ca: Pem
 ) -> Iterator[str]:
     """Refuse what clients with Python 3.13 refuse (VERIFY_X509_STRICT; RFC 5280, section 4.2.1)."""
-    without = [one for one in chain if not _is_root(one) and not _issuers_key_id(one)]
+    without = [cert for cert in chain if not _is_root(cert) and not _issuers_key_id(cert)]
     if without:
         yield (
             f"{certificate} has no authority key identifier in {_subjects(without)}. Clients with Python 3.13 refuse it. "
             "Have it issued again with this extension."
         )
-    intermediates = [one for one in chain[1:] if not _is_root(one)]
+    intermediates = [cert for cert in chain[1:] if not _is_root(cert)]
     # One complete CA is enough for clients.
-    incomplete = valid_with if all(_missing_extensions(one) for one in valid_with) else ()
-    for source, ones in ((certificate, intermediates), (ca, incomplete)):
-        if refused := [one for one in ones if _missing_extensions(one)]:
-            missing = ", ".join(dict.fromkeys(each for one in refused for each in _missing_extensions(one)))
+    incomplete = valid_with if all(_missing_extensions(cert) for cert in valid_with) else ()
+    for source, certs in ((certificate, intermediates), (ca, incomplete)):
+        if refused := [cert for cert in certs if _missing_extensions(cert)]:
+            missing = ", ".join(dict.fromkeys(each for cert in refused for each in _missing_extensions(cert)))
             yield (
                 f"{source} has no {missing} in {_subjects(refused)}. Clients with Python 3.13 refuse its certificates. "
                 "Use a CA that has these extensions."
             )
 
 
-def _missing_extensions(one: x509.Certificate) -> list[str]:
+def _missing_extensions(cert: x509.Certificate) -> list[str]:
     """Return the extensions that a CA's certificate needs but does not have."""
-    usage, constraints = _extension(one, x509.KeyUsage), _extension(one, x509.BasicConstraints)
+    usage, constraints = _extension(cert, x509.KeyUsage), _extension(cert, x509.BasicConstraints)
     has = {
-        "subject key identifier": bool(_key_id(one)),
+        "subject key identifier": bool(_key_id(cert)),
         "key usage keyCertSign": usage is not None and usage.value.key_cert_sign,
         "critical basic constraints CA:TRUE": constraints is not None and constraints.critical and constraints.value.ca,
     }
     return [name for name, present in has.items() if not present]
 
 
-def _subjects(ones: Sequence[x509.Certificate]) -> str:
-    return " and ".join(repr(one.subject.rfc4514_string()) for one in ones)
+def _subjects(certs: Sequence[x509.Certificate]) -> str:
+    return " and ".join(repr(cert.subject.rfc4514_string()) for cert in certs)
 
 
-def _issuers_key_id(one: x509.Certificate) -> bytes | None:
-    found = _extension(one, x509.AuthorityKeyIdentifier)
+def _issuers_key_id(cert: x509.Certificate) -> bytes | None:
+    found = _extension(cert, x509.AuthorityKeyIdentifier)
     return found.value.key_identifier if found else None
 
 
-def _extension(one: x509.Certificate, kind: type[Extension]) -> x509.Extension[Extension] | None:
+def _extension(cert: x509.Certificate, kind: type[Extension]) -> x509.Extension[Extension] | None:
     try:
-        return one.extensions.get_extension_for_class(kind)
+        return cert.extensions.get_extension_for_class(kind)
     except x509.ExtensionNotFound:
         return None
 
 
-def _is_ambiguous(one: x509.Certificate, other: x509.Certificate) -> bool:
-    same_name, same_key = one.subject == other.subject, _public(one.public_key()) == _public(other.public_key())
-    return same_name and not same_key and (not _key_id(one) or _key_id(one) == _key_id(other))
+def _is_ambiguous(cert: x509.Certificate, other: x509.Certificate) -> bool:
+    same_name, same_key = cert.subject == other.subject, _public(cert.public_key()) == _public(other.public_key())
+    return same_name and not same_key and (not _key_id(cert) or _key_id(cert) == _key_id(other))
 
 
-def _key_id(one: x509.Certificate) -> bytes:
-    found = _extension(one, x509.SubjectKeyIdentifier)
+def _key_id(cert: x509.Certificate) -> bytes:
+    found = _extension(cert, x509.SubjectKeyIdentifier)
     return found.value.digest if found else b""
 
 
-def _is_root(one: x509.Certificate) -> bool:
+def _is_root(cert: x509.Certificate) -> bool:
     """Return whether a certificate is self-signed. Clients do not verify the signature of a root, so it may be SHA-1."""
-    if one.signature_algorithm_oid in _SHA1:
-        return one.subject == one.issuer and _issuers_key_id(one) in (None, _key_id(one))
-    return _issued_by(one, one)
+    if cert.signature_algorithm_oid in _SHA1:
+        return cert.subject == cert.issuer and _issuers_key_id(cert) in (None, _key_id(cert))
+    return _issued_by(cert, cert)
 
 
 def _issued_by(child: x509.Certificate, parent: x509.Certificate) -> bool:
@@ -305,8 +307,8 @@ def _issued_by(child: x509.Certificate, parent: x509.Certificate) -> bool:
     return True
 
 
-def _valid(one: x509.Certificate, now: dt.datetime) -> bool:
-    return one.not_valid_before_utc <= now <= one.not_valid_after_utc
+def _valid(cert: x509.Certificate, now: dt.datetime) -> bool:
+    return cert.not_valid_before_utc <= now <= cert.not_valid_after_utc
 
 
 def _name_problems(leaf: x509.Certificate, names: Sequence[str], certificate: Pem) -> Iterator[str]:
