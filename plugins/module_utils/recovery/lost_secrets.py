@@ -1,4 +1,4 @@
-"""Write lost secrets of one folder back to the cluster: the login for it, and what the operators are told."""
+"""Write lost secrets of one folder back to the cluster: the temporary AppRole, and the messages for operators."""
 
 from __future__ import annotations
 
@@ -18,8 +18,8 @@ from ..errors import CeremonyError
 from ..keys.shares import KeySet
 from ..programs.backup import places
 
-NAME = "restore-secrets"  # of the policy and the AppRole, which exist only meanwhile
-_PLAIN = re.compile(r"[\w .@:…-]+")  # parts of a path that mean nothing else in a policy
+NAME = "restore-secrets"  # of the policy and the AppRole, which exist only during the restore
+_PLAIN = re.compile(r"[\w .@:…-]+")  # path segments without special characters of policies
 _BESIDE = "If a kept secret was overwritten, run this again with -e beside=true, which restores it under another name."
 
 
@@ -66,7 +66,7 @@ def _policy(folder: str, suffix: str) -> str:
 
 @contextmanager
 def writer(server: Server, folder: str, suffix: str = "") -> Iterator[dict[str, str]]:
-    """Make a login that can create missing secrets in a folder, and remove it afterwards.
+    """Create an AppRole that can create missing secrets in a folder, and remove it afterwards.
 
     Args:
         server: the API, with the login of a configurator.
@@ -89,9 +89,9 @@ def missing(state: Mapping[str, Any], keys: KeySet, playbook: str) -> str:
     """Return how many shares are missing, and who must run the playbook next.
 
     Args:
-        state: answer of the program that has the backup open.
+        state: response of the program that has the backup open.
         keys: the shares of the backup.
-        playbook: what they run.
+        playbook: the playbook that the other operators must run.
     """
     number = state["threshold"] - len(state["given"])
     others = KeySet(keys.threshold, tuple(share for share in keys.shares if share.index not in state["given"])).operators
@@ -102,7 +102,7 @@ def missing(state: Mapping[str, Any], keys: KeySet, playbook: str) -> str:
 
 
 def outcome(state: Mapping[str, Any]) -> str:
-    """Return what was done, from the answer of the program that did it.
+    """Return what was done, from the response of the program that did it.
 
     Raises:
         CeremonyError: the backup has no secrets in the folder.

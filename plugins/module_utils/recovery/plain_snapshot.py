@@ -48,7 +48,7 @@ def unpack(snapshot: Path, directory: Path, bundle_file: Path, bundle_id: str) -
 
 
 def _keys(bundle_file: Path, bundle_id: str) -> bundles.Bundle:
-    """Return the bundle with the snapshot's keys. Without a quorum, nobody can tell them from the snapshot."""
+    """Return the bundle with the snapshot's keys. Without a quorum, they cannot be identified from the snapshot."""
     current = bundles.read(bundle_file)
     if current is None:
         raise BackupError(f"a snapshot has no key shares. Copy the unseal bundle to {bundle_file}. Nothing was changed.")

@@ -37,7 +37,7 @@ def entry(state: Mapping[str, Any], keys: KeySet, host: str, now: float) -> str:
     """Return the entry for a rehearsal in which the shares have opened the backup, or have failed to.
 
     Args:
-        state: answer of the program that has the backup open.
+        state: response of the program that has the backup open.
         keys: the shares of the backup.
         host: where it was open.
         now: seconds since 1970.

@@ -47,7 +47,7 @@ class Snapshot:
 
 @dataclass(frozen=True)
 class Proof:
-    """What the restored server showed.
+    """The result of a test restore.
 
     Attributes:
         opened: it was unsealed, and is the cluster that the snapshot is of.
@@ -81,7 +81,7 @@ class Draft:
             server: the active node's API, with an operator's login.
 
         Raises:
-            SnapshotError: it is not whole, or cannot be written.
+            SnapshotError: it is incomplete, or cannot be written.
         """
         with _writing(self._directory):
             server.download("sys/storage/raft/snapshot", self._file)
@@ -152,7 +152,7 @@ def prove(binary: Path, snapshot: Path, bundle: Bundle, operator: OperatorShares
     """Restore a snapshot to a temporary server on the controller, and unseal that with the operator's shares.
 
     Args:
-        binary: of the release that will run from now on, so that it is seen to open the data.
+        binary: of the release that will run from now on, to verify that it can read the data.
         snapshot: file on the controller.
         bundle: the cluster's unseal bundle.
         operator: the shares that can be decrypted here.
