@@ -11,10 +11,10 @@ from ..programs.endpoint_failover.bookings import KEY, Booking, parse, shown, st
 from . import holds
 
 PATH = f"{holds.MOUNT}/data/{KEY}"
-# s, beside the TTL. It is enough for a second update after the DynDNS server has locked the domain.
+# s, in addition to the TTL. It is enough for a second update after the DynDNS server has locked the domain.
 DRAIN_AHEAD = 300
-OPEN_HOLD = 2 * 3600  # s. For a new booking, a hold without an end counts as so long.
-ONE_RESTART = 600  # s. A rolling restart checks its whole time at its start, and then only so much for each node.
+OPEN_HOLD = 2 * 3600  # s. For a new booking, a hold without an end is assumed to last this long.
+ONE_RESTART = 600  # s. A rolling restart checks its total duration first, and then this duration before each node.
 UNREADABLE = f"{PATH} is damaged, or a later release wrote it: docs/runbooks/book-downtime.md."
 _FARTHEST = 366 * 86400  # s
 
@@ -39,7 +39,7 @@ def period(start: str, end: str, duration: str, zone: str) -> tuple[int, int]:
 
 
 def added(booked: Sequence[Booking], new: Booking, now: float, notice: float) -> list[Booking]:
-    """Return the bookings with a new one. It replaces one of its site with the same start.
+    """Return the bookings with the new one added. It replaces a booking with the same site and start.
 
     Args:
         booked: the bookings that have not ended.
@@ -74,7 +74,7 @@ def added(booked: Sequence[Booking], new: Booking, now: float, notice: float) ->
 
 
 def cancelled(booked: Sequence[Booking], site: str, start: int | None) -> list[Booking]:
-    """Return the bookings without one. Without `start`, the site must have only one. Raise HoldError if it is not clear."""
+    """Return the bookings with the given one removed. Raise HoldError if there are bookings but no unique match."""
     found = [each for each in booked if each.site == site and start in (None, each.start)]
     if booked and len(found) != 1:
         problem = f"{site} has several bookings. Name one with -e start." if found else f"'{site}' has no such booking."
@@ -83,7 +83,7 @@ def cancelled(booked: Sequence[Booking], site: str, start: int | None) -> list[B
 
 
 def require_free(booked: Sequence[Booking] | None, site: str, now: float, seconds: float) -> None:
-    """Raise HoldError if work on a site for some seconds would meet the downtime of another site."""
+    """Raise HoldError if work on a site for some seconds would overlap the downtime of another site."""
     if booked is None:
         raise HoldError(UNREADABLE)
     for each in booked:
@@ -95,7 +95,7 @@ def require_free(booked: Sequence[Booking] | None, site: str, now: float, second
 
 
 def cancel_advice(booking: Booking) -> str:
-    """Return a sentence with the command that cancels a booking."""
+    """Return a message with the command that cancels a booking."""
     start = shown(booking.start).replace(" UTC", "Z").replace(" ", "T")
     return f"To cancel the booking, run egi.secrets.operate.cancel_booking -e site={booking.site} -e start={start}"
 

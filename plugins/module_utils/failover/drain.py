@@ -1,4 +1,4 @@
-"""Decides whether a site can be drained, has lost its names, or can be released. drain_server.py reads the facts."""
+"""Decides whether a site can be drained, is fully drained, or can be released. drain_server.py reads the facts."""
 
 from __future__ import annotations
 
@@ -88,7 +88,7 @@ class Service:
 
 
 def drain_problems(service: Service, site: str) -> list[str]:
-    """Return why a site cannot be drained, as sentences."""
+    """Return why a site cannot be drained, as messages."""
     own = service.sites[site]
     voters = replace(service, raft=service.raft.for_repair(service.standbys, own.node))
     found = _quorum_problems(voters, site) + _dns_problems(service, site)
@@ -116,7 +116,7 @@ def takeover_warnings(service: Service, site: str) -> list[str]:
 
 
 def booking_problems(service: Service, _site: str) -> list[str]:
-    """Return why the checkers would not carry out a booking, as sentences."""
+    """Return why the checkers would not carry out a booking, as messages."""
     if not any(each.report for each in service.sites.values()):
         return [NO_REPORT]
     unable = ", ".join(at for at, each in service.sites.items() if each.report and not each.reads_bookings)
@@ -173,7 +173,7 @@ def _dns_problems(service: Service, site: str) -> list[str]:
 
 
 def leaving_problems(service: Service, site: str) -> list[str]:
-    """Return which names may still be at a site, as sentences."""
+    """Return which names may still point to a site, as messages."""
     return _dns_problems(service, site) + [
         f"{name} still points to {place}."
         for name, each in service.names.items()
@@ -183,7 +183,7 @@ def leaving_problems(service: Service, site: str) -> list[str]:
 
 
 def silent_dns_servers(service: Service, site: str) -> list[str]:
-    """Return a sentence for each DNS server that does not answer for a name that may be at a site."""
+    """Return a message for each DNS server that does not answer for a name that may be at a site."""
     names = [each for each in service.names.values() if site in each.candidates]
     silent = {server for each in names for server, answer in each.answers.items() if answer is None}
     return [f"DNS server {server} does not respond, and may still have the address of {site}." for server in sorted(silent)]
@@ -201,7 +201,7 @@ def ttl_left(service: Service, site: str) -> int:
 
 
 def release_problems(service: Service, site: str) -> list[str]:
-    """Return why a site cannot be released yet, as sentences. The report of its own checker does not count."""
+    """Return why a site cannot be released yet, as messages. The report of its own checker does not count."""
     if why := service.node_problem(site):
         playbook = "unseal" if why == "sealed" else "show_status"
         return [f"{site} is not available ({why}). Run egi.secrets.operate.{playbook}."]
@@ -216,6 +216,6 @@ def release_problems(service: Service, site: str) -> list[str]:
 
 
 def doubting_checkers(service: Service, site: str) -> list[str]:
-    """Return a sentence for each checker that does not see a site serve all names."""
+    """Return a message for each checker that does not see a site serve all names."""
     doubting = {checker for name in service.names for checker, up in service.verdicts(name, site).items() if not up}
     return [f"{site} fails the tests of the checker at {checker}." for checker in sorted(doubting)]

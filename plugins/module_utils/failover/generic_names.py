@@ -29,7 +29,7 @@ def aliases(names: Iterable[Entry] | None) -> dict[str, str]:
 
 
 def problems(names: Sequence[Entry]) -> list[str]:
-    """Return what is wrong with the entries, with or without a DynDNS service, as sentences."""
+    """Return what is wrong with the entries, with or without a DynDNS service, as messages."""
     spelled = [str(each.get("name") or "") for each in names]
     found = [
         f"endpoint_names has the name '{name}'. Write a host name, such as vault.example.org."
@@ -56,7 +56,7 @@ def problems(names: Sequence[Entry]) -> list[str]:
 
 
 def candidate_problems(names: Iterable[Entry], sites: Sequence[str]) -> list[str]:
-    """Return a sentence for each name whose candidates are not some of the sites."""
+    """Return a message for each name whose candidates are not some of the sites."""
     return [
         f"candidates of {each.get('name')} are {listed}, and must be some of the sites {', '.join(sorted(sites))}, without "
         "duplicates. Correct them in endpoint_names, or set site_name for each host."

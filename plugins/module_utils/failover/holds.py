@@ -66,7 +66,7 @@ def place(server: Server, site: str, hold: Hold, now: int, *, check_mode: bool =
     Args:
         server: the API, with an operator's login.
         site: the site.
-        hold: the new hold. It can give an end to the same operator's hold that has none, but never moves an end forward.
+        hold: the new hold. It can add an end time to the same operator's open-ended hold, but never makes one earlier.
         now: the cluster's clock, s since the epoch.
         check_mode: change nothing.
 

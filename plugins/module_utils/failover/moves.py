@@ -50,7 +50,7 @@ def _has_no_answer(name: Mapping[str, Any]) -> bool:
 
 
 def move_problems(report: Report | None, site: str, names: Sequence[str]) -> list[str]:
-    """Return why names cannot be moved to a site, as sentences.
+    """Return why names cannot be moved to a site, as messages.
 
     Args:
         report: a checker's report.

@@ -47,7 +47,7 @@ def point(
         check_mode: only return the names.
 
     Raises:
-        DnsError: the DNS servers do not follow.
+        DnsError: not all DNS servers have the update in time.
     """
 
     def is_wrong(name: Name) -> bool:
