@@ -32,11 +32,11 @@ class ActionModule(Operation):
             outcome = {"held": self._take, "released": self._release, "read": self._read}[options["state"]](options)
         except SecretsError as error:
             # A run that held the lock may hold it still, and must try to release it.
-            told = {"held": kept > 0, "version": kept, "until": 0, "messages": []}
-            return {"failed": True, "msg": str(error), **told}
+            lock_state = {"held": kept > 0, "version": kept, "until": 0, "messages": []}
+            return {"failed": True, "msg": str(error), **lock_state}
         if options["state"] == "held":
-            for sentence in outcome.messages:  # Ansible shows a warning once, and each play of site.yml takes the lock
-                self.warn(sentence)
+            for message in outcome.messages:  # Ansible shows a warning once, and each play of site.yml takes the lock
+                self.warn(message)
         return {
             "changed": outcome.before != outcome.after,
             "held": outcome.version > 0,
@@ -87,8 +87,8 @@ class ActionModule(Operation):
         leader, health = active_node(arguments.connection(options), patience=0.0)
         with session.as_operator(options, leader) as server:
             stored = lock.read(server)
-        sentence = lock.describe(stored, health.second)
-        return lock.LockResult(before=stored.lease, after=stored.lease, messages=(sentence,))
+        message = lock.describe(stored, health.second)
+        return lock.LockResult(before=stored.lease, after=stored.lease, messages=(message,))
 
     def _release(self, options: dict[str, Any]) -> lock.LockResult:
         try:
@@ -96,8 +96,8 @@ class ActionModule(Operation):
             with session.as_operator(options, leader) as server:
                 return lock.release(server, _this_run(options, server), check_mode=self.check_mode)
         except SecretsError as error:
-            sentence = f"The lock could not be released. It expires after {options['lease']} s: {error}"
-            return lock.LockResult(messages=(sentence,))
+            message = f"The lock could not be released. It expires after {options['lease']} s: {error}"
+            return lock.LockResult(messages=(message,))
 
 
 def _advice(error: SecretsError, options: dict[str, Any]) -> str:

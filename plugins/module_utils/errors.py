@@ -40,7 +40,7 @@ class NodeError(SecretsError):
 
 
 class UnreachableError(NodeError):
-    """No connection to the node, or no answer in time."""
+    """No connection to the node, or no response in time."""
 
 
 class TlsError(NodeError):
@@ -48,7 +48,7 @@ class TlsError(NodeError):
 
 
 class RefusedError(NodeError):
-    """The node answered with an HTTP error: `status` is its code, `reasons` are the server's error messages."""
+    """The node responded with an HTTP error: `status` is its code, `reasons` are the server's error messages."""
 
     def __init__(self, node: str, status: int, reasons: list[str], sentence: str) -> None:
         super().__init__(node, sentence)
@@ -106,11 +106,11 @@ class ReconcileError(SecretsError):
 
 
 class NoLoginYetError(ReconcileError):
-    """The operators' login does not exist, as before the first configuration."""
+    """The operators' auth method or role does not exist, as before the first configuration."""
 
 
 class NoLeaderError(SecretsError):
-    """No node that answers is active, so the cluster cannot be changed."""
+    """No node that responds is active, so the cluster cannot be changed."""
 
 
 class HoldError(SecretsError):
@@ -126,11 +126,11 @@ class LockedError(SecretsError):
 
 
 class MigrationError(SecretsError):
-    """A step of the move from an old Vault is refused, or has failed."""
+    """A step of the migration from an old Vault is refused, or has failed."""
 
 
 class UserError(SecretsError):
-    """A person cannot be blocked, unblocked or removed."""
+    """A user cannot be blocked, unblocked or removed."""
 
 
 class DnsError(SecretsError):

@@ -1,4 +1,4 @@
-"""Reads what people type: booleans, numbers, durations, times and paths of secrets. docs/input.md has the forms.
+"""Parses user input: booleans, numbers, durations, times and paths of secrets. docs/input.md has the forms.
 
 A value from `-e name=value` is always text. Each function takes that text, or what YAML makes of it, and raises ValueError
 with the end of a sentence that begins with the name: "is 'maybe'. Write true or false."

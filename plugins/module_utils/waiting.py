@@ -9,7 +9,7 @@ import sys
 import time
 
 FIRST_REPORT, REPORT_INTERVAL = 5.0, 15.0  # s
-STUCK_TIMEOUT = 60.0  # s to wait for a node that is sealed or does not answer
+STUCK_TIMEOUT = 60.0  # s to wait for a node that is sealed or does not respond
 
 
 class Wait:
@@ -30,7 +30,7 @@ class Wait:
         """Return whether the time is up, and report from time to time what is missing.
 
         Args:
-            missing: what is missing, as a sentence.
+            missing: the progress message.
             possible: whether it can still happen by itself. If not, `stuck_timeout` applies.
         """
         now = time.monotonic()
