@@ -84,8 +84,8 @@
 - fault: An intermediate certificate in the CA file is accepted.
   promise: docs/runbooks/rotate-tls.md, what it refuses
   file: plugins/module_utils/tls/validate.py
-  old: "if not _is_root(one):"
-  new: "if not one:"
+  old: "if not _is_root(cert):"
+  new: "if not cert:"
   test: tests/unit/module_utils/tls/test_validate.py::test_intermediate_certificate_in_the_ca_file_is_refused
 
 - fault: Two CAs that clients cannot tell apart are accepted.
@@ -144,7 +144,7 @@
   file: plugins/module_utils/tls/rotation.py
   old: if client.trusts is None and other_ca
   new: if client.trusts and not other_ca
-  test: tests/unit/module_utils/tls/test_rotation.py::test_client_without_an_answer_blocks_another_ca
+  test: tests/unit/module_utils/tls/test_rotation.py::test_unreachable_client_blocks_a_ca_change
 
 - fault: A user's VM that is down ends a renewal in a raw error.
   promise: docs/runbooks/rotate-tls.md
@@ -533,7 +533,7 @@
   file: plugins/module_utils/keys/initialise.py
   old: "found = None if copies else _find_interrupted_write(path, states)"
   new: "found = _find_interrupted_write(path, [])"
-  test: tests/integration/keys/test_ceremony.py::test_lost_answer_of_init_is_recognised
+  test: tests/integration/keys/test_ceremony.py::test_lost_init_response_is_detected
 
 - fault: Nodes with empty disks are initialised although the unseal bundle of their cluster still exists.
   promise: docs/key-ceremony.md, a cluster that is initialised, and no bundle anywhere
@@ -920,7 +920,7 @@
   file: plugins/module_utils/cluster/lock.py
   old: '"abandoned" if take_over == lease.label else "held"'
   new: '"abandoned"'
-  test: tests/unit/module_utils/cluster/test_lock.py::test_a_second_run_is_refused_and_told_who_holds_the_lock
+  test: tests/unit/module_utils/cluster/test_lock.py::test_second_run_is_refused_with_the_lock_holders_name
 
 - fault: Two operators who start at the same moment both get the lock.
   promise: docs/runbooks/two-operators.md, how it works
@@ -1147,7 +1147,7 @@
   file: plugins/module_utils/cluster/membership.py
   old: if healthy >= len(voters) // 2 + 1
   new: if alive
-  test: tests/unit/module_utils/cluster/test_membership.py::test_no_removal_costs_the_quorum
+  test: tests/unit/module_utils/cluster/test_membership.py::test_no_removal_breaks_the_quorum
 
 - fault: A reinstalled host votes with an empty log, and written data is lost.
   promise: docs/runbooks/replace-site.md
@@ -1182,7 +1182,7 @@
   file: plugins/module_utils/cluster/membership.py
   old: if peer.answers and peer.voter
   new: if peer.answers and not peer.voter
-  test: tests/unit/module_utils/cluster/test_membership.py::test_a_site_that_answers_is_not_dead
+  test: tests/unit/module_utils/cluster/test_membership.py::test_site_that_responds_is_not_dead
 
 - fault: A member that seems dead is removed without a second check.
   promise: replace_site.yml checks twice before it removes a dead member

@@ -57,6 +57,6 @@
 - fault: A broken token entry of one user stops the block of another.
   promise: docs/runbooks/block-user.md, all other tokens were checked
   file: plugins/module_utils/client/accessors.py
-  old: "if refused and not any(answers)"
+  old: "if refused and not any(responses)"
   new: "if refused"
   test: tests/integration/users/test_people.py::test_a_broken_token_entry_of_another_user_is_reported_and_stops_nothing

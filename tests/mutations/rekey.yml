@@ -8,7 +8,7 @@
             if joining and (to := self._active()):
                 body = {"leader_api_addr": to.node.connect_url, "leader_tls_servername": to.node.host}
                 api._transport.send("POST", "sys/storage/raft/join", json=body | {"leader_ca_cert": api._transport.ca})
-  test: tests/integration/keys/test_stored_numbers.py::test_a_node_that_has_joined_with_late_answers_stores_a_rekey
+  test: tests/integration/keys/test_stored_numbers.py::test_node_that_joined_with_delayed_responses_stores_a_rekey
 - fault: A rekey runs on a node that has joined since its start
   promise: docs/runbooks/rekey.md, "Which node does the rekey"
   file: plugins/module_utils/keys/rekey.py
@@ -32,7 +32,7 @@
   file: plugins/module_utils/keys/rekey.py
   old: "if stored != new.numbers:"
   new: "if False:"
-  test: tests/integration/keys/test_stored_numbers.py::test_shares_that_do_not_fit_are_no_success_and_the_backup_is_named
+  test: tests/integration/keys/test_stored_numbers.py::test_unusable_shares_fail_the_rekey_with_advice_to_restore_a_backup
 - fault: The right bundle is called foreign because the cluster stores the old numbers
   promise: docs/runbooks/rekey.md, "The cluster stores an outdated threshold"
   file: plugins/module_utils/keys/bundle.py
@@ -56,7 +56,7 @@
   file: plugins/module_utils/keys/unseal.py
   old: ".blocked = node.joining or not node.before.initialized"
   new: ".blocked = False"
-  test: tests/integration/keys/test_stored_numbers.py::test_a_node_that_a_wrong_share_blocks_is_named_for_a_restart
+  test: tests/integration/keys/test_stored_numbers.py::test_node_blocked_by_a_wrong_share_is_listed_for_restart
 - fault: The status does not mention old stored numbers
   promise: docs/runbooks/rekey.md, "The cluster stores an outdated threshold"
   file: plugins/plugin_utils/service_status.py

@@ -78,7 +78,7 @@ def test_a_stopped_and_a_sealed_member_have_no_damage(server: Server) -> None:
 
 
 @pytest.mark.parametrize("name", ["vault.db", "raft/raft.db"])
-def test_a_missing_file_is_named_also_after_the_server_has_made_a_new_one(server: Server, name: str) -> None:
+def test_missing_file_is_reported_even_after_the_server_recreates_it(server: Server, name: str) -> None:
     file = server.directory / "raft" / name
     file.unlink()
     stopped = damage_of(server)
@@ -91,7 +91,7 @@ def test_a_missing_file_is_named_also_after_the_server_has_made_a_new_one(server
 
 
 @pytest.mark.parametrize("name", ["vault.db", "raft/raft.db"])
-def test_a_cut_file_is_named_before_and_with_the_crash(server: Server, name: str) -> None:
+def test_truncated_file_is_reported_before_and_after_the_crash(server: Server, name: str) -> None:
     file = server.directory / "raft" / name
     os.truncate(file, 8192)
     assert f"{file} is truncated after 8192 of" in damage_of(server)["why"]
@@ -102,7 +102,7 @@ def test_a_cut_file_is_named_before_and_with_the_crash(server: Server, name: str
     assert "It crashes: fatal error: fault; [signal SIGBUS" in damage_of(server)["why"]
 
 
-def test_a_server_that_cannot_start_is_told_with_its_own_reason(server: Server) -> None:
+def test_start_failure_is_reported_with_the_servers_error(server: Server) -> None:
     for name in ("vault.db", "raft/raft.db"):
         (server.directory / "raft" / name).write_bytes(b"x" * 65536)
 
@@ -112,7 +112,7 @@ def test_a_server_that_cannot_start_is_told_with_its_own_reason(server: Server) 
     assert damage_of(server)["why"].endswith("failed to open bolt file: invalid database")
 
 
-def test_a_member_without_its_database_gets_no_share_and_stops_no_other(three: Ceremony, server: Server) -> None:
+def test_member_without_a_database_is_skipped_and_others_are_unsealed(three: Ceremony, server: Server) -> None:
     (server.directory / "raft/vault.db").unlink()
     server.restart()
     other = three.cluster["n2"]

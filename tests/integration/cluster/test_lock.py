@@ -201,7 +201,7 @@ def test_no_token_is_left_and_check_mode_writes_nothing(service: Configured) -> 
 
 
 @pytest.mark.long
-def test_a_good_token_is_not_blamed_before_the_first_configuration(tmp_path: Path) -> None:
+def test_missing_auth_method_is_not_reported_as_a_bad_token(tmp_path: Path) -> None:
     cluster = Cluster(tmp_path, ["one"], Authority(tmp_path))
     try:
         new = Configured.start(cluster, POLICIES)

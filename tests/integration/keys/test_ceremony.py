@@ -148,7 +148,7 @@ def test_unseal_of_a_new_cluster_is_repeated_after_each_interruption(
     assert changes > 5  # two shares for each node, and the join
 
 
-def test_a_node_that_has_joined_and_waits_for_its_data_does_not_blame_the_bundle(ceremony: Ceremony) -> None:
+def test_node_waiting_for_its_data_is_not_reported_as_a_wrong_bundle(ceremony: Ceremony) -> None:
     """n2 listens on another cluster port than it advertises, so the data never arrives, as behind a firewall."""
     n2 = ceremony.cluster["n2"]
     file, setting = n2.directory / "server.hcl", f'cluster_address = "{LOOPBACK}:'
@@ -205,7 +205,7 @@ def assert_next_run_unseals(ceremony: Ceremony, changes: int) -> None:
     assert result["active"], account
 
 
-def test_lost_answer_of_init_is_recognised(ceremony: Ceremony) -> None:
+def test_lost_init_response_is_detected(ceremony: Ceremony) -> None:
     made = ceremony.init().succeeded()["bundle"]
     n1 = ceremony.cluster["n1"]
 
@@ -240,7 +240,7 @@ def test_lost_answer_of_init_is_recognised(ceremony: Ceremony) -> None:
     assert ceremony.bundle_file.read_text() != made
 
 
-def test_a_run_that_is_terminated_while_it_initialises_keeps_the_answer(ceremony: Ceremony) -> None:
+def test_run_terminated_during_initialisation_saves_the_bundle(ceremony: Ceremony) -> None:
     n1 = ceremony.cluster["n1"]
     process = start_plugin(
         "initialise",

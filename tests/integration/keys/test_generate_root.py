@@ -469,7 +469,7 @@ def test_the_recipient_is_not_available_after_the_last_share(turns: Turns) -> No
     assert {token["accessor"] for token in turns.root_tokens(first)} == before
 
 
-def test_tokens_that_expire_during_the_search_are_no_error(turns: Turns) -> None:
+def test_tokens_that_expire_during_the_search_are_ignored(turns: Turns) -> None:
     """On a service in use, some tokens expire after they were listed."""
     first = turns.ceremony.root_token().reveal()
     wanted = {"policies": ["default"], "ttl": "1s"}

@@ -315,7 +315,7 @@ def test_operators_in_turn_find_out_whether_the_last_share_arrived(rekey: Rekey,
     assert rekey.unseals(next(name for name in rekey.names if name != rekey.leader()), "alice", "carol")
 
 
-def test_a_wrong_share_costs_one_round_and_no_keys(rekey: Rekey) -> None:
+def test_wrong_share_repeats_a_round_and_loses_no_keys(rekey: Rekey) -> None:
     """The new shares are valid, but the set that would show this is refused because of a wrong share."""
     rekey.run("alice", "bob", steps=STEPS[:3], anew=True)
     text = rekey.ceremony.bundle_file.read_text()

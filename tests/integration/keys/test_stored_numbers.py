@@ -134,7 +134,7 @@ def cut_power(rekey: Rekey) -> list[tuple[int, int]]:
     return [(status.threshold, status.shares) for status in found]
 
 
-def test_a_node_that_has_joined_with_late_answers_stores_a_rekey(pair: Ceremony) -> None:
+def test_node_that_joined_with_delayed_responses_stores_a_rekey(pair: Ceremony) -> None:
     with before_the_last_share(pair):
         pair.unseal("bob").succeeded()
     rekey = led_by_n2(pair)
@@ -179,7 +179,7 @@ def test_shares_that_fit_the_old_numbers_unseal_and_a_rekey_repairs_them(crossed
     assert cut_power(crossed) == [(2, 2), (2, 2)]
 
 
-def test_shares_that_do_not_fit_are_no_success_and_the_backup_is_named(crossed: Rekey) -> None:
+def test_unusable_shares_fail_the_rekey_with_advice_to_restore_a_backup(crossed: Rekey) -> None:
     retired = f"unseal-bundle.retired-{crossed.bundle['bundle_id'][:12]}.json"
 
     closed = replace_keys(crossed, 3, 3)[-1]
@@ -192,7 +192,7 @@ def test_shares_that_do_not_fit_are_no_success_and_the_backup_is_named(crossed: 
     assert retired in crossed.ceremony.unseal("alice", "bob", "carol").refused()
 
 
-def test_a_node_that_a_wrong_share_blocks_is_named_for_a_restart(pair: Ceremony, monkeypatch: pytest.MonkeyPatch) -> None:
+def test_node_blocked_by_a_wrong_share_is_listed_for_restart(pair: Ceremony, monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setattr(unseal, "_BLOCKED_AFTER", 4.0)
     monkeypatch.setattr(unseal, "_SUBMIT_TIMEOUT", 4.0)
     n1, n2 = pair.cluster.servers

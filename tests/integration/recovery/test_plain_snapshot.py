@@ -64,7 +64,7 @@ def test_after_a_rekey_the_operator_chooses_the_keys(taken, tmp_path):
     assert bundles.require(result["bundles"]["unseal-bundle.json"]).bundle_id == first.bundle_id
 
 
-def test_a_cut_snapshot_and_a_missing_bundle_are_refused(taken, tmp_path):
+def test_truncated_snapshot_and_missing_bundle_are_refused(taken, tmp_path):
     ceremony, snapshot, _ = taken
     (tmp_path / "cut.snap").write_bytes(snapshot.read_bytes()[: snapshot.stat().st_size // 2])
 

@@ -27,7 +27,7 @@ TIMES = st.datetimes(dt.datetime(1971, 1, 1), dt.datetime(2200, 1, 1), timezones
 
 
 @pytest.mark.parametrize("word", sorted(each for each in BOOLEANS if isinstance(each, str)))
-def test_a_boolean_is_what_ansibles_modules_make_of_it(word):
+def test_booleans_are_parsed_as_in_ansible_modules(word):
     assert {values.boolean(each) for each in (word, word.upper(), f" {word.title()}\n")} == {check_type_bool(word)}
 
 
@@ -71,7 +71,7 @@ def test_a_time_is_accepted_in_each_form_that_we_print(time, quarters):
 
 
 @given(st.lists(st.text("ab č%?+", min_size=1).map(lambda name: f"x{name}x"), min_size=1, max_size=3).map("/".join))
-def test_the_forms_of_a_path_are_one(rest):
+def test_path_variants_are_normalised(rest):
     forms = [f"{start}vos/{rest}{end}" for start in ("", "secrets/", "/v1/secrets/") for end in ("", "/", "/*", "\n")]
     assert set(map(values.path, forms)) == {f"secrets/vos/{rest}"}
 
@@ -89,14 +89,14 @@ def test_the_forms_of_a_path_are_one(rest):
         (values.path, ["", "/", "vos//x", "vos/x/../y", "vos/x\0"]),
     ],
 )
-def test_what_could_be_misread_is_refused(read, wrong):
+def test_ambiguous_input_is_refused(read, wrong):
     for value in wrong:
         with pytest.raises(ValueError, match=r"^is .*Write"):
             read(value)
 
 
 @given(st.text())
-def test_any_text_is_read_or_refused_with_a_sentence(text):
+def test_any_text_is_parsed_or_refused_with_a_message(text):
     for read in READERS:
         try:
             read(text)

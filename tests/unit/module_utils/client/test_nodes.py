@@ -28,7 +28,7 @@ class Busy:
         return self.committed[0]
 
 
-def test_the_active_node_is_read_first_and_silent_nodes_are_left_out() -> None:
+def test_active_node_is_read_first_and_unreachable_nodes_are_skipped() -> None:
     roles = {"a": "standby", "b": "active", "c": "standby", "d": "sealed", "silent": "standby"}
     apis: Any = [Busy(Node(name, f"https://{name}:8200")) for name in roles]
     found = applied_indexes(apis, [NodeState(name, role, None) for name, role in roles.items()])

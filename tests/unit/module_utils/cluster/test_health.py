@@ -36,7 +36,7 @@ def test_the_gate_uses_the_nodes_indexes(monkeypatch: pytest.MonkeyPatch, indexe
     assert (health.wait_until_healthy({}, [], {}, 0.0).problems == []) is passed
 
 
-def test_changes_of_the_members_use_them_as_well(monkeypatch: pytest.MonkeyPatch) -> None:
+def test_membership_changes_use_the_nodes_indexes(monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setattr(membership_server, "observe_nodes", lambda _: NODES)
     monkeypatch.setattr(membership_server, "applied_indexes", lambda *_: EVEN)
     active: Any = ActiveNode({})
@@ -85,7 +85,7 @@ def test_other_problems_block_the_next_restart() -> None:
     assert gate_problems(NODES, unlisted, {}) == ["d is a member of Raft but not in the inventory."]
 
 
-def test_autopilots_answer_is_read() -> None:
+def test_autopilot_response_is_parsed() -> None:
     state = {
         "failure_tolerance": 1,
         "servers": {

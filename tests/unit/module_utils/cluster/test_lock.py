@@ -59,7 +59,7 @@ def refused(kv: Kv, run: Run, now: int = NOW, **arguments: Any) -> str:
     return str(caught.value)
 
 
-def test_a_second_run_is_refused_and_told_who_holds_the_lock() -> None:
+def test_second_run_is_refused_with_the_lock_holders_name() -> None:
     kv = Kv()
     take(kv, ALICE)
     before = copy.deepcopy(kv.content)

@@ -109,7 +109,7 @@ def test_a_running_site_missing_in_the_inventory_stays_until_its_successor_votes
     assert (dead.kind, dead.name) == (Kind.REMOVE, "ifca")
 
 
-def test_a_site_that_answers_is_not_dead() -> None:
+def test_site_that_responds_is_not_dead() -> None:
     """As after a short network failure or an election. It is removed later, after its successor has joined."""
     found, raft = hosts("iisas", "infn", "lip", lip=EMPTY), peers(*THREE, dead=("ifca",))
     raft[2] = replace(raft[2], answers=True)
@@ -139,7 +139,7 @@ def test_a_dead_site_is_removed_before_its_successor_joins() -> None:
     assert words(plan(found, peers(*THREE, dead=("ifca",)), request("ifca"))) == ["remove ifca", "add lip", "done"]
 
 
-def test_no_removal_costs_the_quorum() -> None:
+def test_no_removal_breaks_the_quorum() -> None:
     step = next_step(hosts(*THREE, ifca=LOST), peers(*THREE, dead=("infn", "ifca")), request("ifca"))
     assert (step.kind, step.name) == (Kind.WAIT, "ifca")
     assert "Without ifca, 1 of 2 voters would be healthy, which is not a quorum" in step.why
@@ -222,7 +222,7 @@ def test_an_interrupted_join_continues() -> None:
     assert words(plan(found, peers(*FIVE[:4], dead=("cesnet",), joining=("cesnet",)), request()))[0] == "add cesnet"
 
 
-def test_the_answers_of_the_server_are_read() -> None:
+def test_server_responses_are_parsed() -> None:
     configuration = {"config": {"servers": [{"node_id": "iisas", "address": "x:8201", "leader": True, "voter": True}]}}
     autopilot = {"servers": {"iisas": {"healthy": True, "last_index": 7}}}
     assert peers_of(configuration, autopilot) == [Peer("iisas", leader=True, index=7)]
@@ -437,7 +437,7 @@ scenarios = st.builds(
 
 @settings(max_examples=200)
 @given(scenario=scenarios)
-def test_no_step_costs_the_quorum_or_an_entry(scenario: Scenario) -> None:
+def test_no_step_loses_the_quorum_or_an_entry(scenario: Scenario) -> None:
     raft = scenario.begin()
     for turn in range(10):
         scenario.inject_faults(raft, turn)

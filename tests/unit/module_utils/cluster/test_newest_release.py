@@ -34,7 +34,7 @@ def test_the_highest_version_counts_and_not_a_later_back_port():
 
 
 @pytest.mark.parametrize("answer", ["[]", "[1]", '{"message": "rate limit"}', '{"tag_name": null}'])
-def test_an_answer_without_a_release_is_an_error(tmp_path, answer):
+def test_response_without_a_release_is_an_error(tmp_path, answer):
     (tmp_path / "list").write_text(answer)
     with pytest.raises(newest_release.UnknownError):
         newest_release.newest((tmp_path / "list").as_uri())
@@ -59,5 +59,5 @@ def test_the_pattern_ignores_back_ports_pre_releases_and_texts(version, is_behin
     assert bool(re.search(newest_release.newer_pattern(version), json.dumps(RELEASES, indent=2))) == is_behind
 
 
-def test_the_manual_has_that_pattern():
+def test_manual_contains_the_alert_pattern():
     assert newest_release.newer_pattern("2.7.2") in (Path(__file__).parents[4] / "docs/monitoring.md").read_text()

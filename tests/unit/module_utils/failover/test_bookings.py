@@ -125,5 +125,5 @@ def test_the_stored_sample_is_read():
 
 
 @pytest.mark.parametrize("change", [{"format": 2}, {"bookings": "[1]"}, stored([replace(IFCA, end=10**15)])])
-def test_other_content_is_not_taken_for_bookings(change):
+def test_invalid_content_is_not_parsed_as_bookings(change):
     assert parse(stored([IFCA]) | change) is None

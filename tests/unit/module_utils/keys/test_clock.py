@@ -19,14 +19,14 @@ def answer(offset: float, sent: float, there: float, back: float) -> Offset:
 
 
 @given(offset=offsets, sent=st.floats(min_value=1000, max_value=1001), there=network, back=network)
-def test_an_answer_bounds_the_offset(offset: float, sent: float, there: float, back: float) -> None:
+def test_one_response_bounds_the_offset(offset: float, sent: float, there: float, back: float) -> None:
     seen = answer(offset, sent, there, back)
     assert seen.low <= offset + 1e-6
     assert offset <= seen.high + 1e-6
 
 
 @given(offset=offsets, moments=st.lists(st.floats(min_value=1000, max_value=1010), min_size=1, max_size=20))
-def test_more_answers_never_widen_the_bounds(offset: float, moments: list[float]) -> None:
+def test_more_responses_never_widen_the_bounds(offset: float, moments: list[float]) -> None:
     known = None
     width = math.inf
     for sent in sorted(moments):
@@ -37,12 +37,12 @@ def test_more_answers_never_widen_the_bounds(offset: float, moments: list[float]
         width = known.high - known.low
 
 
-def test_after_a_clock_was_set_the_newer_answer_counts() -> None:
+def test_newer_response_wins_after_a_clock_change() -> None:
     assert narrow(Offset(0, 1), Offset(5, 6)) == Offset(5, 6)
 
 
 @given(true=st.lists(offsets, min_size=2, max_size=5), limit=st.floats(min_value=0.1, max_value=3), slack=network)
-def test_a_decided_judgement_is_true(true: list[float], limit: float, slack: float) -> None:
+def test_conclusive_verdict_is_correct(true: list[float], limit: float, slack: float) -> None:
     known = {f"n{i}": Offset(offset - slack, offset + slack) for i, offset in enumerate(true)}
     judgement = judge(known, limit)
     apart = max(true) - min(true)

@@ -214,12 +214,12 @@ def test_a_record_of_an_earlier_release_is_read() -> None:
     assert root_record.parse(json.dumps(content)) == RECORD
 
 
-def test_a_share_is_in_no_representation() -> None:
+def test_repr_never_shows_a_share() -> None:
     assert "share-1" not in repr(ALICE)
     assert "share-1" not in repr(replace(REQUEST, shares=(ALICE,)))
 
 
-def test_the_newest_record_counts() -> None:
+def test_newest_record_wins() -> None:
     record = replace(RECORD, nonce="n", given=(2, 3))
     assert root_record.parse(record.render()) == record
     later = replace(record, written=200.0, given=(2, 3, 1))

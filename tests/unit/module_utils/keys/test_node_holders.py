@@ -40,11 +40,11 @@ def test_a_node_holds_a_threshold_only_if_the_risk_is_accepted():
 @pytest.mark.parametrize(
     ("holder", "says"), [(Operator("dan", "", 2), "alone could"), (Operator("node:a", "", 1), "only the")]
 )
-def test_a_person_cannot_hold_a_threshold_or_pass_as_a_node(holder, says):
+def test_operator_cannot_hold_a_threshold_or_pose_as_a_node(holder, says):
     assert says in " ".join(preflight.check_shares([*PEOPLE, holder], 2))
 
 
-def test_a_node_whose_key_is_none_or_that_of_another_holder_is_refused():
+def test_invalid_or_duplicate_node_key_is_refused():
     with pytest.raises(CeremonyError, match="The key of a cannot encrypt"):
         node_holders.load({"a": "no key"}, 2, risk_accepted=True)
     with pytest.raises(CeremonyError, match="node:a has the same key as alice"):
@@ -58,7 +58,7 @@ def test_nodes_with_shares_are_compared_with_the_members(members, differs):
     assert bool(initialise.compare_with_inventory(BUNDLE, plan)) is differs
 
 
-def test_operators_are_never_told_to_ask_a_node():
+def test_messages_never_ask_for_a_nodes_share():
     record = SimpleNamespace(given=(), fingerprint=BUNDLE.shares[0].fingerprint, operator="alice")
 
     assert ": bob or carol can supply" in root_shares.missing_message(BUNDLE, record)

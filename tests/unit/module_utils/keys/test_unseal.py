@@ -113,7 +113,7 @@ def test_a_refusal_for_another_reason_is_an_error() -> None:
         run(Broken(KEY, 2), "a")
 
 
-def test_a_secret_does_not_show_itself() -> None:
+def test_secret_is_hidden_when_printed() -> None:
     assert "hush" not in f"{Secret('hush')} {Secret('hush')!r} {[Secret('hush')]}"
 
 

@@ -23,7 +23,7 @@ def test_the_check_writes_nothing(tmp_path: Path) -> None:
     assert list(tmp_path.iterdir()) == []
 
 
-def test_an_entry_names_only_those_who_gave_shares() -> None:
+def test_entry_lists_only_operators_who_submitted_shares() -> None:
     keys = KeySet(2, tuple(Share(index, name, "", "") for index, name in enumerate(["alice", "bob", "carol"], 1)))
     state = {"backup": "b", "taken": 0, "problem": "", "given": [1, 3], "threshold": 2}
 

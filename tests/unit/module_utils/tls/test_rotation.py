@@ -115,7 +115,7 @@ def test_certificate_of_an_undeclared_ca_is_refused() -> None:
     )
 
 
-def test_client_without_an_answer_blocks_another_ca() -> None:
+def test_unreachable_client_blocks_a_ca_change() -> None:
     silent = [replace(client, trusts=None) if client.name == "vm" else client for client in clients(BOTH, BOTH)]
     (problem,) = decide(silent, served(OLD), renewals(NEW), NAMES).problems
     assert problem.startswith("vm did not respond, so its CAs are unknown, but vault-iisas and vault-infn would get")
