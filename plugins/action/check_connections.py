@@ -80,7 +80,7 @@ class ActionModule(ActionBase):
                 else:
                     Display().warning(f"{sentence} {_ADVICE}")
             elif state == connections.CLOSED and target.variable == _SSH:
-                Display().warning(f"No SSH server answers at {target}, so it gets no backups. Set {_SSH} for that host.")
+                Display().warning(f"No SSH server responds at {target}, so it gets no backups. Set {_SSH} for that host.")
         return result | ({"failed": True, "msg": "\n".join([*problems, _ADVICE])} if problems else {})
 
 

@@ -21,7 +21,7 @@ class ActionModule(migration_step.MigrationStep):
         """Run the step."""
         snapshot = Path(options["snapshot"])
         if not snapshot.exists():
-            raise MigrationError(f"{snapshot} is missing. Copy it from the controller that ran the move.")
+            raise MigrationError(f"{snapshot} is missing. Copy it from the controller that ran the cutover.")
         bundle = migration_step.new_bundle(options["bundle"])
         if bundle.root_token.revoked_at:
             login = session.as_operator(options, active_node(arguments.connection(options))[0])

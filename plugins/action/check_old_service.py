@@ -35,7 +35,7 @@ class ActionModule(migration_step.MigrationStep):
         target = migration_step.target(options)
         problems = obstacles.blockers(facts, target)
         if options["until"] is not None and migration_step.until(options) < time.time():
-            problems.append("migration_until has passed. Set it to the day on which the old logins will be closed.")
+            problems.append("migration_until has passed. Set it to the day on which legacy access will be closed.")
         if problems:
             raise MigrationError("\n".join([*problems, "Nothing was changed."]))
         # The cutover itself tests whether it can close a host.

@@ -26,11 +26,13 @@ class ActionModule(migration_step.MigrationStep):
         with session.as_operator(options | {"login_role": "configurator"}, leader) as server:
             record = old_access.read(server)
             if record == old_access.Record():
-                return {"changed": False, "message": "Nothing of the old service is open."}
+                return {"changed": False, "message": "No legacy access is enabled."}
             closing.require_declared_logins(server)
             losses = closing.losses(server, record, options["uses"])
             if losses and not (self.check_mode or options["shut_out"]):
-                raise MigrationError("\n".join([*losses, "To shut them out, add -e shut_out=true. Nothing was changed."]))
+                raise MigrationError(
+                    "\n".join([*losses, "To remove their access anyway, add -e shut_out=true. Nothing was changed."])
+                )
             if self.check_mode:
                 lines = [f"Would be closed: {closing.listed(record.objects)}.", closing.BATCH_TOKENS]
                 return {"changed": True, "message": "\n".join([*lines, *losses])}

@@ -118,7 +118,7 @@ class ActionModule(Operation):
         if options["review"]:
             notes = [*outcome["kept"], *outcome["notes"], *(f"New audit device: {each}" for each in audited.enabled)]
             notes += [f"Secrets that were not compared: {', '.join(sorted({key for _, key in unknown}))}"] if unknown else []
-            notes += [f"The rights of {each} are accepted, and not shown." for each in options["accepted_grants"]]
+            notes += [f"The permissions of {each} are accepted, and not shown." for each in options["accepted_grants"]]
             outcome["markdown"] = review.markdown(declaration, result.plan, outside["grants"], notes)
         return outcome
 
@@ -159,7 +159,7 @@ def _outside(
     except RefusedError as error:
         if error.status != FORBIDDEN:
             raise
-        left_out.append(f"Rights outside the inventory were not searched. {error} egi.secrets.site updates the policy.")
+        left_out.append(f"Permissions outside the inventory were not checked. {error} egi.secrets.site updates the policy.")
         return {"grants": [], "blocked": [], "open_blocks": []}
     blocked, open_blocks = blocks.describe(entities, listed, blocks.logins(server))
     found = [each for each in found if each.ident not in options["accepted_grants"]]

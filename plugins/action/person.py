@@ -29,7 +29,7 @@ class ActionModule(Operation):
         state, subjects = options["state"], {each["name"]: each["subject"].strip() for each in options["people"]}
         person = subjects.get(options["person"].strip(), options["person"].strip())
         if not person:
-            raise UserError("No person is given. Add -e person=<subject at Check-in>. Nothing was changed.")
+            raise UserError("No user is given. Add -e person=<subject at Check-in>. Nothing was changed.")
         if len(options["why"].encode()) > _LONGEST_REASON:
             raise UserError(f"why has more than {_LONGEST_REASON} characters. Write a shorter reason. Nothing was changed.")
         leader, health = active_node(arguments.connection(options))
@@ -40,7 +40,9 @@ class ActionModule(Operation):
         if state == "removed" and self.subject != person:
             raise UserError(f"A removal needs the whole subject: -e person={self.subject}. Nothing was changed.")
         if state != "unblocked" and self.subject == operator:
-            raise UserError("This is your own login, which the run needs. Ask another operator. Nothing was changed.")
+            raise UserError(
+                "This is your own account, which this playbook needs. Ask another operator. Nothing was changed."
+            )
         if self.check_mode:
             return expected | {"subject": self.subject}
         self.options = options
@@ -74,20 +76,20 @@ class ActionModule(Operation):
         return {"changed": changed, "messages": list(self._report(block, ended)), "still_open": ended.still_open}
 
     def _report(self, block: blocks.Block, ended: tokens.Ended) -> Iterator[str]:
-        yield f"{self.subject} is blocked. Verified: the server has closed the logins {', '.join(block.logins)}."
-        yield f"Ended and verified. Logins: {ended.logins}, lockers: {ended.lockers}, wrapped answers: {ended.wrapped}."
+        yield f"{self.subject} is blocked. Verified: the user cannot log in through {', '.join(block.logins)}."
+        yield f"Revoked and verified. Logins: {ended.logins}, lockers: {ended.lockers}, wrapped responses: {ended.wrapped}."
         yield from ended.warnings
         if not block.known:
             yield "WARNING: nobody has ever logged in with this subject. Check that it has no typing error."
         if not ended.still_open:
-            yield "No wrapped answer is open that can be this person's."
+            yield "No valid wrapped response can belong to this user."
         else:
-            yield f"Wrapped answers that are still open, and may be this person's: {len(ended.still_open)}. Times are UTC."
+            yield f"Wrapped responses that are still valid, and may be this user's: {len(ended.still_open)}. Times are UTC."
             for wrapped in ended.still_open[:_SHOWN]:
                 yield f"  {wrapped['created']}, until {wrapped['expires']}: {shortened(wrapped['path'])}"
             yield "To revoke all of these, run this again with -e all_wrapped=true."
         yield f"After a theft, see what was read: egi.secrets.operate.ask_audit -e path=secrets -e person={self.subject}"
-        yield f"To delete the person's secrets, run egi.secrets.operate.remove_user. To end the block, run {_UNBLOCK}."
+        yield f"To delete the user's secrets, run egi.secrets.operate.remove_user. To end the block, run {_UNBLOCK}."
 
     def unblocked(self, server: Server) -> Result:
         """End the block."""
@@ -109,9 +111,9 @@ class ActionModule(Operation):
             blocks.unblock(server, subject)
         messages = [
             f"{subject} is removed. Deleted secrets: {count}, logins: {ended.logins}, lockers: {ended.lockers}.",
-            f"The person stays blocked, until you run {_UNBLOCK}."
+            f"The user stays blocked, until you run {_UNBLOCK}."
             if stays
-            else f"The person can log in again. To prevent that, run {blocks.PLAYBOOK}.",
+            else f"The user can log in again. To prevent that, run {blocks.PLAYBOOK}.",
             *ended.warnings,
         ]
         changed = bool(count) or block.changed or not stays

@@ -23,9 +23,9 @@ class ActionModule(migration_step.MigrationStep):
             logins = old_access.logins(server, record, options["uses"])
         notes, todo = [*old_access.doors(record, options["uses"], time.time()), *logins], []
         if record == old_access.Record():
-            notes = ["Nothing of the old service is open. Remove migration_until from the inventory."]
+            notes = ["No legacy access is enabled. Remove migration_until from the inventory."]
         elif time.time() > migration_step.until(options):
-            todo = [f"The old logins were declared until {options['until']}. Run {old_access.CLOSE}."]
+            todo = [f"Legacy access was planned only until {options['until']}. Run {old_access.CLOSE}."]
         else:
             notes.append(f"On {options['until']}, close these with {old_access.CLOSE}.")
         return {"changed": False, "notes": notes, "todo": todo}

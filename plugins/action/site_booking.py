@@ -70,8 +70,8 @@ class ActionModule(SiteOperation):
             for other, hold in holds.active(server, now).items():
                 if other != site and new.overlaps(now, hold.until or now + bookings.OPEN_HOLD):
                     raise HoldError(
-                        f"{other} is held by {hold.by or 'somebody'}, and can still be away when this downtime begins. "
-                        f"Release it first: egi.secrets.operate.restore_site -e site={other}"
+                        f"{other} is held by {hold.by or 'somebody'}, and may still be in maintenance when this downtime "
+                        f"begins. Release it first: egi.secrets.operate.restore_site -e site={other}"
                     )
             return result
 

@@ -32,7 +32,7 @@ class ActionModule(Operation):
         entries = self.variable(mutes.VARIABLE) if mutes.VARIABLE in self.variables else []
         muted, invalid = muted_warnings.read(entries, groups, hostvars)
         status = with_reports(status, [*units, *part_reports.reports(self.variables, status.blocked)], muted)
-        status.notes.extend(f"{problem} It mutes nothing." for problem in invalid)
+        status.notes.extend(f"{problem} This mute is ignored." for problem in invalid)
         status.notes.extend(told.untold(groups, hostvars))
         login = ("vault_config_issuer", "vault_config_operator_client_ids")
         status.notes.extend(access.clients_notes(*(name in self.variables and self.variable(name) for name in login)))

@@ -44,7 +44,7 @@ class ActionModule(Operation):
             bypasses = bypass.in_policies(teams, upkeep.policy_texts(server)) if objects.approved_paths(teams) else []
         messages = [f"The key {name} was created." for name in created]
         messages += [
-            f"{subject} is in no team any more, and their tokens {'would end' if self.check_mode else 'have ended'}. For "
+            f"{subject} is in no team any more, and their tokens {'would be' if self.check_mode else 'were'} revoked. For "
             f"the secrets to rotate, run egi.secrets.operate.ask_audit -e rotate=true -e path=teams -e person={subject}"
             for subject in former.values()
         ]

@@ -118,8 +118,8 @@ class ActionModule(Operation):
             )
         if (claim := self.variable("vault_config_user_claim")) != "sub" and self.variables["groups"].get("user_dns"):
             found.append(
-                f"vault_config_user_claim is {claim}, but the Dynamic DNS for users knows people by sub, so a block would "
-                "miss them there. Set it to sub, or empty the group user_dns."
+                f"vault_config_user_claim is {claim}, but the Dynamic DNS for users identifies users by sub, so a block "
+                "would miss them there. Set it to sub, or empty the group user_dns."
             )
         return found
 

@@ -28,6 +28,8 @@ class ActionModule(SiteOperation):
         elif not self.check_mode:
             service = self.wait_for(options, drain.leaving_problems, drain.silent_dns_servers, STILL_HELD)
             if seconds := drain.ttl_left(service, site):
-                sys.stderr.write(f"The names have left {site}. Waiting {seconds} s: resolvers may still send users there.\n")
+                sys.stderr.write(
+                    f"No generic name points to {site}. Waiting {seconds} s: resolvers may still send users there.\n"
+                )
                 time.sleep(seconds)
         return {"changed": False}

@@ -66,7 +66,7 @@ def main() -> None:
         left = leftovers.describe(given["name"], host, wiped=given["wiped"], unlisted=given["unlisted_dirs"])
         directories = host.backup_directories()
     except OSError as error:
-        module.fail_json(msg=f"Files can be left on {given['name']}: {error}. Repair that, and run this again.")
+        module.fail_json(msg=f"Files may remain on {given['name']}: {error}. Repair that, and run this again.")
     unlisted = [each for each in directories if each not in given["backup_dirs"]]
     module.exit_json(changed=changed, left=left, backup_dirs=directories, unlisted_dirs=unlisted)
 

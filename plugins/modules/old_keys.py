@@ -50,7 +50,7 @@ def main() -> None:
         module.fail_json(msg="The program with the old keys has ended. Read `journalctl -u secrets-migration-keys`.")
     if answer is None:
         module.fail_json(
-            msg="The first new node has no old keys. Run egi.secrets.migrate.prepare, and let the holders give them."
+            msg="The first new node has no old keys. Run egi.secrets.migrate.prepare, and ask the holders to enter them."
         )
     if answer["problem"]:
         module.fail_json(msg=f"{answer['problem']}.")

@@ -253,7 +253,7 @@ def test_show_drift_compares_an_encrypted_secret_only_with_the_password(service:
         ({"vault_config_web_client_secret": ""}, "vault_config_web_client_secret is empty"),
         ({"vault_config_issuer_ca_file": "/no/such.crt"}, "vault_config_issuer_ca_file (/no/such.crt) does not exist"),
         ({"vault_config_vos": [{"name": VO, "entitlement": "*"}]}, "can match several"),
-        ({"vault_config_portals": [{"name": "a", "client_id": CLIENT}]}, "give an operator's rights"),
+        ({"vault_config_portals": [{"name": "a", "client_id": CLIENT}]}, "give operator permissions"),
         ({"vault_config_user_claim": "email"}, "voperson_id"),
     ],
     ids=str,

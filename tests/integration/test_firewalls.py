@@ -78,7 +78,7 @@ def test_a_member_that_is_down_is_no_firewall_and_another_ssh_port_is_named(tmp_
     output = check(tmp_path, "ip daddr 127.0.0.4 drop")
 
     assert (PASSED in output, "cannot connect" in output) == (True, False), output
-    assert "No SSH server answers at two (127.0.0.3) on TCP port 22 (backup_ssh_port)" in output
+    assert "No SSH server responds at two (127.0.0.3) on TCP port 22 (backup_ssh_port)" in output
 
 
 @pytest.mark.long

@@ -93,7 +93,7 @@ def test_subjects_that_the_server_or_the_users_dns_could_confuse(refusal, tmp_pa
     sentences = [
         "With UUIDs in vault_config_subjects on HashiCorp",
         "With vault_config_older_folders",
-        "knows people by sub",
+        "identifies users by sub",
     ]
 
     for change, expected in [({}, 3), ({"vault_config_plain_subjects": True}, 1), ({"vault_product": "openbao"}, 1)]:

@@ -71,7 +71,7 @@ def test_an_unchanged_copy_of_an_earlier_release_is_told_from_a_changed_one(tmp_
     assert [each for each in changed if "Compare it" not in each] == []
 
 
-@pytest.mark.parametrize(("folder", "words"), [("misspelt", "is no directory"), (".", "cannot be read")])
+@pytest.mark.parametrize(("folder", "words"), [("misspelt", "is not a directory"), (".", "cannot be read")])
 def test_no_built_in_policy_replaces_a_lost_one(tmp_path, folder, words):
     (tmp_path / "personal.hcl").symlink_to("lost.hcl")
 

@@ -29,7 +29,7 @@ def test_names_that_can_be_registered(name):
             for each in ("", "-a", "a-", "a.b", "a_b", "*", "x" * 64, "web\n", " web", "w\u0435b", "\u212a")
         ],
         ("Web", "Write web."),
-        ("xn--wb-mlc", "other alphabets"),
+        ("xn--wb-mlc", "internationalised names"),
         ("wpad", "is reserved"),
         ("portal", "is reserved"),
         *[(each, "looks like the reserved") for each in ("1ogin", "log-in", "rnail", "vvww", "p0rtal", "eg1")],

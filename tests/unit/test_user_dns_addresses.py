@@ -42,7 +42,7 @@ def test_addresses_are_used_as_meant(action, query, meant):
         ("myipv6=", "myipv6 is empty"),
         *[(f"myipv6={each}", "not an IPv6") for each in (FOUR, f"::ffff:{FOUR}")],
         *[(f"myip={each}", "multicast") for each in ("224.0.0.1", "::ffff:224.0.0.1", "ff02::", "255.255.255.255")],
-        ("myip=0.0.0.0", "no address"),
+        ("myip=0.0.0.0", "placeholder address"),
         (f"myip={FOUR}&ip=192.0.2.8", "one IPv4"),
         *[(each + FOUR, f"Write myip={FOUR}") for each in ("ipv4=", "MYIP=", "amp;myip=", "")],
     ],

@@ -246,12 +246,12 @@ def test_old_tokens_and_lockers_work_after_site_and_the_status_names_them(story)
     for expected in (
         "policy:user, last used",
         "role:jwt/member, not used since",
-        "Client portal with role:jwt/anybody, 14 logins since the move",
+        "Client portal with role:jwt/anybody, 14 logins since the cutover",
         "owners' groups, last used",
         "group:members, last",
     ):
         assert expected in status.text
-    assert "declared until 2026-01-01. Run egi.secrets.migrate.close_old_access" in status.text
+    assert "planned only until 2026-01-01. Run egi.secrets.migrate.close_old_access" in status.text
 
 
 def test_the_closing_refuses_to_shut_out_the_programs(story):

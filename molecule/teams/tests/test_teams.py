@@ -109,7 +109,7 @@ def test_root_logs_in_with_the_password_which_is_rotated_after_it_was_read(lab: 
         wait_for(lambda host=host: not logs_in(lab, host, read[host]), 480, f"the timers of the node and of {host}")
 
         lab.ssh(host, "systemctl stop team-host.timer; flock /var/lib/team-host/lock true")
-        assert "because a person has read it" in lab.ssh(host, "journalctl -u team-host")
+        assert "because a user has read it" in lab.ssh(host, "journalctl -u team-host")
         assert logs_in(lab, host, stored(lab, token(lab, "ada"), host)), host
 
 
@@ -173,7 +173,7 @@ def test_a_release_without_an_approval_with_ones_own_and_with_that_of_another(la
     shell(lab, "ada", f"printf master-key | bao kv put teams/infra/master/cloud password=-; {noted}")
     accessor = start(lab, "ada", "team-secrets release teams/infra/master/cloud --field password")
     assert "This is your own request" in shell(lab, "ada", f"echo yes | team-secrets approve {accessor}", check=False)
-    assert "You are not among those" in shell(lab, "cleo", f"echo yes | team-secrets approve {accessor}", check=False)
+    assert "You are not an approver" in shell(lab, "cleo", f"echo yes | team-secrets approve {accessor}", check=False)
     assert lab.ssh("vm", "cat /srv/ada/out; ls /srv/ada/code", check=False) == ""
     shown = shell(lab, "ben", f"echo yes | team-secrets approve {accessor}", "vm-job")
     assert f"ada ({Checkin(lab).people['ada']}) asks to read teams/infra/master/cloud" in shown
@@ -198,7 +198,7 @@ def test_a_pass_store_is_imported_and_status_and_alert_remind_of_its_date(lab: L
         pass generate sponsor/portal > /dev/null
         team-secrets import-pass ~/.password-store teams/infra/portals --owner ada --rotate-by $(date -I -d '3 days')""",
     )
-    assert "Compared: all 1 secrets are as in the store." in said
+    assert "Compared: all 1 secrets match the store." in said
     password = shell(lab, "cleo", "bao kv get -field=password teams/infra/portals/sponsor/portal")
     assert (password, lab.host_keeps("vm", [password])) == (lab.ssh("vm", "pass sponsor/portal").strip(), "")
     watch_now(lab)

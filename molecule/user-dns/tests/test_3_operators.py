@@ -128,7 +128,7 @@ def test_other_failures_show_in_the_status(lab: Lab, ada: User, undo) -> None:
     wait_for(lambda: [each.split()[0] for each in problems(lab)] == ["Check-in", "No"], 60, "only these two problems")
     undo.callback(lab.ssh, HOST, "systemctl start dyndns")
     lab.ssh(HOST, "systemctl stop dyndns")
-    assert "does not answer" in problems(lab)[0]
+    assert "does not respond" in problems(lab)[0]
 
 
 def test_a_block_ends_records_secrets_and_sessions_for_good(lab: Lab, ada: User, ben: User) -> None:

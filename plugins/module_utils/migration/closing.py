@@ -20,8 +20,8 @@ from . import clients, old_access, old_tokens, succession
 from .old_access import Record
 
 BATCH_TOKENS = (
-    "Still open until they end: batch tokens without a parent, which no server can list or revoke. They keep only those of "
-    "their policies that the inventory declares."
+    "Still valid until they expire: batch tokens without a parent, which no server can list or revoke. They keep only "
+    "those of their policies that the inventory declares."
 )
 _RIGHTS = f"""{tokens.RIGHTS}
 path "auth/token/revoke-self" {{ capabilities = ["update"] }}
@@ -67,7 +67,7 @@ class Outcome:
 
 def listed(objects: Iterable[str]) -> str:
     """Return the ids of old objects, and the old tokens, as a part of a message."""
-    return ", ".join([*objects, "the tokens and lockers from before the move"])
+    return ", ".join([*objects, "the tokens and lockers from before the cutover"])
 
 
 def require_declared_logins(server: Server) -> None:
@@ -77,7 +77,7 @@ def require_declared_logins(server: Server) -> None:
         MigrationError: it has.
     """
     if not succession.declared_role(server, ledger.read(server), "jwt/personal"):
-        raise MigrationError("The declared logins do not exist yet. Run egi.secrets.site first. Nothing was changed.")
+        raise MigrationError("The declared auth methods do not exist yet. Run egi.secrets.site first. Nothing was changed.")
 
 
 def losses(server: Server, record: Record, uses: Iterable[Mapping[str, Any]]) -> list[str]:
@@ -91,10 +91,10 @@ def losses(server: Server, record: Record, uses: Iterable[Mapping[str, Any]]) ->
     ]
     proposed = clients.proposal(found, successors)
     if record.older_folders and not ledger.read(server).has(Ident("policy", older_folders.POLICY)):
-        lines.append(f"  The owners of folders secrets/<subject>/, of which the move has found {record.older_folders}.")
+        lines.append(f"  The owners of folders secrets/<subject>/, of which the cutover found {record.older_folders}.")
         proposed.append(f"{older_folders.VARIABLE}: true")
     advice = ["Add those that you trust to these variables of the inventory, and run egi.secrets.site:", *proposed]
-    return ["The closing shuts out:", *lines, *(advice if proposed else [])] if lines else []
+    return ["Closing legacy access locks out:", *lines, *(advice if proposed else [])] if lines else []
 
 
 def close(server: Server, record: Record) -> Outcome:
@@ -177,10 +177,11 @@ def _revoke_later_tokens(server: Server, stored: Record, token: Secret) -> list[
     _revoke(server, [each["accessor"] for each in revoked], token)
     notes = list(listing.warnings)
     if revoked:
-        notes.append(f"Also revoked: {len(revoked)} tokens that old roles and tokens have made since the move.")
+        notes.append(f"Also revoked: {len(revoked)} tokens that old roles and tokens have created since the cutover.")
     if spared:
         notes.append(
-            f"Still open, so that their users' lockers stay: {len(spared)} logins of declared clients since the move. They "
-            f"have lost the old policies, and end by {old_access.shown_time(time.time() + max(t['ttl'] for t in spared))}."
+            f"Not revoked, to keep their users' lockers: {len(spared)} logins of declared clients since the cutover. "
+            "They have lost the old policies, and expire by "
+            f"{old_access.shown_time(time.time() + max(t['ttl'] for t in spared))}."
         )
     return notes

@@ -135,7 +135,7 @@ def attend(apis: list[Api], homes: list[str], read_bundle: Callable[[], Bundle |
                     sys.stderr.write(f"{error}\n")
             time.sleep(2 * _POLL)
         if wait.is_over("the other operator's run has not ended."):
-            raise MigrationError(f"The rehearsal or the move has not ended within an hour. Run {SUBMIT} again.")
+            raise MigrationError(f"The rehearsal or the cutover has not finished within an hour. Run {SUBMIT} again.")
 
 
 def wait_for_voters(server: Server, members: int) -> None:

@@ -118,6 +118,6 @@ def _of_names(facts: Facts, target: Target) -> Iterator[str]:
         )
         if gives_rights and name in target.objects and name not in _HARMLESS:
             yield (
-                f"{name} is also declared, so its old users would get the new rights. In the old service, give them one "
-                "with another name, end the tokens that have this one, and delete it."
+                f"{name} is also declared, so its old users would get the new permissions. In the old service, give them "
+                "one with another name, revoke the tokens that have this one, and delete it."
             )

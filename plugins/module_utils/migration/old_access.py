@@ -88,7 +88,7 @@ def as_stored(server: Server) -> Record:
     if not stored:
         return Record()
     if stored.get("format") not in (1, FORMAT):
-        raise MigrationError(f"The record of the move has the format {stored.get('format')}. Update this collection.")
+        raise MigrationError(f"The migration record has the format {stored.get('format')}. Update this collection.")
     return Record(**json.loads(stored["record"]))
 
 
@@ -139,8 +139,8 @@ def logins(server: Server, record: Record, uses: Iterable[Mapping[str, Any]]) ->
     found = [each for each in clients.seen(uses) if f"role:{each.role}" in record.objects]
     after = successors(server, record, {each.role for each in found})
     return [
-        f"{each} since the move, last {shown_time(each.last)}."
-        + (" The closing would shut it out." if any(after[each.role].refusals(each)) else "")
+        f"{each} since the cutover, last {shown_time(each.last)}."
+        + (" close_old_access would lock it out." if any(after[each.role].refusals(each)) else "")
         for each in found
     ]
 
@@ -157,16 +157,16 @@ def doors(record: Record, uses: Iterable[Mapping[str, float]], now: float) -> li
 
     def last_use(*names: str) -> str:
         last = max((node.get(name, 0) for node in nodes for name in names), default=0)
-        return f"last used {shown_time(last)}" if last else "not used since the move"
+        return f"last used {shown_time(last)}" if last else "not used since the cutover"
 
     found = [
-        f"Open door of the old service: {name}, {last_use(name, *(f'group-policy:{each}' for each in policies))}."
+        f"Legacy access is still enabled: {name}, {last_use(name, *(f'group-policy:{each}' for each in policies))}."
         for name, policies in record.objects.items()
     ]
     if record.lockers_end > now:
         found.append(
-            f"Open door of the old service: up to {record.lockers} lockers, which inherit their owners' groups, "
-            f"{last_use(LOCKERS)}. The last one ends {shown_time(record.lockers_end)}."
+            f"Legacy access is still enabled: up to {record.lockers} lockers, which inherit their owners' groups, "
+            f"{last_use(LOCKERS)}. The last one expires {shown_time(record.lockers_end)}."
         )
     return found
 

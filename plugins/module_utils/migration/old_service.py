@@ -59,10 +59,10 @@ def host_problems(apis: Mapping[str, Api], down: Collection[str]) -> list[str]:
     for name, health in zip(apis, in_parallel(list(apis.values()), lambda api: api.health()), strict=True):
         if not isinstance(health, SecretsError):
             if name in down and health.role in ("active", "standby"):
-                raise MigrationError(f"{name} serves users, so the move must close it. Remove it from {_DOWN}.")
+                raise MigrationError(f"{name} serves users, so the cutover must block access to it. Remove it from {_DOWN}.")
         elif name not in down:
             found.append(
-                f"The old host {name} does not answer at {apis[name].node.url}. Repair it. Or make sure that it stays off, "
+                f"The old host {name} does not respond at {apis[name].node.url}. Repair it. Or make sure that it stays off, "
                 f"and add it to {_DOWN}."
             )
     return found

@@ -79,15 +79,15 @@ def comparison(facts: Facts, target: Target) -> Iterator[str]:
         before = added_to_default(facts) if name == "default" else rules(text)
         if before or name != "default":
             lost = _without(before, declared)
-            after = f"no declared policy opens {_shown(lost)}" if lost else "declared policies open all of it"
-            after = "no declared policy opens that" if lost == before else after
-            yield f"policy:{name} opens {_shown(before)}. Afterwards, {after}."
+            after = f"no declared policy allows {_shown(lost)}" if lost else "declared policies allow all of it"
+            after = "no declared policy allows that" if lost == before else after
+            yield f"policy:{name} allows {_shown(before)}. Afterwards, {after}."
     for name, role in sorted(facts["roles"].items()):
         before = {} if role.get("token_no_default_policy") else added_to_default(facts)
         for path, given in rules(*(facts["policies"].get(each, "") for each in _policies(role))).items():
             before.setdefault(path, set()).update(given)
-        groups = ", and what the user's groups open" if role.get("groups_claim") else ""
-        yield f"role:{name} opens {_shown(before)}{groups}. Afterwards, {_after_role(name, before, facts, target)}."
+        groups = ", and what the user's groups allow" if role.get("groups_claim") else ""
+        yield f"role:{name} allows {_shown(before)}{groups}. Afterwards, {_after_role(name, before, facts, target)}."
 
 
 def _after_role(name: str, before: Rules, facts: Facts, target: Target) -> str:

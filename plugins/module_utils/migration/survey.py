@@ -29,7 +29,7 @@ def report(facts: Facts, target: Target) -> str:
         "Adopted: their data and users stay, and the inventory manages them": _adopted(facts, target),
         "Replaced": _replaced(facts, target),
         "Kept": _kept(facts, target),
-        "Rights today, and after close_old_access": rights.comparison(facts, target),
+        "Permissions today, and after close_old_access": rights.comparison(facts, target),
         "Cannot work": [
             *(f"STOPS THE MOVE: {each}" for each in obstacles.blockers(facts, target)),
             *obstacles.dead_mounts(facts, target),
@@ -41,7 +41,7 @@ def report(facts: Facts, target: Target) -> str:
         ),
         "Not checked": other_settings.not_checked(facts),
         "What users will notice": _noticed(facts, target),
-        "Who the declared logins refuse, after close_old_access": _refused(facts, target),
+        "Who cannot log in after close_old_access": _refused(facts, target),
     }
     lines = []
     for heading, sentences in sections.items():
@@ -94,7 +94,7 @@ def _found(facts: Facts) -> Iterator[str]:
     groups = (name + _in_brackets(group.get("policies", ())) for name, group in facts["groups"].items())
     yield f"Groups, with their policies: {_listed(groups)}"
     audit = facts["audit"]
-    devices = "cannot be told from a snapshot" if audit is None else _listed(f"{name} ({audit[name]})" for name in audit)
+    devices = "cannot be read from a snapshot" if audit is None else _listed(f"{name} ({audit[name]})" for name in audit)
     yield f"Audit devices: {devices}"
     yield f"Live tokens: {tokens['all']}, of which {tokens['lockers']} lockers and {tokens['root']} root tokens"
     if tokens.get("long_lived"):
@@ -108,8 +108,8 @@ def _adopted(facts: Facts, target: Target) -> Iterator[str]:
 
 
 def _replaced(facts: Facts, target: Target) -> Iterator[str]:
-    yield "By the move: the unseal keys, by PGP shares. Root tokens are revoked; their children stay."
-    yield "By the move: all audit devices and rate limits, by those of the inventory."
+    yield "At the cutover: the unseal keys, by PGP shares. Root tokens are revoked; their children stay."
+    yield "At the cutover: all audit devices and rate limits, by those of the inventory."
     same = [name for name in access_objects(facts) if name in target.objects and name.startswith(("role:", "policy:"))]
     same = [name for name in same if not keeps_its_name(name)]
     same += [f"the settings of auth:{path}" for path in facts["auth"] if f"config:{path}" in target.objects]
@@ -120,10 +120,10 @@ def _replaced(facts: Facts, target: Target) -> Iterator[str]:
 
 def _kept(facts: Facts, target: Target) -> Iterator[str]:
     if mounts := [f"{path}/" for path in _mounts(facts) if f"mount:{path}" not in target.objects]:
-        yield f"For good: {_listed(mounts)}. After the old policies are gone, only a declared policy opens them."
+        yield f"Permanently: {_listed(mounts)}. After the old policies are gone, only a declared policy gives access."
     if old := target.old_objects(facts):
         yield f"Until egi.secrets.migrate.close_old_access: {_listed(old)}."
-    yield "Until they end, or until close_old_access: all tokens and lockers."
+    yield "Until they expire, or until close_old_access: all tokens and lockers."
 
 
 def _support(facts: Facts, target: Target) -> Iterator[str]:
@@ -156,7 +156,7 @@ def _unopened(facts: Facts, target: Target) -> Iterator[str]:
     if found:
         folders = ", ".join(f"{count} in {folder}" for folder, count in found.most_common(_SHOWN))
         yield (
-            f"After close_old_access: {found.total()} secrets that no declared policy opens: {folders}"
+            f"After close_old_access: {found.total()} secrets that no declared policy covers: {folders}"
             f"{', …' if len(found) > _SHOWN else ''}. They stay stored. Declare their VO, their subject, or a policy."
         )
 
@@ -168,9 +168,9 @@ def _older_folders(facts: Facts, target: Target) -> set[str]:
 
 def _noticed(facts: Facts, target: Target) -> Iterator[str]:
     tokens = facts["tokens"]
-    yield "All: the service refuses connections during the move, and for the TTL of its names."
+    yield "All: the service refuses connections during the cutover, and for the TTL of its names."
     yield (
-        f"Users of the old nodes' own names{_in_brackets(facts.get('addresses', ()))}: they are refused from the move on. "
+        f"Users of the old nodes' own names{_in_brackets(facts.get('addresses', ()))}: they are refused after the cutover. "
         "Only the generic names move. Change the guides, probes and EGI_SECRETS_NODES that have these names. A name works "
         "again if its host becomes a node: docs/migration.md#keep-your-hosts."
     )
@@ -191,13 +191,13 @@ def _noticed(facts: Facts, target: Target) -> Iterator[str]:
     yield f"Scripts with a root token ({tokens['root']} exist): they stop working, and so do its batch tokens and leases."
     for path, method in facts["auth"].items():
         if obstacles.lacks_plugin(method["type"], facts, target):
-            yield f"Users of the login {path}/: they cannot log in after the cutover."
+            yield f"Users of the auth method {path}/: they cannot log in after the cutover."
         elif f"auth:{path}" not in target.objects:
-            yield f"Users of the login {path}/: nothing until close_old_access, which removes it. Declare it to keep it."
+            yield f"Users of the auth method {path}/: nothing until close_old_access removes it. Declare it to keep it."
         elif method.get("default_role"):
             yield (
                 f"Users who log in at {path}/ without a role: nothing until close_old_access. Then they get the declared "
-                f"role in place of {method['default_role']}. It opens their own folder; for VOs see docs/client.md."
+                f"role in place of {method['default_role']}. It covers their own folder; for VOs see docs/client.md."
             )
         if f"auth:{path}" in target.objects and target.issuer and method.get("issuer") not in (None, "", target.issuer):
             yield f"Users of {method['issuer']} at {path}/: they are refused, because vault_config_issuer differs."
@@ -205,7 +205,7 @@ def _noticed(facts: Facts, target: Target) -> Iterator[str]:
         if role["user_claim"] not in (None, target.user_claim):
             yield (
                 f"Users of role:{name}: they have the folder of the claim {role['user_claim']}. New logins use "
-                f"{target.user_claim}. If the values differ, set vault_config_user_claim before the move."
+                f"{target.user_claim}. If the values differ, set vault_config_user_claim before the cutover."
             )
     if vos := [name for name in facts["vo_folders"] if f"role:jwt/{name}" not in target.objects]:
         yield f"Members of {_listed(vos)}: close_old_access locks them out of their folder. Add them to vault_config_vos."
@@ -222,8 +222,8 @@ def _refused(facts: Facts, target: Target) -> Iterator[str]:
     unbound = [name for name, role in roles.items() if not _bound(role, target.client_claim)]
     if unbound:
         yield (
-            f"Which other clients are in use cannot be told: {_listed(unbound)} accept tokens of any client, and the server "
-            "keeps no record of them. After the move, show_status names each client that logs in."
+            f"Other clients may be in use: {_listed(unbound)} accept tokens of any client, and the server "
+            "keeps no record of them. After the cutover, show_status names each client that logs in."
         )
 
 

@@ -30,7 +30,7 @@ _FOR_ONE_GROUP = re.compile(r"\{\{identity\.groups\.names\.([^.}]+)\.metadata\.f
 _SERVER_TTL = 768 * 3600  # seconds; the lifetime of a token if its role sets none
 _NAMED = 4  # roles or policies in a message
 _END_LOGINS = (
-    "To end a person's logins now, run egi.secrets.operate.block_user, and then egi.secrets.operate.unblock_user. For a "
+    "To revoke a user's tokens now, run egi.secrets.operate.block_user, and then egi.secrets.operate.unblock_user. For a "
     "program or a whole VO, see docs/security.md#when-a-permission-is-removed."
 )
 
@@ -207,7 +207,7 @@ def _read(name: str, text: str) -> set[tuple[str, str]]:
         found = policies.capabilities(name, _OWN_ID.sub("<own ID>", text))
     except (DeclarationError, AttributeError):  # written on the server, in another syntax
         found = set()
-    return found or {(f"the paths of the policy {name}", "unknown rights")}
+    return found or {(f"the paths of the policy {name}", "unknown permissions")}
 
 
 def _grouped(who: str, rights: Mapping[tuple[str, str], str], *, gains: bool) -> list[Change]:

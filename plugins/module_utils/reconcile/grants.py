@@ -83,11 +83,12 @@ def find(
         elif content.get("allowed_policies_glob") or content.get("allowed_entity_aliases"):
             found.append(Grant(ident, "makes tokens with other policies or entities", path))
         elif ident.startswith("role:") and ident[5:].rpartition("/")[0] in with_groups:
-            found.append(Grant(ident, "logs people in with the groups of their VOs", path))
+            found.append(Grant(ident, "logs users in with the groups of their VOs", path))
     for entity_id, entity in entities.items():
         ident, path, aliases = f"entity:{entity_id}", f"identity/entity/id/{entity_id}", entity.get("aliases") or []
         names = (
-            ", ".join(f"{each['name']} at {each.get('mount_path', 'a removed login')}" for each in aliases) or "nobody yet"
+            ", ".join(f"{each['name']} at {each.get('mount_path', 'a removed auth method')}" for each in aliases)
+            or "nobody yet"
         )
         if entity.get("disabled"):
             continue
@@ -96,9 +97,11 @@ def find(
             remedy = _policy_removal(path, set(entity["policies"]) - set(policies))
             found.append(Grant(ident, f"gives the policy {', '.join(policies)} to {names}", path, remedy))
         elif aliases[1:] and any(Ident("auth", each.get("mount_path", "")[5:-1]) in objects for each in aliases):
-            found.append(Grant(ident, f"gives each of these logins the rights of the others: {names}", path, delete))
+            found.append(Grant(ident, f"gives each of these logins the permissions of the others: {names}", path, delete))
         elif groups := _unearned_groups(entity, filter(None, map(declared_group, entity.get("group_ids") or ()))):
-            found.append(Grant(ident, f"keeps the group {', '.join(groups)} of another login for {names}", path, delete))
+            found.append(
+                Grant(ident, f"keeps the group {', '.join(groups)} of another auth method for {names}", path, delete)
+            )
     old = _old_objects(server) | set(map(str, removed))
     old_logins = tuple(f"auth/{each.removeprefix('auth:')}/" for each in old if each.startswith("auth:"))
     return sorted(each for each in found if each.ident not in old and not each.path.startswith(old_logins))

@@ -84,7 +84,7 @@ def lockout_of_all_vos(plan: Plan, live: Live, ledger: Ledger) -> str:
     if not vos or not vos <= with_role(step.ident for step in plan.steps if step.action == "remove"):
         return ""
     return (
-        f"This takes a login from all VOs at once ({len(vos)}, such as {min(vos)}). Check vault_config_vos and "
+        f"This removes a way to log in from all VOs at once ({len(vos)}, such as {min(vos)}). Check vault_config_vos and "
         "vault_config_web_client_id. If you want that, add -e vault_config_lock_out_all_vos=true."
     )
 

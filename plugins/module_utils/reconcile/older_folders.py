@@ -35,7 +35,9 @@ def added_to(declared: Json) -> dict[str, Any]:
         settings = roles[key]["settings"]
         for pattern in settings["bound_claims"].get(settings["user_claim"], ["*"]):
             if any(fnmatchcase(name, pattern) for name in SHARED):
-                raise DeclarationError(f"With {VARIABLE}, the subject {pattern!r} would open others' folders. Remove it.")
+                raise DeclarationError(
+                    f"With {VARIABLE}, the subject {pattern!r} would give access to other users' folders. Remove it."
+                )
         settings["token_policies"] = extended(settings["token_policies"])
     for login in (declared["vo_template"], *declared["vo_template"]["more_logins"]):
         login["role_policies"] = extended(login["role_policies"])

@@ -64,7 +64,7 @@ def read_template(directory: Path, name: str, file: str) -> str:
     if path.resolve().parent != directory.resolve():
         raise DeclarationError(f"Policy {name} has the file {file!r}. Write the name of a file in {directory}.")
     if not directory.is_dir():  # or a typing mistake would replace the operator's policies by the built-in ones
-        raise DeclarationError(f"vault_config_policy_dir is {directory.absolute()}, which is no directory. Correct it.")
+        raise DeclarationError(f"vault_config_policy_dir is {directory.absolute()}, which is not a directory. Correct it.")
     try:
         if not (path.exists() or path.is_symlink()) and (BUILT_IN / path.name).is_file():
             path = BUILT_IN / path.name
@@ -89,7 +89,7 @@ def hiding_copies(directory: Path, templates: Mapping[str, str]) -> list[str]:
         if f"{digest(text)} {Path(file).name}" in earlier:
             found.append(
                 f"{directory / file} is an unchanged copy from an earlier release. It hides the policy of this release, so "
-                "corrections and new rights are missing. Delete it, and run egi.secrets.site."
+                "corrections and new permissions are missing. Delete it, and run egi.secrets.site."
             )
         else:
             found.append(

@@ -68,7 +68,7 @@ def problems(
         portals: `name` and `client_id` of each portal.
         accounts: the same of each service account, and optionally `subject` and `vos`.
         operators: `subject` of each operator.
-        clients: the clients whose access tokens give an operator's rights.
+        clients: the clients whose access tokens give operator permissions.
         vos: `name` of each declared VO.
     """
     for variable, programs in ((PORTALS, portals), (ACCOUNTS, accounts)):
@@ -80,7 +80,7 @@ def problems(
                 yield f"{variable}: {name} has the client_id {client!a}. Write the complete value, without * or spaces."
             elif client in map(_text, clients):
                 yield (
-                    f"{variable}: {name} has the client {client}, whose access tokens give an operator's rights. Set "
+                    f"{variable}: {name} has the client {client}, whose access tokens give operator permissions. Set "
                     "vault_config_operator_client_ids to a list without it."
                 )
         for field in ("name", "subject"):

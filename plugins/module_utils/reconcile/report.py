@@ -11,7 +11,7 @@ from .plan import Plan
 
 _CONTENT = {
     "mount": "may contain data",
-    "auth": "is a login of users or services",
+    "auth": "users or services may log in through it",
     "vo": "any secrets in its folder stay, and nobody can read them",
 }
 
@@ -33,8 +33,8 @@ def diff_of(plan: Plan) -> dict[str, str]:
 def kept_objects(plan: Plan) -> list[str]:
     """Return a message for each object that is kept, with the way to remove it."""
     return [
-        f"{name} is kept. It is no longer declared, but {_CONTENT[name.partition(':')[0]]}. To remove it for good, add it "
-        "to vault_config_remove."
+        f"{name} is kept. It is no longer declared, but {_CONTENT[name.partition(':')[0]]}. To remove it permanently, add "
+        "it to vault_config_remove."
         for name in plan.kept
         if not name.startswith("config:")
     ]

@@ -34,10 +34,10 @@ def markdown(declaration: Declaration, plan: Plan, problems: Sequence[str], note
     """
     lost = sorted(str(ident) for ident in plan.removed if ident.kind in _WITH_CONTENT)
     sections = {
-        "Deleted for good, with all content": [_code(each) for each in [*lost, *(f"vo:{vo}" for vo in plan.removed_vos)]],
+        "Deleted permanently, with all content": [_code(each) for each in [*lost, *(f"vo:{vo}" for vo in plan.removed_vos)]],
         "Access": [_sentence(each) for each in access.changes(declaration.all_objects({}), plan)],
         "Objects": _objects(plan, declaration.of_vos),
-        "Rights outside the inventory": list(map(_code, problems)),
+        "Permissions outside the inventory": list(map(_code, problems)),
         "Notes": list(map(_code, notes)),
     }
     count = len(plan.steps) + len(plan.removed_vos)

@@ -124,7 +124,7 @@ def lifetime_problems(lifetimes: Iterable[Sequence[str]]) -> list[str]:
         if value is None:
             found.append(f"{variable} is {texts[0]!r}. Set it to a duration such as 90s, 1h or 12h.")
         elif minimum is not None and maximum is not None and not minimum <= value <= maximum:
-            found.append(f"{variable} is {texts[0]!r}. Set it to {texts[1]} to {texts[2]}.")
+            found.append(f"{variable} is {texts[0]!r}. Set it to a value from {texts[1]} to {texts[2]}.")
     return found
 
 

@@ -31,7 +31,7 @@ def in_policies(teams: Sequence[Team], texts: Mapping[str, str]) -> list[str]:
         hits = ((rule, path) for rule in _RULE.findall(texts[name]) for path in guarded if reaches(rule, path))
         if hit := next(hits, None):
             found.append(
-                f'The policy {name} can go around an approval: its rule "{hit[0]}" reaches {hit[1]}. Remove that rule.'
+                f'The policy {name} can bypass an approval: its rule "{hit[0]}" reaches {hit[1]}. Remove that rule.'
             )
     return found
 

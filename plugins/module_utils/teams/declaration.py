@@ -196,7 +196,7 @@ def _approval_ttl(team: str, value: object) -> str:
     except ValueError as error:
         raise ValueError(f"approval_ttl of {team} {error}") from None
     if seconds not in _APPROVAL_SECONDS:
-        raise ValueError(f"approval_ttl of {team} is {value!r}. Set it to 1s to 4h.")
+        raise ValueError(f"approval_ttl of {team} is {value!r}. Set it to a value from 1s to 4h.")
     return f"{seconds}s"
 
 

@@ -87,7 +87,7 @@ def subject_of(server: Server, person: str, patterns: Sequence[str]) -> str:
     else:
         found = {text}
     if len(found) != 1:
-        listed = f"several people: {', '.join(sorted(found))}" if found else "nobody who has logged in"
+        listed = f"several users: {', '.join(sorted(found))}" if found else "nobody who has logged in"
         raise UserError(f"person is {text!r}, which is {listed}. Write the whole subject. Nothing was changed.")
     subject = found.pop()
     # The server finds an alias in any letter case, but the name of a folder has one.
@@ -241,7 +241,9 @@ def describe(
         metadata = {key: value for each in those for key, value in (each.get("metadata") or {}).items()}
         blocked.append({"subject": subject, **{key: metadata.get(key, "") for key in ("by", "since", "why")}})
         closed = {alias["mount_accessor"] for each in those if each["disabled"] for alias in each["aliases"] or ()}
-        missing = [f"the login at auth/{path} is open" for accessor, path in methods.items() if accessor not in closed]
+        missing = [
+            f"the user can still log in through auth/{path}" for accessor, path in methods.items() if accessor not in closed
+        ]
         missing += ["old tokens still work"] if ids.intersection(_former({"metadata": metadata})) else []
         if missing:
             problems.append(

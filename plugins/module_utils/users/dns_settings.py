@@ -65,7 +65,7 @@ def _name_problems(name: str, domain_names: list[str], service_names: list[str])
         if _is_within(service_name, name):
             yield f"The domain {name} contains {service_name}, a name of this service. Give users a domain of their own."
     if sum(_is_within(other, name) for other in domain_names) > 1:
-        yield f"The domain {name} stands twice in user_dns_domains, or contains another one."
+        yield f"The domain {name} is listed twice in user_dns_domains, or contains another one."
 
 
 def _domain_problems(name: str, domain: Mapping[str, Any], update_key: object) -> Iterator[str]:
@@ -88,7 +88,7 @@ def _domain_problems(name: str, domain: Mapping[str, Any], update_key: object) -
 def _list_problems(settings: Mapping[str, Any], domain_names: list[str]) -> Iterator[str]:
     for name in ("client_ids", "audiences", "blocked_hosts", "blocked_users"):
         if isinstance(settings[name], str):
-            yield f"user_dns_{name} is a text, but must be a list."
+            yield f"user_dns_{name} is a string, but must be a list."
     if not isinstance(settings["blocked_hosts"], str):
         for host in settings["blocked_hosts"]:
             if str(host).lower().strip(". ").partition(".")[2] not in domain_names:

@@ -73,6 +73,6 @@ def remove(server: Server, subject: str) -> int:
     count, problem = erase(server, folders_of(subject))
     if problem or not is_empty(server, subject):
         raise UserError(
-            f"The folder of {subject} is not empty yet. The person stays blocked. Run this again. {problem}".strip()
+            f"The folder of {subject} is not empty yet. The user stays blocked. Run this again. {problem}".strip()
         )
     return count

@@ -30,7 +30,7 @@ def read() -> dict[str, Any]:
             connection.request("GET", "/status")
             found: dict[str, Any] = json.load(connection.getresponse())
     except (OSError, ValueError, http.client.HTTPException):
-        found = {"hosts": None, "problems": ["The service does not answer. Read `journalctl -u dyndns -u nginx`."]}
+        found = {"hosts": None, "problems": ["The service does not respond. Read `journalctl -u dyndns -u nginx`."]}
     expiry = ["openssl", "x509", "-noout", "-in", CERTIFICATE, "-checkend", str(DAYS * 86400)]
     if subprocess.run(expiry, capture_output=True, check=False).returncode:
         found["problems"].append(f"The certificate of {url.hostname} expires within {DAYS} days. Deploy a new one.")

@@ -73,11 +73,11 @@ def test_the_survey_changes_nothing_and_needs_no_right_to_read_a_secret(old, sna
         "Audit devices: file (file)",
         "Live tokens: 6, of which 1 lockers and 2 root tokens",
         f"group:web-members, as group:vo-{VO}",
-        "Cannot work - After close_old_access: 2 secrets that no declared policy opens",
+        "Cannot work - After close_old_access: 2 secrets that no declared policy covers",
         "OpenBao supports a migration only from Vault 1.14.1",
         "refuses, of 202: guest@example.org.",
         "that are not declared: entitlements-in-token, portal.",
-        "cannot be told: jwt/anybody, jwt/demo accept tokens of any client",
+        "may be in use: jwt/anybody, jwt/demo accept tokens of any client",
         f"vault_config_vos: - name: {VO} entitlement: {ENTITLEMENT}",
     ):
         assert expected in report
@@ -94,7 +94,7 @@ def test_a_snapshot_gives_the_same_survey(old, holder):
     assert differing - {"mounts"} == {"audit", "members", "dead_peers", "quotas", "seal", "settings"}
     assert found["settings"] == live["settings"] | {"plugins": None}
     assert not any(live["settings"].values()), "the defaults of a server are not reported"
-    assert "Audit devices: cannot be told from a snapshot" in survey.report(found, target_of(old))
+    assert "Audit devices: cannot be read from a snapshot" in survey.report(found, target_of(old))
 
 
 def test_a_token_without_the_rights_is_named(old):
@@ -246,7 +246,7 @@ def test_the_survey_names_an_old_host_that_is_down_and_the_way_on(old, monkeypat
         for down in ([], ["off"], ["old"], ["of"])
     )
 
-    assert "STOPS THE MOVE: The old host off does not answer" in found.succeeded()["report"]
+    assert "STOPS THE MOVE: The old host off does not respond" in found.succeeded()["report"]
     assert "add it to migration_old_hosts_down" in found["blockers"][0]
     assert left_out["blockers"] == []
     assert up["url"] in left_out["report"], "the survey says what happens to its name"

@@ -231,12 +231,12 @@ def test_a_declared_role_gets_nothing_from_an_old_policy_of_the_same_name(states
 
 def test_the_survey_compares_the_rights_and_counts_what_nothing_opens(states):
     for expected in (
-        "policy:personal opens secrets/<subject>/* (read and write). Afterwards, no declared policy opens that.",
-        "secrets/users/<subject>/* (read and write). Afterwards, declared policies open all of it.",
+        "policy:personal allows secrets/<subject>/* (read and write). Afterwards, no declared policy allows that.",
+        "secrets/users/<subject>/* (read and write). Afterwards, declared policies allow all of it.",
         "Logins without a role get role:jwt/personal. They lose secrets/public/* (read).",
         "secrets/public/* (read). Afterwards, a login with this role is refused.",
         "Cannot work - After close_old_access: 1 secrets in the older layout",
-        "2 secrets that no declared policy opens: 1 in secrets/users/guest@example.org/, 1 in team/.",
+        "2 secrets that no declared policy covers: 1 in secrets/users/guest@example.org/, 1 in team/.",
         "vault_config_older_folders: true",
         "By close_old_access: policy:personal, role:jwt/personal.",
     ):
@@ -244,7 +244,7 @@ def test_the_survey_compares_the_rights_and_counts_what_nothing_opens(states):
 
 
 def test_the_status_counts_the_logins_of_each_client(states):
-    clients = {each.partition(" since")[0]: "shut it out" in each for each in states.status if each.startswith("Client")}
+    clients = {each.partition(" since")[0]: "lock it out" in each for each in states.status if each.startswith("Client")}
 
     assert clients == {
         "Client portal with role:jwt/anybody, 14 logins": True,
@@ -286,7 +286,7 @@ def test_with_openbao_a_subject_with_a_slash_does_not_open_a_folder_in_users(sta
 
 
 def test_the_closing_says_what_is_left(states):
-    for expected in ("Still open until they end: batch tokens", "so that their users' lockers stay", "role of auth/oidc"):
+    for expected in ("Still valid until they expire: batch tokens", "to keep their users' lockers", "role of auth/oidc"):
         assert expected in states.message
     assert [each["id"] for each in states.last_plan["plan"]] == ["config:oidc", "role:oidc/ui"]
     assert [each for each in states.last_plan["foreign"] if not each.startswith("audit:")] == ["mount:team"]

@@ -82,7 +82,7 @@ def test_a_move_from_the_survey_to_the_closing(run, people, authority, tmp_path,
         assert run("read_old_access", "read_old_access", until="2020-01-01", token=root, **new)["todo"]
         assert run("close_old_access", "close_old_access", shut_out=True, token=root, **new)["changed"]
         assert later not in client(cluster, root).names("auth/token/accessors")
-        assert "Nothing" in run("read_old_access", "read_old_access", until="2020-01-01", token=root, **new)["notes"][0]
+        assert "No legacy" in run("read_old_access", "read_old_access", until="2020-01-01", token=root, **new)["notes"][0]
 
 
 def first_node(holder):

@@ -86,7 +86,7 @@ def test_the_survey_reports_each_leftover_with_a_remedy_and_none_stops_the_cutov
     assert blockers == []
     for expected in (
         "disable it before the cutover: `vault auth disable ldap`",
-        "Users of the login ldap/: they cannot log in after the cutover",
+        "Users of the auth method ldap/: they cannot log in after the cutover",
         "long-lived renewable token (1 exist)",
         "External plugins: secret/unused.",
         f"Policies of entities: {old_vault.ADMINISTRATOR} (ID ",

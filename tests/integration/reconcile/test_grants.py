@@ -82,10 +82,10 @@ def written(path, body, policy=""):
 GROUP = "identity/group/name/extra", {"policies": ["extra"]}
 WAYS = {
     "policy of an entity": (policy_of_an_entity, f"gives the policy {WRITE} to dan@egi.eu"),
-    "merged entities": (merged_entities, "each of these logins the rights of the others"),
+    "merged entities": (merged_entities, "each of these logins the permissions of the others"),
     "merged without the member": (merged_without_the_member, f"keeps the group vo-{VO}"),
-    "merged at one login": (merged_at_one_login, "of another login for dan@egi.eu"),
-    "alias in place of the member": (alias_in_place_of_the_member, "of another login for new@egi.eu"),
+    "merged at one login": (merged_at_one_login, "of another auth method for dan@egi.eu"),
+    "alias in place of the member": (alias_in_place_of_the_member, "of another auth method for new@egi.eu"),
     "alias of a group": (alias_of_a_group, "group:extra"),
     "parent of a group": (parent_of_a_group, "gives the policy operator"),
     "user of another login": (user_of_another_login, "users:extra/eve"),

@@ -87,7 +87,7 @@ def test_only_the_declared_approvers_count(teams):
     with pytest.raises(RefusedError, match="403"):
         approve(teams.member("ada"), request)
     other_team = teams.run(teams.token("dan"), f"echo yes | team-secrets approve {request['accessor']}")
-    assert ("You are not among those" in other_team.stderr, released(teams, request)) == (True, None)
+    assert ("You are not an approver" in other_team.stderr, released(teams, request)) == (True, None)
 
 
 def test_an_approval_is_for_one_request_and_a_short_time(teams):
@@ -125,8 +125,8 @@ def test_a_policy_that_goes_around_an_approval_is_found_and_its_use_reported(tea
         drift = play(teams.service, "egi.secrets.operate.show_drift")
     finally:
         teams.apply()
-    assert "The policy personal can go around an approval" in found
-    assert (drift.returncode, "can go around an approval" in drift.stdout) == (2, True), drift.stdout + drift.stderr
+    assert "The policy personal can bypass an approval" in found
+    assert (drift.returncode, "can bypass an approval" in drift.stdout) == (2, True), drift.stdout + drift.stderr
     (alert,) = watch.problems(RIGHTS)
     assert "jwt-ada@egi.eu used an approval, what needs one, or a private key with the policy personal" in alert
 
@@ -259,7 +259,7 @@ def test_a_blocked_member_is_blocked_in_the_team_and_stays_so(teams):
         ),
         (
             {"vault_config_policies": [{"name": "own", "file": "team-read.hcl", "variables": {"folder": "infra/master/x"}}]},
-            "The policy own can go around an approval",
+            "The policy own can bypass an approval",
         ),
     ],
     ids=lambda each: each if isinstance(each, str) else "",

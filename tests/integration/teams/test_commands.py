@@ -211,7 +211,7 @@ def test_a_pass_store_is_imported_and_compared_with_nothing_in_clear_on_disk(tea
     first, second = (teams.run(teams.token("ada"), command, tmp_path) for _ in range(2))
     warning, *result = first.stderr.splitlines()
     assert warning.startswith("Warning: check binary: ")
-    assert result == ["Written: 5. Not changed, because they exist: 0.", "Compared: all 5 secrets are as in the store."]
+    assert result == ["Written: 5. Not changed, because they exist: 0.", "Compared: all 5 secrets match the store."]
     assert (second.returncode, "Written: 0." in second.stderr) == (0, True)
     found = {name: ada.read(f"teams/data/infra/portals/pass/{name}") for name in ENTRIES}
     assert [each["data"] for each in found.values()] == [
@@ -236,7 +236,7 @@ def test_a_secret_that_exists_is_kept_and_its_difference_named(teams, store):
 def test_master_credentials_are_compared_after_an_approval(teams, store):
     asking = teams.start(teams.token("ada"), store({"a": b"one\n", "b": b"two\n"}, "master/pass"))
     teams.ok(teams.token("ben"), f"echo yes | team-secrets approve {accessors(asking)}")
-    assert "all 2 secrets are as in the store" in asking.communicate(timeout=60)[1]
+    assert "all 2 secrets match the store" in asking.communicate(timeout=60)[1]
 
 
 def test_what_may_open_the_backups_of_the_service_is_not_imported(teams, store, keyring):

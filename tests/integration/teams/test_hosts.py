@@ -199,7 +199,7 @@ def test_a_password_that_a_person_has_read_is_rotated_once(teams, host, tmp_path
     watch.problems()
     assert (host.run("root-password"), host.printed) == (0, "")
     teams.ok(teams.token("ben"), f"bao kv get {options} teams/infra/root/web1")
-    for expected in ("because a person has read it. It is version 2", ""):
+    for expected in ("because a user has read it. It is version 2", ""):
         watch.problems()
         assert (host.run("root-password"), expected in host.printed, bool(host.printed)) == (0, True, bool(expected))
 
@@ -218,7 +218,7 @@ def test_a_read_is_noticed_after_a_rotation_of_the_log_and_a_failed_login(teams,
     assert watch.run().returncode == 1
     (tmp_path / "away").rename(tmp_path / "watch/secret-id")
     assert watch.problems("SecretsTeamRightsChanged") == [], "older entries are not read again"
-    assert (host.run("root-password"), "a person has read it" in host.printed) == (0, True)
+    assert (host.run("root-password"), "a user has read it" in host.printed) == (0, True)
 
 
 def pair(teams, name="web.example.org", **more):
@@ -354,4 +354,4 @@ def test_the_entry_of_a_retired_host_is_not_reported(teams, host, tmp_path):
 def test_a_read_before_the_first_run_of_the_watch_is_noted(teams, host, tmp_path):
     teams.member("ada").read(DATA)
     Watch(teams, tmp_path / "watch")
-    assert (host.run("run"), "because a person has read it" in host.printed) == (0, True)
+    assert (host.run("run"), "because a user has read it" in host.printed) == (0, True)

@@ -149,7 +149,7 @@ def test_a_block_by_the_commands_of_an_earlier_release_is_completed_or_ended(per
     tokens, root = person.use("jwt"), service.server.client()
     entity = service.server.client(tokens[0]).read("auth/token/lookup-self")["entity_id"]
     root.write(f"identity/entity/id/{entity}", {"disabled": True})
-    assert "the login at auth/oidc is open" in compared(service)["open_blocks"][0]
+    assert "can still log in through auth/oidc" in compared(service)["open_blocks"][0]
     person.change("unblocked").succeeded()
     assert list(filter(person.works, tokens)) == []
     assert "jwt" in person.open_logins()
@@ -194,8 +194,8 @@ def test_a_person_is_found_by_what_ask_audit_prints(person, service):
 @pytest.mark.parametrize(
     ("state", "name", "words"),
     [
-        ("blocked", "", "No person is given"),
-        ("blocked", "alice", "your own login"),
+        ("blocked", "", "No user is given"),
+        ("blocked", "alice", "your own account"),
         ("blocked", "mallory", "not a subject like *@egi.eu"),
         ("blocked", "deadbeef…", "nobody who has logged in"),
         ("removed", "*@egi.eu", "not a subject"),

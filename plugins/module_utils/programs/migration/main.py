@@ -15,7 +15,7 @@ from . import holder, uses
 def give_key(socket: Path) -> None:
     """Ask for an old unseal key, and give it to the program that keeps them."""
     if ask(socket, {"do": "status"}) is None:
-        raise BackupError("This host does not wait for keys. Run egi.secrets.migrate.prepare, which names the host")
+        raise BackupError("This host is not waiting for keys. Run egi.secrets.migrate.prepare, which names the host")
     key = getpass.getpass("Old unseal key (hidden): ") if sys.stdin.isatty() else sys.stdin.readline()
     state = ask(socket, {"do": "key", "key": key}) or {"problem": "The program that keeps the keys has ended"}
     if state["problem"]:

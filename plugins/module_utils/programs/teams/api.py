@@ -45,7 +45,7 @@ class Api:
         try:
             login = approle.credentials(directory)
         except OSError as error:
-            raise TeamError(f"No login: {error}. Run egi.secrets.deploy.teams with OIDC_ACCESS_TOKEN set.") from None
+            raise TeamError(f"Login failed: {error}. Run egi.secrets.deploy.teams with OIDC_ACCESS_TOKEN set.") from None
         problems = []
         for server in servers:
             self._server = server
@@ -78,7 +78,7 @@ class Api:
                 content = http_client.json_object(answer.read())
             self.now = parsedate_to_datetime(answer.headers["Date"])
         except http_client.FAILURES as error:
-            raise TeamError(f"{self._server['url']} did not answer {method} {path}: {error}.") from None
+            raise TeamError(f"{self._server['url']} did not respond to {method} {path}: {error}.") from None
         if answer.status == http.client.NOT_FOUND and method in ("GET", "LIST") and not content.get("errors"):
             return {}
         if answer.status not in (http.client.OK, http.client.NO_CONTENT):

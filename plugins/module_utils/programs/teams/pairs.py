@@ -37,7 +37,7 @@ def read(fields: Mapping[str, object]) -> tuple[list[str], str]:
     text, key = str(fields["certificate"]), str(fields["key"])
     chain = certificates(text)
     if len(chain) != len(_BEGIN.findall(text)):
-        raise ValueError("a certificate is cut, or has characters that are not base64")
+        raise ValueError("a certificate is truncated, or has characters that are not base64")
     if not chain and "PRIVATE KEY" in text and certificates(key):
         raise ValueError("the fields `certificate` and `key` are swapped")
     if not chain:

@@ -27,8 +27,8 @@ _QUICK_ATTEMPTS = 5  # after so many that stored a password and did not finish, 
 # For a console with any keyboard layout: no y and z, and nothing that looks like something else.
 _LETTERS, _DIGITS = "abcdefghjkmnpqrstuvwx", "23456789"
 _LOCKED = (
-    "Root is locked, so its password is not rotated. To end the lock, run `passwd -u root`, then `team-host run`. To keep "
-    "it, set team_host_root_password to false for this host, and run egi.secrets.deploy.teams."
+    "Root is locked, so its password is not rotated. To remove the lock, run `passwd -u root`, then `team-host run`. To "
+    "keep it, set team_host_root_password to false for this host, and run egi.secrets.deploy.teams."
 )
 
 
@@ -106,8 +106,8 @@ def reason(metadata: Mapping[str, Any], record: Mapping[str, str], shadow: str, 
     causes = {
         "the last rotation did not finish, or the service was restored": record.get("created") != version["created_time"],
         "it was changed on this host": record.get("shadow") != shadow,
-        "a person has read it": read is not None and now >= read.replace(microsecond=0) + schedule.after_read,
-        "it has reached its age": age >= schedule.every,
+        "a user has read it": read is not None and now >= read.replace(microsecond=0) + schedule.after_read,
+        "it has reached its maximum age": age >= schedule.every,
     }
     return next((cause for cause, holds in causes.items() if holds), "")
 

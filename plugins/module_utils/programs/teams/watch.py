@@ -95,8 +95,8 @@ def _follow(kept: dict[str, Any], settings: Mapping[str, Any]) -> None:
 
 def _damage(file: str) -> str:
     return (
-        f"{file} on {socket.gethostname()} is cut or damaged, so changes of rights and reads of root passwords may have "
-        "been missed. Run egi.secrets.operate.show_drift, and `team-host root-password --now` on the hosts of teams."
+        f"{file} on {socket.gethostname()} is truncated or damaged, so permission changes and reads of root passwords may "
+        "have been missed. Run egi.secrets.operate.show_drift, and `team-host root-password --now` on the hosts of teams."
     )
 
 
@@ -139,7 +139,7 @@ def problem(path: str, metadata: Mapping[str, Any], now: datetime, remind_days: 
         late = (read and now - read > _PATIENCE) or (due and today > due + _PATIENCE) or unfinished
         what = f"The host has not rotated teams/{path} in time"
         if locked := noted.get("locked_at"):
-            what = f"Root is locked since {locked[:19]} UTC on the host of teams/{path}, so that password does not log in"
+            what = f"Root is locked since {locked[:19]} UTC on the host of teams/{path}, so that password does not work"
         return (ROOT, f"{what}. See `journalctl -u team-host` there.") if late or locked else None
     if owner and due:
         soon = (due - today).days <= remind_days

@@ -34,7 +34,7 @@ def status(_: HttpRequest) -> HttpResponse:
     try:
         return JsonResponse({"hosts": hosts.entries().count(), "problems": problems, **blocked})
     except DatabaseError:
-        return JsonResponse({"hosts": None, "problems": ["PostgreSQL does not answer. Start it.", *problems], **blocked})
+        return JsonResponse({"hosts": None, "problems": ["PostgreSQL does not respond. Start it.", *problems], **blocked})
 
 
 def _servers(place: Zone) -> str:
@@ -49,5 +49,5 @@ def _checkin() -> str:
     try:
         logins.discover()
     except requests.RequestException as error:
-        return f"Check-in does not answer ({type(error).__name__}). Only updates with a host's secret work."
+        return f"Check-in does not respond ({type(error).__name__}). Only updates with a host's secret work."
     return ""

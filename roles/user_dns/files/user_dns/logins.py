@@ -81,7 +81,7 @@ def discover() -> str:
     """Return the URL of Check-in's userinfo endpoint.
 
     Raises:
-        requests.RequestException: Check-in does not answer as it should.
+        requests.RequestException: Check-in does not respond as it should.
     """
     answer = requests.get(f"{config().issuer}/.well-known/openid-configuration", timeout=_TIMEOUT)
     answer.raise_for_status()
@@ -99,7 +99,7 @@ def _userinfo(token: str) -> Mapping[str, Any]:
         answer.raise_for_status()
         return dict(answer.json())
     except requests.RequestException:
-        raise RefusedError("Check-in does not answer. Try again later.", 503, "911") from None
+        raise RefusedError("Check-in does not respond. Try again later.", 503, "911") from None
 
 
 def _person(info: Mapping[str, Any]) -> Person:

@@ -82,7 +82,7 @@ def end_access() -> Iterator[str]:
             entry.ipv4, entry.ipv6, entry.challenges, entry.host.update_secret = "", "", {}, make_password(None)
             entry.host.save()
             entry.save()
-        yield f"{each.fqdn} is blocked. Its secret has ended, and its addresses ({had}) are removed."
+        yield f"{each.fqdn} is blocked. Its secret is revoked, and its addresses ({had}) are removed."
 
 
 def _unused_settings() -> Iterator[str]:
@@ -110,7 +110,7 @@ def _correct_dates() -> Iterator[str]:
     """Date future updates today. Otherwise their hosts would not expire before that date."""
     now = timezone.now()
     if number := Entry.objects.filter(used__gt=now + datetime.timedelta(seconds=clock.JUMP)).update(used=now):
-        yield f"The last update of {number} hosts had a date in the future. It counts as one of today."
+        yield f"The last update of {number} hosts had a date in the future. It is treated as today's."
 
 
 def _expire(place: Zone) -> Iterator[str]:
@@ -136,7 +136,7 @@ def _repair_zone(place: Zone, report: Report, *, restored: bool, remove_unknown:
                 continue
             if restored and found and not entry.blocked:
                 _take_addresses(entry)
-                done = f"{entry.fqdn} keeps its newer addresses from DNS. Its owner is that of the dump."
+                done = f"{entry.fqdn} keeps its newer addresses from DNS. Its owner is restored from the dump."
             elif hosts.records(entry):
                 done = f"The records of {entry.fqdn} are written again."
             else:

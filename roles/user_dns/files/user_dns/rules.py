@@ -42,7 +42,7 @@ def check_name(name: str, domain: str, reserved: Iterable[str]) -> None:
     if len(f"{name}.{domain}") > _LONGEST_NAME:
         raise RefusedError(f"With its domain, a name has at most {_LONGEST_NAME} characters.", code="formerr")
     if name[2:4] == "--":
-        raise RefusedError("A name cannot have -- in places 3 and 4, as those in other alphabets do.", code="formerr")
+        raise RefusedError("A name cannot have -- in positions 3 and 4, as internationalised names do.", code="formerr")
     for each in (*RESERVED, *reserved):
         if shape(each) == shape(name):
             what = "is reserved" if each == name else f"looks like the reserved name {each}"
@@ -64,7 +64,7 @@ def host_address(text: str) -> str:
     """Return an IP address as it is stored, if a host can have it."""
     checked = address(text)
     if ipaddress.ip_address(checked).is_unspecified:
-        raise RefusedError(f"{checked} stands for no address. Give the address of the host.")
+        raise RefusedError(f"{checked} is a placeholder address. Give the address of the host.")
     if ipaddress.ip_address(checked).is_multicast or checked == "255.255.255.255":
         raise RefusedError(f"{checked} is a multicast or broadcast address. Give the address of the host.")
     return checked

@@ -46,7 +46,7 @@ def test_a_declared_client_is_shut_out_by_its_audience():
 def test_no_subject_has_a_shared_folder_as_its_older_one(subject):
     role = {"auth": "jwt", "name": "personal", "settings": {"user_claim": "sub", "bound_claims": {"sub": [subject]}}}
 
-    with pytest.raises(DeclarationError, match="would open others' folders"):
+    with pytest.raises(DeclarationError, match="would give access to other users' folders"):
         older_folders.added_to({"older_folders": True, "roles": [role]})
 
 
@@ -61,4 +61,4 @@ def test_a_role_opens_what_its_policies_and_default_open_together(without_defaul
 
     *_, said = rights.comparison({"policies": policies, "roles": {"jwt/old": role}, "auth": {}}, Target(OPENBAO, "", {}))
 
-    assert said.startswith(f"role:jwt/old opens {opens}")
+    assert said.startswith(f"role:jwt/old allows {opens}")

@@ -50,7 +50,7 @@ def test_orchestrators_get_secrets_of_named_vos_only(path: str) -> None:
 def test_lifetimes_have_bounds() -> None:
     sound = [["vault_config_configurator_ttl", "20m", "5m", "1h"]]
     assert settings.lifetime_problems(sound) == []
-    for given, words in (("0", "Set it to 5m to 1h"), ("8760h", "Set it to 5m to 1h"), ("soon", "Set it to a duration")):
+    for given, words in (("0", "from 5m to 1h"), ("8760h", "from 5m to 1h"), ("soon", "Set it to a duration")):
         assert words in " ".join(settings.lifetime_problems([["vault_config_configurator_ttl", given, "5m", "1h"]]))
 
 

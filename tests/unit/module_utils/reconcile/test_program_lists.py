@@ -24,7 +24,7 @@ def test_a_name_and_a_client_are_enough_and_one_client_can_be_both():
     [
         ({"name": "a.b"}, "not a valid name"),
         *(({"client_id": each}, "Write the complete value") for each in ("", None, "ci*", "a b", "ci\u200b")),
-        ({"client_id": " cli"}, "give an operator's rights"),
+        ({"client_id": " cli"}, "give operator permissions"),
         ({"subject": None}, "has vos, but no subject"),
         *(({"subject": each}, "Write the complete value") for each in ("*@egi.eu", "+", "ada@egi.eu/x", "users")),
         ({"subject": "alice@egi.eu"}, "subject of an operator"),

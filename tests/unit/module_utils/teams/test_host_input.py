@@ -74,7 +74,7 @@ FAULTS = [
     ("swapped", pem(), certificate()),
     ("no block BEGIN CERTIFICATE", certificate().replace("CERTIFICATE", "CERTIFICATE REQUEST"), pem()),
     ("no private key", certificate(), certificate()),
-    ("is cut", certificate() + certificate()[:200], pem()),
+    ("is truncated", certificate() + certificate()[:200], pem()),
     ("certificate 2 of 2 is damaged", certificate() + damaged(certificate()), pem()),
     ("the key is damaged", certificate(), damaged(pem())),
     ("expired", certificate(begins=-31), pem()),

@@ -48,7 +48,7 @@ TEAM = {
         ({"hosts": [HOST | {"addresses": ["web1.example.org"]}]}, "List the IP addresses"),
         ({"hosts": [HOST | {"name": "+"}]}, "Use lower-case letters"),
         ({"approval_ttl": 15}, "not a duration"),
-        ({"approval_ttl": "1d"}, "Set it to 1s to 4h"),
+        ({"approval_ttl": "1d"}, "Set it to a value from 1s to 4h"),
     ],
 )
 def test_a_mistake_is_named(change, words):
@@ -187,11 +187,11 @@ def metadata(**noted):
     ("noted", "hours", "why", "alert"),
     [
         ({}, 30 * 24 - 1, "", False),
-        ({}, 30 * 24, "it has reached its age", False),
-        ({}, 32 * 24, "it has reached its age", True),
+        ({}, 30 * 24, "it has reached its maximum age", False),
+        ({}, 32 * 24, "it has reached its maximum age", True),
         ({"read_at": "2027-01-01T05:00:00Z"}, 5.9, "", False),
-        ({"read_at": "2027-01-01T05:00:00Z"}, 6, "a person has read it", False),
-        ({"read_at": "2027-01-01T05:00:00Z"}, 30, "a person has read it", True),
+        ({"read_at": "2027-01-01T05:00:00Z"}, 6, "a user has read it", False),
+        ({"read_at": "2027-01-01T05:00:00Z"}, 30, "a user has read it", True),
         ({"read_at": "2026-12-31T23:00:00Z"}, 30, "", False),
         ({"read_at": "yesterday"}, 30, "", False),
         ({"in_use": "0"}, 2, "", True),
