@@ -74,6 +74,9 @@ def test_nobody_approves_their_own_request_by_any_login(teams):
     request, service = ask(teams.member("ben")), teams.service
     own = teams.run(teams.token("ben"), f"echo yes | team-secrets approve {request['accessor']}")
     assert (own.returncode, "This is your own request" in own.stderr) == (1, True), own.stderr
+    assert "type yes" not in own.stderr
+    direct = teams.run(teams.token("ben"), f"bao write sys/control-group/authorize accessor={request['accessor']}")
+    assert "owner cannot be approver" in direct.stderr
     for token in (*map(service.persona, ("ben", "ben-reader", "ben-device")), service.web("ben")):
         with pytest.raises(RefusedError, match="403"):
             approve(service.server.client(token), request)
