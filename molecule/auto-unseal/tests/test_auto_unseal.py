@@ -174,8 +174,8 @@ def test_a_copy_of_a_disk_at_another_address_stays_sealed(story: Story, lab: Lab
             *("run", "--detach", "--systemd=always", "--privileged", f"--name={story.faults.container(copy)}"),
             *(f"--label=egi-secrets.lab={lab.resource}", f"--network={lab.resource}", f"--ip={lab.addresses[copy]}", image),
         )
-        story.stays_sealed(copy, "knows no member at this node's address")
-        assert "did not open the key" in story.faults.inside(
+        story.stays_sealed(copy, "does not recognise this node's address")
+        assert "did not decrypt the key" in story.faults.inside(
             copy, "PYTHONPATH=/usr/local/lib/auto-unseal python3 -B - 2>&1", stdin=CLEAR_SHARES, check=False
         )
         assert f"Refused {lab.addresses[copy]}, which is not a member" in story.journal(SURVIVOR, "auto-unseal-tang")
@@ -297,14 +297,14 @@ def test_both_lost_sites_return_and_stay_sealed(story: Story, lab: Lab) -> None:
     story.power("start", *LOST)
 
     for node in LOST:
-        story.stays_sealed(node, f"{SURVIVOR} knows no member")
+        story.stays_sealed(node, f"{SURVIVOR} does not recognise this node's address")
     story.power("kill", SURVIVOR)
     story.reboot(*LOST)
     for node in LOST:
-        story.stays_sealed(node, "it is no member any more")
+        story.stays_sealed(node, "it is no longer a member")
     story.power("kill", *LOST)
     story.power("start", SURVIVOR)
-    story.stays_sealed(SURVIVOR, "No other member can open its key")
+    story.stays_sealed(SURVIVOR, "No other member can decrypt its key")
     story.play("operate/unseal.yml")
     assert story.serves(SURVIVOR, story.login())
 

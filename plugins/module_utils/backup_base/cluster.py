@@ -81,7 +81,7 @@ def credentials(settings: Settings) -> dict[str, str]:
         return approle.credentials(settings.directory / "approle")
     except OSError:
         raise BackupError(
-            f"{settings.host} has no login. Run egi.secrets.deploy.backup with OIDC_ACCESS_TOKEN set"
+            f"{settings.host} has no AppRole credentials. Run egi.secrets.deploy.backup with OIDC_ACCESS_TOKEN set"
         ) from None
 
 

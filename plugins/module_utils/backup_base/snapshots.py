@@ -158,7 +158,7 @@ def key_numbers(path: Path) -> tuple[int, int]:
     record = b"".join(read_values(path, lambda name: name == "core/seal-config").values())
     fields = dict(re.findall(rb'"(type|secret_threshold|secret_shares)":"?(\w*)', record))
     if fields.get(b"type") not in (b"shamir", b""):
-        raise BackupError(f"{path.name} is not of a server that key shares unseal")
+        raise BackupError(f"{path.name} is from a server that is not unsealed with key shares")
     return int(fields[b"secret_threshold"]), int(fields[b"secret_shares"])
 
 
@@ -194,7 +194,7 @@ def _records(state: IO[bytes]) -> Iterator[tuple[str, bytes]]:
             raise ValueError("a record is too large")
         message = state.read(size)
         if len(message) != size or not message or message[0] != _PATH_FIELD:
-            raise ValueError("cut or unknown record")
+            raise ValueError("truncated or unknown record")
         fields = io.BytesIO(message[1:])
         yield fields.read(_value(_varint(fields))).decode(errors="replace"), prefix + message
 
@@ -207,7 +207,7 @@ def _varint(stream: IO[bytes]) -> bytes:
         if byte[0] < 0x80:  # noqa: PLR2004 - the last byte has the highest bit clear
             return found
     if found:
-        raise ValueError("cut record")
+        raise ValueError("truncated record")
     return found
 
 

@@ -137,7 +137,7 @@ class AuditLog:
         for each in to_delete(self._counted(), used - self._limits.audit, used - room):
             each.path.unlink(missing_ok=True)
             self._report["deleted"] = time.time()
-            print(f"Deleted {each.path.name} before its time: the audit log has no room", flush=True)
+            print(f"Deleted {each.path.name} early, because the audit log is out of disk space", flush=True)
         self._publish()
 
     def _measure(self) -> tuple[int, int]:

@@ -46,7 +46,7 @@ def run(known: Settings, limits: Limits) -> int:
                 (limits.state / JOB / "tally.db").unlink()
             report["problem"] = str(error)
             if "HTTP 403" in str(error):
-                report["problem"] += ". Run egi.secrets.site, which gives this job its rights"
+                report["problem"] += ". Run egi.secrets.site, which gives this job its permissions"
         _publish(limits, before, report)
     return int("problem" in report)
 
@@ -202,13 +202,13 @@ def _publish(limits: Limits, before: Mapping[str, Any], report: Mapping[str, Any
     )
     for folder, reason, place in stops.keys() - earlier.keys():
         used, budget = (stops[folder, reason, place][name] / MB for name in ("used", "budget"))
-        print(f"Stopped {folder!a} at {place!a}: {used:.0f} MB {reason}, {budget:.0f} MB allowed")
+        print(f"Blocked {folder!a} at {place!a}: {used:.0f} MB {reason}, {budget:.0f} MB allowed")
     if "stopped" in report:  # this is the active node
         for folder, reason, place in earlier.keys() - stops.keys():
-            print(f"Ended the stop of {folder!a} at {place!a} for what was {reason}")
+            print(f"Unblocked {folder!a} at {place!a}: the {reason} data is within the limit again")
         if report["everybody"] != before.get("everybody", False):
             print(
-                "Stopped the writes of all users: a disk is nearly full" if report["everybody"] else "Users can write again"
+                "Blocked the writes of all users: a disk is nearly full" if report["everybody"] else "Users can write again"
             )
     if "problem" in report:
         print(report["problem"])

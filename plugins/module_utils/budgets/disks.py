@@ -62,7 +62,7 @@ def _obstacle(api: Api) -> str:  # noqa: PLR0911 - one for each reason
     if len(api.others) < 2:  # noqa: PLR2004 - without this node, the others must be a majority
         return "the cluster has fewer than three nodes"
     if _holds(api.record("step-down").get("next", 0)):
-        return "a node has stepped down for its disk in the last hour"
+        return "a node with low disk space has already stepped down in the last hour"
     peers = api.ask("GET", "sys/storage/raft/autopilot/state").get("servers", {})
     for name in sorted({*api.others, *peers} - {api.node}):
         if not (peers.get(name, {}).get("healthy") and peers[name].get("status") == "voter"):

@@ -25,6 +25,6 @@ def test_a_seal_places_a_hold_until_operators_unseal_the_server(tmp_path, author
 
         wait_for(lambda: "It waits for the operators" in site.log("watch"), 60, lambda: site.log("watch"))
         assert not allowed.exists()
-        assert "The hold ends when operators unseal it" in site.run("release").stderr
+        assert "Auto-unseal resumes when operators unseal it" in site.run("release").stderr
         service.client().write("sys/unseal", {"key": service.share})
         wait_for(allowed.exists, 60, lambda: site.log("watch"))

@@ -121,7 +121,7 @@ def test_a_key_is_not_stored_if_a_tang_cannot_be_reached(sites):
     done = sites["n1"].run("bind", stdin=sites.advertise())
 
     assert done.returncode == 2
-    assert "The tang of n3 at 127.0.0.13" in done.stderr
+    assert "The tang server of n3 at 127.0.0.13" in done.stderr
     assert "firewalls allow port" in done.stderr
     assert not (sites["n1"].state / "key.json").exists()
 

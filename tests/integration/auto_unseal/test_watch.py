@@ -143,7 +143,7 @@ def test_all_sites_reboot_and_then_one_while_another_is_dead(service):
     assert service.ceremony.client(active).read("sys/policies/acl/kept")["policy"] == "# written before"
     metrics = service.sites["n2"].directory / "metrics"
     wait_for(lambda: "secrets_auto_unseal_last_hour 2" in metrics.read_text(), 30, metrics.read_text)
-    assert "The tang of n3 does not answer n2" in metrics.read_text()
+    assert "The tang server of n3 does not respond to n2" in metrics.read_text()
     shares = [service.ceremony.clear_share(number).reveal() for number in (1, 2, 3)]
     assert not any(share in service.sites.logs() for share in shares)
 
@@ -171,7 +171,7 @@ def test_a_node_that_somebody_sealed_stays_sealed_until_operators_unseal_it(serv
     service.stays_sealed(name, "somebody sealed it")
     service.reboot(name)
     service.stays_sealed(name, "somebody sealed it")
-    assert "The hold ends when operators unseal it" in service.sites[name].run("release").stderr
+    assert "Auto-unseal resumes when operators unseal it" in service.sites[name].run("release").stderr
     assert "did not unseal itself" in service.sites[name].must("wait")
     assert "1 more share of 2: bob or carol can" in " ".join(service.ceremony.unseal("alice")["messages"])
 
@@ -198,7 +198,7 @@ def test_the_other_members_keep_the_hold_of_a_node_whose_disk_has_failed(service
     site, kept = service.sites["n2"], [service.sites[name].state / "holds/n2" for name in ("n1", "n3")]
     service.power_off("n2")
     away = site.state.rename(site.directory / "away")  # root can write to a directory without permission
-    assert "It is kept by n1, n3" in site.run("hold", "--fenced").stderr
+    assert "It is stored on n1, n3" in site.run("hold", "--fenced").stderr
     away.rename(site.state)
     service.sites["n1"].stop("serve")
 
@@ -264,7 +264,7 @@ def test_operators_unseal_while_no_tang_answers(service):
     for name in ("n1", "n2"):
         service.sites[name].stop("serve")
     service.reboot("n3")
-    service.stays_sealed("n3", "No other member can open its key")
+    service.stays_sealed("n3", "No other member can decrypt its key")
 
     service.unseal_as_operators("n3")
 
@@ -287,7 +287,7 @@ def test_a_disk_at_another_address_stays_sealed(service):
 
     service.boot("n3")
 
-    service.stays_sealed("n3", "knows no member at this node's address")
+    service.stays_sealed("n3", "does not recognise this node's address")
 
 
 def test_a_removed_member_stays_sealed_although_one_site_does_not_know_it(service):
@@ -296,7 +296,7 @@ def test_a_removed_member_stays_sealed_although_one_site_does_not_know_it(servic
 
     service.boot("n3")
 
-    service.stays_sealed("n3", "n1 knows no member")
+    service.stays_sealed("n3", "n1 does not recognise this node's address")
 
 
 def test_two_lost_sites_stay_sealed_when_the_site_that_is_left_knows_of_the_recovery(service):
@@ -319,8 +319,8 @@ def test_two_lost_sites_stay_sealed_when_the_site_that_is_left_knows_of_the_reco
     service.power_off("n2", "n3")
     (service.sites["n3"].state / "hold.excluded").rename(service.sites["n3"].state / "allowed")
     service.boot("n2", "n3")
-    service.stays_sealed("n2", "it is no member any more")
-    service.stays_sealed("n3", "No other member can open its key")
+    service.stays_sealed("n2", "it is no longer a member")
+    service.stays_sealed("n3", "No other member can decrypt its key")
 
 
 def test_two_lost_sites_that_reach_only_each_other_unseal_themselves(service):
@@ -332,7 +332,7 @@ def test_two_lost_sites_that_reach_only_each_other_unseal_themselves(service):
 
     service.await_unsealed("n2", "n3")
     service.sites["n1"].start("serve")
-    assert "n2 may be no member any more: n1 says that the quorum was recovered" in service.sites["n2"].run("status").stdout
+    assert "n2 may no longer be a member: n1 says that the quorum was recovered" in service.sites["n2"].run("status").stdout
 
 
 def test_a_node_that_was_down_during_a_rekey_uses_its_old_shares(service):

@@ -380,7 +380,7 @@ def test_backups_go_on_while_one_key_of_an_operator_is_usable(sites: Sites, tmp_
         home.destroy()
     infn, alice = sites.infn, sites.infn.settings.operators
     infn.settings = replace(infn.settings, operators=keys[:3], operator_names=tuple(made)[:3])
-    assert "No operator's PGP key can be used: that of expired has expired" in sites.send()
+    assert "No operator's PGP key can be used: the key of expired has expired" in sites.send()
 
     infn.settings = replace(infn.settings, operators=(*keys, extended, *alice), operator_names=(*made, "extended", "alice"))
     assert sites.send() == ""
@@ -462,7 +462,7 @@ def test_a_backup_of_the_same_second_is_not_replaced(sites: Sites, monkeypatch: 
     monkeypatch.setattr(storage, "name_of", lambda sender, _: f"20261218T120007Z-{sender}.backup")
     for content, refused in ((b"first", False), (b"second", True)):
         request = f"store {len(content)} {hashlib.sha256(content).hexdigest()}"
-        with pytest.raises(BackupError, match="of this second exists") if refused else nullcontext():
+        with pytest.raises(BackupError, match="with this timestamp already exists") if refused else nullcontext():
             receive.serve(known, "infn", request, io.BytesIO(content))
     assert [path.read_bytes() for path in known.storage.glob("*.backup")] == [b"first"]
 

@@ -167,7 +167,7 @@ def test_a_stolen_key_is_revoked_and_its_account_ends_before_they_are_deleted(si
 def test_an_earlier_certificate_is_revoked_without_its_key(site: Site, ca: Pebble) -> None:
     site.renew()
     earlier = shutil.copy(site.certificate, site.home / "earlier.crt")
-    for file, said in ((earlier, "present certificate"), (site.binding, "no certificate"), (site.home / "no", "No such")):
+    for file, said in ((earlier, "current certificate"), (site.binding, "no certificate"), (site.home / "no", "No such")):
         assert said in site.run("revoke", f"--certificate={file}").stderr
     assert "where it was ordered" in site.run("revoke", source="node").stderr
     site.renew("--now")
@@ -245,7 +245,7 @@ def test_unusable_pairs_never_reach_the_server(site: Site, authority: Authority,
         "has expired": lambda: authority.issue(*names, ended=True),
         "Missing Authority Key Identifier": lambda: authority.issue(*names, strict=False),
         "unable to get local issuer": lambda: Authority(tmp_path, "other").issue(*names),
-        "the key is not that of the certificate": lambda: (authority.issue(*names)[0], authority.issue("other.test")[1]),
+        "the key does not match the certificate": lambda: (authority.issue(*names)[0], authority.issue("other.test")[1]),
         "contains no certificate": lambda: (tmp_path / "text", site.key),
         "cannot be read (No such file": lambda: (authority.issue(*names)[0], tmp_path / "missing"),
     }
@@ -257,7 +257,7 @@ def test_unusable_pairs_never_reach_the_server(site: Site, authority: Authority,
 def test_a_pair_that_the_server_does_not_load_is_rolled_back(site: Site, authority: Authority) -> None:
     before = site.disk()
     done = site.run("renew", **own(authority.issue(site.server.fqdn, GENERIC, key=unreadable_key())))
-    assert "The old pair was restored" in done.stderr
+    assert "The old certificate was restored" in done.stderr
     assert (done.returncode, site.disk()) == (1, before)
     assert site.served().sha256 == site.sha256
 

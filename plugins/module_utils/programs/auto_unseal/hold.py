@@ -14,12 +14,12 @@ NEW = "new"
 REMOTE = "remote"
 EXCLUDED = "excluded"
 REASONS = {
-    NEW: "it was not unsealed since auto-unseal was installed",
+    NEW: "it has not been unsealed since auto-unseal was installed",
     "sealed": "somebody sealed it",
     "fenced": "its checker stopped the server",
     "operator": "somebody ran `auto-unseal hold`",
     REMOTE: "it was sealed or stopped while its disk had failed",
-    EXCLUDED: "another member said that it is no member any more",
+    EXCLUDED: "another node reported that it is no longer a member",
 }
 _ALLOWED = "allowed"
 

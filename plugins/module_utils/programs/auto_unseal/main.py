@@ -68,7 +68,7 @@ def run_watch(file: Path) -> None:
     while all(thread.is_alive() for thread in threads):
         time.sleep(watch.INTERVAL)
         watching.step(Settings.load(file))
-    raise UnsealError("A job of the watch has ended with the error above. The watch stops, so that systemd starts it again.")
+    raise UnsealError("A background job failed with the error above. auto-unseal exits, so that systemd restarts it.")
 
 
 def own_shares(settings: Settings) -> tuple[node_key.NodeKey, list[str]] | None:
@@ -111,7 +111,7 @@ def release(settings: Settings) -> None:
     """End a hold. For a sealed node, only a threshold of operators can do that."""
     seen = server.seal_status(settings.socket)
     if seen is None or seen.sealed:
-        raise UnsealError("The server is sealed or stopped. The hold ends when operators unseal it.")
+        raise UnsealError("The server is sealed or stopped. Auto-unseal resumes when operators unseal it.")
     hold.lift(settings.state)
 
 

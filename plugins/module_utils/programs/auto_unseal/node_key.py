@@ -145,9 +145,9 @@ def _open(settings: Settings, key: NodeKey, helpers: Iterable[str], work: Path) 
         try:
             secret = commands.run("clevis", "decrypt", stdin=key.copies[member].encode(), variables=variables)
         except UnsealError as error:
-            problems.append(f"The tang of {member} at {target} did not open the key of {settings.node}: {error}")
+            problems.append(f"The tang server of {member} at {target} did not decrypt the key of {settings.node}: {error}")
         else:
-            log.warning("Opened the key %s with the help of %s.", key.fingerprint, member)
+            log.warning("Decrypted the key %s with the help of %s.", key.fingerprint, member)
             return secret
     advice = (
         f"Check that the sites' firewalls allow port {settings.port} at the first of vault_peer_addresses, and read "

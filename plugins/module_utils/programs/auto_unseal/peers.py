@@ -78,7 +78,7 @@ def judge(answers: Mapping[str, Answer | None], recovered: str, key_ids: Mapping
         if answer is None:
             found.silent.append(member)
         elif answer.refused:
-            found.objections.append(f"{member} knows no member at this node's address.")
+            found.objections.append(f"{member} does not recognise this node's address as a member.")
         elif answer.recovered > recovered:
             found.objections.append(f"{member} says that the quorum was recovered on {answer.recovered} without this node.")
         elif answer.removed:

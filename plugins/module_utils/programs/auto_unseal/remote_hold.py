@@ -29,10 +29,10 @@ def place_anywhere(settings: Settings, why: str) -> None:
     try:
         pool.submit(hold.place, settings.state, why).result(_DISK_SECONDS)
     except OSError as error:  # TimeoutError is one
-        problem = f"No hold could be placed in {settings.state} ({error.strerror or 'the disk hangs'})"
+        problem = f"The pause of auto-unseal could not be stored in {settings.state} ({error.strerror or 'the disk hangs'})"
         if not (held_by := peers.tell(settings, "PUT", "/hold")):
-            raise UnsealError(f"{problem}, and no other member has taken it.") from None
-        log.warning("%s. It is kept by %s.", problem, ", ".join(held_by))
+            raise UnsealError(f"{problem}, and no other member has stored it.") from None
+        log.warning("%s. It is stored on %s instead.", problem, ", ".join(held_by))
     finally:
         pool.shutdown(wait=False)
 
@@ -57,4 +57,4 @@ def keep(settings: Settings, member: str, *, held: bool) -> None:
     else:
         path.unlink(missing_ok=True)
     sync(path.parent)
-    log.warning("%s the hold of %s.", "Keeps" if held else "Ended", member)
+    log.warning("%s auto-unseal for %s.", "Paused" if held else "Resumed", member)

@@ -42,7 +42,7 @@ def status(settings: Settings) -> list[str]:
     if seen and seen.sealed:
         with suppress(OSError, ValueError):
             obstacle = (settings.runtime / "obstacle").read_text(encoding="utf-8")
-        obstacle = obstacle or "The watch has given no reason yet. Check it with `systemctl status auto-unseal`."
+        obstacle = obstacle or "auto-unseal has reported no reason yet. Check it with `systemctl status auto-unseal`."
     return _with_obstacle(settings, obstacle)
 
 
@@ -71,10 +71,14 @@ def problems(settings: Settings) -> list[str]:
         survey = peers.survey(settings, key.key_ids)
     except UnsealError as error:
         return [*found, f"{node} does not unseal itself. {error}"]
-    found += [f"{node} may be no member any more: {each}" for each in survey.objections]
+    found += [f"{node} may no longer be a member: {each}" for each in survey.objections]
     found += [f"{node} does not unseal itself. {survey.wrong_clock}"] if survey.wrong_clock else []
-    found += [f"The tang of {each} cannot open the key of {node}. Run egi.secrets.site." for each in survey.without_key]
-    return found + [f"The tang of {each} does not answer {node} on port {settings.port}." for each in survey.silent]
+    found += [
+        f"The tang server of {each} cannot decrypt the key of {node}. Run egi.secrets.site." for each in survey.without_key
+    ]
+    return found + [
+        f"The tang server of {each} does not respond to {node} on port {settings.port}." for each in survey.silent
+    ]
 
 
 def write(settings: Settings, obstacle: str) -> None:

@@ -97,8 +97,8 @@ class Watch:
             return "It holds no shares that unseal it. Run egi.secrets.operate.unseal."
         if not (sets := shares.read(settings.bundle, key.fingerprint, seen.numbers)):
             return (
-                f"The server needs {seen.numbers[0]} of {seen.numbers[1]} shares, and the node's shares are for other "
-                "numbers. Run egi.secrets.operate.unseal, which unseals it or says what to do."
+                f"The server needs {seen.numbers[0]} of {seen.numbers[1]} shares, and the node's shares are for a different "
+                "threshold or total. Run egi.secrets.operate.unseal, which unseals it or says what to do."
             )
         found = peers.survey(settings, key.key_ids)
         if removed := self._await_listing(settings, found):
@@ -106,12 +106,12 @@ class Watch:
         if found.objections or found.held_by:
             self._held_and_sealed = True
             hold.place(settings.state, hold.EXCLUDED if found.objections else hold.REMOTE)
-            return " ".join(found.objections) or f"Its hold was kept by {', '.join(found.held_by)}."
+            return " ".join(found.objections) or f"Auto-unseal is paused, as recorded on {', '.join(found.held_by)}."
         if found.wrong_clock:  # no hold: it unseals itself as soon as the clock is corrected
             return found.wrong_clock
         if not found.helpers:
             self._helper_since = None
-            return "No other member can open its key."
+            return "No other member can decrypt its key."
         if found.silent and not self._has_waited(seen.pid, settings.patience):
             return f"It waits for {', '.join(found.silent)}, which may know of a recovery of the quorum."
         if problem := damage.data_problem(settings.raft_log):  # last, because it can read the whole database

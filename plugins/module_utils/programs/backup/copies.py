@@ -51,6 +51,6 @@ def _copy(settings: Settings, backup: Stored, seconds: float) -> str:
     try:
         done = commands.run([*command, "copyto", settings.storage / backup.name, target], seconds)
     except TimeoutError:
-        return f"{settings.copy_to} did not take it within {seconds:.0f} s"
+        return f"The upload to {settings.copy_to} did not finish within {seconds:.0f} s"
     # rclone repeats the reason after each of its own attempts.
     return " ".join(re.split(r"Failed to [^:]+: ", done.stderr)[-1].split()) if done.returncode else ""

@@ -72,7 +72,7 @@ def _store(settings: Settings, sender: str, size: int, digest: str, stream: Bina
             os.link(partial, settings.storage / name)  # fails where the name exists
         files.sync(settings.storage)
     except FileExistsError:
-        raise BackupError("A backup of this second exists") from None
+        raise BackupError("A backup with this timestamp already exists") from None
     except OSError as error:
         raise BackupError(f"The backup cannot be stored: {error.strerror}") from None
     finally:
@@ -92,7 +92,7 @@ def refusal(settings: Settings, backups: Sequence[Stored], sender: str, size: in
     """
     own = [each for each in backups if each.sender == sender]
     if sum(each.verified is None for each in own) >= _WAITING:
-        return f"{_WAITING} backups of {sender} wait for their verification"
+        return f"{_WAITING} backups of {sender} are waiting for verification"
     used = sum(each.size for each in own)
     if used + size > settings.limit:
         return (

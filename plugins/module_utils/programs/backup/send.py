@@ -140,7 +140,7 @@ def _operator_keys(settings: Settings) -> list[str]:
     states = recipients.states(settings)
     usable = [key for key, state in zip(settings.operators, states, strict=True) if not state.problem]
     if not usable:
-        reasons = ", ".join(f"that of {each.operator} {each.problem}" for each in states)
+        reasons = ", ".join(f"the key of {each.operator} {each.problem}" for each in states)
         raise BackupError(f"No operator's PGP key can be used: {reasons}")
     return usable
 

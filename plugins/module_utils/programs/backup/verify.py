@@ -54,7 +54,7 @@ def run(settings: Settings, state: Path) -> list[Stored]:
     storage.remove(settings.storage, decision.expired)
     history.write(settings.storage, known)  # before the thinning, so that its rate holds even if this fails
     for each in decision.thinned:
-        print(f"{each.name}: removed before its time, to make room for the next backup of {each.sender}", flush=True)
+        print(f"{each.name}: deleted early, to free disk space for the next backup of {each.sender}", flush=True)
     storage.remove(settings.storage, decision.thinned)
     for each in decision.emptied:
         os.truncate(settings.storage / each.name, 0)

@@ -411,7 +411,7 @@ def _move(s: Situation, why: str, alarms: tuple[Alarm, ...]) -> Decision:
     if s.now - s.memory.trouble_since < _required_duration(s):
         return _postpone(s, f"{why}, but not for long enough yet", alarms)
     if not target:
-        obstacle = f"{why}, but there is no target that is up and not held"
+        obstacle = f"{why}, but all possible target sites are down or in maintenance"
         nowhere = Alarm(f"nowhere {name}", f"{name} cannot be moved: {obstacle}.")
         return _postpone(s, obstacle, (*alarms, nowhere))
     if s.lease is None:
@@ -479,7 +479,7 @@ def _obstacle(s: Situation) -> str:
     lease = s.lease
     if lease is not None and lease.value is not None and lease.value.lock > s.now - lease.seen_since:
         return (
-            "a trial update got no answer, and may still arrive"
+            "a test update got no response, and may still take effect"
             if lease.value.trial is not None and lease.value.lock == s.rules.lease_time
             else f"the DynDNS server told the checker at {lease.value.holder} that the domain is locked"
         )

@@ -50,7 +50,7 @@ def _old_holds(settings: Settings, memory: Memory, cluster_now: float) -> list[A
             playbook = f"egi.secrets.operate.{'restore_site' if by_hand else 'cancel_booking'} -e site={site}"
             text = (
                 f"{site} has been held since {shown(since)} by {hold.by or 'an unknown operator'}"
-                f"{'' if hold.until else ', without an end'}, so no name can move there. "
+                f"{'' if hold.until else ', with no end time'}, so no name can move there. "
                 f"If the work is done, run {playbook}."
             )
             found.append(Alarm(f"{OLD_HOLD} {site}", text))
@@ -70,7 +70,7 @@ def _outage(booking: Booking, settings: Settings, memory: Memory, now: float) ->
     others = [site for site in settings.sites if site != booking.site]
     lost = [site for site in others if not any(will_serve(site, name.name) for name in settings.names)]
     if 2 * (len(others) - len(lost)) <= len(settings.sites):
-        return "the other sites are no quorum" + (f" (down or held: {', '.join(lost)})" if lost else "")
+        return "the other sites do not form a quorum" + (f" (down or held: {', '.join(lost)})" if lost else "")
     for name in settings.names:
         aliases = [
             each for each in settings.aliases_of(name.name) if memory.scores.get(each, {}).get(booking.site, Score()).serving

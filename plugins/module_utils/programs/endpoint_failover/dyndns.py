@@ -25,7 +25,7 @@ ANSWERS = {
     "good": (UpdateStatus.SENT, ""),
     "nochg": (UpdateStatus.UNCHANGED, ""),
     "dnserr": (UpdateStatus.LOCKED, "it could not update the primary DNS server, and refuses the domain for two minutes"),
-    "911": (UpdateStatus.RETRY, "it is out of order"),
+    "911": (UpdateStatus.RETRY, "it has an internal error"),
     "badauth": (UpdateStatus.REFUSED, "the host name or the host secret is wrong"),
     "nohost": (UpdateStatus.REFUSED, "it has no such host, or the host or its domain is not available"),
     "notfqdn": (UpdateStatus.REFUSED, "the host name is not fully qualified"),
@@ -107,10 +107,10 @@ def read(status: int, body: str, address: str) -> UpdateReply:
     if status in (UNAUTHORIZED, FORBIDDEN) and (known is None or known[0] is not UpdateStatus.REFUSED):
         return UpdateReply(UpdateStatus.REFUSED, f"the DynDNS server refuses this account ({quoted})")
     if known is None or (known[0] in _ACCEPTED and status != OK):
-        return UpdateReply(UpdateStatus.RETRY, f"the DynDNS server sent an unknown answer ({quoted})")
+        return UpdateReply(UpdateStatus.RETRY, f"the DynDNS server sent an unknown response ({quoted})")
     meaning, explanation = known
     if meaning in _ACCEPTED:
         if len(words) > 1 and words[1] != address:
-            return UpdateReply(UpdateStatus.REFUSED, f"the DynDNS server set another address than {address} ({quoted})")
+            return UpdateReply(UpdateStatus.REFUSED, f"the DynDNS server set an address other than {address} ({quoted})")
         return UpdateReply(meaning, " ".join(words)[:_MAX_QUOTED])
     return UpdateReply(meaning, f"the DynDNS server: {explanation} ({quoted})")

@@ -24,7 +24,7 @@ HELP = {
     "endpoint_failover_site_held": "Whether a site is held, by an operator or for a booked downtime.",
     "endpoint_failover_downtime_is_outage": "Whether users will not be served in the next booked downtime of a site.",
     "endpoint_failover_hold_too_long": "Whether a site is held for so long that the hold may be forgotten.",
-    "endpoint_failover_dyndns_problem": "Whether a trial of a name's DynDNS server has an alarm.",
+    "endpoint_failover_dyndns_problem": "Whether a test of a name's DynDNS server has an alarm.",
     "endpoint_failover_dyndns_accepted_timestamp_seconds": "When the DynDNS server last accepted an update of a name.",
     "endpoint_failover_identity_valid": "Whether the cluster accepts this checker's login.",
     "endpoint_failover_alarms": "Number of alarms, without those of dyndns_problem and hold_too_long.",

@@ -79,7 +79,7 @@ def alarms(name: str, last: Trial) -> list[Alarm]:
     if not last.error or last.wait <= FIRST_WAIT:
         return []
     text = (
-        f"{name} cannot be moved when its site fails. A trial update failed: {last.error}. Correct that, then run "
+        f"{name} cannot be moved when its site fails. A test update failed: {last.error}. Correct that, then run "
         "egi.secrets.deploy.failover, which tries again."
     )
     return [Alarm(f"{ALARM} update {name}", text)]

@@ -79,8 +79,8 @@ def _update(settings: Settings, before: Mapping[str, Trial]) -> list[str]:
     for name, last in ended.items():
         if not last.error:
             sys.stdout.write(f"The DynDNS server has accepted an update of {name}.\n")
-    return [f"The trial update of {name} failed: {last.error}." for name, last in ended.items() if last.error] + [
-        f"{each.name} has had no update yet. It gets one when it is at a site that serves: see `endpoint-failover status`."
+    return [f"The test update of {name} failed: {last.error}." for name, last in ended.items() if last.error] + [
+        f"{each.name} has had no update yet. It gets one when it points to a working site: see `endpoint-failover status`."
         for each in settings.names
         if each.name not in ended
     ]

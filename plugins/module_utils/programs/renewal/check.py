@@ -11,8 +11,8 @@ from ...node.tls_rollback import Pair
 
 _FLIGHTS = 4  # a handshake has at most two from each side
 _REASONS = {
-    "KEY_VALUES_MISMATCH": "the key is not that of the certificate",
-    "NO_CERTIFICATE_ASSIGNED": "the key is not that of the certificate",  # it has another algorithm
+    "KEY_VALUES_MISMATCH": "the key does not match the certificate",
+    "NO_CERTIFICATE_ASSIGNED": "the key does not match the certificate",  # it has another algorithm
     "EE_KEY_TOO_SMALL": "the key is too short",
 }
 
@@ -29,7 +29,7 @@ def problem(pair: Pair, names: Sequence[str], ca_files: Sequence[Path]) -> str:
     try:
         server.load_cert_chain(pair.certificate, pair.key, password="")
     except OSError as error:
-        return _REASONS.get(getattr(error, "reason", ""), f"OpenSSL cannot load the pair ({error.strerror})")
+        return _REASONS.get(getattr(error, "reason", ""), f"OpenSSL cannot load the certificate and key ({error.strerror})")
     for ca_file in ca_files:
         client = ssl.SSLContext(ssl.PROTOCOL_TLS_CLIENT)
         client.verify_flags |= ssl.VERIFY_X509_STRICT  # the default of Python 3.13

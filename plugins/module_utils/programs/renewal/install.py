@@ -109,10 +109,10 @@ def _roll_back(settings: Settings) -> str:
     try:
         _write(tls_rollback.restore(disk, settings.backup, owner=owner, group=group, key_group=settings.key_group))
     except tls_rollback.NoBackupError:
-        return "There is no copy of the old pair, so the server may not start again."
+        return "There is no copy of the old certificate and key, so the server may not start again."
     shutil.rmtree(settings.backup.directory)
     why = _reload(settings, tuple(certificates.fingerprints(text_of(disk.certificate))))
-    return f"The old pair is on the disk again, but {why}." if why else "The old pair was restored."
+    return f"The old certificate is on the disk again, but {why}." if why else "The old certificate was restored."
 
 
 def _write(entries: Sequence[Entry]) -> bool:

@@ -81,7 +81,7 @@ def order_if_due(settings: Settings, work: Path, outcome: Outcome) -> None:
     key = ["-newkey", "ec", "-pkeyopt", "ec_paramgen_curve:P-256", "-noenc", "-keyout", str(new.key)]
     made = _run(["openssl", "req", "-new", *key, "-subj", "/", "-addext", f"subjectAltName={names}", "-out", str(request)])
     if made.returncode:
-        raise RenewalError(f"openssl made no certificate request: {' '.join(made.stdout.split())}")
+        raise RenewalError(f"openssl could not create a certificate request: {' '.join(made.stdout.split())}")
     why = certbot(settings, work, "certonly", *_order_options(settings, request, new.certificate, work))
     if why or not new.sha256:
         why = why or f"certbot wrote no file.{_settings_of_site()}"
@@ -153,4 +153,4 @@ def _run(command: Sequence[str], **variables: str) -> subprocess.CompletedProces
     try:
         return commands.run(command, _TIMEOUT, environment=environment, merged=True)
     except TimeoutError:
-        raise RenewalError(f"{command[0]} did not end within {_TIMEOUT:.0f} s.") from None
+        raise RenewalError(f"{command[0]} did not finish within {_TIMEOUT:.0f} s.") from None

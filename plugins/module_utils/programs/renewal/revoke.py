@@ -41,7 +41,7 @@ def other(settings: Settings, work: Path, file: Path) -> None:
     except PemError as error:
         raise RenewalError(f"{file} {error}") from None
     if certificates.fingerprints(text)[0] in (settings.installed.sha256, order.ordered(settings).sha256):
-        raise RenewalError(f"{file} is the present certificate of this node. To revoke it, leave out --certificate.")
+        raise RenewalError(f"{file} is the current certificate of this node. To revoke it, leave out --certificate.")
     if not order.account(settings):
         raise RenewalError("This node has no ACME account. Run `secrets-certificate renew --now` first.")
     (work / "other.pem").write_text(text)

@@ -42,7 +42,7 @@ class Fault:
         if self.who not in WHO.get(self.what, SITES):
             raise ValueError(f"`who` of a fault {self.what!r} is {self.who!r}, not one of {WHO.get(self.what, SITES)}")
         if not 0 <= self.at < math.inf:
-            raise ValueError(f"`at` of a fault is {self.at}, not a time from 0 on")
+            raise ValueError(f"`at` of a fault is {self.at}, but must be 0 or more seconds")
 
 
 # what → its possible states. For a hold, `to` is its duration in s (0: until it is released), or `released`. For a clock, it

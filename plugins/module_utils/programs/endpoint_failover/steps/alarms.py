@@ -26,13 +26,13 @@ def find_alarms(checker: Checker) -> list[Alarm]:
                 found.append(Alarm(f"site {site} {name.name}", f"{site} does not serve {name.name}: {each.why}."))
     for site in memory.misdated_holds:
         advice = f"Hold the site again, or run egi.secrets.operate.restore_site -e site={site}."
-        text = f"The hold of {site} has a date in the future, and does not count. {advice}"
+        text = f"The hold of {site} has a date in the future, and is ignored. {advice}"
         found.append(Alarm(f"misdated {site}", text))
     if memory.identity:
         found.append(
             Alarm(
                 "identity",
-                "The cluster serves, but refuses this checker (403), so this checker cannot move names. Run "
+                "The cluster is available, but refuses this checker (403), so this checker cannot move names. Run "
                 "egi.secrets.deploy.failover with an operator's access token: it creates a new secret id.",
             )
         )

@@ -31,7 +31,9 @@ def fence(checker: Checker) -> Generator[Effect, Any, list[Alarm]]:
         return [alarm]
     standbys = len({site for site, each in checker.results() if site in settings.others and each.role == "standby"})
     if standbys < len(settings.sites) // 2 + 1:
-        return [replace(alarm, text=f"{text} It is not stopped, because the other standbys ({standbys}) are no quorum.")]
+        return [
+            replace(alarm, text=f"{text} It is not stopped, because the other standbys ({standbys}) do not form a quorum.")
+        ]
     if memory.fenced_at is not None and 0 <= checker.clock() - memory.fenced_at < FENCE_REPEAT:
         return [alarm]
     memory.fenced_at = checker.clock()

@@ -301,7 +301,7 @@ def test_the_alarm_about_a_name_without_a_target_continues_with_normal_checks(
 
     effects = env.pass_checks(checker, int(ALERT_DURATION) + 60)
 
-    assert sum("there is no target" in text for text in reported(effects, "alarm")) == 1
+    assert sum("target sites are down" in text for text in reported(effects, "alarm")) == 1
     assert reported(effects, "cleared") == []
 
 
@@ -726,7 +726,7 @@ def test_an_active_node_is_not_stopped_if_the_others_are_no_quorum(
     effects = env.pass_checks(checker, 30)
 
     assert not only(Fence, effects)
-    assert any("the other standbys (1) are no quorum" in text for text in reported(effects, "alarm"))
+    assert any("the other standbys (1) do not form a quorum" in text for text in reported(effects, "alarm"))
 
 
 @pytest.mark.parametrize("outcome", [STANDBY, DEAD, OK])

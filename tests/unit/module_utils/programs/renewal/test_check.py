@@ -12,10 +12,10 @@ from tests.system_programs import need
 @pytest.mark.parametrize(
     ("certificate", "key", "message"),
     [
-        ("a.crt", "b.key", "the key is not that of the certificate"),
-        ("a.crt", "short.key", "the key is not that of the certificate"),
+        ("a.crt", "b.key", "the key does not match the certificate"),
+        ("a.crt", "short.key", "the key does not match the certificate"),
         ("short.crt", "short.key", "the key is too short"),
-        ("a.crt", "a.crt", "OpenSSL cannot load the pair"),
+        ("a.crt", "a.crt", "OpenSSL cannot load the certificate and key"),
     ],
 )
 def test_the_message_names_the_fault(tmp_path, certificate, key, message):

@@ -127,7 +127,7 @@ def test_the_command_prints_what_happens_and_draws_it(tmp_path, capsys):
         ([], {"who": "nowhere"}, "not one of"),
         ([], {"to": "asleep"}, "There is no fault"),
         ([], {"what": "hold", "to": "soon"}, "soon"),
-        ([], {"at": -1}, "not a time"),
+        ([], {"at": -1}, "must be 0 or more seconds"),
     ],
 )
 def test_the_command_names_wrong_input(options, fault, words, tmp_path, capsys):
