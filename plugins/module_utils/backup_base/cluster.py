@@ -19,7 +19,7 @@ from urllib.parse import urlsplit
 
 from ..common import approle, http_client, own_server
 from . import snapshots
-from .errors import BackupError
+from .errors import BackupError, ForbiddenError
 from .settings import Member, Settings
 
 _TIMEOUT = 10.0  # seconds to connect, and to wait for an answer
@@ -188,7 +188,8 @@ def request(
         with http_client.request(connection, method, target, body, token=token, patience=patience) as answer:
             if answer.status not in accept:
                 reasons = http_client.reasons(http_client.json_object(answer.read()))
-                raise BackupError(f"{member.name} refused {path}: HTTP {answer.status}, {reasons}")
+                error_type = ForbiddenError if answer.status == http.client.FORBIDDEN else BackupError
+                raise error_type(f"{member.name} refused {path}: HTTP {answer.status}, {reasons}")
             yield answer
     except http_client.FAILURES as error:
         raise BackupError(f"{member.name} ({member.url}) did not answer {path}: {error}") from None

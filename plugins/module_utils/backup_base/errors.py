@@ -7,5 +7,9 @@ class BackupError(Exception):
     """A backup cannot be taken, sent, stored, verified or opened."""
 
 
+class ForbiddenError(BackupError):
+    """A member responded with HTTP 403."""
+
+
 class ServerError(BackupError):
     """A server on this host did not do what was asked."""

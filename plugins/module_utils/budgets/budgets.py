@@ -16,7 +16,7 @@ from contextlib import closing
 from dataclasses import asdict, dataclass
 from typing import Any
 
-from ..backup_base.errors import BackupError
+from ..backup_base.errors import BackupError, ForbiddenError
 from ..backup_base.settings import Settings
 from ..common import json_files, metrics
 from . import disks, rules
@@ -45,7 +45,7 @@ def run(known: Settings, limits: Limits) -> int:
             if type(error) is sqlite3.DatabaseError:  # it is damaged
                 (limits.state / JOB / "tally.db").unlink()
             report["problem"] = str(error)
-            if "HTTP 403" in str(error):
+            if isinstance(error, ForbiddenError):
                 report["problem"] += ". Run egi.secrets.site, which gives this job its permissions"
         _publish(limits, before, report)
     return int("problem" in report)

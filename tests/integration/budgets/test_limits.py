@@ -364,6 +364,16 @@ def test_the_job_can_give_no_right(node):
     assert node.writes(job, "sys/policies/acl/default", {"policy": default})
 
 
+def test_a_job_without_permissions_reports_the_remedy(node, monkeypatch):
+    _, token = node.person()
+    node.limits.report_file("budgets").unlink(missing_ok=True)  # otherwise an idle job needs no token
+    with monkeypatch.context() as patch:
+        patch.setattr(Api, "_token", token)
+        assert budgets.run(node.known, node.limits) == 1
+    assert "Run egi.secrets.site" in node.report("budgets")["problem"]
+    node.check()
+
+
 def test_a_damaged_tally_is_reported_and_made_again(node):
     (node.limits.state / "budgets/tally.db").write_text("damaged" * 1000)
     assert [budgets.run(node.known, node.limits) for _ in range(2)] == [1, 0]
