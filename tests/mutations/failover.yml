@@ -45,7 +45,7 @@
 - fault: A site that serves one generic name counts as serving the other, whose certificate is wrong.
   promise: docs/failover.md, Serving
   file: plugins/module_utils/programs/endpoint_failover/probe.py
-  old: if isinstance(answer, UnreachableError) and (answer.stage != "answer" or verdict.serves)
+  old: if isinstance(response, UnreachableError) and (response.stage != "answer" or verdict.serves)
   new: if False
   test: tests/unit/module_utils/programs/endpoint_failover/test_probe.py::test_one_write_is_enough_but_each_name_needs_its_certificate
 - fault: A checker that the cluster refuses (403) takes all sites for down.
@@ -151,8 +151,8 @@
 - fault: A checker that cannot read the holds forgets them.
   promise: docs/failover.md, Holds
   file: plugins/module_utils/programs/endpoint_failover/cluster.py
-  old: "answer = self._request(site, \"LIST\", path)\n        if answer.status not in (*OK, 404)"
-  new: "answer = self._request(site, \"LIST\", path)\n        if False"
+  old: "response = self._request(site, \"LIST\", path)\n        if response.status not in (*OK, 404)"
+  new: "response = self._request(site, \"LIST\", path)\n        if False"
   test: tests/unit/module_utils/programs/endpoint_failover/test_cluster.py::test_an_unreadable_list_of_holds_is_not_an_empty_one
 - fault: A reboot makes a checker forget the holds.
   promise: docs/failover.md, Holds

@@ -54,7 +54,7 @@ class Booking:
 
 
 def shown(time: float) -> str:
-    """Return a time in a form that the playbooks read again."""
+    """Format a time so that the playbooks also accept it as input."""
     return datetime.fromtimestamp(time, UTC).strftime("%Y-%m-%d %H:%M:%S UTC")
 
 

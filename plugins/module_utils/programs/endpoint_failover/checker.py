@@ -29,13 +29,13 @@ class Checker:
         accounts: name → fingerprint of its DynDNS account.
         requested_sites: name → site to which an operator on this node is moving it.
         run_alarms: alarms of the program itself.
-        may_try: names that may get a trial update, because this node reaches their DynDNS server.
+        may_try: names that may get a test update, because this node reaches their DynDNS server.
         cluster_read: whether this check has read the shared state.
         turn: counts the reports, so that the sites take turns in writing them.
         reported: the report that was last written.
         reported_at: when it was written.
         step_down_at: when a step-down was last considered.
-        trial_at: name → when a trial update was last attempted.
+        trial_at: name → when a test update was last attempted.
         outcomes: name → site → result of the probe in this check.
     """
 

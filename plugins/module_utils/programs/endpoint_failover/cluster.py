@@ -80,7 +80,7 @@ class ClusterClient:
         self.sites = dict(settings.sites)
         """How each site is reached, so that it accepts this checker's token."""
         self.login_error = ""
-        """Why this checker cannot renew its token or log in, as a sentence; empty if it can."""
+        """Why this checker cannot renew its token or log in; empty if it can."""
         self.reads_bookings = False
         """Whether the report tells operators that this checker carries out bookings."""
 
@@ -89,7 +89,7 @@ class ClusterClient:
     def log_in(self, via: Sequence[str], *, refused: bool = False) -> None:
         """Renew the token or log in, if necessary. After a failure, `login_error` has the reason.
 
-        Each login creates a lease in the cluster. So logins become rare, also if the new token is refused too.
+        Each login creates a lease in the cluster. So retries back off, even if the new token is refused too.
 
         Args:
             via: sites to try, in this order.
@@ -111,33 +111,34 @@ class ClusterClient:
     def _get_token(self, via: Sequence[str], *, refused: bool) -> None:
         cluster = self._settings.cluster
         body = {"role_id": _read_secret(cluster.role_id_file), "secret_id": _read_secret(cluster.secret_id_file)}
-        answer = self._request_any(via, "PUT", f"auth/{cluster.login}/login", body, token="")
+        response = self._request_any(via, "PUT", f"auth/{cluster.login}/login", body, token="")
         own = self.sites[self._settings.observer]
-        if answer is not None and own.listeners and own_server.refuses_source(answer.errors):
+        if response is not None and own.listeners and own_server.refuses_source(response.errors):
             self.sites[self._settings.observer] = Site(own.address)  # until the next run
-            answer = self._request_any(via, "PUT", f"auth/{cluster.login}/login", body, token="")
-        if answer is None:
+            response = self._request_any(via, "PUT", f"auth/{cluster.login}/login", body, token="")
+        if response is None:
             return
-        if refused or answer.status not in OK:
+        if refused or response.status not in OK:
             self._refusals += 1
-        if answer.status not in OK:
+        if response.status not in OK:
             raise IdentityError(
-                f"The cluster refused this checker's login (HTTP {answer.status}, {answer.errors or 'no reason given'}). "
+                f"The cluster refused this checker's login "
+                f"(HTTP {response.status}, {response.errors or 'no reason given'}). "
                 "Run egi.secrets.deploy.failover with an operator's access token: it creates a new secret id."
             )
-        self._store_token(answer)
+        self._store_token(response)
 
     def _renew(self, via: Sequence[str]) -> bool:
-        answer = self._request_any(via, "PUT", "auth/token/renew-self", {})
-        if answer is None or answer.status not in OK:
-            return answer is None
+        response = self._request_any(via, "PUT", "auth/token/renew-self", {})
+        if response is None or response.status not in OK:
+            return response is None
         # Near its maximum lifetime, a renewal no longer extends the token: then a new one is needed.
         before = self._token.ends_at
-        self._store_token(answer)
+        self._store_token(response)
         return before == float("inf") or self._token.ends_at > before + 1
 
-    def _store_token(self, answer: Response) -> None:
-        auth = answer.part("auth")
+    def _store_token(self, response: Response) -> None:
+        auth = response.part("auth")
         now, lease = self._clock(), float(auth.get("lease_duration") or 0)
         self._token = Token(str(auth.get("client_token") or ""), now + lease / 2, now + lease, self._boot)
         self.login_error = ""
@@ -170,11 +171,11 @@ class ClusterClient:
         write = self.heartbeat(view)
         for site in via:
             try:
-                answer = self._connect(site).request("PUT", write.path, write.headers, write.body)
+                response = self._connect(site).request("PUT", write.path, write.headers, write.body)
             except UnreachableError:
                 continue
-            if answer.status in OK:
-                return commit_time(answer)
+            if response.status in OK:
+                return commit_time(response)
         return None
 
     def write_lease(self, name: str, lease: Lease, cas: int, site: str) -> int:
@@ -184,18 +185,18 @@ class ClusterClient:
             Its new version; 0 if it was not written, or the result is unknown.
         """
         body = {"options": {"cas": cas}, "data": asdict(lease)}
-        answer = self._request_any((site,), "PUT", f"{self._settings.cluster.mount}/data/failover/lease/{name}", body)
-        if answer is None or answer.status not in OK:
+        response = self._request_any((site,), "PUT", f"{self._settings.cluster.mount}/data/failover/lease/{name}", body)
+        if response is None or response.status not in OK:
             return 0
-        return int(answer.part("data").get("version") or 0)
+        return int(response.part("data").get("version") or 0)
 
     def step_down(self) -> bool:
         """Make the active node step down, unless a standby cannot take over. Return whether it has stepped down."""
         record = self._read_takeover_record()
         if takeover.against_step_down([record.standby(node, time.time()) for node in record.nodes]):
             return False
-        answer = self._request_any((self._settings.observer,), "PUT", "sys/step-down", {})
-        return answer is not None and answer.status in OK
+        response = self._request_any((self._settings.observer,), "PUT", "sys/step-down", {})
+        return response is not None and response.status in OK
 
     # --- reading
 
@@ -210,12 +211,12 @@ class ClusterClient:
                 paths = [*keys, *(f"holds/{each}" for each in held)]
                 with ThreadPoolExecutor(len(paths) + 1) as pool:
                     reading = pool.submit(self._read_bookings, site)
-                    answers = dict(zip(paths, pool.map(lambda path: self._read_key(site, path), paths), strict=True))  # noqa: B023
+                    responses = dict(zip(paths, pool.map(lambda path: self._read_key(site, path), paths), strict=True))  # noqa: B023
                 booked = reading.result()
             except UnreachableError:
                 continue
-            found = {path: _content(answer) for path, answer in answers.items()}
-            written = {each: _time(answers[f"holds/{each}"].part("data", "metadata")) for each in held}
+            found = {path: _content(response) for path, response in responses.items()}
+            written = {each: _time(responses[f"holds/{each}"].part("data", "metadata")) for each in held}
             return SharedState(
                 views={other: _parse(found[f"failover/views/{other}"], _parse_view) for other in others},
                 holds={each: hold for each in held if (hold := _parse(found[f"holds/{each}"], _parse_hold)[0]) is not None},
@@ -226,12 +227,12 @@ class ClusterClient:
         return None
 
     def _read_bookings(self, site: str) -> tuple[bookings.Booking, ...] | None:
-        answer = self._request(site, "GET", f"{self._settings.cluster.mount}/data/{bookings.KEY}")
-        if answer.status == FORBIDDEN:  # the policy is of an earlier release. That must not stop a failover
+        response = self._request(site, "GET", f"{self._settings.cluster.mount}/data/{bookings.KEY}")
+        if response.status == FORBIDDEN:  # the policy is from an earlier release. That must not stop a failover
             return None
-        if answer.status not in (*OK, 404):
-            raise UnreachableError("answer", f"HTTP {answer.status}")
-        return bookings.parse(answer.part("data", "data"))
+        if response.status not in (*OK, 404):
+            raise UnreachableError("answer", f"HTTP {response.status}")
+        return bookings.parse(response.part("data", "data"))
 
     def _read_takeover_record(self) -> takeover_record.Record:
         try:
@@ -241,16 +242,16 @@ class ClusterClient:
         return takeover_record.Record.from_response(response.part("data"))
 
     def _list_keys(self, site: str, path: str) -> list[str]:
-        answer = self._request(site, "LIST", path)
-        if answer.status not in (*OK, 404):
-            raise UnreachableError("answer", f"HTTP {answer.status}")
-        return [str(name) for name in answer.part("data").get("keys") or []]
+        response = self._request(site, "LIST", path)
+        if response.status not in (*OK, 404):
+            raise UnreachableError("answer", f"HTTP {response.status}")
+        return [str(name) for name in response.part("data").get("keys") or []]
 
     def _read_key(self, site: str, path: str) -> Response:
-        answer = self._request(site, "GET", f"{self._settings.cluster.mount}/data/{path}")
-        if answer.status not in (*OK, 404):
-            raise UnreachableError("answer", f"HTTP {answer.status}")
-        return answer
+        response = self._request(site, "GET", f"{self._settings.cluster.mount}/data/{path}")
+        if response.status not in (*OK, 404):
+            raise UnreachableError("answer", f"HTTP {response.status}")
+        return response
 
     # --- requests
 
@@ -285,23 +286,23 @@ class ClusterClient:
         """Try the sites in order. Return the first response from the active node; None if there is none."""
         for site in via:
             try:
-                answer = self._request(site, method, path, body, token)
+                response = self._request(site, method, path, body, token)
             except UnreachableError:
                 continue
-            if answer.status in OK or answer.status in (400, FORBIDDEN):
-                return answer
+            if response.status in OK or response.status in (400, FORBIDDEN):
+                return response
         return None
 
 
-def commit_time(answer: Response) -> float | None:
+def commit_time(response: Response) -> float | None:
     """Return when a write was committed, by the cluster's clock, s since the epoch."""
-    return _time(answer.part("data"))
+    return _time(response.part("data"))
 
 
-def _content(answer: Response) -> tuple[dict[str, Any] | None, int]:
+def _content(response: Response) -> tuple[dict[str, Any] | None, int]:
     """Return content and version of a key. A deleted key has a version but no content, a missing one has version 0."""
-    content = answer.part("data").get("data")
-    version = int(answer.part("data", "metadata").get("version") or 0)
+    content = response.part("data").get("data")
+    version = int(response.part("data", "metadata").get("version") or 0)
     return (content if isinstance(content, dict) else None), version
 
 

@@ -163,7 +163,7 @@ def status_of(history: Score, rules: Rules) -> SiteStatus:
 
 
 def place_of(answers: tuple[DnsAnswer, ...], site_of: Mapping[str, str], primary: str) -> Place:
-    """Return where a name is, by the answers of its DNS servers.
+    """Return where a name points, according to the answers of its DNS servers.
 
     Args:
         answers: of all servers.
@@ -302,8 +302,8 @@ def decide(s: Situation) -> Decision:  # noqa: PLR0911  # one for each state
     if memory.lease:
         return _release(s, "no longer needed", alarms)
     # A reason to move also vanishes for a moment after a pause of this checker. That must not start the updates again.
-    well = all(status_of(s.scores.get(place, Score()), s.rules) is SiteStatus.UP for place in s.place.places)
-    return Decision(Action.STAY, "", replace(memory, target="", futile=0 if well else memory.futile), alarms=alarms)
+    all_up = all(status_of(s.scores.get(place, Score()), s.rules) is SiteStatus.UP for place in s.place.places)
+    return Decision(Action.STAY, "", replace(memory, target="", futile=0 if all_up else memory.futile), alarms=alarms)
 
 
 def _refuse_cname(s: Situation) -> Decision:
@@ -370,7 +370,7 @@ def _place_problem(s: Situation, place: str) -> tuple[str, str]:
 
 
 def _alias_problem(s: Situation, place: str) -> tuple[str, str]:
-    """Return the same for a site that serves the name. A failed alias counts only if a move would help."""
+    """Like `_place_problem`, for a site that serves the name. A failed alias counts only if a move would help."""
     failed = _failed_aliases(s, place)
     if failed and any(is_eligible(s, site) and _served_aliases(s, site) == set(s.aliases) for site in s.name.candidates):
         return "alias", f"{place} does not serve the alias {', '.join(failed)}"
@@ -538,7 +538,7 @@ def after_send(memory: NameMemory, reply: UpdateReply, now: float, account: str)
 
     Args:
         memory: the memory before.
-        reply: answer of the DynDNS server.
+        reply: response of the DynDNS server.
         now: monotonic time, s.
         account: fingerprint of the account that was used.
     """
@@ -569,7 +569,7 @@ def after_lock(memory: NameMemory, reply: UpdateReply, now: float) -> NameMemory
 
     Args:
         memory: the memory before.
-        reply: answer of the DynDNS server.
+        reply: response of the DynDNS server.
         now: monotonic time, s.
     """
     return replace(memory, not_before=max(memory.not_before, now + LOCK_WAIT), wait=reply.text)

@@ -1,4 +1,4 @@
-"""What maintenance means for a checker's alarms: planned silence is none, but a coming outage and an old hold are."""
+"""Adjusts alarms for maintenance: suppresses those of a booked downtime, and adds upcoming outages and old holds."""
 
 from __future__ import annotations
 
@@ -13,7 +13,7 @@ from .settings import Settings
 OUTAGE = "outage"  # first word of the alarm's key; the second is the site
 MOVE_TIME = 30.0  # s. A name that has not left its site after this time is stuck.
 OLD_HOLD = "hold"  # first word of the alarm's key; the second is the site
-# s. A hold suppresses alerts, so it must not be forgotten: the longest one without an end, and the longest of all.
+# s. A hold suppresses alerts, so it must not be forgotten. Maximum age without an end time, and with one.
 LONGEST_OPEN_HOLD, LONGEST_HOLD = 4 * 3600.0, 7 * 86400.0
 
 

@@ -1,6 +1,6 @@
-"""Sends DynDNS2 updates and interprets the answers.
+"""Sends DynDNS2 updates and interprets the responses.
 
-nsupdate.info sends almost every answer with HTTP status 200: the first word of the body is the result. The host secret is
+nsupdate.info sends almost every response with HTTP status 200: the first word of the body is the result. The host secret is
 only sent in one header over verified TLS.
 
 Source: https://help.dyn.com/remote-access-api/ (return codes). nsupdate.info adds `dnserr`: it could not update a name
@@ -59,7 +59,7 @@ def update(dyndns: Dyndns, address: str, context: SSLContext, timeout: float) ->
         timeout: for the whole request, s.
 
     Returns:
-        The answer and its meaning. Whether DNS has changed must be checked there.
+        The response and its meaning. Whether DNS has changed must be checked there.
     """
     try:
         secret = Path(dyndns.secret_file).read_text(encoding="utf-8").strip()
@@ -75,17 +75,17 @@ def send(dyndns: Dyndns, secret: str, address: str, context: SSLContext, timeout
     headers = {"Authorization": f"Basic {credentials}", "User-Agent": "endpoint-failover/1"}
     query = urlencode({"hostname": dyndns.host, "myip": address})
     try:
-        answer = connect(dyndns, context, timeout).request("GET", f"{url.path or '/'}?{query}", headers)
+        response = connect(dyndns, context, timeout).request("GET", f"{url.path or '/'}?{query}", headers)
     except UnreachableError as error:
         return UpdateReply(UpdateStatus.RETRY, f"the DynDNS server: {error.why}")
-    return read(answer.status, answer.body.decode("utf-8", errors="replace"), address)
+    return read(response.status, response.body.decode("utf-8", errors="replace"), address)
 
 
 def connect(dyndns: Dyndns, context: SSLContext, timeout: float) -> Connection:
     """Return a verified connection to the DynDNS server.
 
     Raises:
-        UnreachableError: there is none.
+        UnreachableError: the connection or the TLS handshake failed.
     """
     url = urlsplit(dyndns.url)
     host = url.hostname or ""
@@ -93,7 +93,7 @@ def connect(dyndns: Dyndns, context: SSLContext, timeout: float) -> Connection:
 
 
 def read(status: int, body: str, address: str) -> UpdateReply:
-    """Return the meaning of an answer.
+    """Interpret a response of the DynDNS server.
 
     Args:
         status: HTTP status.

@@ -103,7 +103,7 @@ class Notify:
 
     Args:
         event: moved, alarm, cleared, fence, step-down, would.
-        text: a sentence.
+        text: the message.
         fields: details for programs that read the journal.
     """
 

@@ -26,7 +26,7 @@ from .trials import ALARM, DAY
 FILE = "handshakes.json"
 # All in s.
 AFTER_FAILURE, AFTER_WARNING = 60.0, 3600.0  # until the next handshake, so that a repair is seen soon
-SECOND_TRY = 5.0  # one lost packet, or a restart of the server, is no failure
+SECOND_TRY = 5.0  # one lost packet, or a restart of the server, does not count as a failure
 WARN_AHEAD = 21 * DAY  # of the end of a certificate, but at most a quarter of its lifetime: renewals are due at a third
 
 
@@ -52,7 +52,7 @@ class Handshake:
         return not self.error and self.expires - self.at < min(WARN_AHEAD, (self.expires - self.begins) / 4)
 
     def is_old(self, now: float) -> bool:
-        """Whether the next one is due."""
+        """Whether the next handshake is due."""
         return not 0 <= now - self.at < (AFTER_FAILURE if self.error else AFTER_WARNING if self.expires_soon else DAY)
 
 
@@ -83,7 +83,7 @@ def shake(where: Dyndns, timeout: float) -> Handshake:
 
 
 def problem(server: str, last: Handshake) -> str:
-    """Return what is wrong with a server, as sentences; empty if nothing is."""
+    """Return a message about the server's problem; empty if it has none."""
     if last.error:
         return (
             f"No name can be moved through the DynDNS server {server}: {last.error}. Repair that server, or tell its "
@@ -132,7 +132,7 @@ class Handshakes:
         self.results: dict[str, Handshake] = {}
 
     def refresh(self) -> None:
-        """Take over what was written to the file, and start the handshakes that are due."""
+        """Load new results from the file, and start the handshakes that are due."""
         if self._thread is not None and self._thread.is_alive():
             return
         known = servers(self._settings)

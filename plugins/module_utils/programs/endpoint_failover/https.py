@@ -184,9 +184,9 @@ class Connection:
                 raise ValueError(f"a response of more than {MAX_RESPONSE // 1024} kB")
         if b"\r\n\r\n" not in content:
             raise ValueError("an incomplete response" if content else "closed without a response")
-        answer = http.client.HTTPResponse(_ReceivedBytes(bytes(content)))  # type: ignore[arg-type]  # it only calls makefile
-        answer.begin()
-        return Response(answer.status, answer.read())
+        response = http.client.HTTPResponse(_ReceivedBytes(bytes(content)))  # type: ignore[arg-type]  # it only calls makefile
+        response.begin()
+        return Response(response.status, response.read())
 
     def _receive_block(self) -> bytes:
         try:

@@ -181,7 +181,7 @@ class Trial:
 
 @dataclass(frozen=True, slots=True)
 class Lease:
-    """The right to move a name, written with check-and-set.
+    """The exclusive permission to move a name, written with check-and-set.
 
     Args:
         holder: site of the checker that has it.
@@ -225,7 +225,7 @@ class DnsAnswer:
 
 @dataclass(frozen=True, slots=True)
 class Place:
-    """Where a name is, by its DNS servers.
+    """Where a name points, according to its DNS servers.
 
     Args:
         primary: place by the primary; None if it did not answer.
@@ -255,27 +255,27 @@ CNAME_TO = "CNAME to "
 
 
 class UpdateStatus(enum.StrEnum):
-    """Meaning of the DynDNS server's answer to an update."""
+    """Meaning of the DynDNS server's response to an update."""
 
     SENT = "sent"
     """Accepted. Whether DNS has changed must be checked there."""
     UNCHANGED = "unchanged"
-    """It answers that nothing has to change. It compares with the secondary, which may be out of date."""
+    """The server reports that nothing has to change. It compares with the secondary, which may be out of date."""
     LOCKED = "locked"
     """It could not update the primary, and refuses the whole domain for two minutes."""
     RETRY = "retry"
-    """No answer, or an unknown one."""
+    """No response, or an unknown one."""
     REFUSED = "refused"
     """It refuses this account. More requests make it worse."""
 
 
 @dataclass(frozen=True, slots=True)
 class UpdateReply:
-    """Answer of the DynDNS server.
+    """Response of the DynDNS server.
 
     Args:
         status: its meaning.
-        text: the answer, or why there is none; for messages.
+        text: the response, or why there is none; for messages.
     """
 
     status: UpdateStatus
@@ -288,7 +288,7 @@ class Alarm:
 
     Args:
         key: identifies the alarm as long as it lasts.
-        text: a sentence.
+        text: the message.
     """
 
     key: str

@@ -77,23 +77,23 @@ def probe(site: Site, names: Sequence[Name | Alias], write: ProbeRequest, contex
     """
     began = time.monotonic()
     with ThreadPoolExecutor(len(names)) as pool:
-        answers = list(
+        responses = list(
             pool.map(lambda each: _request(site, each, context, timeout, write if each is names[0] else None), names)
         )
     # With a wrong certificate or port for the first name, users of another name may still be able to write.
-    writer = next((at for at, answer in enumerate(answers) if _was_connected(answer)), 0)
+    writer = next((at for at, response in enumerate(responses) if _was_connected(response)), 0)
     if writer:
         left = max(timeout - (time.monotonic() - began), HEALTH_TIMEOUT)
-        answers[writer] = _request(site, names[writer], context, left, write)
-    written = answers[writer]
+        responses[writer] = _request(site, names[writer], context, left, write)
+    written = responses[writer]
     if write is PING and isinstance(written, Response) and written.status in (WRONG_METHOD, FORBIDDEN, NOT_FOUND):
         verdict = ProbeResult(ProbeStatus.OK)
     else:
         verdict = _write_result(written, lambda: node_role(site, names[writer], context))
     verdict = replace(verdict, ms=round((time.monotonic() - began) * 1000, 1))
     outcomes = {
-        name.name: verdict if at == writer else _result_without_write(verdict, answer)
-        for at, (name, answer) in enumerate(zip(names, answers, strict=True))
+        name.name: verdict if at == writer else _result_without_write(verdict, response)
+        for at, (name, response) in enumerate(zip(names, responses, strict=True))
     }
     return SiteProbe(outcomes, written if isinstance(written, Response) else None)
 
@@ -111,40 +111,40 @@ def _request(
         return error
 
 
-def _was_connected(answer: Response | UnreachableError) -> bool:
+def _was_connected(response: Response | UnreachableError) -> bool:
     """Whether there was a verified connection."""
-    return isinstance(answer, Response) or answer.stage == "answer"
+    return isinstance(response, Response) or response.stage == "answer"
 
 
-def _write_result(answer: Response | UnreachableError, role: Callable[[], str]) -> ProbeResult:
+def _write_result(response: Response | UnreachableError, role: Callable[[], str]) -> ProbeResult:
     """Return the result for the name under which the write was sent."""
-    if isinstance(answer, UnreachableError):
-        node = role() if answer.stage == "answer" else ""
+    if isinstance(response, UnreachableError):
+        node = role() if response.stage == "answer" else ""
         if node:
             return ProbeResult(ProbeStatus.WRITE_FAILED, "a write was not answered", node)
-        return ProbeResult(ProbeStatus.SITE_FAULT, _reason(answer))
-    if answer.status in OK:
+        return ProbeResult(ProbeStatus.SITE_FAULT, _reason(response))
+    if response.status in OK:
         return ProbeResult(ProbeStatus.OK)
-    if answer.status in (FORBIDDEN, NOT_FOUND):
-        return ProbeResult(ProbeStatus.FORBIDDEN, f"HTTP {answer.status}")
+    if response.status in (FORBIDDEN, NOT_FOUND):
+        return ProbeResult(ProbeStatus.FORBIDDEN, f"HTTP {response.status}")
     node = role()
     if node in ("sealed", "uninitialised"):
         return ProbeResult(ProbeStatus.SITE_FAULT, node, node)
-    why = f"a write was refused: HTTP {answer.status}" + (f", {answer.errors}" if answer.errors else "")
+    why = f"a write was refused: HTTP {response.status}" + (f", {response.errors}" if response.errors else "")
     return ProbeResult(ProbeStatus.WRITE_FAILED, why[:200], node)
 
 
-def _result_without_write(verdict: ProbeResult, answer: Response | UnreachableError) -> ProbeResult:
+def _result_without_write(verdict: ProbeResult, response: Response | UnreachableError) -> ProbeResult:
     """Return the result for another name: its own fault if its TLS or port is wrong, otherwise the result of the write."""
-    if isinstance(answer, UnreachableError) and (answer.stage != "answer" or verdict.serves):
-        return ProbeResult(ProbeStatus.SITE_FAULT, _reason(answer))
+    if isinstance(response, UnreachableError) and (response.stage != "answer" or verdict.serves):
+        return ProbeResult(ProbeStatus.SITE_FAULT, _reason(response))
     return verdict
 
 
 def node_role(site: Site, name: Name | Alias, context: SSLContext) -> str:
     """Return a node's role by sys/health; empty if it does not answer."""
-    answer = _request(site, name, context, HEALTH_TIMEOUT, None)
-    return ROLES.get(answer.status, "") if isinstance(answer, Response) else ""
+    response = _request(site, name, context, HEALTH_TIMEOUT, None)
+    return ROLES.get(response.status, "") if isinstance(response, Response) else ""
 
 
 def _reason(error: UnreachableError) -> str:

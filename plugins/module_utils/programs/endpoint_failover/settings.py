@@ -62,7 +62,7 @@ class Rules:
     alarm_repeat: float = 6 * 3600.0
 
     def problems(self) -> list[str]:
-        """Return what does not fit together, as sentences."""
+        """Return a message for each invalid or inconsistent value."""
         found = [
             f"check.{each.name} is {getattr(self, each.name)}, and must be a number greater than 0."
             for each in dataclasses.fields(self)
@@ -289,7 +289,7 @@ def parse(content: Any) -> Settings:  # noqa: ANN401  # any JSON
 
 
 def problems(settings: Settings) -> list[str]:
-    """Return what does not fit together, as sentences."""
+    """Return a message for each invalid or inconsistent value."""
     found = settings.rules.problems()
     if settings.observer not in settings.sites:
         found.append(f"observer is {settings.observer!r}, and must be one of the sites {', '.join(sorted(settings.sites))}.")

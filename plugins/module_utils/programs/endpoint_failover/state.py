@@ -52,7 +52,7 @@ class StateFile:
         self.write_error = ""
         """Why the file could not be written the last time; empty if it could."""
         self.read_error = ""
-        """A sentence if the file could not be read."""
+        """An error message if the file could not be read."""
 
     def load(self) -> tuple[Memory, dict[str, tuple[DnsAnswer, ...]]]:
         """Return the memory, and the last answers of the DNS servers for each name; both empty without a readable file."""
@@ -72,7 +72,7 @@ class StateFile:
         return memory, answers
 
     def save(self, memory: Memory, answers: Mapping[str, tuple[DnsAnswer, ...]]) -> None:
-        """Write both. If the disk is full or read-only, `write_error` says so, and the run continues."""
+        """Write the state file. If the disk is full or read-only, `write_error` says so, and the run continues."""
         content = {"version": VERSION, "boot": self.boot, "memory": encode(memory), "answers": encode(answers)}
         try:
             files.write(self.file, json.dumps(content), durable=False)
@@ -125,7 +125,7 @@ def encode(value: Any) -> Any:  # noqa: ANN401  # any type in the memory
 
 
 def decode(kind: Any, value: Any) -> Any:  # noqa: ANN401, PLR0911  # one for each type
-    """Return a value of a type from what `encode` returned.
+    """Convert the output of `encode` back to the given type.
 
     Raises:
         ValueError, KeyError, TypeError: it is not of that type.

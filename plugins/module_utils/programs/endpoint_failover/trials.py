@@ -1,4 +1,4 @@
-"""Decides when a name gets a trial update: one to its present address, which shows that the DynDNS account works.
+"""Decides when a name gets a test update: one to its current address, which shows that the DynDNS account works.
 
 Pure functions. A DynDNS server counts such updates as faults of the client, so they are rare. nsupdate.info can also disable
 a host that gets none for a year. The result is stored in the name's lease, so all checkers together send one.
@@ -18,24 +18,24 @@ PERIOD = 28 * DAY
 FIRST_WAIT = 300.0  # after a failure. Each further one waits four times as long, up to a day
 SKEW = 3600.0  # a time that is further in the future was written with a wrong clock
 
-WHY = "trial update"  # `why` of a lease that tells of no move
-ALARM = "dyndns"  # first word of the keys of alarms about the way to move a name
+WHY = "trial update"  # `why` of a lease that records no move. Checkers of other releases compare this text
+ALARM = "dyndns"  # first word of the keys of alarms about the DynDNS service
 
 
 def of(lease: Lease | None) -> Trial:
-    """Return what a lease tells about the last update. A completed move counts as an accepted one."""
+    """Return what a lease records about the last update. A completed move counts as an accepted one."""
     if lease is None:
         return Trial()
     return lease.trial or (Trial(lease.at, lease.at) if lease.phase is Phase.DONE else Trial())
 
 
 def carried(new: Lease, old: Lease | None) -> Lease:
-    """Return the lease of a move with what the old one knew, unless the move is completed."""
+    """Return the new lease with the old lease's last update result, unless the move is completed."""
     return new if new.phase is Phase.DONE or of(old) == Trial() else replace(new, trial=of(old))
 
 
 def is_due(last: Trial, cluster_now: float) -> bool:
-    """Whether it is time for a trial update."""
+    """Whether it is time for a test update."""
     return not -SKEW < cluster_now - last.tried < (last.wait or PERIOD)
 
 
@@ -48,30 +48,30 @@ def is_free(lease: WatchedKey[Lease], rules: Rules, now: float) -> bool:
 
 
 def begun(old: Lease | None, observer: str, site: str, cluster_now: float) -> Lease:
-    """Return the lease that keeps all moves away during a trial. The trial counts as failed until it has ended."""
+    """Return the lease that blocks all moves during a test update. The test counts as failed until it has ended."""
     last = of(old)
     pending = replace(last, tried=cluster_now, wait=min(DAY, 4 * last.wait) or FIRST_WAIT)
     return Lease(observer, Phase.MOVING, "", site, WHY, at=cluster_now, trial=pending)
 
 
 def ended(old: Lease | None, taken: Lease, reply: UpdateReply | None, rules: Rules) -> Lease:
-    """Return the lease after a trial: that of the last move again, with the result.
+    """Return the lease after a test update: the lease of the last move, with the test's result added.
 
     Args:
-        old: the lease before the trial.
+        old: the lease before the test.
         taken: as `begun` has returned it.
-        reply: answer of the DynDNS server; None: nothing was sent.
+        reply: response of the DynDNS server; None: nothing was sent.
         rules: for `lease_time`.
     """
-    back, pending = old if old and old.phase is not Phase.MOVING else replace(taken, phase=Phase.DONE), of(taken)
+    restored, pending = old if old and old.phase is not Phase.MOVING else replace(taken, phase=Phase.DONE), of(taken)
     if reply is None:
-        return replace(back, lock=0.0, trial=of(old))
+        return replace(restored, lock=0.0, trial=of(old))
     if reply.status in (UpdateStatus.SENT, UpdateStatus.UNCHANGED):
-        return replace(back, lock=0.0, trial=Trial(pending.tried, pending.tried))
-    # An update without an answer may still arrive, and would undo a move.
+        return replace(restored, lock=0.0, trial=Trial(pending.tried, pending.tried))
+    # An update without a response may still arrive, and would undo a move.
     lock = {UpdateStatus.LOCKED: LOCK_WAIT, UpdateStatus.RETRY: rules.lease_time}.get(reply.status, 0.0)
     wait = DAY if reply.status is UpdateStatus.REFUSED else pending.wait
-    return replace(back, lock=lock, trial=replace(pending, wait=wait, error=reply.text))
+    return replace(restored, lock=lock, trial=replace(pending, wait=wait, error=reply.text))
 
 
 def alarms(name: str, last: Trial) -> list[Alarm]:

@@ -1,4 +1,4 @@
-"""The command `try-dyndns`: tries now what the checker tries each day, and every four weeks."""
+"""The command `try-dyndns`: runs the daily TLS handshake and the four-weekly test update on demand."""
 
 from __future__ import annotations
 
@@ -17,11 +17,11 @@ TIMEOUT = 30.0  # s, for the updates
 
 
 def run(settings: Settings, *, update: bool) -> None:
-    """Make the handshakes, and let the checker repeat refused moves and send trial updates.
+    """Make the handshakes, and let the checker repeat refused moves and send test updates.
 
     Args:
         settings: the checker's settings.
-        update: also if the last update has not failed, and the account has not changed.
+        update: send a test update even if the last update has not failed, and the account has not changed.
 
     Raises:
         FailoverError: one of them has failed.

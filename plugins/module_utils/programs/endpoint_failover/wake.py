@@ -1,4 +1,4 @@
-"""Asks the running checker for a check, so that the status shows a report of this moment."""
+"""Asks the running checker for a check, so that the status shows an up-to-date report."""
 
 from __future__ import annotations
 

@@ -12,7 +12,7 @@ from ..effects import Effect, Notify
 from ..memory import AlarmState
 from ..model import Alarm, SiteStatus
 
-# An alarm, or its end, is reported after this many checks: one lost packet is no alarm.
+# An alarm, or its end, is reported after this many checks: one lost packet must not raise an alarm.
 ALARM_CHECKS = 3
 
 

@@ -1,4 +1,4 @@
-"""Sends the trial updates that test the DynDNS accounts. trials.py has their rules."""
+"""Sends the test updates that verify the DynDNS accounts. trials.py has their rules."""
 
 from __future__ import annotations
 
@@ -11,12 +11,12 @@ from ..effects import Effect, SendUpdate, WriteLease
 from ..model import Alarm, NameMemory, SiteStatus, UpdateReply
 from ..settings import Name
 
-# s between two attempts to take the lease for a trial update.
+# s between two attempts to take the lease for a test update.
 TRIAL_REPEAT = 5.0
 
 
 def try_updates(checker: Checker) -> Generator[Effect, Any, list[Alarm]]:
-    """Send a trial update that is due, one in a check. Return the alarms about those that have failed."""
+    """Send at most one test update that is due. Return the alarms about failed test updates."""
     memory, names = checker.memory, checker.settings.names
     for name, account in checker.accounts.items():
         if memory.accounts.get(name, account) != account:
@@ -56,7 +56,7 @@ def _is_at_rest(checker: Checker, name: Name) -> bool:
 
 
 def _try_update(checker: Checker, name: Name) -> Generator[Effect, Any, None]:
-    """Send an update to the name's present address. It has the lease meanwhile, so it cannot undo a move."""
+    """Send an update to the name's current address. Hold the lease meanwhile, so that the update cannot undo a move."""
     memory, rules, asked_at = checker.memory, checker.settings.rules, checker.clock()
     old, place = memory.leases[name.name], memory.places[name.name]
     site, checker.trial_at[name.name] = place.places[0], asked_at
