@@ -15,7 +15,7 @@ class Follower:
         self._removed = 0
 
     def step(self, settings: Settings) -> None:
-        """Place a hold if the node was removed. Also end a hold that is left at a member which was down when it ended."""
+        """Pause auto-unseal if the node was removed. Also clear a stale pause on a member that missed its end."""
         found = peers.survey(settings, {})
         seen = server.seal_status(settings.socket)
         unsealed = seen is not None and not seen.sealed

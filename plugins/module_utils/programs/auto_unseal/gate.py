@@ -1,8 +1,8 @@
-"""The port of tang. tang has no login, so only the addresses of members reach it, each with its own keys.
+"""Access control for tang, which has no authentication. Only members' addresses reach it, each with its own keys.
 
     GET /member         the clock, the last recovery of the quorum, the ids of the caller's keys, and what keeps it sealed
-    PUT, DELETE /hold   keeps or ends the caller's hold: remote_hold.py
-    POST /rec/<id>      tang's part of opening the caller's key. Neither side can learn the key from it
+    PUT, DELETE /hold   pauses or resumes the caller's auto-unseal: remote_hold.py
+    POST /rec/<id>      tang's part of decrypting the caller's key. Neither side can learn the key from it
 
 All other addresses get 403 before a byte of their request is read. That tells a former member to stay sealed; a firewall
 would look like a host that is down.
@@ -55,14 +55,14 @@ class Gate(socketserver.ThreadingTCPServer):
         super().server_bind()
 
     def server_activate(self) -> None:
-        """Listen, and tell systemd: sd_notify(3)."""
+        """Listen, and notify systemd: sd_notify(3)."""
         super().server_activate()
         if path := os.environ.get("NOTIFY_SOCKET"):
             with socket.socket(socket.AF_UNIX, socket.SOCK_DGRAM) as systemd:
                 systemd.sendto(b"READY=1", re.sub("^@", "\0", path))
 
     def verify_request(self, request: Any, client_address: Any) -> bool:  # noqa: ANN401
-        """Refuse all but members."""
+        """Accept connections only from members."""
         if Settings.load(self.file).member_at(client_address[0]):
             return True
         with suppress(OSError):
@@ -97,7 +97,7 @@ class _Handler(BaseHTTPRequestHandler):
             return HTTPStatus.SERVICE_UNAVAILABLE, b""
         if (self.command, self.path) == ("GET", "/member"):
             listed = roster.lists(settings, member, time.monotonic() - self.server.started)
-            answer = {
+            response = {
                 "recovered": settings.recovered(),
                 "ids": tang.key_ids(settings, member),
                 "removed": listed is False,
@@ -105,7 +105,7 @@ class _Handler(BaseHTTPRequestHandler):
                 "held": remote_hold.file(settings, member).exists(),
                 "time": time.time(),
             }
-            return HTTPStatus.OK, json.dumps(answer).encode()
+            return HTTPStatus.OK, json.dumps(response).encode()
         if self.command in ("PUT", "DELETE") and self.path == "/hold":
             remote_hold.keep(settings, member, held=self.command == "PUT")
             return HTTPStatus.OK, b""
@@ -131,4 +131,4 @@ class _Handler(BaseHTTPRequestHandler):
         self.wfile.write(content)
 
     def log_message(self, *_: object) -> None:
-        """Members ask every few seconds. Only releases are logged."""
+        """Disable the access log, because members poll every few seconds. Key requests are logged separately."""

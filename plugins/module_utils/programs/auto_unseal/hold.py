@@ -1,7 +1,7 @@
 """Whether this node may unseal itself, also after a reboot.
 
-The state is the name of one empty file: `allowed`, or `hold.<reason>`. A hold renames it, which also works on a full disk.
-That is when a checker stops its server. Without the file, the server was not seen unsealed yet.
+The state is the name of one empty file: `allowed`, or `hold.<reason>`. A pause renames it, which also works on a full disk.
+That matters because a full disk makes a checker stop its server. Without the file, the server was never seen unsealed.
 """
 
 from __future__ import annotations
@@ -31,7 +31,7 @@ def reason(state: Path) -> str:
 
 
 def place(state: Path, why: str) -> None:
-    """Keep the node sealed from now on. An earlier hold keeps its reason."""
+    """Pause auto-unseal. If it is already paused, keep the original reason."""
     if reason(state) not in ("", NEW):
         return
     try:

@@ -48,7 +48,7 @@ def arguments() -> argparse.Namespace:
 
 
 def run_watch(file: Path) -> None:
-    """Watch the server. Other jobs have their own threads, so that a silent member cannot hide that somebody sealed it."""
+    """Watch the server. Other jobs have their own threads, so that an unresponsive member cannot hide a manual seal."""
     watching = watch.Watch()
     Settings.load(file).runtime.mkdir(mode=0o700, exist_ok=True)
 
@@ -87,7 +87,7 @@ def _may_unseal(settings: Settings) -> bool:
 
 
 def wait(settings: Settings) -> str:
-    """Wait for the watch. A server that stays sealed is no error: the operators' shares follow."""
+    """Wait for auto-unseal. It is not an error if the server stays sealed, because operators then submit their shares."""
     deadline = time.monotonic() + _WAIT
     while (seen := server.seal_status(settings.socket)) is None or seen.sealed:
         if hold.reason(settings.state) or not _may_unseal(settings) or time.monotonic() > deadline:
@@ -97,7 +97,7 @@ def wait(settings: Settings) -> str:
 
 
 def test(settings: Settings) -> str:
-    """Do all that follows a start, except sending the shares."""
+    """Decrypt the node's key and shares as after a restart, but do not submit the shares."""
     if not (found := own_shares(settings)):
         raise UnsealError(f"{settings.node} holds no shares. Run egi.secrets.operate.rekey.")
     key, messages = found
@@ -108,7 +108,7 @@ def test(settings: Settings) -> str:
 
 
 def release(settings: Settings) -> None:
-    """End a hold. For a sealed node, only a threshold of operators can do that."""
+    """Resume auto-unseal. For a sealed node, only a threshold of operators can do that."""
     seen = server.seal_status(settings.socket)
     if seen is None or seen.sealed:
         raise UnsealError("The server is sealed or stopped. Auto-unseal resumes when operators unseal it.")

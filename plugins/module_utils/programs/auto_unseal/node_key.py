@@ -69,7 +69,7 @@ def read(path: Path) -> NodeKey | None:
 
 
 def bind(settings: Settings, advertisements: Mapping[str, Mapping[str, Any]]) -> list[str]:
-    """Encrypt the key for each member that lacks a copy. Create a new key if no copy can be opened any more.
+    """Encrypt the key for each member that lacks a copy. Create a new key if no copy can be decrypted any more.
 
     Args:
         settings: of this node.
@@ -79,7 +79,7 @@ def bind(settings: Settings, advertisements: Mapping[str, Mapping[str, Any]]) ->
         What was changed.
 
     Raises:
-        UnsealError: a tang does not open its copy. Nothing was changed.
+        UnsealError: a tang server does not decrypt its copy. Nothing was changed.
     """
     with _workplace(settings) as work:
         old = read(file(settings))
@@ -115,7 +115,7 @@ def opened(settings: Settings, key: NodeKey, helpers: Iterable[str]) -> Iterator
     """Yield a GnuPG home in memory that has the secret key.
 
     Raises:
-        UnsealError: none of these members has opened it.
+        UnsealError: none of these members has decrypted it.
     """
     with _workplace(settings) as work:
         _gpg(work, "--import", stdin=_open(settings, key, helpers, work))
@@ -123,7 +123,7 @@ def opened(settings: Settings, key: NodeKey, helpers: Iterable[str]) -> Iterator
 
 
 def decrypt(home: Path, message: str) -> str:
-    """Return a share in clear, from its PGP message in base64.
+    """Return a decrypted share, from its PGP message in base64.
 
     Raises:
         UnsealError: gpg failed.

@@ -1,4 +1,4 @@
-"""Asks the other members whether this node still belongs to them, and which of them can open its key."""
+"""Asks the other members whether this node still belongs to them, and which of them can decrypt its key."""
 
 from __future__ import annotations
 
@@ -19,7 +19,7 @@ _SECONDS = 3.0
 
 @dataclass(frozen=True)
 class Answer:
-    """What a member says.
+    """The response of a member.
 
     Attributes:
         refused: it knows no member at this address.
@@ -27,7 +27,7 @@ class Answer:
         ids: of this node's keys at its tang.
         removed: it is active, and this node is not in its Raft cluster.
         listed: it is active, and this node is in its Raft cluster.
-        held: it keeps a hold for this node.
+        held: it has recorded that this node's auto-unseal is paused.
         clock: its time in seconds since the epoch; 0 if it does not say it.
     """
 
@@ -42,16 +42,16 @@ class Answer:
 
 @dataclass
 class Survey:
-    """The other members, by what they said.
+    """The other members, grouped by their responses.
 
     Attributes:
-        objections: a sentence for each one that says that this node is no member.
+        objections: a message for each one that reports that this node is not a member.
         removed: how many of them say that it was removed from the Raft cluster.
         listed: one says that it is in the Raft cluster.
-        held_by: store a hold for this node, because its own disk had failed.
-        helpers: can open this node's key.
-        without_key: answer, but cannot.
-        silent: do not answer.
+        held_by: store a pause for this node, because its own disk had failed.
+        helpers: can decrypt this node's key.
+        without_key: respond, but cannot decrypt it.
+        silent: do not respond.
         wrong_clock: why this node's clock keeps it sealed; empty if it does not.
     """
 
@@ -66,10 +66,10 @@ class Survey:
 
 
 def judge(answers: Mapping[str, Answer | None], recovered: str, key_ids: Mapping[str, str]) -> Survey:
-    """Sort the answers. Pure function.
+    """Group the members by their responses. Pure function.
 
     Args:
-        answers: member → its answer, or None.
+        answers: member → its response, or None.
         recovered: time of the last recovery that this node knows.
         key_ids: member → id of its tang's key that opens this node's key.
     """
@@ -112,16 +112,16 @@ def _read(status: int, body: bytes) -> Answer | None:
     if status == HTTPStatus.FORBIDDEN:
         return Answer(refused=True)
     try:
-        said = json.loads(body)
-        recovered = " ".join(str(said["recovered"]).split())[:40]
-        listed = bool(said.get("listed"))  # earlier releases do not say it
+        content = json.loads(body)
+        recovered = " ".join(str(content["recovered"]).split())[:40]
+        listed = bool(content.get("listed"))  # earlier releases do not say it
         return Answer(
             recovered=recovered,
             listed=listed,
-            ids=tuple(said["ids"]),
-            removed=bool(said["removed"]),
-            held=bool(said["held"]),
-            clock=float(said.get("time", 0)),
+            ids=tuple(content["ids"]),
+            removed=bool(content["removed"]),
+            held=bool(content["held"]),
+            clock=float(content.get("time", 0)),
         )
     except (ValueError, KeyError, TypeError):
         return None

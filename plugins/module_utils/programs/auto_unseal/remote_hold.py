@@ -1,6 +1,6 @@
-"""The hold of a node whose disk is read-only or hangs, which is one reason why a checker stops its server.
+"""Pauses auto-unseal for a node whose disk is read-only or hangs, which is one reason why a checker stops its server.
 
-The other members keep it, as a file with the node's name, until the node says that operators have unsealed it.
+The other members store the pause, as a file with the node's name, until the node says that operators have unsealed it.
 """
 
 from __future__ import annotations
@@ -20,7 +20,7 @@ _DISK_SECONDS = 3.0
 
 
 def place_anywhere(settings: Settings, why: str) -> None:
-    """Place a hold on this node's disk, or else at the other members.
+    """Store the pause on this node's disk or, if that fails, on the other members.
 
     Raises:
         UnsealError: neither has worked.
@@ -38,17 +38,17 @@ def place_anywhere(settings: Settings, why: str) -> None:
 
 
 def end(settings: Settings) -> None:
-    """Ask the other members to forget this node's hold."""
+    """Ask the other members to delete this node's pause."""
     peers.tell(settings, "DELETE", "/hold")
 
 
 def file(settings: Settings, member: str) -> Path:
-    """Return the file that exists while this node keeps the hold of a member."""
+    """Return the file that exists while this node stores the pause of a member."""
     return settings.state / "holds" / member
 
 
 def keep(settings: Settings, member: str, *, held: bool) -> None:
-    """Keep or forget the hold of a member."""
+    """Store or delete the pause of a member."""
     path = file(settings, member)
     if held == path.exists():
         return

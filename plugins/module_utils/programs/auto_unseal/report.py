@@ -37,7 +37,7 @@ def write_obstacle(settings: Settings, obstacle: str) -> None:
 
 
 def status(settings: Settings) -> list[str]:
-    """Return `problems`, after the reason why the server is sealed now."""
+    """Return the reason why the server is sealed now, followed by the result of `problems`."""
     seen, obstacle = server.seal_status(settings.socket), ""
     if seen and seen.sealed:
         with suppress(OSError, ValueError):
@@ -54,7 +54,7 @@ def _with_obstacle(settings: Settings, obstacle: str) -> list[str]:
 
 
 def problems(settings: Settings) -> list[str]:
-    """Return sentences for the operator. Releases no key."""
+    """Return a message for each problem that could prevent auto-unseal. No key is decrypted."""
     node, found = settings.node, []
     if why := hold.reason(settings.state):
         advice = "Unseal it only if it is a member" if why == hold.EXCLUDED else "Unseal it"

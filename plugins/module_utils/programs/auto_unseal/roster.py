@@ -1,6 +1,6 @@
-"""Who is in the Raft cluster. The inventory does not know of a node that was removed with `raft remove-peer` alone.
+"""The list of Raft members. The inventory does not know of a node that was removed with `raft remove-peer` alone.
 
-Only the active node knows it without a token, from its metrics. Its watch writes the list, and its tang tells the others.
+Only the active node knows it without a token, from its metrics. It writes the list, and gate.py informs the others.
 """
 
 from __future__ import annotations

@@ -1,4 +1,4 @@
-"""The server on this host, by its Unix socket."""
+"""Client for the server on this host, through its Unix socket."""
 
 from __future__ import annotations
 
@@ -28,10 +28,10 @@ class Seen:
 def seal_status(path: Path) -> Seen | None:
     """Return the state of the server; None if it does not answer."""
     try:
-        pid, status, answer = _ask(path, "GET", "sys/seal-status")
+        pid, status, response = _ask(path, "GET", "sys/seal-status")
     except UnsealError:
         return None
-    return Seen(pid, answer["sealed"], (answer["t"], answer["n"])) if status == HTTPStatus.OK else None
+    return Seen(pid, response["sealed"], (response["t"], response["n"])) if status == HTTPStatus.OK else None
 
 
 def unseal(path: Path, shares: Sequence[str]) -> bool:
@@ -42,8 +42,8 @@ def unseal(path: Path, shares: Sequence[str]) -> bool:
     """
     _ask(path, "PUT", "sys/unseal", {"reset": True})
     for share in shares:
-        _, _, answer = _ask(path, "PUT", "sys/unseal", {"key": share})
-        if answer.get("sealed") is False:
+        _, _, response = _ask(path, "PUT", "sys/unseal", {"key": share})
+        if response.get("sealed") is False:
             return True
     return False
 
@@ -70,10 +70,10 @@ def has_raft_data(log: Path) -> bool:
 
 
 def _ask(path: Path, method: str, endpoint: str, body: Mapping[str, Any] | None = None) -> tuple[int, int, dict[str, Any]]:
-    """Return the id of the process that has answered, its status, and its answer."""
+    """Return the server's process id, the HTTP status, and the response body."""
     connection = http_client.UnixConnection(path, _SECONDS)
     try:
-        with http_client.request(connection, method, http_client.api_path(endpoint), body) as answer:
-            return connection.pid, answer.status, json.loads(answer.read())
+        with http_client.request(connection, method, http_client.api_path(endpoint), body) as response:
+            return connection.pid, response.status, json.loads(response.read())
     except http_client.FAILURES as error:
         raise UnsealError(f"The server did not answer {endpoint} ({type(error).__name__}).") from None

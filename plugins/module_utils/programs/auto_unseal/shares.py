@@ -11,7 +11,7 @@ from .errors import DamagedError
 
 
 def read(path: Path, fingerprint: str, numbers: tuple[int, int] | None = None) -> list[list[str]]:
-    """Return `own` for the bundle in a file.
+    """Read an unseal bundle, and return the node's encrypted shares: see `own`.
 
     Raises:
         DamagedError: the bundle is damaged.

@@ -1,6 +1,6 @@
 """The keys of this node's tang. Each other member has keys of its own, so one member can be revoked alone.
 
-tangd reads one HTTP request from its standard input, and writes the answer to its standard output: tang(8).
+tangd reads one HTTP request from its standard input, and writes the response to its standard output: tang(8).
 """
 
 from __future__ import annotations
@@ -31,12 +31,12 @@ def key_ids(settings: Settings, member: str) -> list[str]:
 
 
 def ask(settings: Settings, member: str, method: str, path: str, body: bytes = b"") -> tuple[int, bytes]:
-    """Return tang's status and answer, with the keys for a member."""
+    """Return tang's status and response, using the keys for a member."""
     if not key_ids(settings, member):  # tangd would create some
         return HTTPStatus.NOT_FOUND, b""
     request = f"{method} {path} HTTP/1.1\r\nContent-Length: {len(body)}\r\n\r\n".encode() + body
-    head, _, answer = commands.run(_TANGD, str(directory(settings, member)), stdin=request).partition(b"\r\n\r\n")
-    return (int(head.split()[1]), answer) if head else (HTTPStatus.BAD_REQUEST, b"")
+    head, _, response = commands.run(_TANGD, str(directory(settings, member)), stdin=request).partition(b"\r\n\r\n")
+    return (int(head.split()[1]), response) if head else (HTTPStatus.BAD_REQUEST, b"")
 
 
 def follow_members(settings: Settings) -> list[str]:
@@ -64,14 +64,14 @@ def advertisement(settings: Settings, member: str) -> dict[str, Any]:
     Raises:
         UnsealError: tang failed.
     """
-    status, answer = ask(settings, member, "GET", "/adv")
+    status, response = ask(settings, member, "GET", "/adv")
     if status != HTTPStatus.OK:
         raise UnsealError(f"tang cannot read {directory(settings, member)} (HTTP {status}). Delete it, and run this again.")
-    return {"adv": json.loads(answer), "ids": key_ids(settings, member)}
+    return {"adv": json.loads(response), "ids": key_ids(settings, member)}
 
 
 def revoke(settings: Settings, member: str) -> list[str]:
-    """Delete the keys for a member. What was encrypted with them cannot be opened any more. Return what was changed."""
+    """Delete the keys for a member. What was encrypted with them cannot be decrypted any more. Return what was changed."""
     found = [each for each in (settings.state / "tang").iterdir() if each.name == member]
     for each in found:
         shutil.rmtree(each)

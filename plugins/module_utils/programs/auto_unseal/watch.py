@@ -1,7 +1,7 @@
 """Watches the server, and unseals it after a start.
 
-A process that was unsealed and is sealed again was sealed by somebody. That places a hold, which ends when operators unseal
-the server. A server that stops closes its socket before it seals itself, so a restart places none.
+A process that was unsealed and is sealed again was sealed by somebody. That pauses auto-unseal until operators unseal
+the server. A server that stops closes its socket before it seals itself, so a restart causes no pause.
 """
 
 from __future__ import annotations
@@ -29,7 +29,7 @@ _RELEASES = 3  # of the key for one start, if gpg or the server fails after a re
 
 
 class Watch:
-    """What the watch remembers between two looks. `obstacle` says why a sealed server is not unsealed."""
+    """The state that is kept between two checks. `obstacle` says why a sealed server is not unsealed."""
 
     def __init__(self) -> None:
         self.obstacle = ""
@@ -41,7 +41,7 @@ class Watch:
         self._removed: tuple[str, float] | None = None  # who has called this node removed, and when first
 
     def step(self, settings: Settings) -> None:
-        """Look at the server once, and unseal it if that is allowed."""
+        """Check the server once, and unseal it if that is allowed."""
         try:
             seen = server.seal_status(settings.socket)
             if seen and seen.sealed:
@@ -107,7 +107,7 @@ class Watch:
             self._held_and_sealed = True
             hold.place(settings.state, hold.EXCLUDED if found.objections else hold.REMOTE)
             return " ".join(found.objections) or f"Auto-unseal is paused, as recorded on {', '.join(found.held_by)}."
-        if found.wrong_clock:  # no hold: it unseals itself as soon as the clock is corrected
+        if found.wrong_clock:  # no pause: it unseals itself as soon as the clock is corrected
             return found.wrong_clock
         if not found.helpers:
             self._helper_since = None
@@ -119,8 +119,8 @@ class Watch:
             return f"It cannot use its data: {problem}."
         with node_key.opened(settings, key, found.helpers) as home:
             self._releases = Counter({seen.pid: self._releases[seen.pid] + 1})
-            clear = [[node_key.decrypt(home, message) for message in messages] for messages in sets]
-        for each in clear * _ATTEMPTS:
+            decrypted = [[node_key.decrypt(home, message) for message in messages] for messages in sets]
+        for each in decrypted * _ATTEMPTS:
             if hold.reason(settings.state):
                 return ""
             if server.unseal(settings.socket, each):
@@ -135,7 +135,7 @@ class Watch:
     def _await_listing(self, settings: Settings, found: peers.Survey) -> str:
         """Return why the node stays sealed after the active node has not listed it as a member.
 
-        It may have just joined, so its hold comes only after a time. Until then it waits for an active node that lists it,
+        It may have just joined, so the pause begins after a delay. Until then it waits for an active node that lists it,
         also if no member answers.
         """
         if len(found.objections) > found.removed or found.held_by or (found.listed and not found.removed):
@@ -144,15 +144,15 @@ class Watch:
             self._removed = (" ".join(found.objections), time.monotonic())
         if not self._removed:
             return ""
-        sentence, since = self._removed
+        message, since = self._removed
         if time.monotonic() - since < _TO_BE_LISTED:
-            return f"{sentence} If it has just joined, it unseals itself within a minute."
+            return f"{message} If it has just joined, it unseals itself within a minute."
         self._held_and_sealed = True
         hold.place(settings.state, hold.EXCLUDED)
-        return sentence
+        return message
 
     def _has_waited(self, pid: int, patience: float) -> bool:
-        """Count from the first answer: until then, this node's own network may be down."""
+        """Whether `patience` has passed since the first response. Before that, this node's own network may be down."""
         if self._helper_since is None or self._helper_since[0] != pid:
             self._helper_since = (pid, time.monotonic())
         return time.monotonic() - self._helper_since[1] >= patience
