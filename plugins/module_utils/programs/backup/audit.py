@@ -1,4 +1,4 @@
-"""Digests of rotated audit files, which other hosts remember. So a change on the host itself is found.
+"""Digests of rotated audit files, which other hosts store so that they can detect tampering on this host.
 
 Each backup has the digests of its sender's files. A receiver keeps the first digest of each file.
 """
@@ -25,7 +25,7 @@ _DAMAGED = "damaged"  # in place of the digest of a file whose gzip cannot be re
 
 
 class Now(NamedTuple):
-    """A moment on the receiver.
+    """The current time on the receiver.
 
     Attributes:
         date: the earlier of its own clock and the cluster's, in seconds since the epoch. So neither can hide a missing file.

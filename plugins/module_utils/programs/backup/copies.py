@@ -42,7 +42,7 @@ def run(settings: Settings, backups: Iterable[Stored]) -> list[Stored]:
 
 
 def _copy(settings: Settings, backup: Stored, seconds: float) -> str:
-    """Copy a backup within a time. Return what went wrong."""
+    """Copy a backup within a time limit. Return the error message; empty on success."""
     # A folder for each host, since two hosts may receive backups of the same name, encrypted with different keys.
     target = f"{settings.copy_to.rstrip('/')}/{settings.host}/{backup.name}"
     command = ["rclone", "--config", str(settings.directory / RCLONE_CONFIG), "--log-level", "ERROR"]

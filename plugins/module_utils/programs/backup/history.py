@@ -18,16 +18,16 @@ FORMAT = 1
 
 @dataclass
 class Room:
-    """The room for the backups of one sender. Sizes are in bytes, times are those of `History.clock`.
+    """The disk space for the backups of one sender. Sizes are in bytes, times are those of `History.clock`.
 
     Attributes:
         newest: name of its newest verified backup.
-        credit: how many older backups may still be removed to make room after that one.
+        credit: how many older backups may still be pruned to free space after that one.
         size: what its backups may take, by the limit and the free space.
         used: what they take.
         needed: what they would take with all hours, days and months.
-        low_since: when the warning began; None while there is room.
-        thinned: when an older backup was last removed to make room; None: not during this warning.
+        low_since: when the warning began; None while there is enough space.
+        thinned: when an older backup was last pruned to free space; None: not during this warning.
     """
 
     newest: str = ""
@@ -65,7 +65,7 @@ class History:
 
     @classmethod
     def begin(cls, received: Mapping[str, int], now: float, uptime: float, restored: float) -> History:
-        """Return the history of a host that has none. Only here the dates of the backups count. Arguments: see `advance`."""
+        """Create the initial history of a host. Only this step trusts the backups' dates. Arguments: see `advance`."""
         before = [name for name, date in received.items() if date < restored]
         return cls(Elapsed(max([now, *received.values()]), uptime), dict(received), {}, restored, before)
 
@@ -94,7 +94,7 @@ class History:
 
 
 def low_rooms(history: History | None, members: Collection[str]) -> dict[str, Room]:
-    """Return the rooms that need a warning. A former member sends nothing more."""
+    """Return the senders whose disk space is low. Former members are omitted, because they send no more backups."""
     rooms = history.rooms if history else {}
     return {sender: room for sender, room in rooms.items() if sender in members and room.low_since is not None}
 

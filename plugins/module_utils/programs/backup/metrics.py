@@ -22,7 +22,7 @@ def write(
 ) -> None:
     """Replace the file atomically. Without a backup or a rehearsal, its time is that of the installation.
 
-    A date in the future counts for nothing.
+    A date in the future is ignored.
 
     Args:
         settings: of this host.

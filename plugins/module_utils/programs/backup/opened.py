@@ -128,19 +128,19 @@ class Opened:
         return self.server.exchange_bytes("GET", places.data(path), token=token)
 
     def _stored(self, path: str, token: str) -> bytes:
-        status, answer = self._read(path, token)
+        status, response = self._read(path, token)
         try:
-            return write_back.data_of(answer)
+            return write_back.data_of(response)
         except ValueError:
             raise ServerError(f"it cannot be read from the backup (HTTP {status})") from None
 
     def _names(self, path: str, token: str) -> list[str]:
-        status, answer = self.server.exchange("LIST", places.metadata(f"{path}/"), token=token)
+        status, response = self.server.exchange("LIST", places.metadata(f"{path}/"), token=token)
         if status == http.client.NOT_FOUND:  # an empty folder
             return []
         if status != http.client.OK:
-            raise ServerError(f"The temporary server refused to list {path}: HTTP {status}, {answer.get('errors')}")
-        return list(answer["data"]["keys"])
+            raise ServerError(f"The temporary server refused to list {path}: HTTP {status}, {response.get('errors')}")
+        return list(response["data"]["keys"])
 
     def _open(self) -> str:
         """Unseal the server, and return a root token for it."""
@@ -152,14 +152,14 @@ class Opened:
         self.server.exchange("DELETE", _ATTEMPT)  # of a use that failed
         attempt = self.server.ask("PUT", _ATTEMPT, {})
         for key in keys:
-            answer = self.server.ask("PUT", _UPDATE, {"nonce": attempt["nonce"], "key": key})
-        encoded = str(answer["encoded_token"])
+            response = self.server.ask("PUT", _UPDATE, {"nonce": attempt["nonce"], "key": key})
+        encoded = str(response["encoded_token"])
         token = base64.b64decode(encoded + "=" * (-len(encoded) % 4))
         return bytes(one ^ other for one, other in zip(token, attempt["otp"].encode(), strict=True)).decode()
 
 
 def keeps(folder: str) -> Callable[[str], bool]:
-    """Return which records of a snapshot are restored: no tokens, no quotas, and one folder or one secret only."""
+    """Return a filter for the snapshot records to restore: no tokens, no quotas, and one folder or one secret only."""
     # KV version 2 has an id of its own in each path, and encrypts the names. So all mounts of that version are restored.
     inside = "[0-9a-f]{8}(-[0-9a-f]{4}){3}-[0-9a-f]{12}" if places.has_versions(folder) else re.escape(folder)
     own = re.compile(rf"logical/[0-9a-f-]+/{inside}(/|\Z)") if folder else None
@@ -176,7 +176,7 @@ def with_whole_subject(folder: str, snapshot: Path) -> str:
     """Replace a subject that a table has shortened, as in `users/7d21c0aa…/app`, by the one in a snapshot.
 
     Raises:
-        BackupError: several users begin so.
+        BackupError: several subjects have this prefix.
     """
     short = re.fullmatch("users/([0-9a-f]+)…(/.*)?", folder)
     if not short:
@@ -218,7 +218,7 @@ def opened(settings: Settings, state: Path, name: str, folder: str) -> Iterator[
 
 
 def serve(copy: Opened, state: Path, path: Path, before: str = "") -> None:
-    """Answer operators on a Unix socket until the copy was used.
+    """Handle operators' requests on a Unix socket until the rehearsal or the restore is complete.
 
     Args:
         copy: the temporary server.
@@ -235,11 +235,11 @@ def serve(copy: Opened, state: Path, path: Path, before: str = "") -> None:
         while not done:
             connection, _ = listener.accept()
             with connection, connection.makefile("rw") as stream:
-                answer = copy.answer(json.loads(stream.readline()))
-                done = answer["done"]
+                response = copy.answer(json.loads(stream.readline()))
+                done = response["done"]
                 if done:  # each use shows that the shares open the backups
                     json_files.write(state / RECORD, {"time": time.time(), "seal": copy.backup.seal})
-                stream.write(json.dumps(answer) + "\n")
+                stream.write(json.dumps(response) + "\n")
 
 
 def open_copy() -> dict[str, str] | None:

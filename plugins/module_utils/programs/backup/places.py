@@ -1,4 +1,4 @@
-"""Where a secret is in the API.
+"""Maps the path of a secret to its API paths.
 
 The paths of this program are `users/…` and `vos/…`, below the mount `secrets` (KV version 1), or `teams/…`, which begin with
 their mount (KV version 2).
@@ -15,15 +15,15 @@ def has_versions(path: str) -> bool:
 
 
 def shown(path: str) -> str:
-    """Return a path as people write it, with its mount."""
+    """Return a path as users write it, with its mount."""
     return path if has_versions(path) else f"secrets/{path}"
 
 
 def data(path: str) -> str:
-    """Return where a secret is read and written."""
+    """Return the API path for reading and writing a secret."""
     return path.replace(_TEAMS, f"{_TEAMS}data/", 1) if has_versions(path) else shown(path)
 
 
 def metadata(path: str) -> str:
-    """Return where a folder is listed, and where the metadata of a team's secret is."""
+    """Return the API path for listing a folder, or for the metadata of a team's secret."""
     return path.replace(_TEAMS, f"{_TEAMS}metadata/", 1) if has_versions(path) else shown(path)

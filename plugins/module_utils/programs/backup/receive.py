@@ -28,7 +28,7 @@ _STORE = re.compile(r"store (\d{1,15}) ([0-9a-f]{64})")
 
 
 def serve(settings: Settings, sender: str, request: str, stream: BinaryIO) -> str:
-    """Answer one request of another host.
+    """Handle one request from another host.
 
     Args:
         settings: of this host.
@@ -37,7 +37,7 @@ def serve(settings: Settings, sender: str, request: str, stream: BinaryIO) -> st
         stream: the encrypted backup.
 
     Returns:
-        The answer.
+        The response.
 
     Raises:
         BackupError: the backup was refused, or is incomplete.

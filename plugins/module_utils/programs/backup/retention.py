@@ -12,11 +12,11 @@ from .storage import Stored
 
 _MONTH = 365.25 * DAY / 12
 _FAILED_KEPT = 2  # for each sender, to find out what was wrong
-_WARNING = 0.6  # of a sender's room
+_WARNING = 0.6  # of a sender's disk space
 _FULL = 0.8  # of it. The rest is for the next backup, which can be much larger than the last
 _NEXT = 1.1  # times the newest backup stay free, if that is more
 _SMALL = 0.1  # of the newest backup. Smaller ones are pruned only if the others cannot free enough
-_NOTICE = DAY  # of warning, before an older backup is removed to make room
+_NOTICE = DAY  # of warning, before an older backup is pruned to free space
 _PAUSE = 6 * HOUR  # between two such removals, so that a stolen member needs weeks to push out its history
 _CREDIT = 4  # such removals for each new backup. So they end while none arrives
 
@@ -26,9 +26,9 @@ class Decision:
     """What to do with the backups.
 
     Attributes:
-        expired: remove them, their time is over.
-        thinned: remove them before their time, to make room.
-        emptied: they have failed their verification, and there is no room. Only the reason is kept.
+        expired: remove them, their retention period has ended.
+        thinned: remove them early, to free disk space.
+        emptied: they have failed their verification, and disk space is low. Only the reason is kept.
     """
 
     expired: list[Stored] = field(default_factory=list)
@@ -37,7 +37,7 @@ class Decision:
 
 
 def decide(settings: Settings, history: History, backups: Sequence[Stored], spare: float) -> Decision:
-    """Apply the schedule. Then make room for the next backup of each sender, among its own backups.
+    """Apply the schedule. Then free disk space for the next backup of each sender, among its own backups.
 
     Args:
         settings: of this host.
@@ -72,7 +72,7 @@ def share(settings: Settings, backups: Sequence[Stored], sender: str, spare: flo
 
 
 def _scheduled(settings: Settings, history: History, backups: Sequence[Stored]) -> set[str]:
-    """Return the names of the backups that are kept while there is room.
+    """Return the names of the backups that are kept while there is enough disk space.
 
     Each sender keeps its newest one of a period. So it cannot push out those of others, and unverified ones push out none.
     Only periods with a verified backup count, so nothing expires while none arrives.
@@ -83,7 +83,7 @@ def _scheduled(settings: Settings, history: History, backups: Sequence[Stored]) 
     schedule = {"hourly": (settings.hourly, HOUR), "daily": (settings.daily, DAY), "monthly": (settings.monthly, _MONTH)}
     for kind, (number, length) in schedule.items():
         newest = {(int(arrived // length), each.sender): each.name for arrived, each in good}
-        # With those whose backups were thinned out. Otherwise the oldest backup would never expire.
+        # Include periods whose backups were pruned. Otherwise the oldest backup would never expire.
         periods = sorted({*history.periods.get(kind, ()), *(period for period, _ in newest)}, reverse=True)[:number]
         history.periods[kind] = periods
         kept.update(name for (period, _), name in newest.items() if periods and period >= periods[-1])
@@ -101,7 +101,7 @@ def _last_before_restore(history: History, good: Sequence[Stored]) -> set[str]:
 
 
 def _make_room(settings: Settings, history: History, room: Room, own: Sequence[Stored], decision: Decision) -> None:
-    """Warn of a sender whose room gets low, and prune its backups if that makes space for its next one."""
+    """Warn of a sender whose disk space gets low, and prune its backups if that makes space for its next one."""
     good, now = [each for each in own if each.verified], history.clock.seconds
     newest = good[-1].size if good else 0
     room.needed = max(room.used, int(newest * _number_kept(settings)))
@@ -174,7 +174,7 @@ def _prunable(history: History, room: Room, good: Sequence[Stored]) -> list[Stor
 
 
 def _least_needed(history: History, good: Sequence[Stored], allowed: Collection[str]) -> Stored | None:
-    """Return the allowed backup that leaves the smallest gap for its age and size. So a flood goes first."""
+    """Return the allowed backup that leaves the smallest gap for its age and size. So a flood is pruned first."""
     arrived = [history.arrived[each.name] for each in good]
 
     def loss(position: int) -> float:

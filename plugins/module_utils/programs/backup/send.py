@@ -54,7 +54,7 @@ def read_unreached(state: Path) -> dict[str, str]:
 
 
 def reach(settings: Settings, state: Path) -> dict[str, str]:
-    """Log in at each receiver. Return and keep the reasons of those where that fails."""
+    """Log in at each receiver. Return and store the error for each login that fails."""
     unreached = {}
     for receiver in settings.receivers:
         try:
@@ -96,7 +96,7 @@ def due(settings: Settings, sent: Mapping[str, Sent], received: Iterable[Stored]
 
 
 def reaches_nobody(settings: Settings, sent: Mapping[str, Sent]) -> bool:
-    """Return whether the last attempt has failed for every receiver. One that is off is no fault of this host."""
+    """Return whether the last attempt has failed for every receiver. One receiver that is down is not this host's fault."""
     return all(sent.get(receiver.name, Sent()).problem for receiver in settings.receivers)
 
 

@@ -27,7 +27,7 @@ class Stored:
         received: by this host's clock, in seconds since the epoch.
         size: in bytes.
         verified: None before the verification, then whether it succeeded.
-        problem: why it failed, or why it was not copied, a sentence.
+        problem: why it failed, or why it was not copied.
         taken: time of the snapshot by the cluster's clock, in seconds since the epoch.
         index: last Raft entry in it.
         seal: identifies the keys that open it, for the comparison with the last rehearsal.
@@ -69,7 +69,7 @@ def stored(storage: Path) -> list[Stored]:
 
 
 def record(storage: Path, backup: Stored) -> None:
-    """Keep what the verification of a backup found."""
+    """Store the result of a backup's verification."""
     content = {name: value for name, value in asdict(backup).items() if name not in ("name", "size")}
     json_files.write(_record(storage, backup), content)
 

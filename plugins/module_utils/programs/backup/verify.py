@@ -1,4 +1,4 @@
-"""Verify received backups, without a person and without the operators' key shares.
+"""Verify received backups, unattended and without the operators' key shares.
 
 A verified backup is complete and newer than the ones before it. A server of the cluster's release accepts it, and its
 threshold is that of the unseal bundle in it. Only a restore with a threshold of operators proves that their shares open it.
@@ -52,7 +52,7 @@ def run(settings: Settings, state: Path) -> list[Stored]:
                 storage.record(settings.storage, backups[position])
     decision = retention.decide(settings, known, backups, storage.spare(settings.storage))
     storage.remove(settings.storage, decision.expired)
-    history.write(settings.storage, known)  # before the thinning, so that its rate holds even if this fails
+    history.write(settings.storage, known)  # before pruning, so that its rate limit applies even if this fails
     for each in decision.thinned:
         print(f"{each.name}: deleted early, to free disk space for the next backup of {each.sender}", flush=True)
     storage.remove(settings.storage, decision.thinned)

@@ -23,7 +23,7 @@ _PAUSE = 1.0  # seconds; grows with each attempt
 
 @dataclass
 class Outcome:
-    """What became of each secret, by its path as in places.py. `not_restored` has the reason.
+    """The result for each secret, by its path as in places.py. `not_restored` has the reason.
 
     A secret that is restored beside the current one is in `kept`, and its copy in `written`.
     """
@@ -62,25 +62,25 @@ def create_missing(
     return outcome
 
 
-def data_of(answer: bytes) -> bytes:
-    """Return the member `data` of an answer as it stands there. Parsed and written again, 1.10 would become 1.1.
+def data_of(response: bytes) -> bytes:
+    """Return the member `data` of a response, byte for byte. Parsed and written again, 1.10 would become 1.1.
 
     Raises:
-        ValueError: the answer is no JSON object with that member, as the server writes it.
+        ValueError: the response is not a JSON object with that member, as the server writes it.
     """
     depth, start = 0, 0
-    for found in _PART.finditer(answer):  # not with a JSON parser, which has a limit for the depth
+    for found in _PART.finditer(response):  # not with a JSON parser, which has a limit for the depth
         part = found[0]
         if depth == 1 and part == b'"data":':
             start = found.end()
         depth += (part == b"{") - (part == b"}")
         if start and depth == 1 and part == b"}":
-            return answer[start : found.end()]
+            return response[start : found.end()]
     raise ValueError("no data")
 
 
 class _Writer:
-    """A login at the active node, which follows a change of that node."""
+    """A logged-in client of the active node. It switches when another node becomes active."""
 
     def __init__(self, settings: Settings, login: Mapping[str, str]) -> None:
         self._settings = settings
@@ -105,32 +105,32 @@ class _Writer:
             self.send("PUT", places.metadata(path), json.dumps({"custom_metadata": noted}).encode())
 
     def send(self, method: str, path: str, body: bytes | None = None) -> bytes:
-        """Return the answer. After all attempts of one request have failed, others get only one, until one succeeds."""
-        status, answer = self._once(method, path, body)
+        """Return the response. After all attempts of one request have failed, others get only one, until one succeeds."""
+        status, response = self._once(method, path, body)
         for attempt in range(1, self._attempts):
             if not _may_pass(status):
                 break
             time.sleep(attempt * _PAUSE)
-            status, answer = self._once(method, path, body, find_active=True)
+            status, response = self._once(method, path, body, find_active=True)
         self._attempts = 1 if _may_pass(status) else _ATTEMPTS
         if status in (http.client.OK, http.client.NO_CONTENT) or (method, status) == ("LIST", http.client.NOT_FOUND):
-            return answer
-        reason = " ".join(answer.decode(errors="replace").split())[:200]
+            return response
+        reason = " ".join(response.decode(errors="replace").split())[:200]
         raise BackupError(f"{self._member.name} answered HTTP {status}, {reason}" if status else reason)
 
     def _once(self, method: str, path: str, body: bytes | None, *, find_active: bool = False) -> tuple[int, bytes]:
-        """Return status and content of an answer; 0 and the reason if there is none."""
+        """Return status and content of a response; 0 and the reason if there is none."""
         try:
             if find_active:
                 self._member, _ = cluster.active(self._settings)
             with cluster.request(
                 self._settings, self._member, method, path, body, token=self._token, accept=range(600)
-            ) as answer:
-                return answer.status, answer.read()
+            ) as response:
+                return response.status, response.read()
         except BackupError as error:
             return 0, str(error).encode()
 
 
 def _may_pass(status: int) -> bool:
-    """Return whether a later attempt may succeed: no answer, a redirect, a rate limit, or an error of the server."""
+    """Return whether a later attempt may succeed: no response, a redirect, a rate limit, or an error of the server."""
     return status in (0, http.client.TEMPORARY_REDIRECT, http.client.TOO_MANY_REQUESTS, *range(500, 600))
