@@ -1,4 +1,4 @@
-"""Checks a pair before the server gets it, by TLS handshakes in memory: the same check as a client makes."""
+"""Validates a certificate and its key before installation, with in-memory TLS handshakes like those of a client."""
 
 from __future__ import annotations
 
@@ -18,7 +18,7 @@ _REASONS = {
 
 
 def problem(pair: Pair, names: Sequence[str], ca_files: Sequence[Path]) -> str:
-    """Return why clients would refuse a pair, or an empty text.
+    """Return why clients would reject a certificate and its key; empty if they would accept them.
 
     Args:
         pair: the certificate with its intermediate certificates, and its key.

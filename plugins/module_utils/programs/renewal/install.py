@@ -1,4 +1,4 @@
-"""Installs a pair, reloads the server, and checks what it serves. If that fails, the old pair is restored."""
+"""Installs a certificate and its key (a pair), reloads the server, and checks what it serves. Rolls back on failure."""
 
 from __future__ import annotations
 
@@ -25,13 +25,13 @@ PATIENCE = 10.0  # s until the listeners must serve a reloaded certificate
 
 
 def install_if_new(settings: Settings, source: Pair, work: Path, outcome: Outcome) -> None:
-    """Make the server use a pair. This also completes a run that was killed.
+    """Make the server use a certificate and its key. This also completes a run that was killed.
 
     Args:
         settings: of the node.
         source: the pair that was ordered, or that of the site's own client.
         work: a directory of root.
-        outcome: gets what was done.
+        outcome: collects the changes.
 
     Raises:
         RenewalError: the pair was refused, or the server did not load it.
@@ -104,7 +104,7 @@ def _reload(settings: Settings, wanted: tuple[str, ...]) -> str:
 
 
 def _roll_back(settings: Settings) -> str:
-    """Restore the old pair, and return a sentence about the result."""
+    """Restore the old pair, and return a message about the result."""
     disk, (owner, group) = settings.installed, _this_user()
     try:
         _write(tls_rollback.restore(disk, settings.backup, owner=owner, group=group, key_group=settings.key_group))

@@ -67,7 +67,7 @@ def order_if_due(settings: Settings, work: Path, outcome: Outcome) -> None:
     Args:
         settings: of the node.
         work: an empty directory of root, in the filesystem of the state.
-        outcome: gets what was done.
+        outcome: collects the changes.
 
     Raises:
         RenewalError: there is no new pair.
@@ -79,9 +79,9 @@ def order_if_due(settings: Settings, work: Path, outcome: Outcome) -> None:
     new.directory.mkdir()
     names = ",".join(f"DNS:{name}" for name in settings.names)
     key = ["-newkey", "ec", "-pkeyopt", "ec_paramgen_curve:P-256", "-noenc", "-keyout", str(new.key)]
-    made = _run(["openssl", "req", "-new", *key, "-subj", "/", "-addext", f"subjectAltName={names}", "-out", str(request)])
-    if made.returncode:
-        raise RenewalError(f"openssl could not create a certificate request: {' '.join(made.stdout.split())}")
+    result = _run(["openssl", "req", "-new", *key, "-subj", "/", "-addext", f"subjectAltName={names}", "-out", str(request)])
+    if result.returncode:
+        raise RenewalError(f"openssl could not create a certificate request: {' '.join(result.stdout.split())}")
     why = certbot(settings, work, "certonly", *_order_options(settings, request, new.certificate, work))
     if why or not new.sha256:
         why = why or f"certbot wrote no file.{_settings_of_site()}"
@@ -103,7 +103,7 @@ def account(settings: Settings) -> str:
 
 def reason(output: str, log: str) -> str:
     """Return why certbot failed, in one line."""
-    # certbot 2.1 with Python 3.11 prints an AttributeError in place of the CA's answer.
+    # certbot 2.1 with Python 3.11 prints an AttributeError in place of the CA's response.
     found = re.findall(r"^ *Detail: (.+)", output, re.MULTILINE) or re.findall(r"messages\.Error: (.+)", log)[-1:]
     general = re.compile(r"Saving debug log|Ask for help|Requesting a certificate|Account registered|An unexpected error")
     lines = found or [line for line in output.splitlines() if not general.match(line)]
@@ -126,13 +126,13 @@ def certbot(settings: Settings, work: Path, *arguments: str) -> str:
 
 
 def _settings_of_site() -> str:
-    """Return a sentence for each file that certbot always reads. It has no values, because they can be secrets."""
-    said = ""
+    """List the options in the global cli.ini files of certbot. Values are omitted, because they can be secrets."""
+    message = ""
     for directory in ("/etc", os.environ.get("XDG_CONFIG_HOME", "~/.config")):
         file = Path(directory, "letsencrypt/cli.ini").expanduser()
         if names := set(re.findall(r"^[ \t-]*(\w[\w-]*)", text_of(file), re.MULTILINE)) - _DEBIAN_SETTINGS:
-            said += f" certbot also reads {file}, which sets {', '.join(sorted(names))}."
-    return said
+            message += f" certbot also reads {file}, which sets {', '.join(sorted(names))}."
+    return message
 
 
 def _order_options(settings: Settings, request: Path, chain: Path, work: Path) -> list[str]:

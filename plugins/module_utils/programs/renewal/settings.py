@@ -12,7 +12,7 @@ from ...node.tls_rollback import Pair
 
 
 class RenewalError(SecretsError):
-    """No new pair is in use. The message says why."""
+    """No new certificate is in use. The message says why."""
 
 
 @dataclass(frozen=True)
