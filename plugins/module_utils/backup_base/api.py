@@ -15,7 +15,7 @@ from .settings import Settings
 
 
 class Api:
-    """It logs in with the first request that needs a token. Each method can raise BackupError."""
+    """API client that logs in at the first request that needs a token. Each method can raise BackupError."""
 
     def __init__(self, settings: Settings) -> None:
         member = next((each for each in settings.members if each.host == settings.host), None)
@@ -32,8 +32,10 @@ class Api:
         self, method: str, path: str, body: Mapping[str, str] | None = None, *, timeout: float = 0.0
     ) -> tuple[int, dict[str, Any]]:
         """Send a request without a token. Return the status and the content of any response. See `cluster.request`."""
-        with cluster.request(self._settings, self._member, method, path, body, accept=range(600), timeout=timeout) as answer:
-            return answer.status, http_client.json_object(answer.read())
+        with cluster.request(
+            self._settings, self._member, method, path, body, accept=range(600), timeout=timeout
+        ) as response:
+            return response.status, http_client.json_object(response.read())
 
     def read(self, path: str) -> dict[str, Any]:
         """Return the `data` of an object; empty if it does not exist."""
@@ -45,8 +47,8 @@ class Api:
 
     def _data(self, method: str, path: str) -> dict[str, Any]:
         accept = (HTTPStatus.OK, HTTPStatus.NOT_FOUND)
-        with cluster.request(self._settings, self._member, method, path, token=self._token, accept=accept) as answer:
-            return http_client.json_object(answer.read()).get("data") or {}
+        with cluster.request(self._settings, self._member, method, path, token=self._token, accept=accept) as response:
+            return http_client.json_object(response.read()).get("data") or {}
 
     def record(self, path: str) -> dict[str, Any]:
         """Return a stored record; empty if it does not exist."""
@@ -72,7 +74,7 @@ def packed(record: Mapping[str, Any]) -> dict[str, Any]:
 
 
 def unpacked(data: Mapping[str, Any]) -> dict[str, Any]:
-    """Return the record in the `data` of an answer; empty if it is missing or damaged, so that its writer replaces it."""
+    """Return the record in the `data` of a response; empty if it is missing or damaged, so that its writer replaces it."""
     try:
         return http_client.json_object(str((data.get("data") or {}).get("record")).encode())
     except ValueError:

@@ -22,7 +22,7 @@ from . import snapshots
 from .errors import BackupError, ForbiddenError
 from .settings import Member, Settings
 
-_TIMEOUT = 10.0  # seconds to connect, and to wait for an answer
+_TIMEOUT = 10.0  # seconds to connect, and to wait for a response
 _FIRST_BYTE = 120.0  # seconds: the server writes the snapshot before it sends it
 _REFUSED_LOCALLY: set[Member] = set()  # this host's member, if the AppRole is that of an earlier release
 
@@ -41,9 +41,9 @@ def take(settings: Settings, target: Path) -> dict[str, int | str]:
     member, health = active(settings)
     committed = int(ask(settings, member, "GET", "sys/leader").get("raft_committed_index") or 0)
     token = approle.log_in(partial(ask, settings, member), login)
-    with target.open("wb") as file, request(settings, member, "GET", "sys/storage/raft/snapshot", token=token) as answer:
+    with target.open("wb") as file, request(settings, member, "GET", "sys/storage/raft/snapshot", token=token) as response:
         try:
-            shutil.copyfileobj(answer, file)
+            shutil.copyfileobj(response, file)
         except (OSError, http.client.HTTPException) as error:
             raise BackupError(f"{member.name} stopped in the middle of the snapshot: {error}") from None
     index = snapshots.check(target)
@@ -65,18 +65,18 @@ def tree(folder: str, names: Callable[[str], list[str]]) -> Iterator[str]:
         folder: without a slash at its end.
         names: returns what is in a folder; folders have a slash at their end.
     """
-    todo = [folder]
-    while todo:
-        place = todo.pop()
+    pending = [folder]
+    while pending:
+        place = pending.pop()
         for name in names(place):
             if name.endswith("/"):
-                todo.append(f"{place}/{name[:-1]}")
+                pending.append(f"{place}/{name[:-1]}")
             else:
                 yield f"{place}/{name}"
 
 
 def credentials(settings: Settings) -> dict[str, str]:
-    """Return what the service `backup` logs in with (AppRole)."""
+    """Return the AppRole credentials of the service `backup`."""
     try:
         return approle.credentials(settings.directory / "approle")
     except OSError:
@@ -89,15 +89,15 @@ def active(settings: Settings) -> tuple[Member, dict[str, Any]]:
     """Return the active node and its health.
 
     Raises:
-        BackupError: there is none.
+        BackupError: no node is active.
     """
     problems, standbys = [], []
     for member in settings.members:
         try:
-            with request(settings, member, "GET", "sys/health", accept=range(600)) as answer:
-                if answer.status == http.client.OK:
-                    return member, json.loads(answer.read())
-                standbys += [member] if answer.status == http.client.TOO_MANY_REQUESTS else []
+            with request(settings, member, "GET", "sys/health", accept=range(600)) as response:
+                if response.status == http.client.OK:
+                    return member, json.loads(response.read())
+                standbys += [member] if response.status == http.client.TOO_MANY_REQUESTS else []
         except (BackupError, ValueError) as error:
             problems.append(str(error))
     if leader := _unknown_leader(settings, standbys):
@@ -116,10 +116,10 @@ def _unknown_leader(settings: Settings, standbys: list[Member]) -> str:
 
 
 def ask(settings: Settings, member: Member, method: str, path: str, body: Mapping[str, str] | None = None) -> dict[str, Any]:
-    """Return the JSON object of an answer; see `request`."""
+    """Return the JSON object of a response; see `request`."""
     try:
-        with request(settings, member, method, path, body) as answer:
-            found: dict[str, Any] = json.loads(answer.read())
+        with request(settings, member, method, path, body) as response:
+            found: dict[str, Any] = json.loads(response.read())
             return found
     except BackupError as error:
         if not (_is_local(settings, member) and own_server.refuses_source(str(error))):
@@ -175,21 +175,21 @@ def request(
     accept: Container[int] = range(200, 300),
     timeout: float = 0.0,
 ) -> Iterator[http.client.HTTPResponse]:
-    """Send a request to a member, and yield its answer. A body of bytes is sent as it is.
+    """Send a request to a member, and yield its response. A body of bytes is sent as it is.
 
     `timeout` replaces the default number of seconds to wait for the response.
 
     Raises:
-        BackupError: there is no answer, or its status is not in `accept`.
+        BackupError: there is no response, or its status is not in `accept`.
     """
     connection = _connection(settings, member)
     target, patience = http_client.api_path(path), timeout or (_FIRST_BYTE if token else _TIMEOUT)
     try:
-        with http_client.request(connection, method, target, body, token=token, patience=patience) as answer:
-            if answer.status not in accept:
-                reasons = http_client.reasons(http_client.json_object(answer.read()))
-                error_type = ForbiddenError if answer.status == http.client.FORBIDDEN else BackupError
-                raise error_type(f"{member.name} refused {path}: HTTP {answer.status}, {reasons}")
-            yield answer
+        with http_client.request(connection, method, target, body, token=token, patience=patience) as response:
+            if response.status not in accept:
+                reasons = http_client.reasons(http_client.json_object(response.read()))
+                error_type = ForbiddenError if response.status == http.client.FORBIDDEN else BackupError
+                raise error_type(f"{member.name} refused {path}: HTTP {response.status}, {reasons}")
+            yield response
     except http_client.FAILURES as error:
         raise BackupError(f"{member.name} ({member.url}) did not answer {path}: {error}") from None

@@ -12,7 +12,7 @@ from .errors import ServerError
 
 
 def ask(path: Path, request: Mapping[str, Any]) -> dict[str, Any] | None:
-    """Send a request to the program on this host. Return its answer; None if no copy is open.
+    """Send a request to the program on this host. Return its response; None if no temporary server is running.
 
     Args:
         path: of the socket.
@@ -32,5 +32,5 @@ def ask(path: Path, request: Mapping[str, Any]) -> dict[str, Any] | None:
             line = stream.readline()
     if not line:
         raise ServerError("The temporary server ended: read `journalctl -u secrets-backup-open`")
-    answer: dict[str, Any] = json.loads(line)
-    return answer
+    response: dict[str, Any] = json.loads(line)
+    return response

@@ -1,4 +1,4 @@
-"""Errors of backups. Each message is a sentence for the operator."""
+"""Errors of backups. Each message is written for the operator."""
 
 from __future__ import annotations
 
@@ -12,4 +12,4 @@ class ForbiddenError(BackupError):
 
 
 class ServerError(BackupError):
-    """A server on this host did not do what was asked."""
+    """A request to a server on this host failed."""

@@ -1,4 +1,4 @@
-"""A server on this host, by its Unix socket, and how its data is replaced by a snapshot.
+"""Client for a server on this host, through its Unix socket. It can replace the server's data with a snapshot.
 
 Seen with OpenBao 2.7.2 and HashiCorp Vault 1.14.3:
 
@@ -28,7 +28,7 @@ class LocalServer:
     Args:
         socket: its Unix socket.
         data: directory with its data.
-        seconds: to wait for an answer, and for a change of its state.
+        seconds: to wait for a response, and for a change of its state.
     """
 
     def __init__(self, socket: Path, data: Path, seconds: float) -> None:
@@ -55,8 +55,8 @@ class LocalServer:
         health: dict[str, Any] = {}
 
         def active() -> bool:
-            status, answer = self.exchange("GET", "sys/health")
-            health.update(answer)
+            status, response = self.exchange("GET", "sys/health")
+            health.update(response)
             return status == http.client.OK
 
         self.until(active, "become active")
@@ -71,26 +71,26 @@ class LocalServer:
             method: HTTP method.
             path: below /v1/.
             body: sent as JSON.
-            token: to act with.
+            token: authenticates the request.
             content: a file to send instead of `body`.
 
         Returns:
-            The answer's JSON object, empty without one.
+            The JSON object of the response; empty if it has no body.
 
         Raises:
-            ServerError: no answer, or an error.
+            ServerError: no response, or an error.
         """
-        status, answer = self.exchange(method, path, body, token=token, content=content)
+        status, response = self.exchange(method, path, body, token=token, content=content)
         if not status:
             raise ServerError(f"The server did not answer {path} within {self.seconds:.0f} s")
         if status not in (http.client.OK, http.client.NO_CONTENT):
-            raise ServerError(f"The server refused {path}: HTTP {status}, {http_client.reasons(answer)}")
-        return answer
+            raise ServerError(f"The server refused {path}: HTTP {status}, {http_client.reasons(response)}")
+        return response
 
     def exchange(
         self, method: str, path: str, body: Mapping[str, Any] | None = None, *, token: str = "", content: Path | None = None
     ) -> tuple[int, dict[str, Any]]:
-        """Return the status and the JSON object of an answer; status 0 without one."""
+        """Return the status and the JSON object of the response; status 0 if there is no response."""
         status, text = self.exchange_bytes(method, path, body, token=token, content=content)
         try:
             return status, http_client.json_object(text)
@@ -100,11 +100,13 @@ class LocalServer:
     def exchange_bytes(
         self, method: str, path: str, body: Mapping[str, Any] | None = None, *, token: str = "", content: Path | None = None
     ) -> tuple[int, bytes]:
-        """Return the status and the content of an answer; status 0 without one."""
+        """Return the status and the content of the response; status 0 if there is no response."""
         connection = http_client.UnixConnection(self.socket, self.seconds)
         try:
-            with http_client.request(connection, method, http_client.api_path(path), content or body, token=token) as answer:
-                return answer.status, answer.read()
+            with http_client.request(
+                connection, method, http_client.api_path(path), content or body, token=token
+            ) as response:
+                return response.status, response.read()
         except http_client.FAILURES:
             return 0, b""
 

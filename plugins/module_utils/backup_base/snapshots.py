@@ -120,7 +120,7 @@ def sizes(path: Path) -> Iterator[tuple[str, int]]:
 
 
 def streamed_sizes(stream: IO[bytes]) -> Iterator[tuple[str, int]]:
-    """Do the same as `sizes` while a snapshot arrives, without space on a disk.
+    """Like `sizes`, but read the snapshot from a stream, so that it needs no disk space.
 
     Raises:
         BackupError: it is not complete.

@@ -202,7 +202,7 @@ def _own_directory() -> Iterator[Path]:
 
 
 def _end_with(parent: int) -> Callable[[], None]:
-    """Return what a child runs first, so that the kernel kills it when its parent ends."""
+    """Return a `preexec_fn` that makes the kernel kill the child when its parent exits."""
 
     def prepare() -> None:
         _LIBC.prctl(_PR_SET_PDEATHSIG, signal.SIGKILL)
