@@ -74,7 +74,7 @@
 - fault: A flood of an operator's personal login refuses the roles of that operator
   promise: docs/budgets.md, "never affect the roles of operators"
   file: plugins/module_utils/budgets/stops.py
-  old: entities - spared
+  old: entities - exempt
   new: entities
   test: tests/integration/budgets/test_limits.py::test_no_stop_reaches_the_roles_of_an_operator
 - fault: A node with a low disk steps down during a rekey

@@ -1,4 +1,4 @@
-"""The API of this node, for the budgets. files/policies/egi-secrets-budgets.hcl has the rights for it, and no others."""
+"""The API of this node, for the quota job. files/policies/egi-secrets-budgets.hcl grants only the permissions it needs."""
 
 from __future__ import annotations
 
@@ -16,7 +16,7 @@ _RECORDS = "operations/data/budgets"
 
 
 class Api:
-    """It logs in with the first request that needs it. Each method can raise BackupError."""
+    """API client that logs in at the first request that needs a token. Each method can raise BackupError."""
 
     def __init__(self, settings: Settings, member: Member) -> None:
         self._settings, self._member = settings, member
@@ -25,15 +25,15 @@ class Api:
 
     def leader(self) -> dict[str, Any]:
         """Return what this node knows of the active one: `is_self`, `active_time`, `leader_address`. Nothing if sealed."""
-        with cluster.request(self._settings, self._member, "GET", "sys/leader", accept=range(600)) as answer:
-            return http_client.json_object(answer.read())
+        with cluster.request(self._settings, self._member, "GET", "sys/leader", accept=range(600)) as response:
+            return http_client.json_object(response.read())
 
     def ask(self, method: str, path: str, body: Mapping[str, Any] | None = None) -> dict[str, Any]:
-        """Return the `data` of an answer, or all of it if it has no such field. Empty if there is nothing to read."""
+        """Return the `data` of a response, or all of it if it has no such field. Empty if there is nothing to read."""
         accept = (HTTPStatus.OK, HTTPStatus.NO_CONTENT, *([HTTPStatus.NOT_FOUND] if method == "GET" else []))
-        with cluster.request(self._settings, self._member, method, path, body, token=self._token, accept=accept) as answer:
-            found = http_client.json_object(answer.read())
-            return {} if answer.status == HTTPStatus.NOT_FOUND else found.get("data", found) or {}
+        with cluster.request(self._settings, self._member, method, path, body, token=self._token, accept=accept) as response:
+            found = http_client.json_object(response.read())
+            return {} if response.status == HTTPStatus.NOT_FOUND else found.get("data", found) or {}
 
     def record(self, name: str) -> dict[str, Any]:
         """Return what a node has stored with `store`; empty if none has."""
@@ -44,7 +44,7 @@ class Api:
         self.ask("POST", f"{_RECORDS}/{name}", {"data": content})
 
     def first_sizes(self, sizes: Mapping[str, int]) -> dict[str, int]:
-        """Return what large folders stored when this cluster was first counted. If that is now, remember `sizes`."""
+        """Return the sizes of large folders at the cluster's first measurement. On the first call, store `sizes`."""
         if found := self.record("first-sizes"):
             return dict(json.loads(found["sizes"]))
         self.store("first-sizes", {"sizes": json.dumps(sizes)})
@@ -55,13 +55,15 @@ class Api:
         if not (mount := self.ask("GET", "sys/mounts").get("secrets/")):
             return  # it was deleted, so nobody stores anything
         prefix = f"logical/{mount['uuid']}/"
-        with cluster.request(self._settings, self._member, "GET", "sys/storage/raft/snapshot", token=self._token) as answer:
-            for path, size in snapshots.streamed_sizes(answer):
+        with cluster.request(
+            self._settings, self._member, "GET", "sys/storage/raft/snapshot", token=self._token
+        ) as response:
+            for path, size in snapshots.streamed_sizes(response):
                 if path.startswith(prefix):
                     yield f"secrets/{path.removeprefix(prefix)}", size
 
     def log_sizes(self) -> bool:
-        """Let the audit log show the size of each request. Return whether it did not before."""
+        """Enable the logging of request sizes in the audit log. Return whether it was disabled."""
         headers = "sys/config/auditing/request-headers"
         logged = self.ask("GET", headers)["headers"].get("content-length") == {"hmac": False}
         if not logged:

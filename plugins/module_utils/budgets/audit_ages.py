@@ -1,4 +1,4 @@
-"""For how long a node has had each of its rotated audit files, by a count that its clock cannot change."""
+"""Tracks the age of each rotated audit file, independently of the node's system clock."""
 
 from __future__ import annotations
 

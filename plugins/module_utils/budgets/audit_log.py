@@ -1,7 +1,7 @@
 """`secrets-backup limit-audit`: keeps the audit files within their limit. It runs as the server's user.
 
 logrotate rotates once a day. This rotates a large file early, with a name that logrotate does not count, so a flood does not
-push out the files of earlier days. It deletes both kinds when their days are over.
+push out the files of earlier days. It deletes both kinds when their retention period ends.
 """
 
 from __future__ import annotations
@@ -25,9 +25,9 @@ from .settings import MB, Limits
 
 JOB = "audit-limit"
 KEEP_FREE = 1.5  # times the reserve of Raft, so that a flood does not stop users' writes
-_PARTS = 10  # the current file is rotated at this fraction of the room that earlier days leave
+_PARTS = 10  # the current file is rotated at this fraction of the disk space that earlier days leave
 _SAVE = 600  # seconds after which the ages are written, even if the files are the same
-_PLAIN = 60  # seconds for which a file stays uncompressed if there is room: rsyslog sends only such files
+_PLAIN = 60  # seconds for which a file stays uncompressed if space allows: rsyslog sends only such files
 _REOPEN = 2.0  # seconds to wait for the server's first entry in the new file
 _ROTATED = re.compile(r"-(early-)?\d{8}-(\d{10})(\.gz)?$")
 
@@ -57,8 +57,8 @@ class Rotated:
 def to_delete(rotated: Iterable[Rotated], over_limit: float, over_disk: float) -> list[Rotated]:
     """Return the files to delete. Pure function.
 
-    Those of a flood go first. The first early file of a day has what happened before the flood, so it stays as long as
-    logrotate's files. These never go for a disk that something else has filled.
+    Files from a flood of requests are deleted first. The first early file of a day shows what happened before the flood,
+    so it is kept like logrotate's files: those are never deleted just because other data has filled the disk.
 
     Args:
         rotated: the files that may be deleted.
@@ -105,7 +105,7 @@ class AuditLog:
         return 0
 
     def _expire(self) -> None:
-        """Delete the files whose days are over. Those of the first run count their days from then."""
+        """Delete the files whose retention period has ended. For files found by the first run, it starts at that run."""
         before, uptime, names = self._ages, time.monotonic(), [_name(each.path) for each in self._rotated()]
         self._ages = (
             before.advanced(names, uptime) if before else audit_ages.Ages(Elapsed(0, uptime), dict.fromkeys(names, 0))
@@ -119,7 +119,7 @@ class AuditLog:
                 audit_ages.write(self._ages_file, self._ages)
 
     def _check(self) -> None:
-        """Rotate the current file if it is large, delete what has no room, and write the report."""
+        """Rotate the current file if it is large, delete files that exceed the limit, and write the report."""
         used, room = self._measure()
         early = self._current.with_name(f"{self._current.name}-early-{time.strftime('%Y%m%d')}-{int(time.time())}")
         taken = early.exists() or Path(f"{early}.gz").exists()
@@ -147,11 +147,11 @@ class AuditLog:
         shared = directory.stat().st_dev == self._limits.data_dir.stat().st_dev
         free = settings.free(directory)
         spare = free - (KEEP_FREE * self._limits.reserve if shared else (used + free) / _PARTS)
-        least = self._history() + self._limits.reserve / _PARTS if shared else 0  # who fills the disk must not end the log
+        least = self._history() + self._limits.reserve / _PARTS if shared else 0  # a full disk must not erase the log
         return used, int(min(self._limits.audit, max(least, used + spare)))
 
     def _history(self) -> int:
-        """Return the bytes of the counted files that are not of a flood."""
+        """Return the bytes of the counted files that a flood did not cause."""
         counted = self._counted()
         return sum(each.size for each in set(counted) - set(_of_floods(counted)))
 

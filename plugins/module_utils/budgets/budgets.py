@@ -1,6 +1,6 @@
-"""`secrets-backup budgets`: stops those who break a rule of rules.py, and lets them go again.
+"""`secrets-backup budgets`: blocks users and VOs that exceed a limit of rules.py, and unblocks them later.
 
-The active node decides. A standby only tells it how full its disk is.
+The active node decides. A standby only reports how full its disk is.
 """
 
 from __future__ import annotations
@@ -29,7 +29,7 @@ from .tally import SMALL, Tally, key, names_key
 JOB = "budgets"
 _RECOUNT, _RECOUNT_STOPPED = 3600, 300  # seconds between two counts without a write
 _REST = 10  # times as long as a count took, until the next
-_HANDED_OVER = 20  # the largest counts of lockers and wrapped answers, for the next active node
+_HANDED_OVER = 20  # the largest counts of lockers and wrapped responses, for the next active node
 
 
 def run(known: Settings, limits: Limits) -> int:
@@ -52,7 +52,7 @@ def run(known: Settings, limits: Limits) -> int:
 
 
 def _check(api: Api, limits: Limits, before: dict[str, Any]) -> dict[str, Any]:
-    """Return the new report. The stop of all users is noted in the last one at once, because later steps can fail."""
+    """Return the new report. A block of all users is recorded in `before` at once, because later steps can fail."""
     leader, low = api.leader(), disks.is_low(limits, was_low=bool(before.get("low")))
     if not leader.get("is_self"):
         told = disks.tell(api, limits, before.get("told", {}), low=low) if leader.get("leader_address") else {}
@@ -74,7 +74,7 @@ def _check(api: Api, limits: Limits, before: dict[str, Any]) -> dict[str, Any]:
 
 
 def _why_it_stays(api: Api) -> str:
-    """Step down, or return why not. An error must not keep the writes from being stopped."""
+    """Step down, or return why not. An error must not keep the writes from being blocked."""
     try:
         return disks.step_down(api)
     except BackupError as error:
@@ -82,7 +82,7 @@ def _why_it_stays(api: Api) -> str:
 
 
 def _brake(api: Api, limits: Limits, *, low: bool) -> dict[str, Any]:
-    """Stop or allow the writes of all users, and return that part of the report."""
+    """Block or allow the writes of all users, and return that part of the report."""
     everybody = low or disks.most_are_low(api)
     Stops(api).stop_everybody(stop=everybody)
     return {"low": low, "everybody": everybody}
@@ -119,7 +119,7 @@ class _Active:
         return self._enforce(count)
 
     def _is_due(self, count: Count, *, stopping: bool) -> bool:
-        """Return whether to count now. A count reads all data, so it waits until it can change a decision."""
+        """Return whether to measure the storage now. That reads all data, so it waits until it can change a decision."""
         age, grown = time.monotonic() - count.ended, self.tally.uncounted()
         doubt = any(count.stored.get(each, 0) + size > count.budget(self.limits, each) for each, size in grown.items())
         doubt |= bool(self.tally.kept("unmeasured"))
@@ -147,11 +147,11 @@ class _Active:
         return count
 
     def _enforce(self, count: Count) -> dict[str, Any]:
-        """Stop and allow requests, and return the report."""
+        """Block and unblock requests, and return the report."""
         report, sent = _brake(self.api, self.limits, low=self.low), self.tally.sent()
         broken = rules.decide(self.limits, count, sent)
         told = [asdict(stop) for stop in broken]
-        if self.tally.kept("applied") != (applied := {"count": count.ended, "stops": told}):  # each person takes requests
+        if self.tally.kept("applied") != (applied := {"count": count.ended, "stops": told}):  # each user costs API calls
             people = [stop for stop in broken if stop.folder.startswith("users/")]
             suspended = [stop.folder for stop in people if stop.place == rules.WRAPPED]
             self.stops.stop_people(people, self.tally.wrapped_from(suspended))
@@ -164,7 +164,7 @@ class _Active:
         return report | {"stops": told, "stopped": {each["folder"]: each for each in told}}
 
     def _hand_over(self, sent: Iterable[Sent]) -> None:
-        """Store the counts that last for days. Otherwise each change of the active node would allow as much again."""
+        """Store the counts that last for days. Otherwise each change of the active node would reset them."""
         largest = sorted((each for each in sent if each.period == LIFE), key=lambda each: -each.size)[:_HANDED_OVER]
         rows: dict[str, list[object]] = {"rows": [], "guesses": []}
         for each in largest:
@@ -196,7 +196,7 @@ def _add_up(secrets: Iterable[tuple[str, int]]) -> tuple[dict[str, int], dict[st
 
 
 def _publish(limits: Limits, before: Mapping[str, Any], report: Mapping[str, Any]) -> None:
-    """Tell the journal what has changed, and write the report and the metrics."""
+    """Log what has changed, and write the report and the metrics."""
     stops, earlier = (
         {(one["folder"], one["reason"], one["place"]): one for one in each.get("stops", ())} for each in (report, before)
     )

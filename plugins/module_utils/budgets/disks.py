@@ -1,4 +1,4 @@
-"""What the nodes tell each other about their disks, and the step-down of an active node whose disk is low."""
+"""Shares each node's disk space state with the others, and makes an active node with low disk space step down."""
 
 from __future__ import annotations
 
@@ -13,9 +13,9 @@ from . import settings
 from .api import Api
 from .settings import Limits
 
-RESUME = 1.25  # times the reserve must be free before users write again, and for a node to have room
-_REPEAT = 300  # seconds after which a standby tells the same again, unless its disk is low
-_TRIES = 3  # of a standby to tell that, before its job fails. An election makes one fail
+RESUME = 1.25  # times the reserve must be free before users write again, and for a standby to take over
+_REPEAT = 300  # seconds after which a standby repeats its report, unless its disk is low
+_TRIES = 3  # of a standby to send its report, before its job fails. An election makes one fail
 _HOUR = 3600
 _REKEY = ("sys/rotate/root/init", "sys/rekey/init")  # OpenBao, HashiCorp Vault
 
@@ -26,10 +26,10 @@ def is_low(limits: Limits, *, was_low: bool) -> bool:
 
 
 def tell(api: Api, limits: Limits, told: dict[str, Any], *, low: bool) -> dict[str, Any]:
-    """Tell the active node whether this standby is low, or has room. Return `told` for the next run.
+    """Report this standby's disk space state to the active node. Return `told` for the next run.
 
     Raises:
-        BackupError: the disk is low and that cannot be told, or nothing could be told several times in a row.
+        BackupError: the report failed while disk space is low, or it failed several times in a row.
     """
     state = {"low": low, "room": not is_low(limits, was_low=True)}
     if not low and told.get("state") == state and 0 <= time.monotonic() - told["at"] < _REPEAT:

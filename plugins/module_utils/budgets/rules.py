@@ -1,4 +1,4 @@
-"""The rules of the budgets: docs/budgets.md. Sizes are in bytes. A folder is `users/<subject>` or `vos/<name>`."""
+"""The rules of the quotas: docs/budgets.md. Sizes are in bytes. A folder is `users/<subject>` or `vos/<name>`."""
 
 from __future__ import annotations
 
@@ -8,16 +8,16 @@ from typing import NamedTuple
 
 from .settings import Limits
 
-LOCKERS, WRAPPED = "lockers", "wrapped"  # places to which a person sends, beside the folders
+LOCKERS, WRAPPED = "lockers", "wrapped"  # places where a user stores data, apart from the folders
 GUESSED = "guessed"  # another place: wrapped responses of lockers whose size is not known
-# How long something counts. The last means until the TTL of its locker or wrapped answer is over.
+# How long something counts. The last means until the TTL of its locker or wrapped response is over.
 HOUR, DAY, LIFE = "hour", "day", "life"
-# Times the hourly limit, and times the person's budget. The bound in the docs is calculated from them.
+# Times the hourly limit, and times the user's quota. The bound in the docs is calculated from them.
 _FOLDER_FACTORS, _OTHER_FACTORS = {HOUR: 1, DAY: 4}, {DAY: 1, LIFE: 3}
 
 
 class Sent(NamedTuple):
-    """What a person has sent to a place in a period. The person is named by their folder."""
+    """The bytes that a user has sent to a place in a period. The user is identified by their folder."""
 
     person: str
     place: str
@@ -47,16 +47,16 @@ class Count:
     took: float = 0.0
 
     def budget(self, limits: Limits, folder: str) -> int:
-        """Return what a folder may store. What it stored before there were budgets comes on top of the default."""
+        """Return a folder's quota. Data that it stored before quotas were enabled is added to the default."""
         return limits.exceptions.get(folder, limits.default(folder) + self.first.get(folder, 0))
 
 
 @dataclass(frozen=True, order=True)
 class Stop:
-    """A rule that is broken. The field names are those in the report.
+    """An exceeded limit. The field names are those in the report.
 
     Attributes:
-        folder: the one that stores too much, or that of the person who has sent too much.
+        folder: the one that stores too much, or that of the user who has sent too much.
         reason: `stored`, `written` or `wrapped`.
         used: the count.
         budget: its limit.
@@ -78,14 +78,14 @@ def periods(place: str) -> Iterable[str]:
 
 
 def decide(limits: Limits, count: Count, sent: Iterable[Sent]) -> list[Stop]:
-    """Return the rules that are broken. Pure function."""
+    """Return the limits that are exceeded. Pure function."""
     found = [Stop(folder, "stored", size, count.budget(limits, folder), folder) for folder, size in count.stored.items()]
     for person, place, period, size in sent:
         if place in (LOCKERS, WRAPPED, GUESSED):
             limit = count.budget(limits, person) * _OTHER_FACTORS[period]
         elif period == LIFE:  # wrapped responses from a folder, before a snapshot has measured them
             limit = count.budget(limits, person)
-        else:  # it grows with the budget of the person or of the folder
+        else:  # it grows with the quota of the user or of the folder
             grown = (limits.hourly * count.budget(limits, each) // limits.default(each) for each in (person, place))
             limit = max(limits.hourly, *grown) * _FOLDER_FACTORS[period]
         found.append(Stop(person, "wrapped" if place in (WRAPPED, GUESSED) else "written", size, limit, place, period))
@@ -93,6 +93,6 @@ def decide(limits: Limits, count: Count, sent: Iterable[Sent]) -> list[Stop]:
 
 
 def folder_of(path: str) -> str:
-    """Return the folder whose budget a path in secrets/ uses. A folder of the older layout uses that of its owner."""
+    """Return the folder whose quota a path in secrets/ uses. A folder of the older layout uses that of its owner."""
     top, _, rest = path.removeprefix("secrets/").partition("/")
     return f"{top}/{rest.partition('/')[0]}" if top in ("users", "vos") else f"users/{top}"

@@ -24,11 +24,11 @@ class Limits:
     Attributes:
         node: its Raft node id.
         interval: seconds between two runs.
-        person: budget of a person.
-        vo: budget of a VO.
-        exceptions: other budgets, by folder: `users/<subject>` or `vos/<name>`.
-        hourly: what the writes of a person to one folder may count in an hour.
-        reserve: free space below which the writes of all users stop. At most a third of the filesystem.
+        person: quota of a user.
+        vo: quota of a VO.
+        exceptions: other quotas, by folder: `users/<subject>` or `vos/<name>`.
+        hourly: hourly limit on a user's writes to one folder.
+        reserve: free space below which the writes of all users are blocked. At most a third of the filesystem.
         largest: size of the largest request that the server accepts.
         audit: limit of all audit files together.
         audit_days: how long audit files are kept.
@@ -56,7 +56,7 @@ class Limits:
     metrics: Path
 
     def default(self, folder: str) -> int:
-        """Return the budget of a folder that has no exception."""
+        """Return the quota of a folder that has no exception."""
         return self.vo if folder.startswith("vos/") else self.person
 
     def report_file(self, job: str) -> Path:

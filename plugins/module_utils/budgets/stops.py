@@ -1,4 +1,4 @@
-"""Refuses and allows requests, with groups whose policies only refuse. reconcile/budgets.py declares them."""
+"""Blocks and unblocks requests, with groups whose policies only deny access. reconcile/budgets.py declares them."""
 
 from __future__ import annotations
 
@@ -16,12 +16,12 @@ STOPPED_VOS = "egi-secrets-stopped-vos"  # writes to VOs that store too much
 PAUSED = "egi-secrets-paused"  # writes to the own folder, after too many of them
 PAUSED_VOS = "egi-secrets-paused-vos"  # the same for VOs
 PAUSED_LOCKERS = "egi-secrets-paused-lockers"  # new lockers, and writes to lockers
-SUSPENDED = "egi-secrets-suspended"  # reads too, after too many wrapped answers
-SUSPENDED_LOCKERS = "egi-secrets-suspended-lockers"  # reads of lockers, if the size of those answers is a guess
-BRAKE = (PAUSED_LOCKERS, STOPPED)  # the policy `default` ends with these while all users are stopped
+SUSPENDED = "egi-secrets-suspended"  # reads too, after too many wrapped responses
+SUSPENDED_LOCKERS = "egi-secrets-suspended-lockers"  # reads of lockers, if the size of those responses is a guess
+BRAKE = (PAUSED_LOCKERS, STOPPED)  # the policy `default` ends with these while all users are blocked
 
 VO_SLOTS = 32  # VOs that a group can name at the same time
-LOGINS = ("jwt", "oidc", "vo")  # a person has an entity for each
+LOGINS = ("jwt", "oidc", "vo")  # a user has an entity for each
 _MOST_WRITERS = 2000  # a group must fit into one entry of Raft
 
 
@@ -44,16 +44,16 @@ class Stops:
         self._ask = api.ask
 
     def folder_of(self, entity: str) -> str:
-        """Return `users/<subject>`; empty if the entity is not of a person."""
+        """Return `users/<subject>`; empty if the entity does not belong to a user."""
         aliases = self._ask("POST", "identity/lookup/entity", {"id": entity}).get("aliases") or ()
         return next((f"users/{each['name']}" for each in aliases if each["mount_accessor"] in self._accessors.values()), "")
 
     def stop_people(self, stops: Iterable[Stop], wrapped_from: Sequence[str]) -> None:
-        """Apply these stops, and end all others.
+        """Apply these blocks, and remove all others.
 
         Args:
-            stops: of people.
-            wrapped_from: the VOs whose secrets suspended people may not read.
+            stops: the limits that users have exceeded.
+            wrapped_from: the VOs whose secrets suspended users may not read.
         """
         groups = (STOPPED, PAUSED, PAUSED_VOS, PAUSED_LOCKERS, SUSPENDED, SUSPENDED_LOCKERS)
         members: dict[str, set[str]] = {name: set() for name in groups}
@@ -67,11 +67,11 @@ class Stops:
             members[group] |= self._entities(self._aliases(stop.folder.removeprefix("users/")))
         members[PAUSED_LOCKERS] |= members[SUSPENDED_LOCKERS]  # by this group, the users' commands name the cause
         for name, entities in members.items():
-            spared = self._operators if entities and name not in (STOPPED, PAUSED) else set()
-            self._set_group(name, entities - spared, vos.get(name, []))
+            exempt = self._operators if entities and name not in (STOPPED, PAUSED) else set()
+            self._set_group(name, entities - exempt, vos.get(name, []))
 
     def stop_vos(self, vos: Sequence[str], writers: Sequence[str]) -> None:
-        """Refuse the writes to these VOs, of these entities and of those that are refused already."""
+        """Block writes to these VOs, for the given entities and for those that are already blocked."""
         members: set[str] = set()
         if vos:
             known = set(self._group(STOPPED_VOS).get("member_entity_ids") or ())
@@ -80,7 +80,7 @@ class Stops:
         self._set_group(STOPPED_VOS, members, vos)
 
     def stop_everybody(self, *, stop: bool) -> None:
-        """Refuse or allow the writes of all people and lockers."""
+        """Block or allow the writes of all users and lockers."""
         default, *brake = (self._ask("GET", f"sys/policies/acl/{each}").get("policy", "") for each in ("default", *BRAKE))
         plain = without(default, brake)
         if (wanted := joined(plain, *brake) if stop else plain) != default.strip():
@@ -90,7 +90,7 @@ class Stops:
     def _operators(self) -> set[str]:
         """The entities that the roles of operators share with their personal logins.
 
-        A rule for such an entity holds for all its tokens. Only one for the own folder leaves these roles alone.
+        A rule for such an entity applies to all its tokens. Only rules for the personal folder do not affect these roles.
         """
         role = self._ask("GET", "auth/jwt/role/operator")
         subjects = (role.get("bound_claims") or {}).get(role.get("user_claim")) or ()
@@ -100,9 +100,9 @@ class Stops:
         accessors = [accessor for login, accessor in self._accessors.items() if login in logins]
         return [{"alias_name": subject, "alias_mount_accessor": accessor} for accessor in accessors]
 
-    def _entities(self, questions: Iterable[Mapping[str, str]]) -> set[str]:
-        """Return the ids of those that exist. The server refuses a group with another one."""
-        return {found["id"] for each in questions if (found := self._ask("POST", "identity/lookup/entity", each))}
+    def _entities(self, lookups: Iterable[Mapping[str, str]]) -> set[str]:
+        """Return the ids of the entities that exist. The server rejects a group with an unknown member."""
+        return {found["id"] for each in lookups if (found := self._ask("POST", "identity/lookup/entity", each))}
 
     def _group(self, name: str) -> dict[str, Any]:
         if not (group := self._ask("GET", f"identity/group/name/{name}")):

@@ -1,4 +1,4 @@
-"""What each person has sent since this node became active, from its audit log.
+"""Counts the bytes that each user has sent since this node became active, from its audit log.
 
 All times are by `time.monotonic`, so a wrong date changes no count.
 """
@@ -25,7 +25,7 @@ Json = Mapping[str, Any]
 SMALL = 2000  # bytes: the size of a smaller secret is not kept
 _OVERHEAD = 1000  # bytes that each request counts
 _ESCAPES = 6  # the server stores a character such as < in six bytes
-_COPIES = 5  # of its path, in the records of a wrapped answer
+_COPIES = 5  # of its path, in the records of a wrapped response
 _LONGEST_LOGIN, _TEN_YEARS = 768 * 3600, 3650 * 86400
 _LATE = 60  # seconds between the time in an entry and its arrival in the file
 _MARKS = re.compile(rb'"(operation":"(create|update|delete)"|wrap_info"|path":"auth/(oidc|vo)/oidc/callback")')
@@ -44,7 +44,7 @@ CREATE TABLE IF NOT EXISTS wrappers (vo, person, seen, PRIMARY KEY (vo, person))
 
 
 def key(path: str) -> str:
-    """Return a short name for a path, whose length a user chooses."""
+    """Return a short hash of a path, because users can make paths very long."""
     return hashlib.sha256(path.encode(errors="replace")).hexdigest()[:20]
 
 
@@ -59,7 +59,7 @@ class Tally:
     Args:
         database: changes are committed by the caller.
         largest: bytes of the largest request that the server accepts.
-        look_up: returns the folder of an entity's person, or an empty text.
+        look_up: returns the folder of an entity's user, or an empty string.
     """
 
     def __init__(self, database: sqlite3.Connection, largest: int, look_up: Callable[[str], str]) -> None:
@@ -95,7 +95,7 @@ class Tally:
         return changed
 
     def add(self, sent: Sent, until: float) -> None:
-        """Count something until a time."""
+        """Add bytes to a count. They expire at `until`."""
         insert = "INSERT INTO guesses" if sent.is_guess else "INSERT INTO sent"
         query = f"{insert} VALUES (?, ?, ?, ?, ?) ON CONFLICT DO UPDATE SET size = size + excluded.size"
         self._run(query, [sent.person, sent.place, sent.period, int(until), sent.size])
@@ -128,16 +128,16 @@ class Tally:
             self._run("INSERT OR IGNORE INTO sizes VALUES (?, ?, '', 0)", [path, size])
 
     def writers(self) -> list[tuple[str, str]]:
-        """Return each VO with an entity that has written to it, or has logged in with the right to. The latest first."""
+        """Return each VO with an entity that has written to it, or has logged in with write access. Newest first."""
         return self._run("SELECT vo, entity FROM writers ORDER BY seen DESC").fetchall()
 
     def wrapped_from(self, people: Iterable[str]) -> list[str]:
-        """Return the VOs whose secrets these people have wrapped, the latest first."""
+        """Return the VOs whose secrets these users have wrapped, the latest first."""
         query = "SELECT vo FROM wrappers WHERE person IN (SELECT value FROM json_each(?)) ORDER BY seen DESC"
         return [vo for (vo,) in self._run(query, [json.dumps(list(people))])]
 
     def _person(self, auth: Json) -> str:
-        """Return the folder of the person who sent a request; empty for services and for the roles of operators."""
+        """Return the folder of the user who sent a request; empty for services and for the roles of operators."""
         if not (entity := auth.get("entity_id")) or {"operator", "configurator"} & set(auth.get("token_policies") or ()):
             return ""
         if not (row := self._run("SELECT folder FROM people WHERE entity = ?", [entity]).fetchone()):
@@ -156,7 +156,7 @@ class Tally:
     def _note(self, entry: Json, when: float) -> bool:
         request, auth = entry["request"], entry.get("auth") or {}
         if _refused(entry):  # after another error, such as a closed connection, the value may be stored
-            return "entity_id" in auth  # so a stop ends, also if a killed run has not reported it
+            return "entity_id" in auth  # so a block ends, even if a killed run has not reported it
         path, wrapped = request.get("path", ""), (entry.get("response") or {}).get("wrap_info")
         changes = path.startswith(("secrets/", "cubbyhole/", "auth/token/create")) and request["operation"] != "read"
         if wrapped:
@@ -178,8 +178,8 @@ class Tally:
         else:
             place, counts = LOCKERS, _OVERHEAD + len(path.encode(errors="replace")) + size
             if not path.startswith("cubbyhole/"):  # a new locker. A request that failed has made none
-                made = entry.get("response") or {}
-                life = life if made.get("wrap_info") else (made.get("auth") or {}).get("token_ttl", 0)
+                response = entry.get("response") or {}
+                life = life if response.get("wrap_info") else (response.get("auth") or {}).get("token_ttl", 0)
             elif auth.get("token_policies") == ["default"]:  # a login can be renewed, and a locker cannot
                 life = auth.get("token_ttl", life)
         self._count(person, place, counts, when, life)
@@ -190,7 +190,7 @@ class Tally:
         self._run(f"{query} WHERE ?5 OR ?2 > size", [*row, not entry.get("error")])
 
     def _note_wrapped(self, entry: Json, when: float, life: float) -> None:
-        """Count a wrapped answer, which the server stores. A guessed size never counts towards a refusal to read secrets."""
+        """Count a wrapped response, which the server stores. An estimated size never blocks the reading of secrets."""
         request, auth, path = entry["request"], entry.get("auth") or {}, entry["request"].get("path", "")
         person = self._person(auth)
         size, guessed = self._wrapped_size(request, auth, person)
@@ -206,10 +206,10 @@ class Tally:
             self._run("REPLACE INTO wrappers VALUES (?, ?, ?)", [path.split("/")[2], person, when])
 
     def _wrapped_size(self, request: Json, auth: Json, person: str) -> tuple[int, int]:
-        """Return the bytes of a wrapped answer that are known, and those that are guessed. The log does not have them."""
+        """Return the bytes of a wrapped response that are known, and those that are guessed. The log does not have them."""
         path, operation = request.get("path", ""), request["operation"]
         query = "SELECT size, only_for FROM sizes WHERE path = ? AND only_for IN ('', ?)"
-        if _writes(request):  # an answer can repeat its request
+        if _writes(request):  # a response can repeat its request
             return (0, self._largest) if (length := _length(request)) is None else (length, 0)
         if operation != "read" and path.startswith("secrets/"):  # a list: at most all names in its owner's folder
             folder = rules.folder_of(path)
@@ -224,7 +224,7 @@ class Tally:
         return 0, self._largest if path.startswith("cubbyhole/") else 0  # a snapshot has the size of each secret
 
     def _count(self, person: str, place: str, size: int, when: float, life: float) -> None:
-        # Each end is a row, so ends are rounded. A wrapped answer can have any TTL.
+        # Each expiry time needs a row, so these times are rounded. A wrapped response can have any TTL.
         lasting = (life, 3600) if life <= _LONGEST_LOGIN else (min(life, _TEN_YEARS) + _LONGEST_LOGIN, _LONGEST_LOGIN)
         for period in {*rules.periods(place), *([LIFE] if life else [])} if person else ():
             seconds, step = {HOUR: (3600, 60), DAY: (86400, 600), LIFE: lasting}[period]
@@ -243,9 +243,9 @@ def _refused(entry: Json) -> bool:
 
 
 def _length(request: Json) -> int | None:
-    """Return the bytes of a request's body. One in chunks does not tell them."""
-    told = (request.get("headers") or {}).get("content-length", [""])[0]
-    return int(told) if re.fullmatch(r"[0-9]{1,10}", told) else None
+    """Return the size of a request's body in bytes; None if it is unknown, as for a chunked request."""
+    header = (request.get("headers") or {}).get("content-length", [""])[0]
+    return int(header) if re.fullmatch(r"[0-9]{1,10}", header) else None
 
 
 def _stored_at(auth: Json, path: str) -> str:
