@@ -1,4 +1,4 @@
-"""The login of a program, with an AppRole."""
+"""AppRole login for programs."""
 
 from __future__ import annotations
 
@@ -20,7 +20,7 @@ def log_in(ask: Callable[[str, str, Mapping[str, str]], Mapping[str, Any]], logi
     """Return a new token.
 
     Args:
-        ask: sends method, API path and body. It returns the answer, or raises the error of its program.
+        ask: sends method, API path and body. It returns the response, or raises the error of its program.
         login: as `credentials` returns it.
     """
     return str(ask("POST", "auth/approle/login", login)["auth"]["client_token"])

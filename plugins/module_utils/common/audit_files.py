@@ -15,7 +15,7 @@ from typing import Any
 
 Json = Mapping[str, Any]
 
-DAMAGE = (EOFError, gzip.BadGzipFile, zlib.error)  # of a gzip that is cut or damaged. What is before it can be read
+DAMAGE = (EOFError, gzip.BadGzipFile, zlib.error)  # of a truncated or damaged gzip. Earlier data is still readable
 _REMEMBERED = 50  # files
 
 
@@ -45,13 +45,13 @@ def opened(path: Path) -> BufferedIOBase:
 def new_entries(
     current: Path, offsets: dict[str, int], start: float, damaged: list[str], marks: re.Pattern[bytes]
 ) -> Iterator[Json]:
-    """Yield the answers that were not yielded before.
+    """Yield the response entries that were not yielded before.
 
     Args:
         current: the audit file. Rotated files are beside it.
         offsets: how far each file was read. This is updated. A file is known by its first line, which a rotation keeps.
         start: epoch seconds. Files that were not written since then are left out.
-        damaged: gets the paths of files whose gzip is cut or damaged. They are read up to the damage.
+        damaged: gets the paths of files whose gzip is truncated or damaged. They are read up to the damage.
         marks: only lines that contain this are parsed.
     """
     before, reached = dict(offsets), dict[str, int]()
@@ -68,7 +68,7 @@ def new_entries(
 
 
 def _entries(path: Path, before: Mapping[str, int], reached: dict[str, int], marks: re.Pattern[bytes]) -> Iterator[Json]:
-    """Yield the answers of one file from its offset in `before`, and note the new offset in `reached`."""
+    """Yield the response entries of one file from its offset in `before`, and note the new offset in `reached`."""
     with opened(path) as file:
         first = file.readline()
         if not first.endswith(b"\n"):
@@ -84,7 +84,7 @@ def _entries(path: Path, before: Mapping[str, int], reached: dict[str, int], mar
 
 
 def _parsed(line: bytes) -> Json:
-    """Return an entry; empty if a crash has cut it, or a damaged gzip has changed its fields."""
+    """Return an entry; empty if a crash has truncated it, or a damaged gzip has changed its fields."""
     with suppress(ValueError, KeyError, TypeError):
         entry: Json = json.loads(line)
         if entry["time"] and entry["request"]["operation"]:

@@ -1,4 +1,4 @@
-"""Time that a wrong clock cannot change."""
+"""Measures elapsed time independently of the system clock."""
 
 from __future__ import annotations
 
@@ -11,7 +11,7 @@ _LONGEST = HOUR  # between two runs of a job. After a pause of its VM, even a ho
 
 @dataclass(frozen=True)
 class Elapsed:
-    """The time that a job has seen pass. It stands still while the host is off, so it is never too fast.
+    """Elapsed time across the runs of a job. It pauses while the host is off, so it never overestimates.
 
     Attributes:
         seconds: the count. Only differences have a meaning.

@@ -1,4 +1,4 @@
-"""Runs a command with a time limit. It gets no terminal, so it cannot wait for a person."""
+"""Runs a command with a time limit. It gets no terminal, so it cannot wait for user input."""
 
 from __future__ import annotations
 
@@ -19,7 +19,7 @@ def run_bytes(
     directory: str | None = None,
     merged: bool = False,
 ) -> CompletedProcess[bytes]:
-    """Return the exit status and the output of a command, also if it has failed.
+    """Return the exit status and the output of a command, even if it has failed.
 
     Args:
         command: the program and its arguments.

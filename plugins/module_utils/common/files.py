@@ -1,4 +1,4 @@
-"""State files, which a kill or a power cut leaves either old or new."""
+"""Reads and atomically writes state files, so that a kill or a power cut never leaves a partial file."""
 
 from __future__ import annotations
 

@@ -19,7 +19,7 @@ from urllib.parse import quote
 
 from . import own_server
 
-FAILURES = (OSError, HTTPException, ValueError)  # of a request, and of reading its answer as JSON
+FAILURES = (OSError, HTTPException, ValueError)  # of a request, and of reading its response as JSON
 _CREDENTIALS = struct.Struct("3i")  # pid, uid, gid: unix(7)
 
 Body = Mapping[str, Any] | bytes | Path | None
@@ -45,7 +45,7 @@ class UnixConnection(HTTPConnection):
 
 
 class TlsConnection(HTTPSConnection):
-    """A connection to an address, which verifies a name.
+    """A TLS connection to an address, which verifies the certificate against a separate host name.
 
     Args:
         name: that the certificate must have.
@@ -121,7 +121,7 @@ def addresses(name: str, like: str) -> list[str]:
 def request(
     connection: HTTPConnection, method: str, target: str, body: Body = None, *, token: str = "", patience: float = 0.0
 ) -> Iterator[HTTPResponse]:
-    """Send a request, and yield its answer of any status. Without one, it raises one of `FAILURES`.
+    """Send a request, and yield the response, whatever its status. If there is no response, raise one of `FAILURES`.
 
     Args:
         connection: it is closed afterwards.
@@ -129,7 +129,7 @@ def request(
         target: path and query, such as `api_path` returns.
         body: a mapping is sent as JSON. Bytes and the content of a file are sent as they are.
         token: of OpenBao or Vault.
-        patience: time limit for the answer in seconds, if it is not that of the connection.
+        patience: time limit for the response in seconds, if it is not that of the connection.
     """
     headers = {"X-Vault-Request": "true"} | ({"X-Vault-Token": token} if token else {})
     with closing(connection), ExitStack() as opened:
@@ -153,7 +153,7 @@ def api_path(path: str) -> str:
 
 
 def json_object(content: bytes) -> dict[str, Any]:
-    """Return the JSON object of an answer; empty if it has no content.
+    """Return the JSON object of a response; empty if it has no content.
 
     Raises:
         ValueError: it has other content.
@@ -164,6 +164,6 @@ def json_object(content: bytes) -> dict[str, Any]:
     return parsed
 
 
-def reasons(answer: Mapping[str, Any]) -> str:
-    """Return the errors in an answer of the server, in one line."""
-    return "; ".join(" ".join(str(each).split()) for each in answer.get("errors") or []) or "no reason given"
+def reasons(response: Mapping[str, Any]) -> str:
+    """Return the errors in a response of the server, in one line."""
+    return "; ".join(" ".join(str(each).split()) for each in response.get("errors") or []) or "no reason given"

@@ -29,7 +29,7 @@ class Route:
 
 
 def route(listener: str) -> Route:
-    """Return the way to a listener of this host's server.
+    """Return the route to a listener of this host's server.
 
     Args:
         listener: as in the server's configuration, such as `[::]:8200`.
@@ -49,6 +49,6 @@ def refuses_source(reasons: str) -> bool:
     """Whether a login was refused for its address. The AppRoles of release 1.1.0 do not accept `SOURCE`.
 
     Args:
-        reasons: the errors in the server's answer, which has no other field for this.
+        reasons: the errors in the server's response, which has no other field for this.
     """
     return "CIDR restrictions" in reasons
