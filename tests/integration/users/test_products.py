@@ -48,7 +48,7 @@ def test_the_life_of_a_user_who_abuses_the_service(service):
     assert f"gives the policy operator to {ADA}" in compared()["grants"][0]
     assert [each["folder"] for each in run("usage")["folders"][:2]] == ["lockers and wrapped answers", f"users/{ADA}"]
 
-    assert "Logins: 1, lockers: 1, wrapped answers: 1" in run("person", person=ADA, state="blocked")["messages"][1]
+    assert "Logins: 1, lockers: 1, wrapped responses: 1" in run("person", person=ADA, state="blocked")["messages"][1]
     with pytest.raises(RefusedError):
         service.log_in("personal", ADA).read("auth/token/lookup-self")
     assert [compared()[each] for each in ("grants", "open_blocks", "not_compared")] == [[], [], []]
