@@ -16,7 +16,7 @@
   file: plugins/module_utils/programs/auto_unseal/tang.py
   old: shutil.rmtree(each)
   new: "[key.rename(key.with_name(f'.{key.name}')) for key in list(each.iterdir())]"
-  test: tests/integration/auto_unseal/test_keys.py::test_a_revoked_key_never_opens_again_and_the_others_keep_theirs
+  test: tests/integration/auto_unseal/test_keys.py::test_a_revoked_key_cannot_be_decrypted_and_other_nodes_keep_their_keys
 - fault: A node that somebody sealed unseals itself
   promise: docs/auto-unseal.md, "When a node stays sealed"
   file: plugins/module_utils/programs/auto_unseal/watch.py

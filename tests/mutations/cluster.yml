@@ -1395,14 +1395,14 @@
   file: plugins/module_utils/programs/backup/receive.py
   old: "os.link(partial, settings.storage / name)  # fails where the name exists"
   new: Path(partial).replace(settings.storage / name)
-  test: tests/integration/programs/test_backup.py::test_a_backup_of_the_same_second_is_not_replaced
+  test: tests/integration/programs/test_backup.py::test_a_backup_with_the_same_timestamp_is_not_replaced
 
 - fault: A stolen host pushes out the backups of other hosts with its own.
   promise: docs/backup.md, a stolen member cannot remove backups
   file: plugins/module_utils/programs/backup/retention.py
   old: "(int(arrived // length), each.sender)"
   new: '(int(arrived // length), "")'
-  test: tests/unit/module_utils/programs/backup/test_retention.py::test_with_room_the_schedule_is_kept_and_nothing_is_thinned
+  test: tests/unit/module_utils/programs/backup/test_retention.py::test_with_enough_disk_space_nothing_is_pruned_early
 
 - fault: A stolen host erases its older backups within hours, by sending large ones.
   promise: docs/backup.md, older backups go at a bounded rate
@@ -1430,7 +1430,7 @@
   file: plugins/module_utils/programs/backup/verify.py
   old: "if backup.index < newest:"
   new: "if backup.index < 0:"
-  test: tests/integration/programs/test_backup.py::test_a_cut_an_altered_and_an_old_backup_are_found
+  test: tests/integration/programs/test_backup.py::test_truncated_altered_and_old_backups_are_detected
 
 - fault: After a restore, revoked tokens are valid again.
   promise: docs/runbooks/restore-cluster.md, all tokens become invalid

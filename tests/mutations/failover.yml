@@ -278,7 +278,7 @@
   file: plugins/module_utils/programs/endpoint_failover/steps/fence.py
   old: if standbys < len(settings.sites) // 2 + 1
   new: if False
-  test: tests/unit/module_utils/programs/endpoint_failover/test_cycle.py::test_an_active_node_is_not_stopped_if_the_others_are_no_quorum
+  test: tests/unit/module_utils/programs/endpoint_failover/test_cycle.py::test_an_active_node_is_not_stopped_if_the_others_lack_a_quorum
 - fault: An election that takes long stops all nodes of the cluster.
   promise: docs/failover.md, Fencing
   file: plugins/module_utils/programs/endpoint_failover/steps/fence.py
@@ -810,7 +810,7 @@
   file: plugins/module_utils/programs/endpoint_failover/steps/trial_update.py
   old: if in_time and memory.places[name.name] == place
   new: if in_time
-  test: tests/unit/module_utils/programs/endpoint_failover/simulation/test_trials.py::test_a_trial_is_not_sent_if_the_name_has_just_moved
+  test: tests/unit/module_utils/programs/endpoint_failover/simulation/test_trials.py::test_no_test_update_is_sent_if_the_name_has_just_moved
 - fault: A request through a tunnel on a node passes for one of the node's programs
   promise: docs/security.md, "logins of the nodes' programs"
   file: plugins/module_utils/common/own_server.py

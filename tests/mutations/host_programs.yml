@@ -64,25 +64,25 @@
   file: files/policies/egi-secrets-budgets.hcl
   old: policy = ${default_texts}
   new: policy = []
-  test: tests/integration/budgets/test_limits.py::test_the_job_can_give_no_right
+  test: tests/integration/budgets/test_limits.py::test_the_job_cannot_grant_permissions
 - fault: The lockers of a stopped person can read that person's secrets
   promise: docs/budgets.md, How it works
   file: files/policies/egi-secrets-stopped.hcl
   old: capabilities      = []
   new: capabilities      = ["read"]
-  test: tests/integration/budgets/test_limits.py::test_a_person_is_stopped_with_each_login_and_writes_again_after_a_deletion
+  test: tests/integration/budgets/test_limits.py::test_a_user_over_quota_is_blocked_for_each_auth_method_until_they_delete_data
 - fault: A flood of an operator's personal login refuses the roles of that operator
   promise: docs/budgets.md, "never affect the roles of operators"
   file: plugins/module_utils/budgets/stops.py
   old: entities - exempt
   new: entities
-  test: tests/integration/budgets/test_limits.py::test_no_stop_reaches_the_roles_of_an_operator
+  test: tests/integration/budgets/test_limits.py::test_quota_blocks_do_not_affect_operator_roles
 - fault: A node with a low disk steps down during a rekey
   promise: docs/budgets.md, When disk space is low
   file: plugins/module_utils/budgets/disks.py
   old: rekey.get("started") is False
   new: rekey
-  test: tests/integration/budgets/test_low_disk.py::test_it_stays_during_a_rekey
+  test: tests/integration/budgets/test_low_disk.py::test_no_step_down_during_a_rekey
 
 - fault: One sender of backups can use the whole disk.
   promise: docs/backup.md, each node gets an equal share

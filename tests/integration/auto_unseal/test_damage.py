@@ -94,7 +94,7 @@ def test_a_member_with_a_damaged_record_does_not_vouch_for_others(sites, name):
     assert f"{name} is damaged" in sites["n2"].log("serve")
 
 
-def test_a_node_without_its_database_does_not_open_its_key(sites, server, tmp_path):
+def test_a_node_without_its_database_does_not_decrypt_its_key(sites, server, tmp_path):
     (tmp_path / "n1/raft/vault.db").unlink()
     before = sites.releases("n1")
 

@@ -10,7 +10,7 @@ from tests.integration.plugins import REPOSITORY
 from tests.integration.servers import Cluster, free_ports, wait_for
 
 
-def test_a_seal_places_a_hold_until_operators_unseal_the_server(tmp_path, authority):
+def test_a_manual_seal_pauses_auto_unseal_until_operators_unseal_the_server(tmp_path, authority):
     cluster = Cluster(tmp_path, ["n1"], authority)
     site = Site("n1", tmp_path / "site", free_ports(1)[0], cluster["n1"].directory)
     allowed = site.state / "allowed"

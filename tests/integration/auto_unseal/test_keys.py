@@ -38,7 +38,7 @@ def opens(site: Site, *helpers: str, key: node_key.NodeKey | None = None) -> boo
         return False
 
 
-def test_each_other_site_opens_the_key_and_logs_it_and_nothing_is_left(sites):
+def test_each_other_site_can_decrypt_the_key_and_logs_it_and_no_files_are_left(sites):
     before = sites.releases("n1")
 
     assert (opens(sites["n1"], "n2"), opens(sites["n1"], "n3")) == (True, True)
@@ -71,7 +71,7 @@ def test_bad_requests_of_a_member_release_nothing(sites):
     assert sites.releases("n1") == before
 
 
-def test_only_a_member_changes_a_hold_and_only_its_own(sites):
+def test_a_member_can_change_only_its_own_pause_and_others_cannot(sites):
     kept = sites["n2"].state / "holds"
     assert [sites["n2"].ask(each, "PUT", "/hold") for each in (STRANGER, ADDRESSES["n1"])] == [403, 200]
     assert [sites["n2"].ask(each, "DELETE", "/hold") for each in (STRANGER, ADDRESSES["n3"])] == [403, 200]
@@ -82,7 +82,7 @@ def test_only_a_member_changes_a_hold_and_only_its_own(sites):
     assert list(kept.iterdir()) == []
 
 
-def test_a_revoked_key_never_opens_again_and_the_others_keep_theirs(sites):
+def test_a_revoked_key_cannot_be_decrypted_and_other_nodes_keep_their_keys(sites):
     stolen, other = node_key.read(sites["n1"].state / "key.json"), sites["n2"].key["fingerprint"]
     stolen_tang = {file.name for file in sites["n1"].state.glob("tang/*/*")}
     for site in sites.values():

@@ -94,7 +94,7 @@ def service(before_rekey: Service) -> Service:
     return before_rekey
 
 
-def test_one_rekey_turns_it_on_and_one_turns_it_off(before_rekey):
+def test_a_rekey_enables_auto_unseal_and_another_disables_it(before_rekey):
     service, options = before_rekey, before_rekey.options()
     refused = service.rekey.step("begin", "alice", **options | {"risk_accepted": False}).refused()
     assert "auto_unseal_risk_accepted" in refused
@@ -128,7 +128,7 @@ def test_a_node_whose_clock_is_ahead_stays_sealed_until_the_option_allows_it(ser
     service.await_unsealed("n3")
 
 
-def test_all_sites_reboot_and_then_one_while_another_is_dead(service):
+def test_nodes_unseal_after_all_reboot_and_while_one_site_is_down(service):
     client = service.ceremony.client(service.cluster["n1"])
     client.write("sys/policies/acl/kept", {"policy": "# written before"})
 
@@ -194,7 +194,7 @@ def test_a_node_that_its_checker_stopped_stays_sealed(service):
     service.stays_sealed("n2", "its checker stopped the server")
 
 
-def test_the_other_members_keep_the_hold_of_a_node_whose_disk_has_failed(service):
+def test_other_members_store_the_pause_of_a_node_whose_disk_has_failed(service):
     site, kept = service.sites["n2"], [service.sites[name].state / "holds/n2" for name in ("n1", "n3")]
     service.power_off("n2")
     away = site.state.rename(site.directory / "away")  # root can write to a directory without permission
@@ -345,7 +345,7 @@ def test_a_node_that_was_down_during_a_rekey_uses_its_old_shares(service):
     service.await_unsealed(down)
 
 
-def test_shares_that_the_server_refuses_cost_one_release_and_leave_the_operators_alone(service):
+def test_rejected_shares_are_decrypted_once_and_do_not_disturb_a_manual_unseal(service):
     old = (service.sites["n3"].directory / "bundle").read_text()
     service.replace_shares(anew=True, **service.options())
     (service.sites["n3"].directory / "bundle").write_text(old)
@@ -359,7 +359,7 @@ def test_shares_that_the_server_refuses_cost_one_release_and_leave_the_operators
     assert not service.sealed("n3")
 
 
-def test_an_error_after_the_release_is_tried_again(service):
+def test_an_error_after_the_key_was_decrypted_causes_a_retry(service):
     file = service.sites["n3"].directory / "bundle"
     good = file.read_text()
     damaged = json.loads(good)

@@ -122,7 +122,7 @@ def node(request, tmp_path_factory):
         yield made
 
 
-def test_a_person_is_stopped_with_each_login_and_writes_again_after_a_deletion(node):
+def test_a_user_over_quota_is_blocked_for_each_auth_method_until_they_delete_data(node):
     service, folder = node.service, "users/ada@egi.eu"
     ada, ben = service.login("ada"), service.login("ben")
     locker = service.locker(ada)
@@ -148,7 +148,7 @@ def test_a_person_is_stopped_with_each_login_and_writes_again_after_a_deletion(n
     assert all(node.writes(*each) for each in writes)
 
 
-def test_a_vo_is_stopped_and_its_members_keep_their_own_folders(node):
+def test_a_blocked_vo_does_not_block_the_folders_of_its_members(node):
     ada, ben, folder = node.service.login("ada", VO), node.service.web("ben"), f"vos/{VO}"
     assert all(node.writes(ada, f"secrets/{folder}/{name}", LARGE) for name in "ab")
 
@@ -161,7 +161,7 @@ def test_a_vo_is_stopped_and_its_members_keep_their_own_folders(node):
     assert (folder in node.check(), node.writes(ada, f"secrets/{folder}/c")) == (False, True)
 
 
-def test_a_loop_in_a_vo_stops_only_its_writer_and_only_there(node):
+def test_a_write_loop_in_a_vo_blocks_only_that_user_in_that_vo(node):
     """The secret never takes more than the budget, but Raft's log has each version."""
     (folder, looper), (_, other), place = node.person(vo=VO), node.person(vo=VO), f"secrets/vos/{VO}/loop"
     assert all(node.writes(looper, place, LARGE) for _ in range(3))
@@ -175,7 +175,7 @@ def test_a_loop_in_a_vo_stops_only_its_writer_and_only_there(node):
     assert (folder in node.check(hourly=3 * MB), node.writes(looper, place)) == (False, True)
 
 
-def test_a_loop_in_the_own_folder_stops_only_that_folder(node):
+def test_a_write_loop_in_a_personal_folder_blocks_only_that_folder(node):
     (folder, owner), (others, other) = node.person(vo=VO), node.person()
     for _ in range(3):
         assert node.writes(owner, f"secrets/{folder}/a", LARGE) and node.writes(other, f"secrets/{others}/a")
@@ -211,7 +211,7 @@ def test_lockers_with_a_long_life_add_up_also_after_a_change_of_the_active_node(
 
 
 @pytest.mark.parametrize("wrap", ["", "1h", "500ms"])
-def test_the_names_of_lockers_count(node, wrap, capsys):
+def test_locker_names_count_towards_the_quota(node, wrap, capsys):
     folder, owner = node.person()
     for _ in range(2):
         assert node.send(owner, "POST", "auth/token/create", LOCKER | {"display_name": "x" * 600_000}, wrap).ok
@@ -219,7 +219,7 @@ def test_the_names_of_lockers_count(node, wrap, capsys):
     assert not node.writes(owner, "auth/token/create", LOCKER)
 
 
-def test_tiny_wrapped_answers_stop_nobody(node):
+def test_tiny_wrapped_responses_do_not_block_a_user(node):
     folder, owner = node.person()
     assert node.writes(owner, f"secrets/{folder}/a") and node.writes(owner, "cubbyhole/a")
     assert all(node.send(owner, "GET", path, wrap="1h").ok for path in (f"secrets/{folder}/a", "cubbyhole/a") * 80)
@@ -227,7 +227,7 @@ def test_tiny_wrapped_answers_stop_nobody(node):
 
 
 @pytest.mark.parametrize("own", [True, False])
-def test_a_flood_of_wrapped_answers_refuses_reads_for_a_day(node, own):
+def test_a_flood_of_wrapped_responses_blocks_reads_for_a_day(node, own):
     (folder, owner), (_, other) = node.person(vo=VO), node.person(vo=VO)
     path = f"secrets/{folder}/a" if own else f"secrets/vos/{VO}/wrapped"
     assert node.writes(owner if own else other, path, {"value": "x" * 300_000})
@@ -262,7 +262,7 @@ def test_a_guessed_size_suspends_only_lockers(node):
     assert (folder in node.check(), node.client(locker).read("cubbyhole/a")) == (False, SMALL)
 
 
-def test_no_stop_reaches_the_roles_of_an_operator(node):
+def test_quota_blocks_do_not_affect_operator_roles(node):
     service, folder, shared = node.service, f"users/{OPERATOR}", f"secrets/vos/{VO}"
     _, personal = node.person(OPERATOR, VO)
     operator, configurator = service.persona("operator"), service.persona("configurator")
@@ -283,7 +283,7 @@ def test_no_stop_reaches_the_roles_of_an_operator(node):
     assert folder not in node.check()
 
 
-def test_what_was_stored_before_comes_on_top_and_an_exception_replaces_that(node):
+def test_existing_data_is_added_to_the_quota_unless_an_exception_is_set(node):
     _, owner = node.person("old@egi.eu")
     node.become_active()
     assert (node.writes(owner, f"secrets/{OLD}/a", LARGE), OLD in node.check()) == (True, False)
@@ -292,7 +292,7 @@ def test_what_was_stored_before_comes_on_top_and_an_exception_replaces_that(node
     assert node.writes(owner, f"secrets/{OLD}/b")
 
 
-def test_a_low_disk_stops_all_users_and_nothing_else(node):
+def test_low_disk_space_blocks_only_the_writes_of_users(node):
     service = node.service
     member, locker = service.login("ben", VO), service.locker(service.login("ben"))
     node.writes(member, "secrets/users/ben@egi.eu/a")
@@ -312,7 +312,7 @@ def test_a_low_disk_stops_all_users_and_nothing_else(node):
     assert all(node.writes(*each) for each in writes)
 
 
-def test_the_disks_of_both_standbys_stop_all_users_and_that_of_one_does_not(node):
+def test_low_disk_space_on_both_standbys_blocks_users_but_on_one_does_not(node):
     (folder, owner), seen = node.person(), []
     for member, seconds in (("two", 3600), ("three", 3600), ("two", 0), ("two", 300 * DAY), ("three", 0)):
         Api(node.known, node.known.members[0]).store(f"disks/{member}", {"until": time.time() + seconds})
@@ -322,7 +322,7 @@ def test_the_disks_of_both_standbys_stop_all_users_and_that_of_one_does_not(node
     assert seen == [True, False, True, True, True]
 
 
-def test_a_stop_that_a_killed_run_has_not_reported_ends(node):
+def test_a_block_is_removed_even_if_a_killed_run_did_not_report_it(node):
     (folder, owner), generous = node.person(), {"person": 100 * MB, "vo": 100 * MB}
     assert node.check(**generous) == {}
     Stops(Api(node.known, node.known.members[0])).stop_everybody(stop=True)
@@ -331,7 +331,7 @@ def test_a_stop_that_a_killed_run_has_not_reported_ends(node):
     assert node.writes(owner, f"secrets/{folder}/a")
 
 
-def test_the_job_of_the_last_release_can_stop_all_users_and_this_one_ends_that(node):
+def test_a_block_of_all_users_by_the_previous_release_is_removed(node):
     (folder, owner), job = node.person(), node.service.persona("backup")
     texts = [
         node.client(job).read(f"sys/policies/acl/{name}")["policy"].strip() for name in ("default", "egi-secrets-stopped")
@@ -342,7 +342,7 @@ def test_the_job_of_the_last_release_can_stop_all_users_and_this_one_ends_that(n
     assert node.writes(owner, f"secrets/{folder}/a")
 
 
-def test_the_job_can_give_no_right(node):
+def test_the_job_cannot_grant_permissions(node):
     job, right = node.service.persona("backup"), 'path "secrets/*" { capabilities = ["read"] }'
     default = node.client().read("sys/policies/acl/default")["policy"].strip()
     vo = node.client().read(f"identity/group/name/vo-{VO}")["id"]
@@ -405,7 +405,7 @@ def test_a_rotation_loses_no_entry_and_hides_no_write(node):
     assert folder in node.check()
 
 
-def test_a_flood_is_reported_before_its_files_go_and_earlier_days_stay(node, monkeypatch):
+def test_a_flood_is_reported_before_its_files_are_deleted_and_older_logs_are_kept(node, monkeypatch):
     logs, alerts = node.limits.audit_file.parent, []
     old = logs / "audit.log-20200101-1577836800.gz"
     old.write_bytes(bytes(20 * MB))  # from before the limit

@@ -106,35 +106,35 @@ def stays(nodes, name="one"):
 
 
 @pytest.mark.parametrize("free", [RESERVE - 1, RESERVE + 1])
-def test_it_stays_if_another_node_has_no_room(nodes, free):
+def test_no_step_down_if_another_node_lacks_disk_space(nodes, free):
     nodes.free["three"] = free
     nodes.check("three")
     assert "three has not reported enough free space" in stays(nodes)
 
 
 @pytest.mark.parametrize("content", [{"until": 2**33}, {"of": "another release"}])
-def test_it_stays_during_a_lock(nodes, content):
+def test_no_step_down_while_a_run_holds_the_lock(nodes, content):
     nodes.client().write(LOCK, {"data": content})
     said = stays(nodes)
     nodes.client().write(LOCK, {"data": {"until": 1}})
     assert "holds the lock" in said
 
 
-def test_it_stays_if_a_standby_cannot_take_over(nodes):
+def test_no_step_down_if_a_standby_cannot_take_over(nodes):
     nodes.client().write(PATH, Record({"three": Position(1, 2)}).request_body())
     message = stays(nodes)
     nodes.client().write(PATH, {"data": {"record": Record().text()}})
     assert "three cannot become active, because it has missed a rotation" in message
 
 
-def test_it_stays_during_a_rekey(nodes):
+def test_no_step_down_during_a_rekey(nodes):
     nodes.client().write("sys/rotate/root/init", {"secret_shares": 1, "secret_threshold": 1})
     said = stays(nodes)
     nodes.client().delete("sys/rotate/root/init")
     assert "a rekey is in progress" in said
 
 
-def test_it_stays_if_another_node_is_down(nodes):
+def test_no_step_down_if_another_node_is_down(nodes):
     nodes.server.cluster["two"].kill()
     wait_for(lambda: "two" not in nodes.healthy(), 120)
     nodes.server.cluster["two"].start()
@@ -145,7 +145,7 @@ def test_it_stays_if_another_node_is_down(nodes):
     assert "two is not a healthy voter" in said
 
 
-def test_it_steps_down_without_a_stop_and_the_next_node_does_not_within_an_hour(nodes):
+def test_a_step_down_blocks_no_writes_and_happens_at_most_once_an_hour(nodes):
     default = nodes.client().read("sys/policies/acl/default")
     assert "everybody" not in nodes.check("one")
     wait_for(lambda: nodes.active() in (["two"], ["three"]), 120)

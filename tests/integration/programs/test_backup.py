@@ -246,7 +246,7 @@ def test_the_format_is_checked_before_the_rest(manifest, told, people: dict[str,
         package.unpack(tmp_path / "backup", tmp_path, home.path)
 
 
-def test_a_cut_an_altered_and_an_old_backup_are_found(sites: Sites, service: Configured) -> None:
+def test_truncated_altered_and_old_backups_are_detected(sites: Sites, service: Configured) -> None:
     assert sites.send() == ""
     (first,) = sites.stored()
     content = sites.file(first).read_bytes()
@@ -420,14 +420,14 @@ def test_a_backup_without_the_unseal_bundle_is_not_sent(sites: Sites) -> None:
     assert sites.stored() == []
 
 
-def test_an_unseal_bundle_of_another_time_is_found(sites: Sites) -> None:
+def test_an_unseal_bundle_that_does_not_match_the_snapshot_is_detected(sites: Sites) -> None:
     (sites.infn.settings.bundles / "unseal-bundle.json").write_text(bundle_of(3).render())
     assert sites.send() == ""
     assert "2 of 3 shares, not 1 of 1" in sites.stored()[0].problem
 
 
 @pytest.mark.parametrize("problem", ["full", "gone", "sealed", "no login"])
-def test_a_backup_that_cannot_be_taken_or_stored_is_told_and_leaves_nothing(problem: str, sites: Sites) -> None:
+def test_a_failed_backup_is_reported_and_leaves_no_files(problem: str, sites: Sites) -> None:
     infn = sites.infn
     if problem == "full":
         path = sites.ifca.settings.directory / "settings.json"
@@ -457,7 +457,7 @@ def test_a_senders_key_can_store_and_nothing_else(sites: Sites) -> None:
     assert {path.name for path in sites.ifca.settings.storage.iterdir()} == before
 
 
-def test_a_backup_of_the_same_second_is_not_replaced(sites: Sites, monkeypatch: pytest.MonkeyPatch) -> None:
+def test_a_backup_with_the_same_timestamp_is_not_replaced(sites: Sites, monkeypatch: pytest.MonkeyPatch) -> None:
     known = sites.ifca.settings
     monkeypatch.setattr(storage, "name_of", lambda sender, _: f"20261218T120007Z-{sender}.backup")
     for content, refused in ((b"first", False), (b"second", True)):
@@ -611,12 +611,12 @@ def test_an_overwritten_secret_is_restored_beside_the_current_one(service: Confi
     assert [client.read(f"secrets/{each}")["password"] for each in (path, copy)] == ["new", "old"]
 
 
-def test_a_host_cannot_widen_the_login_of_a_restore(service: Configured) -> None:
+def test_a_host_cannot_extend_the_permissions_of_a_restore(service: Configured) -> None:
     with pytest.raises(CeremonyError, match="Nothing was restored"), lost_secrets.writer(service.client(), "users/a/b", "*"):
         pass
 
 
-def test_any_secret_comes_back_with_its_bytes(service: Configured, opened_backup) -> None:
+def test_secrets_are_restored_byte_for_byte(service: Configured, opened_backup) -> None:
     folder = "vos/bytes/my c++ $HOME"
     given = [b'{"v":1.10,"e":1E40,"z":-0}', json.dumps({"v": "я" * 200_000}, ensure_ascii=False).encode()]
     given += [b'{"data":{"}":"\\"data\\":{\\\\"}}']
@@ -635,7 +635,7 @@ def test_any_secret_comes_back_with_its_bytes(service: Configured, opened_backup
     assert {path: secrets.read(service, path) for path in paths} == stored
 
 
-def test_one_failure_stops_nothing_and_is_listed(service: Configured, opened_backup) -> None:
+def test_a_restore_continues_after_a_failed_secret_and_lists_it(service: Configured, opened_backup) -> None:
     client, folder = service.client(), "vos/partly"
     for name in "abc":
         client.write(f"secrets/{folder}/{name}", {"v": name})
@@ -761,7 +761,7 @@ def test_a_backup_from_the_future_is_not_the_newest_and_blocks_none_after_a_rest
 
 
 @pytest.mark.long
-def test_a_host_at_its_limit_makes_room_and_notes_the_key_of_raft(sites: Sites) -> None:
+def test_a_host_at_its_limit_prunes_backups_and_records_the_raft_key(sites: Sites) -> None:
     assert sites.send() == ""
     (first,) = sites.stored()
     path = sites.ifca.settings.directory / "settings.json"

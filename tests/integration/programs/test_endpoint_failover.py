@@ -526,7 +526,7 @@ def test_three_checkers_move_a_name_once_and_only_if_necessary(
         print(f"\na site that hangs: the update was sent after {took:.1f} s")
 
 
-def test_three_checkers_send_one_trial_update(service: Service, zone: tuple[Zone, Callable[[str], Settings]]) -> None:
+def test_three_checkers_send_one_test_update(service: Service, zone: tuple[Zone, Callable[[str], Settings]]) -> None:
     made, settings = zone
     last_move(service, days_ago=29)
     began = time.time()
@@ -712,7 +712,7 @@ def test_a_checker_does_not_step_down_while_a_standby_cannot_take_over(service):
         root.delete(f"operations/metadata/{takeover_record.KEY}")
 
 
-def test_the_bookings_of_a_site_go_with_it(service):
+def test_removing_a_site_removes_its_bookings(service):
     report(service)
     for site, ahead in (("infn", 3600), ("ifca", 20_000), ("infn", 40_000)):
         book(service, site, ahead=ahead).succeeded()
@@ -726,7 +726,7 @@ def test_the_bookings_of_a_site_go_with_it(service):
     book(service, "", state="pruned", sites=["infn"]).succeeded()
 
 
-def test_holds_and_bookings_of_two_sites_do_not_meet(service):
+def test_holds_and_bookings_of_two_sites_cannot_overlap(service):
     report(service)
     book(service, ahead=3600).succeeded()
     assert "Two sites must not" in book(service, "ifca", ahead=7300).refused()

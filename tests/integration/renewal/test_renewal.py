@@ -88,7 +88,7 @@ def test_three_nodes_order_the_generic_name_at_the_same_time(sites: Sites) -> No
     assert len({site.run("account").stdout for site in three}) == 3
 
 
-def test_a_healthy_certificate_stays_until_now_orders_a_new_key(site: Site, ca: Pebble) -> None:
+def test_a_valid_certificate_is_replaced_only_with_the_now_option(site: Site, ca: Pebble) -> None:
     site.renew()
     first, account, issued = site.disk(), site.run("account").stdout, ca.issued
     assert (site.renew(), site.disk(), ca.issued) == ("", first, issued)
@@ -123,7 +123,7 @@ def test_the_key_and_the_binding_are_only_in_their_files(site: Site, ca: Pebble)
     assert sorted(file.stat().st_mode & 0o777 for file in site.home.rglob("server.key")) == [0o600, 0o640]
 
 
-def test_a_wrong_binding_is_refused_with_the_answer_of_the_ca(site: Site) -> None:
+def test_a_wrong_account_binding_is_reported_with_the_response_of_the_ca(site: Site) -> None:
     before = site.disk()
     site.binding.write_text(f"eab-kid = nodes\neab-hmac-key = {token_urlsafe(32)}\n")
     done = site.run("renew")
@@ -215,7 +215,7 @@ def test_the_nodes_check_gives_the_lifetime_and_a_failure_to_the_alerts(site: Si
     assert metrics()["secrets_certificate_renewal_failed"] == "1"
 
 
-def test_a_name_that_points_elsewhere_is_named_and_a_node_without_a_pair_says_so(site: Site, ca: Pebble) -> None:
+def test_a_name_that_points_elsewhere_and_a_missing_certificate_are_reported(site: Site, ca: Pebble) -> None:
     ca.point(GENERIC, "127.0.0.99")
     site.certificate.unlink()
     done = site.run("renew")

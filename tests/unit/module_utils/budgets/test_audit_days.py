@@ -46,7 +46,7 @@ def node(tmp_path, monkeypatch):
     return Node(tmp_path, monkeypatch)
 
 
-def test_files_count_their_days_from_the_upgrade_and_go_without_a_rotation(node):
+def test_retention_starts_at_the_upgrade_and_files_expire_without_a_rotation(node):
     old = [node.rotate(kind, YEAR) for kind in ("", "early-")]
     node.run(24)
     new = node.rotate()
@@ -68,7 +68,7 @@ def test_a_clock_that_jumps_ahead_deletes_nothing(node, uptime):
     assert sorted(node.logs.iterdir()) == sorted(files)
 
 
-def test_a_file_with_a_date_in_the_future_goes_after_its_days(node):
+def test_a_file_dated_in_the_future_is_deleted_after_the_retention_period(node):
     node.run()
     file = node.rotate(age=-YEAR)
     node.run(49)
@@ -108,7 +108,7 @@ def test_a_receiver_whose_clock_was_ahead_still_knows_the_digests(tmp_path):
 
 
 @pytest.mark.parametrize(("named", "elapsed"), [(BEGIN + YEAR, 59.5 * DAY), (BEGIN, DAY)], ids=["future", "was off"])
-def test_a_file_that_has_had_its_days_is_not_missing(tmp_path, named, elapsed):
+def test_an_expired_file_is_not_reported_as_missing(tmp_path, named, elapsed):
     audit.remember(tmp_path, "a", {f"audit.log-20270115-{named}": "first"}, 60, audit.Now(BEGIN, 0))
     audit.remember(tmp_path, "a", {}, 60, audit.Now(BEGIN + 60 * DAY, elapsed))
     assert missing(tmp_path) == []

@@ -226,7 +226,7 @@ ROUNDS = st.lists(
 
 
 @pytest.mark.parametrize("examples", [15, pytest.param(300, marks=pytest.mark.long)])
-def test_nobody_within_the_rules_is_stopped_and_who_stops_and_deletes_is_let_go(examples):
+def test_users_within_their_limits_are_not_blocked_and_deleting_data_unblocks(examples):
     @settings(max_examples=examples)
     @given(ROUNDS)
     def play(rounds):
@@ -260,7 +260,7 @@ def test_nobody_within_the_rules_is_stopped_and_who_stops_and_deletes_is_let_go(
 
 
 @pytest.mark.parametrize("place", ["lockers", "wrapped"])
-def test_what_one_person_holds_stays_within_the_bound_although_the_active_node_changes_each_day(world, place):
+def test_storage_per_user_stays_bounded_although_the_active_node_changes_each_day(world, place):
     world.write("ada", "", "x", BIG)
     most = 0
     for day in range(40):
@@ -290,7 +290,7 @@ def test_writes_under_a_clock_in_the_future_count_for_one_hour_and_never_again(w
 
 
 @pytest.mark.parametrize("wrong", [YEAR, -YEAR])
-def test_a_jump_of_the_clock_ends_no_stop_and_prolongs_none(world, wrong):
+def test_a_clock_jump_neither_ends_nor_extends_a_block(world, wrong):
     for _ in range(3):
         world.fill_locker("ada", BIG, DAY)
     world.set_clock(wrong)
@@ -302,7 +302,7 @@ def test_a_jump_of_the_clock_ends_no_stop_and_prolongs_none(world, wrong):
     assert seen == [True, False]
 
 
-def test_filling_a_vo_closes_no_other_folder(world):
+def test_filling_a_vo_blocks_no_other_folder(world):
     for name in range(17):
         world.write("ada", "vos/a", name, 175_000)
     world.check()

@@ -18,7 +18,7 @@ SETTINGS = {"person": 100, "vo": "500", "hourly": 1, "reserve": 1, "audit": 1, "
 @pytest.mark.parametrize(
     ("over_limit", "over_disk", "deleted"), [(0, 0, ""), (1, 1, "c"), (0, 999, "cd"), (21, 21, "cda"), (999, 999, "cdab")]
 )
-def test_the_files_of_a_flood_go_first(over_limit, over_disk, deleted):
+def test_audit_files_from_a_flood_are_deleted_first(over_limit, over_disk, deleted):
     files = [Rotated(second, name != "a", 10, Path(name)) for second, name in enumerate("abcd")]
     assert "".join(each.path.name for each in to_delete(files, over_limit, over_disk)) == deleted
 

@@ -17,7 +17,7 @@ def file(tmp_path):
 
 
 @pytest.mark.parametrize("content", [b"", b'{"a": ', b"{}", b"[1]", b"\xff", pytest.param(b"[" * 100_000, id="deep")])
-def test_damaged_is_not_missing(file, content):
+def test_a_damaged_file_is_not_treated_as_missing(file, content):
     assert files.read_json(file) == {}
     file.write_bytes(content)
     with pytest.raises(files.DamagedError):
@@ -25,14 +25,14 @@ def test_damaged_is_not_missing(file, content):
     assert files.read_or_empty(file) == {}
 
 
-def test_a_field_of_another_type_is_damage(file):
+def test_a_field_of_the_wrong_type_counts_as_a_damaged_file(file):
     files.write(file, '{"time": 1}')
     assert files.read_json(file, time=int) == {"time": 1}
     with pytest.raises(files.DamagedError):
         files.read_json(file, time=str)
 
 
-def test_unreadable_is_not_missing(tmp_path):
+def test_an_unreadable_file_is_not_treated_as_missing(tmp_path):
     with pytest.raises(IsADirectoryError):
         files.read_or_empty(tmp_path)
 
@@ -44,7 +44,7 @@ def test_a_file_is_private_unless_a_mode_is_given(file):
     assert file.stat().st_mode & 0o777 == 0o666
 
 
-def test_the_content_is_on_the_disk_before_the_name(file, monkeypatch):
+def test_content_is_synced_before_the_rename(file, monkeypatch):
     synced = []
     monkeypatch.setattr(os, "fsync", lambda descriptor: synced.append((os.fstat(descriptor).st_ino, file.exists())))
     files.write(file, "new")
@@ -104,7 +104,7 @@ def test_audit_files_are_complete_and_oldest_first(tmp_path):
 
 
 @pytest.mark.parametrize("length", [0, 1, 15])
-def test_a_cut_gzip_is_damage(tmp_path, length):
+def test_a_truncated_gzip_counts_as_damaged(tmp_path, length):
     (tmp_path / "log.gz").write_bytes(gzip.compress(b"an entry\n")[:length])
     with pytest.raises(audit_files.DAMAGE), audit_files.opened(tmp_path / "log.gz") as opened:
         opened.read()

@@ -59,7 +59,7 @@ def echo(connection, method="PUT", path="a", body=None, **more):
         return http_client.json_object(answer.read())
 
 
-def test_a_socket_tells_its_process_and_is_closed(local):
+def test_a_unix_connection_reports_the_server_pid_and_is_closed(local):
     assert "X-Vault-Token" not in echo(local)
     assert (local.pid, local.sock) == (os.getpid(), None)
 
@@ -76,7 +76,7 @@ def test_bytes_and_files_are_sent_as_they_are(local, tmp_path):
 
 
 @pytest.mark.parametrize(("seconds", "patience"), [(0.05, 0), (600, 0.05)])
-def test_a_silent_server_is_given_up(tmp_path_factory, seconds, patience):
+def test_a_request_to_an_unresponsive_server_times_out(tmp_path_factory, seconds, patience):
     path = tmp_path_factory.mktemp("http") / "s"
     with UnixStreamServer(str(path), Echo), pytest.raises(TimeoutError):
         echo(http_client.UnixConnection(path, seconds), patience=patience)
@@ -94,7 +94,7 @@ def test_the_real_address_replaces_loopback(tls):
 
 
 @pytest.mark.parametrize("content", [b"[]", b"null", b"<html>", b"\xff"])
-def test_an_answer_of_another_form_is_a_failure(content):
+def test_a_malformed_response_is_a_failure(content):
     with pytest.raises(http_client.FAILURES):
         http_client.json_object(content)
 

@@ -28,7 +28,7 @@ EARLIER, LATER = "2026-01-31 23:59:59 UTC", "2026-02-01 00:00:00 UTC"
         (Answer(recovered=LATER, ids=("k",)), LATER, "helpers"),
     ],
 )
-def test_the_answer_of_a_member(answer, recovered, kind):
+def test_the_response_of_a_member_is_classified(answer, recovered, kind):
     found = judge({"b": answer}, recovered, {"b": "k"})
 
     assert [name for name, members in vars(found).items() if members] == [kind]
@@ -57,7 +57,7 @@ def test_the_shares_that_a_node_tries(bundle, numbers, expected):
     assert shares.own(bundle, "n", numbers) == expected
 
 
-def test_a_hold_keeps_its_first_reason_and_needs_no_new_file(tmp_path):
+def test_a_pause_keeps_its_first_reason_and_needs_no_new_file(tmp_path):
     assert hold.reason(tmp_path) == hold.NEW
     hold.lift(tmp_path)
     assert hold.reason(tmp_path) == ""

@@ -156,7 +156,7 @@ def test_honest_backups_never_stop(years):
     assert [gap // DAY for gap in gaps if gap > 2 * HOUR] == [len(OFF["a"])]
 
 
-def test_the_warning_comes_before_any_backup_is_thinned_out(years):
+def test_the_warning_comes_before_any_backup_is_pruned(years):
     older = [when for when, each in years.host.thinned if when - each.taken > DAY + HOUR]
     assert years.unannounced == []
     assert older[0] - years.warned >= DAY
@@ -164,7 +164,7 @@ def test_the_warning_comes_before_any_backup_is_thinned_out(years):
     assert not any("SecretsBackupRoomLow" in alerts for day, (alerts, *_) in years.days.items() if day <= 380)
 
 
-def test_older_backups_go_at_a_bounded_rate_also_in_a_flood(years):
+def test_older_backups_are_pruned_at_a_bounded_rate_even_in_a_flood(years):
     for sender in "bc":
         thinned = [(when, each) for when, each in years.host.thinned if each.sender == sender]
         # Those of the last day before a host was off count as recent.
@@ -172,7 +172,7 @@ def test_older_backups_go_at_a_bounded_rate_also_in_a_flood(years):
         assert min(later - earlier for earlier, later in pairwise(older)) >= 6 * HOUR
 
 
-def test_a_history_of_months_stays_and_the_backup_before_the_restore(years):
+def test_monthly_backups_and_the_last_backup_before_a_restore_are_kept(years):
     assert min(oldest for day, (*_, oldest) in years.days.items() if day > 365) > 90 * DAY
     assert all(each in years.host.backups for each in years.before_restore)
     others = [each for each in years.host.backups if each not in years.before_restore]

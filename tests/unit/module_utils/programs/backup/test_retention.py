@@ -21,7 +21,7 @@ def host():
     return made
 
 
-def test_with_room_the_schedule_is_kept_and_nothing_is_thinned(host):
+def test_with_enough_disk_space_nothing_is_pruned_early(host):
     ages = [(host.time - each.received) / HOUR for each in host.of("b")]
     assert len([age for age in ages if age < 48]) == 16
     assert len({each.received // DAY for each in host.of("b")}) >= 30
@@ -121,7 +121,7 @@ def test_backups_go_on_after_the_shares_have_shrunk():
     assert host.live(24, 200 * MB) == []
 
 
-def test_a_backup_without_room_is_refused_and_removes_nothing(host):
+def test_a_backup_that_does_not_fit_is_refused_and_removes_nothing(host):
     before = host.of("b")
     assert "raise backup_limit" in host.receive("b", 10 * GB)
     assert host.of("b") == before
@@ -134,7 +134,7 @@ def test_a_backup_that_fails_removes_nothing_and_blocks_no_later_one(host):
     assert host.live(3, 500 * MB) == []
 
 
-def test_nothing_is_thinned_while_no_backup_arrives(host):
+def test_nothing_is_pruned_while_no_backup_arrives(host):
     host.disk = 0
     assert host.live(10 * 24, MB)
     assert (host.thinned, host.alerts()) == ([], {"SecretsBackupNotStored", "SecretsBackupRoomLow"})

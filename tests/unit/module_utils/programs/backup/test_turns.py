@@ -41,7 +41,7 @@ def test_a_host_that_is_off_causes_no_problem_of_another(members, off, seconds):
 
 
 @pytest.mark.parametrize("seconds", [2, 200])
-def test_while_all_are_on_each_sends_only_in_its_turn(seconds):
+def test_while_all_hosts_are_up_each_sends_only_in_its_turn(seconds):
     received, _ = play("abc", "", seconds)
     assert len([each for each in received["a"] if each.received > BEGIN + 6 * HOUR]) == 12
 

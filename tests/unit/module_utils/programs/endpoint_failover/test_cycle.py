@@ -717,7 +717,7 @@ def test_fencing_is_not_repeated_within_ten_minutes(env: FakeEnvironment, checke
 
 
 @pytest.mark.parametrize("third", [DEAD, replace(STANDBY, role="sealed"), replace(STANDBY, role="")])
-def test_an_active_node_is_not_stopped_if_the_others_are_no_quorum(
+def test_an_active_node_is_not_stopped_if_the_others_lack_a_quorum(
     third: ProbeResult, env: FakeEnvironment, checker: Checker
 ) -> None:
     stall(env)

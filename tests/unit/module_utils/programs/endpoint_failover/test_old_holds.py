@@ -42,6 +42,6 @@ def test_a_booking_is_old_after_a_week(age: int, is_old: bool) -> None:
     assert ("cancel_booking -e site=iisas" in found.get("hold iisas", "")) == is_old
 
 
-def test_it_has_a_metric_of_its_own() -> None:
+def test_an_old_hold_has_its_own_metric() -> None:
     lines = set(metrics.lines(SETTINGS, Memory(alarms={"hold iisas": AlarmState("", 0.0)}), {}))
     assert {'endpoint_failover_hold_too_long{site="iisas"} 1', "endpoint_failover_alarms 0"} <= lines

@@ -53,7 +53,7 @@ def test_the_site_is_drained_in_time_and_not_earlier():
     assert state(service, START - DRAIN_AHEAD + 15) == ("ifca", False)
 
 
-def test_planned_silence_is_no_alarm_but_a_site_that_stays_away_is_one():
+def test_a_booked_downtime_raises_an_alarm_only_if_the_site_stays_down():
     service = booked()
     happens(service, START, "site", "infn", "dark")
     service.run(START + DOWNTIME - 5)
@@ -62,7 +62,7 @@ def test_planned_silence_is_no_alarm_but_a_site_that_stays_away_is_one():
     assert alarms(service) == {"observer infn", "site infn vault.services.test"}
 
 
-def test_afterwards_the_site_is_used_again():
+def test_the_site_is_used_again_after_its_downtime():
     service = booked()
     happens(service, START + DOWNTIME + 5, "hold", "ifca", "0")
     assert state(service, START + DOWNTIME + 120)[0] == "infn"

@@ -84,7 +84,7 @@ def test_the_lease_keeps_the_last_move_and_gets_the_date():
     assert lease.trial.accepted == pytest.approx(EPOCH + service.monitor.trials[0], abs=5)
 
 
-def test_a_checker_that_does_not_reach_the_server_sends_none():
+def test_a_checker_that_cannot_reach_the_server_sends_no_test_update():
     service = started()
     for process in service.processes.values():
         process.checker.may_try = []
@@ -93,7 +93,7 @@ def test_a_checker_that_does_not_reach_the_server_sends_none():
 
 
 @pytest.mark.parametrize("fault", ["its site is held", "a DNS server is down"])
-def test_a_name_that_is_not_at_rest_gets_none(fault):
+def test_an_unstable_name_gets_no_test_update(fault):
     service = started()
     service.hold("ifca", 0)
     if fault == "its site is held":
@@ -122,7 +122,7 @@ def test_a_wrong_secret_is_an_alarm_of_all_checkers_until_it_is_corrected():
     assert alarms(service) == []
 
 
-def test_a_server_without_an_answer_is_an_alarm_after_the_second_trial():
+def test_an_unresponsive_server_raises_an_alarm_after_the_second_test_update():
     service = started(moved(29))
     service.dyndns = "hung"
     service.run(trials.FIRST_WAIT - 10)
@@ -157,7 +157,7 @@ def test_a_failed_move_keeps_the_date():
 
 
 @pytest.mark.long
-def test_no_trial_crosses_a_move(monkeypatch):
+def test_a_test_update_never_overlaps_a_move(monkeypatch):
     """A trial is due at all times, while sites fail and names move."""
     monkeypatch.setattr(trials, "is_due", lambda *_: True)
     monkeypatch.setattr(trial_update, "TRIAL_REPEAT", 0.0)
@@ -174,7 +174,7 @@ def test_no_trial_crosses_a_move(monkeypatch):
     assert min(sent, moves) > HISTORIES // 2
 
 
-def test_a_trial_is_not_sent_if_the_name_has_just_moved():
+def test_no_test_update_is_sent_if_the_name_has_just_moved():
     service = started(moved(29))
     while service.store[KEY][1] == 1:
         service.run(service.now + 0.001)
