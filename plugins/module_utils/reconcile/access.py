@@ -1,4 +1,4 @@
-"""Who gains or loses which access by a plan. Pure functions."""
+"""Computes who gains or loses access when a plan is applied. Pure functions."""
 
 from __future__ import annotations
 
@@ -23,7 +23,7 @@ Objects = Mapping[Ident, Mapping[str, Any]]
 Texts = set[tuple[str, str]]  # name and text of policies
 
 EVERY_TOKEN = "every token and locker"  # noqa: S105
-_CHECK_IN = ("jwt", "oidc", "vo")  # a person is the same at each of these logins
+_CHECK_IN = ("jwt", "oidc", "vo")  # a subject is the same user at each of these auth methods
 _USERS = Ident("role", "jwt/personal")
 _OWN_ID = re.compile(r"\{\{identity\.entity\.aliases\.[^}]*\.name\}\}")
 _FOR_ONE_GROUP = re.compile(r"\{\{identity\.groups\.names\.([^.}]+)\.metadata\.folder\}\}")  # see programs.py
@@ -59,7 +59,7 @@ def changes(declared: Iterable[DeclaredObject], plan: Plan) -> list[Change]:
 
 
 def closed_logins(plan: Plan) -> list[Step]:
-    """Return the steps that remove a login: an auth method, a role, or a person or client that a role accepted."""
+    """Return the steps that remove an auth method, a role, or a user or client that a role accepted."""
     return [
         step
         for step in plan.steps
@@ -68,7 +68,7 @@ def closed_logins(plan: Plan) -> list[Step]:
 
 
 def lasting_rights(declared: Iterable[DeclaredObject], plan: Plan) -> list[str]:
-    """Return messages about the rights that a plan takes from a role, but not from its existing logins.
+    """Return messages about permissions that a plan removes from a role, but that its existing tokens keep.
 
     A token keeps the names of the policies that it got at the login. Only changes of a policy or a group apply at once.
     """
@@ -170,7 +170,7 @@ def _holders(objects: Objects) -> tuple[dict[str, Texts], dict[str, Texts]]:
 
 def _member(group: Mapping[str, Any], claims: Mapping[str, str]) -> str:
     auth, alias = group.get("auth", ""), group["alias"]
-    if isinstance(alias, Mapping):  # a group that is removed has the form of the server's answer
+    if isinstance(alias, Mapping):  # a group that is removed has the form of the server's response
         auth, alias = alias.get("mount_path", "").removeprefix("auth/").rstrip("/"), alias["name"]
     return _at(auth, f"{claims.get(auth, 'group')} = {alias}")
 

@@ -78,7 +78,7 @@ class Run:
         Raises:
             DeclarationError: a policy is not valid.
             ReconcileError: a change of the operators' login cannot be tested, or its test failed.
-            NodeError: the server refused a request or did not answer.
+            NodeError: the server refused a request or did not respond.
         """
         stored = ledgers.read(self.server)
         live = lives.read(self.server, self._declared({}), stored.managed["auth"])
@@ -216,7 +216,7 @@ class Run:
     def _free_aliases(self, steps: Sequence[Step], live: Live) -> None:
         """Delete groups that are removed or get another alias, because an alias can belong to only one group.
 
-        This also removes all members, so nobody keeps rights from the old alias.
+        This also removes all members, so nobody keeps permissions from the old alias.
         """
         deleted = [
             step.ident
@@ -282,11 +282,11 @@ class Run:
     def _write_group(self, name: str, content: Mapping[str, Any], live: Live) -> None:
         path = f"identity/group/name/{name}"
         fields = {key: content[key] for key in ("type", "policies", "metadata") if key in content}
-        answer = self.server.write(path, {"type": "external", **fields})
+        response = self.server.write(path, {"type": "external", **fields})
         if "alias" not in content:  # an internal group
             return
         group, alias = live.group_ids.get(name, ("", ""))
-        group = group or str((answer.get("data") or {}).get("id") or (self.server.read(path) or {}).get("id"))
+        group = group or str((response.get("data") or {}).get("id") or (self.server.read(path) or {}).get("id"))
         body = {"name": content["alias"], "mount_accessor": live.accessors[content["auth"]], "canonical_id": group}
         self.server.write(f"identity/group-alias/id/{alias}" if alias else "identity/group-alias", body)
 

@@ -1,4 +1,4 @@
-"""The groups and policies with which budgets/stops.py blocks writes. The groups' members are no configuration."""
+"""The groups and policies with which budgets/stops.py blocks writes. Group membership is not managed here."""
 
 from __future__ import annotations
 
@@ -33,7 +33,7 @@ _LOGIN = Ident("role", "approle/backup")
 
 
 def added_to(declaration: Declaration) -> Declaration:
-    """Return a declaration with them. It must have the policy `default`."""
+    """Return a declaration with these groups and policies added. It must have the policy `default`."""
     tops = ["secrets/users", "secrets"]  # after a take-over, an old policy can open the older layout
     accessors = [policies.accessor_variable(path) for path in LOGINS if path in declaration.auth_paths]
     own = [top + "/{{identity.entity.aliases.${" + accessor + "}.name}}/*" for top in tops for accessor in accessors]
@@ -67,7 +67,7 @@ def added_to(declaration: Declaration) -> Declaration:
 
 
 def ignore_brake(live: Live, declared: Iterable[DeclaredObject]) -> None:
-    """Take the declared rules that stop all users out of the live policy `default`. They are no drift."""
+    """Remove the rules that block all users' writes from the live policy `default`, so they do not count as drift."""
     texts = {each.ident: each.content.get("policy", "") for each in declared}
     default = live.content.get(DEFAULT, {}).get("policy", "")
     plain = without(default, [texts.get(Ident("policy", name), "") for name in BRAKE])

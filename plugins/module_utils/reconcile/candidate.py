@@ -128,10 +128,10 @@ class Candidate:
     def _require_capabilities(self, name: str, token: Secret) -> None:
         try:
             body = {"paths": list(self.required)}
-            answer = self.server.request("POST", "sys/capabilities-self", body, token=token) or {}
+            response = self.server.request("POST", "sys/capabilities-self", body, token=token) or {}
         except RefusedError:
-            answer = {}  # it has no access to this path either
-        found = answer.get("data") or {}
+            response = {}  # it has no access to this path either
+        found = response.get("data") or {}
         for path, capabilities in self.required.items():
             has = set(found.get(path) or [])
             missing = capabilities - has

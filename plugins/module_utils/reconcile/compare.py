@@ -70,7 +70,7 @@ def differences(declared: Mapping[str, Any], live: Mapping[str, Any], *, exact: 
 
 
 def as_declared(declared: object, live: object) -> object:
-    """Return a value of the server, with each part that equals a declared one in its form. Then only changes differ."""
+    """Normalise the live value to the declared format, so that the diff shows only real changes."""
     if same(declared, live):
         return declared
     if isinstance(declared, Mapping) and isinstance(live, Mapping):

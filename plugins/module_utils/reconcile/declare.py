@@ -92,7 +92,7 @@ class Declaration:
         return [each.ident.name for each in self.objects if each.ident.kind == "auth"]
 
     def policy_problems(self) -> list[str]:
-        """Return a message for each error in the policies. Of those that share a file, one is read."""
+        """Return a message for each error in the policies. A file that several policies share is checked once."""
         names = {each.file: each.name for each in self.policies}.values()
         texts = {each.ident.name: each.content["policy"] for each in self.all_objects({}) if each.ident.kind == "policy"}
         return [problem for name in names for problem in policies.problems(name, texts[name])]
@@ -185,7 +185,7 @@ def _listed_objects(declared: Mapping[str, Any]) -> Iterator[DeclaredObject]:
 
 
 def _for_server(key: str, value: Any) -> Any:  # noqa: ANN401
-    """Return a setting without the spaces around its texts, and with durations in a form that the server reads."""
+    """Return a setting with its strings stripped, and with durations in a format that the server accepts."""
     if isinstance(value, Mapping):
         return {name: _for_server(str(name), each) for name, each in value.items()}
     if isinstance(value, list):

@@ -1,4 +1,4 @@
-"""Finds rights in this service that were granted outside the inventory.
+"""Finds permissions that were granted outside the inventory.
 
 A token gets policies from the role that it logged in with, from its entity, and from the entity's groups. Others may keep
 such objects for their own mounts. One counts here only if it gives a policy that opens something of this service.
@@ -28,11 +28,11 @@ LOGIN_LISTS = ("role", "users", "groups", "certs")
 
 @dataclass(frozen=True, order=True)
 class Grant:
-    """A right outside the inventory.
+    """A permission that the inventory does not declare.
 
     Attributes:
         ident: such as `entity:<id>`, for vault_config_accepted_grants.
-        what: the right, as a sentence.
+        what: a description of the permission.
         path: the object in the API.
         remedy: how to remove the right, if deleting the object is not the whole advice.
     """
@@ -50,7 +50,7 @@ class Grant:
 def find(
     server: Server, declared: Iterable[DeclaredObject], entities: Mapping[str, Json], removed: Iterable[Ident]
 ) -> list[Grant]:
-    """Return the rights that the inventory does not declare.
+    """Return the permissions that the inventory does not declare.
 
     Args:
         server: the API, with an operator's login.
@@ -137,7 +137,7 @@ def _unearned_groups(entity: Json, groups: Iterable[DeclaredObject]) -> list[str
 
 
 def _undeclared(server: Server, declared: Collection[Ident]) -> Iterator[tuple[str, str, Json]]:
-    """Yield id, path and content of the groups, token roles, and roles and users of logins that are not declared."""
+    """Yield id, path and content of each undeclared group, token role, and role or user of an auth method."""
     lists = {"identity/group/name": "group:", "auth/token/roles": "token-role:"}
     for path, method in (server.read("sys/auth") or {}).items():
         if isinstance(method, dict) and method["type"] != "token":
@@ -152,6 +152,6 @@ def _undeclared(server: Server, declared: Collection[Ident]) -> Iterator[tuple[s
 
 
 def _old_objects(server: Server) -> set[str]:
-    """Return the objects that a move from an old Vault keeps for a time. The status lists those as open doors."""
+    """Return the objects that a migration keeps temporarily. The status lists them as legacy access."""
     stored = (server.read(f"{ledger.MOUNT}/data/ledger/migration") or {}).get("data") or {}
     return set(json.loads(stored.get("record") or "{}").get("objects", ()))

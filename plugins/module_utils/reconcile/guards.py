@@ -1,4 +1,4 @@
-"""Finds plans that more likely come from a typing mistake than from a wish."""
+"""Detects plans that are probably caused by a typing mistake."""
 
 from __future__ import annotations
 
@@ -50,7 +50,7 @@ def refuse_unknown_fields(server: Server, steps: Iterable[Step], methods: Collec
 
 
 def change_of_the_user_claim(plan: Plan, ledger: Ledger) -> str:
-    """Return why a plan is refused if it names the users' folders by another claim; otherwise an empty text.
+    """Return an error message if a plan changes the claim that names users' folders; otherwise an empty string.
 
     One role that differs was changed by hand, and is repaired. The inventory's setting changes those of operators too.
     """
@@ -66,13 +66,13 @@ def change_of_the_user_claim(plan: Plan, ledger: Ledger) -> str:
 
 
 def write_without_secret(plan: Plan, incomplete: Collection[Ident]) -> str:
-    """Return why a plan is refused if it writes an object whose secret is not known; otherwise an empty text."""
+    """Return an error message if a plan writes an object whose secret is unknown; otherwise an empty string."""
     written = ", ".join(str(step.ident) for step in plan.steps if step.ident in incomplete)
     return written and f"To change {written}, its secret is needed. Apply this with --ask-vault-pass. Nothing was changed."
 
 
 def lockout_of_all_vos(plan: Plan, live: Live, ledger: Ledger) -> str:
-    """Return why a plan is refused if it removes a login of each VO; otherwise an empty text.
+    """Return an error message if a plan removes a way to log in from every VO; otherwise an empty string.
 
     VOs that vault_config_remove names do not count.
     """
@@ -90,7 +90,7 @@ def lockout_of_all_vos(plan: Plan, live: Live, ledger: Ledger) -> str:
 
 
 def lockout_of_all_users(plan: Plan, declared: Iterable[DeclaredObject], of_programs: Collection[str] = ()) -> str:
-    """Return why a plan is refused if it replaces all clients of users by untested ones; otherwise an empty text.
+    """Return an error message if a plan replaces all users' clients with untested ones; otherwise an empty string.
 
     The test of the operators' login tries only the operators' clients. Those of portals and service accounts, `of_programs`,
     do not count.

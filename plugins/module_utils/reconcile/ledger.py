@@ -51,12 +51,12 @@ def read(server: Server) -> Ledger:
     """Read the ledger. It is empty if its mount or documents do not exist yet."""
     ledger = Ledger()
     found = server.each(DOCUMENTS, lambda document: _document(server, document))
-    for document, answer in zip(DOCUMENTS, found, strict=True):
-        if not answer:
+    for document, response in zip(DOCUMENTS, found, strict=True):
+        if not response:
             continue
         # A deleted document has no data, but check-and-set still needs its version.
-        ledger.versions[document] = int((answer.get("metadata") or {}).get("version") or 0)
-        content = answer.get("data") or {}
+        ledger.versions[document] = int((response.get("metadata") or {}).get("version") or 0)
+        content = response.get("data") or {}
         if document == SECRETS:
             ledger.hashes = {str(key): str(value) for key, value in (content.get("hashes") or {}).items()}
         else:
@@ -89,7 +89,7 @@ def write(server: Server, ledger: Ledger, managed: Mapping[str, Iterable[str]], 
             continue
         try:
             body = {"data": content, "options": {"cas": ledger.versions.get(document, 0)}}
-            answer = server.write(_path(document), body)
+            response = server.write(_path(document), body)
         except RefusedError as error:
             if error.outdated:
                 raise ReconcileError(
@@ -97,7 +97,7 @@ def write(server: Server, ledger: Ledger, managed: Mapping[str, Iterable[str]], 
                     "this run read. Wait until the other run has ended, and run this again."
                 ) from None
             raise
-        after.versions[document] = int((answer.get("data") or {}).get("version") or 0)
+        after.versions[document] = int((response.get("data") or {}).get("version") or 0)
     return after
 
 

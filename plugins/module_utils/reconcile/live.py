@@ -114,8 +114,8 @@ def _policy_texts(server: Server, idents: list[Ident]) -> dict[Ident, dict[str, 
     """Return the texts of policies, with one request if the server supports it (OpenBao ≥ 2.3)."""
     if not idents:
         return {}
-    answer = server.request("LIST", "sys/policies/detailed/acl", missing_ok=True)
-    found = ((answer or {}).get("data") or {}).get("key_info")
+    response = server.request("LIST", "sys/policies/detailed/acl", missing_ok=True)
+    found = ((response or {}).get("data") or {}).get("key_info")
     if not isinstance(found, dict):
         contents = server.each(idents, lambda ident: server.read(api_path(ident)) or {})
         found = {ident.name: content for ident, content in zip(idents, contents, strict=True)}

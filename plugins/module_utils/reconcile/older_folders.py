@@ -1,4 +1,4 @@
-"""The older layout of EGI's service: a person's folder is `secrets/<subject>/`, and the client sends the role `demo`."""
+"""The older layout of EGI's service: a user's folder is `secrets/<subject>/`, and the client sends the role `demo`."""
 
 from __future__ import annotations
 
@@ -18,7 +18,7 @@ _BESIDE = {"personal": POLICY, "web": f"{POLICY}-web", "personal-vo": f"{POLICY}
 
 
 def added_to(declared: Json) -> dict[str, Any]:
-    """Return the option `declared` of the operation `configure`, with the older folder for each login of a person.
+    """Return the option `declared` of the operation `configure`, with access to each user's older folder added.
 
     Raises:
         DeclarationError: a subject could have the name of a shared folder.

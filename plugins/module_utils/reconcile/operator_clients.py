@@ -1,4 +1,4 @@
-"""Keeps the clients of users away from the rights of operators.
+"""Prevents access tokens of users' clients from getting operator permissions.
 
 Whoever runs a client at Check-in gets the access tokens of all who sign in there. A claim names that client.
 """
@@ -17,7 +17,7 @@ Json = Mapping[str, Any]
 
 
 def problems(declared: Json, client_ids: Sequence[str]) -> Iterator[str]:
-    """Return a message for each entry of the list that is not valid, and for each role that gets around it.
+    """Return a message for each invalid entry of the client list, and for each role that bypasses the list.
 
     Args:
         declared: the option of the operation `configure`.
@@ -54,6 +54,6 @@ def _issuers(settings: Json) -> set[str]:
 
 
 def listed(value: object) -> list[str]:
-    """Return a setting that is a list, or a text with commas."""
+    """Parse a setting that is a list or a comma-separated string."""
     parts = value if isinstance(value, list) else str(value).split(",") if value else []
     return [str(each).strip() for each in parts]

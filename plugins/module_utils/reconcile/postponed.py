@@ -1,4 +1,4 @@
-"""What the configuration leaves as it is after a move from an old Vault, until the old access is closed.
+"""Configuration changes that are postponed after a migration, until legacy access is closed.
 
 A login keeps its default role, and a group its policies. A role or policy of users keeps its name and content: a declared
 one of that name is written as `<name>.new`. So old users lose no right, and new ones get no old right.
@@ -47,7 +47,7 @@ class Postponed:
     groups: Mapping[str, Sequence[str]] = field(default_factory=dict)
 
     def applied_to(self, declaration: Declaration) -> Declaration:
-        """Return what the server must have for now."""
+        """Return the declaration without the postponed changes."""
         if not self.moved:
             return declaration
         policies = [replace(each, name=self._name("policy", each.name)) for each in declaration.policies]

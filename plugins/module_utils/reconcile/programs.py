@@ -22,7 +22,7 @@ _SUBJECT = re.compile(r"(?!(users|vos)$)[A-Za-z0-9][A-Za-z0-9@._:=-]*")  # it na
 
 
 def with_vo_folders(declared: Json) -> dict[str, Any]:
-    """Return the option `declared` of the operation `configure`, with what opens VOs' folders to service accounts."""
+    """Return the option `declared` of the operation `configure`, with service accounts' access to VO folders added."""
     groups: list[Json] = []
     policies: list[Json] = []
     for account in (each for each in declared["service_accounts"] if each["vos"]):
