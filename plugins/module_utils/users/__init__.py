@@ -1,1 +1,1 @@
-"""People who use the service: blocks, removal, and how much they store."""
+"""Users of the service: blocks, removal, and storage usage."""

@@ -1,7 +1,7 @@
-"""Blocks a person: closes each login, and ends their tokens for good.
+"""Blocks a user: prevents logins through every auth method, and permanently invalidates their tokens.
 
 A person has an entity for each login method that they have used. The tokens of a disabled entity work again when it is
-enabled, but not after it was deleted. So a block moves the person's alias of every login to one disabled entity, and deletes
+enabled, but not after it was deleted. So a block moves the user's alias of every login to one disabled entity, and deletes
 the others. That entity is the only record of the block. Its metadata says who, when and why, and lists the entities to
 delete, so that an interrupted run can be repeated. No login is open at any moment in between.
 
@@ -45,9 +45,9 @@ class Block:
 
     Attributes:
         changed: whether a login was open.
-        known: whether the person has ever logged in.
+        known: whether the user has ever logged in.
         logins: paths of the closed login methods.
-        entities: ids of all entities that the person has had.
+        entities: ids of all entities that the user has had.
     """
 
     changed: bool
@@ -57,7 +57,7 @@ class Block:
 
 
 def logins(server: Server) -> dict[str, str]:
-    """Return accessor → path of the methods at which people log in."""
+    """Return accessor → path of the auth methods through which users log in."""
     methods = (server.read("sys/auth") or {}).items()
     return {
         each["accessor"]: path.rstrip("/")
@@ -67,7 +67,7 @@ def logins(server: Server) -> dict[str, str]:
 
 
 def subject_of(server: Server, person: str, patterns: Sequence[str]) -> str:
-    """Return the whole subject of a person.
+    """Return the full subject of a user.
 
     Args:
         server: the API.
@@ -75,7 +75,7 @@ def subject_of(server: Server, person: str, patterns: Sequence[str]) -> str:
         patterns: the subjects that can log in.
 
     Raises:
-        UserError: it is not one person.
+        UserError: `person` does not identify exactly one user.
     """
     text = values.subject(person)
     if entity_id := _ENTITY_ID.fullmatch(text):
@@ -110,12 +110,12 @@ def _subjects(entities: Iterable[Entity], accessors: Mapping[str, str]) -> set[s
 
 def all_entities(server: Server) -> dict[str, Entity]:
     """Return id → `name` and `aliases` of all entities, with one request."""
-    answer = server.request("LIST", "identity/entity/id", missing_ok=True) or {}
-    return dict((answer.get("data") or {}).get("key_info") or {})
+    response = server.request("LIST", "identity/entity/id", missing_ok=True) or {}
+    return dict((response.get("data") or {}).get("key_info") or {})
 
 
 def entities_of(server: Server, subject: str) -> dict[str, Entity]:
-    """Return accessor → the person's entity, for each login that has one."""
+    """Return accessor → the user's entity, for each auth method that has one."""
     found = {each: _look_up(server, alias_name=subject, alias_mount_accessor=each) for each in logins(server)}
     return {accessor: entity for accessor, entity in found.items() if entity}
 
@@ -134,11 +134,11 @@ def _former(record: Entity) -> list[str]:
 
 
 def block(server: Server, subject: str, reason: Mapping[str, str], replaces: str = "") -> Block:
-    """Close all logins of a person, delete their entities, and verify both.
+    """Block a user at all auth methods, delete their entities, and verify both.
 
     Args:
         server: the API, with `RIGHTS`.
-        subject: the person.
+        subject: the user.
         reason: `by`, `since` and `why`. Those of an earlier block stay.
         replaces: the `why` of an earlier block that does not stay.
 
@@ -146,7 +146,7 @@ def block(server: Server, subject: str, reason: Mapping[str, str], replaces: str
         UserError: the server does not show the block afterwards.
     """
     methods, record, before = logins(server), record_of(server, subject), entities_of(server, subject)
-    for accessor in methods.keys() - before.keys():  # from now on, no login of the person creates an entity
+    for accessor in methods.keys() - before.keys():  # from now on, no login of the user creates an entity
         server.write("identity/entity-alias", {"name": subject, "mount_accessor": accessor})
     moving = {key: each for key, each in entities_of(server, subject).items() if each["id"] != record.get("id")}
     former = list(dict.fromkeys([*_former(record), *(each["id"] for each in moving.values())]))
@@ -172,7 +172,7 @@ def block(server: Server, subject: str, reason: Mapping[str, str], replaces: str
 
 
 def unblock(server: Server, subject: str) -> bool:
-    """Delete the disabled entities of a person, so that the next login makes new ones. Return whether there were any."""
+    """Delete a user's disabled entities, so that the next login creates new ones. Return whether there were any."""
     return _delete(server, _of_block(server, subject))
 
 
@@ -191,14 +191,14 @@ def is_complete(server: Server, subject: str) -> bool:
 
 
 def stays_blocked(server: Server, subject: str) -> bool:
-    """Return whether a person has a block that a removal does not end."""
+    """Return whether a user stays blocked after being removed."""
     if record := record_of(server, subject):
         return bool((record.get("metadata") or {}).get("why") != REMOVAL)
     return is_blocked(server, subject)
 
 
 def blocked_subjects(server: Server) -> list[str]:
-    """Return the people who are blocked, except those whose block only lasts for a removal."""
+    """Return the blocked users, except those who are blocked only during their removal."""
     ids = list(all_entities(server))
     read = zip(ids, server.each(ids, lambda each: server.read(f"identity/entity/id/{each}")), strict=True)
     blocked, _ = describe({key: each for key, each in read if each}, ids, logins(server))
@@ -206,7 +206,7 @@ def blocked_subjects(server: Server) -> list[str]:
 
 
 def _of_block(server: Server, subject: str) -> list[str]:
-    """Return the ids of the entities that the end of a block deletes."""
+    """Return the ids of the entities that `unblock` deletes."""
     record = record_of(server, subject)
     disabled = [
         each["id"] for each in entities_of(server, subject).values() if each["disabled"] and each["id"] != record.get("id")
@@ -224,7 +224,7 @@ def _delete(server: Server, ids: Iterable[str]) -> bool:
 def describe(
     entities: Mapping[str, Entity], existing: Iterable[str], methods: Mapping[str, str]
 ) -> tuple[list[dict[str, str]], list[str]]:
-    """Return the blocked people, and a message for each block that is not complete. Pure function.
+    """Return the blocked users, and a message for each incomplete block. Pure function.
 
     Args:
         entities: id → entity, at least of those whose name has `PREFIX`.

@@ -1,4 +1,4 @@
-"""How much each folder stores, and the removal of a person's folder. Neither reads a value."""
+"""Measures the size of each folder, and removes a user's folder. Neither reads a secret."""
 
 from __future__ import annotations
 
@@ -55,17 +55,17 @@ def table(found: list[Usage], shown: int) -> list[str]:
 
 
 def rights(subject: str) -> str:
-    """Return the policy for `is_empty` and `remove`. It cannot read."""
+    """Return the policy for `is_empty` and `remove`. It does not allow reading secrets."""
     return "".join(f'path "{folder}*" {{ capabilities = ["list", "delete"] }}\n' for folder in folders_of(subject))
 
 
 def is_empty(server: Server, subject: str) -> bool:
-    """Return whether the person has no secret."""
+    """Return whether the user has no secrets."""
     return not any(map(server.names, folders_of(subject)))
 
 
 def remove(server: Server, subject: str) -> int:
-    """Delete all secrets of a person, and return their number.
+    """Delete all secrets of a user, and return their number.
 
     Raises:
         UserError: some are left.

@@ -1,6 +1,6 @@
-"""Revokes the tokens of a blocked person, and finds wrapped answers that they may have made.
+"""Revokes the tokens of a blocked user, and finds wrapped responses that they may have created.
 
-The server has no list of a person's tokens, so all tokens are looked up. A wrapping token belongs to no entity: it opens its
+The server has no list of a user's tokens, so all tokens are looked up. A wrapping token belongs to no entity: it opens its
 answer also after a block, and only its path tells whose it can be.
 """
 
@@ -29,8 +29,8 @@ class Ended:
     Attributes:
         logins: number of revoked tokens of logins.
         lockers: number of revoked lockers.
-        wrapped: number of revoked wrapped answers.
-        still_open: `path`, `created` and `expires` of each wrapped answer that may be the person's, the newest first.
+        wrapped: number of revoked wrapped responses.
+        still_open: `path`, `created` and `expires` of each wrapped answer that may be the user's, the newest first.
         warnings: about entries that the server cannot read.
     """
 
@@ -42,18 +42,18 @@ class Ended:
 
 
 def folders_of(subject: str) -> tuple[str, ...]:
-    """Return a person's folder, and that of EGI's older layout. Only a name with @ is certain to be a person's there."""
+    """Return a user's folders in the current and the older layout. In the latter, only names with @ are surely users."""
     return (f"{USERS}{subject}/", *([f"secrets/{subject}/"] if "@" in subject else []))
 
 
 def end(server: Server, subject: str, entities: Collection[str], *, all_wrapped: bool) -> Ended:
-    """Revoke the tokens of these entities, and the wrapped answers from the person's own folder. Verify that they are gone.
+    """Revoke the tokens of these entities and the wrapped responses from the user's folder, and verify that.
 
     Args:
         server: the API, with `RIGHTS`.
-        subject: the person.
-        entities: ids of all entities that the person has had.
-        all_wrapped: also revoke the wrapped answers that only may be the person's, such as those from folders of VOs.
+        subject: the user.
+        entities: ids of all entities that the user has had.
+        all_wrapped: also revoke the wrapped responses that only may be the user's, such as those from folders of VOs.
 
     Raises:
         UserError: a token is still valid.
