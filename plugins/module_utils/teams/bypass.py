@@ -1,4 +1,4 @@
-"""Finds policies and logins that go around an approval.
+"""Finds policies and roles that bypass an approval.
 
 The server uses only the most specific rule for a path, and of two rules with the same path it may keep the control group of
 only one. So each other rule that reaches such a path counts, whatever its capabilities.
@@ -19,7 +19,7 @@ _UNKNOWN = re.compile(r"\{\{|\$\{|\\")  # a template or an escape: anything may 
 
 
 def in_policies(teams: Sequence[Team], texts: Mapping[str, str]) -> list[str]:
-    """Return a message for each policy, other than the teams' own, that reaches what needs an approval.
+    """Return a message for each policy, other than the teams' own, that covers a path that needs an approval.
 
     Args:
         teams: the declared teams.

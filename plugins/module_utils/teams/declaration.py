@@ -109,7 +109,7 @@ def refuse_server_without_approvals(teams: Sequence[Team], product: str, version
 
 
 def _items(listed: object, place: str, fields: Sequence[str], pattern: re.Pattern[str] = _NAME) -> list[Mapping[str, Any]]:
-    """Return a list of dictionaries, each with a name of its own and known fields."""
+    """Validate and return a list of dictionaries, each with a unique name and only known fields."""
     if not isinstance(listed, list) or not all(isinstance(each, Mapping) for each in listed):
         raise ValueError(f"{place} must be a list, in which each item has a `name`.")
     for each in listed:

@@ -1,4 +1,4 @@
-"""Turns teams into the mounts, logins, policies and groups that the operation `configure` applies.
+"""Turns teams into the mounts, auth methods, policies and groups that the operation `configure` applies.
 
 Members log in at an auth method of their own. So they have another entity there than their lockers have, and only one.
 Each member is a group, whose alias is their subject. The group has the policies, so a change also applies to existing
@@ -55,7 +55,7 @@ def members(teams: Sequence[Team]) -> dict[str, str]:
 
 
 def approved_paths(teams: Sequence[Team]) -> list[str]:
-    """Return the API paths that give what needs an approval. One that ends in a slash includes all below it."""
+    """Return the API paths that need an approval. A path that ends in a slash includes everything below it."""
     folders = [f"{SECRETS}/data/{team.name}/{each.name}/" for team in teams for each in team.folders if each.approve]
     keys = [f"{team.name}.{key.name}" for team in teams for key in team.backup_keys]
     # Who changes a key's settings can make it exportable.
@@ -155,10 +155,10 @@ def _group(member: str) -> str:
 
 
 def _member_role(name: str, subject: str, service: Mapping[str, Any]) -> Json:
-    """Return the login of a member. The server notes the role's name in the entity, where approvers see it."""
+    """Return the role of a member. The server records the role's name in the entity, where approvers see it."""
     common, claim = service["role"], service["role"].get("user_claim", "sub")
     operators = service.get("operators") or {claim: []}
-    # No client of users gets more for an operator than a user's rights.
+    # Through a users' client, an operator gets only the permissions of a user.
     clients = operators if subject in (each.strip() for each in operators[claim]) else {}
     own = {
         "bound_claims": {**common["bound_claims"], **clients, claim: [subject]},

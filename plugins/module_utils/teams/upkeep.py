@@ -1,4 +1,4 @@
-"""What teams need on the server beside their declared objects: keys, and an end to the tokens of former members."""
+"""Creates the keys of teams, and finds former members whose tokens must be revoked."""
 
 from __future__ import annotations
 
@@ -14,8 +14,8 @@ from .declaration import Team
 
 def policy_texts(server: Server) -> dict[str, str]:
     """Return name → text of all policies on the server."""
-    answer = server.request("LIST", "sys/policies/detailed/acl") or {}
-    return {name: str(each.get("policy") or "") for name, each in answer["data"]["key_info"].items()}
+    response = server.request("LIST", "sys/policies/detailed/acl") or {}
+    return {name: str(each.get("policy") or "") for name, each in response["data"]["key_info"].items()}
 
 
 def create_keys(server: Server, teams: Sequence[Team]) -> list[str]:
@@ -49,13 +49,13 @@ def create_keys(server: Server, teams: Sequence[Team]) -> list[str]:
 
 
 def former_members(server: Server, teams: Sequence[Team]) -> dict[str, str]:
-    """Return entity id → subject of those who have used the teams' login, and are in no team now."""
+    """Return entity id → subject of the users who have used the teams' auth method, and are in no team now."""
     current = {subject.casefold() for subject in objects.members(teams).values()}
     accessors = {accessor for accessor, path in blocks.logins(server).items() if path == objects.AUTH}
     return {
         key: aliases[0]["name"]
         for key, entity in blocks.all_entities(server).items()
-        # The entity of a blocked person has the aliases of all logins, and must stay.
+        # The entity of a blocked user has the aliases of all auth methods, and must stay.
         if len(aliases := entity.get("aliases") or []) == 1
         and aliases[0]["mount_accessor"] in accessors
         and aliases[0]["name"].casefold() not in current
