@@ -1,1 +1,1 @@
-"""Takes over an old Vault: docs/migration.md."""
+"""Migrates an old Vault into this service: docs/migration.md."""

@@ -29,7 +29,7 @@ def adopt(server: Server, target: Target, tokens: Sequence[Mapping[str, Any]]) -
     """
     facts = read_facts.configuration(server)
     old, adopted = target.old_objects(facts), target.adopted_groups(facts)
-    # A locker inherits the policies of its owner's groups, so those get no further rights.
+    # A locker inherits the policies of its owner's groups, so those get no further permissions.
     inherited = {name for group in facts["groups"].values() for name in group["policies"]}
     inherited -= {name for each in (*tokens, *facts["roles"].values()) for name in _policies_of(each)}
     for name, text in facts["policies"].items():
@@ -59,7 +59,7 @@ def adopt(server: Server, target: Target, tokens: Sequence[Mapping[str, Any]]) -
 
 
 def _prepare_roles(server: Server, facts: Facts, old: Collection[str]) -> list[str]:
-    """Let old roles tell the client of each login, and keep the old policy `default`. Return the ids of new objects."""
+    """Make old roles record each login's client, and keep the old policy `default`. Return the ids of new objects."""
     added = []
     for name in (each for each in facts["roles"] if f"role:{each}" in old):
         role = read_role(server, name)

@@ -1,4 +1,4 @@
-"""The clients that log in with old roles: how often, which of them the closing would shut out, and how to declare those."""
+"""Counts the logins of clients with old roles, and proposes inventory entries for those that would be locked out."""
 
 from __future__ import annotations
 
@@ -40,7 +40,7 @@ class Client:
 
 
 def seen(uses: Iterable[Mapping[str, Any]]) -> list[Client]:
-    """Return the clients that the nodes have noted, the most frequent first."""
+    """Return the clients that the nodes have recorded, the most frequent first."""
     found: dict[str, Client] = {}
     for key, noted in (each for node in uses for each in node.get(LOGINS, {}).items()):
         role, _, name = key.partition(" ")
@@ -54,7 +54,7 @@ def seen(uses: Iterable[Mapping[str, Any]]) -> list[Client]:
 
 @dataclass(frozen=True)
 class Successor:
-    """What the users of an old role get after the closing.
+    """The role that replaces an old role when legacy access is closed.
 
     Attributes:
         role: the declared role of the same name, or else the default role of that login; empty if there is none.

@@ -1,4 +1,4 @@
-"""Closes the old access, and says before who would be shut out."""
+"""Closes legacy access, and reports beforehand who would be locked out."""
 
 from __future__ import annotations
 
@@ -31,7 +31,7 @@ _NO_PLUGIN = "cannot write to storage during setup"  # the server's error for a 
 
 @dataclass
 class Outcome:
-    """The result of the closing.
+    """The result of closing legacy access.
 
     Attributes:
         removed: ids of the old objects that are gone.
@@ -71,7 +71,7 @@ def listed(objects: Iterable[str]) -> str:
 
 
 def require_declared_logins(server: Server) -> None:
-    """Refuse a service that has only the old logins.
+    """Fail if the service has only the old auth methods.
 
     Raises:
         MigrationError: it has.
@@ -81,7 +81,7 @@ def require_declared_logins(server: Server) -> None:
 
 
 def losses(server: Server, record: Record, uses: Iterable[Mapping[str, Any]]) -> list[str]:
-    """Return lines that say who the closing would shut out, and what to add to the inventory; none if nobody is known."""
+    """Return lines that list who would be locked out, and what to add to the inventory; none if nobody is known."""
     found = [each for each in clients.seen(uses) if f"role:{each.role}" in record.objects]
     successors = old_access.successors(server, record, {each.role for each in found})
     lines = [

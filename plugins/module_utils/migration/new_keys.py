@@ -1,4 +1,4 @@
-"""The new cluster's key shares: who gets them, their bundle, and how they unseal the other nodes during the move."""
+"""The new cluster's key shares: who gets them, their bundle, and how they unseal the other nodes during the cutover."""
 
 from __future__ import annotations
 
@@ -53,7 +53,7 @@ def request(plan: Plan, product: Product, homes: list[str]) -> dict[str, Any]:
 
 
 def bundle_of(plan: Plan, converted: Mapping[str, Any]) -> Bundle:
-    """Return the bundle for the answer of the first node."""
+    """Build the unseal bundle from the first node's response."""
     keys = initialise.load_keys(plan.operators, plan.threshold)
     created = f"{dt.datetime.now(dt.UTC):%Y-%m-%dT%H:%M:%SZ}"
     made = initialise.make_bundle(converted["shares"], converted["root_token"], plan, keys, created)
@@ -66,7 +66,7 @@ def unseal_all(apis: list[Api], bundle: Bundle, homes: list[str], seconds: float
     """Submit this operator's shares, and wait until the other operators have unsealed all nodes.
 
     Raises:
-        MigrationError: they have not in time, or the move was stopped.
+        MigrationError: the nodes were not unsealed in time, or the cutover was stopped.
     """
     wait, again = Wait(seconds), 0.0
     while True:
@@ -88,7 +88,7 @@ def unseal_all(apis: list[Api], bundle: Bundle, homes: list[str], seconds: float
 
 
 def _check_numbers(states: list[NodeState], bundle: Bundle) -> None:
-    """Refuse a copy whose members, which have joined after its rekey, do not show the numbers of the new shares."""
+    """Fail if the members that joined after the rekey do not report the new threshold and number of shares."""
     for state in states:
         if state.status and (state.status.threshold, state.status.shares) != bundle.keys.numbers:
             raise MigrationError(
@@ -109,13 +109,13 @@ def check_holder(operators: list[Operator], threshold: int, homes: list[str]) ->
 
 
 def attend(apis: list[Api], homes: list[str], read_bundle: Callable[[], Bundle | None], goes_on: Callable[[], bool]) -> None:
-    """Submit this operator's shares whenever nodes want to join, also to a run that has begun again.
+    """Submit this operator's shares whenever nodes are joining, even if the other operator restarts the playbook.
 
     Args:
         apis: the new nodes.
         homes: GnuPG homes.
         read_bundle: returns the bundle of the first node, if it has one.
-        goes_on: returns whether the rehearsal or the move has still to end.
+        goes_on: returns whether the rehearsal or the cutover is unfinished.
 
     Raises:
         MigrationError: it has not ended within an hour.

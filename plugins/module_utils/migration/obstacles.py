@@ -1,4 +1,4 @@
-"""Decides what of an old service cannot work on the new one."""
+"""Finds the parts of an old service that cannot work on the new one."""
 
 from __future__ import annotations
 
@@ -28,7 +28,7 @@ def old_product(facts: Facts) -> Product:
 
 
 def blockers(facts: Facts, target: Target) -> list[str]:
-    """Return why the move is refused, each with what to do first."""
+    """Return the problems that prevent the cutover, each with its remedy."""
     return [
         *facts.get("host_problems", ()),
         *_of_server(facts, target),
@@ -112,7 +112,7 @@ def _of_names(facts: Facts, target: Target) -> Iterator[str]:
     adopted = target.adopted_groups(facts)
     for name in access_objects(facts):
         kind, _, short = name.partition(":")
-        # The holders of its tokens or secret IDs, or its members, would get the rights of the declared object.
+        # The holders of its tokens or secret IDs, or its members, would get the permissions of the declared object.
         gives_rights = (
             kind == "policy" or name.startswith("role:approle/") or (kind == "group" and adopted.get(short) != short)
         )

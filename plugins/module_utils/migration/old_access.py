@@ -1,4 +1,4 @@
-"""The record of the old service's logins, roles, policies, groups and tokens, and what the status says of them.
+"""The migration record (old auth methods, roles, policies, groups and tokens), and its status messages.
 
 The move stores it beside the ledger. What the ledger lists later is no longer old.
 """
@@ -79,7 +79,7 @@ def _store(server: Server, name: str, content: Mapping[str, Any]) -> None:
 
 
 def as_stored(server: Server) -> Record:
-    """Return the record as the move has stored it. It is empty after the closing.
+    """Return the record as the cutover stored it. It is empty after legacy access is closed.
 
     Raises:
         MigrationError: the record is of a later release.
@@ -93,7 +93,7 @@ def as_stored(server: Server) -> Record:
 
 
 def read(server: Server) -> Record:
-    """Return what is still open."""
+    """Return the legacy access that is still enabled."""
     record, managed = as_stored(server), ledger.read(server)
     present = set(map(str, live.read(server, [], managed.managed["auth"]).present)) - declared(managed)
 
@@ -110,7 +110,7 @@ def declared(managed: ledger.Ledger) -> set[str]:
 
 
 def accessors(server: Server, record: Record) -> list[str]:
-    """Return the accessors of the tokens from before the move."""
+    """Return the accessors of the tokens from before the cutover."""
     documents = (server.read(f"{ledger.MOUNT}/data/{_RECORD}-{number}") or {} for number in range(record.documents))
     return [each for document in documents for each in (document.get("data") or {}).get("accessors", "").split()]
 
@@ -122,7 +122,7 @@ def remove(server: Server, record: Record) -> None:
 
 
 def successors(server: Server, record: Record, roles: Iterable[str]) -> dict[str, clients.Successor]:
-    """Return what the users of each of these old roles get after the closing."""
+    """Return the role that replaces each of these old roles when legacy access is closed."""
     managed, found = ledger.read(server), {}
     for name in roles:
         path, _, short = name.rpartition("/")
@@ -135,7 +135,7 @@ def successors(server: Server, record: Record, roles: Iterable[str]) -> dict[str
 
 
 def logins(server: Server, record: Record, uses: Iterable[Mapping[str, Any]]) -> list[str]:
-    """Return a sentence for each client that logs in with an old role."""
+    """Return a message for each client that logs in with an old role."""
     found = [each for each in clients.seen(uses) if f"role:{each.role}" in record.objects]
     after = successors(server, record, {each.role for each in found})
     return [
@@ -146,7 +146,7 @@ def logins(server: Server, record: Record, uses: Iterable[Mapping[str, Any]]) ->
 
 
 def doors(record: Record, uses: Iterable[Mapping[str, float]], now: float) -> list[str]:
-    """Return a sentence for each old way into the service.
+    """Return a message for each old object that still gives access.
 
     Args:
         record: what is open.

@@ -44,11 +44,11 @@ def active(apis: list[Api]) -> Api:
 
 
 def host_problems(apis: Mapping[str, Api], down: Collection[str]) -> list[str]:
-    """Return a sentence for each old host that does not answer, unless it is expected to be down.
+    """Return a message for each old host that does not respond, unless it is expected to be down.
 
     Args:
         apis: by the name of each old host in the inventory.
-        down: the hosts that the move leaves out.
+        down: the hosts that the cutover skips.
 
     Raises:
         MigrationError: one of these is no old host, or serves users.

@@ -1,4 +1,4 @@
-"""Finds the tokens that old logins, roles and tokens have made after the move."""
+"""Finds the tokens that old auth methods, roles and tokens have created since the cutover."""
 
 from __future__ import annotations
 

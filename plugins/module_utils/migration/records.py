@@ -80,7 +80,7 @@ def _difference(earlier: Path, later: Path, stores: Mapping[str, str]) -> Differ
 
 
 def prove(server: Server, snapshot: Path, *, read_all: bool = False) -> str:
-    """Prove that a server has every secret of a snapshot, and return a sentence that says so.
+    """Verify that a server has every secret of a snapshot, and return a summary.
 
     Args:
         server: the API, with a root token.

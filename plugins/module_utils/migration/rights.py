@@ -1,4 +1,4 @@
-"""Compares what the old policies and roles open with what the declared ones open. Pure functions.
+"""Compares the permissions of the old policies and roles with the declared ones. Pure functions.
 
 It compares paths and capabilities, not limits on parameters, and not the priority among rules that overlap.
 """
@@ -49,7 +49,7 @@ def as_hcl(policy: str) -> str:
 
 
 def rules(*policies: str) -> Rules:
-    """Return what policies open together."""
+    """Return the combined rules of several policies."""
     found: Rules = {}
     for policy in policies:
         _, *parts = _RULE.split(_TEXT_OR_COMMENT.sub(lambda each: each[1] or "", as_hcl(policy)))
@@ -73,7 +73,7 @@ def added_to_default(facts: Facts) -> Rules:
 
 
 def comparison(facts: Facts, target: Target) -> Iterator[str]:
-    """Yield for each old policy and role what it opens today, and what is left after the closing."""
+    """Yield the permissions of each old policy and role, before and after legacy access is closed."""
     declared = _declared(target)
     for name, text in sorted(facts["policies"].items()):
         before = added_to_default(facts) if name == "default" else rules(text)

@@ -1,4 +1,4 @@
-"""Puts the declared roles and policies in the place of old ones: the end of what reconcile/postponed.py describes.
+"""Replaces old roles and policies with the declared ones. This applies what reconcile/postponed.py has postponed.
 
 It copies what egi.secrets.site has written to the server, and keeps the ledger. Each function can be repeated.
 """
@@ -32,7 +32,7 @@ def declared_role(server: Server, managed: ledger.Ledger, name: str) -> dict[str
 
 
 def replace_roles(server: Server, old: Collection[str], default_roles: Mapping[str, Sequence[str]]) -> list[str]:
-    """Let only declared roles answer to declared names, and to logins without a role.
+    """Give the declared roles their final names, and use them for logins without a role.
 
     Args:
         server: the API, with the login of a configurator.
@@ -73,7 +73,7 @@ def remove_group_policies(server: Server, name: str, policies: Sequence[str]) ->
 
 
 def replace_policies(server: Server, old: Collection[str]) -> None:
-    """Give declared policies their names."""
+    """Give the declared policies their final names."""
     for name in _waiting(server, "policy", old):
         if new := server.read(api_path(Ident("policy", name + NEW))):
             server.write(api_path(Ident("policy", name)), {"policy": new["policy"]})

@@ -44,12 +44,12 @@ def report(facts: Facts, target: Target) -> str:
         "Who cannot log in after close_old_access": _refused(facts, target),
     }
     lines = []
-    for heading, sentences in sections.items():
+    for heading, messages in sections.items():
         wrapped = [
             textwrap.fill(
                 each, _WIDTH, initial_indent="  - ", subsequent_indent="    ", break_long_words=False, break_on_hyphens=False
             )
-            for each in sentences
+            for each in messages
         ]
         lines += [heading, *(wrapped or ["  Nothing."]), ""]
     proposed = yaml.safe_dump(proposal(facts, target), sort_keys=False)
@@ -57,7 +57,7 @@ def report(facts: Facts, target: Target) -> str:
 
 
 def proposal(facts: Facts, target: Target) -> dict[str, object]:
-    """Return variables for the inventory, as far as the old service tells them."""
+    """Return the inventory variables that can be derived from the old service."""
     texts = [group["alias"] for group in facts["groups"].values()]
     texts += [
         value for role in facts["roles"].values() for claim in role["bound_claims"] or {} for value in _bound(role, claim)

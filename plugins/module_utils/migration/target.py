@@ -39,12 +39,12 @@ class Target:
     user_claim: str = "sub"
 
     def is_older_folder(self, name: str) -> bool:
-        """Return whether a name in the list of secrets/ is a person's folder."""
+        """Return whether a name in the list of secrets/ is a user's folder."""
         subject = name.removesuffix("/")
         return subject not in (name, *SHARED) and ("@" in name or any(fnmatchcase(subject, each) for each in self.subjects))
 
     def default_roles(self, facts: Facts) -> dict[str, tuple[str, str]]:
-        """Return path → old and declared default role, of each login whose settings are declared."""
+        """Return path → old and declared default role, of each auth method whose settings are declared."""
         return {
             path: (method["default_role"].lower(), self.objects[f"config:{path}"].get("default_role", ""))
             for path, method in facts["auth"].items()
@@ -62,7 +62,7 @@ class Target:
         return {name: declared[alias] for name, alias in aliases.items() if alias in declared}
 
     def old_objects(self, facts: Facts) -> list[str]:
-        """Return the ids of the logins, roles, policies and groups that stay as they are until the closing."""
+        """Return the ids of the auth methods, roles, policies and groups that stay until legacy access is closed."""
         adopted = self.adopted_groups(facts)
         return [
             name
@@ -72,6 +72,6 @@ class Target:
 
 
 def access_objects(facts: Facts) -> list[str]:
-    """Return the ids of a server's logins, roles, policies and groups."""
+    """Return the ids of a server's auth methods, roles, policies and groups."""
     kinds = {"auth": "auth", "role": "roles", "token-role": "token_roles", "policy": "policies", "group": "groups"}
     return [f"{kind}:{name}" for kind, key in kinds.items() for name in sorted(facts[key])]
