@@ -1,4 +1,4 @@
-"""A login at the service, with the AppRole of this host."""
+"""An API client that logs in with the AppRole of this host."""
 
 from __future__ import annotations
 
@@ -13,7 +13,7 @@ from urllib.parse import urlsplit
 
 from ...common import approle, http_client
 
-_TIMEOUT = 20.0  # seconds to connect, and to wait for an answer
+_TIMEOUT = 20.0  # seconds to connect, and to wait for a response
 
 Json = dict[str, Any]
 
@@ -31,7 +31,7 @@ class Api:
             `listener` instead.
 
     Attributes:
-        now: the server's time at its last answer. This host's clock may be wrong.
+        now: the server's time at its last response. This host's clock may be wrong.
 
     Raises:
         TeamError: this host has no credentials, or no server accepts them.
@@ -58,10 +58,10 @@ class Api:
         raise TeamError(" ".join(problems))
 
     def request(self, method: str, path: str, body: Mapping[str, Any] | None = None) -> Json:
-        """Return `data` of the answer. It is empty if GET or LIST finds nothing.
+        """Return `data` of the response. It is empty if GET or LIST finds nothing.
 
         Raises:
-            TeamError: the server refused the request, or did not answer.
+            TeamError: the server refused the request, or did not respond.
         """
         return self._send(method, path, body).get("data") or {}
 
@@ -74,14 +74,14 @@ class Api:
             else http_client.TlsConnection(name, url.port, self._trusted, _TIMEOUT, address=address)
         )
         try:
-            with http_client.request(connection, method, http_client.api_path(path), body, token=self._token) as answer:
-                content = http_client.json_object(answer.read())
-            self.now = parsedate_to_datetime(answer.headers["Date"])
+            with http_client.request(connection, method, http_client.api_path(path), body, token=self._token) as response:
+                content = http_client.json_object(response.read())
+            self.now = parsedate_to_datetime(response.headers["Date"])
         except http_client.FAILURES as error:
             raise TeamError(f"{self._server['url']} did not respond to {method} {path}: {error}.") from None
-        if answer.status == http.client.NOT_FOUND and method in ("GET", "LIST") and not content.get("errors"):
+        if response.status == http.client.NOT_FOUND and method in ("GET", "LIST") and not content.get("errors"):
             return {}
-        if answer.status not in (http.client.OK, http.client.NO_CONTENT):
+        if response.status not in (http.client.OK, http.client.NO_CONTENT):
             reasons = http_client.reasons(content)
-            raise TeamError(f"{self._server['url']} refused {method} {path}: HTTP {answer.status}, {reasons}.")
+            raise TeamError(f"{self._server['url']} refused {method} {path}: HTTP {response.status}, {reasons}.")
         return content

@@ -1,4 +1,4 @@
-"""Follows the audit log of this node, for reads of root passwords and for ways around an approval.
+"""Follows the audit log of this node, to detect reads of root passwords and bypassed approvals.
 
 The log has no text of a policy. So a change counts if it is one of the teams' own objects, and other changes count when they
 are used. Whether a playbook holds the lock does not matter: a configurator can take it.
@@ -29,18 +29,18 @@ _APPROVE = "sys/control-group/authorize"
 
 
 def new_entries(current: Path, offsets: dict[str, int], since: float, damaged: list[str]) -> Iterator[Json]:
-    """Yield the answers that may be about teams: see `audit_files.new_entries`."""
+    """Yield the response entries that may concern teams: see `audit_files.new_entries`."""
     return audit_files.new_entries(current, offsets, since, damaged, _MARKS)
 
 
 def root_password_read(entry: Json) -> str:
-    """Return `<team>/root/<host>` if somebody got that password, or an empty text."""
+    """Return `<team>/root/<host>` if the entry is a read of that password, or an empty string."""
     found = _ROOT_PASSWORD.fullmatch(_path(entry))
     return found[1] if found and entry["request"]["operation"] == "read" and not entry.get("error") else ""
 
 
 def danger(entry: Json, open_folders: Collection[str], rights: Mapping[str, Collection[str]]) -> str:
-    """Return what the team must know of a request, or an empty text.
+    """Return a warning if a request changes or bypasses a team's permissions, or an empty string.
 
     Args:
         entry: of the audit log.

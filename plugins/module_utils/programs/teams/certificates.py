@@ -110,6 +110,6 @@ def _point(link: Path, folder: Path) -> None:
 
 
 def _systemctl(verb: str, service: str) -> str:
-    """Return why it failed, or an empty text."""
+    """Run systemctl, and return its error message; empty on success."""
     done = commands.run(["systemctl", verb, "--", service], _SECONDS)
     return (" ".join(done.stderr.split()) or f"systemctl ended with code {done.returncode}.") if done.returncode else ""

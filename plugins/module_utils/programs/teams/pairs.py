@@ -1,4 +1,4 @@
-"""Says what is wrong with a certificate and its key. Each fault is a ValueError, whose message has no secret."""
+"""Validates a certificate and its key. Each fault is a ValueError, whose message contains no secret."""
 
 from __future__ import annotations
 

@@ -34,7 +34,7 @@ _LOCKED = (
 
 @dataclass(frozen=True)
 class Schedule:
-    """A password is rotated when it has the age `every`, or `after_read` after a person first read it."""
+    """A password is rotated at the age `every`, or `after_read` after a user first read it."""
 
     every: timedelta
     after_read: timedelta
@@ -63,7 +63,7 @@ def is_stored(metadata: Mapping[str, Any]) -> bool:
 
 
 def first_read(metadata: Mapping[str, Any]) -> datetime | None:
-    """Return when a person first read the newest version, as watch.py has noted it; None if nobody has."""
+    """Return when a user first read the newest version, as recorded by watch.py; None if nobody has."""
     try:
         read = datetime.fromisoformat((metadata.get("custom_metadata") or {})["read_at"])
         return read if read >= datetime.fromisoformat(newest(metadata)["created_time"]) else None

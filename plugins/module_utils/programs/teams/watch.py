@@ -1,6 +1,6 @@
 """Runs on each node. Notes reads of root passwords for their hosts, and reports problems. It can read no secret.
 
-The status and the alerts show the same sentences: those of the report.
+The status and the alerts show the same messages: those of the report.
 """
 
 from __future__ import annotations
@@ -36,7 +36,7 @@ def run(connect: Callable[[], Api], settings: Mapping[str, Any], state: Path, *,
         now: whether to read the dates in any case.
 
     Raises:
-        TeamError: the service did not answer. What the log has shown is reported all the same.
+        TeamError: the service did not respond. Findings from the audit log are still reported.
     """
     report = {"offsets": {}, "reads": {}, "dangers": {}, "dates": [], "missing": [], "followed": 0, "surveyed": 0}
     kept: dict[str, Any] = report | {"damaged": {}} | files.read_or_empty(state / REPORT)
@@ -101,7 +101,7 @@ def _damage(file: str) -> str:
 
 
 def _note_read(api: Api, secret: str, when: str) -> None:
-    """Note the first read of the newest version. Later ones must not put the rotation off."""
+    """Record the first read of the newest version. Later reads must not postpone the rotation."""
     metadata = api.request("GET", f"teams/metadata/{secret}")
     if metadata and not root_password.first_read(metadata):
         api.request("PATCH", f"teams/metadata/{secret}", {"custom_metadata": {"read_at": when}})
@@ -120,7 +120,7 @@ def _survey(api: Api, settings: Mapping[str, Any]) -> Iterator[tuple[str, str]]:
 
 
 def problem(path: str, metadata: Mapping[str, Any], now: datetime, remind_days: int) -> tuple[str, str] | None:
-    """Return the alert and the sentence for a secret that needs attention. Pure function.
+    """Return the alert and the message for a secret that needs attention. Pure function.
 
     Args:
         path: below the mount, `<team>/<folder>/…`.
@@ -157,7 +157,7 @@ def _date(text: str) -> date | None:
 
 
 def _printable(text: str) -> str:
-    """Return a sentence without control characters. Members choose names and owners."""
+    """Return a message without control characters, because members choose the names and owners in it."""
     return "".join(each if each.isprintable() else "?" for each in text)
 
 
