@@ -1,1 +1,1 @@
-"""The program `secrets-migration`, which runs on the new nodes while an old Vault is taken over. Standard library only."""
+"""The program `secrets-migration`, which runs on the new nodes during a migration. Standard library only."""

@@ -1,4 +1,4 @@
-"""Takes the old keys and root tokens from the first new node, which has the restored snapshot.
+"""Replaces the old keys and revokes the old root tokens on the first new node, which has the restored snapshot.
 
 Behaviour of the servers (OpenBao 2.7.2, HashiCorp Vault 1.19 and 2.0) that this code depends on:
 

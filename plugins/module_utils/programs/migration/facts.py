@@ -38,7 +38,7 @@ class Reader(Protocol):
         """Return the names below a path."""
 
     def request(self, method: str, path: str, body: Mapping[str, Any] | None = None) -> dict[str, Any] | None:
-        """Return the answer to a request."""
+        """Send a request, and return the response."""
 
     def each(self, items: Sequence[Item], call: Callable[[Item], Result]) -> list[Result]:
         """Return the results of `call` for all items."""

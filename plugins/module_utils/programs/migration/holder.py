@@ -1,4 +1,4 @@
-"""Keeps the old service's unseal keys in memory, and uses them for the playbooks. No answer contains a key.
+"""Keeps the old service's unseal keys in memory, and uses them for the playbooks. No response contains a key.
 
 The holders give their keys before the service pauses, and only once: the servers need them four times.
 """

@@ -1,4 +1,4 @@
-"""Opens a copy of the old service with its plain unseal keys."""
+"""Unseals a copy of the old service with its plain unseal keys."""
 
 from __future__ import annotations
 
@@ -38,22 +38,22 @@ class Session:
         self.token = token
 
     def request(self, method: str, path: str, body: Mapping[str, Any] | None = None) -> dict[str, Any]:
-        """Return the answer to a request."""
+        """Send a request, and return the response."""
         return self.server.ask(method, path, body, token=self.token)
 
     def read(self, path: str) -> dict[str, Any] | None:
         """Return the `data` of an object, or None if there is none."""
-        status, answer = self.server.exchange("GET", path, token=self.token)
+        status, response = self.server.exchange("GET", path, token=self.token)
         if status == http.client.NOT_FOUND:
             return None
-        return (answer if status == http.client.OK else self.request("GET", path)).get("data") or {}
+        return (response if status == http.client.OK else self.request("GET", path)).get("data") or {}
 
     def names(self, path: str) -> list[str]:
         """Return the names below a path."""
-        status, answer = self.server.exchange("LIST", path, token=self.token)
+        status, response = self.server.exchange("LIST", path, token=self.token)
         if status in (http.client.NOT_FOUND, http.client.METHOD_NOT_ALLOWED):
             return []
-        return list((answer if status == http.client.OK else self.request("LIST", path))["data"].get("keys") or [])
+        return list((response if status == http.client.OK else self.request("LIST", path))["data"].get("keys") or [])
 
     def each(self, items: Sequence[Item], call: Callable[[Item], Result]) -> list[Result]:
         """Return the results of `call` for all items."""
@@ -94,7 +94,7 @@ def _encoded_root_token(server: LocalServer, attempt: Mapping[str, Any], keys: S
 
 @contextmanager
 def temporary_copy(binary: Path, snapshot: Path, keys: Sequence[str], wanted: tuple[str, ...]) -> Iterator[Session]:
-    """Open a snapshot on a temporary server, whose storage can be read at sys/raw.
+    """Restore a snapshot to a temporary server, whose storage can be read at sys/raw.
 
     Args:
         binary: `bao` or `vault`.

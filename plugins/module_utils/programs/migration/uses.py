@@ -1,4 +1,4 @@
-"""Notes from the audit log when each login, policy and old locker was last used, and which clients use old roles."""
+"""Records from the audit log when each role, policy and old locker was last used, and which clients use old roles."""
 
 from __future__ import annotations
 
