@@ -12,7 +12,7 @@ class ActionModule(Operation):
     """See plugins/modules/audit_answer.py."""
 
     def operate(self, options: dict[str, Any]) -> dict[str, Any]:
-        """Run the operation."""
+        """Combine what the nodes found in their audit logs."""
         results = {host["vault_node_id"]: host.get("audit_log") or {} for host in self.hosts()}
         screen = audit_answer.screen(results, options["search"], options["people"], options["lines"])
         return {"changed": False, "screen": screen, "error": audit_answer.error(results)}

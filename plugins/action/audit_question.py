@@ -1,4 +1,4 @@
-"""Turn a question into a search of the audit log."""
+"""Convert the options of ask_audit to an audit log query."""
 
 from __future__ import annotations
 
@@ -13,7 +13,7 @@ class ActionModule(Operation):
     """See plugins/modules/audit_question.py."""
 
     def operate(self, options: dict[str, Any]) -> dict[str, Any]:
-        """Run the operation."""
+        """Convert the options of ask_audit to an audit log query."""
         question = audit_answer.question(options, options["people"], datetime.now(UTC))
         if question["problem"]:
             return {"failed": True, "msg": question["problem"]}

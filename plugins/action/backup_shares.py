@@ -24,7 +24,7 @@ class ActionModule(Operation):
     _requires_connection = True
 
     def operate(self, options: dict[str, Any]) -> dict[str, Any]:
-        """Run the operation."""
+        """Submit an operator's shares to a temporary server with a backup."""
         state = self.run_on_host(_MODULE, {"beside": options["beside"]})
         if state.get("failed") or state.get("unreachable"):
             return state
@@ -64,7 +64,7 @@ class ActionModule(Operation):
         return {"changed": bool(shares), "done": state["done"], "message": done + recorded, "not_restored": failed}
 
     def _record(self, file: str, state: dict[str, Any], keys: KeySet) -> str:
-        """Record a rehearsal that has passed or failed. Return what the operator is told of that."""
+        """Record the result of a rehearsal, and return a message for the operator."""
         if not file or state["folder"] or not (state["done"] or state["problem"]):
             return ""
         host = self._task.delegate_to or self.variables["inventory_hostname"]

@@ -1,4 +1,4 @@
-"""List the people who are blocked."""
+"""List the blocked users."""
 
 from __future__ import annotations
 
@@ -15,7 +15,7 @@ class ActionModule(Operation):
     """See plugins/modules/blocked_people.py."""
 
     def operate(self, options: dict[str, Any]) -> dict[str, Any]:
-        """Run the operation."""
+        """List the blocked users."""
         leader, _ = active_node(arguments.connection(options), patience=0)
         with session.as_operator(options, leader) as server:
             return {"changed": False, "subjects": blocks.blocked_subjects(server)}

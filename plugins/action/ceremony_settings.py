@@ -17,7 +17,7 @@ class ActionModule(Operation):
     """See plugins/modules/ceremony_settings.py."""
 
     def operate(self, options: dict[str, Any]) -> dict[str, Any]:
-        """Run the operation."""
+        """Check the settings of the key ceremony, before a node runs."""
         required = {"cluster_name": "vault_cluster_name", "ca_file": "vault_cluster_ca_file"}
         required |= {"bundle_file": "vault_cluster_bundle_file"}
         empty = [

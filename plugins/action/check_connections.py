@@ -45,7 +45,7 @@ class ActionModule(ActionBase):
     """See plugins/modules/check_connections.py."""
 
     def run(self, tmp: str | None = None, task_vars: dict[str, Any] | None = None) -> dict[str, Any]:
-        """Run the task."""
+        """Name the ports of the service that a firewall blocks."""
         result: dict[str, Any] = super().run(tmp, task_vars) | {"changed": False}
         _, given = self.validate_argument_spec(_OPTIONS)
         variables = task_vars or {}
@@ -71,14 +71,14 @@ class ActionModule(ActionBase):
         problems = []
         for source, target, state in tried:
             if state == connections.BLOCKED:
-                sentence = f"{source} cannot connect to {target}."
+                message = f"{source} cannot connect to {target}."
                 new = found["new"] or given["joining"] in (
                     hostvars[name].get("vault_node_id") for name in (node, target.host)
                 )
                 if new and target.variable in _TO_JOIN and not given["warn_only"]:
-                    problems.append(sentence)
+                    problems.append(message)
                 else:
-                    Display().warning(f"{sentence} {_ADVICE}")
+                    Display().warning(f"{message} {_ADVICE}")
             elif state == connections.CLOSED and target.variable == _SSH:
                 Display().warning(f"No SSH server responds at {target}, so it gets no backups. Set {_SSH} for that host.")
         return result | ({"failed": True, "msg": "\n".join([*problems, _ADVICE])} if problems else {})

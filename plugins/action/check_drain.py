@@ -11,6 +11,6 @@ class ActionModule(SiteOperation):
     """See plugins/modules/check_drain.py."""
 
     def operate(self, options: dict[str, Any]) -> dict[str, Any]:
-        """Run the operation."""
+        """Refuse to drain a site that the service needs."""
         self.require_drainable(self.with_sites(options))
         return {"changed": False}

@@ -34,7 +34,7 @@ class ActionModule(ActionBase):
     _requires_connection = False
 
     def run(self, tmp: str | None = None, task_vars: dict[str, Any] | None = None) -> dict[str, Any]:
-        """Run the task."""
+        """Check the options and the variables of a run, before anything changes."""
         result: dict[str, Any] = super().run(tmp, task_vars)
         _, given = self.validate_argument_spec({"options": {"type": "dict", "default": {}}})
         self.variables = task_vars or {}
@@ -42,8 +42,8 @@ class ActionModule(ActionBase):
         options = given["options"] | _EVERYWHERE
         found = dict.fromkeys([*self._unread_files(), *self._names(options, known), *self._repeated_keys(known)])
         warned = [finding.sentence for finding in found if not finding.stops]
-        for sentence in warned:
-            Display().warning(sentence)
+        for message in warned:
+            Display().warning(message)
         if problems := [finding.sentence for finding in found if finding.stops]:
             return result | {"failed": True, "msg": "\n".join([*problems, "Nothing was changed."])}
         return result | {"changed": False, "warned": warned}
@@ -51,8 +51,8 @@ class ActionModule(ActionBase):
     def _unread_files(self) -> list[Finding]:
         """Find files that Ansible does not read. They only give a warning: the inventory may be right without them."""
         sources = self.variables.get("ansible_inventory_sources") or ()
-        sentences = [*unread_files.defaults(sources), *unread_files.variables(sources, self.variables["groups"])]
-        return [Finding(sentence, stops=False) for sentence in sentences]
+        messages = [*unread_files.defaults(sources), *unread_files.variables(sources, self.variables["groups"])]
+        return [Finding(message, stops=False) for message in messages]
 
     def _names(self, options: Mapping[str, Any], known: Known) -> Iterator[Finding]:
         """Find unknown names, and values that cannot be read."""
@@ -84,10 +84,10 @@ class ActionModule(ActionBase):
                 if variables[name] != known.defaults.get(name, ...):
                     with suppress(AnsibleError):  # the role that needs it says why it cannot be rendered
                         wrong = known_variables.problems(name, hostvars[host][name], specs[name])
-                        yield from [Finding(sentence, stops=True) for sentence in wrong]
+                        yield from [Finding(message, stops=True) for message in wrong]
 
     def _repeated_keys(self, known: Known) -> Iterator[Finding]:
-        """Find keys that stand twice in a file of the inventory, or in an -e."""
+        """Find duplicate keys in an inventory file or in an -e option."""
         paths = set()
         for argument in context.CLIARGS.get("extra_vars", ()):
             if argument.startswith("@"):

@@ -18,7 +18,7 @@ class ActionModule(migration_step.MigrationStep):
     """See plugins/modules/check_no_writes.py."""
 
     def step(self, options: dict[str, Any]) -> dict[str, Any]:
-        """Run the step."""
+        """Refuse a rollback to the old Vault that would lose writes of users."""
         snapshot = Path(options["snapshot"])
         if not snapshot.exists():
             raise MigrationError(f"{snapshot} is missing. Copy it from the controller that ran the cutover.")

@@ -18,7 +18,7 @@ class ActionModule(migration_step.MigrationStep):
     _requires_connection = True
 
     def step(self, options: dict[str, Any]) -> dict[str, Any]:
-        """Run the step."""
+        """Check that the old keys were given."""
         new_keys.request(migration_step.plan(options), product_named(options["product"]), options["gnupg_homes"])
         state = self.ask_holder({"do": "status"})
         if state["given"] < state["threshold"]:

@@ -1,4 +1,4 @@
-"""Check that an old Vault serves, can move, and has not changed."""
+"""Check that an old Vault is available, can be migrated, and has not changed."""
 
 from __future__ import annotations
 
@@ -19,7 +19,7 @@ class ActionModule(migration_step.MigrationStep):
     """See plugins/modules/check_old_service.py."""
 
     def step(self, options: dict[str, Any]) -> dict[str, Any]:
-        """Run the step."""
+        """Check that an old Vault is available, can be migrated, and has not changed."""
         if options["target"] is not None:
             self._require_movable(options)
         if options["unchanged_since"] is not None:

@@ -17,7 +17,7 @@ class ActionModule(Operation):
     """See plugins/modules/choose_backup.py."""
 
     def operate(self, options: dict[str, Any]) -> dict[str, Any]:
-        """Run the operation."""
+        """Choose the backup that operators open with their shares."""
         if options["record"]:
             rehearsal_record.check(Path(options["record"]).expanduser())
         reports = backup_reports(self.hosts(self.variable("ansible_play_hosts")))

@@ -14,7 +14,7 @@ class ActionModule(Operation):
     """See plugins/modules/clocks.py."""
 
     def operate(self, options: dict[str, Any]) -> dict[str, Any]:
-        """Run the operation."""
+        """Compare the clocks of the nodes with the controller's."""
         # With a tolerance of 0 s all nodes are asked until the measurement is as good as it gets.
         _, offsets = measure_clocks(arguments.connection(options), 0.0, now=time.time)
         clocks = {name: [round(offset.middle, 3), round(offset.uncertainty, 3)] for name, offset in offsets.items()}

@@ -1,4 +1,4 @@
-"""Revoke the old Vault's tokens, and delete its logins, roles, policies and groups."""
+"""Revoke the old Vault's tokens, and delete its auth methods, roles, policies and groups."""
 
 from __future__ import annotations
 
@@ -19,7 +19,7 @@ class ActionModule(migration_step.MigrationStep):
     """See plugins/modules/close_old_access.py."""
 
     def step(self, options: dict[str, Any]) -> dict[str, Any]:
-        """Run the step."""
+        """Revoke the old Vault's tokens, and delete its auth methods, roles, policies and groups."""
         if options.get("copy_bundle"):
             return {"changed": True, "message": "" if self.check_mode else _rehearse(options)}
         leader, _ = active_node(arguments.connection(options))

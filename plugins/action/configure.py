@@ -1,4 +1,4 @@
-"""Make mounts, logins, policies, VOs and quotas as declared."""
+"""Apply the declared mounts, auth methods, policies, VOs and quotas."""
 
 from __future__ import annotations
 
@@ -47,7 +47,7 @@ class ActionModule(Operation):
         return [str(value) for value in values if value is not None]
 
     def operate(self, options: dict[str, Any]) -> dict[str, Any]:
-        """Run the operation."""
+        """Apply the declared mounts, auth methods, policies, VOs and quotas."""
         declared = older_folders.added_to(programs.with_vo_folders(options["declared"]))
         declared["policies"] = [*declared["policies"], *settings.service_policies(declared["services"])]
         declared["roles"] = [*declared["roles"], *settings.service_roles(declared["services"])]
@@ -135,7 +135,7 @@ class ActionModule(Operation):
 def _outside(
     server: Server, declaration: declare.Declaration, plan: Plan, options: dict[str, Any], left_out: list[str]
 ) -> dict[str, Any]:
-    """Return the rights outside the inventory, and the blocked people. Add to `left_out` what could not be read."""
+    """Return the undeclared permissions and the blocked users. Add to `left_out` what could not be read."""
     if options["review"]:  # entities are personal data, which does not belong into a pull request
         found = grants.find(server, declaration.all_objects({}), {}, plan.removed)
         reported = [str(each) for each in found if each.ident not in options["accepted_grants"]]

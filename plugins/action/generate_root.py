@@ -22,7 +22,7 @@ class ActionModule(Operation):
     _requires_connection = True
 
     def operate(self, options: dict[str, Any]) -> dict[str, Any]:
-        """Run the operation."""
+        """Generate a root token with key shares."""
         product = product_named(options["product"])
 
         def run_on_node(attempt: dict[str, Any]) -> dict[str, Any]:
@@ -32,8 +32,8 @@ class ActionModule(Operation):
                 "update_path": product.api["generate_root_update"],
                 "operator": options["operator"],
             }
-            answer = self.run_on_host("egi.secrets.root_attempt", server | attempt, secret=bool(attempt["shares"]))
-            return {name: answer[name] for name in _RETURNED if name in answer}
+            response = self.run_on_host("egi.secrets.root_attempt", server | attempt, secret=bool(attempt["shares"]))
+            return {name: response[name] for name in _RETURNED if name in response}
 
         bundle = arguments.bundle(options, check_mode=self.check_mode)
         return root_shares.continue_attempt(

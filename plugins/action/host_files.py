@@ -14,7 +14,7 @@ class ActionModule(ActionBase):
     """See plugins/modules/host_files.py."""
 
     def run(self, tmp: str | None = None, task_vars: dict[str, Any] | None = None) -> dict[str, Any]:
-        """Run the task."""
+        """Run the module host_files so that no secret is written to Ansible's temporary files."""
         result: dict[str, Any] = super().run(tmp, task_vars)
         files = self._task.args.get("files")
         # The module also accepts JSON text in place of a list or an entry.

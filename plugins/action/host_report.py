@@ -29,7 +29,7 @@ class ActionModule(ActionBase):
     """See plugins/modules/host_report.py. It takes the module's options from the variables of the role vault_server."""
 
     def run(self, tmp: str | None = None, task_vars: dict[str, Any] | None = None) -> dict[str, Any]:
-        """Run the task."""
+        """Read all that the status needs from a host, and meanwhile ask its API from the controller."""
         result: dict[str, Any] = super().run(tmp, task_vars)
         self.variables = task_vars or {}
         options: dict[str, Any] = {"groups": self.variables["group_names"]}

@@ -14,7 +14,7 @@ class ActionModule(Operation):
     """See plugins/modules/initialise.py."""
 
     def operate(self, options: dict[str, Any]) -> dict[str, Any]:
-        """Run the operation."""
+        """Initialise a cluster with PGP-encrypted shares, or compare the copies of its unseal bundle."""
         members = [str(host["vault_node_id"]) for host in self.hosts()] if options["auto_unseal"] else []
         plan = initialise.Plan(
             options["cluster_name"],

@@ -1,4 +1,4 @@
-"""Plan how Raft's members become those of the inventory, and remove a peer."""
+"""Plan the changes that make the Raft members match the inventory, and remove a peer."""
 
 from __future__ import annotations
 
@@ -14,7 +14,7 @@ class ActionModule(Operation):
     """See plugins/modules/membership.py."""
 
     def operate(self, options: dict[str, Any]) -> dict[str, Any]:
-        """Run the operation."""
+        """Plan the changes that make the Raft members match the inventory, and remove a peer."""
         known = frozenset([*(options["members"] or []), *(node["name"] for node in options["nodes"])])
         request = membership.Request(tuple(options["remove"]), options["wipe"], known)
         inputs = membership_server.Inputs(options, arguments.connection(options), options["hosts"], request)

@@ -32,7 +32,7 @@ class ActionModule(MigrationStep):
     _requires_connection = True
 
     def step(self, options: dict[str, Any]) -> dict[str, Any]:
-        """Run the step."""
+        """Run the operation that has replaced a `step`."""
         step, on_node = options["step"], options["on_node"] or {}
         self.warn(old_names.warning(f"the module migration with the step {step}", f"egi.secrets.{OPERATIONS[step]}"))
         translated = {

@@ -18,7 +18,7 @@ class ActionModule(Operation):
     """See plugins/modules/open_backup.py."""
 
     def operate(self, options: dict[str, Any]) -> dict[str, Any]:
-        """Run the operation."""
+        """Decrypt a backup on the controller."""
         directory = Path(options["directory"])
         bundle_file = Path(options["bundle_file"]).expanduser()
         current = bundles.read(bundle_file)
@@ -56,7 +56,7 @@ class ActionModule(Operation):
 
 
 def _unpack(backup: Path, directory: Path, homes: list[str]) -> dict[str, Any]:
-    """Unpack a backup with the first home whose key opens it, and return its manifest."""
+    """Unpack a backup with the first GnuPG home that can decrypt it, and return its manifest."""
     problems = []
     for home in homes:
         try:

@@ -35,7 +35,7 @@ class ActionModule(ActionBase):
     """See plugins/modules/packages.py."""
 
     def run(self, tmp: str | None = None, task_vars: dict[str, Any] | None = None) -> dict[str, Any]:
-        """Run the task."""
+        """Install the Debian packages that a host does not have."""
         result: dict[str, Any] = super().run(tmp, task_vars)
         _, given = self.validate_argument_spec(_OPTIONS)
         names = [name for name in given["names"] if name != _TIME_DAEMON]

@@ -1,4 +1,4 @@
-"""Block, unblock or remove a person."""
+"""Block, unblock or remove a user."""
 
 from __future__ import annotations
 
@@ -17,7 +17,7 @@ from ansible_collections.egi.secrets.plugins.plugin_utils.operation import Opera
 Result = dict[str, Any]
 
 _UNBLOCK = "egi.secrets.operate.unblock_user"
-_SHOWN = 10  # wrapped answers
+_SHOWN = 10  # wrapped responses
 _LONGEST_REASON = 200
 
 
@@ -25,7 +25,7 @@ class ActionModule(Operation):
     """See plugins/modules/person.py. Each state is the method with its name."""
 
     def operate(self, options: dict[str, Any]) -> Result:
-        """Find the person, and run the operation."""
+        """Find the user, and apply the requested state."""
         state, subjects = options["state"], {each["name"]: each["subject"].strip() for each in options["people"]}
         person = subjects.get(options["person"].strip(), options["person"].strip())
         if not person:
@@ -57,7 +57,7 @@ class ActionModule(Operation):
         return {"subject": self.subject, "state": state} | result
 
     def _expected(self, server: Server, state: str, *, all_wrapped: bool) -> Result:
-        """Return the result of check mode. Its login cannot see tokens and folders, so it does not promise to find none."""
+        """Return the result of check mode. Its token cannot list tokens or folders, so the real run may find more."""
         subject, blocked = self.subject, blocks.is_blocked(server, self.subject)
         if state == "unblocked":
             said = "would be unblocked" if blocked else "is not blocked"
@@ -69,7 +69,7 @@ class ActionModule(Operation):
         return {"changed": True, "state": after, "messages": [f"{subject} would be {state}."]}
 
     def blocked(self, server: Server) -> Result:
-        """Block the person."""
+        """Block the user."""
         block = blocks.block(server, self.subject, self.reason, replaces=blocks.REMOVAL)
         ended = tokens.end(server, self.subject, block.entities, all_wrapped=self.options["all_wrapped"])
         changed = block.changed or ended.logins + ended.lockers + ended.wrapped > 0
@@ -92,13 +92,13 @@ class ActionModule(Operation):
         yield f"To delete the user's secrets, run egi.secrets.operate.remove_user. To end the block, run {_UNBLOCK}."
 
     def unblocked(self, server: Server) -> Result:
-        """End the block."""
+        """Unblock the user."""
         changed = blocks.unblock(server, self.subject)
         done = "can log in again. Tokens and lockers from before the block stay invalid" if changed else "is not blocked"
         return {"changed": changed, "messages": [f"{self.subject} {done}."]}
 
     def removed(self, server: Server) -> Result:
-        """Delete the person's folder and entities. A block keeps them from writing meanwhile."""
+        """Delete the user's folder and entities. A block prevents writes meanwhile."""
         subject, entities = self.subject, blocks.entities_of(server, self.subject)
         if folders.is_empty(server, subject) and not entities:
             return {"changed": False, "messages": [f"{subject} has no secret and no login. Nothing was removed."]}

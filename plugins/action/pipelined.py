@@ -13,7 +13,7 @@ class ActionModule(ActionBase):
     """See plugins/modules/pipelined.py."""
 
     def run(self, tmp: str | None = None, task_vars: dict[str, Any] | None = None) -> dict[str, Any]:
-        """Run the task."""
+        """Run a module that has a secret in its options."""
         result: dict[str, Any] = super().run(tmp, task_vars)
         _, given = self.validate_argument_spec(
             {"module": {"type": "str", "required": True}, "options": {"type": "dict", "required": True}}

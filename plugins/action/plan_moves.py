@@ -13,7 +13,7 @@ class ActionModule(Operation):
     """See plugins/modules/plan_moves.py."""
 
     def operate(self, options: dict[str, Any]) -> dict[str, Any]:
-        """Run the operation."""
+        """Decide which generic names move to which site."""
         hosts, site, stopped = self.hosts(), options["to"], options["away_from"]
         report = freshest(moves.checker_reports(hosts)) or {}
         if stopped:

@@ -15,7 +15,7 @@ class ActionModule(Operation):
     """See plugins/modules/plan_restarts.py."""
 
     def operate(self, options: dict[str, Any]) -> dict[str, Any]:
-        """Run the operation."""
+        """Decide which nodes are restarted, and in which order."""
         hosts = self.hosts()
         nodes = rolling_nodes(hosts, freshest(moves.checker_reports(hosts)))
         return {

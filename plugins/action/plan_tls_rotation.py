@@ -12,7 +12,7 @@ class ActionModule(Operation):
     """See plugins/modules/plan_tls_rotation.py."""
 
     def operate(self, options: dict[str, Any]) -> dict[str, Any]:
-        """Run the operation."""
+        """Decide on the next step of a change of certificates or CAs."""
         members = self.variables["groups"]["vault"]
         absent = [name for name in members if name not in self.variables["ansible_play_hosts"]]
         nodes = self.hosts([name for name in members if name not in absent])

@@ -19,7 +19,7 @@ class ActionModule(ActionBase):
     """See plugins/modules/platform.py."""
 
     def run(self, tmp: str | None = None, task_vars: dict[str, Any] | None = None) -> dict[str, Any]:
-        """Run the task."""
+        """Run the module platform, and name what is supported if it fails or cannot run."""
         result: dict[str, Any] = super().run(tmp, task_vars)
         try:
             result |= self._execute_module(task_vars=task_vars)

@@ -21,7 +21,7 @@ class ActionModule(Operation):
         return list(map(str, options["host_secrets"].values()))
 
     def operate(self, options: dict[str, Any]) -> dict[str, Any]:
-        """Run the operation."""
+        """Point the generic names at addresses, while there are no checkers."""
         settings = options["names"]["settings"]
         if not settings:
             message = "There is no DynDNS service. Change the addresses of the generic names in DNS now."

@@ -13,7 +13,7 @@ class ActionModule(Operation):
     """See plugins/modules/preflight.py."""
 
     def operate(self, options: dict[str, Any]) -> dict[str, Any]:
-        """Run the operation."""
+        """Check nodes, clocks, threshold and the operators' PGP keys."""
         report = preflight.run(
             arguments.connection(options),
             arguments.operators(options),

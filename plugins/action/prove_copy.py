@@ -18,7 +18,7 @@ class ActionModule(migration_step.MigrationStep):
     """See plugins/modules/prove_copy.py."""
 
     def step(self, options: dict[str, Any]) -> dict[str, Any]:
-        """Run the step."""
+        """Prove that the copy has every secret, and wait until all nodes vote."""
         with migration_step.root_login(options, migration_step.new_bundle(options["bundle"])) as server:
             message = records.prove(server, Path(options["snapshot"]), read_all=options["read_all"])
             if options["read_all"] and product_named(options["product"]) == OPENBAO:

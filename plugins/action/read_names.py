@@ -13,6 +13,6 @@ class ActionModule(migration_step.MigrationStep):
     """See plugins/modules/read_names.py."""
 
     def step(self, options: dict[str, Any]) -> dict[str, Any]:
-        """Run the step."""
+        """Read where the generic names point."""
         settings = options["names"]["settings"]
         return {"changed": False, "addresses": pointing.addresses(parse(settings).names if settings else ())}

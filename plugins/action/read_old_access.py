@@ -1,4 +1,4 @@
-"""List the logins of the old Vault that are still open."""
+"""List the legacy access that is still enabled."""
 
 from __future__ import annotations
 
@@ -17,7 +17,7 @@ class ActionModule(migration_step.MigrationStep):
     """See plugins/modules/read_old_access.py."""
 
     def step(self, options: dict[str, Any]) -> dict[str, Any]:
-        """Run the step."""
+        """List the legacy access that is still enabled."""
         with session.as_operator(options, active_node(arguments.connection(options), 0)[0]) as server:
             record = old_access.read(server)
             logins = old_access.logins(server, record, options["uses"])

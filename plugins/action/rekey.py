@@ -18,7 +18,7 @@ class ActionModule(Operation):
     """See plugins/modules/rekey.py."""
 
     def operate(self, options: dict[str, Any]) -> dict[str, Any]:
-        """Run the operation."""
+        """Replace the key shares of a cluster, one step at a time."""
         hosts = self.hosts() if options["auto_unseal"] else []
         public = {str(host["vault_node_id"]): str(host.get("auto_unseal_public_key", "")) for host in hosts}
         public = {name: public[name] for name in node_holders.declared(public)}

@@ -15,14 +15,14 @@ class ActionModule(Operation):
     """See plugins/modules/release.py."""
 
     def operate(self, options: dict[str, Any]) -> dict[str, Any]:
-        """Run the operation."""
+        """Download a server release to the controller, and verify it."""
         if options["newest_url"]:
             self._warn_if_old(options["version"], options["newest_url"])
         signature = None
         if options["signature_url"]:
             if not options["signing_key_file"]:
-                sentence = "vault_server_signature_url is set without vault_server_signing_key_file: set both."
-                return {"failed": True, "msg": sentence}
+                message = "vault_server_signature_url is set without vault_server_signing_key_file: set both."
+                return {"failed": True, "msg": message}
             signature = releases.Signature(
                 options["signature_url"], Path(options["signing_key_file"]), options["signed_url"]
             )

@@ -16,7 +16,7 @@ class ActionModule(ActionBase):
     _requires_connection = False
 
     def run(self, tmp: str | None = None, task_vars: dict[str, Any] | None = None) -> dict[str, Any]:
-        """Run the task."""
+        """Warn that a playbook uses an old name."""
         result: dict[str, Any] = super().run(tmp, task_vars)
         _, given = self.validate_argument_spec({name: {"type": "str", "required": True} for name in ("old", "new")})
         Display().warning(old_names.warning(given["old"], given["new"]))

@@ -18,7 +18,7 @@ class ActionModule(migration_step.MigrationStep):
     _requires_connection = True
 
     def step(self, options: dict[str, Any]) -> dict[str, Any]:
-        """Run the step."""
+        """Unseal a restored copy with the old keys, and replace them by PGP shares."""
         plan, target = migration_step.plan(options), migration_step.target(options)
         keys = new_keys.request(plan, target.product, options["gnupg_homes"])
         if self.check_mode:

@@ -34,7 +34,7 @@ class ActionModule(ActionBase):
     _requires_connection = False
 
     def run(self, tmp: str | None = None, task_vars: dict[str, Any] | None = None) -> dict[str, Any]:
-        """Run the task."""
+        """Check that the controller has what the collection needs."""
         result: dict[str, Any] = super().run(tmp, task_vars)
         required = re.findall(r"^([\w-]+)>=([\d.]+)", REQUIREMENTS.read_text(), re.MULTILINE)
         packages = [problem for name, oldest in required if (problem := _problem(name, oldest))]

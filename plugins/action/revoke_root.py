@@ -13,7 +13,7 @@ class ActionModule(Operation):
     """See plugins/modules/revoke_root.py."""
 
     def operate(self, options: dict[str, Any]) -> dict[str, Any]:
-        """Run the operation."""
+        """Revoke the first root token, and verify that it is gone."""
         outcome = root_token.revoke(
             arguments.connection(options),
             arguments.bundle(options, check_mode=self.check_mode),

@@ -16,7 +16,7 @@ class ActionModule(Operation):
     """See plugins/modules/root_token.py."""
 
     def operate(self, options: dict[str, Any]) -> dict[str, Any]:
-        """Run the operation."""
+        """Replace a root token made of key shares by one that expires, or revoke it."""
         outcome = self._outcome(options)
         record = outcome.record.render() if outcome.record else ""
         return {"changed": outcome.changed, "record": record, "messages": outcome.messages}

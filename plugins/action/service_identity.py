@@ -16,7 +16,7 @@ class ActionModule(Operation):
     """See plugins/modules/service_identity.py."""
 
     def operate(self, options: dict[str, Any]) -> dict[str, Any]:
-        """Run the operation."""
+        """Give each host of a service its AppRole credentials."""
         held = {host: str(accessor or "") for host, accessor in options["held"].items()}
         try:
             # Waits for an election, but not for a sealed cluster: the next run creates the credentials.

@@ -15,7 +15,7 @@ class ActionModule(ActionBase):
     _requires_connection = False
 
     def run(self, tmp: str | None = None, task_vars: dict[str, Any] | None = None) -> dict[str, Any]:
-        """Run the task."""
+        """Print text that has several lines."""
         result: dict[str, Any] = super().run(tmp, task_vars)
         _, given = self.validate_argument_spec({"msg": {"type": "raw", "required": True}})
         message = given["msg"]

@@ -25,7 +25,7 @@ class ActionModule(SiteOperation):
     """See plugins/modules/site_booking.py."""
 
     def operate(self, options: dict[str, Any]) -> dict[str, Any]:
-        """Run the operation."""
+        """Book a downtime of a site, or cancel it."""
         change = self._booking(options) if options["state"] == "booked" else _removal(options)
         leader, health = active_node(arguments.connection(options))
         with session.as_operator(options, leader) as server:

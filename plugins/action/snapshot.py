@@ -17,7 +17,7 @@ class ActionModule(Operation):
     """See plugins/modules/snapshot.py."""
 
     def operate(self, options: dict[str, Any]) -> dict[str, Any]:
-        """Run the operation."""
+        """Take a snapshot of the cluster, and verify it by restoring it."""
         if self.check_mode:
             return {"changed": True}
         kept = bundle.require(options["bundle_file"])

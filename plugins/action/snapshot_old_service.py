@@ -15,7 +15,7 @@ class ActionModule(migration_step.MigrationStep):
     """See plugins/modules/snapshot_old_service.py."""
 
     def step(self, options: dict[str, Any]) -> dict[str, Any]:
-        """Run the step."""
+        """Write a snapshot of an old Vault to the controller."""
         with migration_step.old_login(options) as server:
             if not self.check_mode:
                 old_service.take_snapshot(server, Path(options["snapshot"]))

@@ -20,7 +20,7 @@ class ActionModule(Operation):
     """See plugins/modules/status.py."""
 
     def operate(self, options: dict[str, Any]) -> dict[str, Any]:
-        """Run the operation."""
+        """Combine the results of the tasks of show_status.yml."""
         groups, hostvars = self.variables["groups"], self.variables["hostvars"]
         nodes, backups = ([with_report(hostvars[host]) for host in groups.get(group, [])] for group in ("vault", "backup"))
         locks = [host.get("vault_server_report", {}).get("api", {}).get("lock") for host in nodes]

@@ -17,7 +17,7 @@ class ActionModule(Operation):
     """See plugins/modules/step_down.py."""
 
     def operate(self, options: dict[str, Any]) -> dict[str, Any]:
-        """Run the operation."""
+        """Make the active node step down."""
         apis = arguments.connection(options)
         leader, _ = active_node(apis)
         name = leader.node.name

@@ -1,4 +1,4 @@
-"""Submit the new shares while another operator runs the rehearsal or the move."""
+"""Submit the new shares while another operator runs the rehearsal or the cutover."""
 
 from __future__ import annotations
 
@@ -19,7 +19,7 @@ class ActionModule(migration_step.MigrationStep):
     _requires_connection = True
 
     def step(self, options: dict[str, Any]) -> dict[str, Any]:
-        """Run the step."""
+        """Submit the new shares while another operator runs the rehearsal or the cutover."""
         homes = options["gnupg_homes"]
         new_keys.check_holder(arguments.operators(options), options["threshold"], homes)
         self.ask_holder({"do": "status"})

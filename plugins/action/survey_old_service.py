@@ -1,4 +1,4 @@
-"""Describe an old Vault, and what becomes of it."""
+"""Describe an old Vault, and what the migration will change."""
 
 from __future__ import annotations
 
@@ -18,7 +18,7 @@ class ActionModule(migration_step.MigrationStep):
     _requires_connection = True
 
     def step(self, options: dict[str, Any]) -> dict[str, Any]:
-        """Run the step."""
+        """Describe an old Vault, and what the migration will change."""
         if options["from_snapshot"]:
             facts = self.ask_holder({"do": "survey"})["facts"]
         else:

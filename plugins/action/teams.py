@@ -1,4 +1,4 @@
-"""Validate the teams, create their keys, end the tokens of former members, and find ways around an approval."""
+"""Validate the teams, create their keys, revoke former members' tokens, and find approval bypasses."""
 
 from __future__ import annotations
 
@@ -26,7 +26,7 @@ class ActionModule(Operation):
     """See plugins/modules/teams.py."""
 
     def operate(self, options: dict[str, Any]) -> dict[str, Any]:
-        """Run the operation."""
+        """Validate the teams, create their keys, revoke former members' tokens, and find approval bypasses."""
         teams = declaration.read(options["teams"])
         declaration.refuse_server_without_approvals(teams, options["product"], options["version"])
         result = {"changed": False, "open_folders": objects.open_folders(teams), "rights": objects.rights(teams)}
@@ -39,7 +39,7 @@ class ActionModule(Operation):
         with _login(options, leader) as server:
             former = upkeep.former_members(server, teams)
             for entity in () if self.check_mode else former:
-                server.delete(f"identity/entity/id/{entity}")  # this ends its tokens for good
+                server.delete(f"identity/entity/id/{entity}")  # this permanently invalidates its tokens
             created = [] if self.check_mode else upkeep.create_keys(server, teams)
             bypasses = bypass.in_policies(teams, upkeep.policy_texts(server)) if objects.approved_paths(teams) else []
         messages = [f"The key {name} was created." for name in created]

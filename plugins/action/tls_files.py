@@ -21,14 +21,14 @@ class ActionModule(Operation):
         return [options["key"]]
 
     def operate(self, options: dict[str, Any]) -> dict[str, Any]:
-        """Run the operation."""
+        """Check certificates, keys and CA files before they are installed."""
         now = dt.datetime.now(dt.UTC)
         of_certificate, of_key, of_ca = options["variables"]
         name, file, ca_file = self.variable("inventory_hostname"), options["certificate_file"], options["ca_file"] or SYSTEM
         try:
             if not file:
                 problems = validate.ca_problems(validate.Pem(of_ca, ca_file, pem.certificates_in(ca_file, of_ca)))
-                return {"changed": False, "problems": [f"{name}: {sentence}" for sentence in problems], "certificate": None}
+                return {"changed": False, "problems": [f"{name}: {message}" for message in problems], "certificate": None}
             result = validate.check(
                 certificate=validate.Pem(of_certificate, file, pem.certificates_in(file, of_certificate)),
                 key=validate.Pem(of_key, options["key_file"], options["key"]),
@@ -40,11 +40,11 @@ class ActionModule(Operation):
             )
         except PemError as error:
             return {"changed": False, "problems": [str(error)], "certificate": None}
-        for sentence in result.warnings:
-            self.warn(f"{name}: {sentence}")
+        for message in result.warnings:
+            self.warn(f"{name}: {message}")
         return {
             "changed": False,
-            "problems": [f"{name}: {sentence}" for sentence in result.problems],
+            "problems": [f"{name}: {message}" for message in result.problems],
             "certificate": {
                 **result.certificate.as_dict(now.timestamp()),
                 "trust": [each.as_dict(now.timestamp()) for each in result.trust],

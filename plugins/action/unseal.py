@@ -17,7 +17,7 @@ class ActionModule(Operation):
     """See plugins/modules/unseal.py."""
 
     def operate(self, options: dict[str, Any]) -> dict[str, Any]:
-        """Run the operation."""
+        """Submit the operator's key shares to sealed nodes."""
         apis = arguments.connection(options)
         states = {host["vault_node_id"]: host.get("vault_server_state") for host in self.hosts(options["members"])}
         _refuse_a_second_cluster(apis, states)
@@ -42,8 +42,8 @@ class ActionModule(Operation):
             "diff": arguments.diff(before, after, "seal state"),
         }
         if outcome.failures:
-            sentences = "\n".join([*outcome.failures, *outcome.messages])
-            return {**result, "failed": True, "msg": sentences, "failures": outcome.failures}
+            messages = "\n".join([*outcome.failures, *outcome.messages])
+            return {**result, "failed": True, "msg": messages, "failures": outcome.failures}
         return result
 
 

@@ -14,7 +14,7 @@ class ActionModule(migration_step.MigrationStep):
     """See plugins/modules/unseal_copy.py."""
 
     def step(self, options: dict[str, Any]) -> dict[str, Any]:
-        """Run the step."""
+        """Submit the new shares, and wait until all nodes of the copy are unsealed."""
         bundle = migration_step.new_bundle(options["bundle"])
         if not self.check_mode:
             new_keys.unseal_all(arguments.connection(options), bundle, options["gnupg_homes"], options["wait"])

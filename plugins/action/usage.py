@@ -21,7 +21,7 @@ class ActionModule(Operation):
     """See plugins/modules/usage.py."""
 
     def operate(self, options: dict[str, Any]) -> dict[str, Any]:
-        """Run the operation."""
+        """Find the largest folders of users and VOs."""
         if options["shown"] < 1:
             raise UserError(f"The number of folders is {options['shown']}. Write 1 or more.")
         leader, _ = active_node(arguments.connection(options))

@@ -32,7 +32,7 @@ class ActionModule(Operation):
     """See plugins/modules/validate.py."""
 
     def operate(self, options: dict[str, Any]) -> dict[str, Any]:
-        """Run the operation."""
+        """Fail if the inventory or the state of the nodes does not allow a run."""
         self.warned: list[str] = []
         self.returned: dict[str, Any] = {}
         problems = {
@@ -50,8 +50,8 @@ class ActionModule(Operation):
             "cluster": self._cluster,
             "recovery": self._recovery,
         }[options["what"]]()
-        for sentence in self.warned:
-            self.warn(sentence)
+        for message in self.warned:
+            self.warn(message)
         if problems:
             return {"failed": True, "msg": "\n".join([*problems, options["note"]]).strip()}
         return {"changed": False, "warned": self.warned, **self.returned}
@@ -197,7 +197,7 @@ class ActionModule(Operation):
 
 
 def _checker(content: dict[str, Any]) -> list[str]:
-    """Return what is wrong with the settings of a checker, as sentences."""
+    """Return a message for each invalid setting of a failover checker."""
     try:
         parse(content)
     except SettingsError as error:
@@ -206,7 +206,7 @@ def _checker(content: dict[str, Any]) -> list[str]:
 
 
 def _records(content: dict[str, Any]) -> list[str]:
-    """Return the same, or else the names that are CNAMEs. A DNS server that does not answer the controller is no problem."""
+    """Return the checker's invalid settings, or else the names that are CNAMEs. Ignore unreachable DNS servers."""
     if problems := _checker(content):
         return problems
     checker = parse(content)

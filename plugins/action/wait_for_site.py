@@ -1,4 +1,4 @@
-"""Wait until a site is drained, or serves again."""
+"""Wait until a site is drained, or is available again."""
 
 from __future__ import annotations
 
@@ -19,7 +19,7 @@ class ActionModule(SiteOperation):
     """See plugins/modules/wait_for_site.py."""
 
     def operate(self, options: dict[str, Any]) -> dict[str, Any]:
-        """Run the operation."""
+        """Wait until a site is drained, or is available again."""
         options, site = self.with_sites(options), options["site"]
         if options["state"] == "drainable":
             self.require_drainable(options)

@@ -15,7 +15,7 @@ class ActionModule(Operation):
     """See plugins/modules/wait_until_healthy.py."""
 
     def operate(self, options: dict[str, Any]) -> dict[str, Any]:
-        """Run the operation."""
+        """Wait until the cluster is healthy enough to restart the next node."""
         began = time.monotonic()
         apis = arguments.connection(options)
         health = gate.wait_until_healthy(
@@ -30,6 +30,6 @@ class ActionModule(Operation):
         )
         waited = round(time.monotonic() - began, 2)
         if health.problems:
-            sentence = f"The cluster is not healthy after {waited:g} s: {' '.join(health.problems)}"
-            return {"failed": True, "msg": sentence, "problems": health.problems, "waited": waited}
+            message = f"The cluster is not healthy after {waited:g} s: {' '.join(health.problems)}"
+            return {"failed": True, "msg": message, "problems": health.problems, "waited": waited}
         return {"changed": False, "leader": health.leader, "waited": waited}

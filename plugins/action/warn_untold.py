@@ -1,4 +1,4 @@
-"""Warn if the inventory names nobody who is told of a problem."""
+"""Warn if the inventory configures no notifications."""
 
 from __future__ import annotations
 
@@ -15,7 +15,7 @@ class ActionModule(ActionBase):
     _requires_connection = False
 
     def run(self, tmp: str | None = None, task_vars: dict[str, Any] | None = None) -> dict[str, Any]:
-        """Run the task."""
+        """Warn if the inventory configures no notifications."""
         result: dict[str, Any] = super().run(tmp, task_vars)
         variables = task_vars or {}
         messages = told.untold(variables["groups"], variables["hostvars"])
