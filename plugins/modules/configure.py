@@ -291,7 +291,7 @@ not_compared:
   elements: str
 grants: {description: A message for each undeclared permission., returned: always, type: list, elements: str}
 blocked:
-  description: C(subject), C(by), C(since) and C(why) of each blocked person.
+  description: C(subject), C(by), C(since) and C(why) of each blocked user.
   returned: always
   type: list
   elements: dict

@@ -45,16 +45,16 @@ def main() -> None:
     if changes and module.check_mode:
         module.exit_json(changed=True)
     try:
-        answer = ask(SOCKET, request)
+        response = ask(SOCKET, request)
     except (BackupError, OSError, ValueError):
         module.fail_json(msg="The program with the old keys has ended. Read `journalctl -u secrets-migration-keys`.")
-    if answer is None:
+    if response is None:
         module.fail_json(
             msg="The first new node has no old keys. Run egi.secrets.migrate.prepare, and ask the holders to enter them."
         )
-    if answer["problem"]:
-        module.fail_json(msg=f"{answer['problem']}.")
-    module.exit_json(changed=changes, **answer)
+    if response["problem"]:
+        module.fail_json(msg=f"{response['problem']}.")
+    module.exit_json(changed=changes, **response)
 
 
 if __name__ == "__main__":

@@ -64,12 +64,12 @@ def main() -> None:
     )
     request = {} if module.check_mode else {name: value for name, value in module.params.items() if value}
     try:
-        answer = control_socket.ask(opened.SOCKET, request)
+        response = control_socket.ask(opened.SOCKET, request)
     except (BackupError, OSError, ValueError) as error:
         module.fail_json(msg=str(error))
-    if answer is None:
+    if response is None:
         module.fail_json(msg="No backup is open on this host.")
-    module.exit_json(changed=bool(request), **answer)
+    module.exit_json(changed=bool(request), **response)
 
 
 if __name__ == "__main__":

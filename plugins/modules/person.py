@@ -37,11 +37,11 @@ extends_documentation_fragment: [egi.secrets.operation]
 attributes:
   check_mode:
     support: partial
-    details: Cannot see the person's tokens and folders, so it may not predict a change of these.
+    details: Cannot see the user's tokens and folders, so it may not predict a change of these.
 """
 
 EXAMPLES = r"""
-- name: Block a person
+- name: Block a user
   egi.secrets.person:
     person: "{{ subject }}"
     state: blocked

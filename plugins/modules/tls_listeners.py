@@ -62,7 +62,7 @@ EXAMPLES = r"""
 
 RETURN = r"""
 problems:
-  description: Why users cannot use a listener, a sentence for each reason.
+  description: Why users cannot use a listener, a message for each reason.
   returned: success
   type: list
   elements: str
