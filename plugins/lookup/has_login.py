@@ -1,4 +1,4 @@
-"""Tells whether the operations on the cluster have a login."""
+"""Returns whether credentials for the cluster are available."""
 
 from __future__ import annotations
 

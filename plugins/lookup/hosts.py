@@ -1,6 +1,6 @@
 # Copyright: EGI Foundation and contributors
 # SPDX-License-Identifier: Apache-2.0
-"""The hosts of a play. It refuses what no task can: without hosts, or with --tags, no task runs."""
+"""Returns the hosts of a play. It also validates the run, because without hosts, or with --tags, no task could."""
 
 from __future__ import annotations
 
@@ -62,8 +62,8 @@ class LookupModule(LookupBase):
 
 def _check_command_line(terms: list[str], variables: dict[str, Any]) -> None:
     # Only a warning: an inventory may set all variables itself. If it does not, already the first task fails.
-    for sentence in unread_files.defaults(variables.get("ansible_inventory_sources") or ()):
-        Display().warning(sentence)
+    for message in unread_files.defaults(variables.get("ansible_inventory_sources") or ()):
+        Display().warning(message)
     if context.CLIARGS.get("listhosts"):
         return
     findings = list(ansible_options.findings())
