@@ -33,7 +33,7 @@ def _print(report: repair.Report, options: argparse.Namespace, otherwise: str = 
 
 
 def _block(options: argparse.Namespace) -> int:
-    """Block people. This needs neither the database nor DNS, so it also works while they are down."""
+    """Block users. This needs neither the database nor DNS, so it also works while they are down."""
     before, given = blocks.listed(), {each.lower(): each for each in options.subjects}
     if not options.check:
         blocks.add(given)

@@ -1,4 +1,4 @@
-"""Reads the addresses of a request below /nic/. One that was sent is used or refused, never replaced by the caller's."""
+"""Parses the addresses in a /nic/ request. An invalid address is refused, never replaced by the caller's."""
 
 from __future__ import annotations
 
@@ -42,7 +42,7 @@ def read(parameters: Parameters, action: str, caller: str, agent: str = "") -> l
 
 
 def _address(word: str, text: str, action: str) -> str:
-    """Return an address without the length of its network, which routers add."""
+    """Return an address without the prefix length that routers add."""
     try:
         network = ipaddress.ip_interface(text).network
     except ValueError:

@@ -1,4 +1,4 @@
-"""Refusals in the format of their route: a word of DynDNS2, JSON, or a page."""
+"""Error responses in the format of their route: a DynDNS2 return code, JSON, or HTML."""
 
 from __future__ import annotations
 
@@ -15,7 +15,7 @@ View = Callable[..., HttpResponse]
 
 
 def refusal(request: HttpRequest, error: RefusedError) -> HttpResponse:
-    """Answer a request that is not carried out."""
+    """Return the error response for a refused request."""
     path = request.path.rstrip("/")
     if path in ("/nic/update", "/nic/delete", "/myip"):
         # Clients compare the whole text, or take a second line for a second host.
@@ -35,7 +35,7 @@ def one_line(error: RefusedError) -> str:
 
 
 def for_programs(*methods: str) -> Callable[[View], View]:
-    """Make a route of the API. It must not use the session, because it has no check against CSRF."""
+    """Decorate an API view. The view must not use the session, because it has no CSRF check."""
 
     def decorate(answer: View) -> View:
         @wraps(answer)
@@ -56,15 +56,15 @@ def for_programs(*methods: str) -> Callable[[View], View]:
 
 
 def unreadable(request: HttpRequest, exception: Exception) -> HttpResponse:
-    """Answer a request that Django cannot parse."""
+    """Respond to a request that Django cannot parse."""
     return refusal(request, RefusedError("The request cannot be read."))
 
 
 def not_found(request: HttpRequest, exception: Exception) -> HttpResponse:
-    """Answer a path that is no route."""
+    """Respond to a request for an unknown path."""
     return refusal(request, RefusedError("This page does not exist.", 404))
 
 
 def failed(request: HttpRequest) -> HttpResponse:
-    """Answer after an exception, for example while the database is down."""
+    """Respond after an exception, for example while the database is down."""
     return refusal(request, RefusedError("The service has failed. Try again later.", 500, "911"))

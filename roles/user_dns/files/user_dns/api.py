@@ -30,7 +30,7 @@ def _route(answer: Callable[[HttpRequest, Person], Json]) -> View:
 
 @_route
 def domains(_: HttpRequest, person: Person) -> Json:
-    """List the domains in which the person may register names. Those of VOs are `private`."""
+    """List the domains in which the user may register names. VO domains are `private`."""
     usable = [each for each in config().zones.values() if each.is_open_to(person.entitlements)]
     return {
         "private": [domain_fields(each) for each in usable if each.entitlements],
@@ -40,7 +40,7 @@ def domains(_: HttpRequest, person: Person) -> Json:
 
 @_route
 def own_hosts(request: HttpRequest, person: Person) -> Json:
-    """List the person's hosts."""
+    """List the user's hosts."""
     found = hosts.entries().filter(host__created_by=person.user)
     if (domain := request.GET.get("domain")) is not None:
         if rules.canonical(domain) not in config().zones:

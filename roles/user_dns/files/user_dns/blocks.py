@@ -1,4 +1,4 @@
-"""Who is blocked: the people of `user_dns_blocked_users`, and those of egi.secrets.operate.block_user.
+"""The blocked users: those in `user_dns_blocked_users`, and those blocked by egi.secrets.operate.block_user.
 
 Each of the latter is an empty file. It is not in the database, so the restore of a dump unblocks nobody. Each request reads
 the folder, so a block needs no restart. As in the cluster, the letter case of their subjects does not count.
@@ -25,12 +25,12 @@ def listed() -> set[str]:
 
 
 def is_blocked(subject: str) -> bool:
-    """Return whether a person is blocked, in either way."""
+    """Return whether a user is blocked, by the inventory or by block_user."""
     return subject in config().blocked_users or subject.lower() in listed()
 
 
 def add(subjects: Iterable[str]) -> None:
-    """Block people."""
+    """Block users."""
     FOLDER.mkdir(exist_ok=True)
     for subject in subjects:
         (FOLDER / _name(subject)).touch()
@@ -43,7 +43,7 @@ def add(subjects: Iterable[str]) -> None:
 
 
 def remove(subject: str) -> None:
-    """End the block of a person."""
+    """Unblock a user."""
     (FOLDER / _name(subject)).unlink(missing_ok=True)
 
 

@@ -1,4 +1,4 @@
-"""Notices when the host's clock jumps, or the host was off. Then the date of a host's last update says nothing."""
+"""Detects clock jumps and downtime of this server, which make the dates of hosts' last updates unreliable."""
 
 from __future__ import annotations
 

@@ -31,7 +31,7 @@ class Zone:
         return self.registered_domain or ".".join(self.name.split(".")[-2:])
 
     def is_open_to(self, entitlements: Collection[str]) -> bool:
-        """Return whether a person with these entitlements may register names."""
+        """Return whether a user with these entitlements may register names."""
         return not self.entitlements or any(each in entitlements for each in self.entitlements)
 
 

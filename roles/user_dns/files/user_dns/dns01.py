@@ -25,7 +25,7 @@ def change(request: HttpRequest, *, present: bool) -> HttpResponse:
     except RefusedError as error:
         if error.code == "badauth":
             return views.basic_challenge("authenticate to update DNS", "badauth")
-        raise  # acme.sh takes an answer that contains the value for a success, so errors must not repeat it
+        raise  # acme.sh treats a response that contains the value as a success, so errors must not repeat it
     return JsonResponse({"fqdn": fqdn, "value": value})
 
 

@@ -1,13 +1,13 @@
-"""Why a request is not carried out."""
+"""The exceptions of this app."""
 
 from __future__ import annotations
 
 
 class RefusedError(Exception):
-    """A request that is not carried out.
+    """A request is refused.
 
     Args:
-        text: a sentence for the user.
+        text: a message for the user.
         status: of HTTP.
         code: the word that EGI's API has for it, if any.
     """
@@ -18,7 +18,7 @@ class RefusedError(Exception):
 
 
 class DnsError(RefusedError):
-    """The primary DNS server does not answer, or refuses."""
+    """The primary DNS server does not respond, or refuses the request."""
 
     def __init__(self, text: str) -> None:
         super().__init__(text, 502, "dnserr")

@@ -23,7 +23,7 @@ _JOBS = {
 
 @for_programs("GET")
 def status(_: HttpRequest) -> HttpResponse:
-    """Return the number of hosts, a sentence for each problem, and the people whom block_user has blocked here."""
+    """Return the number of hosts, a message for each problem, and the users whom block_user has blocked here."""
     with ThreadPoolExecutor() as pool:
         checks = [pool.submit(_checkin), *(pool.submit(_servers, each) for each in config().zones.values())]
     problems = [problem for each in checks if (problem := each.result())]

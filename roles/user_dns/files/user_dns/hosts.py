@@ -1,4 +1,4 @@
-"""What can be done with a host. Each change holds the lock of its row, and is saved only if the primary accepts it."""
+"""Operations on hosts. Each change locks the host's row, and is saved only if the primary DNS server accepts it."""
 
 from __future__ import annotations
 
@@ -54,7 +54,7 @@ def locked(fqdn: str) -> Iterator[Entry | None]:
 
 
 def owned(fqdn: str, person: Person, missing: RefusedError | None = None) -> AbstractContextManager[Entry]:
-    """Lock a person's host for a change. Another's host is refused like a missing one."""
+    """Lock a user's host for a change. Another user's host is treated as missing."""
     refusal = missing or RefusedError("You have no host with this name.", 404, "nohost")
     return _opened(fqdn, lambda entry: entry.host.created_by_id == person.user.pk, refusal)
 
@@ -71,7 +71,7 @@ def with_secret(fqdn: str, secret: str) -> AbstractContextManager[Entry]:
 
 @contextmanager
 def _opened(fqdn: str, may: Callable[[Entry], bool], refusal: RefusedError) -> Iterator[Entry]:
-    """Check the right first, so that strangers never hold the lock, or take the owner's turns."""
+    """Authorise before locking, so that others can neither hold the lock nor use up the owner's request slots."""
     seen = find(fqdn)
     if seen is None or not may(seen):
         raise refusal

@@ -23,14 +23,14 @@ _VO = re.compile(r":group:([^:#]+)")
 
 @for_programs("GET")
 def own_hosts(request: HttpRequest, fqdn: str = "") -> HttpResponse:
-    """List the person's hosts, or show one."""
+    """List the user's hosts, or show one."""
     found = {each.fqdn: _host(each) for each in hosts.entries().filter(host__created_by=logins.by_token(request).user)}
     return _one(found, fqdn, "host") if fqdn else _page(request, found, _ORDERINGS | {"domain__name": "domain_name"})
 
 
 @for_programs("GET")
 def domains(request: HttpRequest, name: str = "") -> HttpResponse:
-    """List the domains in which the person may register names, or show one."""
+    """List the domains in which the user may register names, or show one."""
     person = logins.by_token(request)
     found = {key: _domain(each) for key, each in sorted(config().zones.items()) if each.is_open_to(person.entitlements)}
     if visibility := request.GET.get("visibility"):

@@ -1,4 +1,4 @@
-"""Who asks: a person with an access token of Check-in, or with a session of the web page."""
+"""Authenticates users by a Check-in access token, or by a web session."""
 
 from __future__ import annotations
 
@@ -34,7 +34,7 @@ class Person:
 
 
 def by_token(request: HttpRequest) -> Person:
-    """Return the person of a request's access token."""
+    """Return the user of a request's access token."""
     scheme, _, token = request.headers.get("Authorization", "").partition(" ")
     if scheme.lower() != "bearer":
         raise _bad_login("Send an access token of Check-in: Authorization: Bearer <token>.")
@@ -55,7 +55,7 @@ def by_token(request: HttpRequest) -> Person:
 
 
 def by_session(request: HttpRequest) -> Person | None:
-    """Return the person who is signed in on the web page."""
+    """Return the user who is signed in to the web UI."""
     if not request.user.is_authenticated or blocks.is_blocked(request.user.username):
         return None
     if request.session.get("signed_in", 0) < time.time() - settings.SESSION_COOKIE_AGE:  # each change renews the cookie
@@ -83,9 +83,9 @@ def discover() -> str:
     Raises:
         requests.RequestException: Check-in does not respond as it should.
     """
-    answer = requests.get(f"{config().issuer}/.well-known/openid-configuration", timeout=_TIMEOUT)
-    answer.raise_for_status()
-    return str(answer.json()["userinfo_endpoint"])
+    response = requests.get(f"{config().issuer}/.well-known/openid-configuration", timeout=_TIMEOUT)
+    response.raise_for_status()
+    return str(response.json()["userinfo_endpoint"])
 
 
 _userinfo_url = cache(discover)
@@ -93,11 +93,11 @@ _userinfo_url = cache(discover)
 
 def _userinfo(token: str) -> Mapping[str, Any]:
     try:
-        answer = requests.get(_userinfo_url(), headers={"Authorization": f"Bearer {token}"}, timeout=_TIMEOUT)
-        if answer.status_code in (requests.codes.bad_request, requests.codes.unauthorized, requests.codes.forbidden):
+        response = requests.get(_userinfo_url(), headers={"Authorization": f"Bearer {token}"}, timeout=_TIMEOUT)
+        if response.status_code in (requests.codes.bad_request, requests.codes.unauthorized, requests.codes.forbidden):
             return {"sub": False}
-        answer.raise_for_status()
-        return dict(answer.json())
+        response.raise_for_status()
+        return dict(response.json())
     except requests.RequestException:
         raise RefusedError("Check-in does not respond. Try again later.", 503, "911") from None
 

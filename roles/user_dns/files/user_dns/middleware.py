@@ -1,4 +1,4 @@
-"""What holds for all requests."""
+"""Checks and headers that apply to all requests."""
 
 from __future__ import annotations
 

@@ -23,7 +23,7 @@ _get_or_post = require_http_methods(["GET", "POST"])
 
 
 def _for_owner(page: Callable[[HttpRequest, Entry], HttpResponse]) -> View:
-    """Call a page with the locked host of the person who is signed in."""
+    """Call a view with the signed-in user's host, which is locked meanwhile."""
 
     @wraps(page)
     def view(request: HttpRequest, fqdn: str) -> HttpResponse:
@@ -40,7 +40,7 @@ def _for_owner(page: Callable[[HttpRequest, Entry], HttpResponse]) -> View:
 
 @_get_or_post
 def home(request: HttpRequest) -> HttpResponse:
-    """Show the person's hosts, and register a name."""
+    """Show the user's hosts, and register a name."""
     if (person := logins.by_session(request)) is None:
         return render(request, "user_dns/sign_in.html", status=403 if request.method == "POST" else 200)
     if request.method == "GET":
@@ -99,7 +99,7 @@ def secret(request: HttpRequest, entry: Entry) -> HttpResponse:
 @_get_or_post
 @_for_owner
 def delete(request: HttpRequest, entry: Entry) -> HttpResponse:
-    """Ask, and delete a host."""
+    """Ask for confirmation, and delete a host."""
     if request.method == "GET":
         return render(request, "user_dns/delete.html", {"entry": entry})
     hosts.delete(entry)

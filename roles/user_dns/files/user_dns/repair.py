@@ -26,7 +26,7 @@ _CHALLENGE_SECONDS = 3600
 
 @dataclass
 class Report:
-    """Sentences about what was changed, what an operator should know, and what failed."""
+    """Messages about what was changed, what an operator should know, and what failed."""
 
     changed: list[str] = field(default_factory=list)
     notes: list[str] = field(default_factory=list)
@@ -64,7 +64,7 @@ def repair(*, remove_unknown: bool = False) -> Report:
 
 
 def end_access() -> Iterator[str]:
-    """End secrets, addresses and sessions for good: those of a thief must not come back with the end of the block."""
+    """Permanently remove secrets, addresses and sessions, so that unblocking does not restore a thief's access."""
     people = Q(username__in=config().blocked_users) | Q(subject__in=blocks.listed())
     users = list(User.objects.annotate(subject=Lower("username")).filter(people))
     for user in users:
@@ -107,7 +107,7 @@ def _forget_challenges() -> None:
 
 
 def _correct_dates() -> Iterator[str]:
-    """Date future updates today. Otherwise their hosts would not expire before that date."""
+    """Reset update times in the future to now. Otherwise their hosts would not expire before that date."""
     now = timezone.now()
     if number := Entry.objects.filter(used__gt=now + datetime.timedelta(seconds=clock.JUMP)).update(used=now):
         yield f"The last update of {number} hosts had a date in the future. It is treated as today's."
@@ -160,7 +160,7 @@ def _repair_zone(place: Zone, report: Report, *, restored: bool, remove_unknown:
 
 
 def _take_addresses(entry: Entry) -> None:
-    """Take what the owner has set after the dump. Their clients would not send it again."""
+    """Adopt the addresses that the owner set in DNS after the dump. Their clients would not send them again."""
     label = entry.host.name
     entry.ipv4, entry.ipv6 = (zone.lookup(entry.zone, label, kind) for kind in ("A", "AAAA"))
     if entry.ipv4 or entry.ipv6:

@@ -15,7 +15,7 @@ _running: Counter[Hashable] = Counter()
 
 @contextmanager
 def at_most(count: int, key: Hashable) -> Iterator[None]:
-    """Refuse the block if `count` threads of this process run it with the same key. Waiting would take a thread too."""
+    """Refuse a request if `count` threads of this process already have the same key. Waiting would use a thread too."""
     with _lock:
         if _running[key] >= count:
             raise RefusedError("Too many requests are under way. Try again in a moment.", 429, "911")
