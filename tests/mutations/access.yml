@@ -142,7 +142,7 @@
   file: plugins/module_utils/reconcile/grants.py
   old: entity.get("group_ids") or ()
   new: ()
-  test: tests/integration/reconcile/test_grants.py::test_a_right_outside_the_inventory_is_found_and_can_be_removed
+  test: tests/integration/reconcile/test_grants.py::test_an_undeclared_permission_is_found_and_can_be_removed
 - fault: Who configures can do so for an hour with one login
   promise: docs/security.md, "lasts 20 minutes at most"
   file: roles/vault_config/defaults/main.yml
@@ -184,13 +184,13 @@
   file: plugins/module_utils/users/blocks.py
   old: _LOGIN_TYPES = ("jwt", "oidc")
   new: _LOGIN_TYPES = ("jwt",)
-  test: tests/integration/users/test_people.py::test_a_block_closes_every_login_also_those_that_were_never_used
+  test: tests/integration/users/test_people.py::test_a_block_covers_every_auth_method_including_unused_ones
 - fault: A wrapped answer from the folder of a blocked person still opens
   promise: docs/runbooks/block-user.md
   file: plugins/module_utils/users/tokens.py
   old: for each in (*tokens, *own)]
   new: for each in tokens]
-  test: tests/integration/users/test_people.py::test_wrapped_answers_are_revoked_or_named
+  test: tests/integration/users/test_people.py::test_wrapped_responses_are_revoked_or_listed
 - fault: The removal of a subject with a wildcard deletes the secrets of others
   promise: docs/runbooks/remove-user.md
   file: plugins/module_utils/users/blocks.py
@@ -202,7 +202,7 @@
   file: plugins/module_utils/reconcile/grants.py
   old: entity.get("policies") or ()
   new: ()
-  test: tests/integration/reconcile/test_grants.py::test_a_right_outside_the_inventory_is_found_and_can_be_removed
+  test: tests/integration/reconcile/test_grants.py::test_an_undeclared_permission_is_found_and_can_be_removed
 - fault: Whoever guesses access tokens is not slowed down
   promise: docs/variables.md, vault_config_login_rate
   file: roles/vault_config/defaults/main.yml

@@ -26,7 +26,7 @@
   file: plugins/module_utils/migration/obstacles.py
   old: '_HARMLESS = ("policy:default",'
   new: '_HARMLESS = ("policy:operator", "policy:default",'
-  test: tests/unit/module_utils/migration/test_obstacles.py::test_what_stops_the_move
+  test: tests/unit/module_utils/migration/test_obstacles.py::test_blockers_of_the_cutover_are_reported
 
 - fault: OpenBao joins a cluster of HashiCorp Vault.
   promise: docs/migration.md
@@ -40,14 +40,14 @@
   file: plugins/module_utils/reconcile/postponed.py
   old: "        if not self.moved:"
   new: "        if True:"
-  test: tests/integration/migration/test_old_users.py::test_everybody_has_the_same_rights_until_the_closing[vault]
+  test: tests/integration/migration/test_old_users.py::test_permissions_are_unchanged_until_legacy_access_is_closed[vault]
 
 - fault: A token that an old role has made after the move survives the closing.
   promise: docs/migration.md, Close the old access
   file: plugins/module_utils/migration/old_tokens.py
   old: "    return revoked, spared"
   new: "    return [], spared"
-  test: tests/integration/migration/test_old_users.py::test_after_the_closing_only_the_inventory_gives_rights[vault]
+  test: tests/integration/migration/test_old_users.py::test_after_close_old_access_only_the_inventory_grants_permissions[vault]
 
 - fault: An auth method that cannot be deleted leaves the old passwords and tokens valid.
   promise: docs/migration.md, If the closing fails

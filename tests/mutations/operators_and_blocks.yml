@@ -10,25 +10,25 @@
   file: roles/vault_config/tasks/preflight.yml
   old: __vault_config_operator_clients if __vault_config_program_clients else vault_config_operator_client_ids
   new: "[]"
-  test: tests/integration/reconcile/test_operator_clients.py::test_preflight_refuses_ways_around_the_list
+  test: tests/integration/reconcile/test_operator_clients.py::test_preflight_refuses_bypasses_of_the_client_list
 - fault: A blocked person's access token registers names and gets certificates
   promise: docs/runbooks/block-user.md
   file: roles/user_dns/files/user_dns/logins.py
   old: if blocks.is_blocked(subject)
   new: if subject in config().blocked_users
-  test: tests/integration/users/test_user_dns.py::test_one_block_closes_every_door_and_its_end_revives_nothing_stolen
+  test: tests/integration/users/test_user_dns.py::test_a_block_removes_all_access_and_unblocking_restores_no_credentials
 - fault: The secrets of a blocked person's hosts work until the next repair
   promise: docs/runbooks/block-user.md
   file: roles/user_dns/files/user_dns/models.py
   old: " or blocks.is_blocked(self.host.created_by.username)"
   new: ""
-  test: tests/integration/users/test_user_dns.py::test_an_interrupted_block_in_other_letter_case_closes_the_doors_and_revives_nothing
+  test: tests/integration/users/test_user_dns.py::test_an_interrupted_block_in_other_letter_case_still_revokes_credentials
 - fault: The end of an interrupted block revives stolen secrets and sessions
   promise: docs/runbooks/block-user.md
   file: roles/user_dns/files/user_dns/__main__.py
   old: report.changed += repair.end_access()
   new: pass
-  test: tests/integration/users/test_user_dns.py::test_an_interrupted_block_in_other_letter_case_closes_the_doors_and_revives_nothing
+  test: tests/integration/users/test_user_dns.py::test_an_interrupted_block_in_other_letter_case_still_revokes_credentials
 - fault: block_user succeeds although the host of the Dynamic DNS cannot be reached
   promise: docs/runbooks/block-user.md
   file: roles/user_dns/tasks/change-person.yml

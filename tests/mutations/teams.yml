@@ -22,7 +22,7 @@
   file: files/policies/team-host.hcl
   old: '["create", "update"]'
   new: '["create", "read", "update"]'
-  test: tests/integration/teams/test_matrix.py::test_rights_of_teams[host]
+  test: tests/integration/teams/test_matrix.py::test_team_permissions_match_the_access_matrix[host]
 - fault: The root password is changed before it is stored
   promise: docs/teams.md, "stores a password first"
   file: plugins/module_utils/programs/teams/root_password.py

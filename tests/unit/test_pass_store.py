@@ -118,6 +118,6 @@ def test_links_are_named_and_no_loop_is_followed(top, capsys, links, copies):
     assert all(f"Warning: {name} is a link" in said for name in links)
 
 
-def test_a_file_that_is_no_entry_is_named(top, capsys):
+def test_a_file_that_is_not_an_entry_is_reported(top, capsys):
     (top / "b/new.age").touch()
     assert (set(program.Store(top, []).files), "b/new.age is not an entry" in capsys.readouterr().err) == (ALL, True)

@@ -30,7 +30,7 @@ class Ended:
         logins: number of revoked tokens of logins.
         lockers: number of revoked lockers.
         wrapped: number of revoked wrapped responses.
-        still_open: `path`, `created` and `expires` of each wrapped answer that may be the user's, the newest first.
+        still_open: `path`, `created` and `expires` of each wrapped response that may be the user's, the newest first.
         warnings: about entries that the server cannot read.
     """
 

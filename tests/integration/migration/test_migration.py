@@ -97,13 +97,13 @@ def test_a_snapshot_gives_the_same_survey(old, holder):
     assert "Audit devices: cannot be read from a snapshot" in survey.report(found, target_of(old))
 
 
-def test_a_token_without_the_rights_is_named(old):
+def test_a_token_with_missing_permissions_is_reported(old):
     with pytest.raises(MigrationError, match="Set OLD_VAULT_TOKEN to another token"):  # noqa: SIM117
         with old_service.logged_in(old.apis, old.tokens["job"]) as server:
             old_service.survey(server, content=False)
 
 
-def test_wrong_keys_are_found_before_the_move(old, snapshot):
+def test_wrong_keys_are_detected_before_the_cutover(old, snapshot):
     holder = Holder(server_binary(), snapshot)
 
     answers = [
@@ -235,7 +235,7 @@ def test_a_secret_that_openbao_cannot_return_is_named_without_its_value(people, 
     assert "1e400" not in str(error.value)
 
 
-def test_the_survey_names_an_old_host_that_is_down_and_the_way_on(old, monkeypatch):
+def test_the_survey_reports_an_old_host_that_is_down_with_a_remedy(old, monkeypatch):
     monkeypatch.setenv("OLD_VAULT_TOKEN", old.tokens["reader"])
     (up,) = old.cluster.arguments
     nodes = [up, up | {"name": "off", "url": f"https://localhost:{free_ports(1)[0]}"}]

@@ -209,7 +209,7 @@ def close(new, users, tokens, seen, declaration_with):
     seen.at_last = users.rights(tokens | later)
 
 
-def test_everybody_has_the_same_rights_until_the_closing(states):
+def test_permissions_are_unchanged_until_legacy_access_is_closed(states):
     assert states.before == {
         "role ": {"own", "public"},
         "role anybody": {"own", "public"},
@@ -229,7 +229,7 @@ def test_a_declared_role_gets_nothing_from_an_old_policy_of_the_same_name(states
     assert (states.drift["changed"], states.drift["grants"]) == (False, [])
 
 
-def test_the_survey_compares_the_rights_and_counts_what_nothing_opens(states):
+def test_the_survey_compares_permissions_and_counts_inaccessible_secrets(states):
     for expected in (
         "policy:personal allows secrets/<subject>/* (read and write). Afterwards, no declared policy allows that.",
         "secrets/users/<subject>/* (read and write). Afterwards, declared policies allow all of it.",
@@ -257,7 +257,7 @@ def test_the_status_counts_the_logins_of_each_client(states):
     }
 
 
-def test_the_closing_names_who_is_shut_out_and_proposes_their_lines(states):
+def test_close_old_access_lists_locked_out_clients_and_proposes_inventory_entries(states):
     assert "add -e shut_out=true. Nothing was changed." in states.refusal
     assert states.proposed == {
         "vault_config_portals": [{"name": name, "client_id": name} for name in ("portal", "stranger")],
@@ -268,7 +268,7 @@ def test_the_closing_names_who_is_shut_out_and_proposes_their_lines(states):
     assert [line.split()[1] for line in states.check.splitlines() if line.startswith(("  Client", "  The"))] == ["stranger"]
 
 
-def test_after_the_closing_only_the_inventory_gives_rights(states):
+def test_after_close_old_access_only_the_inventory_grants_permissions(states):
     ended = ("role anybody", "stranger", "old token", "later login", "later orphan", "owner's child", "stranger's locker")
 
     assert states.closed == {
@@ -285,7 +285,7 @@ def test_with_openbao_a_subject_with_a_slash_does_not_open_a_folder_in_users(sta
     assert bool(states.with_slash) == (states.product == products.VAULT), "docs/migration.md states this limit"
 
 
-def test_the_closing_says_what_is_left(states):
+def test_close_old_access_reports_remaining_access(states):
     for expected in ("Still valid until they expire: batch tokens", "to keep their users' lockers", "role of auth/oidc"):
         assert expected in states.message
     assert [each["id"] for each in states.last_plan["plan"]] == ["config:oidc", "role:oidc/ui"]

@@ -166,7 +166,7 @@ def test_a_server_that_does_not_start_is_not_blamed_on_the_keys(untidy):
     assert holder.answer({"do": "key", "key": untidy.old.keys[2]})["given"] == 3
 
 
-def test_the_rehearsal_reports_what_the_later_steps_would_meet(untidy, new):
+def test_the_rehearsal_reports_problems_of_later_steps(untidy, new):
     proof = run_plugin("prove_copy", bundle=new.bundle, snapshot=str(untidy.holder.snapshot), read_all=True, **new.with_keys)
     renewed = client(new.cluster, untidy.old.tokens["year"]).write("auth/token/renew-self", {})
     notes = apply_to_copy(new, untidy.declared)["notes"]

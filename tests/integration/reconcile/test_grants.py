@@ -116,7 +116,7 @@ def root(service):
 
 
 @pytest.mark.parametrize("way", WAYS)
-def test_a_right_outside_the_inventory_is_found_and_can_be_removed(service, root, way):
+def test_an_undeclared_permission_is_found_and_can_be_removed(service, root, way):
     grant, words = WAYS[way]
     grant(service, root)
     (found,) = compared(service)["grants"]
@@ -156,7 +156,7 @@ def test_members_cannot_be_added_to_the_group_of_a_vo(service, root):
             root.write(f"identity/group/name/vo-{VO}", members)
 
 
-def test_rights_in_the_mounts_of_others_are_no_drift(service, root):
+def test_permissions_on_unmanaged_mounts_are_not_drift(service, root):
     theirs = (
         'path "secrets-of-others/*" { capabilities = ["read"] }\npath "auth/token/renew-self" { capabilities = ["update"] }'
     )

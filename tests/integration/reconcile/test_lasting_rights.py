@@ -50,7 +50,7 @@ def test_members_who_become_readers_write_until_their_logins_end(service, apply)
     assert not writes(service, command_line)
 
 
-def test_a_right_whose_policy_is_removed_ends_at_once(service, apply):
+def test_removing_a_policy_revokes_its_permissions_immediately(service, apply):
     token = service.login("ben", VO)
     assert (apply(vos=vos(service, members="read"))["notes"], writes(service, token)) == ([], False)
 
@@ -84,7 +84,7 @@ def test_the_plan_gives_the_lifetime_of_each_removed_login(service, change, life
     assert result["revokes"]
 
 
-def test_a_renewed_web_login_brings_a_vo_back_until_the_person_is_blocked(service):
+def test_a_renewed_web_token_restores_vo_access_until_the_user_is_blocked(service):
     first, second = service.web("ada", entitlements=[MEMBER]), service.web("ada", entitlements=[READER])
     assert not writes(service, first)
 

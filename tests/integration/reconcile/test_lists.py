@@ -31,13 +31,13 @@ def secrets(service):
         ("account", [f"{SERVICE_SUBJECT}/"], [f"{VO}/"]),
     ],
 )
-def test_a_list_has_only_what_the_token_opens(service, persona, users, vos):
+def test_a_listing_shows_only_what_the_token_can_access(service, persona, users, vos):
     client = service.server.client(service.persona(persona))
     assert [client.names(f"secrets/{each}") for each in ("", "users/", "vos/")] == [["users/", "vos/"], users, vos]
 
 
 @pytest.mark.parametrize("page", ["limit=1", "after=0&limit=1", "after=z"])
-def test_the_server_ignores_pages(service, page):
+def test_the_server_ignores_pagination(service, page):
     """If it cut a page before it filters, the answers would tell the hidden names letter by letter."""
     client = service.server.client(service.login("ada"))
     answer = client._transport.send("LIST", "secrets/users/", params=page, token=client._token)

@@ -93,7 +93,7 @@ def own_role(policies, **claims):
     ],
     ids=["star", "space", "role of a portal", "role of all clients", "role of the list", "no list", "no list, but programs"],
 )
-def test_preflight_refuses_ways_around_the_list(service, tmp_path, clients, more, words):
+def test_preflight_refuses_bypasses_of_the_client_list(service, tmp_path, clients, more, words):
     task = {"import_role": {"name": "egi.secrets.vault_config", "tasks_from": "preflight"}}
     (tmp_path / "play.yml").write_text(json.dumps([{"hosts": "vault", "gather_facts": False, "tasks": [task]}]))
     done = play(service, str(tmp_path / "play.yml"), "-e", json.dumps({"vault_config_operator_client_ids": clients, **more}))

@@ -74,7 +74,7 @@ def test_nobody_renews_the_locker_of_the_dashboard(service: Service) -> None:
 
 
 @pytest.mark.parametrize("change", [{"vos": []}, {"vos": [{"name": VO}]}, {"subject": "other@egi.eu"}], ids=str)
-def test_a_withdrawn_right_ends_for_existing_logins(service: Service, change: dict[str, Any]) -> None:
+def test_existing_tokens_lose_a_withdrawn_permission(service: Service, change: dict[str, Any]) -> None:
     def declare(account: dict[str, Any]) -> None:
         declared = service.declared | {"service_accounts": [account]}
         service.server.run(declared, jwt=service.server.operator_token).succeeded()

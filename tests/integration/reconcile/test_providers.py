@@ -130,7 +130,7 @@ def test_a_claim_that_was_changed_by_hand_is_repaired(other):
     assert other.apply().succeeded()["plan"] == [{"action": "update", "id": "role:jwt/personal"}]
 
 
-def test_a_block_finds_a_person_by_subject_and_by_entity(other):
+def test_a_block_finds_a_user_by_subject_and_by_entity(other):
     subject, entity = other.subject(ADA), other.login(ADA).read("auth/token/lookup-self")["entity_id"]
     patterns = [other.variables.get("vault_config_subjects", "*@egi.eu")]
     assert [blocks.subject_of(other.server.client(), each, patterns) for each in (subject, entity)] == [subject] * 2

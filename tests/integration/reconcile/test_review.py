@@ -111,13 +111,13 @@ def test_a_new_role_is_shown_with_its_settings_also_if_nobody_gains_a_path(servi
     assert '"user_claim": "email"' in as_job(service, service.declared | {"roles": roles}).succeeded()["markdown"]
 
 
-def test_a_right_with_an_approval_is_not_the_right_without_one():
+def test_permissions_with_and_without_approval_are_distinguished():
     template = (REPOSITORY / "files/policies/team-read-approved.hcl").read_text()
     text = policies.fill_in("team.a", template, {"folder": "a", "ttl": "1h", "approvers": '["ben", "ada"]'}, {})
     assert policies.capabilities("team.a", text) == {("teams/data/a/* (with approval by ada or ben)", "read")}
 
 
-def test_text_of_the_inventory_stays_text(service):
+def test_inventory_text_is_not_rendered_as_markdown(service):
     text = "`@all``<!--[x](https://evil.test)|\u202e`"
     mounts = [each | {"description": f"evil\n\n# evil {'`' * 99}"} for each in service.declared["mounts"]]
     vos = [*service.declared["vos"], {"name": "vo.new", "entitlement": text}]

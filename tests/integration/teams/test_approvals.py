@@ -116,7 +116,7 @@ def test_a_release_causes_no_alert(teams, tmp_path):
     assert watch.problems(RIGHTS) == []
 
 
-def test_a_policy_that_goes_around_an_approval_is_found_and_its_use_reported(teams, tmp_path):
+def test_a_policy_that_bypasses_an_approval_is_found_and_its_use_reported(teams, tmp_path):
     watch, configurator = Watch(teams, tmp_path), teams.service.server.client(teams.service.persona("configurator"))
     personal = configurator.read("sys/policies/acl/personal")["policy"]
     configurator.write(
@@ -218,7 +218,7 @@ def test_a_former_member_loses_all_rights_and_tokens_and_their_secrets_are_liste
         assert (lines[0].startswith("Found 3 "), listed) == (True, ["all/read", "all/written", "top/released"]), lines
 
 
-def test_a_right_that_is_taken_away_ends_for_existing_tokens(teams):
+def test_existing_tokens_lose_a_removed_permission(teams):
     ben = teams.member("ben")
     request = ask(ben)
     folders = [INFRA["folders"][0], INFRA["folders"][1] | {"read": ["ada"]}]

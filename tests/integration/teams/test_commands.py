@@ -43,7 +43,7 @@ def files_with(text: str, *folders: Path) -> list[Path]:
 
 
 @pytest.mark.usefixtures("certificate")
-def test_a_file_of_200_mb_is_signed_and_only_its_hash_travels(teams, keyring, tmp_path):
+def test_a_file_of_200_mb_is_signed_and_only_its_hash_is_sent(teams, keyring, tmp_path):
     logged = teams.audit_file.stat().st_size
     teams.ok(teams.token("ada"), f"head -c 200M /dev/zero > release.tar; {SIGN} --detach-sign --armor release.tar", tmp_path)
     verify = ("--verify", str(tmp_path / "release.tar.asc"), str(tmp_path / "release.tar"))
@@ -142,7 +142,7 @@ def test_a_backup_of_the_first_format_is_decrypted(teams, samples):
 
 
 @pytest.mark.parametrize("kept", [0, 10, 15, 40])
-def test_an_incomplete_backup_is_no_empty_file(teams, samples, tmp_path, kept):
+def test_an_incomplete_backup_is_not_treated_as_empty(teams, samples, tmp_path, kept):
     header, _, message = (samples / "backup").read_bytes().partition(b"\n")
     (tmp_path / "backup").write_bytes(header + b"\n" + message[:kept])
     done = teams.run(teams.service.server.root, "team-secrets decrypt < backup", tmp_path)
@@ -155,7 +155,7 @@ def test_one_approval_cannot_open_several_files(teams, encrypted):
     assert "permission denied" in done.stderr
 
 
-def test_a_cut_backup_is_an_error(teams, encrypted, tmp_path):
+def test_a_truncated_backup_is_an_error(teams, encrypted, tmp_path):
     asking = teams.start(teams.token("ada"), "head -c -9 backup > cut; team-secrets decrypt < cut > restored", tmp_path)
     teams.ok(teams.token("cleo"), f"echo yes | team-secrets approve {accessors(asking)}")
     assert ("Do not use the output" in asking.communicate(timeout=60)[1], asking.returncode) == (True, 1)
@@ -173,7 +173,7 @@ def test_a_cut_backup_is_an_error(teams, encrypted, tmp_path):
         ("ada", "release secrets/users/ada", "is not in the folder of a team"),
     ],
 )
-def test_bad_input_gets_one_sentence(teams, encrypted, name, command, words):
+def test_bad_input_gives_one_error_message(teams, encrypted, name, command, words):
     done = teams.run(teams.token(name), f"team-secrets {command}", encrypted.parent)
     assert (bool(done.returncode), done.stdout, words in done.stderr) == (True, "", True), done.stderr
     assert "Traceback" not in done.stderr
@@ -239,7 +239,7 @@ def test_master_credentials_are_compared_after_an_approval(teams, store):
     assert "all 2 secrets match the store" in asking.communicate(timeout=60)[1]
 
 
-def test_what_may_open_the_backups_of_the_service_is_not_imported(teams, store, keyring):
+def test_possible_keys_of_the_service_backups_are_not_imported(teams, store, keyring):
     share = teams.service.server.share
     export = ("--pinentry-mode", "loopback", "--export-secret-keys")
     risky = {

@@ -192,7 +192,7 @@ def test_a_new_host_gets_a_password_unless_it_has_one_that_is_locked(teams, tmp_
 
 
 @pytest.mark.parametrize("options", ["", "-wrap-ttl=1m"])
-def test_a_password_that_a_person_has_read_is_rotated_once(teams, host, tmp_path, options):
+def test_a_password_that_a_user_has_read_is_rotated_once(teams, host, tmp_path, options):
     watch = Watch(teams, tmp_path / "watch")
     assert teams.run(teams.token("cleo"), "bao kv get teams/infra/root/web1").returncode, "she may not read it"
     teams.ok(teams.token("cleo"), "bao kv metadata get teams/infra/root/web1")

@@ -37,7 +37,7 @@ def differences(teams, token, rows, persona):
 
 
 @pytest.mark.parametrize("persona", MATRIX.personas)
-def test_rights_of_teams(teams, persona):
+def test_team_permissions_match_the_access_matrix(teams, persona):
     token = token_of(teams, persona)
     assert differences(teams, token, MATRIX.rows, persona) == []
     has_default = persona.endswith("-team") or persona == "job"

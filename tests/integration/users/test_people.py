@@ -94,7 +94,7 @@ def person(service, monkeypatch):
     made.change("unblocked")
 
 
-def test_a_block_closes_every_login_also_those_that_were_never_used(person):
+def test_a_block_covers_every_auth_method_including_unused_ones(person):
     tokens = person.use("jwt")
     report = person.change("blocked", why="stolen laptop").succeeded()
     assert (person.open_logins(), list(filter(person.works, tokens))) == ([], [])
@@ -112,7 +112,7 @@ def test_unblocking_does_not_revive_tokens_and_keeps_the_secrets(person, service
     assert service.server.client(person.logins["jwt"]()).read(person.secret) == {"password": "in clear"}
 
 
-def test_other_people_are_not_touched(person, service, monkeypatch):
+def test_other_users_are_not_affected(person, service, monkeypatch):
     other = Person(service, monkeypatch)
     tokens = other.use("jwt", "oidc")
     wrapped = other.wrap(tokens[0], other.secret)
@@ -123,7 +123,7 @@ def test_other_people_are_not_touched(person, service, monkeypatch):
     assert opens(service, wrapped)
 
 
-def test_wrapped_answers_are_revoked_or_named(person, service):
+def test_wrapped_responses_are_revoked_or_listed(person, service):
     token = person.use("jwt")[0]
     service.server.client(token).write(SHARED, {"a": "b"})
     own, shared = person.wrap(token, person.secret), person.wrap(token, SHARED)
@@ -134,7 +134,7 @@ def test_wrapped_answers_are_revoked_or_named(person, service):
     assert not opens(service, shared)
 
 
-def test_the_status_lists_a_block_and_finds_no_foreign_right_in_it(person, service):
+def test_the_status_lists_a_block_and_reports_no_undeclared_permission(person, service):
     person.use("jwt")
     person.change("blocked", why="stolen laptop").succeeded()
     for most in (0, 1):
@@ -183,7 +183,7 @@ def test_a_block_that_is_killed_after_any_write_opens_nothing_and_is_completed(s
     assert compared(service)["foreign"] == []
 
 
-def test_a_person_is_found_by_what_ask_audit_prints(person, service):
+def test_a_user_is_found_by_what_ask_audit_prints(person, service):
     token = person.use("jwt")[0]
     entity = service.server.client(token).read("auth/token/lookup-self")["entity_id"]
     for printed in (f"{person.subject[:8]}…", f"entity {entity}", person.subject.upper(), f" {person.subject}\n"):
@@ -241,7 +241,7 @@ def test_a_removal_also_deletes_the_folder_of_the_older_layout(person, service):
     assert root.names(f"secrets/{person.subject}/") == []
 
 
-def test_a_blocked_person_stays_blocked_after_a_removal(person):
+def test_a_blocked_user_stays_blocked_after_a_removal(person):
     person.use("jwt")
     person.change("blocked").succeeded()
     assert "stays blocked" in person.change("removed")["messages"][1]

@@ -188,7 +188,7 @@ def user(dns):
     made.change_in_cluster("unblocked")
 
 
-def test_one_block_closes_every_door_and_its_end_revives_nothing_stolen(dns, user):
+def test_a_block_removes_all_access_and_unblocking_restores_no_credentials(dns, user):
     other = User(dns)
     assert user.open_doors() == DOORS
 
@@ -201,7 +201,7 @@ def test_one_block_closes_every_door_and_its_end_revives_nothing_stolen(dns, use
     assert "secret" in user.open_doors()
 
 
-def test_an_interrupted_block_in_other_letter_case_closes_the_doors_and_revives_nothing(dns, user):
+def test_an_interrupted_block_in_other_letter_case_still_revokes_credentials(dns, user):
     dns.call("block", user.subject.upper())
     assert user.open_doors() == ["record"]
     dns.call("unblock", user.subject)
@@ -226,12 +226,12 @@ def test_a_limit_that_leaves_out_the_host_is_named(dns, user):
     assert "--limit leaves out names" in dns.play("block_user", user.option, "--limit", "vault")
 
 
-def test_an_inventory_without_the_group_hears_nothing_of_it(dns, user):
+def test_dynamic_dns_is_not_mentioned_without_its_group(dns, user):
     said = dns.play("block_user", user.option, group=False)
     assert ("[WARNING]" in said, "DNS" in said) == (False, False), said
 
 
-def test_check_mode_changes_nothing_and_tells_the_truth(dns, user):
+def test_check_mode_changes_nothing_and_predicts_the_result(dns, user):
     assert "changed=1" not in dns.play("unblock_user", user.option, "--check")
     assert dns.play("block_user", user.option, "--check").count("changed=1") == 2
     assert user.open_doors() == DOORS

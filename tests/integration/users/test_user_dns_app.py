@@ -10,7 +10,7 @@ __all__ = ["dns", "python", "service"]
 
 
 @pytest.mark.long
-def test_a_user_has_every_door_until_the_command_blocks_them(dns):
+def test_a_user_has_full_access_until_the_command_blocks_them(dns):
     user = User(dns)
     assert user.open_doors() == DOORS
 

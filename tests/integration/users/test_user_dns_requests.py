@@ -134,7 +134,7 @@ def test_an_update_changes_the_records_that_it_names_and_no_other(dns, neighbour
     assert answer.text.split()[0] in (("dnserr", "nohost") if refused else ("good", "deleted"))
 
 
-def test_a_registration_takes_the_words_of_an_update(user):
+def test_a_registration_accepts_the_parameters_of_an_update(user):
     route = f"/nic/register?fqdn=words.{DOMAIN}"
     assert "multicast" in user.ask(f"{route}&ip=224.0.0.1").json()["detail"]
     made = user.ask(f"{route}&myip=10.0.0.1&myipv6=fd00::1").json()["host"]
@@ -152,7 +152,7 @@ def test_the_cause_of_a_refusal_is_in_the_answer_and_on_the_page_until_the_next_
 
 
 @pytest.mark.parametrize("method", ["GET", "POST", "PUT", "DELETE", "OPTIONS"])
-def test_the_api_answers_in_its_format_and_takes_no_session(dns, neighbours, method):
+def test_the_api_responds_in_its_format_and_accepts_no_session(dns, neighbours, method):
     user, before = neighbours[0], records(dns)
     in_json = ["/nic/register", "/nic/unregister", "/nic/hosts", "/nic/none", "/nic/hosts/%00", "/api/none", "/api/hosts"]
     in_json += ["/api/domains", f"/api/hosts/{user.fqdn}", f"/api/hosts/{user.fqdn}/certificate"]
@@ -202,7 +202,7 @@ def test_the_domain_of_a_vo_is_listed_only_for_its_members(dns, user):
     assert (found["public"], found["virtual_organization"]) == (False, "vo.test")
 
 
-def test_the_pages_show_the_person_the_last_update_and_errors_at_their_form(dns, user):
+def test_the_pages_show_the_user_the_last_update_and_form_errors(dns, user):
     sql(dns, "UPDATE main_host SET last_update_ipv4 = '2020-02-03 04:05:06' WHERE name = ?", user.label)
     for path, heading in (("/", "Register a name"), (f"/hosts/{user.fqdn}", "Address")):
         shown = page(user, path)

@@ -36,7 +36,7 @@ def facts(**changes):
     return found | {name: [] for name in ("token_roles", "subjects", "vo_folders", "leases")} | changes
 
 
-def test_names_that_give_no_more_rights_do_not_stop_the_move():
+def test_name_conflicts_that_add_no_permissions_do_not_stop_the_cutover():
     assert obstacles.blockers(facts(), Target(OPENBAO, "2.7.2", OBJECTS)) == []
 
 
@@ -59,13 +59,13 @@ def test_names_that_give_no_more_rights_do_not_stop_the_move():
         ({"groups": {"vo-a": {"auth": "", "alias": ""}}}, "group:vo-a is also declared"),
     ],
 )
-def test_what_stops_the_move(changes, why):
+def test_blockers_of_the_cutover_are_reported(changes, why):
     (found,) = obstacles.blockers(facts(**changes), Target(OPENBAO, "2.7.2", OBJECTS))
 
     assert why in found
 
 
-def test_vault_cannot_follow_openbao_but_can_follow_vault_2():
+def test_migration_to_vault_is_possible_from_vault_2_but_not_from_openbao():
     target, registry = Target(VAULT, "2.0.1", OBJECTS), {"agent-registry": {"type": "agent_registry"}}
 
     assert "cannot read the data of OpenBao" in obstacles.blockers(facts(version="2.0.1"), target)[0]

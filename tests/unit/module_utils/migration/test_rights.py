@@ -28,13 +28,13 @@ def test_each_way_to_write_a_policy_is_read(policy):
     assert rights.rules(policy) == {"a/#/*": {"read", "list"}}
 
 
-def test_the_page_has_the_policy_of_the_file():
+def test_the_documented_policy_matches_its_file():
     on_page = (ROOT / "docs/migration.md").read_text().split("END")[1]
 
     assert rights.rules(on_page) == rights.rules((ROOT / "files/migration-token.hcl").read_text())
 
 
-def test_a_declared_client_is_shut_out_by_its_audience():
+def test_a_declared_client_with_an_undeclared_audience_is_locked_out():
     client = clients.Client("jwt/old", "portal", 1, 1, {"ada@egi.eu"}, for_itself=False)
     successor = clients.Successor({"role_type": "jwt", "bound_claims": {"client_id": ["portal"]}}, True, ["vault"])
 
@@ -55,7 +55,7 @@ def test_an_older_folder_can_be_named_for_a_restore():
 
 
 @pytest.mark.parametrize(("without_default", "opens"), [(False, "a/* (read, update)."), (True, "a/* (update).")])
-def test_a_role_opens_what_its_policies_and_default_open_together(without_default, opens):
+def test_a_role_combines_its_policies_with_the_default_policy(without_default, opens):
     policies = {"default": 'path "a/*" { capabilities = ["read"] }', "own": 'path "a/*" { capabilities = ["update"] }'}
     role = {"token_policies": ["own"], "token_no_default_policy": without_default}
 

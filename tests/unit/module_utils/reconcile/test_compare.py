@@ -78,7 +78,7 @@ def test_undeclared_fields_are_kept_unless_exact() -> None:
     assert differences({"ttl": "60s"}, {"ttl": 60, "period": 100}, exact=False) == {}
 
 
-def test_only_what_changes_differs_from_the_declared_form() -> None:
+def test_normalised_values_differ_only_in_real_changes() -> None:
     declared = {"ttl": "1h", "cidrs": ["192.0.2.1/32", "192.0.2.9/32"], "new": 1, "none": ""}
     live = {"ttl": 3600, "cidrs": ["192.0.2.7", "192.0.2.1"], "old": 2}
 

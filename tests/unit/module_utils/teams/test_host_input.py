@@ -54,7 +54,7 @@ def install(directory, chain, key, day=0):
 
 
 @pytest.mark.parametrize("new", [certificate(begins=7), certificate() + certificate(OTHER, 7)], ids=["own", "of the CA"])
-def test_a_certificate_of_next_week_waits(tmp_path, capsys, new):
+def test_a_certificate_that_is_not_valid_yet_is_not_installed(tmp_path, capsys, new):
     need("openssl")
     old = install(tmp_path, certificate(), pem())
     assert (install(tmp_path, new, pem()), len(list(tmp_path.glob(".*/key.pem")))) == (old, 1)

@@ -116,7 +116,7 @@ def test_a_quote_in_a_comment_hides_no_rule():
         ({"auth": "approle", "settings": {"token_policies": ["team.infra.open.read"]}}, 0),
     ],
 )
-def test_no_other_login_may_ask(role, found):
+def test_no_other_role_may_request_an_approval(role, found):
     assert len(list(bypass.in_roles(declaration.read([TEAM]), [role]))) == found
 
 
