@@ -134,6 +134,13 @@ class Ledger:
             rows.append(f"{part:<22}{said:<34}{last.minutes:7.1f}")
         return "\n".join(rows)
 
+    def verdict(self, inputs: dict[str, str]) -> str:
+        """Return which parts have not passed with these inputs."""
+        missing = [part for part, digest in inputs.items() if not self.has_passed(part, digest)]
+        if not missing:
+            return f"All {len(inputs)} parts have passed with these files."
+        return f"NOT PASSED with these files in this checkout: {', '.join(missing)}. To run them, use `make test-full`."
+
 
 def run_parts(checkout: Path, parts: Sequence[str], lanes: int, command: Sequence[str]) -> bool:
     """Run the parts that have no pass, and print the table. Return whether all have passed.
@@ -195,7 +202,8 @@ def main() -> int:
     parser.add_argument("parts", nargs="+")
     given = parser.parse_args()
     if given.results:
-        print(Ledger(CHECKOUT).table(digests(CHECKOUT, given.parts)))
+        ledger, inputs = Ledger(CHECKOUT), digests(CHECKOUT, given.parts)
+        print(ledger.table(inputs), ledger.verdict(inputs), sep="\n\n")
         return 0
     return 0 if run_parts(CHECKOUT, given.parts, given.lanes, ["make", "test-part"]) else 1
 

@@ -48,6 +48,18 @@ def test_the_run_continues_after_a_failure_and_repeats_only_the_failed_part(run,
     assert [row.split()[:2] for row in capsys.readouterr().out.splitlines()[-2:]] == [["dns", "FAILED"], ["tls", "passed"]]
 
 
+def test_the_verdict_names_parts_that_have_failed_or_have_not_run(run, checkout):
+    (checkout / "molecule/dns/tests/test.py").write_text("false")
+    run()
+    runner = runpy.run_path(str(ROOT / ".ci/parts.py"))
+
+    def verdict(*parts):
+        return runner["Ledger"](checkout).verdict(runner["digests"](checkout, parts))
+
+    assert ": dns, acme." in verdict("dns", "tls", "acme")
+    assert "NOT PASSED" not in verdict("tls")
+
+
 @pytest.mark.parametrize(
     ("file", "again"),
     [("docs/page.md", []), ("molecule/tls/tests/test.py", ["tls"]), ("roles/main.yml", PARTS), ("roles/new.yml", PARTS)],
