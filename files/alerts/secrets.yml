@@ -249,7 +249,7 @@ groups:
       - alert: SecretsBackupsStopped
         expr: max by () (secrets_health_check{job="secrets", check="BackupsStopped"})
           == 1 unless on () (secrets_health_check{job="secrets", check="BackupsStopped"}
-          == 0 unless on (instance) vault_core_unsealed{job="secrets"} == 0)
+          == 0 and on (instance) vault_core_unsealed{job="secrets"} == 1)
         for: 5m
         labels:
           severity: critical

@@ -359,3 +359,13 @@ tests:
       - { expr: &behind 'count(ALERTS{alertname="SecretsReleaseBehind"})', eval_time: 3m, exp_samples: [] }
       - { expr: *behind, eval_time: 18m, exp_samples: [{ labels: "{}", value: 1 }] }
       - { expr: *behind, eval_time: 22m, exp_samples: [] }
+
+  - name: backups have stopped if all serving nodes say so, also while a server is stopped
+    interval: 1m
+    input_series:
+      - { series: 'secrets_health_check{job="secrets", instance="a", check="BackupsStopped"}', values: 1x20 }
+      - { series: 'secrets_health_check{job="secrets", instance="b", check="BackupsStopped"}', values: 0x20 }
+      - { series: 'vault_core_unsealed{job="secrets", instance="b"}', values: 1x9 stale }
+    promql_expr_test:
+      - { expr: &no_backups 'count(ALERTS{alertname="SecretsBackupsStopped", alertstate="firing"})', eval_time: 9m, exp_samples: [] }
+      - { expr: *no_backups, eval_time: 18m, exp_samples: [{ labels: "{}", value: 1 }] }

@@ -26,7 +26,7 @@ STOPPED = Check("BackupsStopped", CRITICAL, SERVICE, pages.BACKUP,
     "Read `journalctl -u secrets-backup` on the nodes, and fix the error that it shows. Then run "
     "`egi.secrets.operate.take_backup`.",
     delay="5m", promql=f"""{FOUND} unless on ()
-    ({METRIC}{{check="BackupsStopped"}} == 0 unless on (instance) vault_core_unsealed == 0)""")
+    ({METRIC}{{check="BackupsStopped"}} == 0 and on (instance) vault_core_unsealed == 1)""")
 # fmt: on
 
 
