@@ -8,7 +8,7 @@ from collections.abc import Callable, Iterator
 from contextlib import contextmanager, suppress
 
 from ..base.messages import ProblemError, format_time, redacted, warn
-from ..base.service import UncertainError
+from ..base.service import UncertainError, UnreachableError
 from ..base.values import Values
 from .folder import DeniedError, Folder, looks_like_value
 from .undo_copies import LOG_IN_AGAIN, UndoCopies, may_have_succeeded
@@ -41,6 +41,8 @@ class Writer:
         if not self.copies.why_off:
             try:
                 before = self.copies.retried(lambda: self._folder.find(self._path))
+            except UnreachableError:  # the write would wait as long again
+                raise
             except (ProblemError, RecursionError) as error:  # a secret that cannot be read can still be replaced
                 if isinstance(error, DeniedError) and cached and not self.copies.is_accepted(cached):
                     raise

@@ -88,6 +88,7 @@ class UndoCopies:
 
     def retried(self, request: Callable[[], Result]) -> Result:
         """Call a function that is safe to repeat, and retry its temporary failures for up to RETRY_TIME."""
+        began = time.monotonic()
         while True:
             try:
                 return request()
@@ -95,7 +96,7 @@ class UndoCopies:
                 is_limited = getattr(error, "status", 0) == HTTPStatus.TOO_MANY_REQUESTS
                 if not (is_limited or isinstance(error, UnreachableError) or may_have_succeeded(error)):
                     raise
-                self._retry_until = self._retry_until or time.monotonic() + RETRY_TIME
+                self._retry_until = self._retry_until or began + RETRY_TIME
                 if time.monotonic() + RETRY_PAUSE > self._retry_until:
                     raise
             time.sleep(RETRY_PAUSE)
