@@ -11,7 +11,8 @@ from ..client import session
 from ..client.api import Api
 from ..client.nodes import active_node, applied_indexes, observe_nodes
 from ..client.server import Server
-from ..errors import MembershipError
+from ..errors import LeadershipError, MembershipError
+from ..node import pages
 from ..raft import Peer
 from ..waiting import Wait
 from . import leadership, standbys
@@ -93,7 +94,13 @@ def remove_member(inputs: Inputs, name: str) -> None:
     if (step.kind, step.name) == (Kind.STEP_DOWN, name):
         leader, _ = active_node(inputs.apis)
         with session.as_operator(inputs.options, leader) as server:
-            leadership.step_down(server, inputs.apis, name)
+            try:
+                leadership.step_down(server, inputs.apis, name)
+            except LeadershipError as error:
+                if not standbys.read_record(server).nodes:
+                    raise
+                advice = f"A restart needs all members, so first put {name} back into the group vault: {pages.ROTATE_KEY}."
+                raise LeadershipError(f"{error} {advice}") from None
         step = _next_step(inputs, patience=_SETTLE)  # the new active node reports the others as unhealthy at first
     if step == Step(Kind.REMOVE, name, DEAD):
         time.sleep(_STEADY)
