@@ -33,6 +33,16 @@
       when: >-
         __site_deploys | default(false) or group_names | intersect(['vault', 'backup', 'dns', 'dyndns', 'user_dns', 'monitoring']) != []
 
+    - name: Fail if a reachable host cannot run commands
+      ansible.builtin.fail:
+        msg: No command can be run on {{ broken | join(', ') }}. Correct the error above. Nothing was changed.
+      vars:
+        broken: >-
+          {{ __reachability_stopped | map('extract', hostvars) | selectattr('__reachability_contact', 'defined')
+             | selectattr('__reachability_contact', 'failed') | map(attribute='inventory_hostname') }}
+      run_once: true
+      when: broken | length > 0
+
     - name: Fail if a member is down during the first installation
       ansible.builtin.include_role:
         name: vault_cluster

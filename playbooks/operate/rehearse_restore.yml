@@ -24,6 +24,7 @@
       ansible.builtin.import_role:
         name: reachability
         tasks_from: find
+      become: false  # a node on which sudo fails is skipped later
 
     - name: Restore a backup to a temporary server, and submit your shares
       ansible.builtin.import_role:

@@ -53,6 +53,7 @@
     - name: Continue without hosts that are down
       ansible.builtin.import_role:
         name: reachability
+      become: false  # so that an error of sudo ends the run for all hosts
 
     - name: Stop the services, and delete the files
       ansible.builtin.include_role:

@@ -33,6 +33,7 @@
       ansible.builtin.import_role:
         name: reachability
         tasks_from: find
+      become: false  # so that an error of sudo ends the run in the next task
 
     - name: Check that the hosts are supported
       egi.secrets.platform:

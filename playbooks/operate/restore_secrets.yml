@@ -36,6 +36,7 @@
       ansible.builtin.import_role:
         name: reachability
         tasks_from: find
+      become: false  # a node on which sudo fails is skipped later
 
     # The secrets are written with a temporary policy. Without the lock, monitoring would report it as a manual change.
     - name: Hold the lock while the service is changed

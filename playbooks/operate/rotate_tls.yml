@@ -40,6 +40,7 @@
     - name: Continue without hosts that are down
       ansible.builtin.import_role:
         name: reachability
+      become: false  # so that an error of sudo ends the run for all hosts
 
     - name: Hold the lock while the service is changed
       block:

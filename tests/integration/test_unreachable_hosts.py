@@ -76,3 +76,14 @@ def test_a_refusal_names_the_host_the_reason_and_the_runbook(play, command, reas
     assert code == 4, output
     for words in ("Nothing was changed", "cannot reach one", reason, "site-down.md#if-a-playbook-refuses"):
         assert words in last_task, output
+
+
+@pytest.mark.long
+def test_a_host_that_cannot_run_commands_stops_a_deployment(play, tmp_path):
+    (tmp_path / "inventory/host_vars").mkdir()
+    (tmp_path / "inventory/host_vars/two.yml").write_text("ansible_shell_executable: /bin/false")
+
+    code, output = play("egi.secrets.deploy.check", "--limit", "two,three")
+
+    assert code == 2, output
+    assert "No command can be run on two" in output.rpartition("TASK [")[2]

@@ -145,7 +145,8 @@ def member_problems(members: Sequence[Member], expected: Sequence[str]) -> list[
             problems.append(f"{member.name} has not joined the cluster yet. It joins when another node is unsealed.")
         elif member.sealed:
             problems.append(f"{member.name} is sealed. Unseal it with egi.secrets.operate.unseal.")
-        elif obstacle := Standby(member.name, missing_key=member.missing_key).obstacle:
+        # The repair is a restart, which needs all members. Until then, deployments must remain possible.
+        elif not absent and (obstacle := Standby(member.name, missing_key=member.missing_key).obstacle):
             problems.append(str(obstacle))
     reported = [*absent, *(member.name for member in members if member.missing_key)]
     # A host that SSH cannot reach can be the active node.

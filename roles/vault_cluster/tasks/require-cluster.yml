@@ -5,6 +5,7 @@
     path: "{{ __vault_cluster_node_bundle }}"
     get_checksum: false
   become: true
+  any_errors_fatal: true  # an error of sudo must not look like a missing cluster
   register: __vault_cluster_existing
   when: "'vault' in group_names"
 

@@ -75,6 +75,13 @@ def test_a_minority_may_be_absent() -> None:
     assert "vault-ifca" in member_problems(CLUSTER[:1], EXPECTED)[0]
 
 
+def test_a_missing_key_stops_a_run_only_if_it_can_be_repaired() -> None:
+    members = [ACTIVE, replace(CLUSTER[1], missing_key=2), CLUSTER[2]]
+
+    assert "upgrade_cluster" in member_problems(members, EXPECTED)[0]
+    assert member_problems(members[:2], EXPECTED) == []
+
+
 def test_the_remaining_members_must_know_an_active_node() -> None:
     assert member_problems(CLUSTER[1:], EXPECTED) == []
     assert "No node is active" in member_problems([replace(each, leader=None) for each in CLUSTER[1:]], EXPECTED)[0]
