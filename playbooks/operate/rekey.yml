@@ -30,10 +30,15 @@
       egi.secrets.check_input:
       run_once: true
 
-    - name: Require SSH to every member
+    - name: Check that the run includes all members
       ansible.builtin.import_role:
         name: vault_cluster
         tasks_from: require-all-members
+
+    - name: Require SSH to every member
+      ansible.builtin.import_role:
+        name: reachability
+        tasks_from: require
       vars:
         __reachability_why: A rekey needs SSH to every host, because each must get the new keys. Its server may be stopped.
 

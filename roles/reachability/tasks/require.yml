@@ -5,7 +5,7 @@
   ansible.builtin.fail:
     msg: >-
       Nothing was changed, because SSH cannot reach {{ __reachability_down | join(', ') }}.
-      {{ __reachability_why | default('This playbook needs every member.') }} Run this playbook again when all hosts are reachable.
+      {{ __reachability_why }} Run this playbook again when all hosts are reachable.
       If you cannot wait, see docs/runbooks/site-down.md#if-a-playbook-refuses.
   run_once: true
   when: __reachability_down | length > 0

@@ -4,6 +4,11 @@
     name: vault_cluster
     tasks_from: require-all-members
     public: false
+
+- name: Require SSH to every member
+  ansible.builtin.import_role:
+    name: reachability
+    tasks_from: require
   vars:
     __reachability_why: While a member is down, a restart of another one can leave the cluster without a quorum.
 

@@ -1,9 +1,4 @@
 ---
-- name: Require SSH to all hosts of the play
-  ansible.builtin.import_role:
-    name: reachability
-    tasks_from: require
-
 - name: Require all members
   ansible.builtin.assert:
     that: ansible_play_hosts_all | sort == groups['vault'] | sort and ansible_play_hosts | sort == groups['vault'] | sort
