@@ -7,8 +7,9 @@ from __future__ import annotations
 DOCUMENTATION = r"""
 module: takeover
 version_added: 1.4.0
-short_description: Find the standbys that cannot take over
+short_description: Internal. Find the standbys that cannot take over
 description:
+  - Internal to the roles rolling_restart and membership. A release may change it.
   - An unsealed standby cannot take over from the active node if it has missed a rotation of the encryption key, if one of
     its audit devices differs from that of the active node, or if it is far behind in Raft.
 options:

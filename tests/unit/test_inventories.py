@@ -17,7 +17,9 @@ from tests.inventories import Inventory
 ROOT = Path(__file__).resolve().parents[2]
 INVENTORIES = ("lab", "production")
 LAB_HOSTS = sorted(path.stem for path in (ROOT / "inventories/lab/host_vars").iterdir())
-ROLES = sorted({path.parents[1].name for path in (ROOT / "roles").glob("*/meta/argument_specs.yml")} - {"host_program"})
+ROLES = sorted(
+    {path.parents[1].name for path in (ROOT / "roles").glob("*/meta/argument_specs.yml")} - {"host_program", "reachability"}
+)
 # Whom a role is for, where that is not the members. A role without hosts is one that other roles include.
 GROUPS = {
     "user_dns": "user_dns",

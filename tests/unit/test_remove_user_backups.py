@@ -16,10 +16,13 @@ def test_new_backup_decides_on_both_backups(options, taken):
         str(ROOT / "playbooks/operate/remove_user.yml"), trusted_as_template=True
     )
     (first,) = (task for task in removal["tasks"][-1]["block"] if "backup_take_new" in task.get("vars", {}))
+    (second,) = (
+        task for task in afterwards["tasks"] if task.get("ansible.builtin.include_role", {}).get("name") == "backup"
+    )
     templar = Inventory("lab", ansible_check_mode=False, **options).templar("vault-iisas")
 
     assert templar.template(first["vars"]["backup_take_new"]) is taken
-    assert all(map(templar.evaluate_conditional, afterwards["tasks"][-1]["when"])) is taken
+    assert all(map(templar.evaluate_conditional, second["when"])) is taken
 
     (guard,) = (task for task in removal["tasks"][-1]["block"] if "ansible.builtin.assert" in task)
     templar = Inventory("lab", backup_problem="", **guard["vars"], **options).templar("vault-iisas")

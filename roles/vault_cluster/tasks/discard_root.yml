@@ -4,6 +4,10 @@
     old: the entry point discard_root of the role vault_cluster
     new: the playbook egi.secrets.operate.discard_root
 
+- name: Continue without hosts that are down
+  ansible.builtin.import_role:
+    name: reachability
+
 - name: Check the nodes, the unseal bundle and the active node
   ansible.builtin.import_tasks: root-preflight.yml
 
@@ -18,3 +22,10 @@
 
 - name: Cancel the attempt in progress, and remove the records and the encrypted token
   ansible.builtin.import_tasks: discard-root.yml
+
+- name: Report the hosts that have missed this run
+  ansible.builtin.import_role:
+    name: reachability
+    tasks_from: report
+  vars:
+    __reachability_then: When a node is back, run this playbook again to remove its record of the token.

@@ -4,6 +4,10 @@
     old: the entry point generate_root of the role vault_cluster
     new: the playbook egi.secrets.operate.generate_root
 
+- name: Continue without hosts that are down
+  ansible.builtin.import_role:
+    name: reachability
+
 - name: Check the nodes, the unseal bundle and the active node
   ansible.builtin.import_tasks: root-preflight.yml
 
@@ -35,3 +39,10 @@
       {{ vault_cluster_root_attempt.messages | default([])
          + (vault_cluster_root_token.messages | default([vault_cluster_root_attempt.missing | default('')])) }}
   run_once: true
+
+- name: Report the hosts that have missed this run
+  ansible.builtin.import_role:
+    name: reachability
+    tasks_from: report
+  vars:
+    __reachability_then: You do not need to repeat this run when a node is back.

@@ -34,7 +34,9 @@ def alert(name, severity="warning"):
 )
 def test_a_part_is_asked_only_where_it_is_declared(group, variables, asked):
     assert [
-        each for each in part_reports.commands({"group_names": [group], **variables}.get) if each != "users_path"
+        each
+        for each in part_reports.commands({"group_names": [group], **variables}.get)
+        if each not in ("users_path", "takeover")
     ] == asked
 
 
