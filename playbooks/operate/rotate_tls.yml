@@ -81,14 +81,14 @@
   strategy: linear
   gather_facts: false
   become: true
+  vars:
+    # Only the nodes of this run have the plan.
+    phases: "{{ groups['vault'] | map('extract', hostvars) | map(attribute='tls_rotation_plan.phase', default='') | select | list }}"
   tasks:
     - name: Update the CAs of the VM
       ansible.builtin.include_role:
         name: fedcloud_client
         tasks_from: trust
-      vars:
-        # Only the nodes of this run have the plan.
-        phases: "{{ groups['vault'] | map('extract', hostvars) | map(attribute='tls_rotation_plan.phase', default='') | select | list }}"
       when:
         - fedcloud_client_trusted is defined
         - phases | length > 0 and 'certificates' not in phases
