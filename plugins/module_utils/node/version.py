@@ -5,7 +5,7 @@ from __future__ import annotations
 import re
 from pathlib import Path
 
-VERSION = "1.3.0"  # that of galaxy.yml, which an installed collection does not have
+VERSION = "1.4.0"  # that of galaxy.yml, which an installed collection does not have
 FILE = Path("/etc/egi-secrets-version")
 
 
