@@ -8,13 +8,15 @@ import subprocess
 import sys
 import time
 from collections.abc import Callable, Iterator
-from dataclasses import dataclass
+from dataclasses import dataclass, field
+from itertools import pairwise
 from pathlib import Path
 
 import pytest
 import yaml
 
 from shared import backups, history
+from shared.alerts import Alerts
 from shared.checkin import COMMAND_LINE, WITH_ENTITLEMENTS, Checkin
 from shared.heartbeats import Receiver, receiving
 from shared.lab import PROJECT, Lab, Run, wait_for
@@ -27,6 +29,8 @@ RELEASE = os.environ.get("OLD_RELEASE") or os.environ.get("TAKEOVER_FROM", "fc40
 ENCRYPTS = RELEASE != "fc409a7"  # its lab has a password of ansible-vault
 BOOKS = RELEASE not in ("fc409a7", "b4b323e9")  # it can book a downtime, and records its version on the hosts
 SINCE_1_2 = BOOKS and RELEASE != "44462a64"  # it has heartbeats and `fedcloud secret login`
+HAS_UNDO = SINCE_1_2 and RELEASE != "cd0d1bbc"
+GRACE_TIME = 14 * 60  # seconds; docs/monitoring.md recommends it for the receiver of the heartbeats
 CLIENT = WITH_ENTITLEMENTS if ENCRYPTS else COMMAND_LINE  # whose tokens have the entitlements in that lab
 VO = "vo.access.egi.eu"
 VO_SECRET = f"secrets/vos/{VO}/shared"
@@ -40,7 +44,7 @@ INSTALL_CLIENT = ("deploy/client.yml", "-e", json.dumps({"fedcloud_client_verify
 
 @dataclass
 class Before:
-    """What users and operators had before the upgrade."""
+    """What users and operators had before the upgrade, and the alerts that began during it."""
 
     own_secret: str
     tokens: dict[str, str]
@@ -49,6 +53,7 @@ class Before:
     bookings: list[dict]
     pids: dict[str, str]
     time: str
+    new_alerts: set[str] = field(default_factory=set)
 
 
 def since_1_2(test: Callable[..., None]) -> Callable[..., None]:
@@ -132,12 +137,13 @@ def wait_for_heartbeats(lab: Lab, receiver: Receiver) -> None:
 
 
 def use_the_client(lab: Lab, release: Path) -> str:
-    """Ben logs in with the client of the release, stores an encrypted secret, and fills a locker. Return its token."""
+    """Ben logs in with the client of the release, stores and replaces secrets, and fills a locker. Return its token."""
     play_release(lab, release, *INSTALL_CLIENT)
     ben = Account(lab, "vm", "ben")
     done = ben.try_device_login("fedcloud secret login", "ben", AT_A_NODE)
     assert done.code == 0, done.output
     ben.run("fedcloud secret put app k=in-folder -e phrase", AT_A_NODE)
+    ben.run("fedcloud secret put replaced k=first && fedcloud secret put replaced k=second", AT_A_NODE)
     locker = ben.run("fedcloud secret locker create --ttl 8h", AT_A_NODE).strip()
     ben.run("fedcloud secret put job k=in-locker", AT_A_NODE | {"FEDCLOUD_LOCKER_TOKEN": locker})
     return locker
@@ -164,6 +170,7 @@ def release(lab: Lab) -> Path:
 def receiver(lab: Lab, release: Path) -> Iterator[Receiver]:
     """The receiver of the heartbeats. If the release has heartbeats, its inventory has the URLs and its nodes call them."""
     with receiving(f"{lab.subnet}.1", lab.nodes) as running:
+        running.methods.add("GET")  # the heartbeats of releases before 1.4.0
         if SINCE_1_2:
             settings = yaml.safe_dump({"monitoring_heartbeat_urls": running.urls})
             (release / "inventories/lab/group_vars/all/heartbeats.yml").write_text(settings)
@@ -196,7 +203,15 @@ def before(lab: Lab, release: Path, receiver: Receiver) -> Before:
     found = Before(own_secret, tokens, lab.bundle(), kept_backups(lab), bookings, server_pids(lab), now)
 
     lab.inventory = release / "inventories/lab"
-    play(lab, "site.yml")
+    if not SINCE_1_2:
+        play(lab, "site.yml")
+        return found
+    alerts = Alerts(lab)
+    earlier = {alert["metric"]["alertname"] for alert in alerts.query("ALERTS")}
+    with alerts.watched() as sent:
+        play(lab, "site.yml")
+        wait_for_heartbeats(lab, receiver)
+    found.new_alerts = {alert for alert in sent if alert.split()[0] not in earlier}
     return found
 
 
@@ -205,6 +220,14 @@ def test_the_hosts_have_todays_programs_and_no_server_was_restarted(lab: Lab, be
     assert all("bookings" in report(lab, node) for node in lab.nodes)
     assert versions(lab) == {VERSION}
     assert server_pids(lab) == before.pids
+
+
+@since_1_2
+def test_the_upgrade_causes_no_false_alarm(lab: Lab, before: Before, receiver: Receiver) -> None:
+    assert before.new_alerts == set()
+    for node in lab.nodes:
+        calls = [call.at for call in receiver.calls if call.check == node]
+        assert max(later - earlier for earlier, later in pairwise(calls)) < GRACE_TIME, receiver.reasons
 
 
 @pytest.mark.usefixtures("before")
@@ -320,6 +343,9 @@ def test_a_cached_login_and_its_locker_work_with_the_old_client_and_with_todays(
 
     assert f"egi-secrets-client, version {VERSION}" in ben.run("fedcloud --version")
     assert values() == ["in-folder", "in-locker"]
+    if HAS_UNDO:  # the old client has made this undo copy
+        ben.run("fedcloud secret undo replaced", AT_A_NODE)
+        assert ben.run("fedcloud secret get replaced k", AT_A_NODE) == "first"
     ben.run("fedcloud secret delete app; fedcloud secret undo app", AT_A_NODE)
     assert values() == ["in-folder", "in-locker"]
     assert "and the locker" in ben.run("fedcloud secret logout", AT_A_NODE)
