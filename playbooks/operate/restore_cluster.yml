@@ -4,7 +4,7 @@
 # What it does    It decrypts the backup on this controller, and prints the date of its data. It restores the backup on one node,
 #                 points the generic names at that node, installs the other nodes, and submits the shares that you held when the
 #                 backup was taken. It revokes all tokens, because tokens that were revoked after the backup would be valid again.
-#                 Finally, it says which revocations you must repeat.
+#                 It warns if a host has a newer verified backup. Finally, it says which revocations you must repeat.
 # Requirements    You need your PGP key, and new hosts in the group vault.
 # Options         -e backup=<file> selects a backup or a plain snapshot on this controller (required).
 # Safety checks   The run fails if a host has Raft data or another server, or if the backup is from a newer version than
@@ -13,6 +13,31 @@
 # If interrupted  Run the playbook again with the same backup. If more shares are needed, the next operator runs
 #                 egi.secrets.operate.unseal.
 ---
+- name: List the backups on the remaining hosts
+  hosts: "{{ lookup('egi.secrets.hosts', 'vault', 'backup') }}"
+  strategy: linear
+  gather_facts: false
+  become: true
+  vars:
+    ansible_ssh_retries: 0  # a lost host must not delay the restore
+  tasks:
+    - name: Check the options and the variables
+      egi.secrets.check_input:
+        options: { backup: str, bundle_id: str }
+      run_once: true
+
+    - name: Check that a backup is given
+      ansible.builtin.assert:
+        that: backup is defined
+        fail_msg: "No backup is given. Copy one to this controller, and add -e backup=<file>. Nothing was changed."
+        quiet: true
+      run_once: true
+
+    - name: Read the state of the backups
+      ansible.builtin.import_role:
+        name: backup
+        tasks_from: read-status
+
 - name: Restore the cluster from a backup
   hosts: "{{ lookup('egi.secrets.hosts', 'vault') }}"
   strategy: linear
@@ -31,18 +56,6 @@
     interrupted: "{{ found.results[0].stat.exists }}"
     restored: "{{ interrupted and not found.results[1].stat.exists }}"
   tasks:
-    - name: Check the options and the variables
-      egi.secrets.check_input:
-        options: { backup: str, bundle_id: str }
-      run_once: true
-
-    - name: Check that a backup is given
-      ansible.builtin.assert:
-        that: backup is defined
-        fail_msg: "No backup is given. Copy one to this controller, and add -e backup=<file>. Nothing was changed."
-        quiet: true
-      run_once: true
-
     - name: Require SSH to every member
       ansible.builtin.import_role:
         name: reachability
@@ -261,6 +274,7 @@
           {{ 'All nodes are unsealed. Next,' if all_unsealed else
           'Next, the operators run egi.secrets.operate.unseal in turn, until it reports that all nodes are unsealed. Then' }}
           run egi.secrets.site with an access token. It takes the first backup, and installs the failover checkers.
+          If it takes over a lock from before the restore, that lock came from the backup, and needs no action.
       vars:
         # The unseal task is skipped if all nodes were already unsealed.
         node_states: "{{ vault_cluster_unseal.nodes | default(vault_cluster_preflight.nodes) }}"

@@ -11,7 +11,9 @@ from ansible_collections.egi.secrets.plugins.module_utils.backup_base.errors imp
 from ansible_collections.egi.secrets.plugins.module_utils.keys import bundle as bundles
 from ansible_collections.egi.secrets.plugins.module_utils.programs.backup import package
 from ansible_collections.egi.secrets.plugins.module_utils.recovery import plain_snapshot
+from ansible_collections.egi.secrets.plugins.module_utils.status.backups import newer_backup_warning
 from ansible_collections.egi.secrets.plugins.plugin_utils.operation import Operation
+from ansible_collections.egi.secrets.plugins.plugin_utils.service_status import backup_reports
 
 
 class ActionModule(Operation):
@@ -43,6 +45,8 @@ class ActionModule(Operation):
             approles = snapshots.approles(snapshot)
         except (BackupError, OSError) as error:
             return {"failed": True, "msg": f"{options['backup']} cannot be restored: {error}"}
+        if warning := newer_backup_warning(backup_reports(self.variables["hostvars"].values()), manifest["taken"]):
+            self.warn(warning)
         return {
             "changed": True,
             "snapshot": str(snapshot),

@@ -11,6 +11,7 @@ short_description: Decrypt a backup on the controller
 description:
   - Decrypts a backup with an operator's PGP key, and verifies it. Writes the snapshot without tokens and audit devices,
     since revoked tokens would be valid again, and every unseal bundle of the backup.
+  - Warns if a host that the role C(backup) has read in this run has a newer verified backup.
 options:
   backup:
     description: The encrypted backup on the controller, or a plain snapshot, for which O(bundle_file) has the keys.

@@ -168,9 +168,10 @@ def test_the_command_that_undoes_a_removal_chooses_the_backup_before_it(lab: Lab
 
 @pytest.fixture(scope="module")
 def first_unsealed(lab: Lab, revoked: Revoked) -> Run:
-    """Alice has restored the newest backup on new hosts, and Bob has sent his share. Her first run was killed halfway."""
+    """Alice has restored her backup on new hosts, and Bob has sent his share. Her first run was killed halfway."""
     for name, secret in generic_names(lab).items():
         assert update(lab, lab.addresses["vault-ifca"], name=name, user=name, secret=secret).body.startswith("good")
+    backup_at_the_fourth_site(lab)  # newer than the one that she has copied
     for node in lab.nodes:
         lab.lose(node)
     lab.install(":".join(lab.nodes))
@@ -205,6 +206,7 @@ def restored(lab: Lab, first_unsealed: Run) -> Run:
 
 def test_users_read_their_secrets_after_the_loss_of_all_sites(lab: Lab, restored: Run, personas: Personas) -> None:
     assert "The backup was taken on" in restored.text
+    assert f"{STORAGE} has the newer verified backup" in restored.text
     assert len(restored.printed) <= 40, restored.output
     found = lab.api(lab.active(), "GET", f"{folder(personas)}/vm", token=personas.fresh("ada"))
     assert found.body["data"] == SECRET
