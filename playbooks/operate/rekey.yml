@@ -49,10 +49,10 @@
             name: vault_cluster
             tasks_from: lock
 
-        - name: Copy the newest unseal bundle to the controller and all nodes
+        - name: Compare the unseal bundles, and check that a node can do the rekey
           ansible.builtin.import_role:
             name: vault_cluster
-            tasks_from: compare-bundles
+            tasks_from: rekey-prepare
 
         - name: Install auto-unseal, and read the keys of the nodes
           ansible.builtin.include_role:

@@ -33,7 +33,7 @@ class ActionModule(Operation):
             )
         except BundleNotWrittenError as error:
             return {"failed": True, "msg": str(error), "bundle": error.content}
-        for warning in outcome.warnings:
+        for warning in outcome.warnings if options["in_rekey"] else [*outcome.differences, *outcome.warnings]:
             self.warn(warning)
         bundle = outcome.bundle
         return {

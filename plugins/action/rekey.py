@@ -6,9 +6,10 @@ from typing import Any
 
 from ansible_collections.egi.secrets.plugins.module_utils.client import session
 from ansible_collections.egi.secrets.plugins.module_utils.client.api import Api
+from ansible_collections.egi.secrets.plugins.module_utils.client.nodes import active_node
 from ansible_collections.egi.secrets.plugins.module_utils.cluster import leadership
 from ansible_collections.egi.secrets.plugins.module_utils.errors import CeremonyError
-from ansible_collections.egi.secrets.plugins.module_utils.keys import node_holders, rekey, root_token
+from ansible_collections.egi.secrets.plugins.module_utils.keys import bundle, initialise, node_holders, rekey, root_token
 from ansible_collections.egi.secrets.plugins.module_utils.products import Product, product_named
 from ansible_collections.egi.secrets.plugins.plugin_utils import arguments
 from ansible_collections.egi.secrets.plugins.plugin_utils.operation import Operation
@@ -22,6 +23,11 @@ class ActionModule(Operation):
         hosts = self.hosts() if options["auto_unseal"] else []
         public = {str(host["vault_node_id"]): str(host.get("auto_unseal_public_key", "")) for host in hosts}
         public = {name: public[name] for name in node_holders.declared(public)}
+        if options["step"] == "check":
+            if options["safe_nodes"] == [] and not self.check_mode and _must_begin(options, tuple(public)):
+                apis = arguments.connection(options)
+                raise _restart_needed(product_named(options["product"]), _successor(options, active_node(apis)[0]))
+            return {"changed": False}
         unmade = self.check_mode and not all(public.values())  # check mode creates no key
         request = rekey.Request(
             arguments.operators(options),
@@ -58,17 +64,30 @@ class ActionModule(Operation):
         }
 
 
+def _must_begin(options: dict[str, Any], nodes: tuple[str, ...]) -> bool:
+    """Return whether a new rekey is certainly needed. This works before the nodes have their keys for auto-unseal."""
+    current = bundle.require(options["bundle_file"])
+    plan = initialise.Plan(current.cluster_name, arguments.operators(options), options["threshold"], "", nodes)
+    return current.pending is None and bool(options["anew"] or initialise.compare_with_inventory(current, plan))
+
+
 def _move_leadership(options: dict[str, Any], product: Product, apis: list[Api]) -> str:
     """Make one of the safe nodes active, and return a message. If that fails, say which node to restart."""
     *earlier, leader = leadership.move_to(options, apis, options["safe_nodes"])
     if leader in options["safe_nodes"]:
         return f"{leader} was made active for the rekey, because it was started with the cluster's data."
     if earlier:
-        node = earlier[-1]  # the leadership alternates between this node and the active one
-    else:
-        with session.as_operator(options, next(api for api in apis if api.node.name == leader)) as server:
-            node = leadership.successor(server)
-    raise CeremonyError(
+        raise _restart_needed(product, earlier[-1])  # the leadership alternates between this node and the active one
+    raise _restart_needed(product, _successor(options, next(api for api in apis if api.node.name == leader)))
+
+
+def _successor(options: dict[str, Any], leader: Api) -> str:
+    with session.as_operator(options, leader) as server:
+        return leadership.successor(server)
+
+
+def _restart_needed(product: Product, node: str) -> CeremonyError:
+    return CeremonyError(
         "A rekey needs an active node that has initialised the cluster or was started with its data. Another one may not "
         "store the new threshold. No such node could be made active, and no share was sent. Check the members with "
         f"egi.secrets.operate.show_status, run `systemctl restart {product.unit}` on {node}, unseal it with "

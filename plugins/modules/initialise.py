@@ -22,6 +22,11 @@ options:
     description: Content of each node's copy of the bundle. Empty if the node has none.
     type: dict
     default: {}
+  in_rekey:
+    description: This run does a rekey, so do not warn that the inventory requires one.
+    type: bool
+    default: false
+    version_added: 1.4.0
 extends_documentation_fragment:
   - egi.secrets.operation
   - egi.secrets.operation.keys

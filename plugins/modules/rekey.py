@@ -24,9 +24,10 @@ options:
     description:
       - V(begin) starts a rekey, or finds out how far an earlier one has come. V(give) submits old shares. V(verify) submits
         new shares, all but the last one needed. V(close) submits that one, which makes the new shares valid.
+      - V(check) is optional, and changes and returns nothing. It fails if a rekey is needed but O(safe_nodes) is empty.
     type: str
     required: true
-    choices: [begin, give, verify, close]
+    choices: [check, begin, give, verify, close]
   key_min_days:
     description: Days that an operator's key must stay valid. C(vault_cluster_key_min_days) changes the default.
     type: float

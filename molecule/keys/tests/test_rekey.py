@@ -87,7 +87,9 @@ def test_operators_in_turn_change_the_threshold_under_load(lab: Lab) -> None:
 
 def test_the_new_shares_unseal_a_node_and_the_threshold_can_be_lowered(lab: Lab) -> None:
     assert_opens(lab, "carol", "alice", "bob", threshold=3)
-    assert "2 of 3 unseal the cluster from now on" in rekey(lab, "alice", "bob", "carol").text
+    lowered = rekey(lab, "alice", "bob", "carol")
+    assert "2 of 3 unseal the cluster from now on" in lowered.text
+    assert "The inventory declares" not in lowered.text
     assert_settled(lab)
     again = rekey(lab, "bob")
     assert "The keys match the inventory" in again.text
@@ -100,6 +102,7 @@ def test_only_a_server_that_was_started_with_data_does_a_rekey(lab: Lab) -> None
 
     refused = lab.run(REKEY, *given(lab, ("alice", "bob"), 2), *ANEW, jwt=Checkin(lab).token("alice"))
 
+    assert "Check whether the node takes backups" not in refused.text
     (node,) = (each for each in lab.nodes if f"`systemctl restart openbao.service` on {each}" in refused.text)
     lab.ssh(node, "systemctl reset-failed openbao; systemctl restart openbao")
     wait_for(lambda: status(lab, node) == 503, 60, f"{node} to start, sealed")

@@ -57,7 +57,8 @@ class InitialiseResult:
         before: summary of the controller's previous bundle, for the diff. None: it had none.
         after: summary of its current bundle.
         messages: messages for the operator.
-        warnings: differences between the inventory and the bundle, and nodes that may still need old shares.
+        warnings: nodes that may still need old shares, or that store an outdated threshold.
+        differences: what a rekey would change, because the inventory differs from the bundle.
         initialised: name of the node that this run has initialised. Empty: none.
     """
 
@@ -67,6 +68,7 @@ class InitialiseResult:
     after: Mapping[str, object] | None = None
     messages: list[str] = field(default_factory=list)
     warnings: list[str] = field(default_factory=list)
+    differences: list[str] = field(default_factory=list)
     initialised: str = ""
 
 
@@ -233,8 +235,9 @@ def run(
             for state in states
             if state.status and state.role in ("active", "sealed")
         }
-        warnings = [*compare_with_inventory(kept, plan), *warned, *stored_numbers.problems(kept, reported)]
-        return InitialiseResult(changed, kept, before, kept.summary(), [*messages, *done], warnings)
+        warnings = [*warned, *stored_numbers.problems(kept, reported)]
+        differences = compare_with_inventory(kept, plan)
+        return InitialiseResult(changed, kept, before, kept.summary(), [*messages, *done], warnings, differences)
     keys = load_keys(plan.operators, plan.threshold)
     if plan.root_token_operator not in keys:
         raise CeremonyError(

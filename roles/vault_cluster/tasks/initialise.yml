@@ -3,6 +3,7 @@
   egi.secrets.initialise:
     cluster_name: "{{ vault_cluster_name }}"
     root_token_operator: "{{ vault_cluster_root_token_operator }}"
+    in_rekey: "{{ __vault_cluster_in_rekey | default(false) }}"
     node_bundles: >-
       {{ dict(ansible_play_hosts | map('extract', hostvars, 'vault_node_id')
               | zip(ansible_play_hosts | map('extract', hostvars) | map(attribute='vault_cluster_member.bundle', default=''))) }}

@@ -7,8 +7,8 @@
 - name: Require SSH to every host, because each must get the new keys
   ansible.builtin.import_tasks: require-all-members.yml
 
-- name: Copy the newest unseal bundle to the controller and all nodes
-  ansible.builtin.import_tasks: compare-bundles.yml
+- name: Compare the unseal bundles, and check that a node can do the rekey
+  ansible.builtin.import_tasks: rekey-prepare.yml
 
 - name: Replace the key shares, one step after the other
   ansible.builtin.include_tasks: rekey-step.yml

@@ -37,3 +37,19 @@ def test_if_raft_never_elects_the_safe_node_the_rekey_names_one_that_it_elects(r
     assert min(later - first for (one, first), (other, later) in pairwise(requested) if one != other) >= 10
     begun = running.step("begin", threshold=3, safe_nodes=["n1", named]).succeeded()
     assert f"{named} was made active" in begun["messages"][0]
+
+
+def test_the_first_check_asks_for_a_restart_only_if_a_rekey_is_needed_and_no_node_is_safe(running):  # noqa: F811
+    leader = running.leader()
+
+    for reason in ({"threshold": 3}, {"anew": True}):
+        refused = running.step("check", safe_nodes=[], **reason).refused()
+        assert re.search(r"`systemctl restart openbao.service` on (\w+)", refused)[1] in set(running.names) - {leader}
+    for allowed in ({"safe_nodes": []}, {"safe_nodes": ["n3"], "anew": True}):
+        assert not running.step("check", **allowed).succeeded()["changed"]
+    assert running.leader() == leader
+
+
+def test_a_rekey_does_not_advise_to_run_a_rekey(running):  # noqa: F811
+    assert "operate.rekey" in running.compare(threshold=3).warnings
+    assert "operate.rekey" not in running.compare(threshold=3, in_rekey=True).warnings
