@@ -49,7 +49,7 @@ def newer_backup_warning(reports: Reports, taken: float) -> str:
         for host, report in reports.items()
         if report
         for backup in report["backups"]
-        if backup["verified"] and taken < backup["taken"] <= report["now"]
+        if backup["verified"] and taken < backup.get("taken", 0) <= report["now"]
     ]
     if not newer:
         return ""
