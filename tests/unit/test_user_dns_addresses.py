@@ -68,5 +68,5 @@ def test_only_an_update_takes_a_prefix():
 
 @pytest.mark.parametrize("query", ["", "myip=2001:db8::/128"])
 def test_the_address_of_a_host_is_not_taken_for_a_prefix(query):
-    with pytest.raises(RefusedError, match="on the web page"):
+    with pytest.raises(RefusedError, match="in the web UI"):
         read(query, caller="2001:db8::")

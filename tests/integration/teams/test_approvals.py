@@ -131,7 +131,7 @@ def test_a_policy_that_bypasses_an_approval_is_found_and_its_use_reported(teams,
     assert "The policy personal can bypass an approval" in found
     assert (drift.returncode, "can bypass an approval" in drift.stdout) == (2, True), drift.stdout + drift.stderr
     (alert,) = watch.problems(RIGHTS)
-    assert "jwt-ada@egi.eu used an approval, what needs one, or a private key with the policy personal" in alert
+    assert "jwt-ada@egi.eu approved a request or accessed a protected secret or key with the policy personal" in alert
 
 
 @pytest.mark.parametrize("name", ["team.infra.master.read", "TEAM.infra.master.read"])
@@ -160,7 +160,7 @@ def test_a_second_login_with_the_right_to_ask_is_found_and_its_use_reported(team
     finally:
         configurator.delete("auth/approle/role/second")
     assert "gives the policy team.infra.master.read" in compared["grants"][0]
-    assert "is not the login of a member" in watch.problems(RIGHTS)[0]
+    assert "is not logged in as a team member" in watch.problems(RIGHTS)[0]
 
 
 def test_a_right_that_a_group_got_by_its_id_is_reported_when_it_is_used(teams, tmp_path):

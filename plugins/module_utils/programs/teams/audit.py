@@ -53,7 +53,7 @@ def danger(entry: Json, open_folders: Collection[str], rights: Mapping[str, Coll
     path, operation, auth = _path(entry), entry["request"]["operation"], entry.get("auth") or {}
     who, used = str(auth.get("display_name") or "Somebody"), set(auth.get("policies") or ()) - {"default"}
     if operation in _CHANGES and _TEAM_OBJECT.match(path):
-        return f"{who} changed the policies, logins or mounts of teams"
+        return f"{who} changed the policies, roles, groups or mounts of teams"
     if operation == "help" or not path.startswith(("teams/", "team_keys/", _APPROVE)):
         return ""
     # Groups and aliases are changed by their ids, and the log has only hashes of their names. So their use counts.
@@ -65,8 +65,10 @@ def danger(entry: Json, open_folders: Collection[str], rights: Mapping[str, Coll
         return ""
     granting = {each.get("name") for each in (auth.get("policy_results") or {}).get("granting_policies") or ()}
     others = [each for each in (*sorted(used & granting), *sorted(used)) if not re.match(r"team[.-]", each)]
-    how = f" with the policy {others[0]}, which is not of a team" if others else ", but is not the login of a member"
-    return f"{who} used an approval, what needs one, or a private key{how}"
+    how = (
+        f" with the policy {others[0]}, which is not a team policy" if others else ", but is not logged in as a team member"
+    )
+    return f"{who} approved a request or accessed a protected secret or key{how}"
 
 
 def _path(entry: Json) -> str:

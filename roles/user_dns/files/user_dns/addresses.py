@@ -55,7 +55,7 @@ def _address(word: str, text: str, action: str) -> str:
     parsed = ipaddress.ip_address(address)
     if parsed.packed[8:] == bytes(8) and not parsed.is_multicast:  # nsupdate.info deletes the record for such an update
         if action == "update" and "/" in text and network.num_addresses == 1 and not parsed.is_unspecified:
-            raise RefusedError(f"{address} looks like a router's prefix. Set this address on the web page.")
+            raise RefusedError(f"{address} looks like a router's prefix. Set this address in the web UI.")
         if action == "update":
             return address
         if network.num_addresses > 1:
