@@ -1,5 +1,5 @@
 # The full descriptions of these variables are in docs/variables.md.
-# Commands and alerts call a storage quota a budget. See docs/budgets.md.
+# Job and alert names call a storage quota a budget. See docs/budgets.md.
 
 # Storage quota in MB for the folder of each user.
 storage_limits_person: 100

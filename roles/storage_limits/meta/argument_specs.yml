@@ -3,7 +3,7 @@ argument_specs:
   main:
     short_description: Enforces storage quotas and limits the audit log, so that the disks of the nodes do not fill up
     description: >-
-      Commands and alerts call a storage quota a budget. The role C(backup) includes this role, because the backup program enforces the
+      Job and alert names call a storage quota a budget. The role C(backup) includes this role, because the backup program enforces the
       limits. See docs/budgets.md.
     options:
       storage_limits_person:
