@@ -15,6 +15,7 @@ from ..client.transport import Secret
 from ..errors import MigrationError, RefusedError, SecretsError
 from ..reconcile import ledger, older_folders
 from ..reconcile.objects import Ident, api_path
+from ..reconcile.postponed import NEW
 from ..users import tokens
 from . import clients, old_access, old_tokens, succession
 from .old_access import Record
@@ -113,7 +114,7 @@ def close(server: Server, record: Record) -> Outcome:
     stored, outcome = old_access.as_stored(server), Outcome()  # `stored` also has what an earlier run has deleted
 
     # Logins come first, so that nobody gets a new token.
-    with outcome.attempt("Replace the old roles with the declared ones"):
+    with outcome.attempt("Replace the old roles with the declared ones (until this succeeds, users' logins may fail)"):
         outcome.next_steps = [
             f"Run egi.secrets.site: the default role of auth/{path} still has its old name."
             for path in succession.replace_roles(server, stored.objects, record.default_roles)
@@ -141,8 +142,12 @@ def close(server: Server, record: Record) -> Outcome:
     with outcome.attempt("Update the record of the migration"):
         if not outcome.failures:
             old_access.remove(server, record)
-        elif outcome.tokens_revoked:  # the status takes lockers and token roles from the record alone
-            gone = {name for name in outcome.removed if name.startswith("token-role:")}
+        elif outcome.tokens_revoked:
+            # The drift check accepts each name in the record, so removed objects must leave it. The exception is an
+            # object whose replacement has failed, because the next run finds it there.
+            declared = old_access.declared(ledger.read(server))
+            remaining = record.objects.keys() - set(outcome.removed)
+            gone = {name for name in stored.objects if name not in remaining and name + NEW not in declared}
             objects = {name: policies for name, policies in stored.objects.items() if name not in gone}
             old_access.store(server, replace(stored, objects=objects, lockers=0, lockers_end=0))
     return outcome

@@ -100,8 +100,8 @@ def survey(server: Server, *, content: bool) -> dict[str, Any]:
             each["node_id"] for each in (server.read("sys/storage/raft/configuration") or {})["config"]["servers"]
         ]
         found["dead_peers"] = _if_readable(server, _dead_peers)
-    if not content:
-        return found
+    if not content:  # the checks before the cutover need the plugins, to warn about mounts that will stop working
+        return found | {"settings": {"plugins": _if_readable(server, settings.READERS["plugins"])}}
     found["settings"] = {name: _if_readable(server, read) for name, read in settings.READERS.items()}
     listing = accessors.look_up_all(server)
     for warning in listing.warnings:
