@@ -183,7 +183,7 @@ def leaving_problems(service: Service, site: str) -> list[str]:
 
 
 def silent_dns_servers(service: Service, site: str) -> list[str]:
-    """Return a message for each DNS server that does not answer for a name that may be at a site."""
+    """Return a message for each DNS server that does not respond for a name that may be at a site."""
     names = [each for each in service.names.values() if site in each.candidates]
     silent = {server for each in names for server, answer in each.answers.items() if answer is None}
     return [f"DNS server {server} does not respond, and may still have the address of {site}." for server in sorted(silent)]

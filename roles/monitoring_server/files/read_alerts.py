@@ -21,7 +21,7 @@ def read(options: Path) -> dict[str, object]:
             connection.request("GET", "/api/v2/alerts?active=true&inhibited=false&silenced=false")
             alerts = json.load(connection.getresponse())
     except (OSError, ValueError, http.client.HTTPException) as error:
-        return {"error": f"Alertmanager does not answer ({error})"}
+        return {"error": f"Alertmanager does not respond ({error})"}
     return {"alerts": alerts} if isinstance(alerts, list) else {"error": "Alertmanager answers with an error"}
 
 

@@ -230,7 +230,7 @@ def _alarms(current: Sequence[CheckerReport], known: Collection[str]) -> list[Fi
 def _dns_alarms(report: CheckerReport) -> dict[str, str]:
     """Return key of the alarm → text, for each DNS server that did not answer the checker."""
     return {
-        f"dns {name} {server}": f"DNS server {server} does not answer for {name}: {response['error']}."
+        f"dns {name} {server}": f"DNS server {server} does not respond for {name}: {response['error']}."
         for name, each in report["names"].items()
         for server, response in each["servers"].items()
         if response["error"]

@@ -338,7 +338,7 @@ def _completed(s: Situation) -> Decision:
 
 def _dns_alarms(s: Situation) -> tuple[Alarm, ...]:
     found = [
-        Alarm(f"dns {s.name.name} {server}", f"DNS server {server} does not answer for {s.name.name}.")
+        Alarm(f"dns {s.name.name} {server}", f"DNS server {server} does not respond for {s.name.name}.")
         for server in s.place.silent
     ]
     since = s.memory.uneven_since

@@ -93,4 +93,4 @@ def test_an_alert_is_a_problem_and_so_is_a_silent_alertmanager(tmp_path):
         (tmp_path / "prometheus-alertmanager").write_text(f'ARGS="--web.listen-address=127.0.0.1:{server.server_port}"')
         threading.Thread(target=server.handle_request, daemon=True).start()
         assert problem() == "Alert SecretsLoginsFail: Some."
-    assert "Alertmanager does not answer (" in problem()
+    assert "Alertmanager does not respond (" in problem()

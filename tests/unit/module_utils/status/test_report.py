@@ -506,7 +506,7 @@ def test_equal_alarms_are_shown_once_with_their_checkers() -> None:
     status = beside(checkers=[full[0], deaf, full[1]])
     assert [todo.what for todo in status.todo] == [
         "The checkers at infn, ifca report: Its disk is full.",
-        "The checker at iisas reports: DNS server 192.0.2.2 does not answer for vault.example: no answer.",
+        "The checker at iisas reports: DNS server 192.0.2.2 does not respond for vault.example: no answer.",
         "The checker at iisas reports: No login.",
     ]
     assert [todo.runbook for todo in status.todo] == ["docs/failover.md", "docs/dns.md", "docs/failover.md"]

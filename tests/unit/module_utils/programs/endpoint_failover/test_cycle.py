@@ -786,7 +786,7 @@ def test_an_alarm_is_reported_after_three_checks(env: FakeEnvironment, checker: 
     env.place["secondary"] = None
 
     assert reported(env.pass_checks(checker, ALARM_CHECKS - 1), "alarm") == []
-    assert reported(env.pass_checks(checker, 1), "alarm") == [f"DNS server secondary does not answer for {NAME}."]
+    assert reported(env.pass_checks(checker, 1), "alarm") == [f"DNS server secondary does not respond for {NAME}."]
     assert reported(env.pass_checks(checker, 50), "alarm") == []
 
 
@@ -797,7 +797,7 @@ def test_the_end_of_an_alarm_is_reported_after_three_checks(env: FakeEnvironment
 
     assert reported(env.pass_checks(checker, ALARM_CHECKS - 1), "cleared") == []
     assert reported(env.pass_checks(checker, 1), "cleared") == [
-        f"Resolved: DNS server secondary does not answer for {NAME}."
+        f"Resolved: DNS server secondary does not respond for {NAME}."
     ]
     assert reported(env.pass_checks(checker, 50), "cleared") == []
 
