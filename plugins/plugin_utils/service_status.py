@@ -14,7 +14,7 @@ from ansible_collections.egi.secrets.plugins.module_utils.failover import generi
 from ansible_collections.egi.secrets.plugins.module_utils.failover.moves import checker_reports
 from ansible_collections.egi.secrets.plugins.module_utils.health.checks import keys
 from ansible_collections.egi.secrets.plugins.module_utils.health.checks.backups import NOT_STORED
-from ansible_collections.egi.secrets.plugins.module_utils.health.facts import ServiceFacts
+from ansible_collections.egi.secrets.plugins.module_utils.health.facts import Difference, ServiceFacts
 from ansible_collections.egi.secrets.plugins.module_utils.health.model import (
     Finding,
 )
@@ -110,7 +110,7 @@ def _configuration(result: Mapping[str, Any]) -> dict[str, Any]:
         return {}
     if result.get("failed"):
         return {"drift_error": one_line(str(result.get("msg") or "no reason given"))}
-    changes = [f"{step['action']} {step['id']}" for step in result["plan"]]
+    changes = [Difference(step["action"], step["id"]) for step in result["plan"]]
     found = {name: result.get(name, ()) for name in ("not_compared", "grants", "blocked", "open_blocks")}
     return {"drift": changes, "foreign": result["foreign"], **found}
 

@@ -27,6 +27,16 @@ T = TypeVar("T")
 _SLOW_SSH = re.compile("banner exchange|privilege escalation")  # timeouts after the host has accepted the connection
 
 
+class Difference(NamedTuple):
+    """A change that the configuration needs: an action such as `create`, and an object such as `policy:personal`."""
+
+    action: str
+    object_id: str
+
+    def __str__(self) -> str:
+        return f"{self.action} {self.object_id}"
+
+
 @dataclass(frozen=True)
 class ServiceFacts:
     """What is known about the service besides the state of each node. The reports in it are not parsed yet.
@@ -61,7 +71,7 @@ class ServiceFacts:
     lock_error: str = ""
     names: Sequence[str] = ()
     aliases: Mapping[str, str] = field(default_factory=dict)
-    drift: Sequence[str] | None = None
+    drift: Sequence[Difference] | None = None
     drift_error: str = ""
     not_compared: Sequence[str] = ()
     foreign: Sequence[str] = ()

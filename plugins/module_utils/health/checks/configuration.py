@@ -55,6 +55,6 @@ def findings(facts: Facts) -> Iterator[Finding]:
     if drift := facts.drift:
         rest = [f"{len(drift) - _SHOWN} more"] if drift[_SHOWN:] else []
         yield DRIFT.found(
-            f"The configuration differs from the inventory: {'; '.join([*drift[:_SHOWN], *rest])}. "
+            f"The configuration differs from the inventory: {'; '.join([*map(str, drift[:_SHOWN]), *rest])}. "
             "egi.secrets.operate.show_drift shows the difference, and egi.secrets.deploy.config corrects it."
         )

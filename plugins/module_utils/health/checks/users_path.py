@@ -7,7 +7,7 @@ from collections.abc import Iterator
 from dataclasses import replace
 
 from ...node import pages
-from ..facts import Facts, rule
+from ..facts import Difference, Facts, rule
 from ..model import CRITICAL, HOST, SERVICE, WARNING, Check, Finding, NotChecked, Note, Source
 from ..reports.state import NodeState
 from ..reports.users_path import Change, Logins, PathReport, PathResult
@@ -131,11 +131,11 @@ def without_symptoms(facts: Facts) -> Facts:
     """Return the facts without the drift and the failed login that these checks report with better advice."""
     if not (newest := _newest(facts)):
         return facts
-    deleted = {f"create mount:{each}" for each in newest["lost_mounts"]}
-    deleted |= {f"create policy:{each}" for each in newest["missing_policies"]}
+    deleted = {Difference("create", f"mount:{path}") for path in newest["lost_mounts"]}
+    deleted |= {Difference("create", f"policy:{name}") for name in newest["missing_policies"]}
     changes = newest["access"]["changes"] if "access" in newest else {}
     changed = [ident for ident, change in changes.items() if _counts(change, newest)]
-    reported = deleted | {f"{action} {ident}" for ident in changed for action in ("create", "update")}
+    reported = deleted | {Difference(action, ident) for ident in changed for action in ("create", "update")}
     probe = newest["logins"]
     no_login = probe["failed"] >= FAILED_PROBES and any("jwt" in each["paths"] for each in probe["failures"])
     drift = facts.drift and [each for each in facts.drift if each not in reported]
@@ -154,7 +154,7 @@ def _newest(facts: Facts) -> PathResult | None:
     if not results:
         return None
     newest = max(results, key=lambda each: each["time"])
-    deleted = {"secrets": ""} if "create mount:secrets" in (facts.drift or ()) else {}
+    deleted = {"secrets": ""} if Difference("create", "mount:secrets") in (facts.drift or ()) else {}
     return {**newest, "lost_mounts": newest["lost_mounts"] | deleted}
 
 

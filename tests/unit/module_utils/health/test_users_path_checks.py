@@ -7,6 +7,7 @@ from dataclasses import replace
 import pytest
 
 from ansible_collections.egi.secrets.plugins.module_utils.health import catalogue
+from ansible_collections.egi.secrets.plugins.module_utils.health.facts import Difference
 from ansible_collections.egi.secrets.plugins.module_utils.status.screen import screen
 from tests.unit.module_utils.health.cases.users_path import CASES, changed, reported
 from tests.unit.module_utils.health.service import FIRST, LAST, NODES, NOW, facts, status
@@ -43,10 +44,10 @@ def test_a_job_that_stops_does_not_end_an_alarm():
 @pytest.mark.parametrize(
     ("report", "drift", "advice"),
     [
-        (reported(lost_mounts={"secrets": ""}), "create mount:secrets", "restore_cluster"),
-        (reported(), "create mount:secrets", "restore_cluster"),  # the job has not run since
-        (CASES["UsersPolicyMissing"], "create policy:personal", "deploy.config"),
-        (CASES["UsersAccessBlocked"], "update policy:personal", "deploy.config"),
+        (reported(lost_mounts={"secrets": ""}), Difference("create", "mount:secrets"), "restore_cluster"),
+        (reported(), Difference("create", "mount:secrets"), "restore_cluster"),  # the job has not run since
+        (CASES["UsersPolicyMissing"], Difference("create", "policy:personal"), "deploy.config"),
+        (CASES["UsersAccessBlocked"], Difference("update", "policy:personal"), "deploy.config"),
     ],
 )
 def test_a_deletion_is_not_also_listed_as_drift(report, drift, advice):
@@ -66,3 +67,9 @@ def test_a_change_is_a_warning_after_five_minutes_and_a_lockout_is_critical_at_o
     found = status({FIRST: changed("quota:requests-secrets", seconds, blocks=blocks)})
     assert (found.verdict, "Users are served" in screen(found)) == (verdict, verdict == "ok")
     assert "rate limit requests-secrets" in screen(found)
+
+
+def test_a_changed_mount_is_reported_as_drift_and_not_as_lost():
+    drift = [Difference("update", "mount:secrets")]
+    (found,) = catalogue.evaluate(replace(facts(FIRST, **reported()), drift=drift)).todo
+    assert (found.check.name, "update mount:secrets" in found.what) == ("ChangedByHand", True)
