@@ -226,7 +226,7 @@ def _problem(host: str, report: BackupReport, reports: Reports, *, has_leader: b
     if since < MISSED * report["interval"] + GRACE or not has_leader:
         return ""
     reasons = {
-        sent["problem"].removeprefix(f"{host}: ")
+        sent.get("reason") or sent["problem"].removeprefix(f"{host}: ")  # nodes before 1.4.0 report no reason
         for each in reports.values()
         if each and (sent := each["sent"].get(host)) and sent["problem"]
     }

@@ -23,6 +23,7 @@ class Sent(TypedDict):
 
     time: float  # of the last success; 0 without one
     problem: str
+    reason: NotRequired[str]  # `problem` without the receiver's name as a prefix
 
 
 class DiskSpace(TypedDict):

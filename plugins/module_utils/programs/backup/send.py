@@ -32,10 +32,28 @@ class Sent:
     Attributes:
         time: of the last success, by this host's clock, in seconds since the epoch; 0 without one.
         problem: why the last attempt failed; empty after a success.
+        reason: the same, without the receiver's name as a prefix.
     """
 
     time: float = 0.0
     problem: str = ""
+    reason: str = ""
+
+    def failed(self, error: Exception) -> Sent:
+        """Return this record after a failed attempt."""
+        return replace(self, problem=str(error), reason=_reason(error))
+
+
+class _ReceiverError(BackupError):
+    """SSH to a receiver has failed, or the receiver has refused the request."""
+
+    def __init__(self, receiver: str, reason: str) -> None:
+        super().__init__(f"{receiver}: {reason}")
+        self.reason = reason
+
+
+def _reason(error: Exception) -> str:
+    return error.reason if isinstance(error, _ReceiverError) else str(error)
 
 
 def read_sent(state: Path) -> dict[str, Sent]:
@@ -60,7 +78,7 @@ def reach(settings: Settings, state: Path) -> dict[str, str]:
         try:
             _ask(settings, receiver, "ping")
         except BackupError as error:
-            unreached[receiver.name] = str(error).removeprefix(f"{receiver.name}: ").rstrip(".")
+            unreached[receiver.name] = _reason(error).rstrip(".")
     if unreached != read_unreached(state):
         json_files.write(state / "unreached.json", unreached)
     return unreached
@@ -114,7 +132,7 @@ def run(settings: Settings, state: Path, receivers: Iterable[Receiver]) -> dict[
             _ask(settings, receiver, "check")
             ready.append(receiver)
         except BackupError as error:
-            sent[receiver.name] = replace(sent[receiver.name], problem=str(error))
+            sent[receiver.name] = sent[receiver.name].failed(error)
     if ready:
         with tempfile.TemporaryDirectory(dir=state) as place:
             opened, problem, keys = Path(place) / "backup.tar", "", []
@@ -130,7 +148,7 @@ def run(settings: Settings, state: Path, receivers: Iterable[Receiver]) -> dict[
                     _send(settings, receiver, opened, state, keys)
                     sent[receiver.name] = Sent(time.time())
                 except (BackupError, OSError) as error:
-                    sent[receiver.name] = replace(sent[receiver.name], problem=str(error))
+                    sent[receiver.name] = sent[receiver.name].failed(error)
     json_files.write(state / "sent.json", {name: asdict(each) for name, each in sent.items()})
     return sent
 
@@ -184,4 +202,4 @@ def _ask(
     except TimeoutError:
         raise BackupError(f"{receiver.name} did not answer within {seconds:.0f} s") from None
     if done.returncode:
-        raise BackupError(f"{receiver.name}: {' '.join(done.stderr.split()) or f'ssh ended with {done.returncode}'}")
+        raise _ReceiverError(receiver.name, " ".join(done.stderr.split()) or f"ssh ended with {done.returncode}")

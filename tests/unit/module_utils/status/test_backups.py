@@ -150,3 +150,10 @@ def test_a_rehearsal_in_the_future_does_not_count() -> None:
 def test_outdated_raft_key_is_reported_once(hours: int, alerts: list[str]) -> None:
     reports = dict.fromkeys("ab", report(0.5) | {"raft_key_unchanged": hours * HOUR})
     assert [each.alert for each in backups_todo(reports, has_leader=True)] == alerts
+
+
+def test_the_same_reason_from_an_older_and_a_current_node_is_listed_once() -> None:
+    older, current = report(0.5, ifca="ifca: Disk full"), report(0.5, ifca="Any other wording")
+    current["sent"]["ifca"]["reason"] = "Disk full"
+    (message,) = todo(iisas=older, infn=current, ifca=report(9))
+    assert message.endswith(" at ifca: Disk full.")

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import random
+from subprocess import CompletedProcess
 
 import pytest
 
@@ -56,3 +57,12 @@ def test_a_sender_fails_only_if_it_reaches_nobody():
     failed, settings = send.Sent(problem="Connection refused"), settings_of("a", "abc")
     assert not send.reaches_nobody(settings, {"b": send.Sent(BEGIN), "c": failed})
     assert send.reaches_nobody(settings, {"b": failed, "c": failed})
+
+
+def test_an_ssh_error_is_stored_with_and_without_the_name_of_the_receiver(monkeypatch, tmp_path):
+    monkeypatch.setattr(send.cluster, "ssh_family", lambda *_: "any")
+    monkeypatch.setattr(send.commands, "run", lambda *_, **__: CompletedProcess([], 255, "", "Connection refused\n"))
+    settings = settings_of("a", "ab")
+    send.run(settings, tmp_path, settings.receivers)
+    assert send.read_sent(tmp_path) == {"b": send.Sent(problem="b: Connection refused", reason="Connection refused")}
+    assert send.reach(settings, tmp_path) == {"b": "Connection refused"}
