@@ -61,7 +61,8 @@ def beat(facts: Facts, settings: Mapping[str, Any], report_file: Path) -> int:
         else:
             kept["known_urls"] = sorted({*kept["known_urls"], key})
             kept["called"] = now if url == node_urls[node] else kept["called"]
-    kept["problems"] = _messages(due.get(node_urls[node], []), findings)
+    checks = routing.checks_by_reason(record, *kept["others"].values())
+    kept["problems"] = _messages(due.get(node_urls[node], []), checks, findings)
     files.write(report_file, json.dumps(kept), durable=False)
     for line in (*(f"Silent: {each}" for each in kept["problems"]), *kept["refused"]):
         print(line)
@@ -91,11 +92,11 @@ def _due(
     return routing.due(node, records, urls, held=held, away=facts.away, interval=interval, path_checked=checked)
 
 
-def _messages(reasons: list[str], findings: list[Finding]) -> list[str]:
+def _messages(reasons: list[str], checks: Mapping[str, str], findings: list[Finding]) -> list[str]:
     """Return this node's full messages for these reasons. Of another node's problem, only the reason is known."""
     found = []
     for reason in reasons:
-        found += [each.what for each in findings if each.check.name == routing.check_of(reason)] or [f"{reason}."]
+        found += [each.what for each in findings if each.check.name == checks.get(reason)] or [f"{reason}."]
     return list(dict.fromkeys(found))
 
 

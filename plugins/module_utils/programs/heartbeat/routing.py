@@ -8,7 +8,7 @@ from __future__ import annotations
 
 from collections.abc import Collection, Iterable, Mapping, Sequence
 from dataclasses import dataclass
-from typing import TypedDict
+from typing import NotRequired, TypedDict
 
 from ...health.checks import backups_stopped, users_path
 from ...health.model import HOST, NODE, ROUTINE, SERVICE, WARNING, Finding
@@ -29,10 +29,11 @@ class Alarm(TypedDict):
 
     channel: str
     since: float
+    check: NotRequired[str]  # the name of its health check
 
 
 class Record(TypedDict):
-    """What a node shares: when it has checked itself, and its alarms by their reason (see `check_of`)."""
+    """What a node shares: when it has checked itself, and its alarms by their reason."""
 
     time: float
     alarms: dict[str, Alarm]
@@ -57,15 +58,22 @@ def record_of(node: str, findings: Iterable[Finding], before: Record | None, now
     """Return the record of a node. A reason has only the check and the node, because a message can name a user."""
     alarms, known = {}, before["alarms"] if before else {}
     for check in (each.check for each in findings):
+        # Nodes of 1.3.0 read the check from the first word.
         reason = f"{check.name} {'on' if check.scope == HOST else 'seen by'} {node}"
         since = now + (int(check.delay[:-1]) * _UNITS[check.delay[-1]] if check.routine else 0)
-        alarms[reason] = Alarm(channel=check.channel, since=min(since, known[reason]["since"]) if reason in known else since)
+        if reason in known:
+            since = min(since, known[reason]["since"])
+        alarms[reason] = Alarm(channel=check.channel, since=since, check=check.name)
     return Record(time=now, alarms=alarms)
 
 
-def check_of(reason: str) -> str:
-    """Return the check of an alarm. In the records of all releases, its name is the first word of the key."""
-    return reason.partition(" ")[0]
+def checks_by_reason(*records: Record) -> dict[str, str]:
+    """Return the name of the health check for each reason in these records."""
+    return {
+        reason: alarm.get("check") or reason.partition(" ")[0]  # nodes before 1.4.0 write no `check`
+        for record in records
+        for reason, alarm in record["alarms"].items()
+    }
 
 
 def without_muted(records: Mapping[str, Record], mutes: Sequence[Mute]) -> dict[str, Record]:
@@ -77,7 +85,7 @@ def without_muted(records: Mapping[str, Record], mutes: Sequence[Mute]) -> dict[
 
 
 def _without(record: Record, checks: Collection[str]) -> Record:
-    alarms = {reason: alarm for reason, alarm in record["alarms"].items() if check_of(reason) not in checks}
+    alarms = {reason: record["alarms"][reason] for reason, check in checks_by_reason(record).items() if check not in checks}
     return Record(time=record["time"], alarms=alarms)
 
 
@@ -144,7 +152,7 @@ def _shared_urls(urls: Urls, healthy: Collection[str]) -> dict[str, str]:
 def _not_unanimous(records: Iterable[Record]) -> list[str]:
     """Return the checks that count only if all these nodes report them, and that one node does not report."""
     check = backups_stopped.STOPPED.name
-    return [] if all(check in map(check_of, record["alarms"]) for record in records) else [check]
+    return [] if all(check in checks_by_reason(record).values() for record in records) else [check]
 
 
 def due_alone(

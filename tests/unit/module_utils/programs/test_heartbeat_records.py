@@ -1,0 +1,24 @@
+"""Nodes of 1.3.0 and of this release understand each other's heartbeat records."""
+
+import pytest
+
+from ansible_collections.egi.secrets.plugins.module_utils.health.checks.updates import OVERDUE
+from ansible_collections.egi.secrets.plugins.module_utils.health.mutes import Mute
+from ansible_collections.egi.secrets.plugins.module_utils.programs.heartbeat import routing
+
+
+def test_an_alarm_names_its_check_in_a_field_and_in_the_key_that_older_nodes_read():
+    record = routing.record_of("a", [OVERDUE.found("Updates are pending.")], None, 5.0)
+    assert record["alarms"] == {"UpdatesOverdue on a": {"channel": "warning", "since": 5.0, "check": "UpdatesOverdue"}}
+
+
+@pytest.mark.parametrize(
+    ("reason", "fields"),
+    [("UpdatesOverdue on a", {}), ("any wording", {"check": "UpdatesOverdue"})],
+    ids=["older node", "current node"],
+)
+def test_a_mute_removes_only_the_alarm_of_its_check(reason, fields):
+    alarm = {"channel": "warning", "since": 1.0}
+    record = {"time": 5.0, "alarms": {reason: alarm | fields, "UnitFailed on a": alarm}}
+    remaining = routing.without_muted({"a": record}, [Mute("UpdatesOverdue", frozenset(), 10.0, "planned")])
+    assert list(remaining["a"]["alarms"]) == ["UnitFailed on a"]
