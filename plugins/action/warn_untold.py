@@ -18,7 +18,7 @@ class ActionModule(ActionBase):
         """Warn if the inventory configures no notifications."""
         result: dict[str, Any] = super().run(tmp, task_vars)
         variables = task_vars or {}
-        messages = told.untold(variables["groups"], variables["hostvars"])
+        messages = [f"WARNING: {text}" for text in told.untold(variables["groups"], variables["hostvars"])]
         for message in messages:
             terminal.say(message)
         return result | {"changed": False, "messages": messages}

@@ -21,8 +21,8 @@ def untold(groups: Mapping[str, Sequence[str]], hostvars: Mapping[str, HostVars]
     if not without or any(_is_set(hostvars[node], "monitoring_clients") for node in nodes):
         return []
     if len(without) < len(nodes):
-        return [f"WARNING: Nobody is notified if {' or '.join(without)} fails. Add it to monitoring_heartbeat_urls. {_PAGE}"]
-    return [f"WARNING: No notifications are configured. Set monitoring_heartbeat_urls, or add a monitoring host. {_PAGE}"]
+        return [f"Nobody is notified if {' or '.join(without)} fails. Add it to monitoring_heartbeat_urls. {_PAGE}"]
+    return [f"No notifications are configured. Set monitoring_heartbeat_urls, or add a monitoring host. {_PAGE}"]
 
 
 def has_heartbeat(name: str, host: HostVars) -> bool:
@@ -46,7 +46,7 @@ def _monitor_warning(name: str, host: HostVars, *, all_nodes_call: bool) -> str:
         what = f"Nobody is notified if {name} fails. Set monitoring_server_heartbeat_url."
     else:
         return ""
-    return f"WARNING: {what} {_PAGE}"
+    return f"{what} {_PAGE}"
 
 
 def _is_set(host: HostVars, name: str) -> bool:

@@ -39,8 +39,7 @@ def screen(status: Status, operators: Mapping[str, str] | None = None) -> str:
     table = [list(HEADINGS), *(_row(node) for node in status.nodes)]
     widths = [max(len(row[column]) for row in table) for column in range(len(HEADINGS))]
     rows = ["  ".join(cell.ljust(width) for cell, width in zip(row, widths, strict=True)).rstrip() for row in table]
-    # Some notes are also printed by other playbooks, as warnings. Here, only the verdict may say WARNING.
-    notes = [f"Note: {note.removeprefix('WARNING: ')}" for note in status.notes]
+    notes = [f"Note: {note}" for note in status.notes]
     facts = lines("", status.cluster, status.configuration, *_facts(status), *notes)
     if how_to_mute := mutes.suggested_lines(status.todo, time.time()):
         facts += [*lines("", _MUTE_ADVICE), *how_to_mute]

@@ -41,5 +41,5 @@ def report(reading: Reading) -> Report:
         if missing := [each for each in subjects if each.lower() not in found.get("blocked", ())]:
             findings.append(OPEN_BLOCK.found(f"{name} is still open to blocked users: {', '.join(missing)}. {_COPY}"))
         elif reading.blocked is None and not found.get("blocks_copied"):
-            notes.append(f"WARNING: {name} has never received the list of blocked users. {_COPY}")
+            notes.append(f"{name} has never received the list of blocked users. {_COPY}")
     return Report(findings, notes, left_out)

@@ -14,8 +14,10 @@ from ansible_collections.egi.secrets.plugins.module_utils.health.model import Fi
 from ansible_collections.egi.secrets.plugins.module_utils.keys.bundle import RootToken
 from ansible_collections.egi.secrets.plugins.module_utils.node.pages import UNSEAL
 from ansible_collections.egi.secrets.plugins.module_utils.node.updates import HostUpdates
+from ansible_collections.egi.secrets.plugins.module_utils.status import access
 from ansible_collections.egi.secrets.plugins.module_utils.status.report import ServiceFacts, Status, status_of
 from ansible_collections.egi.secrets.plugins.module_utils.status.screen import WIDTH, clock, duration, screen
+from ansible_collections.egi.secrets.plugins.plugin_utils import told
 from ansible_collections.egi.secrets.plugins.plugin_utils.service_status import service_status
 
 NOW = 1_800_000_000.0
@@ -443,8 +445,11 @@ def test_clocks_are_reported_only_if_the_difference_is_certain() -> None:
 
 
 def test_a_note_is_not_also_labelled_as_a_warning() -> None:
-    status = replace(beside(), notes=["WARNING: No notifications are configured."])
-    assert "Note: No notifications are configured." in screen(status).splitlines()
+    notes = [*told.untold({"vault": ["a"]}, {"a": {}}), *access.clients_notes("https://issuer.invalid", [])]
+    text = screen(replace(beside(), notes=notes))
+    assert "Note: No notifications are configured." in text
+    assert "Note: vault_config_operator_client_ids is empty" in text
+    assert "WARNING" not in text
 
 
 def test_an_unreadable_clock_is_a_note() -> None:
