@@ -1414,7 +1414,7 @@
 - fault: One run with a wrong clock deletes the audit files.
   promise: docs/runbooks/wrong-clock.md, no audit file is deleted early
   file: plugins/module_utils/common/clocks.py
-  old: "min(step, _LONGEST)"
+  old: "min(step, _MAX_STEP)"
   new: step
   test: tests/unit/module_utils/budgets/test_audit_days.py::test_a_clock_that_jumps_ahead_deletes_nothing
 

@@ -16,11 +16,11 @@ def credentials(directory: Path) -> dict[str, str]:
     return {name.replace("-", "_"): (directory / name).read_text().strip() for name in ("role-id", "secret-id")}
 
 
-def log_in(ask: Callable[[str, str, Mapping[str, str]], Mapping[str, Any]], login: Mapping[str, str]) -> str:
+def log_in(send: Callable[[str, str, Mapping[str, str]], Mapping[str, Any]], login: Mapping[str, str]) -> str:
     """Return a new token.
 
     Args:
-        ask: sends method, API path and body. It returns the response, or raises the error of its program.
-        login: as `credentials` returns it.
+        send: a function that takes method, API path and body. It returns the response, or raises the caller's own error.
+        login: the result of `credentials`.
     """
-    return str(ask("POST", "auth/approle/login", login)["auth"]["client_token"])
+    return str(send("POST", "auth/approle/login", login)["auth"]["client_token"])

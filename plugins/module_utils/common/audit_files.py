@@ -15,8 +15,8 @@ from typing import Any
 
 Json = Mapping[str, Any]
 
-DAMAGE = (EOFError, gzip.BadGzipFile, zlib.error)  # of a truncated or damaged gzip. Earlier data is still readable
-_REMEMBERED = 50  # files
+DAMAGE = (EOFError, gzip.BadGzipFile, zlib.error)  # raised by a damaged gzip file. Earlier data is still readable
+_MAX_TRACKED_FILES = 50
 
 
 def since(current: Path, start: float) -> list[Path]:
@@ -37,53 +37,55 @@ def opened(path: Path) -> BufferedIOBase:
         with suppress(FileNotFoundError):
             return path.open("rb")
         path = Path(f"{path}.gz")  # it was compressed just now
-    if not path.stat().st_size:  # Python reads this without an error
+    if not path.stat().st_size:  # gzip.open would accept an empty file without an error
         raise EOFError
     return gzip.open(path)
 
 
 def new_entries(
-    current: Path, offsets: dict[str, int], start: float, damaged: list[str], marks: re.Pattern[bytes]
+    current: Path, offsets: dict[str, int], start: float, damaged: list[str], line_filter: re.Pattern[bytes]
 ) -> Iterator[Json]:
     """Yield the response entries that were not yielded before.
 
     Args:
         current: the audit file. Rotated files are beside it.
-        offsets: how far each file was read. This is updated. A file is known by its first line, which a rotation keeps.
+        offsets: how far each file was read; updated in place. A file is identified by its first line, not by its name.
         start: epoch seconds. Files that were not written since then are left out.
         damaged: gets the paths of files whose gzip is truncated or damaged. They are read up to the damage.
-        marks: only lines that contain this are parsed.
+        line_filter: only lines that match this pattern are parsed.
     """
-    before, reached = dict(offsets), dict[str, int]()
-    rotated = [each for each in since(current, start) if each != current]
+    old_offsets, new_offsets = dict(offsets), dict[str, int]()
+    rotated = [file for file in since(current, start) if file != current]
     for path in (*rotated, current):
         try:
-            yield from _entries(path, before, reached, marks)
+            yield from _entries(path, old_offsets, new_offsets, line_filter)
         except FileNotFoundError:  # logrotate has just moved it
             continue
         except DAMAGE:
             damaged.append(str(path))
     offsets.clear()
-    offsets.update(list((before | reached).items())[-_REMEMBERED:])
+    offsets.update(list((old_offsets | new_offsets).items())[-_MAX_TRACKED_FILES:])
 
 
-def _entries(path: Path, before: Mapping[str, int], reached: dict[str, int], marks: re.Pattern[bytes]) -> Iterator[Json]:
-    """Yield the response entries of one file from its offset in `before`, and note the new offset in `reached`."""
+def _entries(
+    path: Path, old_offsets: Mapping[str, int], new_offsets: dict[str, int], line_filter: re.Pattern[bytes]
+) -> Iterator[Json]:
+    """Yield one file's response entries, starting at its old offset, and record its new offset."""
     with opened(path) as file:
         first = file.readline()
         if not first.endswith(b"\n"):
             return
         key = hashlib.sha256(first).hexdigest()
-        reached[key] = file.seek(before.get(key, 0))
+        new_offsets[key] = file.seek(old_offsets.get(key, 0))
         for line in file:
             if not line.endswith(b"\n"):  # the server is still writing it
                 break
-            reached[key] += len(line)
-            if b'"type":"response"' in line and marks.search(line) and (entry := _parsed(line)):
+            new_offsets[key] += len(line)
+            if b'"type":"response"' in line and line_filter.search(line) and (entry := _parse_entry(line)):
                 yield entry
 
 
-def _parsed(line: bytes) -> Json:
+def _parse_entry(line: bytes) -> Json:
     """Return an entry; empty if a crash has truncated it, or a damaged gzip has changed its fields."""
     with suppress(ValueError, KeyError, TypeError):
         entry: Json = json.loads(line)

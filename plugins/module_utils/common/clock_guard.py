@@ -4,20 +4,20 @@ from __future__ import annotations
 
 from collections.abc import Mapping
 
-_AHEAD = 3600  # seconds
+_MAX_AHEAD = 3600  # seconds
 
 
-def objection(own: float, others: Mapping[str, float]) -> str:
-    """Return why a node must stay sealed; empty if it need not.
+def objection(own_clock: float, others: Mapping[str, float]) -> str:
+    """Return why the node's clock requires it to stay sealed; empty if the clock is acceptable.
 
     Args:
-        own: its clock, in seconds since the epoch.
+        own_clock: its clock, in seconds since the epoch.
         others: the clocks of the other nodes, read at the same time; 0 for one that is not known.
     """
-    known = {name: clock for name, clock in others.items() if clock}
-    if not known or own - max(known.values()) <= _AHEAD:
+    clocks = {name: clock for name, clock in others.items() if clock}
+    if not clocks or own_clock - max(clocks.values()) <= _MAX_AHEAD:
         return ""
     return (
-        f"Its clock is more than an hour ahead of {' and '.join(known)}. Correct the wrong clock: `timedatectl` shows it. "
+        f"Its clock is more than an hour ahead of {' and '.join(clocks)}. Correct the wrong clock: `timedatectl` shows it. "
         "If this node's clock is right, run egi.secrets.operate.unseal with -e vault_cluster_ignore_clocks=true."
     )

@@ -6,7 +6,7 @@ from dataclasses import dataclass
 
 HOUR = 3600
 DAY = 24 * HOUR
-_LONGEST = HOUR  # between two runs of a job. After a pause of its VM, even a host's uptime can jump
+_MAX_STEP = HOUR  # the most that is counted between two runs. Even the uptime can jump after a VM was paused
 
 
 @dataclass(frozen=True)
@@ -14,7 +14,7 @@ class Elapsed:
     """Elapsed time across the runs of a job. It pauses while the host is off, so it never overestimates.
 
     Attributes:
-        seconds: the count. Only differences have a meaning.
+        seconds: the total elapsed time. Only the difference between two values is meaningful.
         uptime: `time.monotonic()` at the job's last run.
     """
 
@@ -22,6 +22,6 @@ class Elapsed:
     uptime: float
 
     def advanced(self, uptime: float) -> Elapsed:
-        """Return the count at the next run."""
-        step = uptime - self.uptime if uptime >= self.uptime else uptime  # less than before: the host has booted
-        return Elapsed(self.seconds + min(step, _LONGEST), uptime)
+        """Return a copy that includes the time since the last run."""
+        step = uptime - self.uptime if uptime >= self.uptime else uptime  # a lower uptime means a reboot
+        return Elapsed(self.seconds + min(step, _MAX_STEP), uptime)

@@ -23,23 +23,23 @@ def run_bytes(
 
     Args:
         command: the program and its arguments.
-        seconds: after this time, it is killed with its children.
+        seconds: the timeout, after which the command and its children are killed.
         stdin: its input, or the descriptor of an open file.
         environment: all its variables; None: those of this process.
         directory: its working directory; None: that of this process.
-        merged: whether `stdout` also gets its errors.
+        merged: whether standard error is merged into `stdout`.
 
     Raises:
         TimeoutError: it took too long. This is an OSError. The message has no argument and no output.
         OSError: it cannot be started.
     """
-    source, given = (stdin, None) if isinstance(stdin, int) else (PIPE, stdin)
+    source, input_bytes = (stdin, None) if isinstance(stdin, int) else (PIPE, stdin)
     stderr = STDOUT if merged else PIPE
     with Popen(
         command, stdin=source, stdout=PIPE, stderr=stderr, env=environment, cwd=directory, start_new_session=True
     ) as child:
         try:
-            output, errors = child.communicate(given, seconds)
+            output, errors = child.communicate(input_bytes, seconds)
         except BaseException as error:  # also Ctrl-C, which does not reach another session
             with suppress(ProcessLookupError):
                 os.killpg(child.pid, signal.SIGKILL)
@@ -59,8 +59,8 @@ def run(
     merged: bool = False,
 ) -> CompletedProcess[str]:
     """Do the same as `run_bytes` with text. Bytes of the output that are not UTF-8 are replaced."""
-    given = stdin.encode() if isinstance(stdin, str) else stdin
-    done = run_bytes(command, seconds, stdin=given, environment=environment, directory=directory, merged=merged)
+    input_bytes = stdin.encode() if isinstance(stdin, str) else stdin
+    result = run_bytes(command, seconds, stdin=input_bytes, environment=environment, directory=directory, merged=merged)
     return CompletedProcess(
-        command, done.returncode, done.stdout.decode(errors="replace"), done.stderr.decode(errors="replace")
+        command, result.returncode, result.stdout.decode(errors="replace"), result.stderr.decode(errors="replace")
     )

@@ -23,7 +23,7 @@ def read_json(path: Path, /, **fields: type | tuple[type, ...]) -> dict[str, Any
         fields: the fields that it must have, and their types.
 
     Raises:
-        DamagedError: it has no such object, or an empty one.
+        DamagedError: the file has no JSON object with these fields, or the object is empty.
         OSError: it cannot be read.
     """
     try:
@@ -82,7 +82,7 @@ def write(path: Path, text: str, mode: int = 0o600, *, durable: bool = True) -> 
 
 
 def sync(path: Path) -> None:
-    """Write a file, or the names in a directory, to the disk."""
+    """Flush a file, or the entries of a directory, to the disk."""
     descriptor = os.open(path, os.O_RDONLY)
     try:
         os.fsync(descriptor)
@@ -92,10 +92,10 @@ def sync(path: Path) -> None:
 
 def _remove_leftovers(path: Path) -> None:
     """Remove the temporary files of writers that were killed."""
-    for found in path.parent.glob(".*.new"):
-        if writer := re.fullmatch(rf"\.{re.escape(path.name)}\.(\d{{1,9}})\.new", found.name):
+    for leftover in path.parent.glob(".*.new"):
+        if writer := re.fullmatch(rf"\.{re.escape(path.name)}\.(\d{{1,9}})\.new", leftover.name):
             with suppress(OSError):
                 try:
                     os.kill(int(writer[1]), 0)  # only tests whether it exists
                 except ProcessLookupError:
-                    found.unlink()
+                    leftover.unlink()

@@ -1,6 +1,6 @@
-"""One HTTP request, by a Unix socket or by an address. It uses no proxy, follows no redirect, and is not repeated.
+"""Sends one HTTP request over a Unix socket or TCP, without proxies, redirects or retries.
 
-A time limit is for each step, such as one read. The checker has its own client, which limits a whole request.
+A timeout applies to each step, such as one read. The failover checker has its own client, which limits the whole request.
 """
 
 from __future__ import annotations
@@ -19,7 +19,7 @@ from urllib.parse import quote
 
 from . import own_server
 
-FAILURES = (OSError, HTTPException, ValueError)  # of a request, and of reading its response as JSON
+FAILURES = (OSError, HTTPException, ValueError)  # raised by a request, or by parsing its response as JSON
 _CREDENTIALS = struct.Struct("3i")  # pid, uid, gid: unix(7)
 
 Body = Mapping[str, Any] | bytes | Path | None
@@ -48,13 +48,13 @@ class TlsConnection(HTTPSConnection):
     """A TLS connection to an address, which verifies the certificate against a separate host name.
 
     Args:
-        name: that the certificate must have.
-        port: None is 443.
-        trusted: has the CAs.
-        seconds: time limit.
-        address: to connect to; empty: that of the name.
+        name: the host name that the certificate must have.
+        port: the TCP port; None means 443.
+        trusted: the TLS context with the trusted CAs.
+        seconds: the timeout.
+        address: the address to connect to. If empty, the name is resolved.
         real_address: replaces a loopback address, such as that of a tunnel on the controller.
-        like: see `addresses`.
+        like: a local address whose IP version is tried first. See `addresses`.
     """
 
     def __init__(
@@ -107,14 +107,14 @@ def addresses(name: str, like: str) -> list[str]:
 
     Args:
         name: a host name or an IP address.
-        like: an address of this host that its login is bound to. Its family comes first, whatever the resolver prefers.
-            Empty: the resolver's order.
+        like: the local address to which this host's AppRole is bound. Addresses of the same IP version come first.
+            If empty, the resolver's order is kept.
 
     Raises:
-        OSError: it has none.
+        OSError: the name cannot be resolved.
     """
-    found = [str(each[4][0]) for each in socket.getaddrinfo(name, None, type=socket.SOCK_STREAM)]
-    return sorted(found, key=lambda address: bool(like) and (":" in address) != (":" in like))
+    resolved = [str(info[4][0]) for info in socket.getaddrinfo(name, None, type=socket.SOCK_STREAM)]
+    return sorted(resolved, key=lambda address: bool(like) and (":" in address) != (":" in like))
 
 
 @contextmanager
@@ -128,26 +128,24 @@ def request(
         method: HTTP method.
         target: path and query, such as `api_path` returns.
         body: a mapping is sent as JSON. Bytes and the content of a file are sent as they are.
-        token: of OpenBao or Vault.
-        patience: time limit for the response in seconds, if it is not that of the connection.
+        token: an OpenBao or Vault token.
+        patience: the response timeout in seconds; 0 keeps the connection's timeout.
     """
     headers = {"X-Vault-Request": "true"} | ({"X-Vault-Token": token} if token else {})
-    with closing(connection), ExitStack() as opened:
+    with closing(connection), ExitStack() as stack:
         if isinstance(body, Mapping):
             headers["Content-Type"] = "application/merge-patch+json" if method == "PATCH" else "application/json"
             body = json.dumps(body).encode()
         if isinstance(body, Path):
             headers["Content-Length"] = str(body.stat().st_size)
-        connection.request(
-            method, target, opened.enter_context(body.open("rb")) if isinstance(body, Path) else body, headers
-        )
+        connection.request(method, target, stack.enter_context(body.open("rb")) if isinstance(body, Path) else body, headers)
         if patience:
             connection.sock.settimeout(patience)
-        yield opened.enter_context(connection.getresponse())
+        yield stack.enter_context(connection.getresponse())
 
 
 def api_path(path: str) -> str:
-    """Return the target for a path of the server's API. The name of a secret can have any character."""
+    """Return the URL path for an API path. It is quoted, because a secret's name can contain any character."""
     # The server stores a name such as a//b, but redirects a request with a plain // to a/b.
     return "/v1/" + quote(path).replace("//", "/%2F")
 
@@ -156,7 +154,7 @@ def json_object(content: bytes) -> dict[str, Any]:
     """Return the JSON object of a response; empty if it has no content.
 
     Raises:
-        ValueError: it has other content.
+        ValueError: the content is not a JSON object.
     """
     parsed = json.loads(content or b"{}")
     if not isinstance(parsed, dict):
@@ -166,4 +164,4 @@ def json_object(content: bytes) -> dict[str, Any]:
 
 def reasons(response: Mapping[str, Any]) -> str:
     """Return the errors in a response of the server, in one line."""
-    return "; ".join(" ".join(str(each).split()) for each in response.get("errors") or []) or "no reason given"
+    return "; ".join(" ".join(str(error).split()) for error in response.get("errors") or []) or "no reason given"

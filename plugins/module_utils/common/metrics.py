@@ -7,16 +7,16 @@ from pathlib import Path
 
 from . import files
 
-# The format has only these. With another one, such as JSON's \t, the collector refuses the whole file.
+# The format allows only these escapes. Any other, such as JSON's \t, makes the collector reject the whole file.
 _ESCAPES = str.maketrans({"\\": r"\\", '"': r"\"", "\n": r"\n"})
 
 
 def line(name: str, value: float, /, **labels: str) -> str:
     """Return one sample, without a line break. A label can have any text."""
-    listed = ",".join(
+    label_text = ",".join(
         f'{key}="{text.encode(errors="replace").decode().translate(_ESCAPES)}"' for key, text in labels.items()
     )
-    return f"{name}{{{listed}}} {value}" if listed else f"{name} {value}"
+    return f"{name}{{{label_text}}} {value}" if label_text else f"{name} {value}"
 
 
 def write(path: Path, lines: Iterable[str]) -> None:
@@ -25,4 +25,4 @@ def write(path: Path, lines: Iterable[str]) -> None:
     Raises:
         OSError: it cannot be written.
     """
-    files.write(path, "".join(f"{each}\n" for each in dict.fromkeys(lines)), 0o644, durable=False)
+    files.write(path, "".join(f"{sample}\n" for sample in dict.fromkeys(lines)), 0o644, durable=False)

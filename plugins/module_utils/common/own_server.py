@@ -41,7 +41,7 @@ def route(listener: str) -> Route:
     address = address.strip("[]")
     if address in ("", "::", "0.0.0.0"):  # noqa: S104 - nothing is bound here
         address = "127.0.0.1"
-    # One IPv6 address cannot be reached from SOURCE. The connection then comes from that address itself.
+    # SOURCE is IPv4, so it cannot reach a listener on a specific IPv6 address. The kernel then uses that address instead.
     return Route(address, int(port), "" if ":" in address else SOURCE)
 
 

@@ -9,7 +9,7 @@ from typing import Any, NotRequired, TypeVar, Union, cast, get_args, get_origin,
 
 T = TypeVar("T")
 
-_LARGEST = 2**64  # also excludes NaN and infinity
+_MAX_NUMBER = 2**64  # also excludes NaN and infinity
 _SCALARS = {str: "a string", bool: "true or false", int: "an integer", float: "a number"}
 
 
@@ -73,7 +73,7 @@ def _check_object(shape: Any, value: object, path: tuple[str, ...]) -> None:  # 
 
 def _is_scalar(shape: type, value: object) -> bool:
     if isinstance(value, int | float) and not isinstance(value, bool):
-        return (shape is float or isinstance(value, shape)) and abs(value) < _LARGEST
+        return (shape is float or isinstance(value, shape)) and abs(value) < _MAX_NUMBER
     return shape is not int and isinstance(value, shape)
 
 
