@@ -18,7 +18,7 @@ class Api:
     """API client that logs in at the first request that needs a token. Each method can raise BackupError."""
 
     def __init__(self, settings: Settings) -> None:
-        member = next((each for each in settings.members if each.host == settings.host), None)
+        member = next((candidate for candidate in settings.members if candidate.host == settings.host), None)
         if member is None:
             raise BackupError(f"{settings.host} is not a member in the settings of the backups")
         self._settings, self._member, self.node = settings, member, member.name
@@ -69,7 +69,7 @@ class Api:
 
 
 def packed(record: Mapping[str, Any]) -> dict[str, Any]:
-    """Return the body that stores a record. It has one string, because the audit log keeps a hash of each."""
+    """Return the request body for a record. It is a single string, because the audit log stores a hash of every string."""
     return {"data": {"record": json.dumps(record)}}
 
 

@@ -23,8 +23,8 @@ from .errors import BackupError, ForbiddenError
 from .settings import Member, Settings
 
 _TIMEOUT = 10.0  # seconds to connect, and to wait for a response
-_FIRST_BYTE = 120.0  # seconds: the server writes the snapshot before it sends it
-_REFUSED_LOCALLY: set[Member] = set()  # this host's member, if the AppRole is that of an earlier release
+_SNAPSHOT_TIMEOUT = 120.0  # seconds: the server writes the snapshot before it sends it
+_REFUSED_LOCALLY: set[Member] = set()  # the local member, if the AppRole of an earlier release refuses local logins
 
 
 def take(settings: Settings, target: Path) -> dict[str, int | str]:
@@ -37,10 +37,10 @@ def take(settings: Settings, target: Path) -> dict[str, int | str]:
     Raises:
         BackupError: no node is active, this host has no login or it was refused, or the snapshot is incomplete or old.
     """
-    login = credentials(settings)
+    approle_credentials = credentials(settings)
     member, health = active(settings)
     committed = int(ask(settings, member, "GET", "sys/leader").get("raft_committed_index") or 0)
-    token = approle.log_in(partial(ask, settings, member), login)
+    token = approle.log_in(partial(ask, settings, member), approle_credentials)
     with target.open("wb") as file, request(settings, member, "GET", "sys/storage/raft/snapshot", token=token) as response:
         try:
             shutil.copyfileobj(response, file)
@@ -58,21 +58,21 @@ def take(settings: Settings, target: Path) -> dict[str, int | str]:
     }
 
 
-def tree(folder: str, names: Callable[[str], list[str]]) -> Iterator[str]:
+def tree(folder: str, list_folder: Callable[[str], list[str]]) -> Iterator[str]:
     """Yield the paths of all secrets in a folder.
 
     Args:
-        folder: without a slash at its end.
-        names: returns what is in a folder; folders have a slash at their end.
+        folder: the folder's path, without a trailing slash.
+        list_folder: a function that lists a folder. The names of subfolders end with a slash.
     """
     pending = [folder]
     while pending:
-        place = pending.pop()
-        for name in names(place):
+        current = pending.pop()
+        for name in list_folder(current):
             if name.endswith("/"):
-                pending.append(f"{place}/{name[:-1]}")
+                pending.append(f"{current}/{name[:-1]}")
             else:
-                yield f"{place}/{name}"
+                yield f"{current}/{name}"
 
 
 def credentials(settings: Settings) -> dict[str, str]:
@@ -110,17 +110,17 @@ def _unknown_leader(settings: Settings, standbys: list[Member]) -> str:
     for member in standbys:
         with suppress(BackupError, ValueError):
             leader = str(ask(settings, member, "GET", "sys/leader").get("leader_address") or "")
-            if leader not in ["", *(each.url for each in settings.members)]:
+            if leader not in ["", *(other.url for other in settings.members)]:
                 return leader
     return ""
 
 
 def ask(settings: Settings, member: Member, method: str, path: str, body: Mapping[str, str] | None = None) -> dict[str, Any]:
-    """Return the JSON object of a response; see `request`."""
+    """Send a request, and return the response's JSON object. If the local address is refused, try the public one."""
     try:
         with request(settings, member, method, path, body) as response:
-            found: dict[str, Any] = json.loads(response.read())
-            return found
+            content: dict[str, Any] = json.loads(response.read())
+            return content
     except BackupError as error:
         if not (_is_local(settings, member) and own_server.refuses_source(str(error))):
             raise
@@ -134,14 +134,14 @@ def ask(settings: Settings, member: Member, method: str, path: str, body: Mappin
 
 def ssh_family(settings: Settings, name: str) -> str:
     """Return ssh's AddressFamily for a host name. Receivers accept this host's key only from its declared addresses."""
-    with suppress(OSError, UnicodeError):  # ssh says that the name is unknown
-        if own := _own_address(settings):
-            return "inet6" if ":" in http_client.addresses(name, own)[0] else "inet"
+    with suppress(OSError, UnicodeError):  # ssh itself reports an unknown name
+        if own_address := _own_address(settings):
+            return "inet6" if ":" in http_client.addresses(name, own_address)[0] else "inet"
     return "any"
 
 
 def _own_address(settings: Settings) -> str:
-    return next((each.peer_address for each in settings.members if each.host == settings.host), "")
+    return next((member.peer_address for member in settings.members if member.host == settings.host), "")
 
 
 def _is_local(settings: Settings, member: Member) -> bool:
@@ -149,13 +149,13 @@ def _is_local(settings: Settings, member: Member) -> bool:
 
 
 def _connection(settings: Settings, member: Member) -> http_client.TlsConnection:
-    url, trusted = urlsplit(member.url), ssl.create_default_context(cafile=settings.directory / "ca.crt")
+    url, tls_context = urlsplit(member.url), ssl.create_default_context(cafile=settings.directory / "ca.crt")
     if _is_local(settings, member):
-        return http_client.OwnServerConnection(url.hostname or "", member.listener, trusted, _TIMEOUT)
+        return http_client.OwnServerConnection(url.hostname or "", member.listener, tls_context, _TIMEOUT)
     return http_client.TlsConnection(
         url.hostname or "",
         url.port,
-        trusted,
+        tls_context,
         _TIMEOUT,
         address=member.address,
         real_address=member.peer_address,
@@ -183,9 +183,9 @@ def request(
         BackupError: there is no response, or its status is not in `accept`.
     """
     connection = _connection(settings, member)
-    target, patience = http_client.api_path(path), timeout or (_FIRST_BYTE if token else _TIMEOUT)
+    target, response_timeout = http_client.api_path(path), timeout or (_SNAPSHOT_TIMEOUT if token else _TIMEOUT)
     try:
-        with http_client.request(connection, method, target, body, token=token, patience=patience) as response:
+        with http_client.request(connection, method, target, body, token=token, patience=response_timeout) as response:
             if response.status not in accept:
                 reasons = http_client.reasons(http_client.json_object(response.read()))
                 error_type = ForbiddenError if response.status == http.client.FORBIDDEN else BackupError

@@ -15,11 +15,11 @@ def ask(path: Path, request: Mapping[str, Any]) -> dict[str, Any] | None:
     """Send a request to the program on this host. Return its response; None if no temporary server is running.
 
     Args:
-        path: of the socket.
+        path: the path of the Unix socket.
         request: see `Opened.answer` of the backups, or `Holder.answer` of the migration.
 
     Raises:
-        ServerError: it ended before it answered.
+        ServerError: the program exited before it responded.
     """
     with socket.socket(socket.AF_UNIX, socket.SOCK_STREAM) as connection:
         try:

@@ -2,8 +2,8 @@
 
 Seen with OpenBao 2.7.2 and HashiCorp Vault 1.14.3:
 
-* Restoring another cluster's snapshot (`snapshot-force`) is answered before it is in place. A moment later the database is
-  another file. A server that is killed before that keeps its old data.
+* A request to restore another cluster's snapshot (`snapshot-force`) returns before the restore is complete. The database
+  file is replaced a moment later. A server that is killed before that keeps its old data.
 * Until it restarts, the server reports its own threshold. Then it reports the snapshot's, and the shares of the snapshot's
   cluster unseal it.
 """
@@ -19,7 +19,7 @@ from typing import Any
 from ..common import http_client
 from .errors import ServerError
 
-_POLL = 0.05
+_POLL_INTERVAL = 0.05
 
 
 class LocalServer:
@@ -28,7 +28,7 @@ class LocalServer:
     Args:
         socket: its Unix socket.
         data: directory with its data.
-        seconds: to wait for a response, and for a change of its state.
+        seconds: the timeout for a response, and for a change of the server's state.
     """
 
     def __init__(self, socket: Path, data: Path, seconds: float) -> None:
@@ -46,9 +46,9 @@ class LocalServer:
         self.ask("PUT", "sys/unseal", {"key": keys["keys"][0]})
         self.wait_until_active()
         database = self.data / "vault.db"
-        before = database.stat().st_ino
+        old_inode = database.stat().st_ino
         self.ask("POST", "sys/storage/raft/snapshot-force", token=keys["root_token"], content=snapshot)
-        self.until(lambda: database.stat().st_ino != before, "restore the snapshot")
+        self.until(lambda: database.stat().st_ino != old_inode, "restore the snapshot")
 
     def wait_until_active(self) -> dict[str, Any]:
         """Return the server's health once it is active."""
@@ -69,7 +69,7 @@ class LocalServer:
 
         Args:
             method: HTTP method.
-            path: below /v1/.
+            path: the API path, without /v1/.
             body: sent as JSON.
             token: authenticates the request.
             content: a file to send instead of `body`.
@@ -110,7 +110,7 @@ class LocalServer:
         except http_client.FAILURES:
             return 0, b""
 
-    def until(self, condition: Callable[[], bool], what: str) -> None:
+    def until(self, condition: Callable[[], bool], action: str) -> None:
         """Wait for a change of the server's state.
 
         Raises:
@@ -119,5 +119,5 @@ class LocalServer:
         deadline = time.monotonic() + self.seconds
         while not condition():
             if time.monotonic() > deadline:
-                raise ServerError(f"The server did not {what} within {self.seconds:.0f} s")
-            time.sleep(_POLL)
+                raise ServerError(f"The server did not {action} within {self.seconds:.0f} s")
+            time.sleep(_POLL_INTERVAL)

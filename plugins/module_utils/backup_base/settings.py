@@ -19,9 +19,9 @@ class Member:
 
     Attributes:
         name: its id in Raft.
-        url: of its API; its certificate has this name.
+        url: the URL of its API. Its certificate must have this host name.
         address: IP address to connect to; empty resolves the name.
-        peer_address: IP address to connect to if that leads to loopback.
+        peer_address: IP address to use instead if `address` or the name leads to a loopback address.
         host: inventory name.
         listener: address and port of its API, as in its configuration. Its own host connects there.
     """
@@ -40,8 +40,8 @@ class Receiver:
 
     Attributes:
         name: inventory name.
-        address: for SSH.
-        port: for SSH.
+        address: its SSH address.
+        port: its SSH port.
         pgp_key: its public PGP key, armored.
     """
 
@@ -65,12 +65,12 @@ class Settings:
         bundles: directory with the unseal bundles.
         storage: directory for received backups.
         interval: seconds between two backups.
-        turn: number of this host among those that take backups, from 0.
+        turn: this host's index among the hosts that take backups, starting at 0.
         turns: number of hosts that take backups; 0 if this host only stores them.
-        limit: bytes that one sender's backups may take.
-        hourly: number of hours of which a backup is kept.
-        daily: number of days.
-        monthly: number of months.
+        limit: the maximum total size of one sender's backups, in bytes.
+        hourly: the number of hourly backups to keep.
+        daily: the number of daily backups to keep.
+        monthly: the number of monthly backups to keep.
         copy_to: folder of an rclone remote for a further copy, such as `s3:backups`; empty for none.
         audit_logs: directory with this host's audit files; None if it has no server.
         audit_days: how long each member keeps its rotated audit files.
@@ -101,18 +101,18 @@ def load(directory: Path = DIRECTORY) -> Settings:
     """Read the settings.
 
     Raises:
-        BackupError: they are missing or not as the role writes them.
+        BackupError: the file is missing or invalid.
     """
     path = directory / "settings.json"
     try:
-        given = json.loads(path.read_text())
-        given["members"] = tuple(Member(**each) for each in given.get("members", []))
-        given["receivers"] = tuple(Receiver(**each) for each in given.get("receivers", []))
-        given["operators"] = tuple(given.get("operators", []))
-        given["operator_names"] = tuple(given.get("operator_names", []))
+        values = json.loads(path.read_text())
+        values["members"] = tuple(Member(**fields) for fields in values.get("members", []))
+        values["receivers"] = tuple(Receiver(**fields) for fields in values.get("receivers", []))
+        values["operators"] = tuple(values.get("operators", []))
+        values["operator_names"] = tuple(values.get("operator_names", []))
         for name in ("binary", "bundles", "storage"):
-            given[name] = Path(given[name])
-        given["audit_logs"] = Path(given["audit_logs"]) if given.get("audit_logs") else None
-        return Settings(**given, directory=directory)
+            values[name] = Path(values[name])
+        values["audit_logs"] = Path(values["audit_logs"]) if values.get("audit_logs") else None
+        return Settings(**values, directory=directory)
     except (OSError, ValueError, TypeError, KeyError) as error:
         raise BackupError(f"{path} cannot be used ({error}): run egi.secrets.deploy.backup") from None

@@ -21,9 +21,18 @@ from typing import IO, Any
 from .errors import BackupError
 
 _STATE, _META, _SUMS = "state.bin", "meta.json", "SHA256SUMS"
-_SMALL = 1 << 20
-_LARGEST = 64 << 20  # bytes of a record; the servers accept far less
-_DAMAGED = (tarfile.TarError, gzip.BadGzipFile, zlib.error, EOFError, KeyError, ValueError, OverflowError, RecursionError)
+_MAX_METADATA_BYTES = 1 << 20
+_MAX_RECORD_BYTES = 64 << 20  # the servers accept far less
+_DAMAGE_ERRORS = (
+    tarfile.TarError,
+    gzip.BadGzipFile,
+    zlib.error,
+    EOFError,
+    KeyError,
+    ValueError,
+    OverflowError,
+    RecursionError,
+)
 _PATH_FIELD = 0x0A  # field 1, length-delimited
 
 # Records that a restored server must not have: the audit devices of other hosts, which may be impossible to open, and all
@@ -43,7 +52,7 @@ def check(path: Path) -> int:
     """
     try:
         with tarfile.open(path, "r:gz") as archive:
-            sums, small = {}, {}
+            sums, metadata_files = {}, {}
             for member in archive:
                 content = archive.extractfile(member)
                 if content is None:
@@ -51,13 +60,13 @@ def check(path: Path) -> int:
                 if member.name == _STATE:
                     sums[_STATE] = hashlib.file_digest(content, "sha256").hexdigest()  # type: ignore[arg-type]
                 else:
-                    small[member.name] = content.read(_SMALL)
-                    sums[member.name] = hashlib.sha256(small[member.name]).hexdigest()
-        expected = dict(line.split(maxsplit=1)[::-1] for line in small[_SUMS].decode().splitlines())
+                    metadata_files[member.name] = content.read(_MAX_METADATA_BYTES)
+                    sums[member.name] = hashlib.sha256(metadata_files[member.name]).hexdigest()
+        expected = dict(line.split(maxsplit=1)[::-1] for line in metadata_files[_SUMS].decode().splitlines())
         if _STATE not in expected or any(sums.get(name) != digest for name, digest in expected.items()):
             raise ValueError("wrong checksums")
-        return int(_meta(small[_META])["Index"])
-    except (*_DAMAGED, OSError) as error:
+        return int(_parse_meta(metadata_files[_META])["Index"])
+    except (*_DAMAGE_ERRORS, OSError) as error:
         raise BackupError(f"{path.name} is not a complete snapshot: {error}") from None
 
 
@@ -74,7 +83,7 @@ def copy_filtered(source: Path, target: Path, keep: Callable[[str], bool]) -> No
         OSError: the target cannot be written.
     """
     with tempfile.TemporaryFile(dir=target.parent) as state:
-        small: dict[str, bytes] = {}
+        metadata_files: dict[str, bytes] = {}
         try:
             with tarfile.open(source, "r:gz") as archive:
                 for member in archive:
@@ -82,26 +91,29 @@ def copy_filtered(source: Path, target: Path, keep: Callable[[str], bool]) -> No
                     if content is None:
                         continue
                     if member.name != _STATE:
-                        small[member.name] = content.read(_SMALL)
+                        metadata_files[member.name] = content.read(_MAX_METADATA_BYTES)
                         continue
                     for path, record in _records(content):
                         if keep(path):
                             state.write(record)
-            meta = _meta(small[_META])
-        except _DAMAGED as error:
+            meta = _parse_meta(metadata_files[_META])
+        except _DAMAGE_ERRORS as error:
             raise BackupError(f"{source.name} is not a complete snapshot: {error}") from None
         meta["Size"] = state.tell()
-        small[_META] = json.dumps(meta).encode()
+        metadata_files[_META] = json.dumps(meta).encode()
         state.seek(0)
-        sums = {_STATE: hashlib.file_digest(state, "sha256").hexdigest(), _META: hashlib.sha256(small[_META]).hexdigest()}
-        small[_SUMS] = "".join(f"{digest}  {name}\n" for name, digest in sums.items()).encode()
+        sums = {
+            _STATE: hashlib.file_digest(state, "sha256").hexdigest(),
+            _META: hashlib.sha256(metadata_files[_META]).hexdigest(),
+        }
+        metadata_files[_SUMS] = "".join(f"{digest}  {name}\n" for name, digest in sums.items()).encode()
         state.seek(0)
         target.touch(mode=0o600)
         with tarfile.open(target, "w:gz", compresslevel=1) as archive:
-            _add(archive, _META, io.BytesIO(small[_META]), len(small.pop(_META)))
-            _add(archive, _STATE, state, meta["Size"])
-            for name, text in small.items():
-                _add(archive, name, io.BytesIO(text), len(text))
+            _add_file(archive, _META, io.BytesIO(metadata_files[_META]), len(metadata_files.pop(_META)))
+            _add_file(archive, _STATE, state, meta["Size"])
+            for name, text in metadata_files.items():
+                _add_file(archive, name, io.BytesIO(text), len(text))
 
 
 def read_values(path: Path, wanted: Callable[[str], bool]) -> dict[str, bytes]:
@@ -131,20 +143,20 @@ def streamed_sizes(stream: IO[bytes]) -> Iterator[tuple[str, int]]:
                 if member.name == _STATE and (state := archive.extractfile(member)):
                     yield from ((name, len(record)) for name, record in _records(state))
             archive.getmember(_SUMS)
-    except _DAMAGED as error:
+    except _DAMAGE_ERRORS as error:
         raise BackupError(f"The snapshot is not complete: {error}") from None
 
 
 def version(path: Path) -> str:
-    """Return the version of the newest server that has been active with a snapshot's data; empty if it does not say."""
-    found = (re.fullmatch(r"core/versions/(\d+)\.(\d+)\.(\d+).*", name) for name in paths(path))
-    return ".".join(map(str, max((tuple(map(int, each.groups())) for each in found if each), default=())))
+    """Return the newest server version that has been active with a snapshot's data; empty if none is recorded."""
+    matches = (re.fullmatch(r"core/versions/(\d+)\.(\d+)\.(\d+).*", name) for name in paths(path))
+    return ".".join(map(str, max((tuple(map(int, match.groups())) for match in matches if match), default=())))
 
 
 def approles(path: Path) -> list[str]:
     """Return the names of the AppRoles in a snapshot. Other auth methods have roles too, but no role ids."""
     matches = (re.fullmatch(r"auth/([0-9a-f-]+)/(role|role_id)/([\w.-]+)", name) for name in paths(path))
-    records = [each.groups() for each in matches if each]
+    records = [match.groups() for match in matches if match]
     methods = {method for method, kind, _ in records if kind == "role_id"}
     return sorted({name for method, kind, name in records if kind == "role" and method in methods})
 
@@ -153,7 +165,7 @@ def key_numbers(path: Path) -> tuple[int, int]:
     """Return the threshold and the number of the shares that unseal a snapshot. This record is not encrypted.
 
     Raises:
-        BackupError: shares do not unseal it.
+        BackupError: the snapshot's server does not use a Shamir seal.
     """
     record = b"".join(read_values(path, lambda name: name == "core/seal-config").values())
     fields = dict(re.findall(rb'"(type|secret_threshold|secret_shares)":"?(\w*)', record))
@@ -169,18 +181,18 @@ def _records_of(path: Path) -> Iterator[tuple[str, bytes]]:
             if state is None:
                 raise ValueError(f"it has no {_STATE}")
             yield from _records(state)
-    except _DAMAGED as error:
+    except _DAMAGE_ERRORS as error:
         raise BackupError(f"{path.name} is not a complete snapshot: {error}") from None
 
 
-def _meta(content: bytes) -> dict[str, Any]:
+def _parse_meta(content: bytes) -> dict[str, Any]:
     meta = json.loads(content)
     if not isinstance(meta, dict) or not isinstance(meta.get("Index"), int):
         raise ValueError(f"{_META} has no index")
     return meta
 
 
-def _add(archive: tarfile.TarFile, name: str, content: IO[bytes], size: int) -> None:
+def _add_file(archive: tarfile.TarFile, name: str, content: IO[bytes], size: int) -> None:
     member = tarfile.TarInfo(name)
     member.size, member.mode = size, 0o600
     archive.addfile(member, content)
@@ -188,28 +200,28 @@ def _add(archive: tarfile.TarFile, name: str, content: IO[bytes], size: int) -> 
 
 def _records(state: IO[bytes]) -> Iterator[tuple[str, bytes]]:
     """Yield the path of each record, and the record with its length in front."""
-    while prefix := _varint(state):
-        size = _value(prefix)
-        if size > _LARGEST:
+    while prefix := _read_varint(state):
+        size = _decode_varint(prefix)
+        if size > _MAX_RECORD_BYTES:
             raise ValueError("a record is too large")
         message = state.read(size)
         if len(message) != size or not message or message[0] != _PATH_FIELD:
             raise ValueError("truncated or unknown record")
         fields = io.BytesIO(message[1:])
-        yield fields.read(_value(_varint(fields))).decode(errors="replace"), prefix + message
+        yield fields.read(_decode_varint(_read_varint(fields))).decode(errors="replace"), prefix + message
 
 
-def _varint(stream: IO[bytes]) -> bytes:
-    """Return the bytes of a protobuf number, none at the end of the stream."""
-    found = b""
+def _read_varint(stream: IO[bytes]) -> bytes:
+    """Read the bytes of one protobuf varint; empty at the end of the stream."""
+    encoded = b""
     while byte := stream.read(1):
-        found += byte
+        encoded += byte
         if byte[0] < 0x80:  # noqa: PLR2004 - the last byte has the highest bit clear
-            return found
-    if found:
+            return encoded
+    if encoded:
         raise ValueError("truncated record")
-    return found
+    return encoded
 
 
-def _value(varint: bytes) -> int:
+def _decode_varint(varint: bytes) -> int:
     return sum((byte & 0x7F) << 7 * position for position, byte in enumerate(varint))

@@ -4,7 +4,7 @@ Seen with OpenBao 2.7.2 and HashiCorp Vault 1.14.3: a server without a TCP liste
 address; and audit devices whose paths cannot be opened leave it unsealed and never active, so they are filtered out first.
 
 The server listens on loopback only, to clients with a certificate whose key nobody has. Requests go through a Unix socket.
-An unreachable proxy keeps it from reaching anybody: a copy must not act for the cluster. It ends with this process.
+An unreachable proxy blocks outgoing requests, because a copy must not act for the cluster. It exits with this process.
 """
 
 from __future__ import annotations
@@ -27,9 +27,9 @@ from . import snapshots
 from .errors import ServerError
 from .local import LocalServer
 
-_START = 20.0  # seconds to start, and to restore a small snapshot
-_BYTES_A_SECOND = 5e6  # of a snapshot, on a slow disk
-_OPENSSL = 300.0  # seconds
+_START_TIMEOUT = 20.0  # seconds to start, and to restore a small snapshot
+_BYTES_PER_SECOND = 5e6  # the speed of a restore on a slow disk
+_OPENSSL_TIMEOUT = 300.0  # seconds
 _LOOPBACK = "127.0.0.1"
 _PREFIX = "snapshot-trial-"
 _PR_SET_PDEATHSIG = 1  # linux/prctl.h
@@ -75,17 +75,17 @@ storage "raft" {{
         )
 
     def start(self) -> None:
-        """Start the server, and wait until it answers.
+        """Start the server, and wait until it responds.
 
         Raises:
-            ServerError: it cannot be run, or does not answer in time.
+            ServerError: it cannot be started, or does not respond in time.
         """
-        nowhere = f"http://{_LOOPBACK}:9"
+        unreachable_proxy = f"http://{_LOOPBACK}:9"
         environment = {
             "PATH": os.environ.get("PATH", ""),
             "TMPDIR": str(self.directory),  # the server leaves a copy of the snapshot there
-            "HTTP_PROXY": nowhere,
-            "HTTPS_PROXY": nowhere,
+            "HTTP_PROXY": unreachable_proxy,
+            "HTTPS_PROXY": unreachable_proxy,
             "BAO_LOG_LEVEL": "warn",
             "VAULT_LOG_LEVEL": "warn",
         }
@@ -98,8 +98,8 @@ storage "raft" {{
                     stdout=log,
                     stderr=log,
                     env=environment,
-                    start_new_session=True,  # Ctrl-C is for the process that started it
-                    preexec_fn=_end_with(os.getpid()),  # noqa: PLW1509 - this process has no threads
+                    start_new_session=True,  # so that Ctrl-C reaches only the parent process
+                    preexec_fn=_exit_with_parent(os.getpid()),  # noqa: PLW1509 - this process has no threads
                 )
         except OSError as error:
             raise ServerError(f"{self._binary} cannot be run on this host: {error.strerror}") from None
@@ -134,7 +134,7 @@ storage "raft" {{
         status = self.ask("GET", "sys/seal-status")
         return int(status["t"]), int(status["n"])
 
-    def until(self, condition: Callable[[], bool], what: str) -> None:
+    def until(self, condition: Callable[[], bool], action: str) -> None:
         """See LocalServer. It also fails at once when the server has ended."""
 
         def ended_or_done() -> bool:
@@ -143,10 +143,10 @@ storage "raft" {{
             return condition()
 
         try:
-            super().until(ended_or_done, what)
+            super().until(ended_or_done, action)
         except ServerError as error:
-            last = " | ".join(self._log.read_text(errors="replace").strip().splitlines()[-3:])
-            raise ServerError(f"{error}: {last}") from None
+            log_tail = " | ".join(self._log.read_text(errors="replace").strip().splitlines()[-3:])
+            raise ServerError(f"{error}: {log_tail}") from None
 
 
 @contextmanager
@@ -155,11 +155,11 @@ def trial_server(binary: Path, size: int) -> Iterator[TrialServer]:
 
     Args:
         binary: `bao` or `vault`.
-        size: bytes of the snapshot that it is for.
+        size: the size of the snapshot to restore, in bytes.
     """
     sweep(Path(tempfile.gettempdir()).glob(f"{_PREFIX}*"))
-    with _own_directory() as directory:
-        server = TrialServer(binary, directory, _START + size / _BYTES_A_SECOND)
+    with _locked_directory() as directory:
+        server = TrialServer(binary, directory, _START_TIMEOUT + size / _BYTES_PER_SECOND)
         try:
             server.start()
             yield server
@@ -167,25 +167,25 @@ def trial_server(binary: Path, size: int) -> Iterator[TrialServer]:
             server.stop()
 
 
-def sweep(places: Iterable[Path]) -> None:
+def sweep(paths: Iterable[Path]) -> None:
     """Remove files and directories of killed runs: those of this user that no process has locked."""
-    for place in places:
+    for path in paths:
         with suppress(OSError):  # another user's, in use, or gone
-            descriptor = os.open(place, os.O_RDONLY | os.O_NOFOLLOW)
+            descriptor = os.open(path, os.O_RDONLY | os.O_NOFOLLOW)
             try:
                 if os.fstat(descriptor).st_uid != os.geteuid():
                     continue
                 fcntl.flock(descriptor, fcntl.LOCK_EX | fcntl.LOCK_NB)
-                if place.is_dir():
-                    shutil.rmtree(place)
+                if path.is_dir():
+                    shutil.rmtree(path)
                 else:
-                    place.unlink()
+                    path.unlink()
             finally:
                 os.close(descriptor)
 
 
 @contextmanager
-def _own_directory() -> Iterator[Path]:
+def _locked_directory() -> Iterator[Path]:
     """Make a directory with mode 0700, and keep it locked while it is in use."""
     while True:
         directory = Path(tempfile.mkdtemp(prefix=_PREFIX))
@@ -201,12 +201,12 @@ def _own_directory() -> Iterator[Path]:
         os.close(descriptor)
 
 
-def _end_with(parent: int) -> Callable[[], None]:
+def _exit_with_parent(parent: int) -> Callable[[], None]:
     """Return a `preexec_fn` that makes the kernel kill the child when its parent exits."""
 
     def prepare() -> None:
         _LIBC.prctl(_PR_SET_PDEATHSIG, signal.SIGKILL)
-        if os.getppid() != parent:  # it has ended already
+        if os.getppid() != parent:  # the parent has already exited
             os.kill(os.getpid(), signal.SIGKILL)
 
     return prepare
@@ -220,12 +220,12 @@ def _free_ports() -> tuple[int, int]:
 
 
 def _certificate(directory: Path) -> tuple[Path, Path]:
-    """Make a self-signed certificate for a day."""
+    """Create a self-signed certificate that is valid for one day."""
     certificate, key = directory / "tls.crt", directory / "tls.key"
     command = ["openssl", "req", "-x509", "-newkey", "ec", "-pkeyopt", "ec_paramgen_curve:P-256", "-noenc", "-days", "1"]
     try:
         commands.run(
-            [*command, "-subj", "/CN=snapshot trial", "-keyout", key, "-out", certificate], _OPENSSL
+            [*command, "-subj", "/CN=snapshot trial", "-keyout", key, "-out", certificate], _OPENSSL_TIMEOUT
         ).check_returncode()
     except (OSError, subprocess.CalledProcessError) as error:
         raise ServerError(f"openssl cannot make a certificate for the temporary server: {error}") from None
