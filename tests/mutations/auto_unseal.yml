@@ -8,14 +8,14 @@
 - fault: tang opens a stolen disk at any address
   promise: docs/auto-unseal.md, "tang answers only members"
   file: plugins/module_utils/programs/auto_unseal/settings.py
-  old: if found in map(ipaddress.ip_address, each)), "")
-  new: if found in map(ipaddress.ip_address, each)), min(self.peers))
+  old: if parsed in map(ipaddress.ip_address, addresses)), "")
+  new: if parsed in map(ipaddress.ip_address, addresses)), min(self.peers))
   test: tests/integration/auto_unseal/test_keys.py::test_tang_answers_members_only_and_each_only_for_its_own_key
 - fault: A revoked key still opens, because tang only hides its own
   promise: docs/runbooks/stolen-disk.md
   file: plugins/module_utils/programs/auto_unseal/tang.py
-  old: shutil.rmtree(each)
-  new: "[key.rename(key.with_name(f'.{key.name}')) for key in list(each.iterdir())]"
+  old: shutil.rmtree(folder)
+  new: "[key.rename(key.with_name(f'.{key.name}')) for key in list(folder.iterdir())]"
   test: tests/integration/auto_unseal/test_keys.py::test_a_revoked_key_cannot_be_decrypted_and_other_nodes_keep_their_keys
 - fault: A node that somebody sealed unseals itself
   promise: docs/auto-unseal.md, "When a node stays sealed"
@@ -26,7 +26,7 @@
 - fault: Two lost sites unseal each other before the site that is left has answered
   promise: docs/auto-unseal.md, "Two lost sites"
   file: plugins/module_utils/programs/auto_unseal/watch.py
-  old: if found.silent and not
+  old: if survey.silent and not
   new: if False and not
   test: tests/integration/auto_unseal/test_watch.py::test_two_lost_sites_stay_sealed_when_the_site_that_is_left_knows_of_the_recovery
 - fault: A member with an empty disk unseals itself, and votes without its data

@@ -72,8 +72,8 @@
 - fault: Auto-unseal refuses shares that fit the old numbers
   promise: docs/runbooks/rekey.md, "The cluster stores an outdated threshold"
   file: plugins/module_utils/programs/auto_unseal/shares.py
-  old: "return same + others"
-  new: "return same"
+  old: "return matching + fallbacks"
+  new: "return matching"
   test: tests/unit/module_utils/programs/test_auto_unseal.py::test_the_shares_that_a_node_tries
 - fault: Auto-unseal takes a damaged file for a missing one
   promise: docs/auto-unseal.md, "A damaged file"

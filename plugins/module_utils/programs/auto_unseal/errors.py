@@ -4,7 +4,7 @@ from pathlib import Path
 
 
 class UnsealError(Exception):
-    """Something failed. The message is for the operator, and has no secret."""
+    """An auto-unseal failure. The message is written for the operator, and contains no secret."""
 
 
 class DamagedError(UnsealError):

@@ -5,22 +5,22 @@ from __future__ import annotations
 from . import hold, peers, remote_hold, server
 from .settings import Settings
 
-_TIMES = 5  # checks in a row, one with each report. The active node can take 25 s to list a new member
+_CHECKS_BEFORE_PAUSE = 5  # in a row, one per report. The active node can take 25 s to list a new member
 
 
 class Follower:
     """Counts the checks in a row in which the active node did not list this node as a member."""
 
     def __init__(self) -> None:
-        self._removed = 0
+        self._unlisted_checks = 0
 
     def step(self, settings: Settings) -> None:
-        """Pause auto-unseal if the node was removed. Also clear a stale pause on a member that missed its end."""
-        found = peers.survey(settings, {})
-        seen = server.seal_status(settings.socket)
-        unsealed = seen is not None and not seen.sealed
-        self._removed = self._removed + 1 if unsealed and found.removed else 0
-        if self._removed >= _TIMES:
+        """Pause auto-unseal if the node was removed. Also clear an outdated pause that another member still stores."""
+        survey = peers.survey(settings, {})
+        seal_status = server.seal_status(settings.socket)
+        unsealed = seal_status is not None and not seal_status.sealed
+        self._unlisted_checks = self._unlisted_checks + 1 if unsealed and survey.removed else 0
+        if self._unlisted_checks >= _CHECKS_BEFORE_PAUSE:
             hold.place(settings.state, hold.EXCLUDED)
-        elif unsealed and found.held_by and not hold.reason(settings.state):
+        elif unsealed and survey.held_by and not hold.reason(settings.state):
             remote_hold.end(settings)

@@ -30,8 +30,8 @@ from .settings import Settings
 log = logging.getLogger(__name__)
 
 _REFUSAL = b"HTTP/1.0 403 Forbidden\r\nContent-Length: 0\r\n\r\n"
-_LONGEST = 2048  # bytes; a request has one public key of 250
-_QUIET = 10.0  # seconds between two lines about refusals, so that strangers cannot push releases out of the journal
+_MAX_BODY_BYTES = 2048  # a request has one public key of 250 bytes
+_REFUSAL_LOG_INTERVAL = 10.0  # seconds; so that a flood of refusals cannot push key requests out of the journal
 
 
 class Gate(socketserver.ThreadingTCPServer):
@@ -42,7 +42,7 @@ class Gate(socketserver.ThreadingTCPServer):
     request_queue_size = 128
 
     def __init__(self, file: Path) -> None:
-        self.file, self._logged = file, -_QUIET
+        self.file, self._last_refusal_logged = file, -_REFUSAL_LOG_INTERVAL
         self.started = time.monotonic()
         settings = Settings.load(file)
         self.address_family = socket.AF_INET6 if ":" in settings.address else socket.AF_INET
@@ -67,8 +67,8 @@ class Gate(socketserver.ThreadingTCPServer):
             return True
         with suppress(OSError):
             request.send(_REFUSAL, socket.MSG_DONTWAIT)
-        if time.monotonic() - self._logged >= _QUIET:
-            self._logged = time.monotonic()
+        if time.monotonic() - self._last_refusal_logged >= _REFUSAL_LOG_INTERVAL:
+            self._last_refusal_logged = time.monotonic()
             log.warning("Refused %s, which is not a member.", client_address[0].removeprefix("::ffff:"))
         return False
 
@@ -80,20 +80,20 @@ class _Handler(BaseHTTPRequestHandler):
     def do_GET(self) -> None:
         try:
             status, content = self._handle()
-        except DamagedError as error:  # the caller treats this node as one that does not answer
+        except DamagedError as error:  # the caller then treats this node as unreachable
             log.error("%s", error)
             status, content = HTTPStatus.SERVICE_UNAVAILABLE, b""
-        self._answer(status, content)
+        self._respond(status, content)
 
     do_POST = do_PUT = do_DELETE = do_GET  # noqa: N815 - the names that http.server calls
 
     def _handle(self) -> tuple[int, bytes]:
         settings = Settings.load(self.server.file)
         member, length = settings.member_at(self.client_address[0]), self.headers.get("Content-Length", "0")
-        if not member or not length.isdecimal() or int(length) > _LONGEST:
+        if not member or not length.isdecimal() or int(length) > _MAX_BODY_BYTES:
             return HTTPStatus.BAD_REQUEST, b""
         body = self.rfile.read(int(length))
-        if hold.reason(settings.state) == hold.EXCLUDED:  # the caller may have been left behind too, and not know it
+        if hold.reason(settings.state) == hold.EXCLUDED:  # the caller may be excluded too, without knowing it
             return HTTPStatus.SERVICE_UNAVAILABLE, b""
         if (self.command, self.path) == ("GET", "/member"):
             listed = roster.lists(settings, member, time.monotonic() - self.server.started)
@@ -111,7 +111,7 @@ class _Handler(BaseHTTPRequestHandler):
             return HTTPStatus.OK, b""
         if self.command != "POST" or not re.fullmatch(r"/rec/[\w-]{1,64}", self.path, re.ASCII):
             return HTTPStatus.NOT_FOUND, b""
-        settings.recovered()  # with a damaged record, this node cannot tell whether the caller was left behind
+        settings.recovered()  # raises if the record is damaged: then this node cannot tell whether the caller was excluded
         return self._release(settings, member, body)
 
     def _release(self, settings: Settings, member: str, body: bytes) -> tuple[int, bytes]:
@@ -120,11 +120,11 @@ class _Handler(BaseHTTPRequestHandler):
         except UnsealError as error:
             log.error("%s", error)
             return HTTPStatus.INTERNAL_SERVER_ERROR, b""
-        what = "Released the key" if status == HTTPStatus.OK else f"Did not release (HTTP {status}) the key"
-        log.warning("%s of %s to %s.", what, member, self.client_address[0].removeprefix("::ffff:"))
+        outcome = "Released the key" if status == HTTPStatus.OK else f"Did not release (HTTP {status}) the key"
+        log.warning("%s of %s to %s.", outcome, member, self.client_address[0].removeprefix("::ffff:"))
         return status, content
 
-    def _answer(self, status: int, content: bytes) -> None:
+    def _respond(self, status: int, content: bytes) -> None:
         self.send_response(status)
         self.send_header("Content-Length", str(len(content)))
         self.end_headers()

@@ -30,14 +30,14 @@ def reason(state: Path) -> str:
     return held[-1] if held else "" if (state / _ALLOWED).exists() else NEW
 
 
-def place(state: Path, why: str) -> None:
+def place(state: Path, cause: str) -> None:
     """Pause auto-unseal. If it is already paused, keep the original reason."""
     if reason(state) not in ("", NEW):
         return
     try:
-        (state / _ALLOWED).rename(state / f"hold.{why}")
+        (state / _ALLOWED).rename(state / f"hold.{cause}")
     except FileNotFoundError:
-        (state / f"hold.{why}").touch()
+        (state / f"hold.{cause}").touch()
     sync(state)
 
 

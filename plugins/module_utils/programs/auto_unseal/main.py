@@ -19,7 +19,7 @@ from .settings import Settings
 
 log = logging.getLogger(__name__)
 
-_WAIT = 120.0  # seconds
+_WAIT_TIMEOUT = 120.0  # seconds
 
 
 def arguments() -> argparse.Namespace:
@@ -30,8 +30,8 @@ def arguments() -> argparse.Namespace:
     parser.add_argument("--settings", type=Path, required=True, help="path of the settings file")
     commands = parser.add_subparsers(dest="command", required=True)
     commands.add_parser("status", help="show why this node is sealed, or would stay sealed after a restart")
-    held = commands.add_parser("hold", help="pause auto-unseal: after its next start, operators must unseal the server")
-    held.add_argument(
+    pause = commands.add_parser("hold", help="pause auto-unseal: after its next start, operators must unseal the server")
+    pause.add_argument(
         "--fenced", action="store_true", help="used by the systemd unit with which the checker stops the server"
     )
     commands.add_parser("release", help="resume auto-unseal; the server must be unsealed")
@@ -49,7 +49,7 @@ def arguments() -> argparse.Namespace:
 
 def run_watch(file: Path) -> None:
     """Watch the server. Other jobs have their own threads, so that an unresponsive member cannot hide a manual seal."""
-    watching = watch.Watch()
+    watcher = watch.Watch()
     Settings.load(file).runtime.mkdir(mode=0o700, exist_ok=True)
 
     def repeat(job: Callable[[Settings], None]) -> None:
@@ -60,22 +60,22 @@ def run_watch(file: Path) -> None:
                 log.error("%s", error)
             time.sleep(report.INTERVAL)
 
-    watching.step(Settings.load(file))
-    jobs = (lambda settings: report.write(settings, watching.obstacle), roster.write, Follower().step)
+    watcher.step(Settings.load(file))
+    jobs = (lambda settings: report.write(settings, watcher.obstacle), roster.write, Follower().step)
     threads = [threading.Thread(target=repeat, args=(job,), daemon=True) for job in jobs]
     for thread in threads:
         thread.start()
     while all(thread.is_alive() for thread in threads):
         time.sleep(watch.INTERVAL)
-        watching.step(Settings.load(file))
+        watcher.step(Settings.load(file))
     raise UnsealError("A background job failed with the error above. auto-unseal exits, so that systemd restarts it.")
 
 
 def own_shares(settings: Settings) -> tuple[node_key.NodeKey, list[str]] | None:
     """Return the node's key and its encrypted shares; None if it holds none."""
     key = node_key.read(node_key.file(settings))
-    sets = shares.read(settings.bundle, key.fingerprint) if key else []
-    return (key, sets[0]) if key and sets else None
+    share_sets = shares.read(settings.bundle, key.fingerprint) if key else []
+    return (key, share_sets[0]) if key and share_sets else None
 
 
 def _may_unseal(settings: Settings) -> bool:
@@ -88,8 +88,8 @@ def _may_unseal(settings: Settings) -> bool:
 
 def wait(settings: Settings) -> str:
     """Wait for auto-unseal. It is not an error if the server stays sealed, because operators then submit their shares."""
-    deadline = time.monotonic() + _WAIT
-    while (seen := server.seal_status(settings.socket)) is None or seen.sealed:
+    deadline = time.monotonic() + _WAIT_TIMEOUT
+    while (seal_status := server.seal_status(settings.socket)) is None or seal_status.sealed:
         if hold.reason(settings.state) or not _may_unseal(settings) or time.monotonic() > deadline:
             return f"{settings.node} did not unseal itself. `journalctl -u auto-unseal` there says why."
         time.sleep(watch.INTERVAL)
@@ -98,9 +98,9 @@ def wait(settings: Settings) -> str:
 
 def test(settings: Settings) -> str:
     """Decrypt the node's key and shares as after a restart, but do not submit the shares."""
-    if not (found := own_shares(settings)):
+    if not (key_and_shares := own_shares(settings)):
         raise UnsealError(f"{settings.node} holds no shares. Run egi.secrets.operate.rekey.")
-    key, messages = found
+    key, messages = key_and_shares
     with node_key.opened(settings, key, peers.survey(settings, key.key_ids).helpers) as home:
         for message in messages:
             node_key.decrypt(home, message)
@@ -109,14 +109,14 @@ def test(settings: Settings) -> str:
 
 def release(settings: Settings) -> None:
     """Resume auto-unseal. For a sealed node, only a threshold of operators can do that."""
-    seen = server.seal_status(settings.socket)
-    if seen is None or seen.sealed:
+    seal_status = server.seal_status(settings.socket)
+    if seal_status is None or seal_status.sealed:
         raise UnsealError("The server is sealed or stopped. Auto-unseal resumes when operators unseal it.")
     hold.lift(settings.state)
 
 
 def revoke(settings: Settings, node: str) -> list[str]:
-    """Delete all keys on this host that a copy of a node's disk could use, or has. Return what was changed."""
+    """Delete the keys on this host that a stolen copy of a node's disk contains or could use. Return the changes."""
     if node != settings.node:
         return tang.revoke(settings, node)
     changes = ["deleted its own key"] if node_key.file(settings).exists() else []
@@ -124,30 +124,32 @@ def revoke(settings: Settings, node: str) -> list[str]:
     return changes + [change for member in settings.peers for change in tang.revoke(settings, member)]
 
 
-def for_playbook(given: argparse.Namespace, settings: Settings) -> dict[str, object]:
-    """Run a command whose result a task reads."""
-    if given.command == "advertise":
+def for_playbook(options: argparse.Namespace, settings: Settings) -> dict[str, object]:
+    """Run one of the commands for playbooks, and return its JSON result."""
+    if options.command == "advertise":
         changes = tang.follow_members(settings)
         return {"changes": changes, "members": {member: tang.advertisement(settings, member) for member in settings.peers}}
-    if given.command == "revoke":
-        return {"changes": revoke(settings, given.node)}
-    offered = {member: each[settings.node] for member, each in json.load(sys.stdin).items() if settings.node in each}
+    if options.command == "revoke":
+        return {"changes": revoke(settings, options.node)}
+    offered = {
+        member: by_node[settings.node] for member, by_node in json.load(sys.stdin).items() if settings.node in by_node
+    }
     return {"changes": node_key.bind(settings, offered)}
 
 
-def run(given: argparse.Namespace) -> int:
+def run(options: argparse.Namespace) -> int:
     """Run a command, and return its exit status."""
-    settings = Settings.load(given.settings)
-    match given.command:
+    settings = Settings.load(options.settings)
+    match options.command:
         case "watch":
-            run_watch(given.settings)
+            run_watch(options.settings)
         case "serve":
-            Gate(given.settings).serve_forever()
+            Gate(options.settings).serve_forever()
         case "status":
-            found = report.status(settings)
-            print("\n".join(found) or f"{settings.node} unseals itself after a restart.")
-            return 1 if found else 0
-        case "hold" if given.fenced:
+            problems = report.status(settings)
+            print("\n".join(problems) or f"{settings.node} unseals itself after a restart.")
+            return 1 if problems else 0
+        case "hold" if options.fenced:
             remote_hold.place_anywhere(settings, "fenced")
         case "hold":
             hold.place(settings.state, "operator")
@@ -157,9 +159,9 @@ def run(given: argparse.Namespace) -> int:
             key = node_key.read(node_key.file(settings))
             print(key.public_key if key else "")
         case "test" | "wait":
-            print({"test": test, "wait": wait}[given.command](settings))
+            print({"test": test, "wait": wait}[options.command](settings))
         case _:
-            print(json.dumps(for_playbook(given, settings)))
+            print(json.dumps(for_playbook(options, settings)))
     return 0
 
 

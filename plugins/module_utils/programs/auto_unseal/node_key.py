@@ -25,7 +25,7 @@ from .settings import Settings
 log = logging.getLogger(__name__)
 
 FORMAT = 1
-_URL = "http://tang"  # clevis stores it. curl gets the present address of the member instead
+_URL = "http://tang"  # a placeholder that clevis stores. curl connects to the member's current address instead
 _CURL_SECONDS = 10  # clevis has no time limit
 
 
@@ -72,7 +72,7 @@ def bind(settings: Settings, advertisements: Mapping[str, Mapping[str, Any]]) ->
     """Encrypt the key for each member that lacks a copy. Create a new key if no copy can be decrypted any more.
 
     Args:
-        settings: of this node.
+        settings: the settings of this node.
         advertisements: member → result of `tang.advertisement`. A member that is down is missing, and keeps its copy.
 
     Returns:
@@ -81,7 +81,7 @@ def bind(settings: Settings, advertisements: Mapping[str, Mapping[str, Any]]) ->
     Raises:
         UnsealError: a tang server does not decrypt its copy. Nothing was changed.
     """
-    with _workplace(settings) as work:
+    with _work_directory(settings) as work_dir:
         old = read(file(settings))
         kept = {
             member: old.copies[member]
@@ -95,15 +95,15 @@ def bind(settings: Settings, advertisements: Mapping[str, Mapping[str, Any]]) ->
             return changes
         if old and kept:
             key = replace(old, copies=kept)
-            secret = _open(settings, key, kept, work) if missing else b""
+            secret = _decrypt_key(settings, key, kept, work_dir) if missing else b""
         else:
-            key, secret = _create(settings.node, work)
+            key, secret = _create(settings.node, work_dir)
             changes.append(f"created the key {key.fingerprint}")
         for member in missing:
             pin = json.dumps({"url": _URL, "adv": advertisements[member]["adv"]})
-            jwe = commands.run("clevis", "encrypt", "tang", pin, stdin=secret, variables={"TMPDIR": str(work)})
+            jwe = commands.run("clevis", "encrypt", "tang", pin, stdin=secret, variables={"TMPDIR": str(work_dir)})
             key = replace(key, copies={**key.copies, member: jwe.decode().strip()})
-            _open(settings, key, [member], work)
+            _decrypt_key(settings, key, [member], work_dir)
             changes.append(f"encrypted the key for {member}")
         if changes:
             files.write(file(settings), json.dumps({"format": FORMAT, **asdict(key)}, indent=1) + "\n")
@@ -117,9 +117,9 @@ def opened(settings: Settings, key: NodeKey, helpers: Iterable[str]) -> Iterator
     Raises:
         UnsealError: none of these members has decrypted it.
     """
-    with _workplace(settings) as work:
-        _gpg(work, "--import", stdin=_open(settings, key, helpers, work))
-        yield work
+    with _work_directory(settings) as work_dir:
+        _gpg(work_dir, "--import", stdin=_decrypt_key(settings, key, helpers, work_dir))
+        yield work_dir
 
 
 def decrypt(home: Path, message: str) -> str:
@@ -134,14 +134,14 @@ def decrypt(home: Path, message: str) -> str:
     return share
 
 
-def _open(settings: Settings, key: NodeKey, helpers: Iterable[str], work: Path) -> bytes:
+def _decrypt_key(settings: Settings, key: NodeKey, helpers: Iterable[str], work_dir: Path) -> bytes:
     problems = []
     for member in helpers:
         address = settings.peers[member][0]
         target = f"[{address}]:{settings.port}" if ":" in address else f"{address}:{settings.port}"
         source = f'interface = "{settings.source}"\n' if settings.source else ""
-        (work / ".curlrc").write_text(f'connect-to = "::{target}"\nmax-time = {_CURL_SECONDS}\n{source}')
-        variables = {"CURL_HOME": str(work), "TMPDIR": str(work)}
+        (work_dir / ".curlrc").write_text(f'connect-to = "::{target}"\nmax-time = {_CURL_SECONDS}\n{source}')
+        variables = {"CURL_HOME": str(work_dir), "TMPDIR": str(work_dir)}
         try:
             secret = commands.run("clevis", "decrypt", stdin=key.copies[member].encode(), variables=variables)
         except UnsealError as error:
@@ -156,15 +156,15 @@ def _open(settings: Settings, key: NodeKey, helpers: Iterable[str], work: Path) 
     raise UnsealError(" ".join([*problems, advice]))
 
 
-def _create(node: str, work: Path) -> tuple[NodeKey, bytes]:
-    """Return a new key, and its secret part. It never expires: nobody would be there to extend it."""
+def _create(node: str, work_dir: Path) -> tuple[NodeKey, bytes]:
+    """Return a new key and its secret part. The key never expires, because nothing would renew it."""
     unprotected = ("--pinentry-mode", "loopback", "--passphrase", "")
-    _gpg(work, *unprotected, "--quick-generate-key", f"auto-unseal of {node}", "ed25519", "cert", "never")
-    listing = _gpg(work, "--list-keys", "--with-colons").decode().splitlines()
+    _gpg(work_dir, *unprotected, "--quick-generate-key", f"auto-unseal of {node}", "ed25519", "cert", "never")
+    listing = _gpg(work_dir, "--list-keys", "--with-colons").decode().splitlines()
     fingerprint = next(line.split(":")[9] for line in listing if line.startswith("fpr:"))
-    _gpg(work, *unprotected, "--quick-add-key", fingerprint, "cv25519", "encr", "never")
-    public = _gpg(work, "--armor", "--export").decode()
-    return NodeKey(fingerprint, public, {}), _gpg(work, *unprotected, "--export-secret-keys")
+    _gpg(work_dir, *unprotected, "--quick-add-key", fingerprint, "cv25519", "encr", "never")
+    public = _gpg(work_dir, "--armor", "--export").decode()
+    return NodeKey(fingerprint, public, {}), _gpg(work_dir, *unprotected, "--export-secret-keys")
 
 
 def _gpg(home: Path, *arguments: str, stdin: bytes = b"") -> bytes:
@@ -172,26 +172,26 @@ def _gpg(home: Path, *arguments: str, stdin: bytes = b"") -> bytes:
 
 
 @contextmanager
-def _workplace(settings: Settings) -> Iterator[Path]:
+def _work_directory(settings: Settings) -> Iterator[Path]:
     """Yield an empty directory in memory, for one process at a time."""
     settings.runtime.mkdir(mode=0o700, exist_ok=True)
-    work = settings.runtime / "work"
+    work_dir = settings.runtime / "work"
     with (settings.runtime / "lock").open("w") as lock:
         fcntl.flock(lock, fcntl.LOCK_EX)
-        _remove(work)  # of a process that was killed
-        work.mkdir(mode=0o700)
+        _remove(work_dir)  # left over from a killed process
+        work_dir.mkdir(mode=0o700)
         try:
-            yield work
+            yield work_dir
         finally:
-            _remove(work)
+            _remove(work_dir)
 
 
-def _remove(work: Path) -> None:
-    if work.exists():
+def _remove(work_dir: Path) -> None:
+    if work_dir.exists():
         try:
-            commands.run("gpgconf", "--homedir", str(work), "--kill", "gpg-agent")
+            commands.run("gpgconf", "--homedir", str(work_dir), "--kill", "gpg-agent")
         finally:
-            for secret in work.glob("private-keys-v1.d/*"):
+            for secret in work_dir.glob("private-keys-v1.d/*"):
                 secret.unlink()
             # The agent removes its sockets at the same time.
-            shutil.rmtree(work, ignore_errors=True)
+            shutil.rmtree(work_dir, ignore_errors=True)

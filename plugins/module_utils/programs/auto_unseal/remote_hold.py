@@ -19,7 +19,7 @@ log = logging.getLogger(__name__)
 _DISK_SECONDS = 3.0
 
 
-def place_anywhere(settings: Settings, why: str) -> None:
+def place_anywhere(settings: Settings, reason: str) -> None:
     """Store the pause on this node's disk or, if that fails, on the other members.
 
     Raises:
@@ -27,8 +27,8 @@ def place_anywhere(settings: Settings, why: str) -> None:
     """
     pool = ThreadPoolExecutor(1)
     try:
-        pool.submit(hold.place, settings.state, why).result(_DISK_SECONDS)
-    except OSError as error:  # TimeoutError is one
+        pool.submit(hold.place, settings.state, reason).result(_DISK_SECONDS)
+    except OSError as error:  # includes TimeoutError
         problem = f"The pause of auto-unseal could not be stored in {settings.state} ({error.strerror or 'the disk hangs'})"
         if not (held_by := peers.tell(settings, "PUT", "/hold")):
             raise UnsealError(f"{problem}, and no other member has stored it.") from None

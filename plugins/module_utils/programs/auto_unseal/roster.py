@@ -13,7 +13,7 @@ from . import server, stored
 from .errors import DamagedError
 from .settings import Settings
 
-_FRESH = 30.0  # seconds; after that, another node may be active
+_MAX_AGE = 30.0  # seconds; after that, another node may be active
 
 
 def write(settings: Settings) -> None:
@@ -31,17 +31,17 @@ def lists(settings: Settings, member: str, uptime: float) -> bool | None:
         uptime: the seconds since the caller started. An older list may be from before a reboot, so it does not count.
 
     Raises:
-        DamagedError: the list is damaged, and so new that it would count.
+        DamagedError: the list is damaged, and is too recent to be ignored.
     """
 
-    def counts(written: float) -> bool:
-        return -_FRESH < time.time() - written < min(_FRESH, uptime)
+    def is_recent(written: float) -> bool:
+        return -_MAX_AGE < time.time() - written < min(_MAX_AGE, uptime)
 
     file = settings.state / "raft.json"
     try:
-        known = stored.read_json(file, time=(int, float), members=list)
+        roster = stored.read_json(file, time=(int, float), members=list)
     except DamagedError:
-        if counts(file.stat().st_mtime):
+        if is_recent(file.stat().st_mtime):
             raise
         return None
-    return member in known["members"] if known and counts(known["time"]) else None
+    return member in roster["members"] if roster and is_recent(roster["time"]) else None

@@ -13,7 +13,7 @@ from typing import Any
 from ...common import http_client
 from .errors import UnsealError
 
-_SECONDS = 60.0  # the last share takes long on a host that is busy with its boot
+_TIMEOUT = 60.0  # seconds; the request with the last share is slow while the host is busy booting
 
 
 @dataclass(frozen=True)
@@ -26,9 +26,9 @@ class Seen:
 
 
 def seal_status(path: Path) -> Seen | None:
-    """Return the state of the server; None if it does not answer."""
+    """Return the state of the server; None if it does not respond."""
     try:
-        pid, status, response = _ask(path, "GET", "sys/seal-status")
+        pid, status, response = _request(path, "GET", "sys/seal-status")
     except UnsealError:
         return None
     return Seen(pid, response["sealed"], (response["t"], response["n"])) if status == HTTPStatus.OK else None
@@ -38,11 +38,11 @@ def unseal(path: Path, shares: Sequence[str]) -> bool:
     """Start a new attempt, and send shares. Return whether they have unsealed the server.
 
     Raises:
-        UnsealError: it does not answer.
+        UnsealError: the server does not respond.
     """
-    _ask(path, "PUT", "sys/unseal", {"reset": True})
+    _request(path, "PUT", "sys/unseal", {"reset": True})
     for share in shares:
-        _, _, response = _ask(path, "PUT", "sys/unseal", {"key": share})
+        _, _, response = _request(path, "PUT", "sys/unseal", {"key": share})
         if response.get("sealed") is False:
             return True
     return False
@@ -51,13 +51,13 @@ def unseal(path: Path, shares: Sequence[str]) -> bool:
 def raft_members(path: Path) -> list[str]:
     """Return the Raft node ids of the cluster; empty unless the server is active.
 
-    In JSON, the metrics are those of the last ten seconds. In the format of Prometheus, a removed node would stay.
+    The JSON metrics cover only the last ten seconds. The Prometheus format would still list a removed node.
     """
     try:
-        gauges = _ask(path, "GET", "sys/metrics")[2].get("Gauges") or []
+        gauges = _request(path, "GET", "sys/metrics")[2].get("Gauges") or []
     except UnsealError:
         return []
-    return sorted(each["Labels"]["node_id"] for each in gauges if each["Name"].endswith(".autopilot.node.healthy"))
+    return sorted(gauge["Labels"]["node_id"] for gauge in gauges if gauge["Name"].endswith(".autopilot.node.healthy"))
 
 
 def has_raft_data(log: Path) -> bool:
@@ -69,9 +69,11 @@ def has_raft_data(log: Path) -> bool:
         return False
 
 
-def _ask(path: Path, method: str, endpoint: str, body: Mapping[str, Any] | None = None) -> tuple[int, int, dict[str, Any]]:
+def _request(
+    path: Path, method: str, endpoint: str, body: Mapping[str, Any] | None = None
+) -> tuple[int, int, dict[str, Any]]:
     """Return the server's process id, the HTTP status, and the response body."""
-    connection = http_client.UnixConnection(path, _SECONDS)
+    connection = http_client.UnixConnection(path, _TIMEOUT)
     try:
         with http_client.request(connection, method, http_client.api_path(endpoint), body) as response:
             return connection.pid, response.status, json.loads(response.read())

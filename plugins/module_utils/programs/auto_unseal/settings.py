@@ -19,10 +19,10 @@ class Settings:
     Attributes:
         node: its Raft node id.
         peers: Raft node id of each other member → its addresses. Requests go to the first one.
-        address: tang listens there. Unless it stands for all addresses, requests to other members are sent from it.
-        port: of tang, on all members.
-        patience: seconds to wait for members that do not answer, after one that can help has answered.
-        state: directory with the node's key, the keys of its tang, and its hold.
+        address: tang's listen address. Unless it is a wildcard address, requests to other members are also sent from it.
+        port: tang's port, which is the same on all members.
+        patience: seconds to wait for unreachable members, once a member that can decrypt the key has responded.
+        state: directory with the node's key, its tang keys, and the pause state.
         runtime: directory in memory.
         metrics: file for the node exporter.
         socket: the server's Unix socket.
@@ -56,8 +56,8 @@ class Settings:
             UnsealError: the file is missing or damaged.
         """
         try:
-            given = json.loads(file.read_text(encoding="utf-8"))
-            return cls(**{name: Path(path) for name, path in given.pop("paths").items()} | given)
+            values = json.loads(file.read_text(encoding="utf-8"))
+            return cls(**{name: Path(path) for name, path in values.pop("paths").items()} | values)
         except (OSError, ValueError, KeyError, TypeError, AttributeError) as error:
             raise UnsealError(f"{file} cannot be read ({error}). Run egi.secrets.site.") from None
 
@@ -68,11 +68,11 @@ class Settings:
 
     def member_at(self, address: str) -> str:
         """Return the other member that has this address; empty if there is none."""
-        found = ipaddress.ip_address(address.removeprefix("::ffff:") if "." in address else address)
-        return next((name for name, each in self.peers.items() if found in map(ipaddress.ip_address, each)), "")
+        parsed = ipaddress.ip_address(address.removeprefix("::ffff:") if "." in address else address)
+        return next((name for name, addresses in self.peers.items() if parsed in map(ipaddress.ip_address, addresses)), "")
 
     def recovered(self) -> str:
-        """Return the time of the last recovery of the quorum that this node knows; empty: none. Later times sort later.
+        """Return the time of the last quorum recovery known to this node, as a sortable string; empty if there was none.
 
         Raises:
             DamagedError: the record is damaged.

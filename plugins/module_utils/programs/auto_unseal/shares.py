@@ -26,22 +26,22 @@ def own(bundle: Mapping[str, Any], fingerprint: str, numbers: tuple[int, int] | 
     """Return the node's encrypted shares of each key set that may unseal it, if it has a threshold of them. Pure function.
 
     At the end of a rekey the new set may be valid already. A node that was down during a rekey needs the previous one.
-    A cluster can store the numbers of earlier keys: keys/stored_numbers.py. The server then combines its own threshold.
+    A server can report the threshold of an earlier key (keys/stored_numbers.py). It then needs that many shares.
 
     Args:
         bundle: content of the unseal bundle.
-        fingerprint: of the node's key.
+        fingerprint: the fingerprint of the node's key.
         numbers: threshold and number of shares that the sealed server reports. None: any.
     """
     pending = bundle.get("pending") or {}
     closing = {"threshold": pending["attempt"]["threshold"], "shares": pending["shares"]} if pending.get("closing") else {}
-    history = [(each["threshold"], each["shares"]) for each in bundle.get("replaces") or []]
-    same, others = [], []
-    for keys in filter(None, (bundle, closing, bundle.get("previous"))):
-        messages = [share["message"] for share in keys["shares"] if share["fingerprint"] == fingerprint]
-        earlier = [*history, (bundle["threshold"], len(bundle["shares"]))] if keys is closing else history
-        if len(messages) >= keys["threshold"] and numbers in (None, (keys["threshold"], len(keys["shares"]))):
-            same.append(messages[: keys["threshold"]])
-        elif numbers and numbers in earlier and keys["threshold"] <= numbers[0] <= len(messages):
-            others.append(messages[: numbers[0]])
-    return same + others
+    history = [(replaced["threshold"], replaced["shares"]) for replaced in bundle.get("replaces") or []]
+    matching, fallbacks = [], []
+    for key_set in filter(None, (bundle, closing, bundle.get("previous"))):
+        messages = [share["message"] for share in key_set["shares"] if share["fingerprint"] == fingerprint]
+        earlier = [*history, (bundle["threshold"], len(bundle["shares"]))] if key_set is closing else history
+        if len(messages) >= key_set["threshold"] and numbers in (None, (key_set["threshold"], len(key_set["shares"]))):
+            matching.append(messages[: key_set["threshold"]])
+        elif numbers and numbers in earlier and key_set["threshold"] <= numbers[0] <= len(messages):
+            fallbacks.append(messages[: numbers[0]])
+    return matching + fallbacks

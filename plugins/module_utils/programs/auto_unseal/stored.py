@@ -17,7 +17,7 @@ def read_json(path: Path, **fields: type | tuple[type, ...]) -> dict[str, Any]:
         fields: the fields that it must have, and their types.
 
     Raises:
-        DamagedError: it has no such object.
+        DamagedError: the file has no JSON object with these fields.
     """
     try:
         return files.read_json(path, **fields)

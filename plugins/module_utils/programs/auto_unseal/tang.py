@@ -42,17 +42,17 @@ def ask(settings: Settings, member: str, method: str, path: str, body: bytes = b
 def follow_members(settings: Settings) -> list[str]:
     """Create keys for new members, and delete those of all other hosts. Return what was changed."""
     changes = []
-    for found in sorted((settings.state / "tang").iterdir()):
-        if found.name not in settings.peers:
-            changes += revoke(settings, found.name)
+    for existing in sorted((settings.state / "tang").iterdir()):
+        if existing.name not in settings.peers:
+            changes += revoke(settings, existing.name)
     for member in settings.peers:
         if not key_ids(settings, member):
             new = directory(settings, ".new")
             new.mkdir()
-            new.chmod(0o755)  # the parent keeps others out
+            new.chmod(0o755)  # the parent directory restricts access
             commands.run(_KEYGEN, str(new))
-            for each in (*new.iterdir(), new):
-                sync(each)
+            for path in (*new.iterdir(), new):
+                sync(path)
             sync(new.rename(directory(settings, member)).parent)
             changes.append(f"created keys for {member}")
     return changes
@@ -72,8 +72,8 @@ def advertisement(settings: Settings, member: str) -> dict[str, Any]:
 
 def revoke(settings: Settings, member: str) -> list[str]:
     """Delete the keys for a member. What was encrypted with them cannot be decrypted any more. Return what was changed."""
-    found = [each for each in (settings.state / "tang").iterdir() if each.name == member]
-    for each in found:
-        shutil.rmtree(each)
-        sync(each.parent)
-    return [f"deleted the keys for {member}" for _ in found]
+    folders = [folder for folder in (settings.state / "tang").iterdir() if folder.name == member]
+    for folder in folders:
+        shutil.rmtree(folder)
+        sync(folder.parent)
+    return [f"deleted the keys for {member}" for _ in folders]

@@ -21,11 +21,11 @@ from .settings import Settings
 log = logging.getLogger(__name__)
 
 INTERVAL = 0.25  # seconds between two checks of the server
-_AFTER_ERROR = 10.0  # seconds
-# Anybody can spoil an attempt with a wrong share. After so many, the attempts are left to the operators.
-_ATTEMPTS = 5
-_TO_BE_LISTED = 60.0  # seconds; the active node lists a new member after up to 25
-_RELEASES = 3  # of the key for one start, if gpg or the server fails after a release
+_RETRY_DELAY = 10.0  # seconds
+# Anybody can spoil an unseal attempt with a wrong share. After this many failures, operators must unseal the server.
+_MAX_ATTEMPTS = 5
+_LISTING_TIMEOUT = 60.0  # seconds; the active node can take 25 s to list a new member
+_MAX_DECRYPTIONS = 3  # of the node's key per server start, in case gpg or the server fails afterwards
 
 
 class Watch:
@@ -35,32 +35,32 @@ class Watch:
         self.obstacle = ""
         self._written: str | None = None
         self._held_and_sealed = False
-        self._releases: Counter[int] = Counter()  # by process id
-        self._helper_since: tuple[int, float] | None = None  # process id, and when a member first could help it
+        self._decryptions: Counter[int] = Counter()  # by process id
+        self._helper_since: tuple[int, float] | None = None  # process ID, and when a member first had its key
         self._next_try = 0.0
-        self._removed: tuple[str, float] | None = None  # who has called this node removed, and when first
+        self._removed: tuple[str, float] | None = None  # the first report that this node was removed, and its time
 
     def step(self, settings: Settings) -> None:
         """Check the server once, and unseal it if that is allowed."""
         try:
-            seen = server.seal_status(settings.socket)
-            if seen and seen.sealed:
-                self._sealed(settings, seen)
-            elif seen:
-                self._unsealed(settings, seen.pid)
+            status = server.seal_status(settings.socket)
+            if status and status.sealed:
+                self._handle_sealed(settings, status)
+            elif status:
+                self._handle_unsealed(settings, status.pid)
         except (UnsealError, OSError) as error:
-            self._next_try = time.monotonic() + _AFTER_ERROR
-            self._note(str(error))
+            self._next_try = time.monotonic() + _RETRY_DELAY
+            self._set_obstacle(str(error))
         if self.obstacle != self._written:
-            with suppress(OSError):  # the journal has it too
+            with suppress(OSError):  # the reason is also in the journal
                 report.write_obstacle(settings, self.obstacle)
                 self._written = self.obstacle
 
-    def _unsealed(self, settings: Settings, pid: int) -> None:
-        known = None
-        with suppress(DamagedError):  # it is written anew
-            known = _unsealed_pid(settings)
-        if known != pid:
+    def _handle_unsealed(self, settings: Settings, pid: int) -> None:
+        recorded_pid = None
+        with suppress(DamagedError):  # a damaged file is overwritten below
+            recorded_pid = _unsealed_pid(settings)
+        if recorded_pid != pid:
             files.write(settings.runtime / "unsealed.json", f'{{"pid": {pid}}}')
         if self._held_and_sealed or hold.reason(settings.state) == hold.NEW:
             hold.lift(settings.state)
@@ -69,23 +69,23 @@ class Watch:
         self.obstacle, self._held_and_sealed, self._next_try = "", False, 0.0
         self._removed = None
 
-    def _sealed(self, settings: Settings, seen: Seen) -> None:
+    def _handle_sealed(self, settings: Settings, status: Seen) -> None:
         try:
-            was_unsealed = _unsealed_pid(settings) == seen.pid
+            was_unsealed = _unsealed_pid(settings) == status.pid
         except DamagedError:  # somebody may have sealed it
             self._held_and_sealed = True
             raise
         if was_unsealed and not self._held_and_sealed:
-            if server.seal_status(settings.socket) != seen:  # it stops, and had accepted the first connection just before
+            if server.seal_status(settings.socket) != status:  # the server is shutting down, and was not sealed manually
                 return
             remote_hold.place_anywhere(settings, "sealed")
-        if why := hold.reason(settings.state) or ("sealed" if was_unsealed else ""):
+        if reason := hold.reason(settings.state) or ("sealed" if was_unsealed else ""):
             self._held_and_sealed = True
-            self._note(f"It waits for the operators, because {hold.REASONS[why]}.")
-        elif self._releases[seen.pid] < _RELEASES and time.monotonic() >= self._next_try:
-            self._note(self._try(settings, seen))
+            self._set_obstacle(f"It waits for the operators, because {hold.REASONS[reason]}.")
+        elif self._decryptions[status.pid] < _MAX_DECRYPTIONS and time.monotonic() >= self._next_try:
+            self._set_obstacle(self._try_unseal(settings, status))
 
-    def _try(self, settings: Settings, seen: Seen) -> str:  # noqa: PLR0911, PLR0912 - one for each reason
+    def _try_unseal(self, settings: Settings, status: Seen) -> str:  # noqa: PLR0911, PLR0912 - one for each reason
         """Unseal the server, or return why not."""
         self._next_try = time.monotonic() + 1
         if settings.rollback.exists():  # an older release must not open data that a newer one has opened
@@ -95,57 +95,57 @@ class Watch:
         key = node_key.read(node_key.file(settings))
         if not key or not shares.read(settings.bundle, key.fingerprint):
             return "It holds no shares that unseal it. Run egi.secrets.operate.unseal."
-        if not (sets := shares.read(settings.bundle, key.fingerprint, seen.numbers)):
+        if not (share_sets := shares.read(settings.bundle, key.fingerprint, status.numbers)):
             return (
-                f"The server needs {seen.numbers[0]} of {seen.numbers[1]} shares, and the node's shares are for a different "
-                "threshold or total. Run egi.secrets.operate.unseal, which unseals it or says what to do."
+                f"The server needs {status.numbers[0]} of {status.numbers[1]} shares, and the node's shares are for a "
+                "different threshold or total. Run egi.secrets.operate.unseal, which unseals it or says what to do."
             )
-        found = peers.survey(settings, key.key_ids)
-        if removed := self._await_listing(settings, found):
+        survey = peers.survey(settings, key.key_ids)
+        if removed := self._await_listing(settings, survey):
             return removed
-        if found.objections or found.held_by:
+        if survey.objections or survey.held_by:
             self._held_and_sealed = True
-            hold.place(settings.state, hold.EXCLUDED if found.objections else hold.REMOTE)
-            return " ".join(found.objections) or f"Auto-unseal is paused, as recorded on {', '.join(found.held_by)}."
-        if found.wrong_clock:  # no pause: it unseals itself as soon as the clock is corrected
-            return found.wrong_clock
-        if not found.helpers:
+            hold.place(settings.state, hold.EXCLUDED if survey.objections else hold.REMOTE)
+            return " ".join(survey.objections) or f"Auto-unseal is paused, as recorded on {', '.join(survey.held_by)}."
+        if survey.wrong_clock:  # no pause: it unseals itself as soon as the clock is corrected
+            return survey.wrong_clock
+        if not survey.helpers:
             self._helper_since = None
             return "No other member can decrypt its key."
-        if found.silent and not self._has_waited(seen.pid, settings.patience):
-            return f"It waits for {', '.join(found.silent)}, which may know of a recovery of the quorum."
+        if survey.silent and not self._has_waited(status.pid, settings.patience):
+            return f"It waits for {', '.join(survey.silent)}, which may know of a recovery of the quorum."
         if problem := damage.data_problem(settings.raft_log):  # last, because it can read the whole database
-            self._next_try = time.monotonic() + _AFTER_ERROR
+            self._next_try = time.monotonic() + _RETRY_DELAY
             return f"It cannot use its data: {problem}."
-        with node_key.opened(settings, key, found.helpers) as home:
-            self._releases = Counter({seen.pid: self._releases[seen.pid] + 1})
-            decrypted = [[node_key.decrypt(home, message) for message in messages] for messages in sets]
-        for each in decrypted * _ATTEMPTS:
+        with node_key.opened(settings, key, survey.helpers) as home:
+            self._decryptions = Counter({status.pid: self._decryptions[status.pid] + 1})
+            decrypted = [[node_key.decrypt(home, message) for message in messages] for messages in share_sets]
+        for share_set in decrypted * _MAX_ATTEMPTS:
             if hold.reason(settings.state):
                 return ""
-            if server.unseal(settings.socket, each):
+            if server.unseal(settings.socket, share_set):
                 log.warning("Unsealed the server.")
-                self._unsealed(settings, seen.pid)
+                self._handle_unsealed(settings, status.pid)
                 with suppress(OSError):  # a full disk has its own alert
                     report.count_unseal(settings, time.time())
                 return ""
-        self._releases[seen.pid] = _RELEASES
+        self._decryptions[status.pid] = _MAX_DECRYPTIONS
         return "The server does not accept its shares."
 
-    def _await_listing(self, settings: Settings, found: peers.Survey) -> str:
+    def _await_listing(self, settings: Settings, survey: peers.Survey) -> str:
         """Return why the node stays sealed after the active node has not listed it as a member.
 
         It may have just joined, so the pause begins after a delay. Until then it waits for an active node that lists it,
-        also if no member answers.
+        even if no member responds.
         """
-        if len(found.objections) > found.removed or found.held_by or (found.listed and not found.removed):
+        if len(survey.objections) > survey.removed or survey.held_by or (survey.listed and not survey.removed):
             self._removed = None
-        elif found.removed and not self._removed:
-            self._removed = (" ".join(found.objections), time.monotonic())
+        elif survey.removed and not self._removed:
+            self._removed = (" ".join(survey.objections), time.monotonic())
         if not self._removed:
             return ""
         message, since = self._removed
-        if time.monotonic() - since < _TO_BE_LISTED:
+        if time.monotonic() - since < _LISTING_TIMEOUT:
             return f"{message} If it has just joined, it unseals itself within a minute."
         self._held_and_sealed = True
         hold.place(settings.state, hold.EXCLUDED)
@@ -157,7 +157,7 @@ class Watch:
             self._helper_since = (pid, time.monotonic())
         return time.monotonic() - self._helper_since[1] >= patience
 
-    def _note(self, obstacle: str) -> None:
+    def _set_obstacle(self, obstacle: str) -> None:
         if obstacle and obstacle != self.obstacle:
             log.warning("The server stays sealed. %s", obstacle)
         self.obstacle = obstacle

@@ -86,7 +86,7 @@ def test_a_key_of_a_later_release_is_not_replaced(tmp_path):
 
 
 def test_a_command_whose_child_keeps_its_pipes_is_ended(monkeypatch):
-    monkeypatch.setattr(commands, "_SECONDS", 0.2)
+    monkeypatch.setattr(commands, "_TIMEOUT", 0.2)
 
     with pytest.raises(UnsealError, match="did not finish"):
         commands.run("sh", "-c", "sleep 600 & wait")
