@@ -52,19 +52,20 @@ def convert(
     session = opening.unseal(server, keys)
     roots = [token for token in tokens if "root" in token["policies"]]
     for token in roots:
-        server.exchange("POST", "auth/token/revoke-orphan", {"token": token["id"]}, token=session.token)  # it may have ended
+        # The token may have expired already.
+        server.exchange("POST", "auth/token/revoke-orphan", {"token": token["id"]}, token=session.token)
     valid = set(session.names("auth/token/accessors"))
-    if left := [token["accessor"] for token in roots if token["accessor"] in valid]:
-        raise ServerError(f"The old root tokens with these accessors could not be revoked: {', '.join(left)}")
+    if not_revoked := [token["accessor"] for token in roots if token["accessor"] in valid]:
+        raise ServerError(f"The old root tokens with these accessors could not be revoked: {', '.join(not_revoked)}")
 
     root_token = opening.encrypted_root_token(server, keys, new["root_key"])
     body = {"secret_shares": len(new["share_keys"]), "secret_threshold": new["threshold"], "pgp_keys": new["share_keys"]}
-    nonce = _result(session.request("POST", new["api"]["rekey_init"], body))["nonce"]
-    answers = [session.request("POST", new["api"]["rekey_update"], {"key": key, "nonce": nonce}) for key in keys]
+    nonce = _rekey_result(session.request("POST", new["api"]["rekey_init"], body))["nonce"]
+    responses = [session.request("POST", new["api"]["rekey_update"], {"key": key, "nonce": nonce}) for key in keys]
     session.request("POST", new["api"]["rotate"])
     session.request("POST", "auth/token/revoke-self")
     return {
-        "shares": _result(answers[-1])["keys_base64"],
+        "shares": _rekey_result(responses[-1])["keys_base64"],
         "root_token": root_token,
         "revoked": len(roots),
         "tokens": [_summary(token) for token in tokens if token["accessor"] in valid],
@@ -76,6 +77,6 @@ def _summary(token: Mapping[str, Any]) -> dict[str, Any]:
     return {"accessor": token["accessor"], "policies": token["policies"], "ends": ends}
 
 
-def _result(answer: Mapping[str, Any]) -> Mapping[str, Any]:
+def _rekey_result(response: Mapping[str, Any]) -> Mapping[str, Any]:
     """Return the result of a step of the rekey. OpenBao has it in `data`, HashiCorp Vault at the top level."""
-    return answer.get("data") or answer
+    return response.get("data") or response

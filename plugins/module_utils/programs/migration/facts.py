@@ -1,6 +1,6 @@
-"""Reads what a server has, for the survey. Changes nothing, and reads no secret.
+"""Reads a server's configuration and lists its contents, for the survey. Changes nothing, and reads no secret.
 
-It runs on the controller with a token of the old service, or on a new node with a copy. The result is valid in JSON.
+It runs on the controller with a token of the old service, or on a new node with a copy. The result is JSON-serialisable.
 """
 
 from __future__ import annotations
@@ -20,7 +20,7 @@ _ROLE_FIELDS = (
     "token_no_default_policy",
     "role_type",
 )
-_WITH_ROLES = ("jwt", "oidc", "approle")
+_AUTH_TYPES_WITH_ROLES = ("jwt", "oidc", "approle")
 _MAX_TTL = 32 * 24 * 3600  # seconds; the default of max_lease_ttl, which the new servers use
 _LEASE_DELAY = 60  # seconds; a token's lease begins a moment after its creation
 
@@ -77,12 +77,12 @@ def configuration(server: Reader, policy_text: Callable[[Reader, str], str] = _p
             method["issuer"] = settings.get("oidc_discovery_url") or settings.get("bound_issuer") or ""
             method["default_role"] = settings.get("default_role") or ""
             method["client"] = settings.get("oidc_client_id") or ""
-        for name in server.names(f"auth/{path}/role") if method["type"] in _WITH_ROLES else ():
+        for name in server.names(f"auth/{path}/role") if method["type"] in _AUTH_TYPES_WITH_ROLES else ():
             role = server.read(f"auth/{path}/role/{name}") or {}
             roles[f"{path}/{name}"] = {field: role.get(field) for field in _ROLE_FIELDS}
     names = [name for name in server.names("sys/policies/acl") if name not in _BUILT_IN_POLICIES]
     texts = server.each(names, lambda name: policy_text(server, name))
-    groups = server.each(server.names("identity/group/id"), lambda each: server.read(f"identity/group/id/{each}") or {})
+    groups = server.each(server.names("identity/group/id"), lambda key: server.read(f"identity/group/id/{key}") or {})
     return {
         "mounts": mounts(server),
         "auth": auth,
@@ -102,17 +102,17 @@ def configuration(server: Reader, policy_text: Callable[[Reader, str], str] = _p
     }
 
 
-def content(server: Reader, found: Mapping[str, Any], tokens: Sequence[Mapping[str, Any]]) -> dict[str, Any]:
+def content(server: Reader, config: Mapping[str, Any], tokens: Sequence[Mapping[str, Any]]) -> dict[str, Any]:
     """Return the numbers of `secrets` and `tokens`, and the `paths`, `subjects`, `vo_folders`, and mounts with `leases`.
 
     Args:
         server: the API.
-        found: result of `configuration`.
-        tokens: all that are valid.
+        config: result of `configuration`.
+        tokens: all valid tokens.
     """
-    stores = {path: mount for path, mount in found["mounts"].items() if mount["type"] == "kv"}
+    stores = {path: mount for path, mount in config["mounts"].items() if mount["type"] == "kv"}
     methods = server.read("sys/auth") or {}
-    logins = {entry["accessor"] for entry in methods.values() if entry["type"] in ("jwt", "oidc")}
+    login_accessors = {entry["accessor"] for entry in methods.values() if entry["type"] in ("jwt", "oidc")}
     aliases: Mapping[str, Any] = {}
     if server.names("identity/entity-alias/id"):
         aliases = (server.request("LIST", "identity/entity-alias/id") or {})["data"]["key_info"]
@@ -123,8 +123,8 @@ def content(server: Reader, found: Mapping[str, Any], tokens: Sequence[Mapping[s
     paths = {path: secret_paths(server, path, mount["version"]) for path, mount in stores.items()}
     long_lived = [token for token in tokens if "root" not in token["policies"] and _lifetime(token) > _MAX_TTL]
     return {
-        "secrets": {mount: len(each) for mount, each in paths.items()},
-        "paths": sorted(path for each in paths.values() for path in each),
+        "secrets": {mount: len(in_mount) for mount, in_mount in paths.items()},
+        "paths": sorted(path for in_mount in paths.values() for path in in_mount),
         "tokens": {
             "all": len(tokens),
             "root": sum("root" in token["policies"] for token in tokens),
@@ -135,7 +135,9 @@ def content(server: Reader, found: Mapping[str, Any], tokens: Sequence[Mapping[s
                 bool(token["renewable"]) and _lifetime(token) > _max_ttl(token, methods) for token in long_lived
             ),
         },
-        "subjects": sorted({*folders["users"], *(a["name"] for a in aliases.values() if a["mount_accessor"] in logins)}),
+        "subjects": sorted(
+            {*folders["users"], *(a["name"] for a in aliases.values() if a["mount_accessor"] in login_accessors)}
+        ),
         "vo_folders": folders["vos"],
         "leases": lease_mounts(server),
     }
@@ -165,10 +167,10 @@ def _max_ttl(token: Mapping[str, Any], methods: Mapping[str, Any]) -> int:
 def secret_paths(server: Reader, mount: str, version: str) -> list[str]:
     """Return the paths at which the secrets of a KV mount are read."""
     root, data = (f"{mount}/", f"{mount}/") if version == "1" else (f"{mount}/metadata/", f"{mount}/data/")
-    found, folders = [], [root]
+    secrets, folders = [], [root]
     while folders:
         listed = zip(folders, server.each(folders, server.names), strict=True)
         paths = [folder + name for folder, names in listed for name in names]
         folders = [path for path in paths if path.endswith("/")]
-        found += [data + path.removeprefix(root) for path in paths if not path.endswith("/")]
-    return found
+        secrets += [data + path.removeprefix(root) for path in paths if not path.endswith("/")]
+    return secrets

@@ -1,6 +1,6 @@
 """Keeps the old service's unseal keys in memory, and uses them for the playbooks. No response contains a key.
 
-The holders give their keys before the service pauses, and only once: the servers need them four times.
+The share-holders enter their keys once, before the downtime begins. The migration then needs the keys four times.
 """
 
 from __future__ import annotations
@@ -21,18 +21,18 @@ from ...backup_base.local import LocalServer
 from . import convert, facts, opening, settings
 
 SOCKET = Path("/run/secrets-migration/socket")
-_KEY_BYTES = 32  # a share of several has one more byte
-_PATIENCE = 300.0  # seconds for each step of the node
+_KEY_BYTES = 32  # a share has one more byte if the key is split
+_STEP_TIMEOUT = 300.0  # seconds
 
 
 @dataclass
 class Holder:
-    """The keys that were given.
+    """Stores the old unseal keys that were submitted, and runs the steps that need them.
 
     Attributes:
-        binary: the new nodes' server, for temporary copies.
-        snapshot: of the old service. The keys are tested with it.
-        keys: in hexadecimal.
+        binary: the server binary of the new nodes, for temporary copies.
+        snapshot: a snapshot of the old service, with which the keys are tested.
+        keys: the submitted keys, in hexadecimal.
     """
 
     binary: Path
@@ -43,14 +43,14 @@ class Holder:
         self.threshold, self.shares = snapshots.key_numbers(self.snapshot)
 
     def answer(self, request: Mapping[str, Any]) -> dict[str, Any]:
-        """Do what `request["do"]` says: status, key, survey or convert.
+        """Run the step named in `request["do"]`: status, key, survey or convert.
 
         Returns:
             `threshold`, the number of keys that are `given`, the result, and the `problem` if it failed.
         """
         steps: dict[str, Callable[[], dict[str, Any]]] = {
             "status": dict,
-            "key": lambda: self._add(str(request["key"])),
+            "key": lambda: self._add_key(str(request["key"])),
             "survey": self._survey,
             "convert": lambda: self._convert(request),
         }
@@ -60,8 +60,8 @@ class Holder:
             result = {"problem": str(error)}
         return {"problem": "", **result, "threshold": self.threshold, "given": len(self.keys)}
 
-    def _add(self, text: str) -> dict[str, Any]:
-        key = _decoded(text.strip())
+    def _add_key(self, text: str) -> dict[str, Any]:
+        key = _decode_key(text.strip())
         if len(key) != _KEY_BYTES + (self.shares > 1):
             raise BackupError("This is not an unseal key. Give it in base64 or hexadecimal, without its label")
         if len(self.keys) >= self.threshold:
@@ -92,25 +92,25 @@ class Holder:
 
     def _survey(self) -> dict[str, Any]:
         with opening.temporary_copy(self.binary, self.snapshot, self._all_keys(), ("",)) as copy:
-            own = (copy.read("auth/token/lookup-self") or {})["accessor"]
+            own_accessor = (copy.read("auth/token/lookup-self") or {})["accessor"]
 
             def look_up(accessor: str) -> Mapping[str, Any]:
-                with suppress(ServerError):  # it has ended since the snapshot
-                    if accessor != own:
+                with suppress(ServerError):  # the token has expired since the snapshot
+                    if accessor != own_accessor:
                         return dict(copy.request("POST", "auth/token/lookup-accessor", {"accessor": accessor})["data"])
                 return {}
 
-            found = facts.configuration(copy, _stored_policy)
+            survey = facts.configuration(copy, _stored_policy)
             tokens = [token for token in copy.each(copy.names("auth/token/accessors"), look_up) if token]
-            found |= facts.content(copy, found, tokens)
-            found["settings"] = {name: read(copy) for name, read in settings.READERS.items()}
-        found["settings"]["plugins"] = _plugins(self.snapshot) or None  # prepare leaves them out of its own snapshots
+            survey |= facts.content(copy, survey, tokens)
+            survey["settings"] = {name: read(copy) for name, read in settings.READERS.items()}
+        survey["settings"]["plugins"] = _plugins(self.snapshot) or None  # prepare leaves them out of its own snapshots
         seal = {"type": "shamir", "t": self.threshold, "n": self.shares, "storage_type": "raft"}
-        return {"facts": found | {"seal": seal, "version": snapshots.version(self.snapshot), "audit": None, "quotas": None}}
+        return {"facts": survey | {"seal": seal, "version": snapshots.version(self.snapshot), "audit": None, "quotas": None}}
 
     def _convert(self, request: Mapping[str, Any]) -> dict[str, Any]:
         tokens = convert.stored_tokens(self.binary, Path(request["snapshot"]), self._all_keys())
-        node = LocalServer(Path(request["socket"]), Path(), _PATIENCE)
+        node = LocalServer(Path(request["socket"]), Path(), _STEP_TIMEOUT)
         return convert.convert(node, self.keys, tokens, request) | {"old_shares": self.shares}
 
 
@@ -126,7 +126,7 @@ def _plugins(snapshot: Path) -> list[str]:
     return sorted({"/".join(entry) for entry in entries if entry[0] != "pinned"})
 
 
-def _decoded(text: str) -> bytes:
+def _decode_key(text: str) -> bytes:
     with suppress(ValueError):
         return bytes.fromhex(text)
     with suppress(binascii.Error, ValueError):
@@ -135,12 +135,12 @@ def _decoded(text: str) -> bytes:
 
 
 def serve(holder: Holder, path: Path) -> None:
-    """Answer requests on a Unix socket, each a line of JSON."""
+    """Serve requests on a Unix socket. Each request is one line of JSON."""
     with socket.socket(socket.AF_UNIX, socket.SOCK_STREAM) as listener:
         listener.bind(str(path))
         listener.listen()
         while True:
             connection, _ = listener.accept()
-            # A playbook that is killed must not cost the keys.
+            # Keep running if a playbook is killed during a request. Otherwise the keys would be lost.
             with suppress(OSError, ValueError), connection, connection.makefile("rw") as stream:
                 stream.write(json.dumps(holder.answer(json.loads(stream.readline()))) + "\n")

@@ -88,8 +88,8 @@ def encrypted_root_token(server: LocalServer, keys: Sequence[str], pgp_key: str)
 
 
 def _encoded_root_token(server: LocalServer, attempt: Mapping[str, Any], keys: Sequence[str]) -> str:
-    answers = [server.ask("PUT", _UPDATE, {"nonce": attempt["nonce"], "key": key}) for key in keys]
-    return str(answers[-1]["encoded_token"])
+    responses = [server.ask("PUT", _UPDATE, {"nonce": attempt["nonce"], "key": key}) for key in keys]
+    return str(responses[-1]["encoded_token"])
 
 
 @contextmanager
@@ -100,7 +100,7 @@ def temporary_copy(binary: Path, snapshot: Path, keys: Sequence[str], wanted: tu
         binary: `bao` or `vault`.
         snapshot: its file.
         keys: a threshold of its unseal keys.
-        wanted: beginnings of the paths of the records that are restored.
+        wanted: only records with these path prefixes are restored.
     """
     with trial_server(binary, snapshot.stat().st_size) as server:
         with (server.directory / "server.hcl").open("a") as configuration:  # the restore restarts the server

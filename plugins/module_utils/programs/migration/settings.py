@@ -20,12 +20,12 @@ def _plugins(server: Reader) -> list[str]:
 
 def _entity_policies(server: Reader) -> list[str]:
     entities = server.each(server.names("identity/entity/id"), lambda key: server.read(f"identity/entity/id/{key}") or {})
-    found = []
+    descriptions = []
     for entity in entities:
         if entity.get("policies"):
             user = " and ".join(sorted({alias["name"] for alias in entity.get("aliases") or ()})) or entity["name"]
-            found.append(f"{user} (ID {entity['id']}) has {' and '.join(sorted(entity['policies']))}")
-    return sorted(found)
+            descriptions.append(f"{user} (ID {entity['id']}) has {' and '.join(sorted(entity['policies']))}")
+    return sorted(descriptions)
 
 
 def _audited_headers(server: Reader) -> list[str]:
@@ -42,10 +42,10 @@ def _key_rotation(server: Reader) -> list[str]:
     rotation = server.read("sys/rotate/config") or {}
     if not rotation.get("enabled"):
         return []
-    found = [f"every {rotation['interval']}"] if rotation["interval"] else []
+    triggers = [f"every {rotation['interval']}"] if rotation["interval"] else []
     if 0 < rotation["max_operations"] < _DEFAULT_OPERATIONS:
-        found.append(f"after {rotation['max_operations']} encryptions")
-    return found
+        triggers.append(f"after {rotation['max_operations']} encryptions")
+    return triggers
 
 
 READERS: dict[str, Callable[[Reader], list[str]]] = {

@@ -16,81 +16,82 @@ LOCKERS, LOGINS = "lockers", "logins"
 SUBJECT = "old_subject"
 # Claims that old roles copy into a token's metadata. As JSON pointers, they do not replace the role's own mappings.
 CLAIMS = {"/sub": SUBJECT, "/azp": "old_azp", "/client_id": "old_client_id"}
-_SUBJECTS_A_DOMAIN, _SUBJECTS = 2, 20  # that are noted of one client
+_MAX_SUBJECTS_PER_DOMAIN, _MAX_SUBJECTS = 2, 20  # recorded for each client
 _LOGIN = re.compile(r"auth/(.+?)/(login(/.*)?|oidc/(callback|poll))")
 _TOKEN_ROLE = "auth/token/create/"  # noqa: S105 - a path
-_STEP = 60  # seconds; a later use within this time does not write the file again
+_WRITE_INTERVAL = 60  # seconds; a later use within this time does not write the file again
 
 
-def role_of(path: str, details: Mapping[str, str]) -> str:
-    """Return `<login>/<role>` for the path that has made a token, and its metadata; empty if that was no login."""
+def role_of(path: str, metadata: Mapping[str, str]) -> str:
+    """Return `<auth mount>/<role>` from a token's creation path and metadata; empty if no login created the token."""
     login = _LOGIN.fullmatch(path)
-    return f"{login[1]}/{(details.get('role') or details.get('role_name') or '').lower()}" if login else ""
+    return f"{login[1]}/{(metadata.get('role') or metadata.get('role_name') or '').lower()}" if login else ""
 
 
-def client_of(details: Mapping[str, str]) -> str:
+def client_of(metadata: Mapping[str, str]) -> str:
     """Return the client in the metadata of a token of an old role."""
-    return details.get("old_azp") or details.get("old_client_id") or ""
+    return metadata.get("old_azp") or metadata.get("old_client_id") or ""
 
 
 def used(entry: Mapping[str, Any], moved: float) -> Iterator[str]:
-    """Yield what a successful request has used.
+    """Yield the names of the policies, roles, auth methods and old lockers that a successful request has used.
 
     Args:
         entry: a line of the audit log.
-        moved: when the service moved, in seconds since the epoch. Lockers from before are old.
+        moved: the time of the cutover, in seconds since the epoch. Lockers that were created earlier count as old.
     """
     if entry.get("type") != "response" or entry.get("error"):
         return
     token, path = entry.get("auth") or {}, entry["request"].get("path", "")
-    made = (entry.get("response") or {}).get("auth") or {}
+    new_token = (entry.get("response") or {}).get("auth") or {}
     yield from (f"policy:{name}" for name in token.get("policies") or [])
     yield from (f"group-policy:{name}" for name in token.get("identity_policies") or [])
-    if token.get("token_policies") == ["default"] and _seconds(token.get("token_issue_time") or entry["time"]) < moved:
+    if token.get("token_policies") == ["default"] and _timestamp(token.get("token_issue_time") or entry["time"]) < moved:
         yield LOCKERS
-    if made and (role := role_of(path, made.get("metadata") or {})):
+    if new_token and (role := role_of(path, new_token.get("metadata") or {})):
         yield from (f"auth:{role.rpartition('/')[0]}", f"role:{role}")
-    if made and path.startswith(_TOKEN_ROLE):
+    if new_token and path.startswith(_TOKEN_ROLE):
         yield f"token-role:{path.removeprefix(_TOKEN_ROLE)}"
 
 
 def follow(lines: Iterable[str], file: Path, moved: float) -> None:
-    """Keep name → time of the last use in a JSON file, and under `logins` the numbers of logins."""
-    last = files.read_or_empty(file)
-    _write(file, last)
+    """Read audit lines, and update a JSON file with each name's last use and, under `logins`, the login counts."""
+    last_uses = files.read_or_empty(file)
+    _write(file, last_uses)
     # After a restart, the log is read from its beginning.
-    counted = max([moved, *(each["last"] for each in last.get(LOGINS, {}).values())])
+    counted_until = max([moved, *(login["last"] for login in last_uses.get(LOGINS, {}).values())])
     for line in lines:
         with suppress(ValueError, KeyError, AttributeError):  # a line that was cut when the disk was full
             entry = json.loads(line)
-            time = _seconds(entry["time"])
-            new = {name: time for name in used(entry, moved) if time >= max(moved, last.get(name, 0) + _STEP)}
-            if (time > counted and _count(entry, time, last.setdefault(LOGINS, {}))) or new:
-                last |= new
-                _write(file, last)
+            time = _timestamp(entry["time"])
+            new = {name: time for name in used(entry, moved) if time >= max(moved, last_uses.get(name, 0) + _WRITE_INTERVAL)}
+            if (time > counted_until and _count_login(entry, time, last_uses.setdefault(LOGINS, {}))) or new:
+                last_uses |= new
+                _write(file, last_uses)
 
 
-def _write(file: Path, last: Mapping[str, Any]) -> None:
-    files.write(file, json.dumps(last), 0o644, durable=False)  # at each login, and the server needs the same disk
+def _write(file: Path, last_uses: Mapping[str, Any]) -> None:
+    # No fsync: this runs at each login, and would slow down the server's disk.
+    files.write(file, json.dumps(last_uses), 0o644, durable=False)
 
 
-def _count(entry: Mapping[str, Any], time: float, logins: dict[str, Any]) -> bool:
-    """Count a login with an old role under `<login>/<role> <client>`. Return whether the entry is one."""
-    details = ((entry.get("response") or {}).get("auth") or {}).get("metadata") or {}
-    role = role_of(entry["request"].get("path", ""), details)
-    if entry.get("error") or not role or SUBJECT not in details:
+def _count_login(entry: Mapping[str, Any], time: float, logins: dict[str, Any]) -> bool:
+    """Count a login with an old role under `<auth mount>/<role> <client>`. Return whether the entry is such a login."""
+    metadata = ((entry.get("response") or {}).get("auth") or {}).get("metadata") or {}
+    role = role_of(entry["request"].get("path", ""), metadata)
+    if entry.get("error") or not role or SUBJECT not in metadata:
         return False
-    noted = logins.setdefault(f"{role} {client_of(details)}", {"count": 0, "last": 0, "subjects": [], "for_itself": True})
-    noted["count"] += 1
-    noted["last"] = max(noted["last"], time)
-    subject, subjects = details[SUBJECT], noted["subjects"]
+    record = logins.setdefault(f"{role} {client_of(metadata)}", {"count": 0, "last": 0, "subjects": [], "for_itself": True})
+    record["count"] += 1
+    record["last"] = max(record["last"], time)
+    subject, subjects = metadata[SUBJECT], record["subjects"]
     # Keycloak gives only service accounts both claims. RFC 9068 proposes the client as their subject.
-    noted["for_itself"] &= details.keys() >= set(CLAIMS.values()) or subject == client_of(details)
-    alike = [each for each in subjects if each.partition("@")[2] == subject.partition("@")[2]]
-    if subject not in alike and len(alike) < _SUBJECTS_A_DOMAIN and len(subjects) < _SUBJECTS:
+    record["for_itself"] &= metadata.keys() >= set(CLAIMS.values()) or subject == client_of(metadata)
+    same_domain = [other for other in subjects if other.partition("@")[2] == subject.partition("@")[2]]
+    if subject not in same_domain and len(same_domain) < _MAX_SUBJECTS_PER_DOMAIN and len(subjects) < _MAX_SUBJECTS:
         subjects.append(subject)
     return True
 
 
-def _seconds(text: str) -> float:
+def _timestamp(text: str) -> float:
     return dt.datetime.fromisoformat(text).timestamp()
