@@ -14,8 +14,8 @@
 - fault: A pair that the server cannot read stays on the disk, and the server does not start again
   promise: docs/acme.md, "A failure keeps the old pair"
   file: plugins/module_utils/programs/renewal/install.py
-  old: "while _served(settings) != {wanted}:"
-  new: "while not _served(settings):"
+  old: "while _served_chains(settings) != {wanted}:"
+  new: "while not _served_chains(settings):"
   test: tests/integration/renewal/test_renewal.py::test_a_pair_that_the_server_does_not_load_is_rolled_back
 - fault: A member can get a certificate for the own name of another member
   promise: docs/acme.md, "only for the generic names"
@@ -32,6 +32,6 @@
 - fault: The account on a stolen disk can still order certificates
   promise: docs/acme.md, "A stolen or lost disk"
   file: plugins/module_utils/programs/renewal/revoke.py
-  old: 'order.certbot(settings, work, "unregister")'
+  old: 'order.certbot(settings, work_dir, "unregister")'
   new: '""'
   test: tests/integration/renewal/test_renewal.py::test_a_stolen_key_is_revoked_and_its_account_ends_before_they_are_deleted

@@ -9,7 +9,7 @@ from pathlib import Path
 
 from ...node.tls_rollback import Pair
 
-_FLIGHTS = 4  # a handshake has at most two from each side
+_HANDSHAKE_ROUNDS = 4  # each side sends at most twice
 _REASONS = {
     "KEY_VALUES_MISMATCH": "the key does not match the certificate",
     "NO_CERTIFICATE_ASSIGNED": "the key does not match the certificate",  # it has another algorithm
@@ -39,17 +39,17 @@ def problem(pair: Pair, names: Sequence[str], ca_files: Sequence[Path]) -> str:
             for name in names:
                 _handshake(server, client, name)
         except OSError as error:
-            why = str(getattr(error, "verify_message", None) or error.strerror).rstrip(".")
-            return f"clients that trust {ca_file} would refuse it: {why}"
+            reason = str(getattr(error, "verify_message", None) or error.strerror).rstrip(".")
+            return f"clients that trust {ca_file} would refuse it: {reason}"
     return ""
 
 
 def _handshake(server: ssl.SSLContext, client: ssl.SSLContext, name: str) -> None:
     to_server, to_client = ssl.MemoryBIO(), ssl.MemoryBIO()
-    asking = client.wrap_bio(to_client, to_server, server_hostname=name)
-    answering = server.wrap_bio(to_server, to_client, server_side=True)
-    for _ in range(_FLIGHTS):
-        for side in (asking, answering):
+    client_side = client.wrap_bio(to_client, to_server, server_hostname=name)
+    server_side = server.wrap_bio(to_server, to_client, server_side=True)
+    for _ in range(_HANDSHAKE_ROUNDS):
+        for side in (client_side, server_side):
             with suppress(ssl.SSLWantReadError):
                 side.do_handshake()
-    asking.do_handshake()  # raises if it is not complete
+    client_side.do_handshake()  # raises if it is not complete

@@ -20,49 +20,51 @@ from ...node.tls_rollback import Pair
 from . import check
 from .settings import RenewalError, Settings
 
-_RELOAD = 300.0  # s for the command
-PATIENCE = 10.0  # s until the listeners must serve a reloaded certificate
+_RELOAD_TIMEOUT = 300.0  # seconds
+PATIENCE = 10.0  # seconds within which the listeners must serve a reloaded certificate
 
 
-def install_if_new(settings: Settings, source: Pair, work: Path, outcome: Outcome) -> None:
+def install_if_new(settings: Settings, source: Pair, work_dir: Path, outcome: Outcome) -> None:
     """Make the server use a certificate and its key. This also completes a run that was killed.
 
     Args:
-        settings: of the node.
+        settings: the settings of the node.
         source: the pair that was ordered, or that of the site's own client.
-        work: a directory of root.
+        work_dir: a working directory that only root can read.
         outcome: collects the changes.
 
     Raises:
         RenewalError: the pair was refused, or the server did not load it.
     """
-    new = _checked_copy(settings, source, work)
+    new = _checked_copy(settings, source, work_dir)
     text = new.certificate.read_text()
     wanted, (owner, group) = tuple(certificates.fingerprints(text)), _this_user()
-    disk = settings.installed
+    installed = settings.installed
     files = [  # the certificate first: see tls_rollback.py
-        Entry(str(disk.certificate), FILE, text.encode(), owner=owner, group=group, mode=0o644),
-        Entry(str(disk.key), FILE, new.key.read_bytes(), secret=True, owner=owner, group=settings.key_group, mode=0o640),
+        Entry(str(installed.certificate), FILE, text.encode(), owner=owner, group=group, mode=0o644),
+        Entry(
+            str(installed.key), FILE, new.key.read_bytes(), secret=True, owner=owner, group=settings.key_group, mode=0o640
+        ),
     ]
-    served = _served(settings)  # empty if the server is stopped, which reads the files when it starts
+    served = _served_chains(settings)  # empty if the server is stopped, which reads the files when it starts
     must_reload = bool(served - {wanted})
     if must_reload:
-        _write(tls_rollback.save(disk, settings.backup, min(served)[0], owner=owner, group=group))
+        _write(tls_rollback.save(installed, settings.backup, min(served)[0], owner=owner, group=group))
     written = _write(files)
-    if must_reload and (why := _reload(settings, wanted)):
-        raise RenewalError(f"The server did not load {source.certificate}: {why}. {_roll_back(settings)}")
-    shutil.rmtree(settings.backup.directory, ignore_errors=True)  # there is none without a reload
+    if must_reload and (problem := _reload(settings, wanted)):
+        raise RenewalError(f"The server did not load {source.certificate}: {problem}. {_roll_back(settings)}")
+    shutil.rmtree(settings.backup.directory, ignore_errors=True)  # the backup exists only after a reload
     if written or must_reload:
-        found = certificates.first(text)
+        leaf = certificates.first(text)
         outcome.say(
-            f"Installed the certificate {found.serial} of {found.issuer}, valid until {found.not_after:%F %R} UTC.",
+            f"Installed the certificate {leaf.serial} of {leaf.issuer}, valid until {leaf.not_after:%F %R} UTC.",
             change=True,
         )
 
 
-def _checked_copy(settings: Settings, source: Pair, work: Path) -> Pair:
+def _checked_copy(settings: Settings, source: Pair, work_dir: Path) -> Pair:
     """Copy the pair first, so that the installed files are the checked ones even if their owner changes them now."""
-    copy = tls_rollback.pair(settings.installed.certificate, work)
+    copy = tls_rollback.pair(settings.installed.certificate, work_dir)
     for original, target, read in (
         (source.certificate, copy.certificate, pem.certificates),
         (source.key, copy.key, pem.private_key),
@@ -74,29 +76,31 @@ def _checked_copy(settings: Settings, source: Pair, work: Path) -> Pair:
         except PemError as error:
             raise RenewalError(f"{original} {error} Nothing was installed.") from None
     peers, *others = settings.ca_files
-    if why := check.problem(copy, settings.names, [peers, *filter(Path.exists, others)]):
+    if problem := check.problem(copy, settings.names, [peers, *filter(Path.exists, others)]):
         issuer = certificates.first(copy.certificate.read_text()).issuer
-        raise RenewalError(f"The certificate {source.certificate} of {issuer} is not usable: {why}. Nothing was installed.")
+        raise RenewalError(
+            f"The certificate {source.certificate} of {issuer} is not usable: {problem}. Nothing was installed."
+        )
     return copy
 
 
-def _served(settings: Settings) -> set[tuple[str, ...]]:
-    """Return the chains of the listeners that answer. A port can be closed until a pending restart."""
+def _served_chains(settings: Settings) -> set[tuple[str, ...]]:
+    """Return the chains of the listeners that respond. A port can be closed until a pending restart."""
     address, name = local_address(settings.listen_address), settings.names[0]
     return {listeners.served_chain(listeners.Listener(name, address, port, (name,))) for port in settings.ports} - {()}
 
 
 def _reload(settings: Settings, wanted: tuple[str, ...]) -> str:
-    """Return why the listeners do not serve a chain after a reload, or an empty text."""
+    """Reload the server. Return why its listeners do not serve the wanted chain; empty if they do."""
     try:
-        done = commands.run(settings.reload, _RELOAD)
+        result = commands.run(settings.reload, _RELOAD_TIMEOUT)
     except TimeoutError as error:
         return str(error)
-    if done.returncode:
-        return f"`{' '.join(settings.reload)}` failed ({' '.join(done.stderr.split())})"
+    if result.returncode:
+        return f"`{' '.join(settings.reload)}` failed ({' '.join(result.stderr.split())})"
     # A server that cannot read the new files only logs an error, and keeps its old certificate.
     deadline = time.monotonic() + PATIENCE
-    while _served(settings) != {wanted}:
+    while _served_chains(settings) != {wanted}:
         if time.monotonic() > deadline:
             return f"its listeners do not serve it {PATIENCE:.0f} s after the reload; its journal has the reason"
         time.sleep(0.2)
@@ -105,18 +109,18 @@ def _reload(settings: Settings, wanted: tuple[str, ...]) -> str:
 
 def _roll_back(settings: Settings) -> str:
     """Restore the old pair, and return a message about the result."""
-    disk, (owner, group) = settings.installed, _this_user()
+    installed, (owner, group) = settings.installed, _this_user()
     try:
-        _write(tls_rollback.restore(disk, settings.backup, owner=owner, group=group, key_group=settings.key_group))
+        _write(tls_rollback.restore(installed, settings.backup, owner=owner, group=group, key_group=settings.key_group))
     except tls_rollback.NoBackupError:
         return "There is no copy of the old certificate and key, so the server may not start again."
     shutil.rmtree(settings.backup.directory)
-    why = _reload(settings, tuple(certificates.fingerprints(text_of(disk.certificate))))
-    return f"The old certificate is on the disk again, but {why}." if why else "The old certificate was restored."
+    problem = _reload(settings, tuple(certificates.fingerprints(text_of(installed.certificate))))
+    return f"The old certificate is on the disk again, but {problem}." if problem else "The old certificate was restored."
 
 
 def _write(entries: Sequence[Entry]) -> bool:
-    """Return whether a file has changed."""
+    """Write the files, and return whether any of them has changed."""
     changes = host_files.plan(entries)
     host_files.apply(changes)
     return bool(changes)

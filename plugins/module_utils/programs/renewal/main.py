@@ -17,7 +17,7 @@ from ...node.host_files import HostFileError
 from . import check, install, order, revoke
 from .settings import RenewalError, Settings, read
 
-FAILED = 1  # the node still has a pair that its peers accept
+FAILED = 1  # exit status if the node still has a certificate and key that its peers accept
 NO_PAIR = 3
 
 
@@ -32,8 +32,12 @@ def arguments() -> argparse.Namespace:
     renew.add_argument("--now", action="store_true", help="order a new key and certificate even if no renewal is due")
     renew.add_argument("--json", action="store_true", help="print the changes, warnings and notes as JSON")
     commands.add_parser("account", help="print the URL of this node's ACME account, for CAA records")
-    stolen = commands.add_parser("revoke", help="after a theft: revoke this node's certificate, and deactivate its account")
-    stolen.add_argument("--certificate", type=Path, metavar="FILE", help="only revoke this earlier certificate of the node")
+    revoke_parser = commands.add_parser(
+        "revoke", help="after a theft: revoke this node's certificate, and deactivate its account"
+    )
+    revoke_parser.add_argument(
+        "--certificate", type=Path, metavar="FILE", help="only revoke this earlier certificate of the node"
+    )
     parser.set_defaults(json=False)
     return parser.parse_args()
 
@@ -41,18 +45,18 @@ def arguments() -> argparse.Namespace:
 @contextmanager
 def work_directory(settings: Settings) -> Iterator[Path]:
     """Wait until no other run is active, and yield an empty directory."""
-    work = settings.state / "work"
+    work_dir = settings.state / "work"
     with (settings.state / "lock").open("w") as lock:
         fcntl.flock(lock, fcntl.LOCK_EX)
-        shutil.rmtree(work, ignore_errors=True)  # there is one only after a killed run
-        work.mkdir()
+        shutil.rmtree(work_dir, ignore_errors=True)  # left over from a killed run
+        work_dir.mkdir()
         try:
-            yield work
+            yield work_dir
         finally:
-            shutil.rmtree(work)
+            shutil.rmtree(work_dir)
 
 
-def renew(settings: Settings, work: Path, outcome: Outcome, *, now: bool) -> list[str]:
+def renew(settings: Settings, work_dir: Path, outcome: Outcome, *, now: bool) -> list[str]:
     """Order and install, and return the errors. After a failed order, the last ordered pair is still installed."""
     errors, source = [], settings.own
     if settings.source == "acme":
@@ -60,40 +64,40 @@ def renew(settings: Settings, work: Path, outcome: Outcome, *, now: bool) -> lis
         try:
             if now:
                 order.forget(settings)
-            order.order_if_due(settings, work, outcome)
+            order.order_if_due(settings, work_dir, outcome)
         except (RenewalError, OSError) as error:
             errors.append(str(error))
     if not errors or source.sha256:
         try:
-            install.install_if_new(settings, source, work, outcome)
+            install.install_if_new(settings, source, work_dir, outcome)
         except (RenewalError, HostFileError, OSError) as error:
             errors.append(str(error))
     return errors
 
 
-def run(given: argparse.Namespace, outcome: Outcome) -> int:
+def run(options: argparse.Namespace, outcome: Outcome) -> int:
     """Run a command, and return its exit status."""
-    settings = read(given.settings)
-    if given.command == "account":
+    settings = read(options.settings)
+    if options.command == "account":
         if not (url := order.account(settings)):
             raise RenewalError("This node has no ACME account. Its first order creates one.")
         print(url)
         return 0
-    if given.command == "revoke":
+    if options.command == "revoke":
         if settings.source != "acme":
             raise RenewalError("This node does not order its certificate itself. Revoke it where it was ordered.")
-        with work_directory(settings) as work:
-            if given.certificate:
-                revoke.other(settings, work, given.certificate)
+        with work_directory(settings) as work_dir:
+            if options.certificate:
+                revoke.other(settings, work_dir, options.certificate)
             else:
-                revoke.own(settings, work)
+                revoke.own(settings, work_dir)
         return 0
     if settings.source == "files":
         raise RenewalError("The certificate of this node is in the inventory. Run egi.secrets.operate.rotate_tls.")
-    if given.now and settings.source != "acme":
+    if options.now and settings.source != "acme":
         raise RenewalError("--now orders a certificate, but this node gets it from the site's own client. Use that client.")
-    with work_directory(settings) as work:
-        error = " ".join(renew(settings, work, outcome, now=given.now))
+    with work_directory(settings) as work_dir:
+        error = " ".join(renew(settings, work_dir, outcome, now=options.now))
         renewal_record.write(settings.installed.directory, error)
     if not error:
         return 0
@@ -105,10 +109,10 @@ def run(given: argparse.Namespace, outcome: Outcome) -> int:
 def main() -> int:
     """Run the command line."""
     os.umask(0o077)
-    given = arguments()
-    outcome = Outcome(as_json=given.json)
+    options = arguments()
+    outcome = Outcome(as_json=options.json)
     try:
-        return run(given, outcome)
+        return run(options, outcome)
     except (RenewalError, OSError) as error:
         print(f"Error: {error}", file=sys.stderr)
         return FAILED

@@ -24,18 +24,17 @@ from ...node.state import text_of
 from ...node.tls_rollback import Pair
 from .settings import RenewalError, Settings
 
-SHARE_LEFT = (
-    1 / 3
-)  # of the lifetime, at which a new certificate is ordered. Warnings begin later: certificates.WARNING_SHARE
+# Renew when this fraction of the lifetime is left. Warnings begin later: see certificates.WARNING_SHARE.
+SHARE_LEFT = 1 / 3
 UNUSED_SECONDS = 2 * 86_400  # until a refused pair is ordered again. Let's Encrypt issues five a week for the same names
-_TIMEOUT = 300.0  # s for a command
-_DEBIAN_SETTINGS = {"max-log-backups", "preconfigured-renewal"}  # in the cli.ini of its package
+_TIMEOUT = 300.0  # seconds for a command
+_DEBIAN_SETTINGS = {"max-log-backups", "preconfigured-renewal"}  # set by the cli.ini of Debian's certbot package
 
 
 def ordered(settings: Settings) -> Pair:
     """Return the paths of the last ordered pair. They change with the CA and with the names."""
-    wanted = hashlib.sha256(json.dumps([settings.acme.directory, sorted(settings.names)]).encode()).hexdigest()[:16]
-    return tls_rollback.pair(settings.installed.certificate, settings.state / "ordered" / wanted)
+    digest = hashlib.sha256(json.dumps([settings.acme.directory, sorted(settings.names)]).encode()).hexdigest()[:16]
+    return tls_rollback.pair(settings.installed.certificate, settings.state / "ordered" / digest)
 
 
 def is_due(pair: Pair, installed: Pair, now: float) -> bool:
@@ -50,23 +49,23 @@ def is_due(pair: Pair, installed: Pair, now: float) -> bool:
         return True
     if pair.sha256 != installed.sha256 and now - pair.certificate.stat().st_mtime > UNUSED_SECONDS:
         return True
-    found = certificates.first(pair.certificate.read_text())
-    begin, end = found.not_before.timestamp(), found.not_after.timestamp()
+    leaf = certificates.first(pair.certificate.read_text())
+    begin, end = leaf.not_before.timestamp(), leaf.not_after.timestamp()
     return end - now < (end - begin) * SHARE_LEFT
 
 
 def forget(settings: Settings) -> None:
-    """Remove the ordered pair, so that each run orders until it has a new one."""
+    """Delete the ordered certificate and key, so that every run orders new ones until an order succeeds."""
     with suppress(FileNotFoundError):
         shutil.rmtree(settings.state / "ordered")
 
 
-def order_if_due(settings: Settings, work: Path, outcome: Outcome) -> None:
+def order_if_due(settings: Settings, work_dir: Path, outcome: Outcome) -> None:
     """Make a new key and order its certificate, if that is due. The first order also creates the account.
 
     Args:
-        settings: of the node.
-        work: an empty directory of root, in the filesystem of the state.
+        settings: the settings of the node.
+        work_dir: an empty directory that only root can read, on the same filesystem as the state directory.
         outcome: collects the changes.
 
     Raises:
@@ -75,17 +74,17 @@ def order_if_due(settings: Settings, work: Path, outcome: Outcome) -> None:
     pair = ordered(settings)
     if not is_due(pair, settings.installed, time.time()):
         return
-    new, request = tls_rollback.pair(pair.certificate, work / "new"), work / "request.pem"
+    new, request = tls_rollback.pair(pair.certificate, work_dir / "new"), work_dir / "request.pem"
     new.directory.mkdir()
     names = ",".join(f"DNS:{name}" for name in settings.names)
     key = ["-newkey", "ec", "-pkeyopt", "ec_paramgen_curve:P-256", "-noenc", "-keyout", str(new.key)]
     result = _run(["openssl", "req", "-new", *key, "-subj", "/", "-addext", f"subjectAltName={names}", "-out", str(request)])
     if result.returncode:
         raise RenewalError(f"openssl could not create a certificate request: {' '.join(result.stdout.split())}")
-    why = certbot(settings, work, "certonly", *_order_options(settings, request, new.certificate, work))
-    if why or not new.sha256:
-        why = why or f"certbot wrote no file.{_settings_of_site()}"
-        raise RenewalError(f"{settings.acme.directory} issued no certificate: {why}")
+    problem = certbot(settings, work_dir, "certonly", *_order_options(settings, request, new.certificate, work_dir))
+    if problem or not new.sha256:
+        problem = problem or f"certbot wrote no file.{_describe_global_config()}"
+        raise RenewalError(f"{settings.acme.directory} issued no certificate: {problem}")
     forget(settings)
     pair.directory.parent.mkdir()
     new.directory.rename(pair.directory)
@@ -104,28 +103,37 @@ def account(settings: Settings) -> str:
 def reason(output: str, log: str) -> str:
     """Return why certbot failed, in one line."""
     # certbot 2.1 with Python 3.11 prints an AttributeError in place of the CA's response.
-    found = re.findall(r"^ *Detail: (.+)", output, re.MULTILINE) or re.findall(r"messages\.Error: (.+)", log)[-1:]
-    general = re.compile(r"Saving debug log|Ask for help|Requesting a certificate|Account registered|An unexpected error")
-    lines = found or [line for line in output.splitlines() if not general.match(line)]
+    details = re.findall(r"^ *Detail: (.+)", output, re.MULTILINE) or re.findall(r"messages\.Error: (.+)", log)[-1:]
+    boilerplate = re.compile(
+        r"Saving debug log|Ask for help|Requesting a certificate|Account registered|An unexpected error"
+    )
+    lines = details or [line for line in output.splitlines() if not boilerplate.match(line)]
     return " ".join("; ".join(dict.fromkeys(filter(None, lines))).split())[:1000].rstrip(".") + "."
 
 
-def certbot(settings: Settings, work: Path, *arguments: str) -> str:
+def certbot(settings: Settings, work_dir: Path, *arguments: str) -> str:
     """Run certbot, and return why it failed, or an empty text.
 
     Its directories are our own, so a certbot of the site and its timer are not affected.
     """
-    log = work / "letsencrypt.log"
+    log = work_dir / "letsencrypt.log"
     log.unlink(missing_ok=True)
     command = [
         *("certbot", *arguments, "--non-interactive", "--server", settings.acme.directory),
-        *("--config-dir", str(settings.state / "certbot"), "--work-dir", str(work / "certbot"), "--logs-dir", str(work)),
+        *(
+            "--config-dir",
+            str(settings.state / "certbot"),
+            "--work-dir",
+            str(work_dir / "certbot"),
+            "--logs-dir",
+            str(work_dir),
+        ),
     ]
-    done = _run(command, REQUESTS_CA_BUNDLE=settings.acme.ca_file)
-    return reason(done.stdout, text_of(log)) + _settings_of_site() if done.returncode else ""
+    result = _run(command, REQUESTS_CA_BUNDLE=settings.acme.ca_file)
+    return reason(result.stdout, text_of(log)) + _describe_global_config() if result.returncode else ""
 
 
-def _settings_of_site() -> str:
+def _describe_global_config() -> str:
     """List the options in the global cli.ini files of certbot. Values are omitted, because they can be secrets."""
     message = ""
     for directory in ("/etc", os.environ.get("XDG_CONFIG_HOME", "~/.config")):
@@ -135,7 +143,7 @@ def _settings_of_site() -> str:
     return message
 
 
-def _order_options(settings: Settings, request: Path, chain: Path, work: Path) -> list[str]:
+def _order_options(settings: Settings, request: Path, chain: Path, work_dir: Path) -> list[str]:
     acme = settings.acme
     return [
         *("--agree-tos", "--no-eff-email"),
@@ -144,7 +152,7 @@ def _order_options(settings: Settings, request: Path, chain: Path, work: Path) -
         # These replace the settings in a site's cli.ini. `--webroot` would conflict with them.
         *("--authenticator", "webroot", "--preferred-challenges", "http"),
         *("--webroot-path", acme.webroot, "--csr", str(request), "--fullchain-path", str(chain)),
-        *("--cert-path", str(work / "leaf.pem"), "--chain-path", str(work / "issuers.pem")),
+        *("--cert-path", str(work_dir / "leaf.pem"), "--chain-path", str(work_dir / "issuers.pem")),
     ]
 
 

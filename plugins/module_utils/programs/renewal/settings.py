@@ -22,7 +22,7 @@ class Acme:
     Attributes:
         directory: URL of the CA's ACME directory.
         email: contact of the account; may be empty.
-        ca_file: CAs of that URL; empty for those of the system.
+        ca_file: the CAs with which to verify that URL; empty for the system's CAs.
         binding_file: settings for certbot with the external account binding; empty if there is none.
         webroot: directory that the node serves on port 80.
     """
@@ -43,14 +43,14 @@ class Settings:
         names: DNS names that the certificate must have; the node's own name is first.
         installed: the pair that the server reads.
         key_group: group that may read the installed key.
-        backup: the served pair, while a new one is tested.
+        backup: a copy of the served certificate and key, kept while new ones are tested.
         own: the pair of the site's own client, for the source `node`.
         ca_files: CAs of peers, then those of other clients on this node, whose files may be missing.
         listen_address: address that the listeners bind to.
         ports: ports of the listeners.
         reload: command that makes the server read its pair.
         state: directory for the ACME account and the ordered pair, only for root.
-        acme: for the source `acme`.
+        acme: the ACME settings, used if the source is `acme`.
     """
 
     source: str
@@ -74,21 +74,21 @@ def read(file: Path) -> Settings:
         RenewalError: it is missing or damaged.
     """
     try:
-        given = json.loads(file.read_text())
-        certificate, own = Path(given["certificate"]), Path(given["own_certificate"])
+        values = json.loads(file.read_text())
+        certificate, own = Path(values["certificate"]), Path(values["own_certificate"])
         return Settings(
-            source=given["source"],
-            names=tuple(given["names"]),
+            source=values["source"],
+            names=tuple(values["names"]),
             installed=tls_rollback.pair(certificate),
-            key_group=given["key_group"],
-            backup=tls_rollback.pair(certificate, Path(given["backup"])),
-            own=Pair(own.parent, own, Path(given["own_key"])),
-            ca_files=tuple(map(Path, given["ca_files"])),
-            listen_address=given["listen_address"],
-            ports=tuple(given["ports"]),
-            reload=tuple(given["reload"]),
-            state=Path(given["state"]),
-            acme=Acme(**given["acme"]),
+            key_group=values["key_group"],
+            backup=tls_rollback.pair(certificate, Path(values["backup"])),
+            own=Pair(own.parent, own, Path(values["own_key"])),
+            ca_files=tuple(map(Path, values["ca_files"])),
+            listen_address=values["listen_address"],
+            ports=tuple(values["ports"]),
+            reload=tuple(values["reload"]),
+            state=Path(values["state"]),
+            acme=Acme(**values["acme"]),
         )
     except (OSError, ValueError, KeyError, TypeError) as error:
         raise RenewalError(f"{file} cannot be read ({error}). Run egi.secrets.site.") from None
