@@ -14,8 +14,8 @@
 - fault: A right that a member got through a changed group is not reported
   promise: docs/teams.md, "Who can bypass an approval"
   file: plugins/module_utils/programs/teams/audit.py
-  old: more = used - set(declared)
-  new: more = set()
+  old: undeclared = policies - set(declared)
+  new: undeclared = set()
   test: tests/integration/teams/test_approvals.py::test_a_right_that_a_group_got_by_its_id_is_reported_when_it_is_used
 - fault: A host reads its root password
   promise: docs/teams.md, "cannot read any password"

@@ -19,7 +19,7 @@ Json = dict[str, Any]
 
 
 class TeamError(Exception):
-    """A failure. The message has no secret."""
+    """A job has failed. The message contains no secret."""
 
 
 class Api:

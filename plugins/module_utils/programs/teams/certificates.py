@@ -1,4 +1,4 @@
-"""Installs the TLS keys that people have stored for this host, and reloads their services.
+"""Installs the TLS keys that team members have stored for this host, and reloads their services.
 
 `<directory>/<name>` is a link to a folder with `certificate.pem` and `key.pem`, so both change at once.
 """
@@ -15,8 +15,8 @@ from ...common.outcome import Outcome
 from . import pairs
 from .api import Api, TeamError
 
-_SECONDS = 600.0  # for a reload: as long as the unit may run
-_LOADED = "loaded"  # a file in the folder: the service was reloaded with it
+_RELOAD_TIMEOUT = 600.0  # seconds; the same as the unit's timeout
+_LOADED = "loaded"  # a marker file: the service has loaded the certificate in this folder
 
 
 def remove_exposed_keys(directory: Path, outcome: Outcome) -> None:
@@ -36,14 +36,14 @@ def remove_exposed_keys(directory: Path, outcome: Outcome) -> None:
 def install_if_new(api: Api, folder: str, directory: Path, wanted: Mapping[str, str], outcome: Outcome) -> None:
     """Install one certificate with its key, unless the service has loaded them already.
 
-    A certificate that is not valid yet replaces none. The first run after its start installs it.
+    A certificate that is not valid yet does not replace an installed one. It is installed once it becomes valid.
 
     Args:
-        api: the service.
+        api: the API client.
         folder: below the mount, `<team>/tls/<host>`.
-        directory: on this host.
+        directory: the local directory in which to install the files.
         wanted: `name` of the secret; `service` to reload, if any; `group` that may read the key.
-        outcome: gets what was done.
+        outcome: collects the changes and warnings.
 
     Raises:
         TeamError: the secret is missing or not valid, or the reload failed. The installed files are the old ones.
@@ -51,9 +51,9 @@ def install_if_new(api: Api, folder: str, directory: Path, wanted: Mapping[str, 
     name, service, group = wanted["name"], wanted.get("service") or "", wanted.get("group") or "root"
     link, secret = directory / name, f"teams/{folder}/{name}"
     data = api.request("GET", f"teams/data/{folder}/{name}").get("data") or {}
-    store = f"bao kv put {secret} certificate=@FILE key=@FILE"
+    store_command = f"bao kv put {secret} certificate=@FILE key=@FILE"
     if not data and not link.exists():
-        outcome.say(f"{secret} does not exist yet. Store it: {store}")
+        outcome.say(f"{secret} does not exist yet. Store it: {store_command}")
         return
     old = directory / link.readlink() if link.is_symlink() else None
     try:
@@ -62,22 +62,22 @@ def install_if_new(api: Api, folder: str, directory: Path, wanted: Mapping[str, 
         new = directory / f".{name}@{hashlib.sha256(f'{certificate} {key} {group}'.encode()).hexdigest()[:16]}"
         if new != old:
             start = pairs.valid_from(chain, api.now)
-            _prepare(new, certificate, key, group)  # before the wait, so that a fault is known early
+            _prepare(new, certificate, key, group)  # validate now, so that errors show before the start date
             if start > api.now:
                 kept = " The installed files stay until then." if old else ""
                 outcome.say(f"Not valid yet: {secret} begins at {start:%Y-%m-%d %H:%M:%S} UTC.{kept}", warning=True)
                 if old:
                     shutil.rmtree(new)
                     return
-            _point(link, new)
+            _switch_link(link, new)
     except ValueError as error:
-        raise TeamError(f"The files of {secret} were not installed: {error}. Store them again: {store}") from None
-    except (OSError, LookupError) as error:  # of this host, such as a missing group
+        raise TeamError(f"The files of {secret} were not installed: {error}. Store them again: {store_command}") from None
+    except (OSError, LookupError) as error:  # a local problem, such as a missing group
         raise TeamError(f"The files of {secret} were not installed: {error}.") from None
     if not (new / _LOADED).exists():
         if service and (problem := _systemctl("try-reload-or-restart", service)):
             if old and old != new:
-                _point(link, old)
+                _switch_link(link, old)
                 shutil.rmtree(new)
                 problem += f" The previous files are in place again. {_systemctl('reload-or-restart', service)}"
             raise TeamError(f"{service} did not load {secret}: {problem}".strip())
@@ -89,8 +89,8 @@ def install_if_new(api: Api, folder: str, directory: Path, wanted: Mapping[str, 
 
 def _prepare(new: Path, certificate: str, key: str, group: str) -> None:
     """Write and validate the files. Nothing is left if they are not valid."""
-    shutil.rmtree(new, ignore_errors=True)  # of a run that was killed
-    new.mkdir(0o700)  # until OpenSSL has seen that each block is a certificate
+    shutil.rmtree(new, ignore_errors=True)  # left over from a killed run
+    new.mkdir(0o700)  # private until OpenSSL has confirmed that each PEM block is a certificate
     try:
         files.write(new / "certificate.pem", certificate, 0o644)
         files.write(new / "key.pem", key, 0o640)
@@ -102,7 +102,7 @@ def _prepare(new: Path, certificate: str, key: str, group: str) -> None:
         raise
 
 
-def _point(link: Path, folder: Path) -> None:
+def _switch_link(link: Path, folder: Path) -> None:
     new = link.with_name(f".{link.name}.link")
     new.unlink(missing_ok=True)
     new.symlink_to(folder.name)
@@ -111,5 +111,7 @@ def _point(link: Path, folder: Path) -> None:
 
 def _systemctl(verb: str, service: str) -> str:
     """Run systemctl, and return its error message; empty on success."""
-    done = commands.run(["systemctl", verb, "--", service], _SECONDS)
-    return (" ".join(done.stderr.split()) or f"systemctl ended with code {done.returncode}.") if done.returncode else ""
+    result = commands.run(["systemctl", verb, "--", service], _RELOAD_TIMEOUT)
+    return (
+        (" ".join(result.stderr.split()) or f"systemctl ended with code {result.returncode}.") if result.returncode else ""
+    )

@@ -35,37 +35,37 @@ def arguments() -> argparse.Namespace:
     return parser.parse_args()
 
 
-def jobs(given: argparse.Namespace, settings: Mapping[str, Any], outcome: Outcome) -> Iterator[Callable[[], None]]:
+def jobs(options: argparse.Namespace, settings: Mapping[str, Any], outcome: Outcome) -> Iterator[Callable[[], None]]:
     """Yield the jobs of a command. One that fails does not stop the others."""
-    connect, state = cache(partial(Api, given.settings, settings["servers"])), Path(settings["state"])
-    if given.command == "watch":
-        yield partial(watch.run, connect, settings, state, now=given.now)
+    connect, state = cache(partial(Api, options.settings, settings["servers"])), Path(settings["state"])
+    if options.command == "watch":
+        yield partial(watch.run, connect, settings, state, now=options.now)
         return
     team, host, rotation = settings["team"], settings["host"], settings["root_password"]
-    if given.command == "root-password" and not rotation:
+    if options.command == "root-password" and not rotation:
         raise TeamError("team_host_root_password is false for this host, so the password was not changed.")
-    if given.command != "root-password":
+    if options.command != "root-password":
         yield partial(certificates.remove_exposed_keys, Path(settings["tls"]), outcome)  # before the login, which can fail
-    if given.command != "certificates" and rotation:
+    if options.command != "certificates" and rotation:
         schedule = root_password.Schedule(timedelta(days=rotation["days"]), timedelta(minutes=rotation["read_minutes"]))
         record = state / "root-password.json"
         yield partial(
-            root_password.rotate_if_due, connect(), f"{team}/root/{host}", record, schedule, outcome, now=given.now
+            root_password.rotate_if_due, connect(), f"{team}/root/{host}", record, schedule, outcome, now=options.now
         )
-    for wanted in settings["certificates"] if given.command != "root-password" else ():
+    for wanted in settings["certificates"] if options.command != "root-password" else ():
         yield partial(certificates.install_if_new, connect(), f"{team}/tls/{host}", Path(settings["tls"]), wanted, outcome)
 
 
 def main() -> int:
     """Run a command, and return its exit status."""
-    given = arguments()
-    outcome = Outcome(as_json=given.json)
+    options = arguments()
+    outcome = Outcome(as_json=options.json)
     problems: list[Exception] = []
     try:
-        settings = json.loads((given.settings / "settings.json").read_text())
+        settings = json.loads((options.settings / "settings.json").read_text())
         with Path(settings["state"], "lock").open("w") as lock:
             fcntl.flock(lock, fcntl.LOCK_EX)  # two rotations at once could leave the older password in use
-            for job in jobs(given, settings, outcome):
+            for job in jobs(options, settings, outcome):
                 try:
                     job()
                 except (TeamError, OSError) as error:

@@ -10,10 +10,10 @@ from pathlib import Path
 
 from ...common import commands
 
-_SECONDS = 300.0  # for openssl
+_OPENSSL_TIMEOUT = 300.0  # seconds
 _CERTIFICATE = re.compile(r"-----BEGIN ((?:X509 |TRUSTED )?CERTIFICATE)-----[A-Za-z0-9+/=\s]+-----END \1-----", re.ASCII)
 _BEGIN = re.compile(r"BEGIN (?:X509 |TRUSTED )?CERTIFICATE-")
-_WEAK = {  # by OpenSSL's reason
+_WEAKNESS_MESSAGES = {  # keyed by OpenSSL's reason code
     "EE_KEY_TOO_SMALL": "the key is too short. Make a new one, for RSA with 2048 bits or more",
     "CA_KEY_TOO_SMALL": "the key of a CA in the chain is too short. Ask the CA for its current chain",
     "CA_MD_TOO_WEAK": "a certificate is signed with a weak hash, such as SHA-1. Have it issued again",
@@ -50,14 +50,14 @@ def read(fields: Mapping[str, object]) -> tuple[list[str], str]:
 def valid_from(chain: Sequence[str], now: datetime) -> datetime:
     """Return when the last of the certificates becomes valid.
 
-    Only the first must not have expired: clients find their way around an expired cross-signature.
+    Only the first certificate is checked for expiry, because clients ignore an expired cross-signature.
     """
     starts = []
     for number, certificate in enumerate(chain, 1):
         dates = re.findall("=(.+ GMT)", _openssl(certificate, "x509", "-noout", "-dates"))
         if not dates[1:]:
             raise ValueError(f"certificate {number} of {len(chain)} is damaged")
-        start, end = (datetime.fromtimestamp(ssl.cert_time_to_seconds(each), UTC) for each in dates)
+        start, end = (datetime.fromtimestamp(ssl.cert_time_to_seconds(date), UTC) for date in dates)
         if number == 1 and end < now:
             raise ValueError(f"the certificate has expired, at {end:%Y-%m-%d %H:%M} UTC. Renew it")
         starts.append(start)
@@ -69,7 +69,9 @@ def load(certificate_file: Path, key_file: Path) -> None:
     try:
         ssl.SSLContext(ssl.PROTOCOL_TLS_SERVER).load_cert_chain(certificate_file, key_file, password="")
     except ssl.SSLError as error:
-        cause = _WEAK.get(error.reason) or _key_problem(certificates(certificate_file.read_text()), key_file.read_text())
+        cause = _WEAKNESS_MESSAGES.get(error.reason) or _key_problem(
+            certificates(certificate_file.read_text()), key_file.read_text()
+        )
         raise ValueError(cause or f"OpenSSL refuses them: {error}") from None
 
 
@@ -80,12 +82,12 @@ def _key_problem(chain: Sequence[str], key: str) -> str:
         return "the key is in the format of OpenSSH"
     if not (public := _openssl(key, "pkey", "-pubout", "-passin", "pass:")):
         return "the key is damaged"
-    certified = [_openssl(each, "x509", "-noout", "-pubkey") for each in chain]
-    if public not in certified:
+    public_keys = [_openssl(certificate, "x509", "-noout", "-pubkey") for certificate in chain]
+    if public not in public_keys:
         return "the key belongs to another certificate"
-    return "" if public == certified[0] else "the chain has the wrong order. Put the certificate of the host first"
+    return "" if public == public_keys[0] else "the chain has the wrong order. Put the certificate of the host first"
 
 
-def _openssl(given: str, *words: str) -> str:
+def _openssl(stdin: str, *arguments: str) -> str:
     """Return the output, which is empty if openssl cannot read its input."""
-    return commands.run(["openssl", *words], _SECONDS, stdin=given).stdout
+    return commands.run(["openssl", *arguments], _OPENSSL_TIMEOUT, stdin=stdin).stdout

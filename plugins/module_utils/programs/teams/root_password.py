@@ -1,4 +1,4 @@
-"""Rotates the root password of this host. It stores the new password first, and changes it then.
+"""Rotates the root password of this host. It stores the new password in the service before it sets it.
 
 After a kill at any step, the password in use is the newest version in the service or an earlier one, back to `in_use` in
 the secret's metadata. The local record is written last, so the next run rotates again.
@@ -22,11 +22,11 @@ from ...common.outcome import Outcome
 from .api import Api, TeamError
 
 KEPT_VERSIONS = 10  # as the server keeps by default
-_SECONDS = 300.0  # for a command
-_QUICK_ATTEMPTS = 5  # after so many that stored a password and did not finish, there is one a day
+_COMMAND_TIMEOUT = 300.0  # seconds
+_QUICK_ATTEMPTS = 5  # after this many unfinished rotations, try only once a day
 # For a console with any keyboard layout: no y and z, and nothing that looks like something else.
 _LETTERS, _DIGITS = "abcdefghjkmnpqrstuvwx", "23456789"
-_LOCKED = (
+_LOCKED_MESSAGE = (
     "Root is locked, so its password is not rotated. To remove the lock, run `passwd -u root`, then `team-host run`. To "
     "keep it, set team_host_root_password to false for this host, and run egi.secrets.deploy.teams."
 )
@@ -52,8 +52,8 @@ def new_password() -> str:
 
 def newest(metadata: Mapping[str, Any]) -> Mapping[str, Any]:
     """Return the newest version in the metadata of a secret; empty if there is none."""
-    found: Mapping[str, Any] = (metadata.get("versions") or {}).get(str(metadata.get("current_version"))) or {}
-    return found
+    version: Mapping[str, Any] = (metadata.get("versions") or {}).get(str(metadata.get("current_version"))) or {}
+    return version
 
 
 def is_stored(metadata: Mapping[str, Any]) -> bool:
@@ -76,7 +76,7 @@ def is_locked(password_hash: str, *, rotated_before: bool) -> bool:
 
     Args:
         password_hash: the second field of /etc/shadow.
-        rotated_before: whether this program has set a password here. A new host has `!` or `*` without a hash, for none.
+        rotated_before: whether this program has set a password here. On a new host, a bare `!` or `*` means "no password".
     """
     return password_hash.startswith(("!", "*")) and (rotated_before or "$" in password_hash)
 
@@ -85,7 +85,7 @@ def reason(metadata: Mapping[str, Any], record: Mapping[str, str], shadow: str, 
     """Return why the password must be rotated now, or an empty text. Pure function.
 
     Args:
-        metadata: of the secret in the service; empty if it does not exist.
+        metadata: the secret's metadata in the service; empty if the secret does not exist.
         record: `created` and `shadow` of the last rotation that finished.
         shadow: digest of root's present password hash.
         schedule: when to rotate.
@@ -98,10 +98,10 @@ def reason(metadata: Mapping[str, Any], record: Mapping[str, str], shadow: str, 
     if not is_stored(metadata):
         return "the service has none"
     age = now - datetime.fromisoformat(version["created_time"])
-    if _unfinished(metadata) >= _QUICK_ATTEMPTS and age < timedelta(days=1):
+    if _count_unfinished(metadata) >= _QUICK_ATTEMPTS and age < timedelta(days=1):
         raise TeamError(
-            f"The last {_unfinished(metadata)} rotations did not finish: see `journalctl -u team-host`. The next one is in "
-            "a day. After a repair, run `team-host root-password --now`."
+            f"The last {_count_unfinished(metadata)} rotations did not finish: see `journalctl -u team-host`. The next "
+            "one is in a day. After a repair, run `team-host root-password --now`."
         )
     causes = {
         "the last rotation did not finish, or the service was restored": record.get("created") != version["created_time"],
@@ -109,43 +109,46 @@ def reason(metadata: Mapping[str, Any], record: Mapping[str, str], shadow: str, 
         "a user has read it": read is not None and now >= read.replace(microsecond=0) + schedule.after_read,
         "it has reached its maximum age": age >= schedule.every,
     }
-    return next((cause for cause, holds in causes.items() if holds), "")
+    return next((cause for cause, applies in causes.items() if applies), "")
 
 
 def rotate_if_due(api: Api, secret: str, record_file: Path, schedule: Schedule, outcome: Outcome, *, now: bool) -> None:
     """Rotate the password if there is a reason, or `now`. A locked root is only reported.
 
     Args:
-        api: the service.
+        api: the API client.
         secret: path below the mount, `<team>/root/<host>`.
         record_file: the local record.
         schedule: when to rotate.
-        outcome: gets what was done.
+        outcome: collects the changes and warnings.
         now: whether to rotate in any case.
 
     Raises:
         TeamError: a step failed, or root is locked and `now` is true. The password in use is still known.
     """
-    about = f"teams/metadata/{secret}"
-    metadata = api.request("GET", about)
+    metadata_path = f"teams/metadata/{secret}"
+    metadata = api.request("GET", metadata_path)
     locked = is_locked(_password_hash(), rotated_before=record_file.exists())
     if metadata and locked != ("locked_at" in (metadata.get("custom_metadata") or {})):
-        api.request("PATCH", about, {"custom_metadata": {"locked_at": api.now.isoformat() if locked else None}})
+        api.request("PATCH", metadata_path, {"custom_metadata": {"locked_at": api.now.isoformat() if locked else None}})
     if locked:
         if now:
-            raise TeamError(_LOCKED)
-        outcome.say(_LOCKED, warning=True)
+            raise TeamError(_LOCKED_MESSAGE)
+        outcome.say(_LOCKED_MESSAGE, warning=True)
         return
-    why = "--now was given" if now else reason(metadata, files.read_or_empty(record_file), _shadow(), schedule, api.now)
-    if not why:
+    cause = (
+        "--now was given" if now else reason(metadata, files.read_or_empty(record_file), _shadow_digest(), schedule, api.now)
+    )
+    if not cause:
         return
-    if unfinished := _unfinished(metadata):  # otherwise, enough failures would push out the password in use
-        api.request("PATCH", about, {"max_versions": unfinished + KEPT_VERSIONS})
+    # Keep more versions, or repeated failures would delete the password in use.
+    if unfinished := _count_unfinished(metadata):
+        api.request("PATCH", metadata_path, {"max_versions": unfinished + KEPT_VERSIONS})
     password = new_password()
     content = {"data": {"password": password}, "options": {"cas": metadata.get("current_version", 0)}}
     stored = api.request("POST", f"teams/data/{secret}", content)
-    if is_locked(_password_hash(), rotated_before=record_file.exists()):  # while the service answered
-        raise TeamError(_LOCKED)
+    if is_locked(_password_hash(), rotated_before=record_file.exists()):  # root was locked during the request
+        raise TeamError(_LOCKED_MESSAGE)
     try:
         _run("chpasswd", text=f"root:{password}\n")
     except TeamError as error:
@@ -153,15 +156,15 @@ def rotate_if_due(api: Api, secret: str, record_file: Path, schedule: Schedule, 
             f"This host did not accept version {stored['version']} of teams/{secret}, so log in with the password from "
             f"before. After a repair, run `team-host root-password --now`. {error}"
         ) from None
-    noted = {"in_use": str(stored["version"]), "rotate_by": f"{api.now + schedule.every:%Y-%m-%d}"}
-    api.request("PATCH", about, {"custom_metadata": noted, "max_versions": KEPT_VERSIONS})
-    files.write(record_file, json.dumps({"created": stored["created_time"], "shadow": _shadow()}))
+    custom_metadata = {"in_use": str(stored["version"]), "rotate_by": f"{api.now + schedule.every:%Y-%m-%d}"}
+    api.request("PATCH", metadata_path, {"custom_metadata": custom_metadata, "max_versions": KEPT_VERSIONS})
+    files.write(record_file, json.dumps({"created": stored["created_time"], "shadow": _shadow_digest()}))
     outcome.say(
-        f"Rotated the root password, because {why}. It is version {stored['version']} of teams/{secret}.", change=True
+        f"Rotated the root password, because {cause}. It is version {stored['version']} of teams/{secret}.", change=True
     )
 
 
-def _unfinished(metadata: Mapping[str, Any]) -> int:
+def _count_unfinished(metadata: Mapping[str, Any]) -> int:
     """Return the number of versions that were stored after the last rotation that finished."""
     in_use = str((metadata.get("custom_metadata") or {}).get("in_use", ""))
     return max(0, int(metadata.get("current_version", 0)) - (int(in_use) if in_use.isdecimal() else 0))
@@ -171,12 +174,12 @@ def _password_hash() -> str:
     return _run("getent", "shadow", "root").split(":")[1]
 
 
-def _shadow() -> str:
+def _shadow_digest() -> str:
     return hashlib.sha256(_password_hash().encode()).hexdigest()
 
 
 def _run(*command: str, text: str = "") -> str:
-    done = commands.run(command, _SECONDS, stdin=text)
-    if done.returncode:
-        raise TeamError(f"{command[0]} failed with code {done.returncode}: {' '.join(done.stderr.split())}")
-    return done.stdout
+    result = commands.run(command, _COMMAND_TIMEOUT, stdin=text)
+    if result.returncode:
+        raise TeamError(f"{command[0]} failed with code {result.returncode}: {' '.join(result.stderr.split())}")
+    return result.stdout

@@ -1,4 +1,4 @@
-"""Runs on each node. Notes reads of root passwords for their hosts, and reports problems. It can read no secret.
+"""Runs on each node. Records reads of root passwords, so that hosts rotate them, and reports problems. Reads no secret.
 
 The status and the alerts show the same messages: those of the report.
 """
@@ -18,19 +18,19 @@ from ...common import files, metrics
 from . import audit, root_password
 from .api import Api, TeamError
 
-DUE, ROOT, RIGHTS = "SecretsTeamSecretDue", "SecretsTeamRootPasswordOld", "SecretsTeamRightsChanged"  # alerts
+DUE, ROOT, PERMISSIONS_CHANGED = "SecretsTeamSecretDue", "SecretsTeamRootPasswordOld", "SecretsTeamRightsChanged"  # alerts
 REPORT = "report.json"
 _SURVEY_INTERVAL = 600  # seconds; each secret takes a request
-_DANGER_SHOWN = 3600  # seconds
-_SLACK = 120  # seconds by which the time of a file may be behind
-_PATIENCE = timedelta(days=1)  # for a host to rotate
+_FINDING_LIFETIME = 3600  # seconds
+_MTIME_TOLERANCE = 120  # seconds by which a file's modification time may lag
+_ROTATION_GRACE = timedelta(days=1)  # how long a host may be late with a rotation
 
 
 def run(connect: Callable[[], Api], settings: Mapping[str, Any], state: Path, *, now: bool) -> None:
-    """Read the new part of the audit log, and the dates if they were not read lately. Write the report and the metrics.
+    """Read new audit entries and, if that is due, the secrets' rotation dates. Write the report and the metrics.
 
     Args:
-        connect: logs in.
+        connect: a function that logs in, and returns the API client.
         settings: `audit_file`, `open_folders`, `rights`, `teams`, `root_passwords`, `remind_days` and `metrics_file`.
         state: directory of the report, which also has the position in the log.
         now: whether to read the dates in any case.
@@ -38,69 +38,74 @@ def run(connect: Callable[[], Api], settings: Mapping[str, Any], state: Path, *,
     Raises:
         TeamError: the service did not respond. Findings from the audit log are still reported.
     """
-    report = {"offsets": {}, "reads": {}, "dangers": {}, "dates": [], "missing": [], "followed": 0, "surveyed": 0}
-    kept: dict[str, Any] = report | {"damaged": {}} | files.read_or_empty(state / REPORT)
-    _follow(kept, settings)
+    defaults = {"offsets": {}, "reads": {}, "dangers": {}, "dates": [], "missing": [], "followed": 0, "surveyed": 0}
+    report: dict[str, Any] = defaults | {"damaged": {}} | files.read_or_empty(state / REPORT)
+    _follow_audit_log(report, settings)
     try:
-        is_due = now or not 0 <= time.time() - kept["surveyed"] < _SURVEY_INTERVAL
-        if is_due or kept["reads"] or kept["missing"]:
+        is_due = now or not 0 <= time.time() - report["surveyed"] < _SURVEY_INTERVAL
+        if is_due or report["reads"] or report["missing"]:
             api = connect()
-            for secret in list(kept["reads"]):
-                _note_read(api, secret, kept["reads"][secret])
-                del kept["reads"][secret]
-            expected = [each for each in settings["root_passwords"] if is_due or each in kept["missing"]]
-            kept["missing"] = [
-                each for each in expected if not root_password.is_stored(api.request("GET", f"teams/metadata/{each}"))
+            for secret in list(report["reads"]):
+                _record_read(api, secret, report["reads"][secret])
+                del report["reads"][secret]
+            expected = [path for path in settings["root_passwords"] if is_due or path in report["missing"]]
+            report["missing"] = [
+                path for path in expected if not root_password.is_stored(api.request("GET", f"teams/metadata/{path}"))
             ]
             if is_due:
-                kept["dates"], kept["surveyed"] = list(_survey(api, settings)), int(time.time())
+                report["dates"], report["surveyed"] = list(_survey(api, settings)), int(time.time())
     except TeamError:
-        kept["dates"], kept["missing"] = [], []  # they may be solved, and the other nodes report them
-        kept["surveyed"] = min(kept["surveyed"], int(time.time()) - _SURVEY_INTERVAL)
+        report["dates"], report["missing"] = [], []  # they may be outdated, and the other nodes report current ones
+        report["surveyed"] = min(report["surveyed"], int(time.time()) - _SURVEY_INTERVAL)
         raise
     finally:
         dangers = [
-            (RIGHTS, f"{what}, first at {each['time'][:19]} UTC in {each['path']}. Make sure that the team has agreed.")
-            for what, each in kept["dangers"].items()
+            (
+                PERMISSIONS_CHANGED,
+                f"{message}, first at {finding['time'][:19]} UTC in {finding['path']}. Make sure that the team has agreed.",
+            )
+            for message, finding in report["dangers"].items()
         ]
-        damaged = [(RIGHTS, _damage(file)) for file in kept["damaged"]]
+        damaged = [(PERMISSIONS_CHANGED, _damage_message(file)) for file in report["damaged"]]
         missing = [
-            (ROOT, f"teams/{each} is missing. See `journalctl -u team-host` on that host, or run egi.secrets.site.")
-            for each in kept["missing"]
+            (ROOT, f"teams/{path} is missing. See `journalctl -u team-host` on that host, or run egi.secrets.site.")
+            for path in report["missing"]
         ]
-        problems = (*dangers, *damaged, *missing, *kept["dates"])
-        kept["problems"] = [{"alert": alert, "what": _printable(what)} for alert, what in problems]
-        files.write(state / REPORT, json.dumps(kept))
-        metrics.write(Path(settings["metrics_file"]), _metrics(kept))
+        problems = (*dangers, *damaged, *missing, *report["dates"])
+        report["problems"] = [{"alert": alert, "what": _printable(message)} for alert, message in problems]
+        files.write(state / REPORT, json.dumps(report))
+        metrics.write(Path(settings["metrics_file"]), _metrics(report))
 
 
-def _follow(kept: dict[str, Any], settings: Mapping[str, Any]) -> None:
+def _follow_audit_log(report: dict[str, Any], settings: Mapping[str, Any]) -> None:
     started = int(time.time())
-    since = (kept["followed"] or started) - _SLACK
-    dangers = {what: each for what, each in kept["dangers"].items() if started - each["seen"] < _DANGER_SHOWN}
+    since = (report["followed"] or started) - _MTIME_TOLERANCE
+    dangers = {
+        message: finding for message, finding in report["dangers"].items() if started - finding["seen"] < _FINDING_LIFETIME
+    }
     damaged: list[str] = []
-    for entry in audit.new_entries(Path(settings["audit_file"]), kept["offsets"], since, damaged):
+    for entry in audit.new_entries(Path(settings["audit_file"]), report["offsets"], since, damaged):
         if secret := audit.root_password_read(entry):
-            kept["reads"][secret] = entry["time"]
+            report["reads"][secret] = entry["time"]
         # Before the first run, the log has the changes that set the teams up.
-        if kept["followed"] and (what := audit.danger(entry, settings["open_folders"], settings["rights"])):
-            dangers.setdefault(what, {"time": entry["time"], "path": entry["request"]["path"]})["seen"] = started
-    kept["dangers"], kept["followed"] = dangers, started
+        if report["followed"] and (message := audit.danger(entry, settings["open_folders"], settings["rights"])):
+            dangers.setdefault(message, {"time": entry["time"], "path": entry["request"]["path"]})["seen"] = started
+    report["dangers"], report["followed"] = dangers, started
     for file in damaged:
-        if file not in kept["damaged"]:
-            print(_damage(file))
-    shown = {file: seen for file, seen in kept["damaged"].items() if started - seen < _DANGER_SHOWN}
-    kept["damaged"] = shown | dict.fromkeys(damaged, started)
+        if file not in report["damaged"]:
+            print(_damage_message(file))
+    shown = {file: seen for file, seen in report["damaged"].items() if started - seen < _FINDING_LIFETIME}
+    report["damaged"] = shown | dict.fromkeys(damaged, started)
 
 
-def _damage(file: str) -> str:
+def _damage_message(file: str) -> str:
     return (
         f"{file} on {socket.gethostname()} is truncated or damaged, so permission changes and reads of root passwords may "
         "have been missed. Run egi.secrets.operate.show_drift, and `team-host root-password --now` on the hosts of teams."
     )
 
 
-def _note_read(api: Api, secret: str, when: str) -> None:
+def _record_read(api: Api, secret: str, when: str) -> None:
     """Record the first read of the newest version. Later reads must not postpone the rotation."""
     metadata = api.request("GET", f"teams/metadata/{secret}")
     if metadata and not root_password.first_read(metadata):
@@ -108,15 +113,15 @@ def _note_read(api: Api, secret: str, when: str) -> None:
 
 
 def _survey(api: Api, settings: Mapping[str, Any]) -> Iterator[tuple[str, str]]:
-    todo = [f"{team}/" for team in settings["teams"]]
-    while todo:
-        path = todo.pop(0)
+    pending = [f"{team}/" for team in settings["teams"]]
+    while pending:
+        path = pending.pop(0)
         if path.endswith("/"):
-            todo += [path + name for name in api.request("LIST", f"teams/metadata/{path}").get("keys", [])]
+            pending += [path + name for name in api.request("LIST", f"teams/metadata/{path}").get("keys", [])]
         elif path.split("/")[1:2] == ["root"] and path not in settings["root_passwords"]:
             continue  # its host is retired, or does not rotate
-        elif found := problem(path, api.request("GET", f"teams/metadata/{path}"), api.now, settings["remind_days"]):
-            yield found
+        elif finding := problem(path, api.request("GET", f"teams/metadata/{path}"), api.now, settings["remind_days"]):
+            yield finding
 
 
 def problem(path: str, metadata: Mapping[str, Any], now: datetime, remind_days: int) -> tuple[str, str] | None:
@@ -124,27 +129,27 @@ def problem(path: str, metadata: Mapping[str, Any], now: datetime, remind_days: 
 
     Args:
         path: below the mount, `<team>/<folder>/…`.
-        metadata: of the secret.
+        metadata: the secret's metadata.
         now: the server's time.
-        remind_days: how long before its date a secret is named.
+        remind_days: how many days before its rotation date a secret is reported.
     """
     folder, version = [*path.split("/"), ""][1], root_password.newest(metadata)
     if folder == "keys" or not root_password.is_stored(metadata):
         return None
-    noted = metadata.get("custom_metadata") or {}
-    owner, due, today = noted.get("owner", "").strip(), _date(noted.get("rotate_by", "")), now.astimezone(UTC).date()
+    custom = metadata.get("custom_metadata") or {}
+    owner, due, today = custom.get("owner", "").strip(), _date(custom.get("rotate_by", "")), now.astimezone(UTC).date()
     if folder == "root":
         read, stored = root_password.first_read(metadata), datetime.fromisoformat(version["created_time"])
-        unfinished = noted.get("in_use") != str(metadata["current_version"]) and now - stored > _PATIENCE / 24
-        late = (read and now - read > _PATIENCE) or (due and today > due + _PATIENCE) or unfinished
-        what = f"The host has not rotated teams/{path} in time"
-        if locked := noted.get("locked_at"):
-            what = f"Root is locked since {locked[:19]} UTC on the host of teams/{path}, so that password does not work"
-        return (ROOT, f"{what}. See `journalctl -u team-host` there.") if late or locked else None
+        unfinished = custom.get("in_use") != str(metadata["current_version"]) and now - stored > _ROTATION_GRACE / 24
+        late = (read and now - read > _ROTATION_GRACE) or (due and today > due + _ROTATION_GRACE) or unfinished
+        message = f"The host has not rotated teams/{path} in time"
+        if locked := custom.get("locked_at"):
+            message = f"Root is locked since {locked[:19]} UTC on the host of teams/{path}, so that password does not work"
+        return (ROOT, f"{message}. See `journalctl -u team-host` there.") if late or locked else None
     if owner and due:
         soon = (due - today).days <= remind_days
         return (DUE, f"{owner} must rotate teams/{path} by {due}, and then set its next date.") if soon else None
-    if folder == "tls" and not noted:
+    if folder == "tls" and not custom:
         return None
     return DUE, f"teams/{path} needs an owner and a date like 2027-06-30, in its metadata `owner` and `rotate_by`."
 
@@ -158,10 +163,10 @@ def _date(text: str) -> date | None:
 
 def _printable(text: str) -> str:
     """Return a message without control characters, because members choose the names and owners in it."""
-    return "".join(each if each.isprintable() else "?" for each in text)
+    return "".join(character if character.isprintable() else "?" for character in text)
 
 
 def _metrics(report: Mapping[str, Any]) -> Iterator[str]:
-    for each in report["problems"]:
-        yield metrics.line("secrets_team_problem", 1, alert=each["alert"], what=each["what"])
+    for finding in report["problems"]:
+        yield metrics.line("secrets_team_problem", 1, alert=finding["alert"], what=finding["what"])
     yield metrics.line("secrets_team_watch_timestamp_seconds", report["surveyed"])
