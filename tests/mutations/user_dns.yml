@@ -2,7 +2,7 @@
 - fault: A user can change another's host.
   promise: docs/user-dns.md
   file: roles/user_dns/files/user_dns/hosts.py
-  old: "lambda entry: entry.host.created_by_id == person.user.pk"
+  old: "lambda entry: entry.host.created_by_id == account.user.pk"
   new: "lambda entry: True"
   test: molecule/user-dns/tests/test_2_doors.py::test_the_matrix
   playbook: egi.secrets.deploy.user_dns

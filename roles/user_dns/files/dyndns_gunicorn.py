@@ -7,5 +7,5 @@ timeout = 30
 worker_tmp_dir = "/run/dyndns"
 control_socket_disable = True  # its default path is in the home directory, and this user has none
 accesslog = errorlog = "-"
-# Without the query, which can have the code of a sign-in.
+# Omit the query string, which can contain the authorization code of a sign-in.
 access_log_format = '%({x-real-ip}i)s "%(m)s %(U)s" %(s)s %(M)sms "%(a)s"'

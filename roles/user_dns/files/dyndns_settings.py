@@ -58,10 +58,10 @@ LOGGING = {
     "loggers": {"user_dns": {"level": "INFO"}, "django": {"level": "ERROR"}, "social": {"level": "WARNING"}},
 }
 
-# Users own names next to this service's. With the prefix, their servers cannot set cookies for it.
+# Users own host names in the same domain as this service. The __Host- prefix stops their servers from setting its cookies.
 SESSION_COOKIE_NAME, CSRF_COOKIE_NAME = "__Host-session", "__Host-csrf"
 SESSION_COOKIE_SECURE = CSRF_COOKIE_SECURE = True
-SESSION_COOKIE_AGE = 3600  # s; the entitlements of a session are those of its sign-in
+SESSION_COOKIE_AGE = 3600  # seconds; short, because entitlements are read only at sign-in
 SECURE_HSTS_SECONDS = 30 * 86400
 
 AUTHENTICATION_BACKENDS = ("social_core.backends.egi_checkin.EGICheckinOpenIdConnect",)

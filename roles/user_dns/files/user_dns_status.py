@@ -16,32 +16,36 @@ from urllib.parse import urlsplit
 
 SETTINGS = Path("/etc/dyndns/settings.json")
 CERTIFICATE = "/etc/dyndns/server.crt"
-DAYS = 14
+EXPIRY_WARNING_DAYS = 14
 
 
 def read() -> dict[str, Any]:
-    """Ask the service through nginx, as users do."""
+    """Request the status through nginx, which users' requests also pass, and check the certificate's expiry."""
     url = urlsplit(json.loads(SETTINGS.read_text(encoding="utf-8"))["url"])
-    # This asks the host itself, which may not have the CA of its own certificate.
+    # Skip verification: the request stays on this host, which may not have the CA of its own certificate.
     context = ssl.SSLContext(ssl.PROTOCOL_TLS_CLIENT)
     context.check_hostname, context.verify_mode = False, ssl.CERT_NONE
     try:
         with closing(http.client.HTTPSConnection("127.0.0.1", url.port, timeout=6, context=context)) as connection:
             connection.request("GET", "/status")
-            found: dict[str, Any] = json.load(connection.getresponse())
+            status: dict[str, Any] = json.load(connection.getresponse())
     except (OSError, ValueError, http.client.HTTPException):
-        found = {"hosts": None, "problems": ["The service does not respond. Read `journalctl -u dyndns -u nginx`."]}
-    expiry = ["openssl", "x509", "-noout", "-in", CERTIFICATE, "-checkend", str(DAYS * 86400)]
+        status = {"hosts": None, "problems": ["The service does not respond. Read `journalctl -u dyndns -u nginx`."]}
+    expiry = ["openssl", "x509", "-noout", "-in", CERTIFICATE, "-checkend", str(EXPIRY_WARNING_DAYS * 86400)]
     if subprocess.run(expiry, capture_output=True, check=False).returncode:
-        found["problems"].append(f"The certificate of {url.hostname} expires within {DAYS} days. Deploy a new one.")
-    return found
+        status["problems"].append(
+            f"The certificate of {url.hostname} expires within {EXPIRY_WARNING_DAYS} days. Deploy a new one."
+        )
+    return status
 
 
-def metrics(found: dict[str, Any]) -> str:
+def metrics(status: dict[str, Any]) -> str:
     """Return the result in the text format of Prometheus."""
     lines = [f"secrets_user_dns_check_timestamp_seconds {time.time():.0f}"]
-    lines += [] if found["hosts"] is None else [f"secrets_user_dns_hosts {found['hosts']}"]
-    lines += [f"secrets_user_dns_problem{{what={json.dumps(each, ensure_ascii=False)}}} 1" for each in found["problems"]]
+    lines += [] if status["hosts"] is None else [f"secrets_user_dns_hosts {status['hosts']}"]
+    lines += [
+        f"secrets_user_dns_problem{{what={json.dumps(problem, ensure_ascii=False)}}} 1" for problem in status["problems"]
+    ]
     return "\n".join([*lines, ""])
 
 
@@ -49,13 +53,13 @@ def main() -> int:
     """Print the result, or write the metrics."""
     parser = argparse.ArgumentParser(prog="user-dns-status", description=__doc__)
     parser.add_argument("--metrics", type=Path, metavar="FILE", help="write the metrics to this file, and exit with 0")
-    file, found = parser.parse_args().metrics, read()
+    file, status = parser.parse_args().metrics, read()
     if file:
-        file.with_suffix(".part").write_text(metrics(found), encoding="utf-8")
+        file.with_suffix(".part").write_text(metrics(status), encoding="utf-8")
         file.with_suffix(".part").replace(file)
         return 0
-    print(json.dumps(found, indent=1))
-    return 2 if found["problems"] else 0
+    print(json.dumps(status, indent=1))
+    return 2 if status["problems"] else 0
 
 
 if __name__ == "__main__":

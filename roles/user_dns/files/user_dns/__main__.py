@@ -14,39 +14,43 @@ django.setup()
 from . import blocks, hosts, repair  # noqa: E402 - needs django.setup()
 from .config import config  # noqa: E402 - the same
 
-_SHOWN = 10  # changes
+_MAX_CHANGES_SHOWN = 10
 _PLAYBOOKS = "egi.secrets.operate"
 
 
 def _repair(options: argparse.Namespace) -> int:
     report = repair.repair(remove_unknown=options.remove_unknown)
-    if len(report.changed) > _SHOWN:
+    if len(report.changed) > _MAX_CHANGES_SHOWN:
         print("\n".join(report.changed), file=sys.stderr)
-        report.changed[_SHOWN:] = [f"There are {len(report.changed) - _SHOWN} more changes."]
+        report.changed[_MAX_CHANGES_SHOWN:] = [f"There are {len(report.changed) - _MAX_CHANGES_SHOWN} more changes."]
     return _print(report, options, "The zones are equal to the database.")
 
 
-def _print(report: repair.Report, options: argparse.Namespace, otherwise: str = "Nothing was changed.") -> int:
-    lines = [*report.changed, *report.notes, *report.errors] or [otherwise]
+def _print(report: repair.Report, options: argparse.Namespace, default: str = "Nothing was changed.") -> int:
+    lines = [*report.changed, *report.notes, *report.errors] or [default]
     print(json.dumps(dataclasses.asdict(report)) if options.json else "\n".join(lines))
     return 1 if report.errors else 0
 
 
 def _block(options: argparse.Namespace) -> int:
     """Block users. This needs neither the database nor DNS, so it also works while they are down."""
-    before, given = blocks.listed(), {each.lower(): each for each in options.subjects}
+    already_blocked, subjects = blocks.listed(), {key.lower(): key for key in options.subjects}
     if not options.check:
-        blocks.add(given)
+        blocks.add(subjects)
     verb = "would be" if options.check else "is"
-    report = repair.Report([f"{given[each]} {verb} blocked in the Dynamic DNS." for each in sorted(given.keys() - before)])
+    report = repair.Report(
+        [f"{subjects[key]} {verb} blocked in the Dynamic DNS." for key in sorted(subjects.keys() - already_blocked)]
+    )
     if not options.all_of_cluster:
-        report.notes += [f"{given[each]} was already blocked in the Dynamic DNS." for each in sorted(given.keys() & before)]
+        report.notes += [
+            f"{subjects[key]} was already blocked in the Dynamic DNS." for key in sorted(subjects.keys() & already_blocked)
+        ]
         return _print(report, options)
     if not options.check:
         blocks.COPIED.touch()
     report.notes += [
-        f"{each} is blocked in the Dynamic DNS, but not in the cluster. Run {_PLAYBOOKS}.block_user or unblock_user."
-        for each in sorted(before - given.keys())
+        f"{key} is blocked in the Dynamic DNS, but not in the cluster. Run {_PLAYBOOKS}.block_user or unblock_user."
+        for key in sorted(already_blocked - subjects.keys())
     ]
     return _print(report, options)
 
@@ -70,9 +74,9 @@ def _unblock(options: argparse.Namespace) -> int:
     return _print(report, options)
 
 
-def _kept(options: argparse.Namespace) -> int:
+def _show_kept(options: argparse.Namespace) -> int:
     subject = options.subject
-    names = ", ".join(each.fqdn for each in hosts.entries().filter(host__created_by__username__iexact=subject))
+    names = ", ".join(entry.fqdn for entry in hosts.entries().filter(host__created_by__username__iexact=subject))
     if blocks.is_blocked(subject):
         note = f"{subject} is blocked in the Dynamic DNS. If that is not intended, run {_PLAYBOOKS}.unblock_user."
     elif names:
@@ -91,12 +95,12 @@ def _subject(text: str) -> str:
 def _show(options: argparse.Namespace) -> int:
     entry = hosts.find(options.name)
     subject = entry.host.created_by.username if entry else options.name
-    found = hosts.entries().filter(host__created_by__username=subject)
-    print(f"The hosts of {subject}:" if found else f"No host has the name or the owner {options.name}.")
-    for each in found:
-        addresses = "blocked" if each.blocked else " ".join(filter(None, (each.ipv4, each.ipv6))) or "no address"
-        print(f"  {each.fqdn}  {addresses}  last used {each.used:%Y-%m-%d %H:%M} UTC")
-    return 0 if found else 1
+    entries = hosts.entries().filter(host__created_by__username=subject)
+    print(f"The hosts of {subject}:" if entries else f"No host has the name or the owner {options.name}.")
+    for owned in entries:
+        addresses = "blocked" if owned.blocked else " ".join(filter(None, (owned.ipv4, owned.ipv6))) or "no address"
+        print(f"  {owned.fqdn}  {addresses}  last used {owned.used:%Y-%m-%d %H:%M} UTC")
+    return 0 if entries else 1
 
 
 def main() -> int:
@@ -125,7 +129,7 @@ def main() -> int:
     command.set_defaults(run=_unblock)
     command = commands.add_parser("kept", parents=[reporting], help="show what a user keeps here after remove_user")
     command.add_argument("subject", type=_subject, help="the user's subject at Check-in")
-    command.set_defaults(run=_kept)
+    command.set_defaults(run=_show_kept)
     command = commands.add_parser("show", help="show the owner of a host, and all hosts of that owner")
     command.add_argument("name", help="a host's full name, or a subject at Check-in")
     command.set_defaults(run=_show)

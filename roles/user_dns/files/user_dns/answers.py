@@ -18,15 +18,16 @@ def refusal(request: HttpRequest, error: RefusedError) -> HttpResponse:
     """Return the error response for a refused request."""
     path = request.path.rstrip("/")
     if path in ("/nic/update", "/nic/delete", "/myip"):
-        # Clients compare the whole text, or take a second line for a second host.
+        # Put the reason into a header, because clients compare the whole body, or read a second line as a second host.
         reason = {"X-Reason": one_line(error)}
         return HttpResponse(error.code or "dnserr", status=error.status, content_type="text/plain", headers=reason)
     if path.startswith("/nic/"):
-        said = {"status": "error", "message": error.code or str(error), "detail": str(error)}
-        return JsonResponse(said, status=error.status)
+        body = {"status": "error", "message": error.code or str(error), "detail": str(error)}
+        return JsonResponse(body, status=error.status)
     if path.startswith("/api/") or path in ("/present", "/cleanup", "/status"):
         return JsonResponse({"detail": str(error)}, status=error.status)
-    return render(None, "user_dns/error.html", {"error": error}, status=error.status)  # without the database
+    # No request, so that rendering does not need the database.
+    return render(None, "user_dns/error.html", {"error": error}, status=error.status)
 
 
 def one_line(error: RefusedError) -> str:
@@ -37,15 +38,15 @@ def one_line(error: RefusedError) -> str:
 def for_programs(*methods: str) -> Callable[[View], View]:
     """Decorate an API view. The view must not use the session, because it has no CSRF check."""
 
-    def decorate(answer: View) -> View:
-        @wraps(answer)
+    def decorate(handler: View) -> View:
+        @wraps(handler)
         def view(request: HttpRequest, **arguments: object) -> HttpResponse:
             if request.method not in methods:
                 response = refusal(request, RefusedError(f"Use the method {' or '.join(methods)}.", 405, "badagent"))
                 response.headers["Allow"] = ", ".join(methods)
                 return response
             try:
-                return answer(request, **arguments)
+                return handler(request, **arguments)
             except RefusedError as error:
                 return refusal(request, error)
 

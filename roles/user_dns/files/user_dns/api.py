@@ -1,4 +1,4 @@
-"""The JSON routes of EGI's Dynamic DNS below /nic/. They take only access tokens: with cookies, a link could call them."""
+"""The JSON routes of EGI's Dynamic DNS below /nic/. They accept only access tokens, because cookies would allow CSRF."""
 
 from __future__ import annotations
 
@@ -12,7 +12,7 @@ from . import addresses, hosts, logins, rules
 from .answers import View, for_programs
 from .config import Zone, config
 from .errors import RefusedError
-from .logins import Person
+from .logins import Account
 from .models import Entry
 
 Json = dict[str, Any]
@@ -20,73 +20,73 @@ Json = dict[str, Any]
 _HOST_FIELDS = ("available", "client_faults", "server_faults", "abuse", "tls_update_ipv4", "tls_update_ipv6")
 
 
-def _route(answer: Callable[[HttpRequest, Person], Json]) -> View:
-    @wraps(answer)
+def _route(handler: Callable[[HttpRequest, Account], Json]) -> View:
+    @wraps(handler)
     def view(request: HttpRequest) -> HttpResponse:
-        return JsonResponse({"status": "ok", **answer(request, logins.by_token(request))})
+        return JsonResponse({"status": "ok", **handler(request, logins.by_token(request))})
 
     return for_programs("GET")(view)
 
 
 @_route
-def domains(_: HttpRequest, person: Person) -> Json:
+def domains(_: HttpRequest, account: Account) -> Json:
     """List the domains in which the user may register names. VO domains are `private`."""
-    usable = [each for each in config().zones.values() if each.is_open_to(person.entitlements)]
+    usable = [zone for zone in config().zones.values() if zone.is_open_to(account.entitlements)]
     return {
-        "private": [domain_fields(each) for each in usable if each.entitlements],
-        "public": [domain_fields(each) for each in usable if not each.entitlements],
+        "private": [domain_fields(zone) for zone in usable if zone.entitlements],
+        "public": [domain_fields(zone) for zone in usable if not zone.entitlements],
     }
 
 
 @_route
-def own_hosts(request: HttpRequest, person: Person) -> Json:
+def own_hosts(request: HttpRequest, account: Account) -> Json:
     """List the user's hosts."""
-    found = hosts.entries().filter(host__created_by=person.user)
+    entries = hosts.entries().filter(host__created_by=account.user)
     if (domain := request.GET.get("domain")) is not None:
         if rules.canonical(domain) not in config().zones:
             raise RefusedError(f"Unknown domain: {domain}")
-        found = found.filter(host__domain__name=rules.canonical(domain))
-    return {"hosts": [host_fields(each) for each in found]}
+        entries = entries.filter(host__domain__name=rules.canonical(domain))
+    return {"hosts": [host_fields(entry) for entry in entries]}
 
 
 @_route
-def register(request: HttpRequest, person: Person) -> Json:
+def register(request: HttpRequest, account: Account) -> Json:
     """Register a name."""
     name, domain = _name(request)
     wildcard = request.GET.get("wildcard", "").lower()
     if wildcard not in ("true", "1", "yes", "false", "0", "no", ""):
         raise RefusedError("wildcard must be true or false.")
     entry, secret = hosts.register(
-        person,
+        account,
         name,
         domain,
         addresses=addresses.read(dict(request.GET.lists()), "register", request.META["REMOTE_ADDR"]),
         wildcard=wildcard in ("true", "1", "yes"),
         comment=request.GET.get("comment", ""),
     )
-    update = f"{config().url}/nic/update"
-    more = {
+    update_url = f"{config().url}/nic/update"
+    credentials = {
         "update_secret": secret,
-        "IPv4_update_url_basic_auth": update.replace("//", f"//{entry.fqdn}:{secret}@"),
-        "IPv4_update_url_bearer_auth": f"{update}?hostname={entry.fqdn}&myip=${{myip}}",
+        "IPv4_update_url_basic_auth": update_url.replace("//", f"//{entry.fqdn}:{secret}@"),
+        "IPv4_update_url_bearer_auth": f"{update_url}?hostname={entry.fqdn}&myip=${{myip}}",
     }
-    return {"message": "Host registered.", "host": host_fields(entry) | more}
+    return {"message": "Host registered.", "host": host_fields(entry) | credentials}
 
 
 @_route
-def unregister(request: HttpRequest, person: Person) -> Json:
+def unregister(request: HttpRequest, account: Account) -> Json:
     """Delete a host."""
     fqdn = ".".join(_name(request))
-    anothers = RefusedError("This host belongs to another user.", 401, "badauth")
-    with hosts.owned(fqdn, person, anothers if hosts.find(fqdn) else None) as entry:
+    not_owner = RefusedError("This host belongs to another user.", 401, "badauth")
+    with hosts.owned(fqdn, account, not_owner if hosts.find(fqdn) else None) as entry:
         hosts.delete(entry)
     return {"message": "Host unregistered.", "host": _short_host(entry)}
 
 
 @_route
-def generate_secret(request: HttpRequest, person: Person) -> Json:
+def generate_secret(request: HttpRequest, account: Account) -> Json:
     """Replace the secret of a host."""
-    with hosts.owned(".".join(_name(request)), person, RefusedError("Host does not exist")) as entry:
+    with hosts.owned(".".join(_name(request)), account, RefusedError("Host does not exist")) as entry:
         return {"secret": hosts.new_secret(entry)}
 
 

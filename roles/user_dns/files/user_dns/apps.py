@@ -7,7 +7,7 @@ from django.db.models.signals import post_save, pre_delete
 
 
 class UserDns(AppConfig):
-    """The app."""
+    """The Django app configuration."""
 
     name = "user_dns"
 

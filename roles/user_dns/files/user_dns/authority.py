@@ -15,7 +15,7 @@ from .config import config
 from .errors import RefusedError
 
 _KEY = Path("/etc/dyndns/acme-account.key")
-_PATIENCE = datetime.timedelta(seconds=50)  # the Infrastructure Manager waits for 60 s
+_ORDER_TIMEOUT = datetime.timedelta(seconds=50)  # the Infrastructure Manager waits for 60 s
 
 
 def issue(request: bytes, present: Callable[[str], None]) -> str:
@@ -25,20 +25,20 @@ def issue(request: bytes, present: Callable[[str], None]) -> str:
         request: the CSR as PEM.
         present: publishes a TXT value.
     """
-    deadline = datetime.datetime.now() + _PATIENCE  # the library compares it with the local time
+    deadline = datetime.datetime.now() + _ORDER_TIMEOUT  # the library compares it with the local time
     try:
         authority = _log_in()
         order = authority.new_order(request)
         pending = [
-            offer
-            for each in order.authorizations
-            for offer in each.body.challenges
-            if each.body.status == messages.STATUS_PENDING and isinstance(offer.chall, challenges.DNS01)
+            challenge
+            for authorization in order.authorizations
+            for challenge in authorization.body.challenges
+            if authorization.body.status == messages.STATUS_PENDING and isinstance(challenge.chall, challenges.DNS01)
         ]
-        for offer in pending:
-            present(offer.validation(authority.net.key))
-        for offer in pending:
-            authority.answer_challenge(offer, offer.response(authority.net.key))
+        for challenge in pending:
+            present(challenge.validation(authority.net.key))
+        for challenge in pending:
+            authority.answer_challenge(challenge, challenge.response(authority.net.key))
         return _finalize(authority, authority.poll_authorizations(order, deadline), deadline)
     except messages.Error as error:
         status = {"badCSR": 400, "rateLimited": 429}.get(error.code or "", 502)
@@ -48,7 +48,7 @@ def issue(request: bytes, present: Callable[[str], None]) -> str:
 
 
 def _finalize(authority: client.ClientV2, order: messages.OrderResource, deadline: datetime.datetime) -> str:
-    """Send the request. Some CAs accept a name that is only its common name, so that is not refused earlier."""
+    """Submit the CSR, and return the chain. A name that is only in the CN is not refused earlier: some CAs accept it."""
     try:
         return str(authority.finalize_order(order, deadline).fullchain_pem)
     except messages.Error as error:
@@ -59,7 +59,7 @@ def _finalize(authority: client.ClientV2, order: messages.OrderResource, deadlin
 
 
 def _log_in() -> client.ClientV2:
-    """Find the account of the key, or create it."""
+    """Return an ACME client for this service's account. Create the account if it does not exist."""
     key = josepy.JWKRSA.load(_KEY.read_bytes())
     network = client.ClientNetwork(key, user_agent="egi-secrets", timeout=10)
     directory = client.ClientV2.get_directory(config().acme_directory, network)
@@ -73,6 +73,6 @@ def _log_in() -> client.ClientV2:
     )
     try:
         authority.new_account(account)
-    except errors.ConflictError as known:
-        network.account = messages.RegistrationResource(uri=known.location, body=messages.Registration())
+    except errors.ConflictError as existing:
+        network.account = messages.RegistrationResource(uri=existing.location, body=messages.Registration())
     return authority

@@ -1,7 +1,7 @@
 """The blocked users: those in `user_dns_blocked_users`, and those blocked by egi.secrets.operate.block_user.
 
 Each of the latter is an empty file. It is not in the database, so the restore of a dump unblocks nobody. Each request reads
-the folder, so a block needs no restart. As in the cluster, the letter case of their subjects does not count.
+the folder, so a block needs no restart. As in the cluster, their subjects are case-insensitive.
 """
 
 from __future__ import annotations
@@ -13,13 +13,13 @@ from urllib.parse import quote, unquote
 from .config import STATE, config
 
 FOLDER = STATE / "blocked"
-COPIED = STATE / "blocks-copied"  # this host has got all blocks of the cluster at least once
+COPIED = STATE / "blocks-copied"  # exists once the cluster's list of blocked users has been copied to this host
 
 
 def listed() -> set[str]:
     """Return the subjects that block_user has blocked, in lower case."""
     try:
-        return {unquote(each.name) for each in FOLDER.iterdir()}
+        return {unquote(file.name) for file in FOLDER.iterdir()}
     except FileNotFoundError:  # any other error must refuse the request
         return set()
 

@@ -12,27 +12,27 @@ from . import authority, csr, hosts, logins, orders, turns
 from .answers import for_programs
 from .config import config
 from .errors import RefusedError
-from .logins import Person
+from .logins import Account
 
 log = logging.getLogger(__name__)
 
 
 @for_programs("GET", "POST")
 def certificate(request: HttpRequest, fqdn: str) -> HttpResponse:
-    """Return the last certificate of a host, after POST a new one."""
-    person = logins.by_token(request)
-    with hosts.owned(fqdn, person) as entry:
+    """Return a host's latest certificate. POST orders a new one first."""
+    account = logins.by_token(request)
+    with hosts.owned(fqdn, account) as entry:
         fqdn, chain = entry.fqdn, entry.certificate
     if request.method == "POST":
-        wanted = csr.checked(_request_in(request), fqdn)
-        chain = _order(person, fqdn, wanted, "" if csr.renews(wanted, chain) else entry.zone.counted_domain)
+        csr_pem = csr.checked(_read_csr(request), fqdn)
+        chain = _order(account, fqdn, csr_pem, "" if csr.renews(csr_pem, chain) else entry.zone.counted_domain)
     if not chain:
         raise RefusedError("Certificate not available", 404)
-    name = {"Content-Disposition": f'attachment; filename="{fqdn}.pem"'}
-    return HttpResponse(chain, content_type="application/x-pem-file", headers=name)
+    headers = {"Content-Disposition": f'attachment; filename="{fqdn}.pem"'}
+    return HttpResponse(chain, content_type="application/x-pem-file", headers=headers)
 
 
-def _request_in(request: HttpRequest) -> bytes:
+def _read_csr(request: HttpRequest) -> bytes:
     try:
         if request.content_type == "application/json":
             return str(json.loads(request.body)["csr"]).encode()
@@ -41,34 +41,34 @@ def _request_in(request: HttpRequest) -> bytes:
         raise RefusedError('Send the certificate request as JSON {"csr": "…"}, or as the upload `file`.') from None
 
 
-def _order(person: Person, fqdn: str, request: bytes, domain: str) -> str:
+def _order(account: Account, fqdn: str, request: bytes, domain: str) -> str:
     """Order and store a certificate. The host is not locked meanwhile, so its owner is checked at each step."""
     if not config().acme_directory:
         raise RefusedError("This service orders no certificates. Use an ACME client with the host's secret.", 501)
 
     def change(value: str, *, present: bool) -> None:
-        with hosts.owned(fqdn, person) as entry:
+        with hosts.owned(fqdn, account) as entry:
             hosts.set_challenge(entry, value, present=present)
 
     def clean_up(value: str) -> None:
         with suppress(RefusedError):  # repair.py removes it later
             change(value, present=False)
 
-    # The other threads of the process stay free for updates.
-    with turns.at_most(3, ("orders", person.user.pk)), turns.at_most(6, "orders"), ExitStack() as afterwards:
+    # Limit concurrent orders, so that the other threads of the process stay free for DNS updates.
+    with turns.at_most(3, ("orders", account.user.pk)), turns.at_most(6, "orders"), ExitStack() as cleanups:
 
         def present(value: str) -> None:
             change(value, present=True)
-            afterwards.callback(clean_up, value)
+            cleanups.callback(clean_up, value)
 
-        order = orders.count(person.user, domain)
+        order = orders.count(account.user, domain)
         try:
             chain = authority.issue(request, present)
         except RefusedError as error:
             log.warning("No certificate for %s: %s", fqdn, error)
             orders.failed(order)
             raise
-    with hosts.owned(fqdn, person) as entry:
+    with hosts.owned(fqdn, account) as entry:
         entry.certificate = chain
         entry.save()
     log.info("%s has a new certificate", fqdn)

@@ -7,8 +7,8 @@ from contextlib import suppress
 
 from .config import STATE
 
-JUMP = 6 * 3600  # seconds between two repairs; they run every ten minutes
-_LAST_RUN, _JUMPED = STATE / "clock-read", STATE / "clock-jumped"  # empty files: their time counts
+JUMP = 6 * 3600  # seconds; a longer gap between two repair runs counts as a jump. They run every ten minutes
+_LAST_RUN, _JUMPED = STATE / "clock-read", STATE / "clock-jumped"  # empty files; only their modification time is used
 
 
 def steady_for() -> float:

@@ -9,7 +9,7 @@ from functools import cache
 from pathlib import Path
 
 FILE = Path("/etc/dyndns/settings.json")
-STATE = Path("/var/lib/dyndns")  # its files have no content: their time says when something last happened
+STATE = Path("/var/lib/dyndns")  # has empty marker files, whose modification time shows when something last happened
 
 
 @dataclass(frozen=True)
@@ -27,12 +27,12 @@ class Zone:
 
     @property
     def counted_domain(self) -> str:
-        """The domain for which a CA counts the certificates of this zone."""
+        """The registered domain to which the CA applies its rate limit for this zone."""
         return self.registered_domain or ".".join(self.name.split(".")[-2:])
 
     def is_open_to(self, entitlements: Collection[str]) -> bool:
         """Return whether a user with these entitlements may register names."""
-        return not self.entitlements or any(each in entitlements for each in self.entitlements)
+        return not self.entitlements or any(entitlement in entitlements for entitlement in self.entitlements)
 
 
 @dataclass(frozen=True, repr=False)  # it has secrets
@@ -64,10 +64,10 @@ class Config:
 @cache
 def config() -> Config:
     """Read the settings."""
-    given = json.loads(FILE.read_text(encoding="utf-8"))
-    keys, domains = given.pop("update_keys"), given.pop("domains")
+    values = json.loads(FILE.read_text(encoding="utf-8"))
+    keys, domains = values.pop("update_keys"), values.pop("domains")
     zones = {
-        each["name"]: Zone(**each | {"expire_days": int(each.get("expire_days", 0))}, key=keys[each["name"]])
-        for each in domains
+        domain["name"]: Zone(**domain | {"expire_days": int(domain.get("expire_days", 0))}, key=keys[domain["name"]])
+        for domain in domains
     }
-    return Config(zones=zones, **given)
+    return Config(zones=zones, **values)

@@ -22,32 +22,32 @@ _UNREADABLE = (
 def checked(pem: bytes, fqdn: str) -> bytes:
     """Return the request as PEM, if it names only the host and its wildcard.
 
-    The CA remembers which names this service has proven. So this check alone keeps a user from the names of others.
+    The CA caches the names that this service has validated. So only this check protects the names of other users.
     """
     try:
         request = x509.load_pem_x509_csr(pem)
         signed = request.is_signature_valid
-        names: list[object] = [each.value for each in request.subject.get_attributes_for_oid(x509.NameOID.COMMON_NAME)]
+        names: list[object] = [name.value for name in request.subject.get_attributes_for_oid(x509.NameOID.COMMON_NAME)]
         for extension in request.extensions:
             if isinstance(extension.value, x509.SubjectAlternativeName):
-                names += [each.value if isinstance(each, x509.DNSName) else each for each in extension.value]
+                names += [name.value if isinstance(name, x509.DNSName) else name for name in extension.value]
     except _UNREADABLE:
         raise RefusedError("This is not a certificate request in PEM format.") from None
     if not signed:
         raise RefusedError("The signature of the certificate request is not valid.")
     if not names or not all(
-        isinstance(each, str) and each.isascii() and each.lower() in (fqdn, f"*.{fqdn}") for each in names
+        isinstance(name, str) and name.isascii() and name.lower() in (fqdn, f"*.{fqdn}") for name in names
     ):
         raise RefusedError(f"The certificate request must name {fqdn}, *.{fqdn} or both, and nothing else.")
     return request.public_bytes(Encoding.PEM)
 
 
 def missing_option(pem: bytes) -> str:
-    """Return the option of `openssl req` that a checked request lacks, if its common name is no alternative name."""
+    """Return the `openssl req` option that adds a CSR's common name to its alternative names; empty if it is there."""
     request = x509.load_pem_x509_csr(pem)
     if _names(request) == _alternative_names(request.extensions):
         return ""
-    return f"-addext 'subjectAltName={','.join(f'DNS:{each}' for each in sorted(_names(request)))}'"
+    return f"-addext 'subjectAltName={','.join(f'DNS:{name}' for name in sorted(_names(request)))}'"
 
 
 def renews(pem: bytes, chain: str) -> bool:
@@ -61,9 +61,9 @@ def renews(pem: bytes, chain: str) -> bool:
 
 def _names(request: x509.CertificateSigningRequest) -> set[str]:
     common = request.subject.get_attributes_for_oid(x509.NameOID.COMMON_NAME)
-    return {str(each.value).lower() for each in common} | _alternative_names(request.extensions)
+    return {str(attribute.value).lower() for attribute in common} | _alternative_names(request.extensions)
 
 
 def _alternative_names(extensions: x509.Extensions) -> set[str]:
-    lists = [each.value for each in extensions if isinstance(each.value, x509.SubjectAlternativeName)]
-    return {name.lower() for each in lists for name in each.get_values_for_type(x509.DNSName)}
+    lists = [extension.value for extension in extensions if isinstance(extension.value, x509.SubjectAlternativeName)]
+    return {name.lower() for names in lists for name in names.get_values_for_type(x509.DNSName)}

@@ -14,7 +14,7 @@ from .errors import RefusedError
 
 @for_programs("POST")
 def change(request: HttpRequest, *, present: bool) -> HttpResponse:
-    """Add or remove one value."""
+    """Add or remove one TXT value."""
     name, secret = views.basic_authenticate(request.headers.get("Authorization", "")) or ("", "")
     try:
         with hosts.with_secret(name, secret) as entry:

@@ -1,4 +1,4 @@
-"""/nic/update and /nic/delete. The views of nsupdate.info answer them, with the host locked and the input checked."""
+"""/nic/update and /nic/delete. This module locks the host and validates the input, then calls nsupdate.info's views."""
 
 from __future__ import annotations
 
@@ -13,7 +13,8 @@ from . import addresses, answers, hosts, logins, rules
 from .errors import DnsError, RefusedError
 from .models import REFUSED, Entry
 
-# DynDNS2 answers errors with 200. The Infrastructure Manager takes that for a success, so access tokens get these.
+# DynDNS2 returns errors with HTTP 200, which the Infrastructure Manager treats as success. So requests with an access token
+# get these status codes instead.
 _STATUS = {b"nohost": 404, b"notfqdn": 400, b"abuse": 403, b"dnserr": 502}
 _WITH_SECRET = {"update": views.NicUpdateView.as_view(), "delete": views.NicDeleteView.as_view()}
 _WITH_TOKEN = {"update": views.AuthorizedNicUpdateView.as_view(), "delete": views.AuthorizedNicDeleteView.as_view()}
@@ -25,7 +26,7 @@ def change(request: HttpRequest, action: str) -> HttpResponse:
     has_token = request.headers.get("Authorization", "").lower().startswith("bearer ")
     try:
         request.GET = _parameters(request)
-        request.method = "GET"  # the views take no other
+        request.method = "GET"  # nsupdate.info's views accept only GET
         response = _with_token(request, action) if has_token else _with_secret(request, action)
     except RefusedError as error:
         if error.code == "badauth":
@@ -40,23 +41,23 @@ def _parameters(request: HttpRequest) -> QueryDict:
     """Return the parameters of the query and of the form."""
     if request.body and not request.POST:
         raise RefusedError("Send the parameters in the URL, or as a form with POST.")
-    given = request.GET.copy()
-    given.update(request.POST)
-    names = {rules.canonical(each) for each in given.pop("hostname", []) if each}
-    if len(names) > 1 or not all(each.isprintable() for each in names):
+    parameters = request.GET.copy()
+    parameters.update(request.POST)
+    names = {rules.canonical(name) for name in parameters.pop("hostname", []) if name}
+    if len(names) > 1 or not all(name.isprintable() for name in names):
         raise RefusedError("hostname must be the name of one host.", 404, "nohost")
     if names:
-        given["hostname"] = names.pop()
-    return given
+        parameters["hostname"] = names.pop()
+    return parameters
 
 
 def _call(view: answers.View, request: HttpRequest, action: str, entry: Entry) -> HttpResponse:
-    """Give a view only checked addresses: for any other, it would take the caller's."""
+    """Call a view with validated addresses. nsupdate.info would replace an invalid address with the caller's."""
     caller, agent = request.META["REMOTE_ADDR"], request.headers.get("User-Agent", "")
     try:
         request.GET["myip"] = ",".join(addresses.read(dict(request.GET.lists()), action, caller, agent))
     except RefusedError as error:
-        # For the host's page, because routers show no reason. An exception would undo it.
+        # Save the reason for the web UI, because routers do not show it. Raising would roll back the transaction.
         entry.host.register_client_result(REFUSED + answers.one_line(error), fault=True)
         return answers.refusal(request, error)
     response = view(request)
@@ -75,16 +76,16 @@ def _with_secret(request: HttpRequest, action: str) -> HttpResponse:
 
 
 def _with_token(request: HttpRequest, action: str) -> HttpResponse:
-    person, name = logins.by_token(request), request.GET.get("hostname", "")
+    account, name = logins.by_token(request), request.GET.get("hostname", "")
     if name and "." not in name:
         raise RefusedError("hostname is the host's full name.", code="notfqdn")
-    request.user = person.user
-    with hosts.owned(name, person) as entry:
+    request.user = account.user
+    with hosts.owned(name, account) as entry:
         return _call(_WITH_TOKEN[action], request, action, entry)
 
 
 def set_record(fqdn: dnstools.FQDN, address: str) -> None:
-    """Take the place of nsupdate.main.dnstools.update."""
+    """Set a host's address. This replaces nsupdate.main.dnstools.update."""
     entry = _entry(fqdn)
     if getattr(entry, rules.family(address)) == address:
         Entry.objects.filter(pk=entry.pk).update(used=timezone.now())
@@ -93,7 +94,7 @@ def set_record(fqdn: dnstools.FQDN, address: str) -> None:
 
 
 def delete_record(fqdn: dnstools.FQDN, kind: str) -> None:
-    """Take the place of nsupdate.main.dnstools.delete."""
+    """Delete a host's address. This replaces nsupdate.main.dnstools.delete."""
     _set(_entry(fqdn), "ipv4" if kind == "A" else "ipv6", "")
 
 

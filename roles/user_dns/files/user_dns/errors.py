@@ -8,8 +8,8 @@ class RefusedError(Exception):
 
     Args:
         text: a message for the user.
-        status: of HTTP.
-        code: the word that EGI's API has for it, if any.
+        status: the HTTP status code.
+        code: the error code in EGI's API, such as `badauth`, if there is one.
     """
 
     def __init__(self, text: str, status: int = 400, code: str = "") -> None:

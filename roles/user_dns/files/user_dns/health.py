@@ -1,4 +1,4 @@
-"""/status: the problems of the service, for `user-dns-status`. nginx lets only the host itself ask."""
+"""/status: the problems of the service, for `user-dns-status`. nginx allows only requests from this host."""
 
 from __future__ import annotations
 
@@ -14,7 +14,7 @@ from .answers import for_programs
 from .config import STATE, Zone, config
 from .errors import DnsError
 
-# File in STATE → seconds after which it is too old, and the problem then.
+# Marker file in STATE → its maximum age in seconds, and the message if it is older.
 _JOBS = {
     "copied": (3 * 3600, "No dump was copied off the host for 3 hours. Read `journalctl -u dyndns-dump`."),
     "repaired": (3600, "The zones were not compared with the database for an hour. Run `user-dns repair`."),
@@ -25,10 +25,13 @@ _JOBS = {
 def status(_: HttpRequest) -> HttpResponse:
     """Return the number of hosts, a message for each problem, and the users whom block_user has blocked here."""
     with ThreadPoolExecutor() as pool:
-        checks = [pool.submit(_checkin), *(pool.submit(_servers, each) for each in config().zones.values())]
-    problems = [problem for each in checks if (problem := each.result())]
-    for name, (oldest, problem) in _JOBS.items():
-        if not (STATE / name).exists() or abs(time.time() - (STATE / name).stat().st_mtime) > oldest:
+        checks = [
+            pool.submit(_checkin_problem),
+            *(pool.submit(_dns_problem, dns_zone) for dns_zone in config().zones.values()),
+        ]
+    problems = [problem for check in checks if (problem := check.result())]
+    for name, (max_age, problem) in _JOBS.items():
+        if not (STATE / name).exists() or abs(time.time() - (STATE / name).stat().st_mtime) > max_age:
             problems.append(problem)
     blocked = {"blocked": sorted(blocks.listed()), "blocks_copied": blocks.COPIED.exists()}
     try:
@@ -37,15 +40,15 @@ def status(_: HttpRequest) -> HttpResponse:
         return JsonResponse({"hosts": None, "problems": ["PostgreSQL does not respond. Start it.", *problems], **blocked})
 
 
-def _servers(place: Zone) -> str:
+def _dns_problem(dns_zone: Zone) -> str:
     try:
-        behind = zone.behind(place)
+        behind = zone.behind(dns_zone)
     except DnsError as error:
         return f"{error} Users cannot change names there."
-    return f"The secondary {', '.join(behind)} is down, or has an old copy of {place.name}." if behind else ""
+    return f"The secondary {', '.join(behind)} is down, or has an old copy of {dns_zone.name}." if behind else ""
 
 
-def _checkin() -> str:
+def _checkin_problem() -> str:
     try:
         logins.discover()
     except requests.RequestException as error:

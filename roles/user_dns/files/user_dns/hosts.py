@@ -18,13 +18,13 @@ from nsupdate.main.models import Domain, Host, make_random_password
 from . import rules, turns, zone
 from .config import Zone, config
 from .errors import DnsError, RefusedError
-from .logins import Person
+from .logins import Account
 from .models import Entry
 
 log = logging.getLogger(__name__)
 
-_MOST_REQUESTS = 8  # of one user in one process, which has 16 threads
-_MOST_CHALLENGES = 10
+_MAX_CONCURRENT_REQUESTS = 8  # per user and process. A process has 16 threads
+_MAX_CHALLENGES = 10
 _CHALLENGE_VALUE = re.compile(r"[A-Za-z0-9_-]{43}")  # RFC 8555, section 8.4
 
 
@@ -39,8 +39,8 @@ def find(fqdn: str) -> Entry | None:
     name, _, domain = rules.canonical(fqdn).partition(".")
     if not rules.LABEL.fullmatch(name) or domain not in config().zones:
         return None
-    found: Entry | None = entries().filter(host__name=name, host__domain__name=domain).first()
-    return found
+    entry: Entry | None = entries().filter(host__name=name, host__domain__name=domain).first()
+    return entry
 
 
 @contextmanager
@@ -53,10 +53,10 @@ def locked(fqdn: str) -> Iterator[Entry | None]:
         yield find(fqdn) if rules.LABEL.fullmatch(name) and domain in config().zones and rows.first() else None
 
 
-def owned(fqdn: str, person: Person, missing: RefusedError | None = None) -> AbstractContextManager[Entry]:
+def owned(fqdn: str, account: Account, missing: RefusedError | None = None) -> AbstractContextManager[Entry]:
     """Lock a user's host for a change. Another user's host is treated as missing."""
     refusal = missing or RefusedError("You have no host with this name.", 404, "nohost")
-    return _opened(fqdn, lambda entry: entry.host.created_by_id == person.user.pk, refusal)
+    return _authorise_and_lock(fqdn, lambda entry: entry.host.created_by_id == account.user.pk, refusal)
 
 
 def with_secret(fqdn: str, secret: str) -> AbstractContextManager[Entry]:
@@ -66,17 +66,21 @@ def with_secret(fqdn: str, secret: str) -> AbstractContextManager[Entry]:
         refuse_blocked(entry)  # a blocked host has no secret
         return bool(check_password(secret, entry.host.update_secret))
 
-    return _opened(fqdn, is_right, RefusedError("The host's name or its secret is wrong.", 401, "badauth"))
+    return _authorise_and_lock(fqdn, is_right, RefusedError("The host's name or its secret is wrong.", 401, "badauth"))
 
 
 @contextmanager
-def _opened(fqdn: str, may: Callable[[Entry], bool], refusal: RefusedError) -> Iterator[Entry]:
+def _authorise_and_lock(fqdn: str, is_allowed: Callable[[Entry], bool], refusal: RefusedError) -> Iterator[Entry]:
     """Authorise before locking, so that others can neither hold the lock nor use up the owner's request slots."""
-    seen = find(fqdn)
-    if seen is None or not may(seen):
+    unlocked = find(fqdn)
+    if unlocked is None or not is_allowed(unlocked):
         raise refusal
-    with turns.at_most(_MOST_REQUESTS, seen.host.created_by_id), locked(fqdn) as entry:
-        if entry is None or entry.pk != seen.pk or (entry.host.update_secret != seen.host.update_secret and not may(entry)):
+    with turns.at_most(_MAX_CONCURRENT_REQUESTS, unlocked.host.created_by_id), locked(fqdn) as entry:
+        if (
+            entry is None
+            or entry.pk != unlocked.pk
+            or (entry.host.update_secret != unlocked.host.update_secret and not is_allowed(entry))
+        ):
             raise refusal
         refuse_blocked(entry)
         yield entry
@@ -89,57 +93,58 @@ def refuse_blocked(entry: Entry) -> None:
 
 
 def register(
-    person: Person, name: str, domain: str, *, addresses: Sequence[str], wildcard: bool, comment: str
+    account: Account, name: str, domain: str, *, addresses: Sequence[str], wildcard: bool, comment: str
 ) -> tuple[Entry, str]:
     """Register a name, and return the host and its secret. It has at most one address of each family."""
-    place = config().zones.get(rules.canonical(domain))
-    if place is None or not place.is_open_to(person.entitlements):
+    dns_zone = config().zones.get(rules.canonical(domain))
+    if dns_zone is None or not dns_zone.is_open_to(account.entitlements):
         raise RefusedError(f"The domain {domain} does not exist, or is only for the members of a VO.", code="nxdomain")
-    rules.check_name(name, place.name, config().reserved_names)
+    rules.check_name(name, dns_zone.name, config().reserved_names)
     rules.check_comment(comment)
-    by_family = {rules.family(each): each for each in map(rules.host_address, addresses)}
-    with turns.at_most(_MOST_REQUESTS, person.user.pk):
-        in_dns = zone.is_in_use(place, name)
+    by_family = {rules.family(address): address for address in map(rules.host_address, addresses)}
+    with turns.at_most(_MAX_CONCURRENT_REQUESTS, account.user.pk):
+        in_dns = zone.is_in_use(dns_zone, name)
     # The row is saved first. Otherwise a crash could leave a record without an owner, and nobody could register its name.
     with transaction.atomic():
-        User.objects.select_for_update(no_key=True).get(pk=person.user.pk)  # for the number of their hosts
-        row = locked_domain(place)
-        _check_free(person, name, place, in_dns=in_dns)
-        host = Host.objects.create(name=name, domain=row, comment=comment, created_by=person.user)
+        # So that concurrent requests cannot exceed the user's limit of hosts.
+        User.objects.select_for_update(no_key=True).get(pk=account.user.pk)
+        row = locked_domain(dns_zone)
+        _check_free(account, name, dns_zone, in_dns=in_dns)
+        host = Host.objects.create(name=name, domain=row, comment=comment, created_by=account.user)
         entry = Entry.objects.create(host=host, shape=rules.shape(name), wildcard=wildcard)
         secret = new_secret(entry)
-    log.info("%s is registered by %s", entry.fqdn, person.user.username)
+    log.info("%s is registered by %s", entry.fqdn, account.user.username)
     if by_family:
         try:
-            with owned(entry.fqdn, person) as entry:
+            with owned(entry.fqdn, account) as entry:
                 set_addresses(entry, **by_family)
                 for family in by_family:
                     entry.host.poke(family, True)
         except RefusedError as error:
-            text = f"{error} {name}.{place.name} is registered without an address. Set it, and create a new secret."
+            text = f"{error} {name}.{dns_zone.name} is registered without an address. Set it, and create a new secret."
             raise RefusedError(text, error.status, error.code) from None
     return entry, secret
 
 
-def locked_domain(place: Zone) -> Domain:
-    """Return the row of a domain. Nobody else registers a name there until the transaction ends."""
+def locked_domain(dns_zone: Zone) -> Domain:
+    """Lock and return the row of a domain. Nobody else can register a name there until the transaction ends."""
     owner, _ = User.objects.get_or_create(username="inventory", defaults={"is_active": False})
-    Domain.objects.get_or_create(name=place.name, defaults={"nameserver_ip": place.primary, "created_by": owner})
-    return Domain.objects.select_for_update(no_key=True).get(name=place.name)
+    Domain.objects.get_or_create(name=dns_zone.name, defaults={"nameserver_ip": dns_zone.primary, "created_by": owner})
+    return Domain.objects.select_for_update(no_key=True).get(name=dns_zone.name)
 
 
-def _check_free(person: Person, name: str, place: Zone, *, in_dns: bool) -> None:
-    fqdn, most = f"{name}.{place.name}", config().hosts_per_user
-    known = find(fqdn)
-    if known and known.host.created_by_id == person.user.pk:
+def _check_free(account: Account, name: str, dns_zone: Zone, *, in_dns: bool) -> None:
+    fqdn, limit = f"{name}.{dns_zone.name}", config().hosts_per_user
+    existing = find(fqdn)
+    if existing and existing.host.created_by_id == account.user.pk:
         raise RefusedError(f"{fqdn} is already yours.", code="formerr")
-    if in_dns or known or fqdn in config().blocked_hosts:
+    if in_dns or existing or fqdn in config().blocked_hosts:
         raise RefusedError(f"{fqdn} is taken. Choose another name.", code="formerr")
-    alike = entries().filter(shape=rules.shape(name), host__domain__name=place.name)
-    if alike.exclude(host__created_by=person.user).exists():
+    lookalikes = entries().filter(shape=rules.shape(name), host__domain__name=dns_zone.name)
+    if lookalikes.exclude(host__created_by=account.user).exists():
         raise RefusedError(f"{fqdn} looks like the name of another user's host. Choose another name.", code="formerr")
-    if entries().filter(host__created_by=person.user).count() >= most:
-        raise RefusedError(f"You have {most} hosts, which is the limit. Delete one first.", code="formerr")
+    if entries().filter(host__created_by=account.user).count() >= limit:
+        raise RefusedError(f"You have {limit} hosts, which is the limit. Delete one first.", code="formerr")
 
 
 def new_secret(entry: Entry) -> str:
@@ -157,12 +162,12 @@ def set_addresses(entry: Entry, **addresses: str) -> None:
 
 
 def set_challenge(entry: Entry, value: str, *, present: bool) -> None:
-    """Add or remove one TXT value of DNS-01. If there are too many, the oldest goes."""
+    """Add or remove one TXT value of DNS-01. If there are too many, the oldest is removed."""
     if not _CHALLENGE_VALUE.fullmatch(value):
         raise RefusedError("value must be that of a DNS-01 challenge: 43 characters of base64url.")
-    others = sorted((added, each) for each, added in entry.challenges.items() if each != value)
+    others = sorted((added, challenge) for challenge, added in entry.challenges.items() if challenge != value)
     kept = [*others, (time.time(), value)] if present else others
-    entry.challenges = {each: added for added, each in kept[-_MOST_CHALLENGES:]}
+    entry.challenges = {challenge: added for added, challenge in kept[-_MAX_CHALLENGES:]}
     publish(entry)
 
 
@@ -178,10 +183,10 @@ def records(entry: Entry) -> set[zone.Record]:
     """Return the records that DNS must have for a host."""
     label, ttl = entry.host.name, config().ttl
     names = (label, f"*.{label}") if entry.wildcard else (label,)
-    found = {
+    address_records = {
         (name, kind, value, ttl) for name in names for kind, value in (("A", entry.ipv4), ("AAAA", entry.ipv6)) if value
     }
-    return found | {(f"{zone.CHALLENGE}.{label}", "TXT", value, ttl) for value in entry.challenges}
+    return address_records | {(f"{zone.CHALLENGE}.{label}", "TXT", value, ttl) for value in entry.challenges}
 
 
 def publish(entry: Entry) -> None:
@@ -192,7 +197,7 @@ def publish(entry: Entry) -> None:
 
 
 def _check_secondaries(entry: Entry) -> None:
-    """Wait for the secondaries. One that is behind is no error for the user: it gets the change when it is back."""
+    """Wait for the secondaries. A lagging one is only logged, because it gets the change when it recovers."""
     behind = entry.zone.secondaries
     with suppress(DnsError):  # the primary has accepted the change
         behind = zone.behind(entry.zone)

@@ -24,30 +24,30 @@ _VO = re.compile(r":group:([^:#]+)")
 @for_programs("GET")
 def own_hosts(request: HttpRequest, fqdn: str = "") -> HttpResponse:
     """List the user's hosts, or show one."""
-    found = {each.fqdn: _host(each) for each in hosts.entries().filter(host__created_by=logins.by_token(request).user)}
-    return _one(found, fqdn, "host") if fqdn else _page(request, found, _ORDERINGS | {"domain__name": "domain_name"})
+    by_name = {entry.fqdn: _host(entry) for entry in hosts.entries().filter(host__created_by=logins.by_token(request).user)}
+    return _detail(by_name, fqdn, "host") if fqdn else _page(request, by_name, _ORDERINGS | {"domain__name": "domain_name"})
 
 
 @for_programs("GET")
 def domains(request: HttpRequest, name: str = "") -> HttpResponse:
     """List the domains in which the user may register names, or show one."""
-    person = logins.by_token(request)
-    found = {key: _domain(each) for key, each in sorted(config().zones.items()) if each.is_open_to(person.entitlements)}
+    account = logins.by_token(request)
+    by_name = {key: _domain(zone) for key, zone in sorted(config().zones.items()) if zone.is_open_to(account.entitlements)}
     if visibility := request.GET.get("visibility"):
         if visibility not in ("public", "private"):
             raise RefusedError("visibility must be public or private.")
-        found = {key: each for key, each in found.items() if each["public"] == (visibility == "public")}
-    return _one(found, name, "domain") if name else _page(request, found, _ORDERINGS | {"owner": "owner"})
+        by_name = {key: domain for key, domain in by_name.items() if domain["public"] == (visibility == "public")}
+    return _detail(by_name, name, "domain") if name else _page(request, by_name, _ORDERINGS | {"owner": "owner"})
 
 
-def _one(found: Mapping[str, Json], name: str, kind: str) -> HttpResponse:
-    if rules.canonical(name) not in found:
+def _detail(by_name: Mapping[str, Json], name: str, kind: str) -> HttpResponse:
+    if rules.canonical(name) not in by_name:
         raise RefusedError(f"You have no {kind} with this name.", 404)
-    return JsonResponse(found[rules.canonical(name)])
+    return JsonResponse(by_name[rules.canonical(name)])
 
 
-def _page(request: HttpRequest, found: Mapping[str, Json], orderings: Mapping[str, str]) -> HttpResponse:
-    rows = [each for name, each in found.items() if request.GET.get("search", "").strip().lower() in name]
+def _page(request: HttpRequest, by_name: Mapping[str, Json], orderings: Mapping[str, str]) -> HttpResponse:
+    rows = [row for name, row in by_name.items() if request.GET.get("search", "").strip().lower() in name]
     for word in reversed(request.GET.get("ordering", "").replace(",", " ").split()):
         if (field := orderings.get(word.removeprefix("-"), "")) == "":
             raise RefusedError(f"ordering takes {', '.join(orderings)}. A - before the word reverses the order.")
@@ -79,8 +79,8 @@ def _host(entry: Entry) -> Json:
 
 
 def _domain(zone: Zone) -> Json:
-    row = Domain.objects.filter(name=zone.name).first()  # the first host creates it
-    vos = dict.fromkeys(name for each in zone.entitlements for name in _VO.findall(each))
+    row = Domain.objects.filter(name=zone.name).first()  # the row is created with the domain's first host
+    vos = dict.fromkeys(name for entitlement in zone.entitlements for name in _VO.findall(entitlement))
     return {
         "url": f"{config().url}/api/domains/{zone.name}",
         **api.domain_fields(zone),

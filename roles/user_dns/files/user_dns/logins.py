@@ -21,19 +21,19 @@ from . import blocks
 from .config import config
 from .errors import RefusedError
 
-_TIMEOUT = 3  # s for Check-in
-_LONGEST_SUBJECT = 150  # Django's limit for a user name
+_TIMEOUT = 3  # seconds for a request to Check-in
+_MAX_SUBJECT_LENGTH = 150  # Django's limit for a user name
 
 
 @dataclass(frozen=True)
-class Person:
+class Account:
     """A user, whose name is their subject at Check-in, with their entitlements from its userinfo endpoint."""
 
     user: User
     entitlements: list[str]
 
 
-def by_token(request: HttpRequest) -> Person:
+def by_token(request: HttpRequest) -> Account:
     """Return the user of a request's access token."""
     scheme, _, token = request.headers.get("Authorization", "").partition(" ")
     if scheme.lower() != "bearer":
@@ -45,36 +45,36 @@ def by_token(request: HttpRequest) -> Person:
         raise _bad_login("This is not an access token of Check-in.") from None
     if claims.get("iss") != config().issuer or not isinstance(claims.get("exp"), int) or claims["exp"] < time.time():
         raise _bad_login(f"The access token has expired, or is not from {config().issuer}.")
-    audiences = _texts(claims.get("aud"))
+    audiences = _string_list(claims.get("aud"))
     if claims.get("azp") not in config().client_ids or (audiences and not set(audiences) & set(config().audiences)):
         raise _bad_login("The access token was issued for another service.")
     info = _userinfo(token.strip())
     if info.get("sub") != claims.get("sub"):
         raise _bad_login("Check-in does not accept the access token. It needs the scope openid.")
-    return _person(info)
+    return _account(info)
 
 
-def by_session(request: HttpRequest) -> Person | None:
+def by_session(request: HttpRequest) -> Account | None:
     """Return the user who is signed in to the web UI."""
     if not request.user.is_authenticated or blocks.is_blocked(request.user.username):
         return None
     if request.session.get("signed_in", 0) < time.time() - settings.SESSION_COOKIE_AGE:  # each change renews the cookie
         auth.logout(request)
         return None
-    return Person(request.user, request.session.get("entitlements", []))
+    return Account(request.user, request.session.get("entitlements", []))
 
 
 def signed_in(strategy: BaseStrategy, response: Mapping[str, Any], **_: object) -> dict[str, User] | HttpResponse:
     """Find or create the user of a sign-in. This is a step of SOCIAL_AUTH_PIPELINE."""
     try:
-        person = _person(response)
+        account = _account(response)
     except RefusedError as error:
         messages.error(strategy.request, str(error))
         return redirect("/")
-    strategy.session_set("entitlements", person.entitlements)
+    strategy.session_set("entitlements", account.entitlements)
     strategy.session_set("name", response.get("name") or "")  # only if the client gets the scope `profile` by default
     strategy.session_set("signed_in", time.time())
-    return {"user": person.user}
+    return {"user": account.user}
 
 
 def discover() -> str:
@@ -102,18 +102,18 @@ def _userinfo(token: str) -> Mapping[str, Any]:
         raise RefusedError("Check-in does not respond. Try again later.", 503, "911") from None
 
 
-def _person(info: Mapping[str, Any]) -> Person:
+def _account(info: Mapping[str, Any]) -> Account:
     subject = info.get("sub")
-    if not isinstance(subject, str) or not 0 < len(subject) <= _LONGEST_SUBJECT or subject == "inventory":
+    if not isinstance(subject, str) or not 0 < len(subject) <= _MAX_SUBJECT_LENGTH or subject == "inventory":
         raise _bad_login("Check-in gives no usable subject for you.")
     if blocks.is_blocked(subject):
         raise RefusedError("The operators have blocked your account.", 403, "abuse")
-    return Person(User.objects.get_or_create(username=subject)[0], _texts(info.get(config().claim)))
+    return Account(User.objects.get_or_create(username=subject)[0], _string_list(info.get(config().claim)))
 
 
-def _texts(claim: object) -> list[str]:
-    """Return a claim that is a text or a list of texts."""
-    return [str(each) for each in claim] if isinstance(claim, list) else [str(claim)] if claim else []
+def _string_list(claim: object) -> list[str]:
+    """Return a claim, which may be a string or a list, as a list of strings."""
+    return [str(item) for item in claim] if isinstance(claim, list) else [str(claim)] if claim else []
 
 
 def _bad_login(text: str) -> RefusedError:

@@ -13,13 +13,13 @@ def from_nginx(view: View) -> View:
 
     def middleware(request: HttpRequest) -> HttpResponse:
         request.META["REMOTE_ADDR"] = request.headers["X-Real-IP"]
-        request.encoding = "utf-8"  # not the one that the client names
-        # PostgreSQL refuses them in texts.
+        request.encoding = "utf-8"  # ignore the charset that the client declares
+        # PostgreSQL rejects NUL bytes in strings.
         if "%00" in request.META.get("QUERY_STRING", "") or "\0" in request.path:
             return refusal(request, RefusedError("The request has a NUL byte."))
         response = view(request)
         response.headers["Content-Security-Policy"] = "default-src 'none'; style-src 'self'; base-uri 'none'"
-        response.headers["Cache-Control"] = "no-store"  # also GET requests change hosts, and return secrets
+        response.headers["Cache-Control"] = "no-store"  # even GET requests change hosts and return secrets
         return response
 
     return middleware

@@ -1,4 +1,4 @@
-"""What nsupdate.info does not store. It keeps addresses only in DNS, so it could not rebuild a zone."""
+"""Models for the data that nsupdate.info does not store. It keeps addresses only in DNS, so it cannot rebuild a zone."""
 
 from __future__ import annotations
 
@@ -24,7 +24,7 @@ class Entry(models.Model):
     ipv6 = models.CharField(max_length=45, default="")
     challenges = models.JSONField(default=dict)  # TXT value → seconds since the epoch
     certificate = models.TextField(default="")
-    used = models.DateTimeField(default=timezone.now)  # last update, also one without a change
+    used = models.DateTimeField(default=timezone.now)  # time of the last update, even if it changed nothing
 
     @property
     def fqdn(self) -> str:
@@ -38,9 +38,9 @@ class Entry(models.Model):
 
     @property
     def updated(self) -> datetime.datetime | None:
-        """The time of the last update. The host's own times count failures of DNS too, and a restore sets `used`."""
-        tried = [each for each in (self.host.last_update_ipv4, self.host.last_update_ipv6) if each]
-        return min(self.used, max(tried)) if tried else None
+        """The time of the last successful update. nsupdate.info also records failed ones, and a restore resets `used`."""
+        attempts = [time for time in (self.host.last_update_ipv4, self.host.last_update_ipv6) if time]
+        return min(self.used, max(attempts)) if attempts else None
 
     @property
     def refusal(self) -> str:

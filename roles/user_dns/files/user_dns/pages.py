@@ -1,4 +1,4 @@
-"""The web page. It has no scripts: each change is a form."""
+"""The web UI. It uses no JavaScript: each change is a form submission."""
 
 from __future__ import annotations
 
@@ -16,7 +16,7 @@ from . import hosts, logins, rules
 from .answers import View
 from .config import config
 from .errors import RefusedError
-from .logins import Person
+from .logins import Account
 from .models import Entry
 
 _get_or_post = require_http_methods(["GET", "POST"])
@@ -27,13 +27,13 @@ def _for_owner(page: Callable[[HttpRequest, Entry], HttpResponse]) -> View:
 
     @wraps(page)
     def view(request: HttpRequest, fqdn: str) -> HttpResponse:
-        if (person := logins.by_session(request)) is None:
+        if (account := logins.by_session(request)) is None:
             return redirect("/")
         try:
-            with hosts.owned(fqdn, person) as entry:
+            with hosts.owned(fqdn, account) as entry:
                 return page(request, entry)
         except RefusedError as error:
-            return _error(request, str(error), error.status)
+            return _render_error(request, str(error), error.status)
 
     return view
 
@@ -41,14 +41,14 @@ def _for_owner(page: Callable[[HttpRequest, Entry], HttpResponse]) -> View:
 @_get_or_post
 def home(request: HttpRequest) -> HttpResponse:
     """Show the user's hosts, and register a name."""
-    if (person := logins.by_session(request)) is None:
+    if (account := logins.by_session(request)) is None:
         return render(request, "user_dns/sign_in.html", status=403 if request.method == "POST" else 200)
     if request.method == "GET":
-        return _list(request, person)
+        return _render_list(request, account)
     form = request.POST
     try:
         entry, secret = hosts.register(
-            person,
+            account,
             form.get("name", "").strip(),
             form.get("domain", ""),
             addresses=[address] if (address := form.get("address", "").strip()) else [],
@@ -56,9 +56,9 @@ def home(request: HttpRequest) -> HttpResponse:
             comment=form.get("comment", ""),
         )
     except RefusedError as error:
-        return _list(request, person, error)
+        return _render_list(request, account, error)
     messages.success(request, f"{entry.fqdn} is registered.")
-    return _host(request, entry, secret=secret)
+    return _render_host(request, entry, secret=secret)
 
 
 @_get_or_post
@@ -66,7 +66,7 @@ def home(request: HttpRequest) -> HttpResponse:
 def host(request: HttpRequest, entry: Entry) -> HttpResponse:
     """Show a host, and change its addresses, its wildcard and its comment."""
     if request.method == "GET":
-        return _host(request, entry)
+        return _render_host(request, entry)
     try:
         # Only what the user has edited: the VM may have set an address since the page was opened.
         typed = {family: request.POST.get(family, "").strip() for family in ("ipv4", "ipv6")}
@@ -76,7 +76,7 @@ def host(request: HttpRequest, entry: Entry) -> HttpResponse:
         hosts.set_addresses(entry, **addresses)
     except RefusedError as error:
         entry.refresh_from_db()
-        return _host(request, entry, error=error)
+        return _render_host(request, entry, error=error)
     entry.host.comment = request.POST.get("comment", "")
     entry.host.save()
     for family in addresses:
@@ -93,7 +93,7 @@ def secret(request: HttpRequest, entry: Entry) -> HttpResponse:
         messages.error(request, "The secret was already replaced, and stays valid. It cannot be shown again.")
         return redirect("host", entry.fqdn)
     messages.success(request, "The host has a new secret. The old one no longer works.")
-    return _host(request, entry, secret=hosts.new_secret(entry))
+    return _render_host(request, entry, secret=hosts.new_secret(entry))
 
 
 @_get_or_post
@@ -115,8 +115,8 @@ def sign_out(request: HttpRequest) -> HttpResponse:
 
 
 def old_form(request: HttpRequest, reason: str = "") -> HttpResponse:
-    """Answer a form without a valid CSRF token."""
-    return _error(request, "The form is too old, or comes from another site. Open the page again.", 403)
+    """Respond to a form without a valid CSRF token."""
+    return _render_error(request, "The form is too old, or comes from another site. Open the page again.", 403)
 
 
 def _fingerprint(entry: Entry) -> str:
@@ -129,21 +129,21 @@ def _address(text: str, family: str) -> str:
     return text and rules.host_address(text)
 
 
-def _list(request: HttpRequest, person: Person, error: RefusedError | None = None) -> HttpResponse:
-    shown = {
-        "entries": hosts.entries().filter(host__created_by=person.user),
-        "zones": [each for each in config().zones.values() if each.is_open_to(person.entitlements)],
+def _render_list(request: HttpRequest, account: Account, error: RefusedError | None = None) -> HttpResponse:
+    context = {
+        "entries": hosts.entries().filter(host__created_by=account.user),
+        "zones": [zone for zone in config().zones.values() if zone.is_open_to(account.entitlements)],
         "most": config().hosts_per_user,
         "form": request.POST,
         "error": error,
     }
-    return render(request, "user_dns/home.html", shown, status=error.status if error else 200)
+    return render(request, "user_dns/home.html", context, status=error.status if error else 200)
 
 
-def _host(request: HttpRequest, entry: Entry, *, secret: str = "", error: RefusedError | None = None) -> HttpResponse:
+def _render_host(request: HttpRequest, entry: Entry, *, secret: str = "", error: RefusedError | None = None) -> HttpResponse:
     stored = {"ipv4": entry.ipv4, "ipv6": entry.ipv6, "wildcard": entry.wildcard, "comment": entry.host.comment}
     stored |= {"old_ipv4": entry.ipv4, "old_ipv6": entry.ipv6}
-    shown = {
+    context = {
         "entry": entry,
         "secret": secret,
         "fingerprint": _fingerprint(entry),
@@ -154,8 +154,8 @@ def _host(request: HttpRequest, entry: Entry, *, secret: str = "", error: Refuse
         "form": request.POST if error else stored,
         "error": error,
     }
-    return render(request, "user_dns/host.html", shown, status=error.status if error else 200)
+    return render(request, "user_dns/host.html", context, status=error.status if error else 200)
 
 
-def _error(request: HttpRequest, text: str, status: int) -> HttpResponse:
+def _render_error(request: HttpRequest, text: str, status: int) -> HttpResponse:
     return render(request, "user_dns/error.html", {"error": text}, status=status)

@@ -20,7 +20,7 @@ from .config import STATE, Zone, config
 from .errors import DnsError
 from .models import Entry
 
-RESTORED = STATE / "restored"  # the database is older than the zones
+RESTORED = STATE / "restored"  # exists after a restore, while the database is older than the zones
 _CHALLENGE_SECONDS = 3600
 
 
@@ -37,23 +37,23 @@ def repair(*, remove_unknown: bool = False) -> Report:
     """Repair all zones. One that fails does not stop the others."""
     report, restored = Report(), RESTORED.exists()
     if restored:
-        Entry.objects.update(used=timezone.now())  # the dump does not know the last updates
+        Entry.objects.update(used=timezone.now())  # the dump lacks recent updates, so restart the expiry period
     steady = clock.steady_for()
     report.notes += _correct_dates()
     report.changed += end_access()
     report.notes += _unused_settings()
-    _forget_challenges()
+    _expire_challenges()
     call_command("clearsessions")
-    for place in config().zones.values():
+    for dns_zone in config().zones.values():
         try:
-            if steady >= place.expire_days * 86400:
-                report.changed += _expire(place)
+            if steady >= dns_zone.expire_days * 86400:
+                report.changed += _expire(dns_zone)
             else:
                 report.notes.append(
-                    f"This host's clock has jumped, or the host was off. No name of {place.name} expires until the clock "
-                    f"has run for {place.expire_days} days."
+                    f"This host's clock has jumped, or the host was off. No name of {dns_zone.name} expires until the clock "
+                    f"has run for {dns_zone.expire_days} days."
                 )
-            _repair_zone(place, report, restored=restored, remove_unknown=remove_unknown)
+            _repair_zone(dns_zone, report, restored=restored, remove_unknown=remove_unknown)
         except DnsError as error:
             report.errors.append(str(error))
     if not report.errors:
@@ -65,24 +65,24 @@ def repair(*, remove_unknown: bool = False) -> Report:
 
 def end_access() -> Iterator[str]:
     """Permanently remove secrets, addresses and sessions, so that unblocking does not restore a thief's access."""
-    people = Q(username__in=config().blocked_users) | Q(subject__in=blocks.listed())
-    users = list(User.objects.annotate(subject=Lower("username")).filter(people))
+    is_blocked = Q(username__in=config().blocked_users) | Q(subject__in=blocks.listed())
+    users = list(User.objects.annotate(subject=Lower("username")).filter(is_blocked))
     for user in users:
         user.set_unusable_password()  # a new random one, which ends the sessions
         user.save()
-    labels = [each.partition(".")[0] for each in config().blocked_hosts]
+    labels = [fqdn.partition(".")[0] for fqdn in config().blocked_hosts]
     named = Q(host__name__in=labels) | Q(host__created_by__in=users)
-    for each in hosts.entries().filter(named):
-        with hosts.locked(each.fqdn) as entry:
+    for candidate in hosts.entries().filter(named):
+        with hosts.locked(candidate.fqdn) as entry:
             if entry is None or not entry.blocked:
                 continue
             if not hosts.records(entry) and not is_password_usable(entry.host.update_secret):
                 continue
-            had = " ".join(filter(None, (entry.ipv4, entry.ipv6))) or "none"
+            old_addresses = " ".join(filter(None, (entry.ipv4, entry.ipv6))) or "none"
             entry.ipv4, entry.ipv6, entry.challenges, entry.host.update_secret = "", "", {}, make_password(None)
             entry.host.save()
             entry.save()
-        yield f"{each.fqdn} is blocked. Its secret is revoked, and its addresses ({had}) are removed."
+        yield f"{candidate.fqdn} is blocked. Its secret is revoked, and its addresses ({old_addresses}) are removed."
 
 
 def _unused_settings() -> Iterator[str]:
@@ -97,12 +97,12 @@ def _unused_settings() -> Iterator[str]:
         yield f"{domain} is not in user_dns_domains. Its hosts and records are kept, but users cannot see or change them."
 
 
-def _forget_challenges() -> None:
-    oldest = time.time() - _CHALLENGE_SECONDS
-    for each in hosts.entries().exclude(challenges={}):
-        with hosts.locked(each.fqdn) as entry:
+def _expire_challenges() -> None:
+    cutoff = time.time() - _CHALLENGE_SECONDS
+    for candidate in hosts.entries().exclude(challenges={}):
+        with hosts.locked(candidate.fqdn) as entry:
             if entry is not None:
-                entry.challenges = {value: added for value, added in entry.challenges.items() if added > oldest}
+                entry.challenges = {value: added for value, added in entry.challenges.items() if added > cutoff}
                 entry.save()
 
 
@@ -113,53 +113,53 @@ def _correct_dates() -> Iterator[str]:
         yield f"The last update of {number} hosts had a date in the future. It is treated as today's."
 
 
-def _expire(place: Zone) -> Iterator[str]:
-    if not place.expire_days:
+def _expire(dns_zone: Zone) -> Iterator[str]:
+    if not dns_zone.expire_days:
         return
-    oldest = timezone.now() - datetime.timedelta(days=place.expire_days)
-    for each in hosts.entries().filter(host__domain__name=place.name, used__lt=oldest):
-        with hosts.locked(each.fqdn) as entry:
-            if entry is None or entry.used >= oldest or entry.blocked:
+    cutoff = timezone.now() - datetime.timedelta(days=dns_zone.expire_days)
+    for candidate in hosts.entries().filter(host__domain__name=dns_zone.name, used__lt=cutoff):
+        with hosts.locked(candidate.fqdn) as entry:
+            if entry is None or entry.used >= cutoff or entry.blocked:
                 continue
             hosts.delete(entry)
-        yield f"{each.fqdn} had no update for {place.expire_days} days, and is deleted."
+        yield f"{candidate.fqdn} had no update for {dns_zone.expire_days} days, and is deleted."
 
 
-def _repair_zone(place: Zone, report: Report, *, restored: bool, remove_unknown: bool) -> None:
-    in_dns = zone.transfer(place)
-    for each in hosts.entries().filter(host__domain__name=place.name).defer("certificate"):
-        found = in_dns.pop(each.host.name, set())
-        if found == hosts.records(each):
+def _repair_zone(dns_zone: Zone, report: Report, *, restored: bool, remove_unknown: bool) -> None:
+    in_dns = zone.transfer(dns_zone)
+    for candidate in hosts.entries().filter(host__domain__name=dns_zone.name).defer("certificate"):
+        live_records = in_dns.pop(candidate.host.name, set())
+        if live_records == hosts.records(candidate):
             continue
-        with hosts.locked(each.fqdn) as entry:  # read again: its owner may have changed it meanwhile
-            if entry is None or found == hosts.records(entry):
+        with hosts.locked(candidate.fqdn) as entry:  # read again: its owner may have changed it meanwhile
+            if entry is None or live_records == hosts.records(entry):
                 continue
-            if restored and found and not entry.blocked:
-                _take_addresses(entry)
-                done = f"{entry.fqdn} keeps its newer addresses from DNS. Its owner is restored from the dump."
+            if restored and live_records and not entry.blocked:
+                _adopt_addresses(entry)
+                message = f"{entry.fqdn} keeps its newer addresses from DNS. Its owner is restored from the dump."
             elif hosts.records(entry):
-                done = f"The records of {entry.fqdn} are written again."
+                message = f"The records of {entry.fqdn} are written again."
             else:
-                done = f"The records of {entry.fqdn} are removed."
-            zone.replace(place, entry.host.name, hosts.records(entry))
-            report.changed.append(done)
+                message = f"The records of {entry.fqdn} are removed."
+            zone.replace(dns_zone, entry.host.name, hosts.records(entry))
+            report.changed.append(message)
     reserved = {*rules.RESERVED, *config().reserved_names}
     unknown = sorted(label for label in in_dns if label not in reserved)
-    blocked = [label for label in unknown if f"{label}.{place.name}" in config().blocked_hosts]
+    blocked = [label for label in unknown if f"{label}.{dns_zone.name}" in config().blocked_hosts]
     for label in unknown if remove_unknown else blocked:
         with transaction.atomic():
-            hosts.locked_domain(place)
-            if not hosts.find(f"{label}.{place.name}"):
-                zone.replace(place, label, [])
-                report.changed.append(f"The records of {label}.{place.name} are removed.")
+            hosts.locked_domain(dns_zone)
+            if not hosts.find(f"{label}.{dns_zone.name}"):
+                zone.replace(dns_zone, label, [])
+                report.changed.append(f"The records of {label}.{dns_zone.name} are removed.")
     if not remove_unknown and (kept := [label for label in unknown if label not in blocked]):
         report.notes.append(
-            f"{place.name} has {len(kept)} names without an owner: {', '.join(kept[:10])}. Nobody can register them. "
+            f"{dns_zone.name} has {len(kept)} names without an owner: {', '.join(kept[:10])}. Nobody can register them. "
             "If the database is complete, run `user-dns repair --remove-unknown`."
         )
 
 
-def _take_addresses(entry: Entry) -> None:
+def _adopt_addresses(entry: Entry) -> None:
     """Adopt the addresses that the owner set in DNS after the dump. Their clients would not send them again."""
     label = entry.host.name
     entry.ipv4, entry.ipv6 = (zone.lookup(entry.zone, label, kind) for kind in ("A", "AAAA"))

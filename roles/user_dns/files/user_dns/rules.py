@@ -1,4 +1,4 @@
-"""What users may type: names, addresses and comments. docs/user-dns.md states these rules."""
+"""Validates user input: names, addresses and comments. docs/user-dns.md states these rules."""
 
 from __future__ import annotations
 
@@ -9,16 +9,16 @@ from collections.abc import Iterable
 
 from .errors import RefusedError
 
-# Browsers, mail programs and CAs give these names a meaning, or people take them for the domain's owner.
+# These names are special to browsers, mail programs or CAs, or could be mistaken for the domain's owner.
 RESERVED = (
     *("www", "mail", "smtp", "imap", "mx", "ns", "ns1", "ns2", "dns", "localhost", "wpad", "isatap"),
     *("autoconfig", "autodiscover", "mta-sts", "openpgpkey", "admin", "root", "hostmaster", "postmaster", "abuse"),
     *("security", "support", "login", "aai", "checkin", "egi", "nsupdate", "vault", "secrets"),
 )
 LABEL = re.compile(r"[a-z0-9]([a-z0-9-]{0,61}[a-z0-9])?")
-_LONGEST_NAME = 253 - len("_acme-challenge.")
-_LONGEST_COMMENT = 255
-_ALIKE = (("-", ""), ("rn", "m"), ("vv", "w"), ("0", "o"), ("1", "l"), ("i", "l"))
+_MAX_NAME_LENGTH = 253 - len("_acme-challenge.")
+_MAX_COMMENT_LENGTH = 255
+_LOOKALIKES = (("-", ""), ("rn", "m"), ("vv", "w"), ("0", "o"), ("1", "l"), ("i", "l"))
 
 
 def canonical(fqdn: str) -> str:
@@ -27,26 +27,26 @@ def canonical(fqdn: str) -> str:
 
 
 def shape(name: str) -> str:
-    """Return a text that is the same for names that look alike."""
-    for letters, alike in _ALIKE:
+    """Return a normalised form that is equal for names that look alike, such as `mail` and `rnai1`."""
+    for letters, alike in _LOOKALIKES:
         name = name.replace(letters, alike)
     return name
 
 
 def check_name(name: str, domain: str, reserved: Iterable[str]) -> None:
-    """Refuse the first label of a name that nobody may register."""
+    """Refuse a host name (without its domain) that is invalid or reserved."""
     if not LABEL.fullmatch(name):
         if name.isascii() and LABEL.fullmatch(name.lower()):
             raise RefusedError(f"Names are in lower case. Write {name.lower()}.", code="formerr")
         raise RefusedError("A name has 1 to 63 of the characters a-z, 0-9 and -, and no - at its ends.", code="formerr")
-    if len(f"{name}.{domain}") > _LONGEST_NAME:
-        raise RefusedError(f"With its domain, a name has at most {_LONGEST_NAME} characters.", code="formerr")
+    if len(f"{name}.{domain}") > _MAX_NAME_LENGTH:
+        raise RefusedError(f"With its domain, a name has at most {_MAX_NAME_LENGTH} characters.", code="formerr")
     if name[2:4] == "--":
         raise RefusedError("A name cannot have -- in positions 3 and 4, as internationalised names do.", code="formerr")
-    for each in (*RESERVED, *reserved):
-        if shape(each) == shape(name):
-            what = "is reserved" if each == name else f"looks like the reserved name {each}"
-            raise RefusedError(f"The name {name} {what}. Choose another one.", code="formerr")
+    for reserved_name in (*RESERVED, *reserved):
+        if shape(reserved_name) == shape(name):
+            problem = "is reserved" if reserved_name == name else f"looks like the reserved name {reserved_name}"
+            raise RefusedError(f"The name {name} {problem}. Choose another one.", code="formerr")
 
 
 def address(text: str) -> str:
@@ -77,5 +77,5 @@ def family(checked: str) -> str:
 
 def check_comment(comment: str) -> None:
     """Refuse a comment that cannot be stored or shown as it is."""
-    if len(comment) > _LONGEST_COMMENT or any(unicodedata.category(each) in ("Cc", "Cs") for each in comment):
-        raise RefusedError(f"A comment is one line of at most {_LONGEST_COMMENT} characters.", code="formerr")
+    if len(comment) > _MAX_COMMENT_LENGTH or any(unicodedata.category(char) in ("Cc", "Cs") for char in comment):
+        raise RefusedError(f"A comment is one line of at most {_MAX_COMMENT_LENGTH} characters.", code="formerr")

@@ -23,12 +23,12 @@ from .errors import DnsError
 CHALLENGE = "_acme-challenge"
 Record = tuple[str, str, str, int]  # name without the zone, type, value, TTL
 
-_TIMEOUT = 3.0  # s for the primary
-_PATIENCE = 2.0  # s for all secondaries
+_PRIMARY_TIMEOUT = 3.0  # seconds
+_SECONDARIES_TIMEOUT = 2.0  # seconds, for all of them together
 _FAILURES = (OSError, EOFError, dns.exception.DNSException)
 
 
-def _places(label: str) -> list[tuple[str, str]]:
+def _record_keys(label: str) -> list[tuple[str, str]]:
     """Return the names and types that belong to a host."""
     return [(label, "A"), (label, "AAAA"), (f"*.{label}", "A"), (f"*.{label}", "AAAA"), (f"{CHALLENGE}.{label}", "TXT")]
 
@@ -36,73 +36,73 @@ def _places(label: str) -> list[tuple[str, str]]:
 def replace(zone: Zone, label: str, records: Iterable[Record]) -> None:
     """Replace all records of a host, in one update."""
     update = dns.update.UpdateMessage(zone.name)
-    for name, kind in _places(label):
+    for name, kind in _record_keys(label):
         update.delete(name, kind)
     for name, kind, value, ttl in records:
         update.add(name, ttl, kind, value)
-    _ask(zone, update)
+    _send(zone, update)
 
 
 def is_in_use(zone: Zone, label: str) -> bool:
     """Return whether the zone has records at or below a name."""
-    return _ask(zone, dns.message.make_query(f"{label}.{zone.name}", "A")).rcode() != dns.rcode.NXDOMAIN
+    return _send(zone, dns.message.make_query(f"{label}.{zone.name}", "A")).rcode() != dns.rcode.NXDOMAIN
 
 
 def lookup(zone: Zone, name: str, kind: str) -> str:
     """Return the first value of a record at the primary; empty if there is none."""
-    answer = _ask(zone, dns.message.make_query(f"{name}.{zone.name}", kind)).answer
+    answer = _send(zone, dns.message.make_query(f"{name}.{zone.name}", kind)).answer
     return str(answer[0][0]) if answer and answer[0].rdtype == dns.rdatatype.from_text(kind) else ""
 
 
 def behind(zone: Zone) -> list[str]:
-    """Wait until the secondaries have all that the primary has now. Return those that do not."""
-    serial = _serial(_ask(zone, dns.message.make_query(zone.name, "SOA")).answer)
+    """Wait until the secondaries have the primary's current serial. Return those that are still behind."""
+    serial = _serial(_send(zone, dns.message.make_query(zone.name, "SOA")).answer)
     if serial is None:
         raise DnsError(f"The DNS server {zone.primary} does not have the zone {zone.name}.")
-    waiting, end, pause = list(zone.secondaries), time.monotonic() + _PATIENCE, 0.005
-    while waiting and time.monotonic() < end:
+    waiting, deadline, pause = list(zone.secondaries), time.monotonic() + _SECONDARIES_TIMEOUT, 0.005
+    while waiting and time.monotonic() < deadline:
         time.sleep(pause)
-        waiting, pause = [each for each in waiting if not _has(zone, each, serial)], min(2 * pause, 0.1)
+        waiting, pause = [server for server in waiting if not _has_serial(zone, server, serial)], min(2 * pause, 0.1)
     return waiting
 
 
 def transfer(zone: Zone) -> dict[str, set[Record]]:
     """Return the records that the primary has for each host."""
-    found: defaultdict[str, set[Record]] = defaultdict(set)
+    records: defaultdict[str, set[Record]] = defaultdict(set)
     try:
         for message in dns.query.xfr(zone.primary, zone.name, keyring=_key(zone), timeout=30):  # type: ignore[arg-type]
-            for each in message.answer:
-                name, kind = str(each.name).lower(), dns.rdatatype.to_text(each.rdtype)
+            for rrset in message.answer:
+                name, kind = str(rrset.name).lower(), dns.rdatatype.to_text(rrset.rdtype)
                 label = name.rpartition(".")[2]
-                if name != "@" and (name, kind) in _places(label):
-                    found[label] |= {(name, kind, str(value).strip('"'), each.ttl) for value in each}
+                if name != "@" and (name, kind) in _record_keys(label):
+                    records[label] |= {(name, kind, str(value).strip('"'), rrset.ttl) for value in rrset}
     except _FAILURES as error:
         raise DnsError(f"The DNS server {zone.primary} does not transfer {zone.name}: {error}") from None
-    return dict(found)
+    return dict(records)
 
 
 def _key(zone: Zone) -> dns.tsig.Key:
     return dns.tsig.Key(zone.name, zone.key, dns.tsig.HMAC_SHA512)
 
 
-def _ask(zone: Zone, message: dns.message.Message) -> dns.message.Message:
+def _send(zone: Zone, message: dns.message.Message) -> dns.message.Message:
     """Send a signed message to the primary."""
     message.use_tsig(_key(zone))
     try:
-        answer = dns.query.tcp(message, zone.primary, timeout=_TIMEOUT)
+        response = dns.query.tcp(message, zone.primary, timeout=_PRIMARY_TIMEOUT)
     except _FAILURES as error:
         raise DnsError(f"The primary DNS server of {zone.name} fails: {str(error).rstrip('.')}.") from None
-    if answer.rcode() not in (dns.rcode.NOERROR, dns.rcode.NXDOMAIN):
-        raise DnsError(f"The primary DNS server of {zone.name} answers {dns.rcode.to_text(answer.rcode())}.")
-    return answer
+    if response.rcode() not in (dns.rcode.NOERROR, dns.rcode.NXDOMAIN):
+        raise DnsError(f"The primary DNS server of {zone.name} answers {dns.rcode.to_text(response.rcode())}.")
+    return response
 
 
-def _has(zone: Zone, secondary: str, serial: dns.serial.Serial) -> bool:
+def _has_serial(zone: Zone, secondary: str, serial: dns.serial.Serial) -> bool:
     with suppress(*_FAILURES):
-        found = _serial(dns.query.udp(dns.message.make_query(zone.name, "SOA"), secondary, timeout=0.5).answer)
-        return found is not None and bool(found >= serial)
+        current = _serial(dns.query.udp(dns.message.make_query(zone.name, "SOA"), secondary, timeout=0.5).answer)
+        return current is not None and bool(current >= serial)
     return False
 
 
 def _serial(answer: list[dns.rrset.RRset]) -> dns.serial.Serial | None:
-    return next((dns.serial.Serial(each[0].serial) for each in answer if each.rdtype == dns.rdatatype.SOA), None)
+    return next((dns.serial.Serial(rrset[0].serial) for rrset in answer if rrset.rdtype == dns.rdatatype.SOA), None)

@@ -1,1 +1,1 @@
-"""Versions of the tables. Never change one that was released: add the next."""
+"""Database migrations. Never change a released migration: add a new one."""
