@@ -23,7 +23,7 @@ def compile_once(name: str, source: bytes) -> CodeType:
     with contextlib.suppress(OSError):
         return marshal.loads(file.read_bytes())  # type: ignore[no-any-return]  # noqa: S302  # only root can write it
     code: CodeType = compile_source(name, source)
-    with contextlib.suppress(OSError):  # another user than root, or a full disk
+    with contextlib.suppress(OSError):  # the user is not root, or the disk is full
         part = file.with_suffix(f".{os.getpid()}")
         part.write_bytes(marshal.dumps(code))
         part.replace(file)

@@ -52,7 +52,7 @@ def set_ttl(host: Any, *, check: bool) -> bool:  # noqa: ANN401
     name = host.get_fqdn()
     primary, _, zone, _, label, key_name, key, algorithm = dnstools.get_ns_info(name)
     answer = dns.query.udp(dns.message.make_query(str(name), "A"), primary, timeout=dnstools.UPDATE_TIMEOUT).answer
-    record = next((each for each in answer if each.rdtype == dns.rdatatype.A), None)
+    record = next((rrset for rrset in answer if rrset.rdtype == dns.rdatatype.A), None)
     if record is None or record.ttl == settings.RECORD_TTL:
         return False
     if not check:
@@ -71,24 +71,24 @@ def declare(declaration: dict[str, Any], *, check: bool) -> tuple[list[str], lis
     if created:
         owner.set_unusable_password()
         owner.save()
-    for each in declaration["domains"]:
-        domain = Domain.objects.filter(name=each["name"]).first()
+    for zone in declaration["domains"]:
+        domain = Domain.objects.filter(name=zone["name"]).first()
         fields = {
-            "nameserver_ip": each["primary"],
-            "nameserver2_ip": each.get("secondary") or None,
-            "nameserver_update_secret": declaration["update_keys"][each["name"]],
+            "nameserver_ip": zone["primary"],
+            "nameserver2_ip": zone.get("secondary") or None,
+            "nameserver_update_secret": declaration["update_keys"][zone["name"]],
             "nameserver_update_algorithm": ALGORITHM,
             "public": False,
         }
         if domain is None:
             # nsupdate.info sets this to False for two minutes after a failed update of the primary.
-            domain = Domain(name=each["name"], created_by=owner, available=True)
-            changed.append(f"domain {each['name']}")
+            domain = Domain(name=zone["name"], created_by=owner, available=True)
+            changed.append(f"domain {zone['name']}")
             set_fields(domain, fields)
         elif set_fields(domain, fields):
-            changed.append(f"settings of domain {each['name']}")
-        for name in (host for host in each["hosts"] if host not in declaration["aliases"]):
-            label = name.removesuffix("." + each["name"])
+            changed.append(f"settings of domain {zone['name']}")
+        for name in (host for host in zone["hosts"] if host not in declaration["aliases"]):
+            label = name.removesuffix("." + zone["name"])
             host = Host.objects.filter(name=label, domain=domain).first()
             if host is None:
                 host = Host(name=label, domain=domain, created_by=owner)
@@ -113,7 +113,7 @@ def declare(declaration: dict[str, Any], *, check: bool) -> tuple[list[str], lis
                     f"{name} is blocked ({', '.join(flagged)}; {host.client_result_msg}). Find out why. To unblock it, run "
                     "this with -e dyndns_server_clear_flags=true."
                 )
-    declared = {name for each in declaration["domains"] for name in each["hosts"]}
+    declared = {name for zone in declaration["domains"] for name in zone["hosts"]}
     undeclared = sorted(str(host.get_fqdn()) for host in Host.objects.all() if str(host.get_fqdn()) not in declared)
     if undeclared:
         notes.append(f"These hosts are not in the inventory and were not changed: {', '.join(undeclared)}.")

@@ -20,7 +20,7 @@ def update(request: HttpRequest) -> HttpResponse:
     """Process an update with the code of nsupdate.info."""
     request.META["REMOTE_ADDR"] = request.headers["X-Real-IP"]
     user, _ = views.basic_authenticate(request.headers.get("Authorization", "")) or ("", "")
-    # PostgreSQL refuses NUL bytes in texts, and nsupdate.info would log a traceback and answer 500.
+    # PostgreSQL rejects NUL bytes in strings, and nsupdate.info would log a traceback and return HTTP 500.
     if any("\0" in text for text in (user, *request.GET.values())):
         return HttpResponseBadRequest("NUL byte", content_type="text/plain")
     return upstream(request)

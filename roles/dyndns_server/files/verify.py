@@ -1,4 +1,4 @@
-"""Print the answer to a request without a login, and whether the server has loaded the certificate file. Changes nothing.
+"""Print the response to an anonymous request, and whether the server has loaded the certificate file. Changes nothing.
 
 Arguments: name and port of the server; path of the certificate file. Exit code: 0 if both are as expected, otherwise 1.
 """
@@ -21,15 +21,15 @@ try:
         secured = context.wrap_socket(plain, server_hostname=name)
         # Python 3.13 has a public method for this, which does the same.
         chain = secured._sslobj.get_unverified_chain()  # type: ignore[attr-defined]
-        served = "".join(ssl.DER_cert_to_PEM_cert(each.public_bytes(DER)) for each in chain)
+        served = "".join(ssl.DER_cert_to_PEM_cert(certificate.public_bytes(DER)) for certificate in chain)
         connection = http.client.HTTPConnection(name, port)
         connection.sock = secured
         connection.request("GET", "/nic/update")
-        answer = connection.getresponse().read(20).decode(errors="replace")
+        response = connection.getresponse().read(20).decode(errors="replace")
     is_current = served.startswith(file.read_text(encoding="ascii"))
 except OSError as error:
     print(f"no answer: {error}")
     sys.exit(1)
-print(answer)
+print(response)
 print("current certificate" if is_current else "another certificate")
-sys.exit(0 if answer == "badauth" and is_current else 1)
+sys.exit(0 if response == "badauth" and is_current else 1)

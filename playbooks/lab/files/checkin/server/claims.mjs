@@ -36,7 +36,7 @@ export function claimsOf(subject, grantedScopes) {
   return Object.fromEntries(Object.entries(allClaims(person)).filter(([claim]) => granted.has(claim)));
 }
 
-// Returns the claims for an access token or ID token. Check-in tells entitlements only at its userinfo endpoint.
+// Returns the claims for an access token or ID token. Check-in returns entitlements only from its userinfo endpoint.
 export function tokenClaimsOf(subject, grantedScopes, client) {
   const claims = claimsOf(subject, grantedScopes);
   if (!claims || settings.entitlements_in_tokens_of.includes(client)) return claims;

@@ -44,7 +44,7 @@ async function findAccount(ctx, subject) {
 function likeKeycloak(ctx, token, jwt) {
   const { client_id: azp, ...claims } = jwt.payload;
   jwt.header = { typ: 'JWT' };
-  // Tokens of Check-in have no audience. oidc-provider needs one to sign, so this one disappears in the JSON.
+  // Check-in's tokens have no audience. oidc-provider requires one, so set a value that JSON.stringify omits.
   jwt.payload = { ...claims, azp, typ: 'Bearer', aud: { toJSON: () => undefined } };
   // A service account has a subject of its own, not the name of its client.
   if (token.kind === 'ClientCredentials') Object.assign(jwt.payload, { sub: settings.service_accounts[azp], client_id: azp });

@@ -29,7 +29,7 @@ ${body}
 `;
 }
 
-const error = (sentence) => (sentence ? `<p class="error" role="alert">${text(sentence)}</p>` : '');
+const error = (message) => (message ? `<p class="error" role="alert">${text(message)}</p>` : '');
 
 export function signIn(ctx, { client, name = '', refusal }) {
   ctx.status = refusal ? 401 : 200;
@@ -63,6 +63,6 @@ export function deviceDone(ctx) {
   page(ctx, 'Signed in', '<p>Your device is connected. You can close this page.</p>');
 }
 
-export function failure(ctx, sentence) {
-  page(ctx, 'Error', error(sentence));
+export function failure(ctx, message) {
+  page(ctx, 'Error', error(message));
 }
