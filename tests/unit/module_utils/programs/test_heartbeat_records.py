@@ -1,10 +1,14 @@
 """Nodes of 1.3.0 and of this release understand each other's heartbeat records."""
 
+import json
+
 import pytest
 
+from ansible_collections.egi.secrets.plugins.module_utils.common import shapes
 from ansible_collections.egi.secrets.plugins.module_utils.health.checks.updates import OVERDUE
 from ansible_collections.egi.secrets.plugins.module_utils.health.mutes import Mute
 from ansible_collections.egi.secrets.plugins.module_utils.programs.heartbeat import routing
+from tests.inventories import ROOT
 
 
 def test_an_alarm_names_its_check_in_a_field_and_in_the_key_that_older_nodes_read():
@@ -22,3 +26,8 @@ def test_a_mute_removes_only_the_alarm_of_its_check(reason, fields):
     record = {"time": 5.0, "alarms": {reason: alarm | fields, "UnitFailed on a": alarm}}
     remaining = routing.without_muted({"a": record}, [Mute("UpdatesOverdue", frozenset(), 10.0, "planned")])
     assert list(remaining["a"]["alarms"]) == ["UnitFailed on a"]
+
+
+def test_the_sample_record_is_read():
+    record = shapes.parse(routing.Record, json.loads((ROOT / "tests/samples/895f7948/heartbeat-record.json").read_text()))
+    assert routing.checks_by_reason(record) == {"UpdatesOverdue on vault-iisas": "UpdatesOverdue"}

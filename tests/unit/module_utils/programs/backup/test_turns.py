@@ -10,6 +10,7 @@ import pytest
 from ansible_collections.egi.secrets.plugins.module_utils.health.checks.backups import GRACE, MISSED
 from ansible_collections.egi.secrets.plugins.module_utils.programs.backup import send
 from ansible_collections.egi.secrets.plugins.module_utils.programs.backup.storage import Stored
+from tests.inventories import ROOT
 from tests.unit.module_utils.programs.backup.receiver import settings_of
 
 BEGIN, HOUR, TIMER = 1_800_000_000, 3600, 300
@@ -66,3 +67,8 @@ def test_an_ssh_error_is_stored_with_and_without_the_name_of_the_receiver(monkey
     send.run(settings, tmp_path, settings.receivers)
     assert send.read_sent(tmp_path) == {"b": send.Sent(problem="b: Connection refused", reason="Connection refused")}
     assert send.reach(settings, tmp_path) == {"b": "Connection refused"}
+
+
+def test_the_sample_of_a_failed_transfer_is_read():
+    expected = send.Sent(problem="ifca: Connection refused", reason="Connection refused")
+    assert send.read_sent(ROOT / "tests/samples/af47d25d") == {"ifca": expected}
