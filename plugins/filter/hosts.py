@@ -118,7 +118,7 @@ def tls_listeners(hosts: Iterable[HostVars]) -> list[dict[str, object]]:
 
 
 def web_redirect_uris(hosts: Iterable[Mapping[str, Any]]) -> list[str]:
-    """Return the redirect URIs of the web page: one for each name and port of the servers.
+    """Return the redirect URIs of the web UI: one for each name and port of the servers.
 
     Browsers send host names in lower case and leave out port 443, and the server compares the whole URI.
 

@@ -19,7 +19,7 @@ description:
 """
 
 EXAMPLES = """
-- name: Read the holds
+- name: Read which sites are in maintenance
   egi.secrets.site_hold:
     state: read
   when: lookup('egi.secrets.has_login')

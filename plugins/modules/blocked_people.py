@@ -18,7 +18,7 @@ attributes:
 """
 
 EXAMPLES = r"""
-- name: Read who is blocked
+- name: List the blocked users
   egi.secrets.blocked_people:
   run_once: true
   register: blocked

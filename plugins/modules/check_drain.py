@@ -36,7 +36,7 @@ attributes:
 """
 
 EXAMPLES = r"""
-- name: Refuse the drain if the other sites cannot take over
+- name: Check that the other sites can serve users without this site
   egi.secrets.check_drain:
     site: ifca
   run_once: true

@@ -24,7 +24,7 @@ extends_documentation_fragment:
 """
 
 EXAMPLES = r"""
-- name: Refuse a rollback to the old Vault that would lose writes of users
+- name: Check that no user has written to the new service
   egi.secrets.check_no_writes:
     bundle: "{{ migration_converted.bundle }}"
     snapshot: "{{ migration_snapshot_file }}"

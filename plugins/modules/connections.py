@@ -33,7 +33,7 @@ author: EGI Cloud secret management
 """
 
 EXAMPLES = r"""
-- name: Try the cluster port of another node
+- name: Test the connection to the cluster port of another node
   egi.secrets.connections:
     targets: [{addresses: [192.0.2.2], port: 8201}]
     config_file: /etc/openbao/openbao.hcl

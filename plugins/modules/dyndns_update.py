@@ -33,7 +33,7 @@ author: EGI Cloud secret management
 """
 
 EXAMPLES = r"""
-- name: Move the name
+- name: Point a DNS name to another address
   egi.secrets.pipelined:
     module: egi.secrets.dyndns_update
     options:

@@ -31,7 +31,7 @@ author: EGI Cloud secret management
 """
 
 EXAMPLES = r"""
-- name: List what is left
+- name: List what remains on a removed member
   egi.secrets.former_member:
     name: vault-ifca
     product: openbao

@@ -29,7 +29,7 @@ author: EGI Cloud secret management
 """
 
 EXAMPLES = r"""
-- name: Read the host
+- name: Collect the host's status
   egi.secrets.host_report:
   register: report
 """

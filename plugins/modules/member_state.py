@@ -38,7 +38,7 @@ author: EGI Cloud secret management
 """
 
 EXAMPLES = r"""
-- name: Wait until the node is settled
+- name: Wait until the node is a healthy member
   egi.secrets.member_state:
     socket: /run/openbao/openbao.sock
     bundle: /etc/openbao/unseal-bundle.json

@@ -53,7 +53,7 @@ attributes:
 """
 
 EXAMPLES = r"""
-- name: Close the old logins
+- name: Disable legacy access
   egi.secrets.migration:
     step: close_old_access
   run_once: true

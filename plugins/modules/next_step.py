@@ -20,7 +20,7 @@ author: EGI Cloud secret management
 """
 
 EXAMPLES = r"""
-- name: Say who does what next
+- name: Print the next step for the operators
   egi.secrets.next_step:
     nodes: "{{ vault_cluster_unseal.nodes }}"
     root_token: "{{ vault_cluster_init.root_token }}"

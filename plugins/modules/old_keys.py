@@ -26,7 +26,7 @@ author: EGI Cloud secret management
 """
 
 EXAMPLES = r"""
-- name: Count the keys
+- name: Count the old unseal keys that were submitted
   egi.secrets.old_keys:
     request: {do: status}
   become: true

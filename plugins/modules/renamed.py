@@ -20,7 +20,7 @@ author: EGI Cloud secret management
 """
 
 EXAMPLES = r"""
-- name: Warn of the old name
+- name: Warn that the entry point was renamed
   egi.secrets.renamed:
     old: the entry point look of the role vault_server
     new: the entry point read-state

@@ -25,7 +25,7 @@ attributes:
 """
 
 EXAMPLES = r"""
-- name: Hand the root token over
+- name: Replace the generated root token with one that expires
   egi.secrets.root_token:
     token_file: /home/alice/egi-secrets/root-token.asc
     records: ["{{ generated.record }}"]

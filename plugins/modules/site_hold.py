@@ -42,14 +42,14 @@ attributes:
 """
 
 EXAMPLES = r"""
-- name: Hold a site for two hours
+- name: Put a site into maintenance for two hours
   egi.secrets.site_hold:
     site: ifca
     duration: 2h
     why: new disks
   run_once: true
 
-- name: Release it
+- name: End the site's maintenance
   egi.secrets.site_hold:
     site: ifca
     state: released

@@ -43,7 +43,7 @@ EXAMPLES = r"""
   register: checked
   no_log: true
 
-- name: Refuse unusable TLS files
+- name: Fail if the TLS files are not valid
   ansible.builtin.assert:
     that: checked.problems | length == 0
     fail_msg: "{{ checked.problems | join(' ') }}"

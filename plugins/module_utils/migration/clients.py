@@ -87,7 +87,7 @@ class Successor:
     def refusals(self, client: Client) -> Iterator[str]:
         """Yield why a client could no longer log in."""
         if not self.role:
-            yield "its login or role is not declared"
+            yield "its auth method or role is not declared"
         elif not self.reached:
             yield "it asks for this role, which is not in vault_config_roles"
         if not self.accepts_client(client.name):

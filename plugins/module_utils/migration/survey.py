@@ -53,7 +53,9 @@ def report(facts: Facts, target: Target) -> str:
         ]
         lines += [heading, *(wrapped or ["  Nothing."]), ""]
     proposed = yaml.safe_dump(proposal(facts, target), sort_keys=False)
-    return "\n".join([*lines, "Proposed for the inventory. Check, and add what it lacks", textwrap.indent(proposed, "  ")])
+    return "\n".join(
+        [*lines, "Proposed for the inventory. Review these, and add the missing ones", textwrap.indent(proposed, "  ")]
+    )
 
 
 def proposal(facts: Facts, target: Target) -> dict[str, object]:
@@ -89,7 +91,7 @@ def _found(facts: Facts) -> Iterator[str]:
         yield f"Mount {path}/: {mount['type']}{count}"
     for path, method in facts["auth"].items():
         roles = [name.rpartition("/")[2] for name in facts["roles"] if name.rpartition("/")[0] == path]
-        yield f"Login {path}/: {method['type']}" + (f", roles {_listed(roles)}" if roles else "")
+        yield f"Auth method {path}/: {method['type']}" + (f", roles {_listed(roles)}" if roles else "")
     yield f"Policies: {_listed(facts['policies'])}"
     groups = (name + _in_brackets(group.get("policies", ())) for name, group in facts["groups"].items())
     yield f"Groups, with their policies: {_listed(groups)}"
@@ -108,8 +110,8 @@ def _adopted(facts: Facts, target: Target) -> Iterator[str]:
 
 
 def _replaced(facts: Facts, target: Target) -> Iterator[str]:
-    yield "At the cutover: the unseal keys, by PGP shares. Root tokens are revoked; their children stay."
-    yield "At the cutover: all audit devices and rate limits, by those of the inventory."
+    yield "At the cutover: PGP-encrypted shares replace the unseal keys. Root tokens are revoked, but not their children."
+    yield "At the cutover: the inventory's audit devices and rate limits replace all old ones."
     same = [name for name in access_objects(facts) if name in target.objects and name.startswith(("role:", "policy:"))]
     same = [name for name in same if not keeps_its_name(name)]
     same += [f"the settings of auth:{path}" for path in facts["auth"] if f"config:{path}" in target.objects]
@@ -143,7 +145,7 @@ def _broken_roles(facts: Facts, target: Target) -> Iterator[str]:
         elif settings and role["role_type"] == "oidc":
             client = settings.get("oidc_client_id")
             if not client or client not in (role.get("bound_audiences") or [client]):
-                yield f"role:{name}, after egi.secrets.site: the declared login does not have the web client of this role."
+                yield f"role:{name}, after egi.secrets.site: the declared auth method lacks this role's OIDC client."
 
 
 def _unopened(facts: Facts, target: Target) -> Iterator[str]:
@@ -168,14 +170,14 @@ def _older_folders(facts: Facts, target: Target) -> set[str]:
 
 def _noticed(facts: Facts, target: Target) -> Iterator[str]:
     tokens = facts["tokens"]
-    yield "All: the service refuses connections during the cutover, and for the TTL of its names."
+    yield "All users: connections are refused during the cutover, and then until the DNS TTL has passed."
     yield (
         f"Users of the old nodes' own names{_in_brackets(facts.get('addresses', ()))}: they are refused after the cutover. "
         "Only the generic names move. Change the guides, probes and EGI_SECRETS_NODES that have these names. A name works "
         "again if its host becomes a node: docs/migration.md#keep-your-hosts."
     )
-    yield "Portals: rate limits count by address. See vault_config_login_rate and vault_config_request_rate."
-    yield "VMs with a locker: nothing. A locker keeps the groups of its owner, until these are closed."
+    yield "Portals: rate limits apply per IP address. See vault_config_login_rate and vault_config_request_rate."
+    yield "VMs with a locker: no change. A locker keeps the permissions of its owner's old groups until close_old_access."
     if tokens.get("shortened"):
         yield (
             f"Jobs with a long-lived renewable token ({tokens['shortened']} exist): the new servers have a max_lease_ttl of "
@@ -187,16 +189,16 @@ def _noticed(facts: Facts, target: Target) -> Iterator[str]:
     if own := rights.added_to_default(facts):
         yield f"Lockers and declared roles lose these paths of the policy default: {_listed(own)}."
     if tokens["only_default"]:
-        yield f"{tokens['only_default']} tokens have only the policy default. They lose its old rules, and their renewal."
+        yield f"{tokens['only_default']} tokens have only the policy default. They lose its old rules and cannot be renewed."
     yield f"Scripts with a root token ({tokens['root']} exist): they stop working, and so do its batch tokens and leases."
     for path, method in facts["auth"].items():
         if obstacles.lacks_plugin(method["type"], facts, target):
             yield f"Users of the auth method {path}/: they cannot log in after the cutover."
         elif f"auth:{path}" not in target.objects:
-            yield f"Users of the auth method {path}/: nothing until close_old_access removes it. Declare it to keep it."
+            yield f"Users of the auth method {path}/: no change until close_old_access removes it. Declare it to keep it."
         elif method.get("default_role"):
             yield (
-                f"Users who log in at {path}/ without a role: nothing until close_old_access. Then they get the declared "
+                f"Users who log in at {path}/ without a role: no change until close_old_access. Then they get the declared "
                 f"role in place of {method['default_role']}. It covers their own folder; for VOs see docs/client.md."
             )
         if f"auth:{path}" in target.objects and target.issuer and method.get("issuer") not in (None, "", target.issuer):
@@ -210,7 +212,7 @@ def _noticed(facts: Facts, target: Target) -> Iterator[str]:
     if vos := [name for name in facts["vo_folders"] if f"role:jwt/{name}" not in target.objects]:
         yield f"Members of {_listed(vos)}: close_old_access locks them out of their folder. Add them to vault_config_vos."
     if facts["leases"]:
-        yield f"Users of leases in {_listed(facts['leases'])}: the old servers revoke them on time, unless you stop these."
+        yield f"Users of leases in {_listed(facts['leases'])}: until stopped, the old servers also revoke them at expiry."
 
 
 def _refused(facts: Facts, target: Target) -> Iterator[str]:

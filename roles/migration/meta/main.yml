@@ -1,6 +1,6 @@
 galaxy_info:
   author: EGI Cloud secret management
-  description: Takes over a running Vault, with its secrets, tokens and lockers
+  description: Migrates a running Vault, with its secrets, tokens and lockers
   license: Apache-2.0
   min_ansible_version: "2.19"
   platforms:

@@ -35,7 +35,7 @@ __vault_config_no_client: >-
   {{ vault_config_claim }}. Those of EGI Check-in do not. Register a client: docs/runbooks/stand-up.md.
 __vault_config_no_device: >-
   {{ __vault_config_profile.title }} has no login with a device code, so members of VOs need a browser on their machine, or a token
-  from the web page: docs/client.md.
+  from the web UI: docs/client.md.
 
 # The result of a run or a comparison.
 __vault_config_messages: >-
