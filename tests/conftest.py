@@ -1,4 +1,4 @@
-"""What every test needs: the collection, as Ansible finds it."""
+"""Setup for all tests: makes the collection importable, as it is in Ansible."""
 
 from __future__ import annotations
 
@@ -14,7 +14,7 @@ os.environ["LAB_NAME"] = "none"  # a lab that runs in this checkout has encrypte
 os.environ["PATH"] += ":/usr/sbin:/sbin"  # Debian gives them only to root. Tests run commands such as nft in user namespaces
 init_plugin_loader([str(REPOSITORY / "collections")])
 
-# The same examples in every run, and no verdict on how busy the machine is.
+# Hypothesis uses the same examples in every run, and does not fail a test because the machine is slow.
 settings.register_profile(
     "project", derandomize=True, deadline=None, database=None, max_examples=50, suppress_health_check=[HealthCheck.too_slow]
 )

@@ -39,7 +39,7 @@ class Inventory:
         return found
 
     def templar(self, host: str, role: str = "") -> Templar:
-        """Return what renders templates as in a task of the host, also with the variables of a role if there is one."""
+        """Return a templar with the variables of a host, and optionally those of a role."""
 
         def of_role(folder: str) -> dict[str, Any]:
             files = sorted((ROOT / "roles" / role / folder).rglob("*.yml"))

@@ -1,4 +1,4 @@
-"""Keys that are right in every way, and that servers cannot use."""
+"""Valid private keys that the servers cannot load."""
 
 from __future__ import annotations
 
@@ -8,7 +8,7 @@ from cryptography.hazmat.primitives.asymmetric import rsa
 
 
 def unreadable_key() -> rsa.RSAPrivateKey:
-    """Return a key that is right in every way, and whose exponent is larger than the servers' library takes."""
+    """Return a valid RSA key whose exponent is too large for the servers' TLS library."""
     known = rsa.generate_private_key(65537, 2048).private_numbers()
     totient = (known.p - 1) * (known.q - 1)
     exponent = next(each for each in range(2**33 + 1, 2**34, 2) if math.gcd(each, totient) == 1)

@@ -1,4 +1,7 @@
-"""GnuPG homes of a test's own, in short paths (an agent's socket has 107 characters), with agents that end with them."""
+"""Temporary GnuPG homes, whose agents are stopped when they are deleted.
+
+Their paths are short, because the path of an agent's socket is limited to 107 characters.
+"""
 
 from __future__ import annotations
 
@@ -15,7 +18,7 @@ from tests.system_programs import need
 
 @dataclass(frozen=True)
 class PgpHome:
-    """One person's keyring."""
+    """One user's keyring."""
 
     path: Path
 
@@ -70,6 +73,6 @@ class PgpHome:
 
 
 def _unless_gone(_function: object, _path: str, info: tuple[type[BaseException], BaseException, TracebackType]) -> None:
-    """An agent that ends removes its own sockets, perhaps at this moment."""
+    """Ignore a file that has disappeared, because an exiting gpg-agent removes its own sockets."""
     if not isinstance(info[1], FileNotFoundError):
         raise info[1]

@@ -1,4 +1,4 @@
-"""Gives the status what the command of an optional part has printed."""
+"""Builds the status from the command output of an optional component."""
 
 from __future__ import annotations
 

@@ -33,7 +33,7 @@ def run(*command):
 
 
 @pytest.mark.parametrize("name", CHECKS)
-def test_check(name):
+def test_lint_command_passes(name):
     run(*CHECKS[name].split())
 
 

@@ -1,4 +1,4 @@
-"""Servers of tests, over TLS of an authority of theirs."""
+"""Helpers that run test servers over TLS, with a test CA."""
 
 from __future__ import annotations
 
@@ -15,7 +15,7 @@ Server = TypeVar("Server", bound=http.server.HTTPServer)
 
 
 def context_of(authority: Authority, name: str) -> ssl.SSLContext:
-    """Return what a server of that name serves with."""
+    """Return a server TLS context with a certificate for this name."""
     context = ssl.SSLContext(ssl.PROTOCOL_TLS_SERVER)
     context.load_cert_chain(*authority.issue(name))
     return context
@@ -23,7 +23,7 @@ def context_of(authority: Authority, name: str) -> ssl.SSLContext:
 
 @contextmanager
 def serving(server: Server) -> Iterator[Server]:
-    """Have a server serve in a thread of its own."""
+    """Run a server in a background thread."""
     with server:
         thread = threading.Thread(target=server.serve_forever, kwargs={"poll_interval": 0.02})
         thread.start()

@@ -34,7 +34,7 @@ socket.getaddrinfo = getaddrinfo
 
 @contextmanager
 def silent() -> Iterator[int]:
-    """A host that drops packets: the kernel does that when the queue of a port is full."""
+    """Simulate a host that drops packets. The kernel drops them when the listen queue of a port is full."""
     with socket.create_server((LOOPBACK, 0), backlog=0) as listener, socket.create_connection(listener.getsockname()):
         yield listener.getsockname()[1]
 
@@ -45,7 +45,7 @@ class Relay(http.server.ThreadingHTTPServer):
     Attributes:
         seen: the path of each request.
         spoiled: the first request with this in its method and path gets the fault.
-        fault: `unsent` drops the request, `lost` drops the answer, `redirect` names the server in place of the answer,
+        fault: `unsent` drops the request, `lost` drops the response, `redirect` redirects to the server,
             `hangs` sends nothing until the relay is closed.
     """
 
@@ -116,7 +116,7 @@ class _Tunnel(http.server.BaseHTTPRequestHandler):
 
 @contextmanager
 def proxy() -> Iterator[int]:
-    """A proxy for HTTPS, for which every name is this machine."""
+    """Run an HTTPS proxy that resolves every name to this machine."""
     with serving(http.server.ThreadingHTTPServer((LOOPBACK, 0), _Tunnel)) as made:
         yield made.server_port
 

@@ -1,4 +1,4 @@
-"""An OpenID provider as EGI Check-in is one, for as long as a test needs it."""
+"""A mock OpenID provider that behaves like EGI Check-in."""
 
 from __future__ import annotations
 
@@ -21,17 +21,17 @@ from tests.integration.servers import Authority
 from tests.tls_services import context_of, serving
 
 CLIENT, WEB_CLIENT = "fedcloud-cli", "vault-web"
-WITH_ENTITLEMENTS = "entitlements-in-token"  # the client whose access tokens have them
-PORTAL = "portal"  # client id of a portal, which acts for people
+WITH_ENTITLEMENTS = "entitlements-in-token"  # the client whose access tokens contain entitlements
+PORTAL = "portal"  # client id of a portal, which acts for users
 SERVICE_ACCOUNT = "pipeline"  # client id of a service account
 SERVICE_SUBJECT = "5e7c1a90-3b2d-4f68-9a41-c07d2e8b6f13@egi.eu"
 
 
 class Checkin(Provider):
-    """Signs tokens with a key that the server fetches, and exchanges the codes with which browsers come back.
+    """Signs tokens with a key that the server fetches, and exchanges authorization codes for tokens.
 
     Args:
-        port: of loopback, where it answers.
+        port: TCP port on loopback.
     """
 
     def __init__(self, port: int) -> None:
@@ -40,17 +40,17 @@ class Checkin(Provider):
         self.codes: dict[str, dict[str, Any]] = {}
         self.devices: dict[str, dict[str, Any]] = {}  # by code; empty until somebody confirms it
         self.userinfo: dict[str, dict[str, Any]] = {}  # by access token
-        self.refusals: dict[str, dict[str, str]] = {}  # by path; sent in the place of the answer
-        self.client_secret = ""  # that a device login needs; empty: any
+        self.refusals: dict[str, dict[str, str]] = {}  # path → error to send instead of the normal response
+        self.client_secret = ""  # required for device logins; if empty, any secret is accepted
         self.unregistered: list[str] = []  # redirect URIs and scopes that the web client may not use
         self.authorizations: list[str] = []  # the redirect URI of each authorization request
-        self.tls: ssl.SSLContext | None = None  # while it is served
+        self.tls: ssl.SSLContext | None = None  # set while the provider runs
         self.is_away = False
-        self.hanging: dict[str, tuple[threading.Event, threading.Event]] = {}  # by path: the request has come; it may end
+        self.hanging: dict[str, tuple[threading.Event, threading.Event]] = {}  # path → (request arrived, may continue)
 
     @contextmanager
     def away(self) -> Iterator[None]:
-        """Close each connection without an answer."""
+        """Simulate an outage: close each connection without a response."""
         self.is_away = True
         try:
             yield
@@ -59,7 +59,7 @@ class Checkin(Provider):
 
     @contextmanager
     def unanswered(self, path: str) -> Iterator[threading.Event]:
-        """Leave the server's next request for a path unanswered. The event is set when it has come."""
+        """Do not respond to the server's next request for a path. The event is set when that request arrives."""
         arrived, ended = self.hanging[path] = threading.Event(), threading.Event()
         try:
             yield arrived
@@ -78,7 +78,7 @@ class Checkin(Provider):
         return self.token(SERVICE_SUBJECT, azp=SERVICE_ACCOUNT, client_id=SERVICE_ACCOUNT)
 
     def authorize(self, address: str, subject: str, **claims: Any) -> str:
-        """Have somebody sign in at the address to which a browser was sent; return what it brings back."""
+        """Sign a user in at an authorization URL, and return the parameters for the callback."""
         asked = {name: values[0] for name, values in parse_qs(urlsplit(address).query).items()}
         code = secrets.token_hex()
         self.codes[code] = {"subject": subject, "aud": WEB_CLIENT, "azp": WEB_CLIENT, "nonce": asked["nonce"], **claims}
@@ -96,18 +96,18 @@ class Checkin(Provider):
         return (302, f"{uri}?error=login_required", "") if fields.get("prompt") == "none" else (200, "", "<h1>Sign in</h1>")
 
     def confirm(self, address: str, subject: str, **claims: Any) -> None:
-        """Have somebody confirm the code in the address that a device shows."""
+        """Confirm the device code in a verification URL as a user."""
         (code,) = parse_qs(urlsplit(address).query)["user_code"]
         self.devices[code] |= {"subject": subject, "aud": WEB_CLIENT, "azp": WEB_CLIENT, **claims}
 
     def _tokens(self, claims: dict[str, Any]) -> dict[str, Any]:
-        """Return the tokens of a login. Only userinfo tells the entitlements."""
+        """Return the tokens of a login. Only the userinfo endpoint returns the entitlements."""
         access, entitlements = secrets.token_hex(), claims.pop("entitlements", None)
         self.userinfo[access] = {"sub": claims["subject"]} | ({} if entitlements is None else {"entitlements": entitlements})
         return {"access_token": access, "token_type": "Bearer", "id_token": self.token(**claims)}
 
     def answer(self, path: str, form: str, bearer: str) -> dict[str, Any]:
-        """Return what the server is told."""
+        """Return the response to a request of the server."""
         asked = {name: values[0] for name, values in parse_qs(form).items()}
         if path == "/device":
             code = secrets.token_hex()
@@ -116,7 +116,7 @@ class Checkin(Provider):
         if path == "/token":
             claims = self.codes.pop(asked["code"]) if "code" in asked else self.devices[asked["device_code"]]
             return self._tokens(claims) if claims else {"error": "authorization_pending"}
-        if path.startswith("/job?"):  # as GitHub gives a job its ID token; the claims are in the address
+        if path.startswith("/job?"):  # like GitHub's ID token endpoint for jobs; the claims are in the URL
             claims = {name: values[0] for name, values in parse_qs(urlsplit(path).query).items()}
             return {"value": self.token("repo:egi/secrets:pull_request", azp=None, aud=claims.pop("audience"), **claims)}
         if path == "/userinfo":
@@ -131,7 +131,7 @@ class Checkin(Provider):
 
 @contextmanager
 def checkin(authority: Authority, port: int) -> Iterator[Checkin]:
-    """Serve a provider."""
+    """Run the mock provider."""
     made = Checkin(port)
 
     class Handler(http.server.BaseHTTPRequestHandler):

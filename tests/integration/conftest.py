@@ -9,8 +9,6 @@ from tests.integration.ceremony import OPERATORS, Ceremony
 from tests.integration.servers import Authority, Cluster
 from tests.pgp_homes import PgpHome
 
-# The access matrix is read as the stories read it.
-
 
 @pytest.fixture(scope="session")
 def authority(tmp_path_factory: pytest.TempPathFactory) -> Authority:

@@ -21,7 +21,7 @@ def interrupted(operation: Callable[[], object], after: int, *, logouts: bool = 
 
     Args:
         operation: sends its requests from this process, in any thread.
-        after: number of changes that reach the server, also those that it refuses. The answer to the last one is lost.
+        after: number of changes that reach the server, also those that it refuses. The response to the last one is lost.
             Logins do not count.
         logouts: whether revoke-self counts. Root tokens are revoked with it.
 

@@ -56,7 +56,7 @@ class Result:
         return self
 
     def refused(self) -> str:
-        """Return the sentence with which it failed; a traceback is no sentence."""
+        """Assert that the task failed without a traceback, and return its error message."""
         assert self.failed, self.output
         assert "Traceback" not in self.output, self.output
         return self.message

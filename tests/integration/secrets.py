@@ -1,4 +1,4 @@
-"""Odd secrets that the server accepts, and their stored bytes."""
+"""Unusual secrets that the server accepts, and their stored bytes."""
 
 from __future__ import annotations
 
@@ -41,7 +41,7 @@ def write(service: Configured, path: str, body: bytes) -> bytes:
 
 
 def read(service: Configured, path: str) -> bytes:
-    """Return the server's answer for a secret, without the id of the request."""
+    """Return the server's response for a secret, without the id of the request."""
     client = service.client()
     answer = client._transport.send("GET", path, client._token)
     assert answer.status_code == 200, answer.text

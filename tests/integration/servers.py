@@ -149,7 +149,7 @@ class Server:
     cluster_port: int
     ca_file: Path
     process: subprocess.Popen[bytes] | None = field(default=None, repr=False)
-    binary: Path | None = None  # None: that of VAULT_TEST_BINARY
+    binary: Path | None = None  # default: VAULT_TEST_BINARY
 
     @property
     def fqdn(self) -> str:

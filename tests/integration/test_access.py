@@ -1,4 +1,4 @@
-"""Access rights on one server with the configuration of the lab."""
+"""Permissions on one server with the configuration of the lab."""
 
 from __future__ import annotations
 
@@ -66,7 +66,7 @@ class Service:
         return str(answer["auth"]["client_token"])
 
     def web(self, name: str, role: str = "web", **claims: Any) -> str:
-        """Log in as on the web page."""
+        """Log in as the web UI does."""
         client = self.server.client("none")
         asked = client.write("auth/oidc/oidc/auth_url", {"role": role, "redirect_uri": CALLBACK})["data"]["auth_url"]
         back = self.checkin.authorize(asked, PEOPLE[name], **{"entitlements": ENTITLEMENTS[name], **claims})
@@ -94,7 +94,7 @@ class Service:
         return str(answer["auth"]["client_token"])
 
     def stopped(self) -> tuple[str, str]:
-        """Return a login and a locker of a person who is over the budget."""
+        """Return a token and a locker of a user who has exceeded the storage quota."""
         root = self.server.client()
         groups = [f"identity/group/name/egi-secrets-{name}" for name in ("stopped", "paused-lockers")]
         for group in groups:
@@ -449,7 +449,7 @@ def test_locker_does_not_show_its_owner(service: Service) -> None:
     assert PEOPLE["ada"] not in str(told)
 
 
-def test_locker_ends_with_the_login_of_its_owner(service: Service) -> None:
+def test_a_locker_is_revoked_with_its_owners_token(service: Service) -> None:
     owner = service.login("ada")
     locker = service.server.client(service.locker(owner))
     locker.write("cubbyhole/mine", {"a": "1"})
@@ -502,7 +502,7 @@ def test_rate_limit_of_logins(service: Service, monkeypatch: pytest.MonkeyPatch,
             return error.status
         return 200
 
-    time.sleep(1.1)  # an earlier test may have used up the limit, which is one of requests a second
+    time.sleep(1.1)  # an earlier test may have used up the rate limit for this second
     assert set(client.each(range(150), status)) == {400, 429}
 
 

@@ -64,7 +64,7 @@ def test_no_secret_is_sent_if_ansible_would_keep_it(tmp_path: Path, setting: str
     assert [file for file in (tmp_path / "ansible").rglob("*") if file.is_file() and SECRET in file.read_text()] == []
 
 
-def test_lines_are_shown_as_lines_without_control_characters(tmp_path: Path) -> None:
+def test_output_keeps_line_breaks_and_drops_control_characters(tmp_path: Path) -> None:
     tasks: list[dict[str, Any]] = [
         {"egi.secrets.show": {"msg": 'node  "a"\n  active \x1b[2J'}},
         {"egi.secrets.show": {"msg": ["one", "two"]}},
@@ -77,7 +77,7 @@ def test_lines_are_shown_as_lines_without_control_characters(tmp_path: Path) -> 
     assert SECRET not in output
 
 
-def test_a_host_without_python_is_told_what_is_supported(tmp_path: Path) -> None:
+def test_the_error_for_a_host_without_python_lists_supported_systems(tmp_path: Path) -> None:
     output = play(tmp_path, [{"egi.secrets.platform": None}], "-e", "ansible_python_interpreter=/missing/python3")
 
     assert "localhost cannot be checked" in output

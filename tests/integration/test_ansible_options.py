@@ -76,7 +76,7 @@ def test_no_play_depends_on_the_default_strategy():
     ("options", "words"),
     [(["--tags", "mine"], "my task ran"), (["--start-at-task", "Mine"], "my task ran"), (["--tags", "theirs"], "person=?")],
 )
-def test_in_a_playbook_of_others_tags_select_all_of_ours_or_nothing(tmp_path, options, words):
+def test_tags_in_an_importing_playbook_select_all_of_our_tasks_or_none(tmp_path, options, words):
     (tmp_path / "own.yml").write_text(OWN)
     local = f"{{ansible_connection: local, ansible_python_interpreter: {sys.executable}}}"  # --start-at-task gathers facts
 

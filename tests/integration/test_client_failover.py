@@ -165,7 +165,7 @@ def test_nodes_are_reached_through_a_proxy(user, client):
     assert user.was_served(client, *done), done
 
 
-def test_user_data_has_the_nodes(user, broken, tmp_path):
+def test_user_data_has_the_fallback_nodes(user, broken, tmp_path):
     code, output = user.run("secrets-for-vm", broken["refused"], nodes_at(*user.ports))
     vm = Vm(tmp_path, output[output.index("#cloud-config") :])
 
@@ -175,8 +175,8 @@ def test_user_data_has_the_nodes(user, broken, tmp_path):
 
 
 @pytest.mark.parametrize("client", CLIENTS)
-def test_a_node_with_a_certificate_for_its_own_name_only_gets_no_request(user, relay, client):
-    """Such as a host that has taken the name of a former node."""
+def test_a_node_whose_certificate_lacks_the_generic_name_gets_no_request(user, relay, client):
+    """For example, a host that has taken over the DNS name of a former node."""
     address, nodes = name(8200, "unknown.test"), name(relay.server_port)
     with user.start(user.command(client, address, nodes), address, nodes) as process:
         assert process.stdout
@@ -186,7 +186,7 @@ def test_a_node_with_a_certificate_for_its_own_name_only_gets_no_request(user, r
 
 
 @pytest.mark.parametrize("client", ["secrets-for-vm", "fedcloud"])
-def test_nodes_of_another_address_are_not_tried(user, relay, broken, client):
+def test_fallback_nodes_of_another_service_are_not_tried(user, relay, broken, client):
     theirs = f"{name(8200)}={nodes_at(relay.server_port)}"
     code, output = user.run(client, broken["refused"], "", EGI_SECRETS_NODES=theirs)
     assert (code, "refused" in output, "carried out" in output, relay.seen) == (1, True, False, []), output
@@ -228,7 +228,7 @@ def test_a_locker_is_used_once_if_the_response_is_lost(user, relay, command, fau
 
 
 @pytest.mark.parametrize("fault", ["lost", "redirect"])
-def test_a_write_is_sent_once_without_nodes_too(user, relay, fault):
+def test_a_write_is_sent_once_even_without_fallback_nodes(user, relay, fault):
     relay.spoiled, relay.fault = "/alone", fault
     code, output = user.run("fedcloud", name(relay.server_port), "", "put", "alone", "k=v", EGI_SECRETS_NODES="")
     assert (code, sum("/alone" in path for path in relay.seen), PING in relay.seen) == (1, 1, False), output

@@ -77,7 +77,7 @@ def test_ansible_doc_shows_each_plugin(installed: Path) -> None:
     assert {name for name, description in listed.items() if description} == plugins
 
 
-def test_nothing_is_installed_that_a_user_has_no_use_for(installed: Path) -> None:
+def test_development_files_are_not_installed(installed: Path) -> None:
     collection = installed / COLLECTION
     folders = {path.name for path in collection.iterdir() if path.is_dir()}
 

@@ -1,4 +1,4 @@
-"""A delegated task connects to its target. A stand-in for ssh prints where it was sent."""
+"""A delegated task connects to its target. A mock ssh prints its destination."""
 
 from __future__ import annotations
 
@@ -39,7 +39,7 @@ def delegated(tmp_path, inventory, *options, source="vault-iisas", target="vault
 
 
 @pytest.mark.parametrize(("name", "zone"), [("production", "services.fedcloud.eu"), ("lab", "lab.test")])
-def test_with_our_inventories(tmp_path, name, zone):
+def test_delegation_reaches_the_target_with_our_inventories(tmp_path, name, zone):
     assert delegated(tmp_path, ROOT / "inventories" / name) == f"vault-ifca.{zone}"
 
 
@@ -50,7 +50,7 @@ def test_every_derived_variable_is_that_of_the_target(tmp_path, example):
 
 
 @pytest.mark.parametrize("file", ["a.yml", "z.yml"])  # before and after defaults.yml
-def test_hosts_with_full_names_that_begin_alike(tmp_path, example, file):
+def test_delegation_distinguishes_hosts_whose_names_have_the_same_prefix(tmp_path, example, file):
     (example / file).write_text("spare: {hosts: {vault.one.test: , vault.two.test: }}")
 
     assert delegated(tmp_path, example, source="vault.one.test", target="vault.two.test") == "vault.two.test"

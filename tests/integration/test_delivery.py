@@ -161,7 +161,10 @@ def test_the_user_learns_whether_the_secrets_were_opened(service: Configured, tm
 
 
 def test_the_user_learns_that_a_token_has_expired_while_they_waited(service: Configured, tmp_path: Path) -> None:
-    """The user data names a time that has passed, and the test ends the token. So no step has to be quick."""
+    """The user data has an expiry time in the past, and the test revokes the token.
+
+    So the test does not depend on timing.
+    """
     data = user_data(service, "app/db")
     token = tokens(data)["db"]
     (tmp_path / "data").write_text(data.replace(token["until"], "2020-01-01T00:00:00Z"))
@@ -197,7 +200,7 @@ def test_a_vm_retries_until_the_service_is_reachable(service: Configured, tmp_pa
     assert vm.secrets["db/password"] == PASSWORD
 
 
-def test_new_values_for_a_running_vm(service: Configured, tmp_path: Path) -> None:
+def test_a_running_vm_gets_new_values(service: Configured, tmp_path: Path) -> None:
     vm = Vm(tmp_path, user_data(service, "db=app/web", "app/web"))
     vm.start()
     service.client().write(f"secrets/users/{ADA}/app/web", {"new": PASSWORD})
@@ -223,7 +226,7 @@ def test_a_secret_is_delivered_from_a_locker(service: Configured, tmp_path: Path
     assert "cannot read it" in run(service, "job", FEDCLOUD_LOCKER_TOKEN=locker).stderr
 
 
-def test_a_missing_secret_is_found_before_there_is_a_vm(service: Configured) -> None:
+def test_a_missing_secret_is_found_before_the_vm_is_created(service: Configured) -> None:
     done = run(service, "app/db", "app/dbb")
 
     assert (done.returncode, done.stdout) == (1, "")

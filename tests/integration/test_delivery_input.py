@@ -50,20 +50,20 @@ REFUSED = [
 
 
 @pytest.mark.parametrize("case", REFUSED, ids=[each[2] for each in REFUSED])
-def test_a_key_is_named_before_there_is_a_token_or_else_on_the_vm(service, orchestrator, tmp_path, case):
+def test_an_unusable_key_is_reported_before_wrapping_or_else_on_the_vm(service, orchestrator, tmp_path, case):
     values, options, key = case
     paths, before = store(service, **values), wrapping_tokens(service)
 
     done = run(service, *paths, *options)
     assert (done.returncode, key in done.stderr, wrapping_tokens(service)) == (1, True, before), done.stderr
 
-    vm = Vm(tmp_path, user_data(service, *paths, *options, **orchestrator))  # it cannot look at the keys
+    vm = Vm(tmp_path, user_data(service, *paths, *options, **orchestrator))  # the orchestrator cannot read the keys
     (code, first), (_, second) = vm.start(), vm.start()
     assert (code, key in first) == (1, True), first
     assert "there is no token for it" in second, "not a theft"
 
 
-def test_any_secret_arrives_byte_for_byte_or_a_key_is_named(service, orchestrator, tmp_path):
+def test_any_secret_arrives_unchanged_or_its_unusable_key_is_reported(service, orchestrator, tmp_path):
     examples = secrets.examples(14)
     paths = store(service, **{f"s{number}": each for number, each in enumerate(examples)})
     vm, refused = Vm(tmp_path, user_data(service, *paths, **orchestrator)), ""
@@ -198,7 +198,7 @@ def test_large_user_data_is_compressed_to_fit_into_openstack(service, tmp_path, 
 
 
 @pytest.mark.parametrize(("size", "options"), [(43_980, []), (43_690, ["--service", "app"])])
-def test_the_largest_random_file_that_fitted_with_1_0_0_fits_and_the_secret_arrives(service, tmp_path, size, options):
+def test_the_largest_user_data_that_1_0_0_accepted_still_works(service, tmp_path, size, options):
     own = f"#!/bin/sh\n# {base64.b64encode(os.urandom(size)).decode()}"[:size]
     (tmp_path / "own").write_text(own)
 
@@ -214,7 +214,7 @@ def test_the_largest_random_file_that_fitted_with_1_0_0_fits_and_the_secret_arri
     assert (tmp_path / "boothook.done").exists()
 
 
-def test_user_data_that_does_not_fit_is_refused_before_there_is_a_token(service, tmp_path):
+def test_oversized_user_data_is_refused_before_a_token_is_created(service, tmp_path):
     (tmp_path / "own").write_text(f"#!/bin/sh\n# {base64.b64encode(os.urandom(36000)).decode()}\n")
     options, before = ("app/db", "--cloud-config", str(tmp_path / "own")), wrapping_tokens(service)
 

@@ -40,7 +40,7 @@ def checkout(tmp_path: Path) -> Iterator[Path]:
 
 @pytest.fixture
 def other_service() -> Iterator[socket.socket]:
-    """Stands for the service that the user's settings name. No client may connect to it."""
+    """A mock of the real service in the user's settings. No client may connect to it."""
     with socket.create_server(("127.0.0.1", 0)) as listener:
         listener.setblocking(False)
         yield listener
@@ -91,7 +91,7 @@ def test_the_demo_runs_and_its_printed_lines_work(checkout: Path, other_service:
     assert "personal" in json.loads(user(log_in))["auth"]["policies"]
     assert output.endswith(shell("make demo")), "a second start leaves the demo as it is"
 
-    # What docs/demo.md adds.
+    # The additional examples in docs/demo.md.
     user("secrets-for-vm --tokens db=app/db | run-with-secrets opened true")
     assert (checkout / "opened/db_password").read_text() == password
     with_bao = 'export VAULT_TOKEN=$(bao write -field=token auth/jwt/login jwt=@.demo/tokens/{}); bao kv get "{}"'

@@ -57,7 +57,7 @@ def check(folder: Path, rules: str, **more: object) -> str:
 
 
 @pytest.mark.parametrize("address", ["127.0.0.1", "::1"])
-def test_a_port_without_a_server_is_told_from_one_behind_a_firewall(address):
+def test_a_closed_port_is_distinguished_from_a_firewalled_one(address):
     rules = "tcp dport 3 drop; tcp dport 4 reject; tcp dport 5 reject with icmpx admin-prohibited"
     assert behind(rules, sys.executable, "-c", STATES, address) == "open closed blocked blocked blocked"
 
@@ -74,7 +74,7 @@ def test_a_new_node_that_allows_only_ssh_stops_the_run(tmp_path):
 
 
 @pytest.mark.long
-def test_a_member_that_is_down_is_no_firewall_and_another_ssh_port_is_named(tmp_path):
+def test_a_member_that_is_down_is_not_blamed_on_a_firewall_and_a_wrong_ssh_port_is_reported(tmp_path):
     output = check(tmp_path, "ip daddr 127.0.0.4 drop")
 
     assert (PASSED in output, "cannot connect" in output) == (True, False), output

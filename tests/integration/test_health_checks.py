@@ -63,7 +63,7 @@ def test_a_problem_of_the_service_is_one_alert_although_all_nodes_report_it(tmp_
     expect(tmp_path, RULES, [(series, 'operator="alice"', ["SecretsOperatorKeyExpires"])])
 
 
-def test_the_end_of_all_backups_needs_all_unsealed_nodes(tmp_path):
+def test_backups_stopped_fires_only_if_all_unsealed_nodes_report_it(tmp_path):
     two = {key: values for node in NODES[1:] for key, values in scraped(node, CASES["BackupsStopped"]).items()}
     sealed, selector = {f'vault_core_unsealed{{job="secrets",instance="{FIRST}"}}': "0x5"}, 'check="BackupsStopped"'
     three = two | scraped(FIRST, {}) | dict.fromkeys(sealed, "1x5")

@@ -89,7 +89,7 @@ def test_a_new_release_of_a_dependency_does_not_break_the_controllers_installati
     assert subprocess.run(asks, capture_output=True, check=True).stdout == b"1.0\n"
 
 
-def test_what_is_built_for_a_host_is_built_by_the_pinned_tools(index: Index, tmp_path: Path) -> None:
+def test_source_packages_for_hosts_are_built_with_pinned_tools(index: Index, tmp_path: Path) -> None:
     builds = """
 import setuptools, zipfile
 def build_wheel(folder, settings=None, metadata=None):

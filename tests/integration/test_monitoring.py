@@ -27,7 +27,7 @@ def test_alerts_fire_when_they_should() -> None:
 
 
 def counted(log: Path) -> list[tuple[str, str, float]]:
-    """Return the counters after a log: name, token or nothing, and value."""
+    """Run mtail on a log, and return each counter as (name, label `token` or "", value)."""
     programs = log.with_suffix(".programs")
     programs.mkdir()
     (programs / "audit.mtail").symlink_to(REPOSITORY / "roles/monitoring/files/audit.mtail")
@@ -54,7 +54,7 @@ def test_lines_in_an_unknown_format_are_counted(tmp_path: Path) -> None:
     assert ("secrets_audit_lines_not_understood_total", "", 2) in counted(tmp_path / "audit.log")
 
 
-def test_changes_of_a_playbook_are_not_made_by_hand(log_dir: Path, tmp_path: Path) -> None:
+def test_changes_by_a_playbook_do_not_count_as_manual_changes(log_dir: Path, tmp_path: Path) -> None:
     """A playbook holds the lock while it changes something."""
     lines = (log_dir / "audit.log").read_text().splitlines(keepends=True)
     done = [line for line in lines if '"type":"response"' in line]
@@ -82,7 +82,7 @@ def test_changes_of_a_playbook_are_not_made_by_hand(log_dir: Path, tmp_path: Pat
         ("auth/approle/role/backup/secret-id", {}, 0),
     ],
 )
-def test_what_counts_as_a_change_by_hand(tmp_path: Path, path: str, more: dict, expected: int) -> None:
+def test_which_requests_count_as_manual_changes(tmp_path: Path, path: str, more: dict, expected: int) -> None:
     entry = {"type": "response", "request": {"operation": "update", "path": path}, **more}
     (tmp_path / "audit.log").write_text(json.dumps(entry, separators=(",", ":")) + "\n")
     assert ("secrets_configuration_changes_by_hand_total", "", expected) in counted(tmp_path / "audit.log")

@@ -1,4 +1,4 @@
-"""The newest ansible-core that pip gives, without hosts. The story `installed` deploys and fails over with it."""
+"""Tests without hosts, with the newest ansible-core on PyPI. The scenario `installed` deploys and fails over with it."""
 
 from __future__ import annotations
 

@@ -85,7 +85,7 @@ def test_a_secret_id_that_no_host_has_is_revoked(service: Configured) -> None:
     held = {"a": identities(service, {"a": ""}).succeeded()["issued"]["a"]["accessor"]}
     stray = service.client().write(f"{ROLE}/secret-id", {})["data"]
 
-    # With a host out of reach nobody knows what it holds.
+    # The secret ID of an unreachable host is unknown.
     some = ask(service, IDENTITY, role="configurator", service="backup", held=held, complete=False).succeeded()
     assert (some["changed"], stray["secret_id_accessor"] in accessors(service)) == (False, True)
 
@@ -132,7 +132,7 @@ def test_an_interrupted_hold_or_release_can_be_repeated(service: Configured) -> 
     assert "infn" not in hold(service, site="infn", state="released").succeeded()["holds"]
 
 
-def test_an_unknown_service_and_a_login_that_may_not_are_refused(service: Configured) -> None:
+def test_an_unknown_service_and_a_login_without_permission_are_refused(service: Configured) -> None:
     unknown = ask(service, IDENTITY, role="configurator", service="nobody", held={"a": ""}).refused()
     assert "no AppRole nobody" in unknown
     assert "vault_config_services" in unknown
@@ -140,7 +140,7 @@ def test_an_unknown_service_and_a_login_that_may_not_are_refused(service: Config
     assert "OIDC_ACCESS_TOKEN" in ask(service, IDENTITY, role="configurator", jwt="", service="backup", held={}).refused()
 
 
-def test_a_second_drain_gives_an_end_to_a_hold_without_one(service):
+def test_a_second_drain_sets_an_expiry_on_an_unlimited_hold(service):
     hold(service, site="infn", why="new disks").succeeded()
     done = hold(service, site="infn", duration="2h").succeeded()
     hold(service, site="infn", state="released").succeeded()
@@ -155,7 +155,7 @@ def test_a_hold_with_an_unreadable_end_lasts_until_it_is_released(service):
     assert hold(service, state="released").succeeded()["holds"] == {}
 
 
-def test_a_hold_from_the_future_does_not_count_and_can_be_replaced(service):
+def test_a_future_dated_hold_is_ignored_and_can_be_replaced(service):
     now = hold(service, duration="2h", by="bob").succeeded()["now"] - 365 * 86400  # the clock is corrected by a year
     new = holds.Hold(now + 60, "alice")
 
@@ -164,7 +164,7 @@ def test_a_hold_from_the_future_does_not_count_and_can_be_replaced(service):
     hold(service, state="released").succeeded()
 
 
-def test_a_hold_lasts_and_is_not_cut_short(service: Configured) -> None:
+def test_a_hold_can_be_extended_but_not_shortened(service: Configured) -> None:
     foreseen = hold(service, duration="2h", why="disks", check_mode=True).succeeded()
     assert (foreseen["changed"], foreseen["holds"]) == (True, {})
 
@@ -187,7 +187,7 @@ def test_a_hold_lasts_and_is_not_cut_short(service: Configured) -> None:
     assert (done["changed"], done["hold"], done["holds"]) == (False, None, {})
 
 
-def test_a_site_is_held_again_after_its_hold_was_released_or_ran_out(service: Configured) -> None:
+def test_a_site_is_held_again_after_its_hold_was_released_or_has_expired(service: Configured) -> None:
     hold(service, duration="1s").succeeded()
     time.sleep(2.1)
     assert hold(service, state="read", site="").succeeded()["holds"] == {}
@@ -198,12 +198,12 @@ def test_a_site_is_held_again_after_its_hold_was_released_or_ran_out(service: Co
     hold(service, state="released").succeeded()
 
 
-def test_what_is_no_duration_is_refused(service: Configured) -> None:
+def test_an_invalid_duration_is_refused(service: Configured) -> None:
     for text in ("2", "h", "-1h", "0s", "2 hours", "1e9h"):
         assert "is not a duration" in hold(service, duration=text).refused()
 
 
-def test_a_checker_can_read_a_hold_and_not_make_one(service: Configured) -> None:
+def test_a_checker_can_read_a_hold_but_not_create_one(service: Configured) -> None:
     declaration = declared(service.provider)
     declaration["policies"].append({"name": "service-checker", "file": "service-checker.hcl"})
     service.run(declaration).succeeded()

@@ -40,7 +40,7 @@ class ActionModule(Operation):
 
 
 def start(place: Path, *tasks: dict[str, Any]) -> subprocess.Popen[str]:
-    """Start a playbook for a host that answers nothing. The tasks may use an operation of this test, `test.own.own`."""
+    """Start a playbook for a host that never responds. The tasks may use an operation of this test, `test.own.own`."""
     plugins = place / "ansible_collections/test/own/plugins"
     for folder, text in (("action", OPERATION), ("modules", DOCUMENTATION)):
         (plugins / folder).mkdir(parents=True)
@@ -116,7 +116,7 @@ def test_the_reason_of_a_module_that_fails_on_the_host_is_shown(played: tuple[di
 
 
 def test_operation_can_revoke_its_token_after_ctrl_c(tmp_path: Path) -> None:
-    """What an operation waits for is shown while it waits."""
+    """Also checks that an operation prints its progress while it waits."""
     with start(tmp_path, {"test.own.own": {"does": "wait", "place": str(tmp_path)}}) as playbook:
         try:
             assert playbook.stdout is not None

@@ -75,7 +75,7 @@ def test_a_terminal_shows_the_current_task_in_one_line(tmp_path):
     with subprocess.Popen([*COMMAND, playbook(tmp_path, tasks)], env=ENVIRONMENT, stdout=terminal):
         os.close(terminal)
         printed = b""
-        with suppress(OSError):  # the end of a terminal
+        with suppress(OSError):  # raised when the terminal is closed
             while chunk := os.read(reader, 4096):
                 printed += chunk
     first = printed.decode().partition("\r\n")[0]

@@ -114,21 +114,23 @@ def test_a_bare_host_passes_while_another_one_is_down(check: Check, tmp_path: Pa
         (SYSTEMD, {"vault_node_fqdn": "{{ inventory_hostname }}.other"}, "does not name here.other"),
     ],
 )
-def test_refusals(check: Check, prepare: str, more: dict[str, object], says: str) -> None:
+def test_preflight_refuses_invalid_hosts_and_settings(
+    check: Check, prepare: str, more: dict[str, object], says: str
+) -> None:
     output = check(prepare, **more)
 
     assert says in output, output
     assert PASSED not in output
 
 
-def test_a_release_for_another_architecture(check: Check, tmp_path: Path) -> None:
+def test_a_release_for_another_architecture_is_refused(check: Check, tmp_path: Path) -> None:
     output = check(**release(tmp_path / "other", b"\x7fELF\x02\x02" + bytes(12) + b"\x00\x16"))
 
     assert "is for s390x" in output, output
     assert PASSED not in output
 
 
-def test_two_operators_with_one_key(check: Check, tmp_path: Path) -> None:
+def test_two_operators_with_one_key_are_refused(check: Check, tmp_path: Path) -> None:
     (tmp_path / "bob.asc").write_bytes((tmp_path / "alice.asc").read_bytes())
 
     output = check()

@@ -59,7 +59,7 @@ def probe(server: Server, *options: str, limits: tuple[str, ...] = ("-C", "0")) 
     return done.returncode, done.stdout
 
 
-def test_a_healthy_server(server: Server) -> None:
+def test_a_healthy_server_is_ok(server: Server) -> None:
     code, output = probe(server)
 
     assert code == OK, output
@@ -82,7 +82,7 @@ def test_a_url_without_a_port_means_443() -> None:
 @pytest.mark.parametrize(
     "form", ["http://{}/", "{}", "https://{}/ui/", "https://a:hidden@{}/", "https://{}00000/", "https://{}/ -H a.test"]
 )
-def test_a_url_that_would_be_misread_is_unknown(server: Server, form: str) -> None:
+def test_an_ambiguous_url_gives_status_unknown(server: Server, form: str) -> None:
     code, output = probe(server, "-u", *form.format(f"{server.fqdn}:{server.port}").split())
 
     assert (code, "hidden" in output) == (UNKNOWN, False)
@@ -117,7 +117,7 @@ def test_the_rate_limit_is_retried_and_named(service: Configured, server: Server
     assert (code, output.count("login: 429"), "rate limit" in output, "secret id" in output) == (UNKNOWN, 3, True, False)
 
 
-def test_a_refused_login(server: Server, credentials: list[str], tmp_path: Path) -> None:
+def test_a_refused_login_is_reported(server: Server, credentials: list[str], tmp_path: Path) -> None:
     (tmp_path / "secret-id").write_text("wrong-secret")
     code, output = probe(server, "-v", *credentials)
 
@@ -126,30 +126,30 @@ def test_a_refused_login(server: Server, credentials: list[str], tmp_path: Path)
     assert "wrong-secret" not in output
 
 
-def test_a_certificate_that_expires_soon(server: Server) -> None:
+def test_a_certificate_that_expires_soon_is_reported(server: Server) -> None:
     assert probe(server, "-C", "14")[0] == WARNING
     assert probe(server, "-C", "14,3")[0] == CRITICAL
 
 
-def test_the_default_limits_are_a_share_of_the_lifetime(server: Server) -> None:
+def test_default_expiry_thresholds_are_a_fraction_of_the_certificate_lifetime(server: Server) -> None:
     """The certificate has a third of its three days left."""
     assert probe(server, limits=())[0] == OK
 
 
-def test_a_certificate_of_another_authority(server: Server, tmp_path: Path) -> None:
+def test_a_certificate_of_another_ca_is_reported(server: Server, tmp_path: Path) -> None:
     code, output = probe(server, "--ca-file", str(Authority(tmp_path, "other").ca_file))
 
     assert code == CRITICAL
     assert "certificate refused" in output
 
 
-def test_wrong_usage_is_unknown(server: Server) -> None:
+def test_wrong_usage_gives_status_unknown(server: Server) -> None:
     code, output = probe(server, "--role-id-file=/missing")
 
     assert (code, output.startswith("SECRETS UNKNOWN - ")) == (UNKNOWN, True)
 
 
-def test_a_server_that_hangs(server: Server) -> None:
+def test_a_hanging_server_is_reported(server: Server) -> None:
     assert server.process
     server.process.send_signal(signal.SIGSTOP)
     began = time.monotonic()
@@ -163,7 +163,7 @@ def test_a_server_that_hangs(server: Server) -> None:
     assert time.monotonic() - began < 10
 
 
-def test_a_sealed_and_a_stopped_server(service: Configured, server: Server) -> None:
+def test_sealed_and_stopped_servers_are_reported(service: Configured, server: Server) -> None:
     """The last test, because the server is not started again."""
     service.client().write("sys/seal", {})
     code, output = probe(server)

@@ -1,4 +1,4 @@
-"""Playbooks of the optional parts refuse wrong settings before they connect to a host."""
+"""Playbooks of the optional components refuse wrong settings before they connect to a host."""
 
 from __future__ import annotations
 
@@ -25,7 +25,7 @@ pytestmark = pytest.mark.long
 
 @pytest.fixture
 def refusal(tmp_path):
-    """Runs a playbook with the lab's inventory, which must fail and not call the stand-in for ssh. Returns the output."""
+    """Runs a playbook with the lab's inventory, which must fail and not call the mock ssh. Returns the output."""
     ssh, called = tmp_path / "ssh", tmp_path / "called"
     ssh.write_text(f"#!/bin/sh\ntouch {called}\nexit 255\n")
     ssh.chmod(0o755)
@@ -57,7 +57,7 @@ def refusal(tmp_path):
         ({"dns_server_zones": [{"name": "services.lab.test", "names": ["a.b.test"]}]}, "a.b.test is not in the zone"),
     ],
 )
-def test_dns_servers(refusal, given, sentence):
+def test_invalid_dns_settings_are_refused(refusal, given, sentence):
     assert sentence in refusal("egi.secrets.deploy.dns", **given)
 
 
@@ -71,20 +71,20 @@ def test_dns_servers(refusal, given, sentence):
         ),
     ],
 )
-def test_the_dyndns_server(refusal, given, sentence):
+def test_invalid_dyndns_settings_are_refused(refusal, given, sentence):
     assert sentence in refusal("egi.secrets.deploy.dyndns", **given)
 
 
-def test_a_root_password_that_nobody_could_read(refusal):
+def test_a_root_password_without_readers_is_refused(refusal):
     said = refusal("egi.secrets.deploy.teams", "--limit", "vm", team_secrets_teams=[TEAM | {"root_readers": []}])
     assert "Nobody could read the new root password" in said
 
 
-def test_the_key_of_a_node_that_does_not_exist(refusal):
+def test_revoking_the_key_of_an_unknown_node_is_refused(refusal):
     assert "Name the host whose disk was stolen" in refusal("egi.secrets.operate.revoke_node_key", node="vault-none")
 
 
-def test_subjects_that_the_server_or_the_users_dns_could_confuse(refusal, tmp_path):
+def test_ambiguous_subject_patterns_are_refused(refusal, tmp_path):
     (tmp_path / "team.yml").write_text("user_dns: {hosts: {names-iisas: }}")
     task = {"import_role": {"name": "egi.secrets.vault_config", "tasks_from": "preflight"}}
     (tmp_path / "preflight.yml").write_text(json.dumps([{"hosts": "vault", "gather_facts": False, "tasks": [task]}]))

@@ -90,7 +90,7 @@ def receiver():
 
 
 @pytest.mark.parametrize("name", ["1", "2-pending", "2-previous", "2"])
-def test_a_bundle_is_read_whole_and_its_shares_are_decrypted(name, operators):
+def test_all_fields_of_a_stored_bundle_are_read_and_its_shares_decrypted(name, operators):
     bundle = bundles.parse(text(f"bundles/{name}.json"), name)
 
     assert bundle.render() == text(f"bundles/{name}.json")
@@ -105,14 +105,14 @@ def test_the_newest_of_the_bundles_is_found():
 
 
 @pytest.mark.parametrize("name", ["root/begun.json", "root/done.json"])
-def test_a_root_attempt_is_read_whole(name):
+def test_all_fields_of_a_stored_root_token_attempt_are_read(name):
     assert like(json.loads(root_record.parse(text(name)).render()), content(name)) == content(name)
 
 
 # --- backups
 
 
-def test_a_backup_without_a_format_is_unpacked_whole(operators, tmp_path):
+def test_a_backup_without_a_format_version_is_unpacked_completely(operators, tmp_path):
     manifest = package.unpack(BACKUP, tmp_path, operators.path)
 
     assert set(manifest) == {"taken", "index", "cluster_id", "version", "node", "sender", "audit"}
@@ -195,7 +195,7 @@ def test_a_user_reads_her_secrets_and_those_of_her_vo(service):
     assert {path: ada.read(path) for path in content("secrets.json")} == content("secrets.json")
 
 
-def test_the_ledger_is_read_whole(service):
+def test_all_managed_objects_in_the_stored_ledger_are_read(service):
     found, stored = ledger.read(service.log_in("operator")), documents("ledger/")
 
     assert found.hashes == stored.pop("secrets")["hashes"]
@@ -205,7 +205,7 @@ def test_the_ledger_is_read_whole(service):
     }
 
 
-def test_the_lock_is_read_whole_and_respected(service):
+def test_the_stored_lock_is_read_completely_and_respected(service):
     server, stored = service.log_in("operator"), documents("lock/")["run"]
     found = lock.read(server)
     other = replace(found.lease.run, process=replace(found.lease.run.process, pid=1))
@@ -214,7 +214,7 @@ def test_the_lock_is_read_whole_and_respected(service):
     assert lock.decide(found, other, stored["since"], kept=0, take_over="", ended=lambda _: False) == "held"
 
 
-def test_the_holds_are_read_whole_and_one_expires(service):
+def test_the_stored_holds_are_read_completely_and_one_expires(service):
     server, stored = service.log_in("operator"), documents("holds/")
     end = stored["iisas"]["until"]
 
@@ -243,7 +243,7 @@ def test_a_checker_logs_in_and_reads_reports_holds_and_lease(service, tmp_path):
 # --- the checker's files
 
 
-def test_the_checkers_memory_is_read_whole():
+def test_all_fields_of_the_stored_checker_state_are_read():
     stored, file = content("checker/memory.json"), state.StateFile(SAMPLES / "checker")
     file.boot = stored["boot"]
 

@@ -19,7 +19,7 @@ from tests.integration.servers import LOOPBACK, Authority, free_ports, wait_for
 from tests.system_programs import CACHE
 
 COMMAND = CACHE / "keycloak/bin/kc.sh"
-SECONDS = 300  # for a request, such as the import of a realm on a busy machine
+SECONDS = 300  # timeout of a request; importing a realm is slow on a busy machine
 
 
 @dataclass

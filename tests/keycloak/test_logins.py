@@ -78,7 +78,7 @@ def test_web_ui_shows_a_vo_only_to_its_members(service, tmp_path, user, role, te
         assert browser.wait_for_text("shared-secret", "Not Authorized") == text
 
 
-def test_removed_entitlement_ends_device_logins_for_the_vo(service, tmp_path):
+def test_removed_entitlement_prevents_device_logins_for_the_vo(service, tmp_path):
     with service.realm.without_membership(MEMBER):
         code, output = service.fedcloud(tmp_path, "login", "--vo", service.vo, user=MEMBER)
     assert (code, "sent no entitlements" in output) == (1, True), output

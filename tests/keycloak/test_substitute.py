@@ -29,7 +29,7 @@ SUBJECT = f"{OPERATOR}@egi.eu"
 class Substitute:
     issuer: str
     ca_file: Path
-    secret: str  # of the web client, and the operator's password
+    secret: str  # the web client's secret, and also the operator's password
 
     def sign_in(self, url):
         return Browser(self.issuer, LOOPBACK, self.ca_file).sign_in(url, OPERATOR, self.secret)
@@ -89,7 +89,7 @@ def outcome(issuer, ca_file, endpoint, fields):
         ({"redirect_uri": "https://elsewhere.test/"}, (400, None)),
     ],
 )
-def test_authorization_endpoint(substitute, checkin, keycloak, fields, expected):
+def test_authorization_endpoint_responds_like_keycloak(substitute, checkin, keycloak, fields, expected):
     fields = {"redirect_uri": "https://vault-infn.lab.test/ui/vault/auth/oidc/oidc/callback"} | fields
     assert outcome(checkin.realm.issuer, keycloak.ca_file, "auth", fields) == expected
     assert outcome(substitute.issuer, substitute.ca_file, "auth", fields) == expected
@@ -104,7 +104,7 @@ def test_authorization_endpoint(substitute, checkin, keycloak, fields, expected)
         ({"client_id": "no-device-grant"}, (400, "unauthorized_client")),
     ],
 )
-def test_device_endpoint(substitute, checkin, keycloak, fields, expected):
+def test_device_endpoint_responds_like_keycloak(substitute, checkin, keycloak, fields, expected):
     realm = checkin.realm
     no_grant = realm.changed(WEB, clientId="no-device-grant", attributes={DEVICE_GRANT: "false"})
     with no_grant if "no-device-grant" in fields.values() else nullcontext():

@@ -30,7 +30,7 @@
   file: files/policies/default.hcl
   old: auth/token/revoke-self
   new: auth/token/re*
-  test: tests/integration/reconcile/test_programs.py::test_nobody_renews_the_locker_of_the_dashboard
+  test: tests/integration/reconcile/test_programs.py::test_a_locker_of_the_dashboard_cannot_be_renewed
 - fault: A locker can be made that lives as long as it is used
   promise: docs/security.md, Who is trusted
   file: files/policies/personal.hcl
@@ -136,7 +136,7 @@
   file: plugins/module_utils/reconcile/apply.py
   old: "guards.change_of_the_user_claim(plan, stored) or "
   new: ""
-  test: tests/integration/reconcile/test_providers.py::test_the_claim_of_a_running_service_stays
+  test: tests/integration/reconcile/test_providers.py::test_the_user_claim_of_a_running_service_cannot_be_changed
 - fault: A merged entity keeps a VO's folder, and no drift is shown
   promise: docs/runbooks/show-drift.md
   file: plugins/module_utils/reconcile/grants.py
@@ -196,7 +196,7 @@
   file: plugins/module_utils/users/blocks.py
   old: not _SUBJECT.fullmatch(subject) or
   new: ""
-  test: tests/integration/users/test_people.py::test_refusals
+  test: tests/integration/users/test_people.py::test_invalid_requests_are_refused
 - fault: A policy of an entity opens the folder of a VO, and show_drift does not say so
   promise: docs/runbooks/show-drift.md
   file: plugins/module_utils/reconcile/grants.py
@@ -394,7 +394,7 @@
   file: plugins/module_utils/reconcile/ledger.py
   old: salt = os.urandom(16)
   new: salt = bytes(16)
-  test: tests/unit/module_utils/reconcile/test_plan.py::test_hash_of_a_secret
+  test: tests/unit/module_utils/reconcile/test_plan.py::test_the_hash_of_a_secret_is_salted_and_matches_only_that_secret
 - fault: show_drift ends well although the service is not what the inventory declares
   promise: docs/runbooks/show-drift.md, "exit code 2"
   file: roles/vault_config/tasks/show-drift.yml
@@ -466,7 +466,7 @@
   file: plugins/module_utils/reconcile/ledger.py
   old: '"\n".join(sorted(after.managed[document]))'
   new: sorted(after.managed[document])
-  test: tests/integration/reconcile/test_vault_config.py::test_ledger_with_thousands_of_names
+  test: tests/integration/reconcile/test_vault_config.py::test_the_ledger_stores_thousands_of_managed_objects
 - fault: A run that meets a moment without a leader fails
   promise: A run waits for an election when a majority is unsealed
   file: plugins/module_utils/client/server.py
@@ -538,7 +538,7 @@
   file: files/client/fedcloudclient_mend/fixes.py
   old: name not in not_saved and value
   new: value
-  test: tests/integration/fedcloud_client/test_egi.py::test_the_account_of_the_agent_is_saved_and_no_token
+  test: tests/integration/fedcloud_client/test_egi.py::test_the_oidc_agent_account_is_saved_but_no_token
 - fault: Others read the file that a secret is written to
   promise: docs/client.md, Write a value to a file
   file: files/client/egi_secrets_client/formats/destination.py
@@ -618,7 +618,7 @@
   file: files/delivery/secrets-for-vm
   old: if path != PATHS[name]
   new: if not path
-  test: tests/integration/test_delivery.py::test_new_values_for_a_running_vm
+  test: tests/integration/test_delivery.py::test_a_running_vm_gets_new_values
 - fault: The user is told that a secret was opened, and no VM has come
   promise: docs/vm-secrets.md, "has expired unused"
   file: files/delivery/secrets-for-vm
@@ -662,4 +662,4 @@
   file: plugins/module_utils/node/audit_log.py
   old: '"refused" if request.outcome == "failed" else'
   new: '"" if request.outcome == "failed" else'
-  test: tests/integration/status/test_ask_audit.py::test_tokens_that_may_be_stolen
+  test: tests/integration/status/test_ask_audit.py::test_search_for_tokens_that_may_be_stolen

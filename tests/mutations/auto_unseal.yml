@@ -10,7 +10,7 @@
   file: plugins/module_utils/programs/auto_unseal/settings.py
   old: if parsed in map(ipaddress.ip_address, addresses)), "")
   new: if parsed in map(ipaddress.ip_address, addresses)), min(self.peers))
-  test: tests/integration/auto_unseal/test_keys.py::test_tang_answers_members_only_and_each_only_for_its_own_key
+  test: tests/integration/auto_unseal/test_keys.py::test_tang_serves_only_members_and_decrypts_only_their_own_key
 - fault: A revoked key still opens, because tang only hides its own
   promise: docs/runbooks/stolen-disk.md
   file: plugins/module_utils/programs/auto_unseal/tang.py

@@ -10,7 +10,7 @@
   file: files/client/egi_secrets_client/base/transport.py
   old: 'lambda sock, **_: ssl.SSLContext.wrap_socket(context, sock, server_hostname=name)'
   new: 'context.wrap_socket'
-  test: tests/integration/test_client_failover.py::test_a_node_with_a_certificate_for_its_own_name_only_gets_no_request[fedcloud]
+  test: tests/integration/test_client_failover.py::test_a_node_whose_certificate_lacks_the_generic_name_gets_no_request[fedcloud]
 - fault: secrets-for-vm repeats a request, and uses a locker twice
   promise: docs/failover.md, "sent once"
   file: files/delivery/secrets-for-vm
@@ -28,7 +28,7 @@
   file: files/client/egi_secrets_client/base/service.py
   old: ' and token in self.unlimited'
   new: ''
-  test: tests/integration/fedcloud_client/test_connections.py::test_only_plain_reads_with_unlimited_uses_have_no_ping
+  test: tests/integration/fedcloud_client/test_connections.py::test_the_ping_is_skipped_only_for_plain_reads_with_an_unlimited_token
 - fault: Undo overwrites the later change of somebody else
   promise: docs/client.md, Undo a change
   file: files/client/egi_secrets_client/commands/undo.py
@@ -40,13 +40,13 @@
   file: files/client/egi_secrets_client/store/changes.py
   old: 'record(journal, **entry, copy="")'
   new: 'pass'
-  test: tests/integration/fedcloud_client/test_undo.py::test_copying_ends_after_10_mb_and_an_older_copy_is_not_offered
+  test: tests/integration/fedcloud_client/test_undo.py::test_undo_copies_stop_after_10_mb_and_no_outdated_copy_is_offered
 - fault: A failed pipe erases a password
   promise: docs/client.md, Scripts
   file: files/client/egi_secrets_client/commands/write.py
   old: 'elif empty_input:'
   new: 'elif False:'
-  test: tests/integration/fedcloud_client/test_changes.py::test_after_a_failed_command_a_secret_changes_only_with_force
+  test: tests/integration/fedcloud_client/test_changes.py::test_input_from_a_failed_command_overwrites_a_secret_only_with_force
 - fault: A command revokes the login that its new locker needs
   promise: docs/client.md, Lockers
   file: files/client/egi_secrets_client/store/lockers.py
@@ -58,25 +58,25 @@
   file: files/client/egi_secrets_client/store/changes.py
   old: 'if problem and self.copies.is_required:'
   new: 'if False:'
-  test: tests/integration/fedcloud_client/test_undo.py::test_a_required_copy_that_fails_changes_nothing_and_hides_nothing
+  test: tests/integration/fedcloud_client/test_undo.py::test_failure_of_a_required_undo_copy_keeps_the_secret_and_the_previous_copy
 - fault: A secret is copied into another user's locker
   promise: docs/client.md, Undo a change
   file: files/client/egi_secrets_client/store/undo_copies.py
   old: '(cached.service, cached.subject) == owner'
   new: 'cached.service == owner[0]'
-  test: tests/integration/fedcloud_client/test_undo.py::test_put_reads_and_leaves_a_token_only_while_undo_is_on
+  test: tests/integration/fedcloud_client/test_undo.py::test_put_reads_the_old_value_and_keeps_a_token_only_if_undo_is_enabled
 - fault: A write that did not happen hides the last copy
   promise: docs/client.md, Undo a change
   file: files/client/egi_secrets_client/store/changes.py
   old: '"pending": True'
   new: '"pending": False'
-  test: tests/integration/fedcloud_client/test_undo.py::test_a_write_that_did_not_happen_hides_no_copy
+  test: tests/integration/fedcloud_client/test_undo.py::test_the_previous_change_can_be_undone_after_a_failed_write
 - fault: The prompt stores only the first line of a paste
   promise: docs/client.md, Secrets
   file: files/client/egi_secrets_client/formats/prompts.py
   old: 'rest.strip() or '
   new: ''
-  test: tests/integration/fedcloud_client/test_prompts.py::test_a_paste_that_would_be_cut_is_refused[second prompt]
+  test: tests/integration/fedcloud_client/test_prompts.py::test_a_paste_that_would_be_truncated_is_refused[second prompt]
 - fault: The password of an HTTPS proxy is sent unencrypted
   promise: docs/client.md, Use a proxy
   file: files/client/egi_secrets_client/base/proxies.py

@@ -7,7 +7,7 @@
   file: plugins/module_utils/node/pem.py
   old: (r"-----BEGIN
   new: (r"(?m)^-----BEGIN
-  test: tests/unit/module_utils/node/test_pem.py::test_variants_of_pem
+  test: tests/unit/module_utils/node/test_pem.py::test_pem_variants_are_normalised
 
 - fault: A damaged certificate in a CA file is skipped in silence.
   promise: docs/runbooks/rotate-tls.md, what it refuses
@@ -51,7 +51,7 @@
   file: plugins/module_utils/tls/validate.py
   old: missing = [name for name in names
   new: missing = [name for name in names[:1]
-  test: tests/unit/module_utils/tls/test_validate.py::test_missing_names
+  test: tests/unit/module_utils/tls/test_validate.py::test_missing_names_are_reported
 
 - fault: A certificate that has ended is accepted.
   promise: docs/runbooks/rotate-tls.md, what it refuses
@@ -165,7 +165,7 @@
   file: roles/vault_server/vars/main/internal.yml
   old: "(not vault_server_state.tls.error and"
   new: "(false and"
-  test: tests/unit/test_role_variables.py::test_certificates_that_are_left_to_rotate_tls
+  test: tests/unit/test_role_variables.py::test_which_certificate_changes_are_deferred_to_rotate_tls
 
 - fault: An older checkout puts older certificates back without a word.
   promise: docs/runbooks/rotate-tls.md, what it refuses
@@ -193,7 +193,7 @@
   file: plugins/plugin_utils/tls_rotation.py
   old: if each["certificate"] is None
   new: if each["certificate"] == {}
-  test: tests/unit/test_tls_rotation.py::test_listener_that_does_not_answer
+  test: tests/unit/test_tls_rotation.py::test_listener_that_does_not_respond
 
 - fault: The active node gets its new certificate before the standbys.
   promise: docs/runbooks/rotate-tls.md, new certificates of the same CA
@@ -225,7 +225,7 @@
   file: plugins/module_utils/node/listeners.py
   old: for name in listener.names if
   new: for name in listener.names[:1] if
-  test: tests/integration/tls/test_tls.py::test_missing_name
+  test: tests/integration/tls/test_tls.py::test_a_name_missing_from_the_certificate_is_reported
 
 - fault: A served certificate that clients with Python 3.13 refuse is not noticed.
   promise: docs/runbooks/show-status.md
@@ -336,14 +336,14 @@
   file: roles/vault_server/vars/main/internal.yml
   old: "__vault_server_current_if_installed[0]"
   new: "[][0]"
-  test: tests/unit/test_role_variables.py::test_the_next_start_runs_what_the_node_has_until_its_turn
+  test: tests/unit/test_role_variables.py::test_a_node_keeps_its_current_release_until_its_rolling_restart
 
 - fault: A server does not start after a reboot, since the link to its release leads nowhere.
   promise: A server starts again after a reboot
   file: roles/vault_server/vars/main/internal.yml
   old: "intersect(__vault_server_versions.installed)"
   new: "select"
-  test: tests/unit/test_role_variables.py::test_the_next_start_runs_what_the_node_has_until_its_turn
+  test: tests/unit/test_role_variables.py::test_a_node_keeps_its_current_release_until_its_rolling_restart
 
 # What the inventory says of the nodes, and what hosts must have
 
@@ -540,7 +540,7 @@
   file: plugins/module_utils/keys/initialise.py
   old: "    if copies:"
   new: "    if copies and initialised:"
-  test: tests/unit/module_utils/keys/test_initialise.py::test_what_would_lose_or_mix_up_keys_is_refused
+  test: tests/unit/module_utils/keys/test_initialise.py::test_an_initialisation_that_would_lose_or_mix_up_keys_is_refused
 
 - fault: A cluster is initialised while a host that may have its keys is excluded from the run.
   promise: docs/key-ceremony.md, "compares all copies, stops if they differ"
@@ -554,7 +554,7 @@
   file: plugins/module_utils/keys/initialise.py
   old: "if kept.fitting(state.name, reported) if state.sealed else reported in kept.known_numbers():"
   new: "if True:"
-  test: tests/unit/module_utils/keys/test_initialise.py::test_what_would_lose_or_mix_up_keys_is_refused
+  test: tests/unit/module_utils/keys/test_initialise.py::test_an_initialisation_that_would_lose_or_mix_up_keys_is_refused
 
 - fault: Bundles of two clusters are accepted as copies of one.
   promise: docs/key-ceremony.md, "compares all copies, stops if they differ"
@@ -911,7 +911,7 @@
   file: plugins/module_utils/programs/users_path/standby.py
   old: record, audit, report.started_with)
   new: record, audit, report.applied)
-  test: tests/integration/cluster/test_takeover.py::test_only_a_restart_with_caught_up_data_clears_the_record
+  test: tests/integration/cluster/test_takeover.py::test_a_missed_rotation_is_cleared_only_by_a_restart_after_the_node_has_caught_up
 
 # Two operators at once
 
@@ -978,14 +978,14 @@
   file: plugins/module_utils/cluster/rolling.py
   old: "if new < old:"
   new: "if not new:"
-  test: tests/unit/module_utils/cluster/test_rolling.py::test_what_upstream_does_not_support_is_refused
+  test: tests/unit/module_utils/cluster/test_rolling.py::test_version_changes_that_upstream_does_not_support_are_refused
 
 - fault: Another major version is brought as a rolling upgrade.
   promise: docs/runbooks/upgrade-cluster.md, what it does
   file: plugins/module_utils/cluster/rolling.py
   old: "if new[0] != old[0]:"
   new: "if not new:"
-  test: tests/unit/module_utils/cluster/test_rolling.py::test_what_upstream_does_not_support_is_refused
+  test: tests/unit/module_utils/cluster/test_rolling.py::test_version_changes_that_upstream_does_not_support_are_refused
 
 - fault: An upgrade begins on a node whose disk is full.
   promise: docs/runbooks/upgrade-cluster.md, what it does
@@ -1027,7 +1027,7 @@
   file: plugins/module_utils/cluster/health.py
   old: autopilot = autopilot.with_indexes(found.indexes)
   new: autopilot = autopilot.with_indexes({})
-  test: tests/unit/module_utils/cluster/test_health.py::test_the_gate_uses_the_nodes_indexes
+  test: tests/unit/module_utils/cluster/test_health.py::test_the_health_gate_uses_the_raft_indexes_that_nodes_report
 
 - fault: Nodes are restarted while another operator works on a site.
   promise: docs/runbooks/upgrade-cluster.md
@@ -1048,7 +1048,7 @@
   file: roles/rolling_restart/vars/main.yml
   old: "(vault_server_state.server or {}).get('health') is mapping"
   new: "vault_server_state.running"
-  test: tests/unit/test_role_variables.py::test_a_process_that_does_not_answer_counts_as_stopped
+  test: tests/unit/test_role_variables.py::test_a_process_that_does_not_respond_counts_as_stopped
 
 - fault: The active node is stopped before another one is active.
   promise: docs/runbooks/upgrade-cluster.md, what it does
@@ -1182,7 +1182,7 @@
   file: plugins/module_utils/cluster/membership.py
   old: if peer.answers and peer.voter
   new: if peer.answers and not peer.voter
-  test: tests/unit/module_utils/cluster/test_membership.py::test_site_that_responds_is_not_dead
+  test: tests/unit/module_utils/cluster/test_membership.py::test_a_site_that_responds_is_not_treated_as_dead
 
 - fault: A member that seems dead is removed without a second check.
   promise: replace_site.yml checks twice before it removes a dead member
@@ -1233,7 +1233,7 @@
   file: plugins/module_utils/health/checks/cluster.py
   old: '*(node.node for node in facts.down), *lagging, '
   new: ''
-  test: tests/unit/module_utils/status/test_report.py::test_a_sealed_node
+  test: tests/unit/module_utils/status/test_report.py::test_a_sealed_node_is_one_problem
 
 - fault: show_status says to unseal a member with an empty disk.
   promise: docs/runbooks/show-status.md
@@ -1361,7 +1361,7 @@
   file: roles/python_environment/files/fetch-packages
   old: wheel --no-deps --no-build-isolation
   new: wheel --no-deps
-  test: tests/integration/test_installation.py::test_what_is_built_for_a_host_is_built_by_the_pinned_tools
+  test: tests/integration/test_installation.py::test_source_packages_for_hosts_are_built_with_pinned_tools
 
 - fault: The server has capabilities of root that it does not need.
   promise: docs/security.md, unit
@@ -1465,14 +1465,14 @@
   file: roles/vault_server/tasks/check-identity.yml
   old: vault_server_data_is_ours | egi.secrets.boolean
   new: vault_server_data_is_ours is truthy
-  test: tests/unit/test_variable_types.py::test_each_boolean_and_number_passes_its_filter
+  test: tests/unit/test_variable_types.py::test_each_boolean_and_number_variable_is_used_with_its_type_filter
 
 - fault: Of two keys with the same file name, one value is lost on the VM.
   promise: docs/vm-secrets.md, limits
   file: files/delivery/secrets-for-vm
   old: " or file in files:"
   new: ":"
-  test: tests/integration/test_delivery_input.py::test_a_key_is_named_before_there_is_a_token_or_else_on_the_vm[tls_key]
+  test: tests/integration/test_delivery_input.py::test_an_unusable_key_is_reported_before_wrapping_or_else_on_the_vm[tls_key]
 
 - fault: Nobody is told that a restore was not rehearsed since a rekey.
   promise: docs/backup.md, show_status asks for a rehearsal after a rekey
@@ -1542,14 +1542,14 @@
   file: plugins/module_utils/programs/backup/package.py
   old: manifest.get("format", 1)
   new: manifest["format"]
-  test: tests/integration/test_samples.py::test_a_backup_without_a_format_is_unpacked_whole
+  test: tests/integration/test_samples.py::test_a_backup_without_a_format_version_is_unpacked_completely
 
 - fault: Hosts that were declared lost are unsealed, and become a second cluster.
   promise: docs/runbooks/recover-quorum.md
   file: plugins/module_utils/node/recoveries.py
   old: known[name].get("recovery", "") != last
   new: "False"
-  test: tests/unit/module_utils/node/test_recoveries.py::test_nodes_that_were_left_behind
+  test: tests/unit/module_utils/node/test_recoveries.py::test_nodes_left_out_of_a_recovery_are_detected
 
 - fault: A forgotten hold keeps the heartbeat of a dead node alive.
   promise: docs/monitoring.md, heartbeats
@@ -1570,7 +1570,7 @@
   file: plugins/module_utils/node/settings.py
   old: if before.get(name, device) != device]
   new: if False]
-  test: tests/unit/module_utils/cluster/test_settings.py::test_another_log_dir_needs_another_name_of_the_device
+  test: tests/unit/module_utils/cluster/test_settings.py::test_a_new_log_dir_needs_a_new_audit_device_name
 
 - fault: A deployment closes the cluster port to a voter that is not in the inventory.
   promise: docs/runbooks/change-setting.md

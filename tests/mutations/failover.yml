@@ -216,7 +216,7 @@
   file: plugins/module_utils/programs/endpoint_failover/decide.py
   old: LOCK_WAIT = 125.0
   new: LOCK_WAIT = 5.0
-  test: tests/unit/module_utils/programs/endpoint_failover/test_cycle.py::test_the_pause_after_an_update_depends_on_the_answer
+  test: tests/unit/module_utils/programs/endpoint_failover/test_cycle.py::test_the_pause_after_an_update_depends_on_the_response
 - fault: After dnserr for one name, another name of the locked domain is updated.
   promise: docs/failover.md, Answers of the DynDNS server
   file: plugins/module_utils/programs/endpoint_failover/steps/move.py
@@ -234,7 +234,7 @@
   file: plugins/module_utils/programs/endpoint_failover/decide.py
   old: REFUSED_WAIT = 900.0
   new: REFUSED_WAIT = 5.0
-  test: tests/unit/module_utils/programs/endpoint_failover/test_cycle.py::test_the_pause_after_an_update_depends_on_the_answer
+  test: tests/unit/module_utils/programs/endpoint_failover/test_cycle.py::test_the_pause_after_an_update_depends_on_the_response
 - fault: A corrected host secret is not tried for 15 minutes.
   promise: docs/failover.md, Answers of the DynDNS server
   file: plugins/module_utils/programs/endpoint_failover/decide.py
@@ -417,7 +417,7 @@
   file: files/policies/service-checker.hcl
   old: "path \"operations/data/holds/*\" {\n  capabilities = [\"read\"]"
   new: "path \"operations/data/holds/*\" {\n  capabilities = [\"create\", \"read\", \"update\", \"delete\"]"
-  test: tests/integration/test_operate.py::test_a_checker_can_read_a_hold_and_not_make_one
+  test: tests/integration/test_operate.py::test_a_checker_can_read_a_hold_but_not_create_one
 
 # --- Settings
 - fault: A generic name in capitals is accepted, and the DynDNS server refuses it at the first failover.
@@ -506,7 +506,7 @@
   file: files/probes/check_secrets
   old: thread.join(options.timeout)
   new: thread.join()
-  test: tests/integration/test_probe.py::test_a_server_that_hangs
+  test: tests/integration/test_probe.py::test_a_hanging_server_is_reported
 
 # --- Moves, drains and restores by operators
 - fault: endpoint-failover move does not move a name that is served where it is.
@@ -622,19 +622,19 @@
   file: plugins/module_utils/failover/holds.py
   old: (before.until == hold.until or 0 < hold.until <= before.until)
   new: 'False'
-  test: tests/integration/test_operate.py::test_a_hold_lasts_and_is_not_cut_short
+  test: tests/integration/test_operate.py::test_a_hold_can_be_extended_but_not_shortened
 - fault: An operator replaces another operator's hold without noticing.
   promise: docs/runbooks/drain-site.md, What can go wrong
   file: plugins/module_utils/failover/holds.py
   old: and before.by != hold.by
   new: and False
-  test: tests/integration/test_operate.py::test_a_hold_lasts_and_is_not_cut_short
+  test: tests/integration/test_operate.py::test_a_hold_can_be_extended_but_not_shortened
 - fault: With --check, drain_site.yml holds the site.
   promise: With --check, drain_site.yml and restore_site.yml change nothing
   file: plugins/module_utils/failover/holds.py
   old: "if not check_mode:"
   new: "if True:"
-  test: tests/integration/test_operate.py::test_a_hold_lasts_and_is_not_cut_short
+  test: tests/integration/test_operate.py::test_a_hold_can_be_extended_but_not_shortened
 - fault: The hold of a site that was removed keeps upgrade_cluster.yml from running.
   promise: docs/runbooks/replace-site.md, When it stops halfway
   file: roles/rolling_restart/vars/main.yml
@@ -804,7 +804,7 @@
   file: plugins/module_utils/programs/endpoint_failover/decide.py
   old: memory.futile >= MAX_FUTILE
   new: "False"
-  test: tests/unit/module_utils/programs/endpoint_failover/test_aliases.py::test_updates_without_effect_end_until_an_operator_acts
+  test: tests/unit/module_utils/programs/endpoint_failover/test_aliases.py::test_updates_without_effect_stop_until_an_operator_acts
 - fault: A trial update is sent although the name has moved since the last lookup
   promise: docs/failover.md, "it does not cross a move"
   file: plugins/module_utils/programs/endpoint_failover/steps/trial_update.py
@@ -816,4 +816,4 @@
   file: plugins/module_utils/common/own_server.py
   old: SOURCE = "127.82.0.1"
   new: SOURCE = "127.0.0.1"
-  test: tests/integration/programs/test_own_server.py::test_no_other_request_passes_for_a_local_one
+  test: tests/integration/programs/test_own_server.py::test_a_remote_request_cannot_pose_as_a_local_one

@@ -22,7 +22,7 @@
   file: roles/host_program/files/launcher
   old: '[ -z "$user" ] ||'
   new: true ||
-  test: tests/unit/test_host_program.py::test_who_runs_a_command_of_root
+  test: tests/unit/test_host_program.py::test_the_launcher_selects_the_user_when_root_runs_a_command
 - fault: A rotation unlocks a locked root
   promise: docs/teams.md, "A locked root stays locked"
   file: plugins/module_utils/programs/teams/root_password.py
@@ -40,25 +40,25 @@
   file: plugins/module_utils/common/audit_files.py
   old: damaged.append(str(path))
   new: continue
-  test: tests/unit/module_utils/programs/test_damaged_audit_files.py::test_the_watch_of_teams
+  test: tests/unit/module_utils/programs/test_damaged_audit_files.py::test_the_teams_watch_reports_a_damaged_file_and_reads_the_rest
 - fault: A search skips a damaged audit file silently
   promise: An answer of ask_audit names what was not searched
   file: plugins/module_utils/node/audit_log.py
   old: places.insert(0, f"a part of {path}")
   new: continue
-  test: tests/unit/module_utils/programs/test_damaged_audit_files.py::test_the_search
+  test: tests/unit/module_utils/programs/test_damaged_audit_files.py::test_the_audit_search_reports_a_damaged_file_and_reads_the_rest
 - fault: An audit file that was damaged before its first digest is never reported
   promise: docs/audit.md, altered and missing files
   file: plugins/module_utils/programs/backup/audit.py
   old: " or last.get(name) == _DAMAGED"
   new: ""
-  test: tests/unit/module_utils/programs/test_damaged_audit_files.py::test_the_digests_of_backups
+  test: tests/unit/module_utils/programs/test_damaged_audit_files.py::test_the_backup_digests_report_a_damaged_file_as_altered
 - fault: A rollback makes a certificate file with a key readable for all users
   promise: No private key gets into a file that others can read
   file: plugins/module_utils/node/tls_rollback.py
   old: key if has_key else certificate
   new: certificate
-  test: tests/unit/module_utils/node/test_tls_rollback.py::test_a_certificate_file_with_a_key_is_not_restored_for_all_to_read
+  test: tests/unit/module_utils/node/test_tls_rollback.py::test_a_certificate_file_with_a_key_is_not_restored_as_world_readable
 - fault: The job of the budgets can write any text into the policy default
   promise: docs/budgets.md, How it works
   file: files/policies/egi-secrets-budgets.hcl
@@ -89,7 +89,7 @@
   file: plugins/module_utils/programs/backup/retention.py
   old: " / len(senders)"
   new: " / 1"
-  test: tests/unit/module_utils/programs/backup/test_retention.py::test_a_sender_cannot_use_the_share_of_another
+  test: tests/unit/module_utils/programs/backup/test_retention.py::test_a_sender_cannot_use_the_disk_quota_of_another
 
 - fault: Backups are pruned although the next one cannot fit.
   promise: docs/backup.md, it prunes nothing
@@ -103,4 +103,4 @@
   file: plugins/module_utils/budgets/tally.py
   old: "person, GUESSED, guessed"
   new: "person, WRAPPED, guessed"
-  test: tests/integration/budgets/test_limits.py::test_a_guessed_size_suspends_only_lockers
+  test: tests/integration/budgets/test_limits.py::test_wrapped_responses_of_estimated_size_suspend_only_lockers

@@ -19,7 +19,7 @@
   file: plugins/module_utils/migration/records.py
   old: "    if found.changes:"
   new: "    if False:"
-  test: tests/integration/migration/test_migration.py::test_every_secret_is_there_and_a_lost_one_would_be_found[openbao]
+  test: tests/integration/migration/test_migration.py::test_all_secrets_are_migrated_and_verification_detects_a_missing_one[openbao]
 
 - fault: Tokens with an old policy called operator become operators.
   promise: docs/migration.md, Survey
@@ -54,7 +54,7 @@
   file: plugins/module_utils/migration/closing.py
   old: "        except SecretsError as error:"
   new: "        except MigrationError as error:"
-  test: tests/integration/migration/test_untidy_vault.py::test_the_closing_completes_everything_else_if_an_auth_method_cannot_be_deleted
+  test: tests/integration/migration/test_untidy_vault.py::test_close_old_access_completes_everything_else_if_an_auth_method_cannot_be_deleted
 
 - fault: A repeated rollback replaces the kept data with an empty directory.
   promise: docs/migration.md, Roll back

@@ -31,7 +31,7 @@
   file: plugins/module_utils/programs/backup/send.py
   old: " if not state.problem]"
   new: "]"
-  test: tests/integration/programs/test_backup.py::test_backups_go_on_while_one_key_of_an_operator_is_usable
+  test: tests/integration/programs/test_backup.py::test_backups_continue_while_one_key_of_an_operator_is_usable
 
 - fault: An audit log in an unknown format gives the answer that nothing was found.
   promise: docs/runbooks/ask-audit.md
@@ -80,4 +80,4 @@
   file: plugins/module_utils/health/checks/backups_stopped.py
   old: 'any(backup["verified"] for backup in received)'
   new: 'bool(received)'
-  test: tests/unit/module_utils/health/test_backups_stopped.py::test_it_raises_a_new_alarm_beside_a_lasting_warning
+  test: tests/unit/module_utils/health/test_backups_stopped.py::test_stopped_backups_raise_a_new_alarm_despite_an_existing_warning

@@ -4,7 +4,7 @@
   file: roles/vault_config/vars/main/claims.yml
   old: vault_config_operator_client_ids or vault_config_client_ids
   new: vault_config_operator_client_ids + vault_config_client_ids
-  test: tests/integration/reconcile/test_operator_clients.py::test_an_operators_token_of_a_users_client_gets_no_role_of_operators
+  test: tests/integration/reconcile/test_operator_clients.py::test_a_token_from_a_client_for_users_gets_no_operator_role
 - fault: A role of the inventory gives an operator's policy to the tokens of a portal
   promise: docs/runbooks/operators.md
   file: roles/vault_config/tasks/preflight.yml

@@ -1,7 +1,7 @@
-"""Put known faults into the code, one at a time, and see that a test catches each.
+"""Put known faults into the code, one at a time, and check that a test catches each.
 
 Usage: make mutations [ONLY=text] [ON_LAB=1]
-       python tests/mutations/play.py --check    only see that each fault still matches its file and its test
+       python tests/mutations/play.py --check    only check that each fault still matches its file and its test
 
 The YAML files beside this program list the faults. Each entry has
 
@@ -9,10 +9,10 @@ The YAML files beside this program list the faults. Each entry has
     promise   the page that promises otherwise, or the promise itself
     file      the file that is changed, with `old`, a text that occurs once in it, and `new`
     test      the test that must fail, as pytest names it
-    playbook  only where the test needs hosts: what brings the change to them. Stand up those of the test's story, and play
+    playbook  only where the test needs hosts: the playbook that deploys the change. Start the test's scenario, and run
               its entries: `LAB_NAME=lab molecule converge --scenario-name dns`, `make mutations ON_LAB=1 ONLY=molecule/dns`
 
-The faults are put into a copy of the checkout. A text that is not found any more is an error: write the fault anew for
+The faults are put into a copy of the checkout. A text that is not found any more is an error: rewrite the fault for
 the code that took its place, or the promise is no longer guarded.
 """
 
@@ -82,7 +82,7 @@ def run(copy: Path, *command: str) -> subprocess.CompletedProcess[str]:
 
 
 def tests(copy: Path, *names: str) -> subprocess.CompletedProcess[str]:
-    """Run tests, those that are marked long as well."""
+    """Run tests, including those that are marked `long`."""
     return run(copy, "pytest", "--quiet", "--exitfirst", "-p", "no:cacheprovider", *names)
 
 
@@ -108,7 +108,7 @@ def play(mutation: Mutation, copy: Path) -> str:
 
 @contextmanager
 def copies(count: int) -> Iterator[Queue[Path]]:
-    """Copies of the checkout as it is, uncommitted changes of known files included."""
+    """Yield copies of the checkout, including uncommitted changes of tracked files."""
     # Otherwise the next command fails if files have a new time, but no changes.
     subprocess.run(["git", "update-index", "-q", "--refresh"], cwd=ROOT, check=False)
     changed = subprocess.run(["git", "stash", "create"], cwd=ROOT, capture_output=True, text=True, check=True).stdout.strip()
@@ -129,7 +129,7 @@ def copies(count: int) -> Iterator[Queue[Path]]:
 
 
 def main(only: str, on_lab: bool) -> int:
-    """Play all mutations, or those that have a text in them. Returns the exit code."""
+    """Run all mutations, or those that contain the text `only`. Return the exit code."""
     listed = mutations()
     chosen = [one for one in listed if bool(one.playbook) == on_lab and only in f"{one}"]
     workers = 1 if on_lab else 2  # tests on the same hosts would disturb each other

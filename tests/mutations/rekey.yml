@@ -20,13 +20,13 @@
   file: plugins/module_utils/cluster/leadership.py
   old: "if attempt:"
   new: "if False:"
-  test: tests/integration/keys/test_rekey_leader.py::test_if_raft_never_elects_the_safe_node_the_rekey_names_one_that_it_elects
+  test: tests/integration/keys/test_rekey_leader.py::test_the_rekey_suggests_another_node_if_raft_never_elects_the_safe_one
 - fault: A server that was started without data counts as safe for a rekey
   promise: docs/runbooks/rekey.md, "Which node does the rekey"
   file: roles/vault_cluster/templates/started-with-data.conf.j2
   old: "! grep -qsF core/keyring"
   new: "! test -e"
-  test: tests/integration/keys/test_stored_numbers.py::test_the_drop_in_marks_only_a_start_with_data
+  test: tests/integration/keys/test_stored_numbers.py::test_the_systemd_drop_in_creates_its_marker_only_if_raft_data_exists
 - fault: A rekey reports success although the cluster stores the old numbers
   promise: docs/runbooks/rekey.md, "The cluster stores an outdated threshold"
   file: plugins/module_utils/keys/rekey.py
@@ -38,13 +38,13 @@
   file: plugins/module_utils/keys/bundle.py
   old: "and keys.fits(numbers)"
   new: "and False"
-  test: tests/integration/keys/test_stored_numbers.py::test_shares_that_fit_the_old_numbers_unseal_and_a_rekey_repairs_them
+  test: tests/integration/keys/test_stored_numbers.py::test_enough_shares_for_the_outdated_threshold_unseal_and_a_rekey_corrects_it
 - fault: Old stored numbers count as proof that the new shares are valid
   promise: docs/runbooks/rekey.md, "The cluster stores an outdated threshold"
   file: plugins/module_utils/keys/rekey_plan.py
   old: " and numbers not in earlier:"
   new: ":"
-  test: tests/unit/module_utils/keys/test_stored_numbers.py::test_earlier_numbers_do_not_show_that_the_last_share_has_arrived
+  test: tests/unit/module_utils/keys/test_stored_numbers.py::test_an_earlier_threshold_does_not_prove_that_the_last_share_arrived
 - fault: A joining node is blocked by the shares from before a rekey
   promise: docs/runbooks/unseal.md
   file: plugins/module_utils/keys/unseal.py
@@ -68,7 +68,7 @@
   file: plugins/module_utils/migration/new_keys.py
   old: "            _check_numbers(states, bundle)\n"
   new: ""
-  test: tests/unit/module_utils/keys/test_stored_numbers.py::test_the_copy_of_a_migration_must_show_the_new_numbers
+  test: tests/unit/module_utils/keys/test_stored_numbers.py::test_a_migrated_node_must_report_the_new_threshold_and_share_count
 - fault: Auto-unseal refuses shares that fit the old numbers
   promise: docs/runbooks/rekey.md, "The cluster stores an outdated threshold"
   file: plugins/module_utils/programs/auto_unseal/shares.py
@@ -86,7 +86,7 @@
   file: plugins/module_utils/programs/auto_unseal/main.py
   old: "report.status(settings)"
   new: "report.problems(settings)"
-  test: tests/integration/auto_unseal/test_damage.py::test_the_status_of_a_sealed_node_names_the_obstacle
+  test: tests/integration/auto_unseal/test_damage.py::test_the_status_of_a_sealed_node_names_the_cause
 - fault: A thread of auto-unseal ends, and its unit stays active
   promise: docs/auto-unseal.md, "Alerts"
   file: plugins/module_utils/programs/auto_unseal/main.py

@@ -4,7 +4,7 @@
   file: files/policies/team-read-approved.hcl
   old: controlled_capabilities = ["read"]
   new: controlled_capabilities = ["delete"]
-  test: tests/integration/teams/test_approvals.py::test_nothing_is_released_without_an_approval
+  test: tests/integration/teams/test_approvals.py::test_nothing_can_be_read_without_an_approval
 - fault: A member approves their own request
   promise: docs/teams.md, "Nobody approves their own request"
   file: files/policies/team-read-approved.hcl
@@ -16,7 +16,7 @@
   file: plugins/module_utils/programs/teams/audit.py
   old: undeclared = policies - set(declared)
   new: undeclared = set()
-  test: tests/integration/teams/test_approvals.py::test_a_right_that_a_group_got_by_its_id_is_reported_when_it_is_used
+  test: tests/integration/teams/test_approvals.py::test_a_policy_added_to_a_group_by_id_is_reported_when_it_is_used
 - fault: A host reads its root password
   promise: docs/teams.md, "cannot read any password"
   file: files/policies/team-host.hcl
@@ -34,13 +34,13 @@
   file: plugins/module_utils/programs/teams/root_password.py
   old: unfinished + KEPT_VERSIONS
   new: KEPT_VERSIONS
-  test: tests/integration/teams/test_hosts.py::test_failures_never_push_out_the_password_in_use
+  test: tests/integration/teams/test_hosts.py::test_failed_rotations_never_delete_the_password_version_in_use
 - fault: The tokens of a former member work again when they return
   promise: docs/teams.md, "A member leaves"
   file: plugins/action/teams.py
   old: () if self.check_mode else former
   new: ()
-  test: tests/integration/teams/test_approvals.py::test_a_former_member_loses_all_rights_and_tokens_and_their_secrets_are_listed
+  test: tests/integration/teams/test_approvals.py::test_a_former_member_loses_all_permissions_and_tokens_and_their_secrets_are_listed
 - fault: An incomplete entry of pass is imported as an empty password
   promise: docs/teams.md, "Migrate from pass"
   file: files/teams/team-secrets

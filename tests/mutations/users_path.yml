@@ -3,7 +3,7 @@
   file: plugins/module_utils/reconcile/users_path.py
   old: "present | {path: known[path] for path in lost}"
   new: "present"
-  test: tests/integration/programs/test_users_path.py::test_a_deleted_mount_stays_lost_until_it_is_restored
+  test: tests/integration/programs/test_users_path.py::test_a_deleted_mount_is_reported_until_it_is_restored
 
 - fault: A probe that Check-in leaves unanswered blocks a step-down, and with it all reads.
   promise: docs/runbooks/logins-fail.md

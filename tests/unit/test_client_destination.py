@@ -59,7 +59,7 @@ def test_only_others_lose_their_permissions(file, before, after):
 
 
 @as_root
-def test_owner_and_group_stay(file):
+def test_owner_and_group_are_preserved(file):
     os.chown(file, OTHER, OTHER + 1)
     assert (write(file), file.stat().st_uid, file.stat().st_gid) == (0o640, OTHER, OTHER + 1)
 
@@ -88,7 +88,7 @@ def test_a_hard_link_gets_the_value_but_only_after_all_is_fetched(file):
     assert (link.read_text(), write(file), link.read_text()) == (OLD, 0o640, "new")
 
 
-def test_a_writable_file_in_a_read_only_directory(file):
+def test_a_file_in_a_read_only_directory_can_be_written(file):
     file.parent.chmod(0o555)
     with unprivileged(file):
         assert write(file) == 0o640
@@ -96,7 +96,7 @@ def test_a_writable_file_in_a_read_only_directory(file):
             pytest.fail("A locker would lose a use")
 
 
-def test_a_file_that_is_a_mount_point(file, monkeypatch):
+def test_a_file_that_is_a_mount_point_can_be_written(file, monkeypatch):
     def busy(*_):
         raise OSError(errno.EBUSY, "busy")
 
@@ -104,7 +104,7 @@ def test_a_file_that_is_a_mount_point(file, monkeypatch):
     assert write(file) == 0o640
 
 
-def test_an_acl_stays(file):
+def test_an_acl_is_preserved(file):
     entries = [(1, 6, -1), (2, 4, OTHER), (4, 0, -1), (16, 4, -1), (32, 0, -1)]  # u::rw,u:OTHER:r,g::-,m::r,o::-
     acl = struct.pack("<I", 2) + b"".join(struct.pack("<HHi", *each) for each in entries)
     try:

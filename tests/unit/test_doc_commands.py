@@ -1,4 +1,4 @@
-"""The commands of Ansible in all pages work as printed, as far as that can be told without hosts."""
+"""The commands of Ansible in all pages work as printed, as far as that can be checked without hosts."""
 
 from __future__ import annotations
 

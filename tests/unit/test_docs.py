@@ -1,4 +1,4 @@
-"""What the pages name exists: playbooks, make targets, variables. Sphinx checks the links (make docs)."""
+"""The playbooks, make targets and variables that the manual names exist. Sphinx checks the links (make docs)."""
 
 from __future__ import annotations
 

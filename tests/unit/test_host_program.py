@@ -87,11 +87,11 @@ def launch(tmp_path):
         ("team_host", "run", "python"),
     ],
 )
-def test_who_runs_a_command_of_root(launch, role, words, expected):
+def test_the_launcher_selects_the_user_when_root_runs_a_command(launch, role, words, expected):
     assert launch(role, *words.split()).startswith(expected.replace(" ", "|"))
 
 
-def test_the_user_of_the_service_runs_it_with_the_arguments_as_typed(launch):
+def test_the_user_of_the_service_runs_the_command_with_the_arguments_as_typed(launch):
     assert launch("team_secrets", "a b", "*", "", uid=999).endswith("programs.teams|--settings|/etc/team-watch|watch|a b|*|")
 
 

@@ -1,4 +1,4 @@
-"""Both inventories are sound: they parse, and the roles would accept what they set. No name is looked up."""
+"""Both inventories are valid: they parse, and the roles would accept what they set. No name is looked up."""
 
 from __future__ import annotations
 
@@ -20,7 +20,7 @@ LAB_HOSTS = sorted(path.stem for path in (ROOT / "inventories/lab/host_vars").it
 ROLES = sorted(
     {path.parents[1].name for path in (ROOT / "roles").glob("*/meta/argument_specs.yml")} - {"host_program", "reachability"}
 )
-# Whom a role is for, where that is not the members. A role without hosts is one that other roles include.
+# The host group of each role that does not run on the members. A role without hosts is included by other roles.
 GROUPS = {
     "user_dns": "user_dns",
     "connection_limit": "none",
@@ -52,7 +52,7 @@ def test_the_three_sites_are_the_members(name: str) -> None:
 
 
 def test_the_docs_list_what_only_the_lab_sets() -> None:
-    """Each of these variables hides a path that production takes."""
+    """Each of these variables makes the lab skip a code path that production uses."""
     section = (ROOT / "docs/lab.md").read_text().partition("## What the lab sets differently from production")[2]
     listed = {name for row in re.findall(r"(?m)^\| (.+?) \|", section) for name in re.findall(r"`(\w+)`", row)}
 
@@ -89,7 +89,7 @@ def test_the_role_accepts_the_inventory(name: str, role: str) -> None:
     assert hosts or role in GROUPS
 
 
-def test_no_private_key_is_in_git_in_clear() -> None:
+def test_no_unencrypted_private_key_is_in_git() -> None:
     tracked = subprocess.run(
         ["git", "ls-files", "inventories", "example"], cwd=ROOT, capture_output=True, text=True, check=True
     ).stdout.splitlines()
@@ -98,6 +98,6 @@ def test_no_private_key_is_in_git_in_clear() -> None:
     assert [name for name, text in texts.items() if "PRIVATE KEY" in text and text.startswith("-----BEGIN")] == []
 
 
-def test_the_lab_does_not_ask_github_as_the_example_does() -> None:
+def test_the_lab_does_not_contact_github() -> None:
     variables = inventory("lab").variables("vault-iisas")
     assert (variables["vault_server_source"], variables["vault_newest_release_url"]) == ("pypi", "")

@@ -79,7 +79,7 @@ def test_a_host_for_backups_needs_no_name(copy: Path) -> None:
     assert value(copy / "inventory", "vault_peer_addresses", vault_node_ipv4=["192.0.2.1"]) == ["192.0.2.1"]
 
 
-def test_a_host_with_another_name_is_given_its_site(copy: Path) -> None:
+def test_site_name_can_be_set_for_a_host_with_any_name(copy: Path) -> None:
     (copy / "inventory/hosts.yml").write_text("vault: {hosts: {bao1.example.org: {site_name: infn}}}")
     wanted = "[site_name, vault_api_address, vault_server_tls_key_file]"
 

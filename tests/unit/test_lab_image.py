@@ -1,4 +1,4 @@
-"""Two labs that need the same image. A script stands for mmdebstrap, so that the test decides when a build ends."""
+"""Two labs that need the same image. A script replaces mmdebstrap, so that the test decides when a build ends."""
 
 from __future__ import annotations
 

@@ -57,7 +57,7 @@ def test_nothing_imports_python_from_the_working_directory() -> None:
         if file.is_file() and file.suffix in ("", ".j2", ".yml", ".py", ".sh") and ROOT / "playbooks/lab" not in file.parents
     ]
     assert unsafe_files(files) == {
-        # Advice for people; nothing runs it.
+        # This is only advice for users, and is never executed.
         "plugins/module_utils/errors.py": ["sys.executable -m"],
         "plugins/module_utils/programs/node_check/main.py": ["python3 -m"],
     }
@@ -126,5 +126,5 @@ def test_root_does_not_run_the_command_of_a_service_itself(host: Host, launcher:
 
 
 @pytest.mark.parametrize(("launcher", "words"), [each[:2] for each in AS_ROOT])
-def test_the_user_of_the_service_runs_it(host: Host, launcher: str, words: str) -> None:
+def test_the_user_of_the_service_runs_the_command(host: Host, launcher: str, words: str) -> None:
     assert host.run(launcher, *words.split(), uid=999).startswith(("python ", "pg_dump "))

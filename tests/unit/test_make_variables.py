@@ -24,12 +24,12 @@ def maker() -> ModuleType:
 
 
 def told(maker: ModuleType, options: dict[str, Any], defaults: dict[str, Any]) -> list[str]:
-    """Return what the script says of a role with these."""
+    """Return the problems that the script reports for a role with these options and defaults."""
     entry_points = {"main": {"short_description": "One outcome", "options": options}}
     return list(maker.disagreements(maker.Role("some", entry_points, defaults)))
 
 
-def test_agreement_is_silent(maker: ModuleType) -> None:
+def test_matching_specs_and_defaults_give_no_message(maker: ModuleType) -> None:
     options = {"some_port": {"type": "int", "default": 1}, "some_name": {"required": True}, "some_key": {"required": True}}
 
     assert told(maker, options, {"some_port": 1, "some_name": ""}) == []
@@ -45,7 +45,7 @@ def test_an_option_without_a_default_is_found(maker: ModuleType) -> None:
     ]
 
 
-def test_two_defaults_are_found(maker: ModuleType) -> None:
+def test_conflicting_defaults_are_found(maker: ModuleType) -> None:
     assert told(maker, {"some_port": {"default": 1}}, {"some_port": 2}) == [
         "some: some_port is 2 in defaults/main.yml and 1 in the argument spec"
     ]

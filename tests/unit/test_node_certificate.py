@@ -26,7 +26,7 @@ OWN = {"vault_server_tls_source": "node", "node_certificate_file": "/a/crt", "no
         (OWN, ""),
         (ACME | {"node_certificate_acme_email": None}, ""),
         (ACME | {"node_certificate_acme_eab_kid": "kid-1", "node_certificate_acme_eab_key": "a-b_c="}, ""),
-        ({"vault_server_tls_source": "acme"}, "must be the https:// URL"),  # no CA is the default
+        ({"vault_server_tls_source": "acme"}, "must be the https:// URL"),  # the URL of the CA has no default
         (ACME | {"node_certificate_acme_directory": "http://ca.test/directory"}, "must be the https:// URL"),
         (ACME | {"node_certificate_acme_email": "operators"}, "must be one mail address"),
         (ACME | {"node_certificate_acme_eab_kid": "kid-1"}, "Set both"),
@@ -41,13 +41,13 @@ OWN = {"vault_server_tls_source": "node", "node_certificate_file": "/a/crt", "no
         (OWN | {"node_certificate_key_file": "/etc/openbao/tls/server.key"}, "must not be in /etc/openbao/tls"),
     ],
 )
-def test_mistakes_in_the_inventory(variables: dict[str, Any], says: str) -> None:
+def test_mistakes_in_the_inventory_are_reported(variables: dict[str, Any], says: str) -> None:
     found = " ".join(Inventory("lab", **variables).preflight_problems("vault-infn", "node_certificate"))
     assert says in found if says else found == ""
 
 
 @pytest.mark.parametrize(("variables", "asked"), [({}, 2), ({"node_certificate_http": "no"}, 0)])
-def test_only_members_that_answer_challenges_are_asked(variables: dict[str, str], asked: int) -> None:
+def test_challenges_are_forwarded_only_to_members_that_serve_them(variables: dict[str, str], asked: int) -> None:
     addresses = ACME | variables | {"endpoint_address": "192.0.2.1"}
     templar = Inventory("lab", **addresses).templar("vault-infn", "node_certificate")
     assert templar.template(trust_as_template("{{ __node_certificate_peers }}")) == ["192.0.2.1"] * asked
@@ -59,7 +59,7 @@ def test_the_inventory_needs_no_certificate_and_no_key() -> None:
     assert [value("vault_server", name, **facts) for name in ("key", "pair_deferred", "tls_installed")] == ["", False, False]
 
 
-def test_only_rotate_tls_gives_such_a_node_a_new_ca(old: Authority, new: Authority, tmp_path: Path) -> None:
+def test_only_rotate_tls_gives_a_self_renewing_node_a_new_ca(old: Authority, new: Authority, tmp_path: Path) -> None:
     both = tmp_path / "both.crt"
     both.write_text(old.ca_file.read_text() + new.ca_file.read_text())
     assert tls_rotation.own_pair_problems(host("n1", old.ca_file, old)) == []
@@ -68,7 +68,7 @@ def test_only_rotate_tls_gives_such_a_node_a_new_ca(old: Authority, new: Authori
         assert "run egi.secrets.operate.rotate_tls first" in problem
 
 
-def test_rotate_tls_refuses_to_drop_the_ca_of_such_a_node(old: Authority, new: Authority) -> None:
+def test_rotate_tls_refuses_to_drop_the_ca_of_a_self_renewing_node(old: Authority, new: Authority) -> None:
     plan = tls_rotation.next_step([host("n1", new.ca_file, old)], seen("n1", by=old), {}, [], [], older=False)
     assert "n1:8200 and n1:443 still need" in " ".join(plan["problems"])
 

@@ -74,13 +74,13 @@ ALL = {"a", "a/one", "b/two", "bb/three"}
     ("names", "left_out"),
     [("b", {"b/two"}), ("b/", {"b/two"}), ("b b/two", {"b/two"}), ("a", {"a"}), ("a/", {"a/one"}), ("a/one", {"a/one"})],
 )
-def test_entries_and_folders_are_left_out(top, capsys, names, left_out):
+def test_entries_and_folders_can_be_excluded(top, capsys, names, left_out):
     store = program.Store(top, names.split())
     assert (set(store.files), store.problems, capsys.readouterr().err) == (ALL - left_out, [], "")
 
 
 @pytest.mark.parametrize("name", ["c", "two", "b/two/", "", "/"])
-def test_a_name_that_leaves_nothing_out_is_refused(top, name):
+def test_an_exclusion_that_matches_nothing_is_refused(top, name):
     assert program.Store(top, [name]).problems == [f"--leave-out {name}: there is no such entry or folder"]
 
 

@@ -1,4 +1,4 @@
-"""What the policies in files/policies must say for each server that they are written for."""
+"""Rules that the policies in files/policies must follow to work on every supported server."""
 
 from __future__ import annotations
 
@@ -23,15 +23,15 @@ BLOCK = re.compile(r'^path "([^"]+)" {\n  capabilities = \[(.*)\]', re.MULTILINE
 
 
 @pytest.mark.parametrize("policy", POLICIES, ids=[path.stem for path in POLICIES])
-def test_lists_beside_a_plus_are_allowed_with_a_slash_too(policy: Path) -> None:
-    """Older releases compare the path of a list with its slash, and only a * at the end makes up for that."""
+def test_list_rules_with_a_plus_wildcard_also_cover_the_trailing_slash(policy: Path) -> None:
+    """Older releases match the path of a list request including its trailing slash, which only a final * would cover."""
     listed = [path for path, capabilities in BLOCK.findall(policy.read_text()) if "list" in capabilities and "+" in path]
 
     assert [path for path in listed if not path.endswith(("/", "*")) and f"{path}/" not in listed] == []
 
 
 @pytest.mark.parametrize("encoding", ["utf-8-sig", "utf-16"])
-def test_a_policy_as_windows_saves_it(tmp_path, encoding):
+def test_a_policy_saved_on_windows_is_accepted(tmp_path, encoding):
     clean = 'path "secrets/*" {\n  capabilities = ["read"]\n}\n'
     (tmp_path / "own.hcl").write_bytes(clean.replace("\n", "\r\n").encode(encoding))
 
@@ -56,7 +56,7 @@ def test_the_operators_folder_comes_first_and_a_copy_with_other_rules_is_named(t
 
 @pytest.mark.long  # it needs the history of the repository
 @pytest.mark.parametrize("release", RELEASES)
-def test_an_unchanged_copy_of_an_earlier_release_is_told_from_a_changed_one(tmp_path, release):
+def test_an_unchanged_copy_of_an_earlier_release_is_distinguished_from_a_changed_one(tmp_path, release):
     def git(*arguments):
         return subprocess.run(["git", *arguments], cwd=BUILT_IN, capture_output=True, text=True, check=True).stdout
 
@@ -72,7 +72,7 @@ def test_an_unchanged_copy_of_an_earlier_release_is_told_from_a_changed_one(tmp_
 
 
 @pytest.mark.parametrize(("folder", "words"), [("misspelt", "is not a directory"), (".", "cannot be read")])
-def test_no_built_in_policy_replaces_a_lost_one(tmp_path, folder, words):
+def test_a_missing_custom_policy_does_not_fall_back_to_the_built_in_one(tmp_path, folder, words):
     (tmp_path / "personal.hcl").symlink_to("lost.hcl")
 
     with pytest.raises(DeclarationError, match=words):

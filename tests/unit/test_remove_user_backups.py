@@ -11,7 +11,7 @@ from tests.inventories import ROOT, Inventory
 @pytest.mark.parametrize(
     ("options", "taken"), [({}, True), ({"new_backup": "true"}, True), ({"new_backup": "false"}, False)]
 )
-def test_new_backup_decides_on_both_backups(options, taken):
+def test_the_option_new_backup_controls_both_backups(options, taken):
     removal, afterwards = DataLoader().load_from_file(
         str(ROOT / "playbooks/operate/remove_user.yml"), trusted_as_template=True
     )

@@ -18,7 +18,7 @@ def value(role: str, name: str, **facts: Any) -> Any:
 @pytest.mark.parametrize(
     ("server", "answers"), [(None, False), ({"health": None}, False), ({"health": {"sealed": True}}, True)], ids=str
 )
-def test_a_process_that_does_not_answer_counts_as_stopped(server: dict[str, Any] | None, answers: bool) -> None:
+def test_a_process_that_does_not_respond_counts_as_stopped(server: dict[str, Any] | None, answers: bool) -> None:
     assert value("rolling_restart", "server_answers", vault_server_state={"running": True, "server": server}) is answers
 
 
@@ -34,11 +34,13 @@ def test_only_holds_of_others_on_present_sites_stop_a_restart() -> None:
         ({"sha256": "old"}, None, True, True),
         ({"sha256": "new"}, None, True, False),  # its files may be corrected
         ({"sha256": "old"}, "certificate has expired", True, False),
-        (None, None, True, True),  # it did not answer in time
+        (None, None, True, True),  # it did not respond in time
         (None, None, False, False),
     ],
 )
-def test_certificates_that_are_left_to_rotate_tls(served: object, error: object, running: bool, deferred: bool) -> None:
+def test_which_certificate_changes_are_deferred_to_rotate_tls(
+    served: object, error: object, running: bool, deferred: bool
+) -> None:
     state, new = {"running": running, "tls": {"served": served, "error": error}}, {"certificate": {"sha256": "new"}}
     assert value("vault_server", "pair_deferred", vault_server_state=state, vault_server_tls_checked=new) is deferred
 
@@ -75,7 +77,7 @@ def test_releases_that_check_a_new_configuration(installed: list[str], current: 
         (["2.7.2"], "nowhere", None, "2.7.2"),
     ],
 )
-def test_the_next_start_runs_what_the_node_has_until_its_turn(
+def test_a_node_keeps_its_current_release_until_its_rolling_restart(
     installed: list[str], current: str | None, running: str | None, starts: str
 ) -> None:
     state = {"versions": {"installed": installed, "current": current, "running": running}}

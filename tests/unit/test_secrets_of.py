@@ -26,7 +26,7 @@ def test_encrypted_files_are_decrypted(tmp_path: Path) -> None:
     assert "first//second" in read(tmp_path, "--vault-password-file", str(tmp_path / "password")).stdout
 
 
-def test_without_the_password_the_ciphertext_is_not_taken_for_the_secret(tmp_path: Path) -> None:
+def test_without_the_password_the_ciphertext_is_not_mistaken_for_the_secret(tmp_path: Path) -> None:
     run = read(tmp_path)
     assert run.returncode != 0
     assert "decrypt" in run.stdout + run.stderr

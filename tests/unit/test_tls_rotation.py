@@ -100,7 +100,7 @@ def test_unreadable_ca_file(old: Authority, tmp_path: Path) -> None:
         tls.next_step([node], [], {}, [], [], older=True)
 
 
-def test_external_services(old: Authority) -> None:
+def test_certificates_of_external_services_are_checked(old: Authority) -> None:
     issuer = {"name": "Check-in", "url": "https://checkin.test/x", "address": "", "variable": "vault_config_issuer_ca_file"}
     (peer,) = tls.external_services([issuer | {"ca_file": str(old.ca_file)}])
     assert peer["listener"] == {"node": "Check-in", "address": "checkin.test", "port": 443, "names": ["checkin.test"]}
@@ -133,7 +133,7 @@ def test_certificate_of_an_expired_ca_can_be_replaced_in_one_step(old: Authority
     assert not tls.skips_steps(node, judged)
 
 
-def test_listener_that_does_not_answer() -> None:
+def test_listener_that_does_not_respond() -> None:
     seen: dict[int, object] = {443: None, 8200: {"serial": "1"}}
     listeners = [{"node": "vault-infn", "port": port, "certificate": each} for port, each in seen.items()]
     (problem,) = tls.silent_problems(listeners)

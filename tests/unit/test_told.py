@@ -90,7 +90,7 @@ ACTIVE, SILENT = {"health": {"sealed": False}, "leader": {"is_self": True}}, {"h
     ("servers", "skipped"),
     [
         ([ACTIVE, UNSEALED, UNSEALED], False),
-        ([UNSEALED, UNSEALED, SEALED], False),  # an election: whoever asks the leader waits for it
+        ([UNSEALED, UNSEALED, SEALED], False),  # an election: requests wait for the new leader
         ([ACTIVE, SEALED, SEALED], False),  # the first node of a new cluster
         ([UNSEALED, SEALED, SEALED], True),
         ([SEALED, SEALED, SILENT], True),

@@ -1,4 +1,4 @@
-"""The parts of the Dynamic DNS for users that need no Django. The story `user-dns` tests the others."""
+"""The parts of the Dynamic DNS for users that need no Django. The scenario `user-dns` tests the others."""
 
 from __future__ import annotations
 
@@ -40,7 +40,7 @@ def test_names_that_are_refused(name, said):
         rules.check_name(name, "vm.example.net", ["portal"])
 
 
-def test_a_name_leaves_room_for_its_challenge():
+def test_a_name_must_be_short_enough_for_its_acme_challenge_record():
     with pytest.raises(RefusedError, match="at most 237"):
         rules.check_name("x" * 60, ".".join(["d" * 59] * 3), [])
 
@@ -53,7 +53,7 @@ def test_only_the_case_of_ascii_letters_is_ignored():
 @pytest.mark.parametrize(
     ("typed", "stored"), [(" 192.0.2.1", "192.0.2.1"), ("2001:DB8:0::1", "2001:db8::1"), ("::ffff:192.0.2.1", "192.0.2.1")]
 )
-def test_an_address_has_one_spelling(typed, stored):
+def test_an_address_is_normalised(typed, stored):
     assert rules.address(typed) == stored
 
 

@@ -1,4 +1,4 @@
-"""The addresses in requests to the Dynamic DNS for users, as routers and people send them."""
+"""The addresses in requests to the Dynamic DNS for users, as routers and users send them."""
 
 from __future__ import annotations
 

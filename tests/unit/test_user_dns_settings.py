@@ -43,7 +43,7 @@ def domain(**changes):
         {"acme_directory": "https://ca.test/dir", "acme_eab_kid": "kid", "acme_eab_key": KEY},
     ],
 )
-def test_valid_settings(problems, settings):
+def test_valid_settings_are_accepted(problems, settings):
     assert problems(settings) == []
 
 
@@ -99,7 +99,7 @@ def test_a_mistake_gives_one_message_without_a_secret(problems, settings, says):
         ({"all": {"vars": {"endpoint_names": [{"name": "vault.vm.example.org"}]}}}, "contains vault.vm.example.org"),
     ],
 )
-def test_it_has_one_host_and_shares_nothing_with_the_service(problems, groups, says):
+def test_user_dns_has_one_host_and_shares_nothing_with_the_service(problems, groups, says):
     (message,) = problems({}, **groups)
 
     assert says in message

@@ -53,7 +53,7 @@ def uses_without_filter() -> list[str]:
     return found
 
 
-def test_each_boolean_and_number_passes_its_filter():
+def test_each_boolean_and_number_variable_is_used_with_its_type_filter():
     assert uses_without_filter() == []
 
 
@@ -63,7 +63,7 @@ def test_a_use_without_the_filter_is_found():
 
 
 @pytest.mark.parametrize("name", [name for name, kind in KINDS.items() if kind in known_variables.READERS])
-def test_a_value_is_accepted_as_text_and_nonsense_is_named(name):
+def test_a_value_is_accepted_as_text_and_an_invalid_one_is_reported(name):
     spec = KNOWN.specs[name]
     right = {"bool": "No", "int": "7", "float": "0.5", "duration": "2h30m"}[KINDS[name]]
 
@@ -71,7 +71,7 @@ def test_a_value_is_accepted_as_text_and_nonsense_is_named(name):
     assert next(known_variables.problems(name, "2,5", spec)).startswith(f"{name} is '2,5'")
 
 
-def test_each_duration_is_known_as_one():
+def test_each_duration_variable_is_validated_as_a_duration():
     durations = [name for name, spec in KNOWN.specs.items() if re.fullmatch(r"\d+[smhd]", str(spec.get("default")))]
     assert {KINDS[name] for name in durations} == {"duration"}
 

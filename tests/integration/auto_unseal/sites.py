@@ -26,7 +26,7 @@ class Site:
 
     def __init__(self, name: str, directory: Path, port: int, server: Path) -> None:
         self.name, self.directory, self.state = name, directory, directory / "state"
-        self.ahead = 0  # seconds by which the clock of its next processes is wrong
+        self.ahead = 0  # clock offset in seconds, for processes that start later
         self.processes: dict[str, subprocess.Popen[bytes]] = {}
         for each in ("tang", "holds"):
             (self.state / each).mkdir(parents=True)
@@ -86,7 +86,7 @@ class Site:
         return file.read_text() if file.exists() else ""
 
     def ask(self, source: str, method: str, path: str, body: str | None = None) -> int:
-        """Return the status of a request to its tang from an address."""
+        """Send a request to this site's tang server from an address, and return the HTTP status."""
         connection = http.client.HTTPConnection(self.settings["address"], self.settings["port"], 30, (source, 0))
         try:
             connection.request(method, path, body.encode() if body else None)
@@ -107,7 +107,7 @@ class Sites(dict[str, Site]):
         return json.dumps({name: json.loads(self[name].must("advertise"))["members"] for name in names or self})
 
     def bind(self, *names: str) -> dict[str, list[str]]:
-        """Do what the role does on the hosts that it reaches. Return the changes."""
+        """Bind the node keys to tang as the role does on reachable hosts. Return the changes."""
         offered = self.advertise(*names)
         return {name: json.loads(self[name].must("bind", stdin=offered))["changes"] for name in names or self}
 

@@ -18,7 +18,7 @@ pytestmark = pytest.mark.long
 
 
 class Sealed(socketserver.ThreadingUnixStreamServer):
-    """Stands for a sealed server that stores 2 of 3. `answer` is its answer to every request."""
+    """A mock sealed server with a threshold of 2 of 3 shares. It sends `answer` in response to every request."""
 
     daemon_threads = True
     answer: dict[str, Any]
@@ -44,7 +44,7 @@ def sites(tmp_path) -> Iterator[Sites]:
 
 @pytest.fixture
 def server(sites, tmp_path) -> Iterator[Sealed]:
-    """n1 has all that it needs to ask for its key."""
+    """A mock server for n1, which has all the files that it needs to request its key."""
     site, log = sites["n1"], tmp_path / "n1/raft/raft/raft.db"
     log.parent.mkdir(parents=True)
     log.write_text("CurrentTerm")
@@ -60,7 +60,7 @@ def server(sites, tmp_path) -> Iterator[Sealed]:
 
 
 def obstacle(site: Site) -> str:
-    """Start the watch, and return the first line of `status` once the watch has given its reason."""
+    """Start `auto-unseal watch`, wait until it logs why the node stays sealed, and return the first line of `status`."""
     site.start("watch")
     wait_for(lambda: "stays sealed" in site.log("watch"), 60, lambda: site.log("watch"))
     wait_for(lambda: "no reason yet" not in site.run("status").stdout, 60)
@@ -87,7 +87,7 @@ def test_a_damaged_file_keeps_the_node_sealed_and_is_named(sites, server, name, 
 
 
 @pytest.mark.parametrize("name", ["recovery", "state/raft.json"])
-def test_a_member_with_a_damaged_record_does_not_vouch_for_others(sites, name):
+def test_a_member_with_a_damaged_record_does_not_confirm_other_members(sites, name):
     (sites["n2"].directory / name).write_text("{")
 
     assert sites["n2"].ask(ADDRESSES["n1"], "GET", "/member") == 503
@@ -114,7 +114,7 @@ def test_a_damaged_counter_is_reported(sites, server):
     assert "unseals.json is damaged" in report.read_text()
 
 
-def test_the_status_of_a_sealed_node_names_the_obstacle(sites, server):
+def test_the_status_of_a_sealed_node_names_the_cause(sites, server):
     server.answer |= {"t": 4, "n": 5}
 
     assert "n1 stays sealed. The server needs 4 of 5 shares" in obstacle(sites["n1"])

@@ -1,4 +1,4 @@
-"""The watch beside one real server. The node has no key, so this needs neither tang nor clevis."""
+"""`auto-unseal watch` with one real server. The node has no key, so this needs neither tang nor clevis."""
 
 from __future__ import annotations
 

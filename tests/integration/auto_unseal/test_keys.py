@@ -1,4 +1,4 @@
-"""The nodes' keys and their tangs, without a server."""
+"""The nodes' auto-unseal keys and tang servers, without OpenBao."""
 
 from __future__ import annotations
 
@@ -27,7 +27,7 @@ def sites(tmp_path) -> Iterator[Sites]:
 
 
 def opens(site: Site, *helpers: str, key: node_key.NodeKey | None = None) -> bool:
-    """Return whether the key, by default that on the site's disk, opens at the site's address."""
+    """Return whether the key can be decrypted from the site's address. Default: the key on the site's disk."""
     settings = Settings.load(site.directory / "settings.json")
     key = key or node_key.read(node_key.file(settings))
     assert key
@@ -50,7 +50,7 @@ def test_each_other_site_can_decrypt_the_key_and_logs_it_and_no_files_are_left(s
     assert sites.bind() == {"n1": [], "n2": [], "n3": []}
 
 
-def test_tang_answers_members_only_and_each_only_for_its_own_key(sites):
+def test_tang_serves_only_members_and_decrypts_only_their_own_key(sites):
     one, two = sites["n1"], sites["n2"]
     key = node_key.read(one.state / "key.json")
     path, before = f"/rec/{key.key_ids['n2']}", sites.releases("n1")
@@ -63,7 +63,7 @@ def test_tang_answers_members_only_and_each_only_for_its_own_key(sites):
     assert "which is not a member" in two.log("serve")
 
 
-def test_bad_requests_of_a_member_release_nothing(sites):
+def test_invalid_requests_of_a_member_decrypt_no_key(sites):
     path, before = f"/rec/{node_key.read(sites['n1'].state / 'key.json').key_ids['n2']}", sites.releases("n1")
     requests = [("POST", path, "no key"), ("POST", path, "x" * 3000), ("GET", path), ("POST", "/rec/../n3"), ("GET", "/adv")]
 
@@ -105,7 +105,7 @@ def test_a_former_member_loses_its_keys_at_tang(sites):
     assert not opens(sites["n1"], "n2")
 
 
-def test_a_site_that_is_down_keeps_its_copy_and_one_that_hangs_is_passed_over(sites):
+def test_a_hanging_site_keeps_its_key_binding_and_is_skipped_for_decryption(sites):
     before = sites["n1"].key
     sites["n2"].processes["serve"].send_signal(signal.SIGSTOP)
 
@@ -126,7 +126,7 @@ def test_a_key_is_not_stored_if_a_tang_cannot_be_reached(sites):
     assert not (sites["n1"].state / "key.json").exists()
 
 
-def test_the_stored_key_of_format_1_opens(sites):
+def test_the_stored_key_of_format_1_can_be_decrypted(sites):
     sample = REPOSITORY / "tests/samples/auto-unseal"
     shutil.copy(sample / "key.json", sites["n1"].state)
     shutil.copytree(sample / "tang", sites["n2"].state / "tang/n1", dirs_exist_ok=True)

@@ -23,7 +23,7 @@ RECOVERY = json.dumps({"format": 1, "time": "2026-12-18 09:30:12 UTC", "lost": [
 
 
 class Service:
-    """A cluster, and auto-unseal beside each server."""
+    """A cluster with auto-unseal on each node."""
 
     def __init__(self, ceremony: Ceremony, sites: Sites) -> None:
         self.ceremony, self.sites, self.cluster = ceremony, sites, ceremony.cluster
@@ -71,7 +71,7 @@ class Service:
         wait_for(lambda: not any(map(self.sealed, names)), 90, self.sites.logs)
 
     def stays_sealed(self, name: str, why: str) -> None:
-        """Check that the node has given this reason, and is still sealed after its patience."""
+        """Assert that the node logs this reason, and is still sealed after the timeout `patience`."""
         before = self.sites.releases(name)
         wait_for(lambda: why in self.sites[name].log("watch") or not self.sealed(name), 60, self.sites.logs)
         time.sleep(self.sites[name].settings["patience"] + 3)
@@ -206,7 +206,7 @@ def test_other_members_store_the_pause_of_a_node_whose_disk_has_failed(service):
 
     service.stays_sealed("n2", "sealed or stopped while its disk had failed")
     service.unseal_as_operators("n2")
-    service.sites["n1"].start("serve")  # it has missed the end of the hold
+    service.sites["n1"].start("serve")  # n1 was down when the pause ended
     wait_for(lambda: not any(each.exists() for each in kept), 60, service.sites.logs)
     service.reboot("n2")
     service.await_unsealed("n2")
@@ -227,7 +227,7 @@ def test_a_node_that_was_removed_only_from_raft_stays_sealed(service):
     assert (service.sites[leader].state / "allowed").exists()
 
     service.sites[leader].stop("watch")
-    (service.sites[leader].state / "raft.json").unlink()  # as if it were active no more
+    (service.sites[leader].state / "raft.json").unlink()  # as if this node were no longer active
     wait_for(
         lambda: (service.sites[down].state / "hold.excluded").exists() or not service.sealed(down), 180, service.sites.logs
     )
@@ -260,7 +260,7 @@ def test_a_member_list_from_before_a_reboot_keeps_no_node_sealed(service):
     service.await_unsealed("n1", "n2", "n3")
 
 
-def test_operators_unseal_while_no_tang_answers(service):
+def test_operators_can_unseal_while_no_tang_server_responds(service):
     for name in ("n1", "n2"):
         service.sites[name].stop("serve")
     service.reboot("n3")
@@ -290,7 +290,7 @@ def test_a_disk_at_another_address_stays_sealed(service):
     service.stays_sealed("n3", "does not recognise this node's address")
 
 
-def test_a_removed_member_stays_sealed_although_one_site_does_not_know_it(service):
+def test_a_removed_member_stays_sealed_even_if_one_site_missed_the_removal(service):
     service.power_off("n3")
     service.sites["n1"].configure(peers={"n2": [ADDRESSES["n2"]]})
 
@@ -302,7 +302,7 @@ def test_a_removed_member_stays_sealed_although_one_site_does_not_know_it(servic
 def test_two_lost_sites_stay_sealed_when_the_site_that_is_left_knows_of_the_recovery(service):
     service.power_off("n2", "n3")
     (service.sites["n1"].directory / "recovery").write_text(RECOVERY)
-    service.sites["n1"].stop("serve")  # it answers later than the other lost site
+    service.sites["n1"].stop("serve")  # n1 responds later than the other lost site
     for name in ("n2", "n3"):
         service.sites[name].configure(patience=60)
 
@@ -314,7 +314,7 @@ def test_two_lost_sites_stay_sealed_when_the_site_that_is_left_knows_of_the_reco
         wait_for((service.sites[name].state / "hold.excluded").exists, 30, service.sites.logs)
         service.sites[name].configure(patience=2)
     wait_for(lambda: "the quorum was recovered on 2026-12-18" in service.sites["n2"].log("watch"), 30, service.sites.logs)
-    # Also later without that site, and also the one that has never reached it.
+    # Both stay sealed when n1 is down, even n3, which has never reached n1.
     service.sites["n1"].stop("serve")
     service.power_off("n2", "n3")
     (service.sites["n3"].state / "hold.excluded").rename(service.sites["n3"].state / "allowed")
@@ -324,7 +324,7 @@ def test_two_lost_sites_stay_sealed_when_the_site_that_is_left_knows_of_the_reco
 
 
 def test_two_lost_sites_that_reach_only_each_other_unseal_themselves(service):
-    """They cannot tell this from the loss of one site. So recover_quorum requires that they are wiped or fenced."""
+    """To them, this looks like the loss of one site. That is why recover_quorum requires that they are wiped or isolated."""
     service.power_off("n1", "n2", "n3")
     (service.sites["n1"].directory / "recovery").write_text(RECOVERY)
 

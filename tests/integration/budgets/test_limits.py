@@ -1,4 +1,4 @@
-"""Budgets and the limit of the audit log, on a server with the lab's configuration."""
+"""Storage quotas and the size limit of the audit log, on a server with the lab's configuration."""
 
 from __future__ import annotations
 
@@ -32,7 +32,7 @@ NAMES = (f"user{number}@egi.eu" for number in itertools.count())
 
 
 class Clock:
-    """Stands for the module `time`. The date stays that of the server."""
+    """Replaces the module `time`. Only the monotonic clock can be advanced, so the date still matches the server's."""
 
     ahead, time = 0, staticmethod(time.time)
 
@@ -48,7 +48,7 @@ class Node:
     clock: Clock
 
     def check(self, **changes):
-        """Run the job, and return the reason for each stopped folder."""
+        """Run the job, and return the reason for each blocked folder."""
         assert budgets.run(self.known, replace(self.limits, **changes)) == 0, self.report("budgets")
         return {folder: stop["reason"] for folder, stop in self.report("budgets")["stopped"].items()}
 
@@ -65,13 +65,13 @@ class Node:
         self.clock.ahead += seconds
 
     def become_active(self):
-        """Make the job forget all that a node does not know when it becomes active."""
+        """Delete the job's local state, as if this node had just become active."""
         self.check()
         self.limits.report_file("budgets").unlink()
         self.check()
 
     def person(self, subject="", vo=""):
-        """Return the folder and a token of a new person, who may be logged in as a member of `VO`."""
+        """Return the folder and a token of a new user, who may be logged in as a member of `VO`."""
         subject, claims = subject or next(NAMES), {"azp": WITH_ENTITLEMENTS, "entitlements": [MEMBER]} if vo else {}
         return f"users/{subject}", self.service.login_with(self.service.checkin.token(subject, **claims), vo)
 
@@ -94,7 +94,7 @@ class Node:
 
 @pytest.fixture(scope="module", params=["openbao", "vault"])
 def node(request, tmp_path_factory):
-    """Budgets of 1 MB. The folder OLD has more before the job first runs."""
+    """A node with quotas of 1 MB. The folder OLD exceeds its quota before the job first runs."""
     home = tmp_path_factory.mktemp("limits")
     with running(home, request.param, vault_config_older_folders=True) as service, pytest.MonkeyPatch.context() as patch:
         patch.setattr(budgets, "_REST", 0)
@@ -162,7 +162,7 @@ def test_a_blocked_vo_does_not_block_the_folders_of_its_members(node):
 
 
 def test_a_write_loop_in_a_vo_blocks_only_that_user_in_that_vo(node):
-    """The secret never takes more than the budget, but Raft's log has each version."""
+    """The secret itself stays within the quota, but the Raft log stores every version."""
     (folder, looper), (_, other), place = node.person(vo=VO), node.person(vo=VO), f"secrets/vos/{VO}/loop"
     assert all(node.writes(looper, place, LARGE) for _ in range(3))
     node.client(looper).delete(place)
@@ -184,7 +184,7 @@ def test_a_write_loop_in_a_personal_folder_blocks_only_that_folder(node):
     assert node.writes(owner, f"secrets/vos/{VO}/a") and node.writes(owner, "cubbyhole/a")
 
 
-def test_lockers_count_what_their_owner_has_sent_for_a_day(node):
+def test_locker_writes_count_towards_the_owners_quota_for_a_day(node):
     (folder, owner), (others, other) = node.person(), node.person()
     assert all(node.writes(node.service.locker(owner), "cubbyhole/job", {"value": "x" * 80_000}) for _ in range(10))
     lockers = [node.service.locker(other) for _ in range(2)]
@@ -198,7 +198,7 @@ def test_lockers_count_what_their_owner_has_sent_for_a_day(node):
 
 
 @pytest.mark.parametrize(("ttl", "stopped"), [("1h", False), ("700h", True)])
-def test_lockers_with_a_long_life_add_up_also_after_a_change_of_the_active_node(node, ttl, stopped):
+def test_long_lived_lockers_still_count_after_a_change_of_the_active_node(node, ttl, stopped):
     folder, owner = node.person()
     for _ in range(3):
         node.later(DAY)
@@ -231,7 +231,7 @@ def test_a_flood_of_wrapped_responses_blocks_reads_for_a_day(node, own):
     (folder, owner), (_, other) = node.person(vo=VO), node.person(vo=VO)
     path = f"secrets/{folder}/a" if own else f"secrets/vos/{VO}/wrapped"
     assert node.writes(owner if own else other, path, {"value": "x" * 300_000})
-    node.become_active()  # so only a snapshot tells the size
+    node.become_active()  # so only a snapshot shows the size
 
     def answers():
         return [node.send(owner, "GET", each, wrap="1h").status_code for each in (path, "egi-secrets-suspended")]
@@ -245,7 +245,7 @@ def test_a_flood_of_wrapped_responses_blocks_reads_for_a_day(node, own):
     node.client(owner).delete(path)
 
 
-def test_a_guessed_size_suspends_only_lockers(node):
+def test_wrapped_responses_of_estimated_size_suspend_only_lockers(node):
     folder, owner = node.person()
     locker, own = node.service.locker(owner), f"secrets/{folder}/a"
     assert node.writes(locker, "cubbyhole/a") and node.writes(owner, own)
@@ -374,13 +374,16 @@ def test_a_job_without_permissions_reports_the_remedy(node, monkeypatch):
     node.check()
 
 
-def test_a_damaged_tally_is_reported_and_made_again(node):
+def test_a_damaged_usage_database_is_reported_and_rebuilt(node):
     (node.limits.state / "budgets/tally.db").write_text("damaged" * 1000)
     assert [budgets.run(node.known, node.limits) for _ in range(2)] == [1, 0]
 
 
 def flood(node, megabytes):
-    """Names of fields are logged in clear text, twice, also for a request that is refused. Return them."""
+    """Fill the audit log with long field names, and return them.
+
+    They are logged twice in clear text, even if the request is refused.
+    """
     names, (_, token) = [secrets.token_hex(5000) for _ in range(50 * megabytes)], node.person()
     for start in range(0, len(names), 50):
         node.writes(token, "secrets/nobody", dict.fromkeys(names[start : start + 50], "x"))
@@ -388,11 +391,11 @@ def flood(node, megabytes):
 
 
 def limit_audit(node, **changes):
-    time.sleep(1)  # the name of a rotated file has its second
+    time.sleep(1)  # rotated files are named by the second
     audit_log.AuditLog(replace(node.limits, **changes)).run()
 
 
-def test_a_rotation_loses_no_entry_and_hides_no_write(node):
+def test_audit_log_rotation_loses_no_entry_and_writes_still_count_towards_quotas(node):
     folder, owner = node.person()
     assert all(node.writes(node.service.locker(owner), "cubbyhole/a", LARGE) for _ in range(2))
     names = flood(node, 2)
@@ -408,7 +411,7 @@ def test_a_rotation_loses_no_entry_and_hides_no_write(node):
 def test_a_flood_is_reported_before_its_files_are_deleted_and_older_logs_are_kept(node, monkeypatch):
     logs, alerts = node.limits.audit_file.parent, []
     old = logs / "audit.log-20200101-1577836800.gz"
-    old.write_bytes(bytes(20 * MB))  # from before the limit
+    old.write_bytes(bytes(20 * MB))  # written before the limit existed
     while "SecretsAuditDeleted" not in alerts:
         assert len(alerts) < 20
         flood(node, 2)

@@ -1,4 +1,4 @@
-"""An active node with a low disk steps down, on three servers."""
+"""An active node steps down when it is low on disk space. The tests use three servers."""
 
 from __future__ import annotations
 
@@ -87,7 +87,7 @@ def started(tmp_path_factory):
 
 @pytest.fixture
 def nodes(started, monkeypatch):
-    """All is ready for a step-down of `one`, whose disk is low."""
+    """A cluster in which `one` is low on disk space, and nothing prevents its step-down."""
     monkeypatch.setattr(settings, "free", lambda path: started.free[path.name])
     wait_for(lambda: started.healthy() == set(NODES), 120)
     started.free = dict.fromkeys(NODES, PLENTY)
@@ -97,7 +97,7 @@ def nodes(started, monkeypatch):
 
 
 def stays(nodes, name="one"):
-    """Check that the writes stop and the node stays active, and return what the status says."""
+    """Assert that writes are blocked and the node stays active. Return the message in the status."""
     report = nodes.check(name)
     assert (report["everybody"], nodes.active()) == (True, [name])
     jobs = {"budgets": report, "audit-limit": {"checked": time.time()}}
@@ -150,7 +150,7 @@ def test_a_step_down_blocks_no_writes_and_happens_at_most_once_an_hour(nodes):
     assert "everybody" not in nodes.check("one")
     wait_for(lambda: nodes.active() in (["two"], ["three"]), 120)
     (second,) = nodes.active()
-    assert Configured.is_active(nodes.client(second))  # this waits for it
+    assert Configured.is_active(nodes.client(second))  # waits for the election
     wait_for(lambda: nodes.client().request("GET", "sys/leader").get("leader_address"), 120)
     assert nodes.check("one", second)["everybody"] is False
     assert nodes.client(second).read("sys/policies/acl/default") == default

@@ -34,7 +34,10 @@ def play(nodes: ThreeNodes, steps: list[str]) -> None:
 
 
 def _serves(nodes: ThreeNodes) -> bool:
-    """A fault before a repair can elect a node that lacks the key. Unsealing must then bring the service back."""
+    """Return whether a write succeeds.
+
+    A node that was elected without the current encryption key seals itself, so unseal it first.
+    """
     if sealed := list(filter(nodes.has_sealed_itself, NAMES)):
         print(f"  sealed itself: {sealed}")
         nodes.unseal()
@@ -42,7 +45,10 @@ def _serves(nodes: ThreeNodes) -> bool:
 
 
 def verify(nodes: ThreeNodes) -> list[str]:
-    """Repair what the rule reports, make each node active, and read all writes there. Return the repaired nodes."""
+    """Repair the standbys that cannot take over, make each node active, and read all writes there.
+
+    Return the repaired nodes.
+    """
     repaired = nodes.rolling_restart()
     print(f"repaired: {repaired}", flush=True)
     assert nodes.run("takeover").succeeded()["problems"] == {}
@@ -66,7 +72,7 @@ def verify(nodes: ThreeNodes) -> list[str]:
 
 
 class Steps:
-    """The steps of a sequence. An operation may refuse only while a node is away or cannot take over."""
+    """The steps of a sequence. An operation may refuse only while a node is down or cannot take over."""
 
     def __init__(self, nodes: ThreeNodes) -> None:
         self.nodes = nodes

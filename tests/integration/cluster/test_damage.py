@@ -52,7 +52,10 @@ def server(three: Ceremony) -> Iterator[Server]:
 
 
 def damage_of(server: Server) -> Any:
-    """Return what node_state reads. The process stands for the unit, and its output for the journal."""
+    """Return the damage that node_state finds.
+
+    The process replaces the systemd unit, and its output replaces the journal.
+    """
     assert server.process
     code = server.process.poll()
     unit = {"active": "active", "pid": server.process.pid, "result": "success", "invocation": "1"}
@@ -140,7 +143,7 @@ def test_the_replacement_does_not_wait_for_a_damaged_member(three: Ceremony, ser
     assert plan.refused().endswith(f"Follow {RUNBOOK}.")
 
 
-def test_a_backup_names_an_active_node_that_has_joined_since_its_settings(three: Ceremony, tmp_path: Path) -> None:
+def test_backup_reports_an_active_node_that_is_missing_from_its_settings(three: Ceremony, tmp_path: Path) -> None:
     one, two = three.cluster.servers[:2]
     wait_for(lambda: {three.api(each).health().role for each in (one, two)} == {"active", "standby"}, 60)
     active, standby = (one, two) if three.api(one).health().role == "active" else (two, one)

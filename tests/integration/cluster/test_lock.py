@@ -163,7 +163,7 @@ def test_an_unreadable_lock_is_shown_and_stops_runs_that_could_work_without_a_lo
     assert lock(service, state="read").succeeded()["messages"] == [""]
 
 
-def test_no_login_and_a_refused_login(service: Configured) -> None:
+def test_a_missing_or_refused_login_fails_only_if_the_lock_is_required(service: Configured) -> None:
     assert "OIDC_ACCESS_TOKEN" in lock(service, jwt="").refused()
     (message,) = lock(service, jwt="", required=False).succeeded()["messages"]
     assert "This run works without a lock" in message

@@ -52,7 +52,7 @@ def runs(server: Server) -> bool:
 
 
 def disk(server: Server) -> bool | None:
-    """Return what read-state.yml would find on the host. A stopped server stands for a host that cannot be reached."""
+    """Return what read-state.yml would find on the host. A stopped server simulates a host that cannot be reached."""
     return damage.has_raft_data(log_of(server)) if runs(server) else None
 
 

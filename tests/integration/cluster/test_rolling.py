@@ -31,7 +31,7 @@ pytestmark = pytest.mark.long
 def cluster(
     tmp_path_factory: pytest.TempPathFactory, authority: Authority, people: dict[str, PgpHome]
 ) -> Iterator[Ceremony]:
-    """Three members."""
+    """A cluster with three members."""
     directory = tmp_path_factory.mktemp("rolling")
     servers = Cluster(directory / "servers", ["n1", "n2", "n3"], authority)
     servers.start()
@@ -144,7 +144,7 @@ def test_a_snapshot_is_restored_and_unsealed_as_a_test(healthy: Ceremony, tmp_pa
     assert path.stat().st_mode & 0o777 == 0o600
     assert path.parent.stat().st_mode & 0o777 == 0o700
     assert both["index"] > 0
-    time.sleep(1.1)  # names have whole seconds
+    time.sleep(1.1)  # snapshot names have a resolution of one second
     snapshot(healthy, "alice", directory=str(kept), keep=1).succeeded()
     assert len(list(path.parent.glob("*"))) == 1
     assert not path.exists()
@@ -181,7 +181,7 @@ def test_a_killed_run_leaves_no_server_and_the_next_run_cleans_up(
 
 def test_a_snapshot_that_fails_the_test_replaces_no_older_one(healthy: Ceremony, tmp_path: Path) -> None:
     before = Path(snapshot(healthy, "alice", label="good").succeeded()["path"])
-    time.sleep(1.1)  # names have whole seconds
+    time.sleep(1.1)  # snapshot names have a resolution of one second
     broken = tmp_path / "bao"
     broken.write_text("#!/bin/sh\nexit 1\n")
     broken.chmod(0o755)

@@ -34,14 +34,14 @@ def nodes(tmp_path_factory, authority, people):
 
 
 @pytest.mark.parametrize(("steps", "repaired"), FIXED.values(), ids=FIXED)
-def test_fixed_sequence(nodes, steps, repaired):
+def test_no_write_is_lost_in_a_fixed_fault_sequence(nodes, steps, repaired):
     sequences.play(nodes, steps.split(", "))
 
     assert ("n3" in sequences.verify(nodes)) is repaired
 
 
 @pytest.mark.parametrize("seed", SEEDS)
-def test_random_sequence(nodes, seed):
+def test_no_write_is_lost_in_a_random_fault_sequence(nodes, seed):
     steps = sequences.generate(seed)
     print(f"SEQUENCE_SEEDS={seed}: {', '.join(steps)}")
 

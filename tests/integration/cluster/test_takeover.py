@@ -49,7 +49,7 @@ def miss_rotation(nodes, name):
     return result
 
 
-def test_rotation_with_all_members_records_nothing(nodes):
+def test_key_rotation_with_all_members_records_no_missed_rotation(nodes):
     result = nodes.run("rotate_encryption_key").succeeded()
 
     assert (result["missed"], result["warnings"], recorded(nodes)) == ([], [], [])
@@ -78,7 +78,7 @@ def test_two_standbys_that_missed_rotations_are_repaired(nodes):
     assert recorded(nodes) == []
 
 
-def test_only_a_restart_with_caught_up_data_clears_the_record(nodes):
+def test_a_missed_rotation_is_cleared_only_by_a_restart_after_the_node_has_caught_up(nodes):
     name, steps = standbys_of(nodes)[0], Steps(nodes)
     steps.cut(name)
     assert nodes.run("rotate_encryption_key").succeeded()["missed"] == [name]

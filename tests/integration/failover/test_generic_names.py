@@ -46,7 +46,7 @@ def play(directory: Path, tasks_from: str, **variables: Any) -> subprocess.Compl
     )
 
 
-def test_without_dyndns_a_name_needs_nothing_else(tmp_path: Path) -> None:
+def test_without_dyndns_a_generic_name_needs_no_further_settings(tmp_path: Path) -> None:
     run = play(tmp_path, "preflight")
     assert run.returncode == 0, run.stdout + run.stderr
 

@@ -14,7 +14,7 @@ COPY = ("POST cubbyhole/",)
 
 
 class SimulatedInterrupt(KeyboardInterrupt):
-    """Ctrl-C for the command, and not for pytest."""
+    """Simulates Ctrl-C for the command without interrupting pytest."""
 
 
 @contextmanager

@@ -21,7 +21,7 @@ PUT, PUT_IN_VO = ("put", "a", "k=v"), ("put", "a", "k=v", "--vo", VO)
 
 
 def member(user, role=VO):
-    """Return the variable with a login for a VO."""
+    """Return the environment variable with the token of a VO member."""
     token = user.service.checkin.token(user.subject, azp=WITH_ENTITLEMENTS, entitlements=[MEMBER, READER])
     return {"FEDCLOUD_VAULT_TOKEN": user.service.login_with(token, role)}
 
@@ -72,7 +72,7 @@ def test_full_disks_are_not_reported_as_an_exceeded_quota(user):
     assert ["disks of the service are nearly full" in each and "delete" not in each for each in said] == [True, True]
 
 
-def test_the_explanation_takes_no_use_of_a_locker(user):
+def test_explaining_a_refusal_spends_no_use_of_a_locker(user):
     locker = user.locker()
     with in_group(user, stops.PAUSED_LOCKERS):
         said = user.tries(*PUT, **locker).said
@@ -100,7 +100,7 @@ def test_secrets_for_vm_names_the_quota(user):
     assert (done.returncode, "quota for wrapped responses" in done.stderr) == (1, True), done.stderr
 
 
-def test_usage_adds_up_both_folders_as_a_snapshot_does(user, tmp_path):
+def test_usage_of_current_and_legacy_folder_matches_the_size_in_a_snapshot(user, tmp_path):
     root, own = user.service.server.client(), f"secrets/users/{user.subject}"
     assert user.runs("usage") == "Your folder stores about 0.0 kB in 0 secrets.\n"
     root.write(f"secrets/{user.subject}/deep/old", {"k": "x" * 300_000})

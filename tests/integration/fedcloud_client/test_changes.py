@@ -125,7 +125,7 @@ def test_copy_to_a_vo_and_back(user):
         *((words, {}) for words in ("put db password=-", "put db password=- -b -e phrase", "patch db password=-")),
     ],
 )
-def test_after_a_failed_command_a_secret_changes_only_with_force(user, words, variables):
+def test_input_from_a_failed_command_overwrites_a_secret_only_with_force(user, words, variables):
     done = user.tries(*words.split(), **variables)
     assert (done.code, "--force" in done.said, user.stored("db")) == (1, True, DB), done.said
     user.runs(*words.split(), "--force", **variables)
@@ -151,7 +151,7 @@ def test_the_full_path_of_a_vo_gets_a_warning(user):
         assert (done.code, f"--vo {VO} shared" in done.said) == (0, True)
 
 
-def test_ciphertext_gets_a_warning_and_can_be_stored_only_as_it_is(user):
+def test_ciphertext_causes_a_warning_and_can_be_stored_only_unchanged(user):
     for path, value in (("enc", "a="), ("other", "b=2")):
         user.runs("put", path, value, "-e", "phrase")
     user.runs("get", "other", "-f", "json", "-o", "other.json")

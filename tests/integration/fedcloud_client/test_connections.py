@@ -52,7 +52,7 @@ def test_undo_and_its_copies_need_no_second_connection(user, no_failover):
     assert link.connections == len(commands)
 
 
-def test_only_plain_reads_with_unlimited_uses_have_no_ping(user, relay, no_failover):
+def test_the_ping_is_skipped_only_for_plain_reads_with_an_unlimited_token(user, relay, no_failover):
     locker = user.locker()
     limited = user.service.server.client().write("auth/token/create", {"num_uses": 9, "display_name": "x"})["auth"]
 
@@ -117,7 +117,7 @@ def test_a_request_that_the_rate_limit_refuses_is_retried_and_spends_no_use(user
     assert user.look_up(locker["FEDCLOUD_LOCKER_TOKEN"])["num_uses"] == 100 - commands
 
 
-def test_the_retries_end_and_the_message_does_not_blame_the_credentials(user, monkeypatch):
+def test_rate_limit_retries_end_with_a_message_that_does_not_blame_the_credentials(user, monkeypatch):
     monkeypatch.setattr(transport, "RATE_LIMIT_PAUSES", (0, 0))
     with one_request_in(user, "1h", "logins-approle"):
         wrong, limited = (user.tries("secrets-for-vm", "db", VAULT_ROLE_ID="a", VAULT_SECRET_ID="b").said for _ in range(2))

@@ -1,4 +1,4 @@
-"""The subcommands of EGI's published client, behind our command."""
+"""Our command passes other subcommands on to EGI's published client."""
 
 from __future__ import annotations
 
@@ -45,7 +45,7 @@ def test_egis_subcommands_find_the_openstack_that_is_installed_with_them(run):
 
 
 @pytest.mark.parametrize("words", ["token check", "secret list"])
-def test_the_account_of_the_agent_is_saved_and_no_token(run, tmp_path, words):
+def test_the_oidc_agent_account_is_saved_but_no_token(run, tmp_path, words):
     own = tmp_path / ".config/fedcloud/config.yaml"
     command = (sys.executable, "-c", WITH_AGENT, *words.split(), "--oidc-agent-account")
 
@@ -58,7 +58,7 @@ def test_the_account_of_the_agent_is_saved_and_no_token(run, tmp_path, words):
     assert (done.returncode, done.stderr[:7]) == (1, "Error: "), "the agent's token is not valid"
 
 
-def test_secret_imports_no_slow_library(run):
+def test_fedcloud_secret_imports_no_slow_library(run):
     imported = run(sys.executable, "-X", "importtime", *COMMAND[1:], "secret", "get", "x", FEDCLOUD_VAULT_TOKEN="t").stderr
     names = {line.split()[-1] for line in imported.splitlines()}
     assert "egi_secrets_client.store.folder" in names

@@ -134,7 +134,7 @@ def test_an_access_token_can_create_a_long_lived_locker(user):
     assert "lasts only 768h" in user.tries("locker", "create", "--ttl", "1000h").said
 
 
-def test_mytoken_comes_before_the_access_token(user):
+def test_mytoken_has_priority_over_the_access_token(user):
     with mytoken_server({"access_token": user.service.checkin.token(f"my{user.subject}")}) as url:
         user.runs("put", "x", "k=mine", FEDCLOUD_MYTOKEN="my-token", FEDCLOUD_MYTOKEN_SERVER=url)
         user.runs("put", "x", "k=other", "--mytoken", "wrong", FEDCLOUD_MYTOKEN_SERVER=url)
@@ -212,7 +212,7 @@ def test_a_rotated_mytoken_causes_a_warning(user):
 
 
 def for_vm(user, **variables):
-    """Run the single file with only the standard library, and return its messages. It can reach no other host."""
+    """Run secrets-for-vm with only the standard library, and return its messages. It can reach no other host."""
     command = [sys.executable, "-IS", REPOSITORY / "files/delivery/secrets-for-vm", "db"]
     given = user.variables | {"https_proxy": "http://127.0.0.1:1", "no_proxy": "localhost"} | variables
     return subprocess.run(command, env=given, capture_output=True, text=True, check=False).stderr

@@ -63,13 +63,13 @@ def test_a_mistake_at_the_prompt_changes_nothing(user, inputs):
     [[PEM], ["a\nhorse"], ["a\n", "a\nhorse\n"], ["-----BEGIN TEST-----\n"], ["horse" * 1000 + "\n"]],
     ids=["PEM", "no final line break", "second prompt", "first line of PEM", "long line"],
 )
-def test_a_paste_that_would_be_cut_is_refused(user, inputs):
+def test_a_paste_that_would_be_truncated_is_refused(user, inputs):
     code, shown = at_a_terminal(user, "put db --ask key", *inputs)
     assert (code, "key=@FILE" in shown, "horse" in shown, user.stored("db")) == (1, True, False, DB), shown
 
 
 @pytest.mark.parametrize(("length", "code"), [(10, 0), (5000, 1)])
-def test_standard_input_from_a_terminal_is_stored_whole_or_refused(user, length, code):
+def test_standard_input_from_a_terminal_is_stored_completely_or_refused(user, length, code):
     line = "x" * length + "\n"
     assert at_a_terminal(user, "put db key=-", f"{line}\x04", prompt=b"")[0] == code
     assert user.stored("db") == (DB if code else {"key": line})

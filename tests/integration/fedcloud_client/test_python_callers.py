@@ -53,11 +53,11 @@ def test_a_program_stores_an_encrypted_secret_with_a_mytoken_and_no_token_is_sav
     assert python("-m", "fedcloudclient.cli", "secret", "get", "app", "k", "-d", "phrase") == "v"
 
 
-def test_the_self_test_finds_errors_only_without_the_corrections(python):
+def test_the_self_test_fails_only_without_our_patches(python):
     assert json.loads(python("-m", "fedcloudclient_mend")) == {"version": "1.4.7", "faults": []}
     assert len(json.loads(python("-m", "fedcloudclient_mend", "--without-mends", code=1))["faults"]) == 4
 
 
-def test_other_programs_load_only_the_hook(python):
+def test_unrelated_python_programs_load_only_the_import_hook(python):
     loaded = python("-c", "import sys; print(*sys.modules)").split()
     assert [name for name in loaded if name.startswith(("fedcloud", "egi_"))] == ["fedcloudclient_mend"]

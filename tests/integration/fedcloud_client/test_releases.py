@@ -92,7 +92,10 @@ secrets-for-vm nowhere
 
 
 class Result(NamedTuple):
-    """What a line has done. `files` has the mode and the content of each file that it has changed, or None if deleted."""
+    """The result of one script line.
+
+    `files` has the mode and the content of each file that it has changed, or None if deleted.
+    """
 
     code: int = 0
     out: str = ""
@@ -176,7 +179,7 @@ DIFFERENCES_FROM_1_3 = {
     "fedcloud secret put x/.../y k=v; fedcloud secret list -r x": [REFUSED, Result(out="x/.../y\n")],
     "fedcloud secret put ... k=v": [REFUSED, OK],
 }
-# What differs for each token, and the widths of the table that follow from it.
+# Output that differs for each token, including the column widths that depend on it.
 RANDOM = r"(?m)^((client_token|accessor|id|entity_id|ttl|\w+_time) +).*|^(-+  )-+$"
 
 

@@ -89,7 +89,7 @@ def test_any_mix_of_changes_failures_and_undo_agrees_with_a_model(user, examples
             if failed:
                 self.unconfirmed.add(path)
             if works and applied and result != self.now[path]:
-                if not (failed and command == "undo"):  # the user can repeat that undo
+                if not (failed and command == "undo"):  # the user can repeat a failed undo
                     self.last[path] = (self.now[path], result)
                 if not failed:
                     self.unconfirmed.discard(path)
@@ -165,7 +165,7 @@ def test_a_later_change_is_overwritten_only_with_force_and_can_be_brought_back(u
     assert user.stored("db") == {"theirs": "1"}
 
 
-def test_the_disk_has_one_private_file_without_values_and_logout_ends_the_locker(user):
+def test_undo_stores_one_private_file_without_values_and_logout_revokes_its_locker(user):
     for words in ("put db password=new-horse", "delete db", "put password=forgotten-horse k=v"):
         user.runs(*words.split())
 
@@ -191,7 +191,7 @@ def test_commands_at_the_same_time_share_one_locker(user):
 
 
 @pytest.mark.parametrize("case", ["on", "turned off", "vault token", "other user", "other service"])
-def test_put_reads_and_leaves_a_token_only_while_undo_is_on(user, case):
+def test_put_reads_the_old_value_and_keeps_a_token_only_if_undo_is_enabled(user, case):
     variables = access_token(user)
     if case == "turned off":
         variables = {"FEDCLOUD_UNDO": "0"}
@@ -207,7 +207,7 @@ def test_put_reads_and_leaves_a_token_only_while_undo_is_on(user, case):
     assert {has_read, bool(journals(user)), user.tries("undo", "db", **variables).code == 0} == {case == "on"}
 
 
-def test_a_refused_write_keeps_the_copy_of_the_change_before(user):
+def test_a_refused_write_keeps_the_undo_copy_of_the_previous_change(user):
     user.runs("put", "db", "k=v")
     assert user.tries("put", "db", "k=-", stdin=b"x" * 1_100_000).code == 1
     user.runs("undo", "db")
@@ -225,7 +225,7 @@ def test_a_second_login_finds_the_copies_of_the_first_and_keeps_folders_apart(us
 
 
 @pytest.mark.long
-def test_copying_ends_after_10_mb_and_an_older_copy_is_not_offered(user):
+def test_undo_copies_stop_after_10_mb_and_no_outdated_copy_is_offered(user):
     user.runs("put", "db", "k=v")
     said = [user.tries("put", "big", "k=-", f"n={number}", stdin=b"x" * 990_000).said for number in range(12)]
 
@@ -262,7 +262,7 @@ def test_a_locker_that_cannot_be_used_gets_no_request(user, case):
     assert to_lockers(requests) == []
 
 
-def test_a_write_goes_on_if_the_journal_cannot_be_written(user):
+def test_a_write_succeeds_if_the_undo_journal_cannot_be_written(user):
     (user.home / ".config/fedcloud/undo").touch()
     with user.audited() as requests:
         done = user.tries("put", "db", "k=v")
@@ -322,7 +322,7 @@ def test_an_unusable_cached_login_only_causes_a_warning_with_an_access_token(use
 
 @pytest.mark.parametrize("fault", TEMPORARY)
 @pytest.mark.parametrize("step", ["GET auth/token/lookup-self", "POST auth/token/create", *COPY])
-def test_a_temporary_failure_of_the_copy_is_retried(user, step, fault):
+def test_a_temporary_failure_of_the_undo_copy_is_retried(user, step, fault):
     with failing((step,), fault, times=2) as failed:
         done = user.tries("delete", "db", **access_token(user))
     user.runs("undo", "db")
@@ -330,7 +330,7 @@ def test_a_temporary_failure_of_the_copy_is_retried(user, step, fault):
 
 
 @pytest.mark.parametrize(("step", "fault"), [*((COPY, fault) for fault in TEMPORARY), (("GET secrets/",), "lost")])
-def test_after_five_seconds_the_change_proceeds_and_the_next_one_has_a_copy(user, pauses, step, fault):
+def test_a_change_proceeds_without_an_undo_copy_after_five_seconds_of_retries(user, pauses, step, fault):
     with failing(step, fault) as failed:
         done = user.tries("put", "db", "k=1")
     assert (done.code, "cannot be undone" in done.said, "`undo`" in done.said) == (0, True, False), done.said
@@ -341,7 +341,7 @@ def test_after_five_seconds_the_change_proceeds_and_the_next_one_has_a_copy(user
 
 
 @pytest.mark.parametrize(("seconds", "warning"), [(30, "cannot be undone"), (400, "can be undone only until")])
-def test_the_warning_comes_before_the_write(user, seconds, warning):
+def test_the_warning_about_a_missing_undo_copy_precedes_the_write(user, seconds, warning):
     change_cached_login(user, until=time.time() + seconds)
     with failing(WRITE, "interrupt"):
         done = user.tries("delete", "db")
@@ -349,7 +349,7 @@ def test_the_warning_comes_before_the_write(user, seconds, warning):
 
 
 @pytest.mark.parametrize("command", ["put db k=2", "patch db k=2", "delete db", "copy other db --force", "undo db"])
-def test_a_required_copy_that_fails_changes_nothing_and_hides_nothing(user, command):
+def test_failure_of_a_required_undo_copy_keeps_the_secret_and_the_previous_copy(user, command):
     user.store("other", {"k": "2"})
     user.runs("put", "db", "k=1", FEDCLOUD_UNDO="required")
     with failing(COPY, 503):
@@ -363,7 +363,7 @@ def test_a_misspelt_mode_causes_a_warning(user):
     assert "0, 1 or required" in user.tries("delete", "db", FEDCLOUD_UNDO="require").said
 
 
-def test_small_copies_continue_when_large_ones_have_used_all_space(user):
+def test_small_undo_copies_are_still_made_after_large_ones_reach_the_limit(user):
     user.runs("put", "big", "k=-", stdin=b"x" * 30_000)
     (file,) = journals(user)
     file.write_text(file.read_text() + '{"size": 10000000}\n')
@@ -374,7 +374,7 @@ def test_small_copies_continue_when_large_ones_have_used_all_space(user):
 
 
 @pytest.mark.parametrize("requests", [WRITE, WRITE + COPY], ids=["with a copy", "without a copy"])
-def test_a_write_that_did_not_happen_hides_no_copy(user, requests):
+def test_the_previous_change_can_be_undone_after_a_failed_write(user, requests):
     user.runs("put", "db", "password=oops")
     with failing(requests, 503):
         assert user.tries("patch", "db", "k=v").code == 1

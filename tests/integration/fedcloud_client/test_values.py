@@ -174,7 +174,7 @@ def test_bad_input_changes_nothing_and_is_in_no_message_or_log(user, words, stdi
     assert ("Tr0ub4dor" in done.said + logs, advice in logs, user.stored("x")) == (False, code == 1, {"old": "value"})
 
 
-def test_an_output_file_is_replaced_or_is_untouched(user):
+def test_an_output_file_is_replaced_completely_or_not_at_all(user):
     old = user.home / "old.txt"
     old.write_text("old")
     old.chmod(0o644)
@@ -216,7 +216,7 @@ def test_a_command_spends_one_use_of_a_locker_and_an_invalid_command_spends_none
     assert user.look_up(locker["FEDCLOUD_LOCKER_TOKEN"])["num_uses"] == 20 - len(commands)
 
 
-def test_the_recursive_list_has_the_older_folder_in_a_form_that_get_and_delete_take(user):
+def test_the_recursive_list_prints_legacy_paths_that_get_and_delete_accept(user):
     for path in ("a", "a/b/c", "d"):
         user.runs("put", path, "k=v")
     user.service.server.client().write(f"secrets/{user.subject}/a/old", {"k": "older"})
@@ -229,7 +229,7 @@ def test_the_recursive_list_has_the_older_folder_in_a_form_that_get_and_delete_t
 
 
 @pytest.mark.long
-def test_the_recursive_list_of_a_service_without_older_folders(tmp_path):
+def test_the_recursive_list_works_without_legacy_folders(tmp_path):
     with running(tmp_path) as service:
         user = User(service, tmp_path, "ada@egi.eu")
         assert user.tries("list", "-r").said == "Error: No secrets found\n"

@@ -75,7 +75,7 @@ class User:
         return subprocess.Popen([*COMMAND, "secret", *words], cwd=self.home, env=self.variables | variables, **pipes)
 
     def tries(self, *words: str | bytes, stdin: bytes = b"", **variables: str) -> Done:
-        """Run `fedcloud secret`."""
+        """Run `fedcloud secret`, and return the result even if it fails."""
         with self.start(*words, **variables) as process:
             out, said = process.communicate(stdin, timeout=120)
         assert b"Traceback" not in said, said.decode()
@@ -123,7 +123,7 @@ class User:
         self.service.server.client().write(f"secrets/users/{self.subject}/{path}", values)
 
     def locker(self, *options: str) -> dict[str, str]:
-        """Return the variable with a new locker."""
+        """Create a locker, and return the environment variable with its token."""
         return {"FEDCLOUD_LOCKER_TOKEN": self.runs("locker", "create", *options).strip()}
 
     def look_up(self, token: str) -> dict[str, Any]:

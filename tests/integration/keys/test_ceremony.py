@@ -176,7 +176,7 @@ def test_unseal_of_a_member_is_repeated_after_each_interruption(ceremony: Ceremo
 
 
 def test_a_node_whose_clock_is_ahead_gets_no_share_without_the_option(ceremony: Ceremony, monkeypatch) -> None:
-    """Go ignores faketime, so the time in the answer of a real server is changed."""
+    """Go ignores faketime, so the time in the response of a real server is changed."""
     ceremony.stand_up()
     ceremony.await_voters()
     for name in ("n2", "n3"):
@@ -249,7 +249,7 @@ def test_run_terminated_during_initialisation_saves_the_bundle(ceremony: Ceremon
         **ceremony.init_arguments,
     )
     deadline = time.monotonic() + 60
-    while "security barrier initialized" not in n1.journal():  # the server has the request, but has not answered yet
+    while "security barrier initialized" not in n1.journal():  # the server has the request, but has not responded yet
         assert time.monotonic() < deadline, n1.journal()
         time.sleep(0.02)
     process.terminate()
@@ -347,7 +347,7 @@ def test_first_root_token_is_revoked_once(ceremony: Ceremony) -> None:
     assert json.loads(revoked["bundle"]) == ceremony.bundle
     assert not ceremony.revoke_root("bob").succeeded()["changed"]
 
-    # The nodes still have the previous copy. The newer one counts.
+    # The nodes still have the previous copy of the bundle. The newer copy has priority.
     behind = {"n1": valid}
     assert ceremony.init(node_bundles=behind).succeeded()["root_token"]["state"] == "revoked"
 

@@ -160,7 +160,7 @@ class Turns:
         return Secret(self.ceremony.people["alice"].gpg("--decrypt", str(self.token_file)).decode().strip())
 
     def network(self, server: Server, method: str, path: str, body: object = None, token: str = "") -> tuple[int, Any]:
-        """Send a request as anybody on the network can. Return the status and the answer."""
+        """Send a request as anybody on the network can. Return the status and the response."""
         context = ssl.create_default_context(cafile=str(self.ceremony.cluster.ca_file))
         connection = http.client.HTTPSConnection(server.fqdn, timeout=10, context=context)
         connection.sock = context.wrap_socket(create_connection(("127.0.0.1", server.port), 10), server_hostname=server.fqdn)
@@ -172,7 +172,7 @@ class Turns:
         return answer.status, json.loads(text) if text else {}
 
     def root_tokens(self, token: str) -> list[dict[str, Any]]:
-        deadline = time.monotonic() + 60  # there is no answer during an election
+        deadline = time.monotonic() + 60  # there is no response during an election
         status: int = 0
         listed: dict[str, Any] = {}
         while status != 200 and time.monotonic() < deadline:
@@ -214,7 +214,7 @@ def turns(running: Ceremony) -> Iterator[Turns]:
     turns.token_file.unlink(missing_ok=True)
 
 
-def test_two_operators_in_turn_and_the_recipient_last(turns: Turns) -> None:
+def test_two_operators_generate_a_root_token_with_the_recipient_last(turns: Turns) -> None:
     first = turns.turn("bob")
     assert "1 of 2 shares. Now alice must run" in first["missing"]
     assert not first["complete"]
@@ -226,7 +226,7 @@ def test_two_operators_in_turn_and_the_recipient_last(turns: Turns) -> None:
     assert turns.token("alice", state="absent").succeeded()["record"] == ""
 
 
-def test_the_recipients_share_waits_for_the_others(turns: Turns) -> None:
+def test_the_recipients_share_is_submitted_only_after_the_others(turns: Turns) -> None:
     first = turns.turn("alice")
     assert "has 0 of 2 shares" in first["missing"]
     assert "bob or carol" in first["missing"]
@@ -335,7 +335,7 @@ def test_a_wrong_share_only_restarts_the_attempt(turns: Turns) -> None:
     turns.token("alice", state="absent").succeeded()
 
 
-def test_a_wrong_share_before_the_operators_shares(turns: Turns) -> None:
+def test_a_token_is_generated_although_a_wrong_share_was_submitted_first(turns: Turns) -> None:
     turns.turn()
     nonce = json.loads(turns.record)["nonce"]
     share = turns.ceremony.wrong_share.reveal()
@@ -347,7 +347,7 @@ def test_a_wrong_share_before_the_operators_shares(turns: Turns) -> None:
     turns.token("alice", state="absent").succeeded()
 
 
-def test_another_node_becomes_active_between_two_runs(turns: Turns) -> None:
+def test_a_token_is_generated_although_the_active_node_changes_between_two_runs(turns: Turns) -> None:
     turns.turn("bob")
     turns.step_down()
     told = turns.turn("alice")
@@ -431,7 +431,7 @@ def test_discard_root_is_repeated_after_each_interruption(turns: Turns, generate
         if killed:
             turns.discard_root()
         assert not turns.network(turns.standby, "GET", ATTEMPT)[1]["started"], changes
-        if not has_token:  # only a root token can revoke the token whose answer was lost
+        if not has_token:  # only a root token can revoke the token whose response was lost
             assert turns.record, changes
             turns.generate_root()
             turns.discard_root()
@@ -441,7 +441,7 @@ def test_discard_root_is_repeated_after_each_interruption(turns: Turns, generate
     assert changes > 1 or not has_token
 
 
-def test_killed_after_the_server_made_the_token_and_discarded(turns: Turns) -> None:
+def test_the_token_of_a_killed_and_discarded_run_is_revoked_by_the_next_run(turns: Turns) -> None:
     """Nobody has that token, and no attempt is in progress. The next run still revokes it."""
     first = turns.ceremony.root_token().reveal()
     before = {token["accessor"] for token in turns.root_tokens(first)}
@@ -456,7 +456,7 @@ def test_killed_after_the_server_made_the_token_and_discarded(turns: Turns) -> N
     assert {token["accessor"] for token in turns.root_tokens(first)} == before
 
 
-def test_the_recipient_is_not_available_after_the_last_share(turns: Turns) -> None:
+def test_other_operators_take_over_if_the_recipient_is_unavailable_after_the_last_share(turns: Turns) -> None:
     """Other operators make their own token, and revoke the one that nobody can decrypt."""
     first = turns.ceremony.root_token().reveal()
     before = {token["accessor"] for token in turns.root_tokens(first)}
@@ -520,7 +520,7 @@ def test_the_file_of_an_earlier_token_does_not_revoke_the_valid_one(turns: Turns
     turns.token("alice", state="absent").succeeded()
 
 
-def test_killed_while_the_token_was_discarded(turns: Turns) -> None:
+def test_a_killed_discard_root_can_be_repeated(turns: Turns) -> None:
     turns.turn("alice", "bob")
     turns.token("alice").succeeded()
     remembered = turns.record
@@ -633,7 +633,7 @@ ENDPOINTS = [
 ]
 
 
-def test_endpoints_without_a_login_in_each_role(turns: Turns) -> None:
+def test_generate_root_endpoints_without_a_login_on_active_standby_and_sealed_nodes(turns: Turns) -> None:
     """The active node and a sealed node refuse them. A standby accepts some without a login, which is harmless."""
     found = {turns.network(turns.active, method, f"sys/{path}", {})[0] for method, path in ENDPOINTS}
     assert found == {405}

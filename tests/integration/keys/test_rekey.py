@@ -115,9 +115,7 @@ class Rekey:
 def running(tmp_path_factory: pytest.TempPathFactory, authority: Authority, people: dict[str, PgpHome]) -> Iterator[Rekey]:
     """A cluster with three voters."""
     directory = tmp_path_factory.mktemp("rekey")
-    servers = Cluster(
-        directory / "servers", ["n1", "n2", "n3"], authority, patience=5
-    )  # a leader is to change on purpose only
+    servers = Cluster(directory / "servers", ["n1", "n2", "n3"], authority, patience=5)  # prevents unplanned elections
     servers.start()
     try:
         ceremony = Ceremony(servers, people, directory / "controller")
@@ -178,7 +176,7 @@ def test_operators_in_turn_change_the_threshold(rekey: Rekey) -> None:
     retired = rekey.ceremony.bundle_file.with_name(f"unseal-bundle.retired-{old['bundle_id'][:12]}.json")
     assert json.loads(retired.read_text())["bundle_id"] == old["bundle_id"]
     assert rekey.step("begin", "alice", threshold=3).succeeded()["retired"] == retired.read_text()  # for nodes that lack it
-    # A standby still reports the threshold of its start, which must not count as another cluster's.
+    # A standby reports the old threshold until it restarts. It must not be mistaken for a node of another cluster.
     rekey.compare(threshold=3)
     assert rekey.unseals("n2", "alice", "bob", "carol")
     rekey.run("alice", "bob", "carol")
@@ -246,7 +244,7 @@ def test_the_next_operator_continues_after_an_interrupted_step(rekey: Rekey, aft
         rekey.copies = before
         rekey.ceremony.bundle_file.unlink()  # the next operator's controller
     told = rekey.run("bob", "carol", anew=after != "close")
-    if after == "close" and lost:  # the threshold is the same, so only shares show this
+    if after == "close" and lost:  # the threshold is unchanged, so it does not show which shares are valid
         assert "to find out which shares are valid" in told
     assert rekey.bundle["bundle_id"] != old
     assert rekey.bundle["pending"] is None
@@ -297,7 +295,7 @@ def test_operators_in_turn_find_out_whether_the_last_share_arrived(rekey: Rekey,
     if arrived:
         text = rekey.ceremony.bundle_file.read_text()
         rekey.step("close", "alice", "bob").succeeded()
-        rekey.ceremony.bundle_file.write_text(text)  # as after an interruption before the answer
+        rekey.ceremony.bundle_file.write_text(text)  # as after an interruption before the response
     rekey.step_down()
     told = rekey.run("alice")
     assert "The check whether the new shares are valid needs 1 more share of 2" in told
@@ -422,7 +420,7 @@ def test_older_copies_are_updated_and_those_of_other_clusters_refused(rekey: Rek
     rekey.copies["n3"] = behind["n3"]
     assert rekey.compare()["bundle_id"] == rekey.bundle["bundle_id"]
 
-    rekey.ceremony.bundle_file.write_text(behind["n1"])  # a controller that was away
+    rekey.ceremony.bundle_file.write_text(behind["n1"])  # a controller that missed the rekey
     assert json.loads(rekey.compare()["bundle"])["bundle_id"] != json.loads(behind["n1"])["bundle_id"]
 
     other = json.loads(behind["n3"])

@@ -14,8 +14,8 @@ from tests.integration.keys.test_rekey import running  # noqa: F401 - a fixture
 pytestmark = pytest.mark.long
 
 
-def test_if_raft_never_elects_the_safe_node_the_rekey_names_one_that_it_elects(running, monkeypatch):  # noqa: F811
-    """n1 stands for a distant site: it is a standby and the first voter, but its log is behind at each step-down."""
+def test_the_rekey_suggests_another_node_if_raft_never_elects_the_safe_one(running, monkeypatch):  # noqa: F811
+    """n1 simulates a distant site: it is a standby and the first voter, but its log is behind at each step-down."""
     if running.leader() == "n1":
         running.step_down()
     request, requested = leadership._request_step_down, []

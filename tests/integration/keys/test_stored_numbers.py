@@ -1,4 +1,4 @@
-"""A node whose join by API has crossed with its retry_join stores a new key without the new numbers."""
+"""If a join by API races with retry_join, the node later stores a new key without the new threshold and share count."""
 
 from __future__ import annotations
 
@@ -34,7 +34,7 @@ LATE = 1.8  # seconds; retry_join then waits two more
 
 
 class Late(http.server.ThreadingHTTPServer):
-    """Passes the requests of retry_join on to a server, and delays its answers. `asked` is set while it has one."""
+    """Forwards the requests of retry_join to a server, and delays the responses. `asked` is set during the delay."""
 
     def __init__(self, target: Server) -> None:
         super().__init__((LOOPBACK, 0), _Delaying)
@@ -71,7 +71,7 @@ class _Delaying(http.server.BaseHTTPRequestHandler):
 
 @contextmanager
 def before_the_last_share(ceremony: Ceremony) -> Iterator[None]:
-    """n1 is active, n2 has Alice's share, and an answer for its retry_join is on its way."""
+    """n1 is active, n2 has Alice's share, and the response to its retry_join is delayed."""
     n1, n2 = ceremony.cluster["n1"], ceremony.cluster["n2"]
     with serving(Late(n1)) as late:
         file = n2.directory / "server.hcl"
@@ -127,7 +127,7 @@ def replace_keys(rekey: Rekey, threshold: int, holders: int, **options: Any) -> 
 
 
 def cut_power(rekey: Rekey) -> list[tuple[int, int]]:
-    """Restart all servers, and return the numbers that they have stored."""
+    """Restart all servers, and return the threshold and share count that they have stored."""
     rekey.cluster.stop()
     rekey.cluster.start()
     found = [rekey.ceremony.api(server).seal_status() for server in rekey.cluster.servers]
@@ -166,7 +166,7 @@ def test_no_share_goes_to_another_node_that_has_become_active(crossed: Rekey) ->
     assert not crossed.bundle["pending"]["shares"]
 
 
-def test_shares_that_fit_the_old_numbers_unseal_and_a_rekey_repairs_them(crossed: Rekey) -> None:
+def test_enough_shares_for_the_outdated_threshold_unseal_and_a_rekey_corrects_it(crossed: Rekey) -> None:
     closed = replace_keys(crossed, 2, 2)[-1]
     assert cut_power(crossed) == [(2, 3), (2, 3)]
 
@@ -211,7 +211,7 @@ def test_node_blocked_by_a_wrong_share_is_listed_for_restart(pair: Ceremony, mon
     assert [node["sealed"] for node in pair.unseal("bob").succeeded()["nodes"]] == [False, False]
 
 
-def test_the_drop_in_marks_only_a_start_with_data(pair: Ceremony, tmp_path: Path) -> None:
+def test_the_systemd_drop_in_creates_its_marker_only_if_raft_data_exists(pair: Ceremony, tmp_path: Path) -> None:
     mark = tmp_path / "started-with-data"
     template = jinja2.Template((REPOSITORY / "roles/vault_cluster/templates/started-with-data.conf.j2").read_text())
 

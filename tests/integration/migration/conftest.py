@@ -117,7 +117,7 @@ def restored(snapshot, product, directory, authority):
 
 @contextmanager
 def moved(old, holder, target, directory, *, people, authority):
-    """Yield the first new node after the move."""
+    """Yield the first new node after the migration."""
     product, snapshot, log = target.product, holder.snapshot, directory / "new-audit.log"
     with restored(snapshot, product, directory, authority) as cluster:
         node, ceremony = cluster.servers[0], Ceremony(cluster, people, directory / "controller")

@@ -1,4 +1,4 @@
-"""The steps of a move on real servers. The story `migration` has the playbooks and the hosts."""
+"""The steps of a migration on real servers. The Molecule scenario `migration` tests the playbooks on hosts."""
 
 from __future__ import annotations
 
@@ -60,7 +60,7 @@ def new(request, *, old, holder, people, authority, tmp_path_factory):
         yield made
 
 
-def test_the_survey_changes_nothing_and_needs_no_right_to_read_a_secret(old, snapshot):
+def test_the_survey_changes_nothing_and_needs_no_permission_to_read_a_secret(old, snapshot):
     with old_service.logged_in(old.apis, old.tokens["reader"]) as server:
         report = " ".join(survey.report(old_service.survey(server, content=True), target_of(old)).split())
         assert records.compare(server, snapshot).changes == ""
@@ -133,7 +133,7 @@ def test_openbao_does_not_join_a_cluster_of_vault(old, people, authority, tmp_pa
         assert ceremony.api(cluster.servers[1]).seal_status().progress == 0
 
 
-def test_every_secret_is_there_and_a_lost_one_would_be_found(old, new, snapshot, tmp_path):
+def test_all_secrets_are_migrated_and_verification_detects_a_missing_one(old, new, snapshot, tmp_path):
     assert "300 secrets in secrets/" in records.prove(new.root, snapshot)
     assert {path: new.root.read(path)["value"] for path in old.secrets} == old.secrets
     assert new.root.read("team/data/dns")["data"] == {"value": "first"}

@@ -1,6 +1,7 @@
-"""Programs and people before a move, after it, after the lab's inventory is applied, and after the closing.
+"""Access of programs and users before a migration, after it, after the lab's inventory is applied, and after
+close_old_access.
 
-The fixture `states` goes through these once, and notes what the tests look at.
+The fixture `states` goes through these stages once, and records the results for the tests.
 """
 
 from __future__ import annotations
@@ -58,7 +59,7 @@ def declaration(provider, authority, product, **changes):
 
 
 def add_awkward_objects(root, login):
-    """Add a rule to `default`, a role with a declared name and no policy, and a web login whose group opens more."""
+    """Add a rule to `default`, a role with a declared name and no policy, and a web login whose group grants more."""
     default = root.read("sys/policies/acl/default")["policy"]
     root.write("sys/policies/acl/default", {"policy": default + '\npath "secrets/public/*" { capabilities = ["read"] }'})
     root.write("auth/jwt/role/personal", {"role_type": "jwt", "user_claim": "sub", "bound_subject": ADA})
@@ -120,7 +121,7 @@ class KilledError(Exception):
 
 @contextmanager
 def interrupted_at_a_new_write(server, done):
-    """End a run before its second change that no earlier run has made, so that a chain of runs ends at each one."""
+    """Let a run make one change that no earlier run has made, and then kill it. Repeated runs thus stop at every change."""
     request, new = server.request, []
 
     def counted(method, path, *arguments, **options):
@@ -198,7 +199,7 @@ def close(new, users, tokens, seen, declaration_with):
         "operator": users.login("operator", OPERATOR),
     }
     server, done = new.service.log_in("configurator"), set()
-    interrupts = seen.product == products.OPENBAO  # it takes most of the time
+    interrupts = seen.product == products.OPENBAO  # interruptions are slow, so only one product gets them
     while interrupts and ("DELETE", "operations/metadata/ledger/migration-0") not in done:
         with interrupted_at_a_new_write(server, done):
             closing.close(server, old_access.read(server))

@@ -1,4 +1,4 @@
-"""A move by the operations that the playbooks call, and by the steps of `egi.secrets.migration`, their old name."""
+"""A migration with the operations that the playbooks call, and with their deprecated form `egi.secrets.migration`."""
 
 from __future__ import annotations
 
@@ -30,7 +30,7 @@ def as_in_b4b323e9(name, step, **options):
 
 
 def token_without_policies(cluster, root, provider):
-    """Return the accessor of a token that could have rights only through groups."""
+    """Return the accessor of a token that could have permissions only through groups."""
     role = {"role_type": "jwt", "user_claim": "sub", "bound_subject": "ada@egi.eu", "token_no_default_policy": True}
     client(cluster, root).write("auth/jwt/role/bare", role)
     login = {"role": "bare", "jwt": provider.token("ada@egi.eu")}
@@ -86,7 +86,7 @@ def test_migration_from_survey_to_close_old_access(run, people, authority, tmp_p
 
 
 def first_node(holder):
-    """Return what answers in place of the modules on the first node."""
+    """Return a mock for the modules that run on the first node."""
 
     def run_on_host(operation, module, options):
         assert operation._requires_connection

@@ -1,4 +1,4 @@
-"""The record of a move that an earlier commit has stored."""
+"""The migration record that an earlier commit has stored."""
 
 from __future__ import annotations
 
@@ -25,7 +25,7 @@ RECORDS = {
 
 
 @pytest.mark.parametrize("commit", ["f086cfe", pytest.param("0694ca5", marks=pytest.mark.long)])
-def test_a_stored_record_is_read_and_closed_and_a_later_one_refused(tmp_path, authority, commit):
+def test_a_stored_migration_record_is_usable_and_a_newer_format_is_refused(tmp_path, authority, commit):
     stored = json.loads((REPOSITORY / f"tests/samples/{commit}/operations.json").read_text())
     cluster = Cluster(tmp_path, ["n1"], authority)
     try:

@@ -1,4 +1,4 @@
-"""The survey, the rehearsal, the closing and the rollback, with what an old Vault collects over the years."""
+"""Survey, rehearsal, close_old_access and rollback, with the leftovers that an old Vault collects over the years."""
 
 from __future__ import annotations
 
@@ -203,7 +203,7 @@ def test_only_a_root_token_may_skip_the_login_test(untidy):
     assert "needs the root token" in run_plugin("configure", isolated=True, **options).refused()
 
 
-def test_the_closing_completes_everything_else_if_an_auth_method_cannot_be_deleted(untidy, new, authority):
+def test_close_old_access_completes_everything_else_if_an_auth_method_cannot_be_deleted(untidy, new, authority):
     with checkin(authority, untidy.port) as new.service.provider:
         operator = {"jwt": new.service.operator_token, **new.where}
         first_lock = run_plugin("run_lock", required=False, **operator).succeeded()
@@ -224,7 +224,7 @@ def test_the_closing_completes_everything_else_if_an_auth_method_cannot_be_delet
 
 
 @pytest.mark.parametrize("denied", ["sys/auth/userpass", "auth/approle/role/close-old-access"])
-def test_no_failure_in_the_closing_skips_a_later_step(untidy, new, denied):
+def test_a_failure_in_close_old_access_skips_no_later_step(untidy, new, denied):
     apply_to_copy(new, untidy.declared)
     new.root.write("auth/userpass/users/guest", {"password": "for this test"})
     later = new.root.write("auth/userpass/login/guest", {"password": "for this test"})["auth"]["client_token"]

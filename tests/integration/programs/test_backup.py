@@ -1,6 +1,6 @@
 """Backups of a real cluster: taken with its service login, encrypted with GnuPG, verified by a real server.
 
-`ssh` alone is replaced, by a script that runs at once what the receiver's sshd would run. The story `backup` has real hosts.
+Only `ssh` is replaced, by a script that runs what the receiver's sshd would run. The scenario `backup` has real hosts.
 """
 
 from __future__ import annotations
@@ -235,7 +235,7 @@ def test_a_backup_of_a_newer_format_is_refused_with_its_version(sites: Sites, mo
         ([], "is not a backup"),
     ],
 )
-def test_the_format_is_checked_before_the_rest(manifest, told, people: dict[str, PgpHome], tmp_path: Path) -> None:
+def test_the_backup_format_is_checked_before_the_content(manifest, told, people: dict[str, PgpHome], tmp_path: Path) -> None:
     home = people["alice"]
     (tmp_path / "manifest").write_text(json.dumps(manifest))
     with tarfile.open(tmp_path / "tar", "w") as archive:
@@ -251,7 +251,7 @@ def test_truncated_altered_and_old_backups_are_detected(sites: Sites, service: C
     (first,) = sites.stored()
     content = sites.file(first).read_bytes()
     service.client().write("secrets/users/ada", {"password": "another"})
-    time.sleep(1)  # a name for each second
+    time.sleep(1)  # backup names have a resolution of one second
     assert sites.send() == ""
     altered = content[:-40] + bytes([content[-40] ^ 1]) + content[-39:]
     for second, wrong in enumerate((content[: len(content) // 2], altered, content)):
@@ -288,7 +288,7 @@ def test_altered_and_removed_audit_files_are_found(sites: Sites, tmp_path: Path,
         file.unlink()
     days[0].unlink()
     (logs / "audit.log").write_text("more\n")
-    time.sleep(1)  # a name for each second
+    time.sleep(1)  # backup names have a resolution of one second
     assert found() == []
 
     with gzip.open(f"{days[1]}.gz", "wb") as packed:
@@ -359,7 +359,7 @@ def test_verified_backups_are_copied_once_and_can_be_opened(sites: Sites, remote
     package.unpack(tmp_path / "back" / done[0].name, tmp_path, sites.operator.path)
 
 
-def test_backups_go_on_while_one_key_of_an_operator_is_usable(sites: Sites, tmp_path: Path) -> None:
+def test_backups_continue_while_one_key_of_an_operator_is_usable(sites: Sites, tmp_path: Path) -> None:
     home, past = PgpHome.create(), ("--faked-system-time", "20200101T000000!")
     try:
         made = {
@@ -397,7 +397,7 @@ def test_backups_go_on_while_one_key_of_an_operator_is_usable(sites: Sites, tmp_
     assert recipients.states(infn.settings)[-1].problem == ""
 
 
-def test_a_name_that_leads_to_loopback_is_not_used(sites: Sites) -> None:
+def test_a_name_that_resolves_to_loopback_is_not_used(sites: Sites) -> None:
     """The address that /etc/hosts gives accepts connections here, but is not the server."""
     member = sites.infn.settings.members[0]
     with socket.create_server(("127.0.1.1", int(member.url.rpartition(":")[2]))):
@@ -443,7 +443,7 @@ def test_a_failed_backup_is_reported_and_leaves_no_files(problem: str, sites: Si
     assert {path.name for path in infn.state.iterdir()} == {package.HOME, "sent.json"}
 
 
-def test_a_senders_key_can_store_and_nothing_else(sites: Sites) -> None:
+def test_a_senders_ssh_key_can_only_store_backups(sites: Sites) -> None:
     assert sites.send() == ""
     before = {path.name for path in sites.ifca.settings.storage.iterdir()}
     for request in ("status", "rm -rf /", "store 5 ../x", f"store 3 {'0' * 64}", "", "check; id"):
@@ -467,7 +467,7 @@ def test_a_backup_with_the_same_timestamp_is_not_replaced(sites: Sites, monkeypa
     assert [path.read_bytes() for path in known.storage.glob("*.backup")] == [b"first"]
 
 
-def test_a_filtered_snapshot_has_only_what_was_asked(sites: Sites, tmp_path: Path) -> None:
+def test_a_filtered_snapshot_has_only_the_requested_paths(sites: Sites, tmp_path: Path) -> None:
     assert sites.send() == ""
     package.unpack(sites.file(sites.stored()[0]), tmp_path, sites.operator.path)
     snapshots.copy_filtered(tmp_path / package.SNAPSHOT, tmp_path / "some", lambda path: path.startswith("core/"))
@@ -498,7 +498,7 @@ def test_an_opened_backup_has_no_tokens_and_one_folder_at_most(path: str, rehear
 def opened_backup(
     sites: Sites, service: Configured, tmp_path: Path
 ) -> Iterator[Callable[[str], Callable[..., dict[str, Any]]]]:
-    """Returns what restores the newest backup for a folder, and then sends requests to the program that has it open."""
+    """Return a function that restores the newest backup for a folder, and sends requests to the program that has it open."""
     running: list[subprocess.Popen[bytes]] = []
 
     def start(folder: str) -> Callable[..., dict[str, Any]]:
@@ -676,7 +676,7 @@ def test_the_login_for_a_folder_below_that_of_a_user_can_list_it(service: Config
 
 
 def test_a_backup_is_restored_to_a_bare_server(sites: Sites, service: Configured, tmp_path: Path) -> None:
-    """Users have their secrets, the shares of then unseal it, and no token of then is valid."""
+    """Users have their secrets again. The shares from the time of the backup unseal it, and all its tokens are invalid."""
     service.client().write("secrets/users/ada", {"password": "correct horse"})
     assert sites.send() == ""
     home = sites.operator.path
@@ -720,7 +720,7 @@ def test_a_backup_is_restored_to_a_bare_server(sites: Sites, service: Configured
 
 
 def test_a_sender_cannot_remove_or_block_the_backups_of_others(sites: Sites) -> None:
-    """It sends an own backup after each one of another host, one from the future, and damaged ones."""
+    """The sender sends a backup after each backup of another host, one with a future date, and damaged ones."""
     assert sites.send() == ""
     (own,) = sites.stored()
     storage.record(
@@ -733,7 +733,7 @@ def test_a_sender_cannot_remove_or_block_the_backups_of_others(sites: Sites) -> 
     assert sorted((each.sender, each.verified) for each in sites.stored()) == [("iisas", True), *[("infn", True)] * 2]
 
 
-def test_a_backup_from_the_future_is_not_the_newest_and_blocks_none_after_a_restore(sites: Sites) -> None:
+def test_a_future_dated_backup_is_not_the_newest_and_blocks_no_backup_after_a_restore(sites: Sites) -> None:
     known = sites.ifca.settings
     assert sites.send() == ""
     (first,) = sites.stored()
@@ -777,7 +777,7 @@ def test_a_host_at_its_limit_prunes_backups_and_records_the_raft_key(sites: Site
     assert history.raft_key_age(past, ["infn", "ifca"]) >= 4, "all five have the same key"
 
 
-def test_a_receiver_with_another_ssh_port_is_named_at_once_and_until_it_works(sites: Sites, tmp_path: Path) -> None:
+def test_a_receiver_with_a_wrong_ssh_port_is_reported_until_it_is_reachable(sites: Sites, tmp_path: Path) -> None:
     def todo() -> list[str]:
         reports = {each.settings.host: main.status(each.settings, each.state) for each in (sites.infn, sites.ifca)}
         return [each.what for each in backups_todo(reports, has_leader=True) if "ifca" in each.what]

@@ -1,4 +1,4 @@
-"""What a playbook says about the backup that it has asked for. Stand-ins for the hosts' commands print their reports."""
+"""The messages of a playbook that requests a backup. Mock commands print the hosts' reports."""
 
 from __future__ import annotations
 
@@ -69,7 +69,7 @@ def after_a_revocation(directory: Path, **hosts: dict[str, Any]) -> str:
     return output
 
 
-def test_only_the_host_that_has_tried_gives_the_cause(tmp_path: Path) -> None:
+def test_the_cause_of_a_failure_comes_from_the_host_that_attempted_the_backup(tmp_path: Path) -> None:
     said = after_a_revocation(
         tmp_path, infn={"report": failed("The active node is new")}, ifca={"report": failed("No login")}
     )

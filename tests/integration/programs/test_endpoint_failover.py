@@ -88,9 +88,9 @@ class Service:
 
     Args:
         configured: the server.
-        directory: for what belongs to checkers.
-        port: of the sites.
-        sites: site → what forwards its connections.
+        directory: for the checkers' files.
+        port: TCP port of all sites.
+        sites: site → the proxy that forwards its connections.
     """
 
     configured: Configured
@@ -433,7 +433,7 @@ class Zone:
 @pytest.fixture
 def zone(service: Service, tmp_path: Path) -> Iterator[tuple[Zone, Callable[[str], Settings]]]:
     made = Zone()
-    last_move(service, days_ago=1)  # so no trial update is due
+    last_move(service, days_ago=1)  # so no test update is due
     for file in service.directory.glob("*/state/memory.json"):  # it has the DynDNS account of another test
         file.unlink()
     authority = servers.Authority(tmp_path)
@@ -748,7 +748,7 @@ print(hasattr(shared, "bookings"), shared.holds, all(view for view, _ in shared.
 """
 
 
-def test_a_checker_of_the_last_release_takes_no_booking_for_a_hold_and_reads_new_reports(service, tmp_path):
+def test_a_checker_of_the_previous_release_ignores_bookings_and_reads_new_reports(service, tmp_path):
     history.unpack("b4b323e9", tmp_path / "ansible_collections/egi/secrets")
     report(service)
     book(service).succeeded()

@@ -1,4 +1,4 @@
-"""What the heartbeat asks of a real server."""
+"""The requests of the heartbeat program, against a real server."""
 
 from __future__ import annotations
 

@@ -168,7 +168,7 @@ def test_the_client_of_the_teams_watch_logs_in(nodes: Nodes, node: str) -> None:
 @pytest.mark.parametrize("node", ["active", "standby"])
 @pytest.mark.parametrize("source", [LOOPBACK, "127.0.1.1", "127.82.0.2"], ids=["a tunnel", "/etc/hosts", "another host"])
 @pytest.mark.parametrize("role", ROLES)
-def test_no_other_request_passes_for_a_local_one(nodes: Nodes, node: str, source: str, role: str) -> None:
+def test_a_remote_request_cannot_pose_as_a_local_one(nodes: Nodes, node: str, source: str, role: str) -> None:
     status, answer = nodes.ask(node, source, "POST", "auth/approle/login", nodes.login(role))
     assert status == 400
     assert f'"{source}" unauthorized by CIDR restrictions' in http_client.reasons(answer)
@@ -193,7 +193,7 @@ def test_with_the_approles_of_the_last_release_the_public_address_is_used(nodes:
     assert own_probe(nodes, "standby", tmp_path, LOOPBACK) is ProbeStatus.OK
 
 
-def test_if_that_fails_too_the_error_names_the_playbook(nodes: Nodes, tmp_path: Path) -> None:
+def test_the_error_names_the_playbook_if_the_public_address_fails_too(nodes: Nodes, tmp_path: Path) -> None:
     nodes.bind("backup", PUBLIC)
     with pytest.raises(BackupError, match=r"CIDR restrictions.* Run egi\.secrets\.deploy\.config\. .* did not answer"):
         backup.take(nodes.backup("active"), tmp_path / "snapshot")

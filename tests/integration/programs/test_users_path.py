@@ -1,4 +1,7 @@
-"""The check of the users' path, on a server with the lab's configuration."""
+"""The job secrets-users-path, which checks that users can log in and reach their secrets.
+
+The server has the lab's configuration.
+"""
 
 from __future__ import annotations
 
@@ -59,7 +62,7 @@ class Node:
         return status_of(json.loads(self.file.read_text()))
 
     def critical(self):
-        """Return the critical problems that the status makes of the last report."""
+        """Return the critical problems that the status derives from the last report."""
         return [each.check.name for each in self.status().todo if each.check.severity == "critical"]
 
     def causes(self):
@@ -72,7 +75,7 @@ class Node:
         wait_for(lambda: self.service.server.is_active(self.root), 60)
 
     def restart(self):
-        """Make the server forget what it has fetched from the provider, as a change of the active node does."""
+        """Clear the server's cache of provider data, as a change of the active node does."""
         self.service.server.cluster.servers[0].restart()
         self.root.write("sys/unseal", {"key": self.service.server.share})
         self.wait_until_active()
@@ -159,7 +162,7 @@ def test_the_provider_is_probed_once_in_an_interval_and_only_by_the_active_node(
     assert (node.check(0), len(devices)) == (last, 1)
 
 
-def test_the_next_run_confirms_a_failure_and_a_success_ends_it(node):
+def test_a_login_failure_is_confirmed_by_the_next_run_and_cleared_by_a_success(node):
     node.service.checkin.refusals["/certs"] = {"error": "down"}
     assert [node.check(300)["logins"]["failed"] for _ in range(3)] == [1, 2, 2]
     assert node.critical() == ["LoginMethodFails"]
@@ -168,7 +171,7 @@ def test_the_next_run_confirms_a_failure_and_a_success_ends_it(node):
     assert node.critical() == []
 
 
-def test_an_outage_is_one_cause_and_its_probe_leaves_nothing_in_the_server(node):
+def test_a_provider_outage_is_reported_once_and_the_server_caches_no_failure(node):
     node.restart()
     with node.service.checkin.away():
         assert node.causes() == {"unreachable": ["jwt", "oidc", "vo"]}
@@ -337,7 +340,7 @@ def test_a_probe_that_hangs_does_not_block_a_step_down_and_is_no_failure(node, p
         assert node.causes() == {}
 
 
-def test_a_deleted_mount_stays_lost_until_it_is_restored(node):
+def test_a_deleted_mount_is_reported_until_it_is_restored(node):
     node.root.write(SECRET, {"password": "1"})
     intact, backup = node.check()["time"], BytesIO()
     node.root.download("sys/storage/raft/snapshot", backup)

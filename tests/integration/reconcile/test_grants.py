@@ -1,4 +1,4 @@
-"""Each way to grant a right outside the inventory is found, and the command in the message removes it."""
+"""Each way to grant a permission outside the inventory is found, and the command in the message removes it."""
 
 from __future__ import annotations
 
@@ -149,7 +149,7 @@ def test_the_advice_for_an_entity_removes_only_the_policy(service, root, others)
 
 
 def test_members_cannot_be_added_to_the_group_of_a_vo(service, root):
-    """So there is nothing to search there."""
+    """That is why the search for undeclared permissions can skip these groups."""
     other = root.write("identity/group/name/extra", {})["data"]["id"]
     for members in ({"member_entity_ids": [entity_of(service, service.login("dan"))]}, {"member_group_ids": [other]}):
         with pytest.raises(RefusedError):

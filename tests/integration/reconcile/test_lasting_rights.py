@@ -1,4 +1,4 @@
-"""What existing logins keep after a right was taken away: the server does what the plan and docs/security.md say."""
+"""What existing tokens can do after a permission is removed. The server must behave as the plan and docs/security.md say."""
 
 import pytest
 
@@ -36,7 +36,7 @@ def end_logins(service, name):
         run(service, "person", person=PEOPLE[name], state=state, subjects=["*@egi.eu"]).succeeded()
 
 
-def test_members_who_become_readers_write_until_their_logins_end(service, apply):
+def test_members_who_become_readers_write_until_their_tokens_expire(service, apply):
     command_line, web = service.login("ben", VO), service.web("ben")
 
     result = apply(vos=vos(service, members="read", writers=["urn:writer"]))

@@ -1,4 +1,4 @@
-"""Lists above a user's folder show the way to it, and no other name."""
+"""Listing a parent of a user's folder shows only the entries that lead to that folder."""
 
 from __future__ import annotations
 
@@ -38,13 +38,13 @@ def test_a_listing_shows_only_what_the_token_can_access(service, persona, users,
 
 @pytest.mark.parametrize("page", ["limit=1", "after=0&limit=1", "after=z"])
 def test_the_server_ignores_pagination(service, page):
-    """If it cut a page before it filters, the answers would tell the hidden names letter by letter."""
+    """If the server paginated before filtering, the responses would reveal hidden names letter by letter."""
     client = service.server.client(service.login("ada"))
     answer = client._transport.send("LIST", "secrets/users/", params=page, token=client._token)
     assert answer.json()["data"]["keys"] == ["ada@egi.eu/"]
 
 
-def test_hashicorp_vault_gets_no_such_lists(service):
+def test_hashicorp_vault_gets_no_filtered_listings(service):
     role = Inventory("lab", **service.variables, vault_product="vault", vault_server_declared_audit_devices=[])
     declared = role.templar("vault-iisas", "vault_config").template(trust_as_template("{{ __vault_config_declared }}"))
     assert ("egi-secrets-browse" in str(service.declared), "egi-secrets-browse" in str(declared)) == (True, False)

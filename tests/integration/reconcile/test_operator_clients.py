@@ -31,7 +31,7 @@ def token_of(service, client):
 
 
 def roles_of(service, client):
-    """Return the roles that an operator's access token of a client gets."""
+    """Return the roles that accept an operator's access token from this OIDC client."""
     found = []
     for role in ["personal", *ROLES]:
         try:
@@ -50,7 +50,7 @@ def test_without_a_list_each_client_of_users_is_accepted(service):
     assert roles_of(service, PORTAL) == ["personal", *ROLES]
 
 
-def test_an_operators_token_of_a_users_client_gets_no_role_of_operators(service):
+def test_a_token_from_a_client_for_users_gets_no_operator_role(service):
     apply(service, [CLIENT, "only-operators"], jwt=token_of(service, CLIENT)).succeeded()
     assert roles_of(service, PORTAL) == ["personal"]
     assert roles_of(service, CLIENT) == ["personal", *ROLES]

@@ -1,4 +1,4 @@
-"""Portals and service accounts. The access matrix has their rights."""
+"""Portals and service accounts. The access matrix tests their permissions."""
 
 from __future__ import annotations
 
@@ -43,7 +43,7 @@ def test_a_portal_gets_the_role_of_a_vo_only_for_members(service: Service) -> No
         service.login_with(service.checkin.token(SERVICE_SUBJECT, azp=SERVICE_ACCOUNT, entitlements=[MEMBER]), VO)
 
 
-def test_the_dashboard_works_with_the_settings_of_the_page_and_not_with_its_default(service: Service) -> None:
+def test_the_dashboard_works_with_the_documented_settings_but_not_with_its_defaults(service: Service) -> None:
     page = (REPOSITORY / "docs/runbooks/programs.md").read_text()
     told = dict(re.findall(r"(?m)^\| (Mount point|Path|KV Version) \| `(.*?)`", page))
     portal = service.server.client(service.persona("ada-portal"))
@@ -56,7 +56,7 @@ def test_the_dashboard_works_with_the_settings_of_the_page_and_not_with_its_defa
         portal.read(f"credentials/{portal.read('auth/token/lookup-self')['entity_id']}")
 
 
-def test_nobody_renews_the_locker_of_the_dashboard(service: Service) -> None:
+def test_a_locker_of_the_dashboard_cannot_be_renewed(service: Service) -> None:
     owner = service.server.client(service.persona("ada-portal"))
     made = owner.write("auth/token/create", LOCKER | DASHBOARD | {"explicit_max_ttl": "9999h"})["auth"]
     locker = service.server.client(made["client_token"])

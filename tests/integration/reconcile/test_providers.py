@@ -103,7 +103,7 @@ def test_no_subject_opens_the_folder_of_another(other, person):
         other.login(person).read(path)
 
 
-def test_subjects_that_differ_only_in_case_share_a_folder_as_the_page_warns(other):
+def test_subjects_that_differ_only_in_case_share_a_folder_as_the_manual_warns(other):
     first, second = ADA.replace("a", "c"), ADA.replace("a", "C")
     path = f"secrets/users/{other.subject(first)}/one"
     other.login(first).write(path, {"a": "1"})
@@ -120,7 +120,7 @@ def test_other_clients_and_roles_are_refused(other, person, role, client):
         other.login(person, role, client)
 
 
-def test_the_claim_of_a_running_service_stays(other):
+def test_the_user_claim_of_a_running_service_cannot_be_changed(other):
     claim = "sub" if other.name == "voperson" else "voperson_id"
     assert "this service names its users by" in other.apply(vault_config_user_claim=claim).refused()
 

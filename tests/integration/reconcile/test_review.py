@@ -93,7 +93,7 @@ def test_a_new_operator_and_a_new_client_are_named(service):
     assert "`bound_claims.azp` gets `new`: " in as_job(service, changed).succeeded()["markdown"]
 
 
-def test_a_rule_in_the_default_policy_is_a_gain_of_every_locker(service, tmp_path):
+def test_the_plan_shows_that_a_rule_in_the_default_policy_applies_to_every_locker(service, tmp_path):
     rule = 'path "secrets/*" {\n  capabilities = ["read"]\n}\n'
     (tmp_path / "default.hcl").write_text((REPOSITORY / "files/policies/default.hcl").read_text() + rule)
     plan = as_job(service, service.declared, policy_dir=str(tmp_path)).succeeded()["markdown"]
@@ -169,7 +169,7 @@ def test_the_job_reads_the_configuration_and_nothing_else(service):
     assert "403" in as_job(service, service.declared | {"vos": vos}, check_mode=False).refused()
 
 
-def test_a_login_is_not_written_without_its_secret(service):
+def test_an_auth_method_is_not_configured_without_its_client_secret(service):
     changed = declared(service, vault_config_web_client_id="other", vault_config_web_client_secret=None)
     assert "--ask-vault-pass" in service.server.run(changed, review=True).refused()
     assert not service.server.run(service.declared, check_mode=True).succeeded()["changed"]

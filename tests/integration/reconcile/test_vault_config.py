@@ -306,7 +306,7 @@ def test_two_runs_at_the_same_time(configured: Configured) -> None:
         ledger.write(client, two, {**two.managed, "policy": two.managed["policy"] | {"b"}}, two.hashes)
 
 
-def test_ledger_with_thousands_of_names(configured: Configured) -> None:
+def test_the_ledger_stores_thousands_of_managed_objects(configured: Configured) -> None:
     # OpenBao refuses a JSON body with more than a thousand strings.
     client = configured.client()
     before = ledger.read(client)
@@ -501,7 +501,7 @@ def with_role(service: Configured, auth: str, **settings: Any) -> dict[str, Any]
 
 
 def test_a_field_that_the_server_would_ignore_is_named(service: Configured) -> None:
-    """Before its auth method exists, and afterwards."""
+    """Both before and after the auth method is created."""
     wrong = with_role(service, "approle", token_bound_cidr=["192.0.2.1"])
     wrong["quotas"][0]["settings"]["intervall"] = "2s"
 

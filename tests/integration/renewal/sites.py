@@ -147,7 +147,7 @@ class Site(Node):
 
     @contextmanager
     def answering(self, peers: Sequence[str] = ()) -> Iterator[None]:
-        """Answer challenges, and ask the members at these addresses."""
+        """Serve ACME challenges, and forward unknown ones to the members at these addresses."""
         variables = self.variables | {"vault_server_listen_address": self.address, "__node_certificate_peers": list(peers)}
         (self.home / "nginx.conf").write_text(rendered((ROLE / "templates/nginx.conf.j2").read_text(), variables))
         alone = ("-g", "daemon off; master_process off;")  # workers of root could not read the test's directory

@@ -26,7 +26,7 @@ def site(tmp_path: Path, authority: Authority) -> Iterator[Site]:
         cluster.stop()
 
 
-def test_the_pair_of_the_sites_own_client_is_installed(site: Site, authority: Authority) -> None:
+def test_the_certificate_from_the_sites_own_acme_client_is_installed(site: Site, authority: Authority) -> None:
     pair = authority.issue(site.server.fqdn, GENERIC)
     assert "Installed the certificate" in site.renew(**own(pair))
     assert site.served().sha256 == certificates.fingerprints(pair[0].read_text())[0]

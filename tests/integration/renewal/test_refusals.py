@@ -63,7 +63,7 @@ def test_the_preflight_refuses_another_server_on_port_80(tmp_path: Path) -> None
 
 
 @pytest.mark.parametrize(("answers", "take", "moved"), [(True, False, False), (True, True, True), (False, False, True)])
-def test_a_new_cluster_takes_no_name_from_a_host_that_answers(
+def test_a_new_cluster_does_not_take_a_generic_name_from_a_running_host(
     tmp_path: Path, answers: bool, take: bool, moved: bool
 ) -> None:
     """There is no DynDNS service, so the task that moves names sends nothing."""

@@ -35,7 +35,7 @@ def ca(tmp_path_factory: pytest.TempPathFactory, authority: Authority) -> Iterat
 
 @pytest.fixture
 def sites(tmp_path: Path, authority: Authority, ca: Pebble) -> Iterator[Sites]:
-    """Starts nodes that ask each other. The generic name points at the first."""
+    """Return a function that starts nodes which forward challenges to each other. The generic name points to the first."""
 
     def start(count: int) -> list[Site]:
         cluster = Cluster(tmp_path, [f"n{number}" for number in range(count)], authority)
@@ -111,7 +111,7 @@ def test_a_certificate_at_the_end_of_its_lifetime_is_replaced(site: Site, author
     assert (ca.issued, site.served().sha256) == (issued + 1, site.sha256)
 
 
-def test_the_key_and_the_binding_are_only_in_their_files(site: Site, ca: Pebble) -> None:
+def test_the_private_key_and_the_account_binding_are_stored_only_in_their_files(site: Site, ca: Pebble) -> None:
     output = site.renew()
 
     def files_with(secret: str) -> set[str]:
@@ -146,7 +146,7 @@ def test_the_settings_of_a_sites_certbot_have_no_effect_or_are_named(site: Site)
     assert "hidden" not in said
 
 
-def test_a_stolen_key_is_revoked_and_its_account_ends_before_they_are_deleted(site: Site, ca: Pebble) -> None:
+def test_a_stolen_key_is_revoked_and_its_account_deactivated_before_deletion(site: Site, ca: Pebble) -> None:
     site.renew()
     stolen, account = site.disk(), site.run("account").stdout
     copy = shutil.copytree(site.home / "state", site.home / "copy")
@@ -184,7 +184,7 @@ def test_a_ca_with_an_unknown_tls_certificate_gets_no_order(site: Site, ca: Pebb
     assert ca.issued == issued
 
 
-def test_the_old_pair_stays_while_the_ca_is_down_and_the_next_run_renews(site: Site) -> None:
+def test_the_old_certificate_stays_while_the_ca_is_down_and_the_next_run_renews(site: Site) -> None:
     before = site.disk()
     done = site.run("renew", acme=site.settings["acme"] | {"directory": f"https://{LOOPBACK}:{free_ports(1)[0]}/dir"})
     assert (done.returncode, site.disk()) == (1, before)
@@ -195,7 +195,7 @@ def test_the_old_pair_stays_while_the_ca_is_down_and_the_next_run_renews(site: S
     assert last_error(site) == ""
 
 
-def test_the_nodes_check_gives_the_lifetime_and_a_failure_to_the_alerts(site: Site) -> None:
+def test_node_metrics_include_the_certificate_lifetime_and_renewal_failures(site: Site) -> None:
     missing = str(site.home / "missing")
     paths = ("unit", "install_dir", "binary", "version", "started_dir", "socket", "raft_log", "bundle", "root_record")
     options: dict[str, Any] = dict.fromkeys((*paths, "attempt_path"), missing)
@@ -224,7 +224,7 @@ def test_a_name_that_points_elsewhere_and_a_missing_certificate_are_reported(sit
     assert "The ACME account of this node is https://" in done.stderr
 
 
-def test_a_pair_that_the_checker_would_refuse_waits_and_is_ordered_only_once(site: Site, ca: Pebble) -> None:
+def test_a_certificate_that_the_checker_distrusts_is_not_installed_or_ordered_again(site: Site, ca: Pebble) -> None:
     before, issued = site.disk(), ca.issued
     site.checker_trust.write_text(ca.authority.ca_file.read_text())
     for _ in range(2):
@@ -237,7 +237,7 @@ def test_a_pair_that_the_checker_would_refuse_waits_and_is_ordered_only_once(sit
     assert ca.issued == issued + 1
 
 
-def test_unusable_pairs_never_reach_the_server(site: Site, authority: Authority, tmp_path: Path) -> None:
+def test_unusable_certificates_and_keys_never_reach_the_server(site: Site, authority: Authority, tmp_path: Path) -> None:
     before, names = site.disk(), (site.server.fqdn, GENERIC)
     (tmp_path / "text").write_text("no certificate")
     pairs: dict[str, Callable[[], tuple[Path, Path]]] = {
@@ -254,7 +254,7 @@ def test_unusable_pairs_never_reach_the_server(site: Site, authority: Authority,
         assert (done.returncode, says in done.stderr, site.disk()) == (1, True, before), done.stderr
 
 
-def test_a_pair_that_the_server_does_not_load_is_rolled_back(site: Site, authority: Authority) -> None:
+def test_a_certificate_that_the_server_does_not_load_is_rolled_back(site: Site, authority: Authority) -> None:
     before = site.disk()
     done = site.run("renew", **own(authority.issue(site.server.fqdn, GENERIC, key=unreadable_key())))
     assert "The old certificate was restored" in done.stderr
@@ -275,7 +275,7 @@ def test_a_run_that_was_killed_before_the_reload_is_completed(site: Site, author
     assert not (site.home / "backup").exists()
 
 
-def test_a_stopped_server_starts_with_the_new_pair(site: Site) -> None:
+def test_a_stopped_server_starts_with_the_new_certificate(site: Site) -> None:
     site.server.kill()
     site.renew(reload=["false"])
     site.server.restart()
@@ -289,7 +289,7 @@ def test_other_members_are_asked_only_for_challenges_of_generic_names(sites: Sit
     Path(f"{second.home}/http{path}-link").symlink_to(second.key)
     assert fetch(first, GENERIC, path) == (200, "proof")
     assert fetch(first, first.server.fqdn, path)[0] == 404
-    assert fetch(first, GENERIC, f"{path}-unknown")[0] == 404  # and the two do not ask each other for ever
+    assert fetch(first, GENERIC, f"{path}-unknown")[0] == 404  # and there is no forwarding loop
     assert fetch(first, GENERIC, path, "PUT")[0] == 403
     for other in ("/other", f"{path}-link", f"/{CHALLENGES}/", f"/{CHALLENGES}/../../../server.key"):
         assert {fetch(each, GENERIC, other)[0] for each in (first, second)} <= {400, 403, 404}, other

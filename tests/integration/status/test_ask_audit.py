@@ -95,7 +95,7 @@ def use(service: Configured) -> None:
 
     access = {"jwt": service.provider.token(ADA), "role": "personal"}
     token = service.client().write("auth/jwt/login", access)["auth"]["client_token"]
-    wrap()  # is never opened
+    wrap()  # this one is never unwrapped
     awaited = wrap("1h")
     service.client(awaited).write("sys/wrapping/unwrap", {})
     (service.cluster.servers[0].directory / "user-data").write_text(json.dumps({"web": {"token": awaited, "until": "9"}}))
@@ -124,7 +124,7 @@ def answer_to(log_dir: Path, **question: Any) -> list[str]:
     return run_plugin("audit_answer", nodes=nodes, search=wanted, lines=lines)["screen"].splitlines()
 
 
-def test_who_used_a_path(log_dir: Path) -> None:
+def test_search_by_path(log_dir: Path) -> None:
     rows = [line.split()[2:] for line in search(log_dir, path=FOLDER) if f" {FOLDER}/web" in line]
     assert rows[:3] == [
         [ADA, "create", "127.0.0.1", "ok", f"{FOLDER}/web"],
@@ -141,12 +141,12 @@ def test_search_by_user(log_dir: Path) -> None:
     ]
 
 
-def test_who_changed_a_policy(log_dir: Path) -> None:
+def test_search_shows_who_changed_a_policy(log_dir: Path) -> None:
     rows = [line.split()[2:] for line in search(log_dir, policy="extra") if "sys/policies" in line]
     assert rows == [["root", "update", "127.0.0.1", "ok", "sys/policies/acl/extra"]]
 
 
-def test_tokens_that_may_be_stolen(log_dir: Path) -> None:
+def test_search_for_tokens_that_may_be_stolen(log_dir: Path) -> None:
     """Run the playbook, when one node can be searched and two cannot be reached."""
     nowhere = {"ansible_host": "127.0.0.1", "ansible_port": 1, "vault_server_log_dir": str(log_dir)}
     here = {"vault-infn": {"ansible_connection": "local", "ansible_become": False}}
@@ -172,7 +172,7 @@ def test_tokens_that_may_be_stolen(log_dir: Path) -> None:
     assert all("127.0.0.1" in row for row in rows if "never" not in row)
 
 
-def test_failed_logins(log_dir: Path) -> None:
+def test_search_for_failed_logins(log_dir: Path) -> None:
     rows = [line.split()[-2:] for line in search(log_dir, path="auth", refused=True) if " login " in line]
     assert rows == [["refused", "auth/jwt/login"], ["refused", "auth/approle/login"]]
 
@@ -256,7 +256,7 @@ def test_the_summary_counts_the_lines_that_are_not_shown(tmp_path: Path) -> None
 
 
 def test_result_says_that_older_entries_are_missing(tmp_path: Path) -> None:
-    """As after a restore."""
+    """Older entries are missing after a restore, for example."""
     (tmp_path / "audit.log").touch()
     assert answer_to(tmp_path, path="secrets")[0].startswith("The result is unknown")
     write_log(tmp_path, ["secrets/new"])

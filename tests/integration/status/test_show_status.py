@@ -46,7 +46,7 @@ def test_json_is_written_to_the_given_file(tmp_path: Path) -> None:
 
 
 @pytest.mark.long
-def test_unknown_addresses_do_not_hide_the_rest(tmp_path: Path) -> None:
+def test_unknown_addresses_do_not_prevent_the_rest_of_the_status(tmp_path: Path) -> None:
     here = {
         "ansible_connection": "local",
         "ansible_become": False,
@@ -73,7 +73,7 @@ def test_operators_without_their_own_clients_are_a_note_and_no_problem(
 
 
 @pytest.mark.long
-def test_declared_parts_that_do_not_run_are_problems(tmp_path: Path) -> None:
+def test_declared_components_that_do_not_run_are_problems(tmp_path: Path) -> None:
     here = {"ansible_connection": "local", "ansible_become": False, "team_secrets_teams": [{"name": "infra"}]}
     run = show(tmp_path, "-e", "output=json auto_unseal_enabled=true", "-e", json.dumps(here), "--limit", "vault-infn")
     assert "auto-unseal does not run on vault-infn" in run.stdout

@@ -7,6 +7,6 @@ from tests.integration.teams.service import running
 
 @pytest.fixture(scope="package")
 def teams(tmp_path_factory):
-    """Tests share it, and must restore its configuration."""
+    """A shared service with teams. Tests must restore its configuration."""
     with running(tmp_path_factory.mktemp("teams")) as service:
         yield service

@@ -135,7 +135,7 @@ class Teams:
 
 
 class Watch:
-    """The watch of a node. It follows the audit log from now on."""
+    """The job that monitors team secrets on a node. It reads the audit log from now on."""
 
     def __init__(self, teams: Teams, directory: Path) -> None:
         self.directory, known = directory, declaration.read(TEAMS)

@@ -1,4 +1,4 @@
-"""Release by two people, the ways around it, and members who leave."""
+"""Secrets that need a second member's approval, attempts to bypass the approval, and members who leave."""
 
 from __future__ import annotations
 
@@ -47,14 +47,14 @@ def released(teams, request):
         return None
 
 
-def test_bao_alone_can_ask_and_approve(teams):
+def test_the_bao_cli_is_enough_to_request_and_approve(teams):
     request = json.loads(teams.ok(teams.token("ada"), "bao kv get -format=json teams/infra/master/cloud"))["wrap_info"]
     teams.ok(teams.token("cleo"), f"bao write sys/control-group/authorize accessor={request['accessor']}")
     assert VALUE in teams.ok(request["token"], "bao unwrap")
 
 
 @pytest.mark.parametrize("name", ["ada", "ben"], ids=["who also writes", "who only reads"])
-def test_nothing_is_released_without_an_approval(teams, name):
+def test_nothing_can_be_read_without_an_approval(teams, name):
     request = ask(teams.member(name))
     holder = teams.service.server.client(request["token"])
     assert released(teams, request) is None
@@ -104,7 +104,7 @@ def test_an_approval_is_for_one_request_and_a_short_time(teams):
     assert "has expired" in teams.run(teams.token("eve"), f"team-secrets approve {request['accessor']}").stderr
 
 
-def test_a_release_causes_no_alert(teams, tmp_path):
+def test_an_approved_read_causes_no_alert(teams, tmp_path):
     watch, start = Watch(teams, tmp_path / "watch"), teams.audit_file.stat().st_size
     asking = teams.start(teams.token("ada"), "team-secrets release teams/infra/master/cloud")
     assert approve(teams.member("ben"), {"accessor": accessors(asking)})
@@ -135,7 +135,7 @@ def test_a_policy_that_bypasses_an_approval_is_found_and_its_use_reported(teams,
 
 
 @pytest.mark.parametrize("name", ["team.infra.master.read", "TEAM.infra.master.read"])
-def test_a_rewritten_policy_is_reported_although_the_lock_is_held_and_it_is_put_back(teams, tmp_path, name):
+def test_a_policy_change_is_reported_even_if_made_under_the_lock_and_reverted(teams, tmp_path, name):
     watch, configurator = Watch(teams, tmp_path), teams.service.server.client(teams.service.persona("configurator"))
     configurator.write("operations/data/lock/run", {"data": {"run": {"operator": "alice"}}})
     before = configurator.read(f"sys/policies/acl/{name}")["policy"]
@@ -151,7 +151,7 @@ def test_a_rewritten_policy_is_reported_although_the_lock_is_held_and_it_is_put_
     assert f'secrets_team_problem{{alert="{RIGHTS}",what="{alert}"}} 1\n' in (tmp_path / "teams.prom").read_text()
 
 
-def test_a_second_login_with_the_right_to_ask_is_found_and_its_use_reported(teams, tmp_path):
+def test_an_undeclared_role_that_can_request_approvals_is_found_and_its_use_reported(teams, tmp_path):
     watch, configurator = Watch(teams, tmp_path), teams.service.server.client(teams.service.persona("configurator"))
     configurator.write("auth/approle/role/second", {"token_policies": ["team.infra.master.read"]})
     try:
@@ -163,7 +163,7 @@ def test_a_second_login_with_the_right_to_ask_is_found_and_its_use_reported(team
     assert "is not logged in as a team member" in watch.problems(RIGHTS)[0]
 
 
-def test_a_right_that_a_group_got_by_its_id_is_reported_when_it_is_used(teams, tmp_path):
+def test_a_policy_added_to_a_group_by_id_is_reported_when_it_is_used(teams, tmp_path):
     watch, configurator = Watch(teams, tmp_path), teams.service.server.client(teams.service.persona("configurator"))
     group = configurator.read("identity/group/name/team-member-dan")
     configurator.write(f"identity/group/id/{group['id']}", {"policies": [*group["policies"], "team.infra.master.read"]})
@@ -184,7 +184,7 @@ def test_changes_are_reported_also_when_the_watch_has_lost_its_login(teams, tmp_
         teams.apply()
 
 
-def test_a_former_member_loses_all_rights_and_tokens_and_their_secrets_are_listed(teams):
+def test_a_former_member_loses_all_permissions_and_tokens_and_their_secrets_are_listed(teams):
     gone = {
         "name": "gone",
         "members": members("fay", "ben"),
@@ -274,7 +274,7 @@ def test_mistakes_stop_a_run_before_it_begins(teams, tmp_path, mistake, words):
     assert (done.returncode, words in " ".join(done.stdout.split())) == (2 if words else 0, True), done.stdout + done.stderr
 
 
-def test_hashicorp_vault_would_release_the_secret_and_gets_only_teams_without_approvals(teams, tmp_path, monkeypatch):
+def test_hashicorp_vault_ignores_approvals_so_teams_that_need_them_are_refused(teams, tmp_path, monkeypatch):
     cluster = Cluster(tmp_path, ["one"], Authority(tmp_path))
     monkeypatch.setenv("VAULT_TEST_BINARY", str(need("vault")))
     monkeypatch.setitem(teams.service.variables, "vault_product", "vault")

@@ -1,4 +1,4 @@
-"""team-secrets and team-gpg with stock gpg, git and bao: signatures, backups, and the move from pass."""
+"""team-secrets and team-gpg with stock gpg, git and bao: signatures, backups, and the import from pass."""
 
 from __future__ import annotations
 
@@ -23,7 +23,7 @@ NOTED = "--owner ada --rotate-by 2099-01-01"
 
 @pytest.fixture
 def keyring():
-    """That of somebody else."""
+    """The keyring of a third party."""
     home = PgpHome.create()
     yield home
     home.destroy()
@@ -80,7 +80,7 @@ def test_the_terminal_shows_why_git_cannot_sign(teams, tmp_path, ended, words):
 
 @pytest.mark.usefixtures("certificate")
 def test_many_signatures_verify(teams, keyring, tmp_path):
-    """Each has other bytes that the agent's protocol must escape."""
+    """Each signature has different bytes that the gpg-agent protocol must escape."""
     teams.ok(teams.token("ada"), f"for n in $(seq 12); do echo $n | {SIGN} --clearsign > $n; done", tmp_path)
     assert [keyring.gpg("--decrypt", str(tmp_path / str(n))) for n in range(1, 13)] == [b"%d\n" % n for n in range(1, 13)]
 
@@ -102,7 +102,7 @@ def test_a_new_certificate_has_the_same_fingerprint(teams, keyring, certificate)
         ("ada", "nothing", "There is no key infra/nothing"),
     ],
 )
-def test_others_get_no_signature(teams, name, key, words):
+def test_unauthorised_users_cannot_sign(teams, name, key, words):
     done = teams.run(teams.token(name), f"echo a | team-gpg -u team:infra/{key} --detach-sign --armor")
     assert (bool(done.returncode), "SIGNATURE" in done.stdout, words in done.stderr) == (True, False, True), done.stderr
 
@@ -111,7 +111,7 @@ def test_others_get_no_signature(teams, name, key, words):
 def encrypted(teams, tmp_path):
     """A file that somebody has encrypted without a login and without the service."""
     teams.ok(teams.token("cleo"), "team-secrets public-key infra/backups > key.pem", tmp_path)
-    (tmp_path / "plain").write_bytes(b"in clear" + os.urandom(40 << 20))  # more than a request can have
+    (tmp_path / "plain").write_bytes(b"in clear" + os.urandom(40 << 20))  # more than the maximum request size
     teams.ok("", "team-secrets encrypt key.pem < plain > backup", tmp_path, VAULT_ADDR="https://localhost:1")
     return tmp_path / "backup"
 
@@ -190,7 +190,7 @@ ENTRIES = {
 
 @pytest.fixture
 def store(keyring, tmp_path):
-    """Returns what writes a store as pass does, and the command that imports it."""
+    """Return a function that writes a pass store, and returns the command that imports it."""
     recipient = keyring.make_key("ada")
 
     def write(entries, folder):
@@ -206,7 +206,7 @@ def store(keyring, tmp_path):
     return write
 
 
-def test_a_pass_store_is_imported_and_compared_with_nothing_in_clear_on_disk(teams, store, keyring, tmp_path):
+def test_a_pass_store_is_imported_and_compared_without_plain_text_on_disk(teams, store, keyring, tmp_path):
     command, ada = store(ENTRIES, "portals/pass"), teams.member("ada")
     first, second = (teams.run(teams.token("ada"), command, tmp_path) for _ in range(2))
     warning, *result = first.stderr.splitlines()

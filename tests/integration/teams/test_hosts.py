@@ -1,7 +1,7 @@
 """Root passwords, TLS keys and reminders, with a real server.
 
 chpasswd, getent and systemctl are scripts here, and the only commands of these names on the PATH, so that no test changes
-this machine. The story `teams` has real hosts.
+this machine. The scenario `teams` has real hosts.
 """
 
 from __future__ import annotations
@@ -74,7 +74,7 @@ class Host:
         return done.returncode
 
     def version_in_use(self):
-        """Return the version that a member finds to work, going back from the newest to `in_use`; None if none does."""
+        """Return the version of the password that works, searching from the newest back to `in_use`. None if none works."""
         metadata, shadow = self.teams.root.read(METADATA), (self.directory / "shadow").read_text()
         for version in range(metadata["current_version"], int(metadata["custom_metadata"]["in_use"]) - 1, -1):
             answer = self.teams.root._transport.send("GET", DATA, self.teams.root._token, params={"version": version})
@@ -134,7 +134,7 @@ def test_a_task_gets_changes_and_warnings_as_fields(host):
     assert counted() == [0, 1]
 
 
-def test_failures_never_push_out_the_password_in_use(teams, host):
+def test_failed_rotations_never_delete_the_password_version_in_use(teams, host):
     (host.directory / "broken").touch()
     assert [host.run("root-password", "--now") for _ in range(12)] == [1] * 12
     assert "did not accept version 13" in host.printed
@@ -184,7 +184,7 @@ def test_a_locked_root_stays_locked_and_is_reported_until_it_is_unlocked(teams, 
 
 
 @pytest.mark.parametrize(("first", "stays"), [("*", False), ("!", False), ("!*", False), ("!$y$j9T$salt$hash", True)])
-def test_a_new_host_gets_a_password_unless_it_has_one_that_is_locked(teams, tmp_path, first, stays):
+def test_a_new_host_gets_a_root_password_unless_its_existing_one_is_locked(teams, tmp_path, first, stays):
     teams.root.delete(METADATA)
     host = Host(teams, tmp_path / "host")
     (host.directory / "shadow").write_text(first)
@@ -263,7 +263,7 @@ def test_a_key_in_an_installed_certificate_is_removed_also_without_a_login(teams
 @pytest.mark.parametrize(
     "fault", ["another key", "expired", "no PEM", "no key", "cut chain", "key as a certificate", "reload"]
 )
-def test_a_bad_tls_key_leaves_the_old_one(teams, host, fault):
+def test_an_invalid_tls_key_does_not_replace_the_old_one(teams, host, fault):
     store(teams, *(old := pair(teams)))
     host.run("certificates")
     new = pair(teams, ended=fault == "expired")
@@ -295,7 +295,7 @@ def test_certificate_and_key_match_after_a_kill_at_each_step_and_the_next_run_re
     assert step >= 10
 
 
-def test_status_and_metrics_remind_of_dates_and_no_secret_is_read(teams, tmp_path):
+def test_status_and_metrics_report_rotation_dates_without_reading_secrets(teams, tmp_path):
     ada, today = teams.member("ada"), datetime.now(UTC).date()
     dates = {
         "late": today - timedelta(1),
@@ -351,7 +351,7 @@ def test_the_entry_of_a_retired_host_is_not_reported(teams, host, tmp_path):
     assert Watch(teams, tmp_path / "watch").problems("SecretsTeamRootPasswordOld") == []
 
 
-def test_a_read_before_the_first_run_of_the_watch_is_noted(teams, host, tmp_path):
+def test_a_password_read_before_the_first_run_of_the_watch_is_rotated(teams, host, tmp_path):
     teams.member("ada").read(DATA)
     Watch(teams, tmp_path / "watch")
     assert (host.run("run"), "because a user has read it" in host.printed) == (0, True)

@@ -1,4 +1,4 @@
-"""The access matrix of teams, and what their logins change in that of the service: nothing."""
+"""The access matrix of teams. Team logins must not change the access matrix of the service."""
 
 from __future__ import annotations
 
@@ -45,7 +45,7 @@ def test_team_permissions_match_the_access_matrix(teams, persona):
 
 
 @pytest.mark.parametrize("persona", [name for name in CORE.personas if name != "anonymous"])
-def test_other_logins_and_lockers_of_members_have_none_of_these_rights(teams, persona):
+def test_other_logins_and_lockers_of_members_have_no_team_permissions(teams, persona):
     for member in PEOPLE:  # now their entities are in the groups
         teams.token(member)
     token = teams.service.persona(persona)
@@ -53,7 +53,7 @@ def test_other_logins_and_lockers_of_members_have_none_of_these_rights(teams, pe
     assert differences(teams, token, CORE.rows, persona) == []
 
 
-def test_a_member_makes_no_locker(teams):
+def test_a_team_token_cannot_create_a_locker(teams):
     with pytest.raises(RefusedError, match="403"):
         teams.service.locker(teams.token("ada"))
 

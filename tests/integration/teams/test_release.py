@@ -1,4 +1,4 @@
-"""Two members release a master credential with `team-secrets`. test_approvals.py has the ways around that."""
+"""A member reads a master credential with `team-secrets` after an approval. test_approvals.py tests bypass attempts."""
 
 from __future__ import annotations
 
@@ -10,7 +10,7 @@ from tests.integration.teams.service import accessors
 from tests.integration.teams.test_approvals import MASTER, VALUE
 
 
-def test_a_secret_is_released_after_another_member_has_seen_who_asks_and_approved(teams):
+def test_a_secret_can_be_read_after_another_member_has_reviewed_and_approved_the_request(teams):
     teams.member("ada").write(MASTER, {"data": {"password": VALUE}})
     asking = teams.start(teams.token("ada"), "team-secrets release teams/infra/master/cloud --field password")
     accessor = accessors(asking)

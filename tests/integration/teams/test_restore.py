@@ -18,13 +18,13 @@ NOTED = {"owner": "ada", "rotate_by": "2099-01-01"}
 @pytest.fixture
 def service(teams):
     yield teams.service.server
-    teams.root.delete("auth/approle/role/copies")  # of the fixture `sites`
+    teams.root.delete("auth/approle/role/copies")  # created by the fixture `sites`
 
 
 @pytest.mark.parametrize(
     ("folder", "written", "kept"), [("", ["a", "deep/b"], ["newer"]), ("/a", ["a"], [])], ids=["a folder", "one secret"]
 )
-def test_secrets_of_a_team_come_back_with_owner_and_date(teams, service, opened_backup, folder, written, kept):  # noqa: PLR0917 - fixtures
+def test_secrets_of_a_team_are_restored_with_owner_and_date(teams, service, opened_backup, folder, written, kept):  # noqa: PLR0917 - fixtures
     ada = teams.member("ada")
     for name in ("a", "deep/b", "newer", "deleted"):
         ada.write(f"{DATA}/{name}", {"data": {"data": {"password": name}, "port": 22}})

@@ -170,7 +170,9 @@ def test_interrupted_rollback_of_an_unusable_key(node: Node, authority: Authorit
     node.server.restart()
 
 
-def test_cas_of_the_served_certificate(node: Node, authority: Authority, new: Authority, tmp_path: Path) -> None:
+def test_the_cas_of_the_served_certificate_are_found(
+    node: Node, authority: Authority, new: Authority, tmp_path: Path
+) -> None:
     bundle = both(tmp_path, authority.ca_file, new.ca_file)
     old_root, new_root = certificates.fingerprints(bundle.read_text())
     assert node.state(bundle).authorities == (old_root,)
@@ -196,7 +198,7 @@ def test_expired_certificate_still_has_its_ca(node: Node, authority: Authority) 
         assert each["certificate"]["days_left"] < 0
 
 
-def test_missing_name(node: Node, authority: Authority) -> None:
+def test_a_name_missing_from_the_certificate_is_reported(node: Node, authority: Authority) -> None:
     node.write(*authority.issue(node.server.fqdn))
     node.reload()
     checked = node.check(authority.ca_file)
@@ -212,7 +214,7 @@ def test_certificate_that_strict_clients_refuse(node: Node, authority: Authority
     assert all(each["serves"] for each in checked["listeners"]), "other clients still accept it"
 
 
-def test_sealed_and_stopped_nodes(node: Node, authority: Authority) -> None:
+def test_tls_check_of_sealed_and_stopped_nodes(node: Node, authority: Authority) -> None:
     node.server.restart()
     assert "does not serve: sys/health returns 503" in node.check(authority.ca_file)["problems"][0]
     node.server.kill()

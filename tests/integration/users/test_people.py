@@ -23,7 +23,7 @@ pytestmark = pytest.mark.long
 
 
 class Person:
-    """Somebody new, with a secret."""
+    """A new user with one secret."""
 
     def __init__(self, service: Service, monkeypatch: pytest.MonkeyPatch) -> None:
         self.service, self.subject = service, f"{secrets.token_hex(32)}@egi.eu"
@@ -155,7 +155,7 @@ def test_a_block_by_the_commands_of_an_earlier_release_is_completed_or_ended(per
     assert "jwt" in person.open_logins()
 
 
-def test_a_block_that_is_killed_after_any_write_opens_nothing_and_is_completed(service, monkeypatch):
+def test_an_interrupted_block_grants_no_access_and_the_next_run_completes_it(service, monkeypatch):
     request = Server.request
     for allowed in range(40):
         person, written = Person(service, monkeypatch), []
@@ -164,7 +164,7 @@ def test_a_block_that_is_killed_after_any_write_opens_nothing_and_is_completed(s
         def dying(self, method, path, *arguments, written=written, allowed=allowed, **options):
             if method != "GET" and path.startswith(("identity/entity", "auth/token/revoke-accessor")):
                 written.append(path)
-            if len(written) > allowed:  # nothing is cleaned up either
+            if len(written) > allowed:  # cleanup requests fail too
                 raise RuntimeError("killed")
             return request(self, method, path, *arguments, **options)
 
@@ -203,7 +203,7 @@ def test_a_user_is_found_by_what_ask_audit_prints(person, service):
         ("removed", 'a" {} path "secrets/x@egi.eu', "not a subject"),
     ],
 )
-def test_refusals(service, state, name, words):
+def test_invalid_requests_are_refused(service, state, name, words):
     assert words in run(service, "person", person=name, state=state, subjects=["*@egi.eu"]).refused()
 
 
@@ -278,7 +278,7 @@ def test_the_block_of_an_interrupted_removal_is_not_listed(person, service):
     assert person.subject not in run(service, "blocked_people")["subjects"]
 
 
-def test_the_playbooks(person, service, monkeypatch):
+def test_the_playbooks_for_managing_users_work(person, service, monkeypatch):
     monkeypatch.setenv("LAB_HOSTS", "vault")  # without the Dynamic DNS for users
     monkeypatch.setenv("ANSIBLE_SSH_EXECUTABLE", "false")  # a block needs no SSH
     tokens = person.use("jwt")
@@ -303,7 +303,7 @@ def test_a_block_with_new_backup_false_attempts_no_backup(person, service, monke
 def test_a_broken_token_entry_of_another_user_is_reported_and_stops_nothing(person, service, state):
     other, large = service.login("dan"), "secrets/users/dan@egi.eu/large"
     service.server.client(other).write(large, {"value": json.dumps({f"k{number}": "v" for number in range(40_000)})})
-    with pytest.raises(KeyError, match="wrap_info"):  # the server answers `internal error`
+    with pytest.raises(KeyError, match="wrap_info"):  # the server responds with `internal error`
         person.wrap(other, large)
     wrapped = person.wrap(person.use("jwt")[0], person.secret)
 
@@ -320,7 +320,7 @@ def with_policy(service: Service, policy: str) -> Server:
     return service.server.client(root.write("auth/token/create", {"policies": ["limited"]})["auth"]["client_token"])
 
 
-def test_a_login_that_may_not_look_up_tokens_is_not_taken_for_broken_entries(service):
+def test_a_denied_token_lookup_is_not_mistaken_for_broken_entries(service):
     with pytest.raises(RefusedError, match="lookup-accessor: HTTP 403"):
         accessors.look_up_all(with_policy(service, 'path "auth/token/accessors/*" { capabilities = ["list", "sudo"] }'))
 

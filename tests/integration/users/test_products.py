@@ -1,4 +1,4 @@
-"""A block, a removal, the usage and the search for rights work with both products."""
+"""Blocking, removal, the usage report and the search for undeclared permissions work with OpenBao and Vault."""
 
 from __future__ import annotations
 
@@ -28,7 +28,7 @@ def service(request, tmp_path, monkeypatch):
         cluster.stop()
 
 
-def test_the_life_of_a_user_who_abuses_the_service(service):
+def test_an_abusive_user_is_found_blocked_and_removed(service):
     def run(name, **options):
         login = {"nodes": service.cluster.arguments, "ca_file": str(service.cluster.ca_file), "jwt": service.operator_token}
         return run_plugin(name, **login, **options).succeeded()

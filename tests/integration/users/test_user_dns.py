@@ -1,4 +1,4 @@
-"""One block closes the cluster and the Dynamic DNS for users: the playbooks, a server, and the app as a process."""
+"""A block applies to the cluster and the Dynamic DNS for users: the playbooks, a server, and the app as a process."""
 
 from __future__ import annotations
 
@@ -115,7 +115,7 @@ class Dns:
         return " ".join(done.stdout.split())
 
     def copy_blocks(self, **more):
-        """Do what a deployment and a restore do about blocks."""
+        """Copy the blocks from the cluster to the app, as a deployment and a restore do."""
         return self.play([tasks_of("user_dns", "user_dns", "copy-blocks", "repair")], **more)
 
 
@@ -125,7 +125,7 @@ def tasks_of(hosts, role, *names, **variables):
 
 
 class User:
-    """Somebody new, with a host and a session."""
+    """A new user with a host and a session."""
 
     def __init__(self, dns):
         self.dns, self.subject, self.label = dns, f"{secrets.token_hex(32)}@egi.eu", f"h{secrets.token_hex(6)}"
@@ -281,7 +281,7 @@ def test_a_block_of_the_inventory_stays_and_is_named(dns, user):
         dns.configure()
 
 
-def test_a_removal_keeps_a_block_and_otherwise_names_the_hosts(dns, user):
+def test_removing_a_user_keeps_their_block_or_lists_their_active_hosts(dns, user):
     person = {"vault_config_person": user.subject, "vault_config_person_state": "removed"}
     removal = [
         tasks_of("vault", "vault_config", "change-person", **person),
@@ -296,7 +296,7 @@ def test_a_removal_keeps_a_block_and_otherwise_names_the_hosts(dns, user):
 
 
 @pytest.mark.parametrize("jump", [365, -365])
-def test_no_name_expires_until_the_clock_has_run_for_its_days_after_a_jump(dns, user, jump):
+def test_after_a_clock_jump_no_name_expires_for_a_full_expiry_period(dns, user, jump):
     def set_age(name, days):
         os.utime(dns.state / name, (time.time() - days * 86400,) * 2)
 

@@ -141,7 +141,7 @@ def test_a_registration_accepts_the_parameters_of_an_update(user):
     assert (made["ipv4"], made["ipv6"]) == ("10.0.0.1", "fd00::1")
 
 
-def test_the_cause_of_a_refusal_is_in_the_answer_and_on_the_page_until_the_next_update(dns, user):
+def test_the_cause_of_a_refusal_is_in_the_response_and_on_the_page_until_the_next_update(dns, user):
     answer, cause = update(user, params={"myip": "<ipaddr>"}), "Invalid IP address: <ipaddr>"
     assert (answer.status_code, answer.text, answer.headers["X-Reason"]) == (200, "dnserr", cause)
     assert cause in page(user, f"/hosts/{user.fqdn}")
@@ -163,13 +163,13 @@ def test_the_api_responds_in_its_format_and_accepts_no_session(dns, neighbours, 
     assert records(dns) == before
 
 
-def test_an_address_in_another_kind_of_body_is_not_replaced_by_the_callers(user):
+def test_an_address_in_an_unsupported_body_is_refused_and_not_replaced_by_the_callers(user):
     body = {"myip": "10.0.0.1"}
     answers = [update(user, "POST", json=body), update(user, "POST", data=json.dumps(body)), update(user, data=body)]
     assert [each.text for each in answers] == ["dnserr"] * 3
 
 
-def test_a_failure_of_the_database_is_answered_in_the_format_of_the_route(dns, user):
+def test_a_database_error_is_returned_in_the_format_of_the_route(dns, user):
     sql(dns, "ALTER TABLE user_dns_entry RENAME TO away")
     try:
         assert (update(user).text, user.ask("/nic/hosts").json()["message"]) == ("911", "911")

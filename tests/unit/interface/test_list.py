@@ -1,4 +1,4 @@
-"""The check of meta/interface.txt notices each kind of name that leaves."""
+"""The check of meta/interface.txt detects the removal of each kind of public name."""
 
 from __future__ import annotations
 
@@ -33,7 +33,7 @@ LOSSES = {
 
 @pytest.fixture(scope="module")
 def report(tmp_path_factory):
-    """What the check prints for a copy of the collection that has all these losses, and no git history."""
+    """The output of the check for a copy of the collection with all these breaking changes, and without git history."""
     copy = tmp_path_factory.mktemp("collection")
     for folder in ("docs", "files", "meta", "playbooks", "plugins", "roles"):
         shutil.copytree(ROOT / folder, copy / folder, symlinks=True, ignore=shutil.ignore_patterns("__pycache__", "img"))
@@ -48,7 +48,7 @@ def report(tmp_path_factory):
 
 
 @pytest.mark.parametrize("line", LOSSES)
-def test_a_name_that_leaves_is_reported(report, line):
+def test_a_removed_public_name_is_reported(report, line):
     assert f"\n  {line}\n" in report["gone"]
 
 

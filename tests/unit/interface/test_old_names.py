@@ -52,7 +52,7 @@ def options(*arguments, **variables):
 
 @pytest.mark.parametrize("role", ["vault_cluster", "vault_config", "endpoint_failover"])
 @pytest.mark.parametrize(("kind", "name"), [("jwt", "OIDC_ACCESS_TOKEN"), ("token", "VAULT_TOKEN")])
-def test_a_login_variable_has_priority_in_its_role_and_is_the_last_choice_elsewhere(role, kind, name, monkeypatch):
+def test_a_login_variable_overrides_the_environment_only_in_its_own_role(role, kind, name, monkeypatch):
     variable = {f"{role}_{kind}": trust_as_template("{{ 'variable' }}")}
     other = "vault_cluster" if role == "vault_config" else "vault_config"
     assert options("clocks", role_name="backup", **variable)[kind] == "variable"
@@ -70,7 +70,7 @@ def test_variables_of_vault_config_apply_only_to_it():
     assert (got["timeout"], got["gnupg_homes"], options("clocks", **variables)["timeout"]) == (9, ["a"], 2)
 
 
-def test_the_gate_takes_tolerance_and_versions_from_variables_unless_the_task_sets_them():
+def test_the_health_gate_takes_tolerance_and_versions_from_variables_unless_the_task_sets_them():
     variables = {"vault_cluster_tolerance": "2", "vault_cluster_versions": {"one": "2.7.2"}}
     got = options("wait_until_healthy", **variables)
 

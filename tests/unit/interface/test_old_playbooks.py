@@ -147,8 +147,8 @@ def as_in_role(value, role):
         ("discard_root", 0, "vault_cluster", "discard_root"),
     ],
 )
-def test_a_role_takes_the_steps_of_its_playbook(playbook, number, role, entry_point):
-    """The stories on hosts run only the playbooks."""
+def test_a_role_runs_the_same_steps_as_its_playbook(playbook, number, role, entry_point):
+    """The Molecule scenarios run only the playbooks."""
     steps = as_in_role(yaml.safe_load((ROOT / f"playbooks/operate/{playbook}.yml").read_text())[number]["tasks"], role)
     steps = [step for step in steps if "egi.secrets.check_input" not in step]  # only a playbook knows its options
     tasks = yaml.safe_load((ROOT / f"roles/{role}/tasks/{entry_point}.yml").read_text())

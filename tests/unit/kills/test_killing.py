@@ -45,7 +45,7 @@ def test_a_run_with_too_few_changes_is_not_killed(tmp_path: Path) -> None:
     assert (whole.returncode, whole.output, event) == (0, "TASK [Look]\nended\n", None)
 
 
-def test_a_task_is_killed_halfway_with_what_it_started(tmp_path: Path) -> None:
+def test_a_task_is_killed_halfway_together_with_its_child_processes(tmp_path: Path) -> None:
     killed, event = run(tmp_path, Halfway("Write", 2, seconds=0.05), task=600)
     assert (killed.returncode, event) == (-9, TaskEvent("Write", "copy"))
     wait_for(lambda: not is_running((tmp_path / "child").read_text().strip()), 60, "the child process to end")
@@ -56,14 +56,14 @@ def test_a_task_that_is_faster_than_expected_is_killed_at_its_change(tmp_path: P
     assert (killed.returncode, killed.output) == (-9, "TASK [Look]\n")
 
 
-def test_a_kill_after_a_change_tells_how_to_find_its_task_again(tmp_path: Path) -> None:
+def test_a_kill_after_a_change_records_the_name_and_occurrence_of_its_task(tmp_path: Path) -> None:
     trigger = NthChange(2)
     run(tmp_path, trigger)
     assert trigger.halfway
     assert (trigger.halfway.name, trigger.halfway.occurrence) == ("Write", 2)
 
 
-def test_a_signal_from_elsewhere_is_no_kill() -> None:
+def test_an_unrelated_signal_does_not_count_as_a_kill() -> None:
     process = subprocess.Popen(["sleep", "600"], text=True, stdout=subprocess.PIPE)
     os.kill(process.pid, 9)
     assert follow(process, lambda _: 0) == (Run(-9, ""), None)
@@ -76,5 +76,5 @@ def test_a_task_for_each_node_is_killed_once_and_again_on_the_active_node(active
 
 
 @pytest.mark.parametrize("line", ["TASK [event: x]", MARK, MARK + "{}", MARK + "[1]", MARK + '{"name": "task"'])
-def test_other_lines_are_no_events(line: str) -> None:
+def test_other_output_lines_are_not_parsed_as_events(line: str) -> None:
     assert parse_event(line) is None

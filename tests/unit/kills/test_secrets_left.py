@@ -29,7 +29,7 @@ def found(place: Path, since: float = 0.0) -> list[tuple[int, str]]:
     return sorted((number, Path(path).name) for number, path in scanner.scan([str(place)], VALUES, since))
 
 
-def test_planted_secrets_are_found_wherever_they_lie(tmp_path: Path) -> None:
+def test_planted_secrets_are_found_in_any_location(tmp_path: Path) -> None:
     (tmp_path / "deep/er").mkdir(parents=True)
     (tmp_path / "deep/er/log").write_text(f"x{SHARE.value}y")
     (tmp_path / "binary").write_bytes(b"\0" * 70000 + KEY.value.encode() + b"\xff")
@@ -39,7 +39,7 @@ def test_planted_secrets_are_found_wherever_they_lie(tmp_path: Path) -> None:
     assert found(tmp_path) == [(0, "both"), (0, "log"), (1, "binary"), (1, "both")]
 
 
-def test_a_token_of_the_server_is_found_though_nobody_knew_it(tmp_path: Path) -> None:
+def test_an_unknown_server_token_is_found_by_its_format(tmp_path: Path) -> None:
     (tmp_path / "token").write_text(f'{{"client_token": "{TOKEN}"}}')
     (tmp_path / "hmac").write_text(f"hmac-sha256:{TOKEN.replace('.', '')} buss.Abcd1234 words.{'a' * 30}")
     assert found(tmp_path) == [(scanner.ANY_TOKEN, "token")]
@@ -64,7 +64,7 @@ def test_a_token_of_the_server_is_found_though_nobody_knew_it(tmp_path: Path) ->
         ("eyJhbGciOi-b." + "eyJz" * 20, False),
     ],
 )
-def test_a_token_is_found_in_whatever_it_lies(text: str, is_one: bool) -> None:
+def test_a_token_is_recognised_in_any_surrounding_text(text: str, is_one: bool) -> None:
     assert scanner.has_token(text.encode()) == is_one
 
 
@@ -74,7 +74,7 @@ def test_a_secret_inside_an_encoded_text_is_found(before: str) -> None:
     assert sum(each in whole for each in encoded(SHARE.value)) == 1
 
 
-def test_what_was_rotated_away_is_read(tmp_path: Path) -> None:
+def test_rotated_logs_are_searched(tmp_path: Path) -> None:
     (tmp_path / "log.1.gz").write_bytes(gzip.compress(SHARE.value.encode()))
     (tmp_path / "cut.gz").write_bytes(gzip.compress(b"x" * 9000)[:20] + KEY.value.encode())
     assert found(tmp_path) == [(0, "log.1.gz"), (1, "cut.gz")]
@@ -101,13 +101,13 @@ BAD_CRC = PACKED[:-8] + bytes(4) + PACKED[-4:]
     ids=["plain text", "wrong CRC", "cut", "garbage after", "padded", "garbage before", "good after bad", "good after cut",
          "over two members", "nothing"],
 )  # fmt: skip
-def test_what_gzip_refuses_is_read_as_far_as_it_goes(tmp_path: Path, packed: bytes, secrets: list[int]) -> None:
+def test_a_damaged_gzip_is_searched_up_to_the_damage(tmp_path: Path, packed: bytes, secrets: list[int]) -> None:
     (tmp_path / "log.1.gz").write_bytes(packed)
     assert found(tmp_path) == [(number, "log.1.gz") for number in secrets]
 
 
 @pytest.mark.parametrize("command", ["exit 1", None])
-def test_a_journal_that_cannot_be_read_is_no_clean_one(
+def test_an_unreadable_journal_does_not_count_as_clean(
     tmp_path: Path, monkeypatch: pytest.MonkeyPatch, command: str | None
 ) -> None:
     if command:
@@ -118,20 +118,20 @@ def test_a_journal_that_cannot_be_read_is_no_clean_one(
         scanner.scan_journal(VALUES, 0.0)
 
 
-def test_a_nodes_key_is_at_home_on_that_node_alone() -> None:
+def test_a_nodes_key_is_allowed_only_on_that_node() -> None:
     key = [Secret("vault-infn.key, line 1", "MHcC", ("/lab/tls/vault-infn.key", "vault-infn:/etc/openbao/tls/"))]
     assert misplaced([(0, "/etc/openbao/tls/server.key")], key, "vault-infn") == []
     assert misplaced([(0, "/lab/tls/vault-infn.key")], key, "controller") == []
     assert misplaced([(0, "/etc/openbao/tls/server.key")], key, "vault-ifca") != []
 
 
-def test_what_did_not_change_since_is_not_read(tmp_path: Path) -> None:
+def test_files_unchanged_since_the_start_are_skipped(tmp_path: Path) -> None:
     (tmp_path / "old").write_text(SHARE.value)
     assert found(tmp_path, since=time.time() + 60) == []
     assert found(tmp_path, since=time.time() - 60) == [(0, "old")]
 
 
-def test_what_tests_write_for_themselves_is_not_looked_at(tmp_path: Path) -> None:
+def test_temporary_files_of_pytest_are_skipped(tmp_path: Path) -> None:
     (tmp_path / "pytest-of-root/home").mkdir(parents=True)
     (tmp_path / "pytest-of-root/home/profile").write_text(SHARE.value)
     (tmp_path / "ansible").write_text(SHARE.value)
@@ -139,7 +139,7 @@ def test_what_tests_write_for_themselves_is_not_looked_at(tmp_path: Path) -> Non
     assert found(tmp_path) == [(0, "ansible"), (0, "profile")]
 
 
-def test_of_a_checkout_in_a_temporary_directory_only_the_own_lab_is_searched(
+def test_other_labs_are_skipped_if_the_checkout_is_in_a_temporary_directory(
     tmp_path: Path, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     monkeypatch.setattr(secrets_left, "PROJECT", tmp_path / "checkout")
@@ -166,7 +166,7 @@ def test_an_unknown_token_counts_only_in_the_lab(tmp_path: Path, monkeypatch: py
     assert said == [f"controller:{tmp_path}/lab/tmp/log holds a token"]
 
 
-def test_a_file_that_is_cut_while_it_is_read_ends_nothing(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
+def test_a_file_truncated_while_it_is_read_does_not_stop_the_search(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
     log = tmp_path / "log"
     log.write_text("x" * 70_000 + SHARE.value)
     search = scanner.search
@@ -186,7 +186,7 @@ def test_links_are_not_followed(tmp_path: Path) -> None:
     assert found(tmp_path / "looked at") == []
 
 
-def test_it_runs_by_itself_on_a_host_and_prints_no_secret(tmp_path: Path) -> None:
+def test_the_scanner_runs_standalone_and_prints_no_secret(tmp_path: Path) -> None:
     (tmp_path / "log").write_text(SHARE.value)
     asked = {
         "secrets": [base64.b64encode(value).decode() for value in VALUES],
@@ -205,7 +205,7 @@ def test_it_runs_by_itself_on_a_host_and_prints_no_secret(tmp_path: Path) -> Non
     assert SHARE.value not in done.stdout + done.stderr
 
 
-def test_a_secret_is_at_home_in_its_own_file_and_nowhere_else() -> None:
+def test_a_secret_is_allowed_only_in_its_own_file() -> None:
     both = [(1, "/etc/openbao/tls/server.key"), (1, "/srv/server.key"), (0, "/etc/openbao/tls/server.key"), (-1, "/root/x")]
     said = misplaced(both, SECRETS, "vault-infn")
     assert said == [
@@ -216,5 +216,5 @@ def test_a_secret_is_at_home_in_its_own_file_and_nowhere_else() -> None:
     assert not any(each.value in "".join(said) for each in SECRETS)
 
 
-def test_the_checkers_own_token_is_at_home() -> None:
+def test_the_checkers_own_token_is_allowed() -> None:
     assert misplaced([(scanner.ANY_TOKEN, "/var/lib/endpoint-failover/token")], SECRETS, "vault-infn") == []

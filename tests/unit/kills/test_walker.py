@@ -1,4 +1,7 @@
-"""Chains and single kills, with a shell script or a small playbook in place of the lab."""
+"""The kill test runner, with a shell script or a small playbook in place of the lab.
+
+A chain kills a playbook after each change in turn. A single kill interrupts it only once.
+"""
 
 from __future__ import annotations
 
@@ -91,7 +94,7 @@ class ShellLab:
 
 
 def in_step(process: subprocess.Popen[str], delay: Any) -> Any:
-    """Follow a script, and let it go on after each event that does not kill it."""
+    """Follow a script, and let it continue after each event that does not kill it."""
 
     def answer(event: Any) -> float | None:
         seconds = delay(event)
@@ -159,7 +162,7 @@ def test_a_chain_kills_each_task_once_with_one_reset(lab: ShellLab) -> None:
     assert len(lab.runs) == 5  # the run after the last kill changes nothing, so no further one is needed
 
 
-def test_each_operator_repeats_the_own_run_with_a_new_token(lab: ShellLab) -> None:
+def test_each_operator_repeats_their_own_run_with_a_new_token(lab: ShellLab) -> None:
     verdict = walking(lab, "once unseal '' n1", Step("once unseal '' n2", ("bob",))).chain()
     assert [(kill.step, kill.task) for kill in verdict.kills] == [(1, "unseal"), (2, "unseal")]
     assert lab.runs == [("alice", "token-0"), ("alice", "token-1"), ("bob", "token-2"), ("bob", "token-3")]
@@ -190,7 +193,7 @@ def test_installers_are_not_killed(lab: ShellLab) -> None:
         ([ABC], {"check": lambda _, given: [f"not whole with {given[-1]}"]}, "not whole with x=1"),
     ],
 )
-def test_a_chain_fails(lab: ShellLab, steps: list[str], more: dict[str, Any], problem: str) -> None:
+def test_a_failing_chain_reports_its_problem(lab: ShellLab, steps: list[str], more: dict[str, Any], problem: str) -> None:
     assert problem in walking(lab, *steps, **more).chain().problems[0]
 
 
@@ -213,7 +216,9 @@ def test_the_load_runs_during_all_runs_and_its_history_is_checked(lab: ShellLab,
     assert walking(lab, ABC, load=3).chain().problems == ["history: a write was lost in the runs [0, 4]"]
 
 
-def test_the_last_search_covers_the_whole_walk_and_replaced_secrets(lab: ShellLab, monkeypatch: pytest.MonkeyPatch) -> None:
+def test_the_final_search_for_secrets_covers_all_runs_and_replaced_secrets(
+    lab: ShellLab, monkeypatch: pytest.MonkeyPatch
+) -> None:
     shares, clock = iter(["old", "old", "new", "newer"]), itertools.count()
     asked: list[tuple[list[str], float]] = []
 
@@ -281,7 +286,7 @@ def test_other_seeds_give_other_kills(lab: ShellLab) -> None:
     assert {planned(lab, ABC, KILLS_SEED=str(seed), KILLS_SINGLE="1")[1] for seed in range(4)} == {"b", "c"}
 
 
-def test_a_point_that_only_a_chain_has_is_replaced(lab: ShellLab) -> None:
+def test_a_kill_point_that_occurs_only_in_a_chain_is_replaced_for_single_kills(lab: ShellLab) -> None:
     repairs = "if [ -e a ] && [ ! -e b ]; then once x; once y; fi; once a; once b"
     assert planned(lab, repairs, KILLS_SEED="1", KILLS_SINGLE="3")[1:] in (["", "b"], ["b", ""])
 

@@ -1,4 +1,4 @@
-"""The checks at the end of the walks, with a simulated lab."""
+"""The checks at the end of the kill tests, with a simulated lab."""
 
 from __future__ import annotations
 
@@ -76,7 +76,7 @@ def test_a_server_with_the_old_threshold_is_found(lab: Any) -> None:
 
 
 @pytest.mark.parametrize("walk", kills.WALKS.values(), ids=list(kills.WALKS))
-def test_the_playbooks_and_modules_of_a_walk_exist(walk: kills.Walk) -> None:
+def test_the_playbooks_and_modules_of_a_kill_test_exist(walk: kills.Walk) -> None:
     paths = [f"playbooks/{playbook}" for step in walk.steps for playbook in (step.playbook, *step.also)]
     paths += [f"plugins/modules/{module}.py" for module in walk.must_kill if module != "systemd_service"]
     assert [path for path in paths if not (PROJECT / path).exists()] == []

@@ -1,4 +1,4 @@
-"""The readers of what people type."""
+"""The parsers for values that users type."""
 
 from __future__ import annotations
 
@@ -129,5 +129,5 @@ def test_only_the_folder_of_one_user_or_vo_is_restored(folder):
         *((each, []) for each in ("vault_config_foo", "vault_password", "do")),
     ],
 )
-def test_misspellings(typed, meant):
+def test_a_misspelt_name_gets_a_suggestion(typed, meant):
     assert spelling.meant(typed, ["vault_config_vos", "vault_config_roles", "before", "for", "to"]) == meant

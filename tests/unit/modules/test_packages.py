@@ -18,7 +18,7 @@ FAILED = {"failed": True, "msg": "apt has failed"}
 
 
 class Host:
-    """A host on which each call of apt gives the next of `results`, and leaves the packages in the state beside it."""
+    """A mock host. Each call of apt takes the next entry of `results`: its result and the new state of the packages."""
 
     def __init__(self, database: Path) -> None:
         self.database = database

@@ -1,4 +1,4 @@
-"""Each plugin says whether releases keep it. .ci/interface.py checks that none of the promised ones becomes internal."""
+"""Each plugin declares whether it is public or internal. .ci/interface.py checks that no public one becomes internal."""
 
 from __future__ import annotations
 
@@ -21,12 +21,12 @@ def test_the_list_of_ansible_doc_says_which_are_internal() -> None:
     assert {name for name, plugin in PLUGINS.items() if plugin["description"][0].startswith("Internal to ")} == INTERNAL
 
 
-def test_each_has_its_version_and_new_ones_are_internal() -> None:
+def test_each_plugin_has_its_version_and_new_ones_are_internal() -> None:
     assert {name for name, plugin in PLUGINS.items() if "version_added" not in plugin} == set()
     assert {name for name, plugin in PLUGINS.items() if plugin["version_added"] not in ("1.0.0", "1.1.0")} <= INTERNAL
 
 
-def test_the_page_lists_promised_plugins_with_their_versions() -> None:
+def test_the_manual_lists_public_plugins_with_their_versions() -> None:
     rows = re.findall(r"(?m)^\| `(\w+)` \| (\w+) \| (\S+) \|", (ROOT / "docs/plugins.md").read_text())
     listed = {(kind, name): version for name, kind, version in rows}
 

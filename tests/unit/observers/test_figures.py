@@ -13,12 +13,12 @@ SVG = "{http://www.w3.org/2000/svg}"
 
 
 @pytest.mark.parametrize("count", [1, 2, 5, 12, 30, 31])
-def test_moments_are_spread_evenly_in_whatever_order(count: int) -> None:
+def test_failure_times_are_spread_evenly(count: int) -> None:
     moments = sorted(spread(number, count, 60) for number in range(count))
     assert moments == pytest.approx([60 * (each + 0.5) / count for each in range(count)])
 
 
-def test_moments_do_not_go_with_the_kinds_of_failure() -> None:
+def test_failure_times_are_independent_of_the_kind_of_failure() -> None:
     first_kind = [spread(number, 30, 60) for number in range(0, 30, 5)]
     assert min(first_kind) < 10
     assert max(first_kind) > 50

@@ -1,4 +1,4 @@
-"""A load fails if a program did not work until the end."""
+"""The check of a test load fails if one of its programs did not work until the end."""
 
 from __future__ import annotations
 
@@ -46,11 +46,11 @@ def load(requests: Sequence[Request], status: int = 0, said: str = "") -> Load:
     return one
 
 
-def test_a_load_that_worked_until_the_end_is_sound() -> None:
+def test_a_load_that_worked_until_the_end_passes() -> None:
     assert load(WHOLE).assert_sound().writes == len(LANES) * 31
 
 
-def test_programs_that_broke_down_are_told() -> None:
+def test_crashed_programs_are_reported() -> None:
     with pytest.raises(AssertionError, match="ended with 1: one broke down"):
         load(WHOLE, status=1, said="one broke down").assert_sound()
 
@@ -67,13 +67,13 @@ def test_a_lane_that_only_reads_at_the_end_has_stopped_early() -> None:
         load(with_last_reads(work)).assert_sound()
 
 
-def test_a_place_where_nothing_was_written_is_told() -> None:
+def test_a_target_without_writes_is_reported() -> None:
     refused = [replace(each, outcome="refused") if each.place == "vault-b" else each for each in WORK]
     with pytest.raises(AssertionError, match="No write was acknowledged at: vault-b"):
         load(with_last_reads(refused)).assert_sound()
 
 
-def test_a_place_that_is_down_at_the_end_is_not_silent() -> None:
+def test_a_target_that_is_down_at_the_end_does_not_count_as_stopped_early() -> None:
     down = [replace(each, outcome="refused") if each.place == "vault-b" and each.end > END - 20 else each for each in WORK]
     assert load(with_last_reads(down)).assert_sound().failed == 21
 
@@ -84,13 +84,13 @@ def test_a_key_that_a_lane_did_not_read_at_the_end_is_named() -> None:
         load(missing).assert_sound()
 
 
-def test_a_read_while_they_work_is_no_last_read() -> None:
+def test_a_read_during_the_load_does_not_count_as_a_final_read() -> None:
     early = [replace(each, last=False) if each.key == "vault-a-2" else each for each in WHOLE]
     with pytest.raises(AssertionError, match="vault-a-2 by vault-a, vault-a-2 by vault-b"):
         load(early).assert_sound()
 
 
-def test_a_place_that_was_down_for_too_long_is_told() -> None:
+def test_a_target_that_was_down_for_too_long_is_reported() -> None:
     early = [
         replace(each, outcome="refused") if each.place == "vault-b" and BEGIN + 2 < each.begin < END - 5 else each
         for each in WORK
@@ -101,7 +101,7 @@ def test_a_place_that_was_down_for_too_long_is_told() -> None:
     assert one.assert_sound(longest_down=None) == one.assert_sound(longest_down=25) == one.assert_sound()
 
 
-def test_a_place_that_answered_once_and_never_again_is_told_by_itself() -> None:
+def test_a_target_that_responded_only_once_is_reported() -> None:
     once = [replace(each, outcome="refused") if each.place == "vault-b" and each.begin > BEGIN else each for each in WORK]
     one = load(with_last_reads([*once, *(write(lane, END + 70) for lane in LANES if "vault-a" in lane)]))
     one.marks = [("begin", BEGIN), ("end", END + 71)]
@@ -116,7 +116,7 @@ def seen(together: float, **places: float) -> Figures:
     return Figures(writes=1, reads=1, failed=0, failed_with_retry={}, gap=Gap(0.0, together), gaps=gaps)
 
 
-def test_an_outage_of_all_nodes_or_of_the_name_is_told() -> None:
+def test_an_outage_of_all_nodes_or_of_the_name_is_reported() -> None:
     assert_served(seen(29, infn=50, name=29))
     assert_served(seen(29, infn=50))
     with pytest.raises(AssertionError, match=r"anywhere for 31\.0 s"):
@@ -130,7 +130,7 @@ def test_an_outage_of_all_nodes_or_of_the_name_is_told() -> None:
     [("HTTP 503", "done", True), ("HTTP 503", "refused", False), ("TimeoutError: timed out", "done", False)],
     ids=["one node is sealed", "an election", "a busy machine"],
 )
-def test_a_request_is_turned_away_only_while_the_cluster_serves(error: str, other: str, told: bool) -> None:
+def test_a_request_counts_as_rejected_only_while_the_cluster_is_available(error: str, other: str, told: bool) -> None:
     first = replace(write("vault-a", BEGIN + 1, "refused"), error=error)
     second = replace(write("vault-a", BEGIN + 2, "refused"), error=error, retry=True)
     others = [write("vault-b", BEGIN), write("vault-b", BEGIN + 1.5, other), write("vault-b", BEGIN + 3)]

@@ -74,7 +74,7 @@ class Plain:
         self._settings.write_text(json.dumps(settings))
 
     def run(self) -> list[str]:
-        """Run it once; return where it has had the name moved so far."""
+        """Run the program once, and return the targets of all its updates so far."""
         subprocess.run([sys.executable, PROGRAM, self._settings], check=True)
         return [path.rpartition("myip=")[2] for path, _ in self.dyndns.updates]
 
@@ -121,7 +121,7 @@ def test_when_none_is_healthy_nothing_moves(plain: Plain) -> None:
     assert plain.run() == [FIRST]
 
 
-def test_it_does_not_check_whether_an_update_arrived(plain: Plain) -> None:
+def test_the_program_does_not_check_whether_an_update_arrived(plain: Plain) -> None:
     plain.dyndns.shutdown()
     plain.dyndns.socket.close()
     with socket.socket() as closed:

@@ -22,7 +22,7 @@ def test_cases_take_turns_and_every_second_round_is_reversed() -> None:
     }
 
 
-def test_a_ratio_is_of_runs_in_the_same_round() -> None:
+def test_a_ratio_compares_runs_of_the_same_round() -> None:
     """The ratio of the medians would be 0.5."""
     found = summary([{"rate": 80}, {"rate": 500}, {"rate": 900}], [{"rate": 100}, {"rate": 2000}, {"rate": 1000}])
 

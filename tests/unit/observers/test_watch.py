@@ -143,7 +143,7 @@ def status(**changes: object) -> dict[str, object]:
     } | changes
 
 
-def test_a_checker_without_problems_is_calm() -> None:
+def test_a_checker_without_problems_counts_as_healthy() -> None:
     assert is_calm(status())
 
 
@@ -161,5 +161,5 @@ def test_a_checker_without_problems_is_calm() -> None:
         {"sites": {"infn": {"names": {"name.test": {"serving": True, "why": "connection refused"}}}}},
     ],
 )
-def test_a_checker_with_a_problem_is_not_calm(problem: dict[str, object]) -> None:
+def test_a_checker_with_a_problem_does_not_count_as_healthy(problem: dict[str, object]) -> None:
     assert not is_calm(status(**problem))

@@ -36,7 +36,7 @@ LATE, THREE = write("2", 2, 3, "unknown"), write("3", 4, 5)
         (ONE, TWO, read("1", 2.5, 4)),  # while the second is being written
         (ONE, TWO, read("2", 2.5, 2.6)),
         (read(None, 0, 0.5), ONE),
-        (ONE, write("2", 2, 3, "unknown"), read("1", 4, 5), read("2", 6, 7)),  # it was still on its way
+        (ONE, write("2", 2, 3, "unknown"), read("1", 4, 5), read("2", 6, 7)),  # the write was still in transit
         (ONE, write("2", 2, 3, "unknown"), write("3", 4, 5), read("3", 6, 7), read("2", 8, 9)),
         (ONE, write("2", 2, 3, "refused"), write("2'", 4, 5, retry=True), read("2'", 6, 7)),
         (write("1", 0, 1, "unknown"), write("1'", 2, 3, retry=True), read("1", 0.5, 0.7), read("1'", 4, 5)),
@@ -56,8 +56,8 @@ def test_possible_histories_are_accepted(history: tuple[Request, ...]) -> None:
         ((ONE, read(None, 2, 3)), "lost"),
         ((ONE, read("7", 2, 3)), "invented"),
         ((ONE, write("2", 2, 3, "refused"), read("2", 4, 5)), "invented"),
-        ((ONE, read("2", 1.1, 1.5), TWO), "invented"),  # before it was begun
-        # Once it was read it has been written, and what replaced it stays.
+        ((ONE, read("2", 1.1, 1.5), TWO), "invented"),  # read before its write began
+        # A value that was read has been written, so it cannot return after it was overwritten.
         ((write("1", 0, 1, "unknown"), read("1", 2, 3), write("2", 4, 5), read("1", 6, 7)), "lost"),
         ((ONE, write("2", 2, 3, "unknown"), read("2", 4, 5), read("1", 6, 7)), "lost"),
     ],
@@ -67,7 +67,7 @@ def test_impossible_reads_are_found(history: tuple[Request, ...], kind: str) -> 
 
 
 def in_turn(*values: str | None, begin: float) -> list[Request]:
-    """Reads of these, one after the other."""
+    """Return sequential reads of these values."""
     return [read(value, begin + 2 * number, begin + 2 * number + 1) for number, value in enumerate(values)]
 
 
@@ -83,11 +83,11 @@ def in_turn(*values: str | None, begin: float) -> list[Request]:
         ("321", ["lost"]),
     ],
 )
-def test_what_a_late_write_replaced_does_not_come_back(values: str, expected: list[str]) -> None:
+def test_a_value_replaced_by_a_late_write_must_not_return(values: str, expected: list[str]) -> None:
     assert kinds(ONE, LATE, THREE, *in_turn(*values, begin=6)) == expected
 
 
-def test_nor_does_it_after_many_other_writes() -> None:
+def test_a_replaced_value_must_not_return_after_many_other_writes() -> None:
     many = [write(str(number), 2.0 * number, 2.0 * number + 1) for number in range(3, 50)]
     assert kinds(ONE, LATE, *many, *in_turn("49", "2", "49", "2", begin=200)) == ["stale"]
 
@@ -101,9 +101,9 @@ FATES = ("done", "done", "unknown, at once", "unknown, late", "unknown, never", 
 
 
 def register(seed: int, writes: int, readers: int = 3) -> list[Request]:
-    """Make a history of a true register, which has "second" at first: one lane writes, others read at the same time.
+    """Make a history of a correct register with the initial value "second": one lane writes, others read at the same time.
 
-    Of writes whose outcome is unknown some take effect within the request, some at any time later, among and after others.
+    A write with an unknown outcome can take effect during its request, or at any later time.
     """
     chance = random.Random(seed)  # noqa: S311 - a history, not a secret
     history: list[Request] = []
@@ -150,12 +150,12 @@ def test_inserted_errors_are_found(seed: int, what: str) -> None:
 
 
 def explained(history: list[Request]) -> bool:
-    """Whether an order explains a history, by trying all of them."""
+    """Return whether some order of the requests explains a history, by trying all orders."""
 
     def go_on(value: str | None, left: frozenset[Request]) -> bool:
         if not any(each.done for each in left):
             return True
-        latest = min(each.end for each in left if each.done)  # what begins after this one's end is after it
+        latest = min(each.end for each in left if each.done)  # a request that begins after this time cannot be next
         return any(
             go_on(each.value, left - {each})
             for each in left
@@ -193,7 +193,7 @@ def test_lanes_without_retries_measure_short_gaps() -> None:
     assert violations([*patient, *hers]) == []
 
 
-def test_figures_tell_gaps_and_failures() -> None:
+def test_figures_show_gaps_and_failures() -> None:
     history = [
         write("1", 0, 0.1),
         write("2", 0.5, 2.5, "unknown"),
@@ -214,20 +214,20 @@ def test_figures_tell_gaps_and_failures() -> None:
     assert figures(history, 3, 4.5).failed == 0
 
 
-def test_the_gap_has_what_was_before_the_first_write_and_after_the_last() -> None:
+def test_gaps_include_the_time_before_the_first_write_and_after_the_last() -> None:
     early = [write(str(number), number / 10, number / 10 + 0.01) for number in range(100)]
     assert figures(early, 0, 600).gap.length == pytest.approx(590, abs=0.2)
     assert figures(early, -50, 10).gap == figures(early, -50, 10).gaps["a"]
     assert figures(early, -50, 10).gap.length == pytest.approx(50, abs=0.2)
 
 
-def test_a_place_without_an_acknowledged_write_has_a_gap_as_long_as_the_load() -> None:
+def test_a_target_without_an_acknowledged_write_has_a_gap_as_long_as_the_load() -> None:
     none = [replace(write(f"b{number}", number, number + 0.1, "refused"), lane="b") for number in range(10)]
     assert figures([ONE, *none], 0, 10).gaps["b"].length == 10
     assert figures([ONE, *none], 11, 20).gaps["a"].length == 9, "also one that fell silent"
 
 
-def test_a_second_attempt_after_the_end_belongs_to_the_first_before_it() -> None:
+def test_a_retry_counts_in_the_period_of_its_first_attempt() -> None:
     trailing = [ONE, write("2", 9, 9.9, "unknown"), write("2'", 10.9, 11, "unknown", retry=True)]
     assert figures(trailing, 0, 10).failed_with_retry == {"a": 1}
     leading = [write("0", -2, -1, "unknown"), write("0'", 0.5, 0.6, "refused", retry=True), TWO]

@@ -27,7 +27,7 @@ NAME = "localhost"
 
 
 class Secrets(http.server.BaseHTTPRequestHandler):
-    """Secrets as the program sees them; answers in `server.spoilt` are given first, in place of the true ones."""
+    """A mock secret store. It first sends the faulty responses in `server.spoilt`, and then correct ones."""
 
     protocol_version = "HTTP/1.1"
     server: Service
@@ -117,7 +117,7 @@ def test_a_second_attempt_writes_a_value_of_its_own(service: Service, lane: Lane
 
 
 @pytest.mark.parametrize("lanes", range(1, 15))
-def test_every_key_is_read_by_every_patient_lane_and_its_own_right_after_writing(
+def test_retrying_lanes_read_every_key_and_their_own_right_after_writing(
     lanes: int, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     asked: list[tuple[str, str]] = []
@@ -141,11 +141,11 @@ def test_every_key_is_read_by_every_patient_lane_and_its_own_right_after_writing
 
 
 class Register:
-    """What holds the values, without a network: each request takes effect at once, and the last writes can be undone.
+    """An in-memory store: each request takes effect at once, and the last writes can be undone.
 
     Args:
-        outage: number of acknowledged writes before one gets no answer and the last ones are lost.
-        lost: how many.
+        outage: number of acknowledged writes before one gets no response and the last ones are lost.
+        lost: number of lost writes.
     """
 
     def __init__(self, outage: int = -1, lost: int = 0) -> None:
@@ -222,7 +222,7 @@ def test_a_key_is_only_overwritten_after_a_successful_read(
         ("read", "refused", False), ("read", "refused", True), ("read", "done", False)]  # fmt: skip
 
 
-def test_at_the_end_every_key_is_read_by_patient_lanes(service: Service, told: Callable[[], list[Request]]) -> None:
+def test_at_the_end_every_key_is_read_by_retrying_lanes(service: Service, told: Callable[[], list[Request]]) -> None:
     both = workload(service, "one", "other")
     both.end()
     assert both.run() == []
@@ -231,7 +231,7 @@ def test_at_the_end_every_key_is_read_by_patient_lanes(service: Service, told: C
     assert len(history) == 2 * 2 * KEYS
 
 
-def test_last_reads_of_a_place_that_is_down_end_at_the_deadline(lane: Lane, told: Callable[[], list[Request]]) -> None:
+def test_final_reads_of_a_target_that_is_down_end_at_the_deadline(lane: Lane, told: Callable[[], list[Request]]) -> None:
     lane._port = free_port()
     lane.read_all(time.monotonic())
     assert {(each.key, each.last, each.outcome) for each in told()} == {("one-0", True, "refused")}
@@ -254,7 +254,7 @@ def test_after_a_connection_was_closed_a_lane_connects_to_its_node_with_its_time
     assert made == [(("127.0.0.1", service.server_address[1]), 60.0)] * 3
 
 
-def test_a_lane_of_a_node_keeps_its_connection_and_connects_nowhere_by_itself(service: Service, lane: Lane) -> None:
+def test_a_lane_keeps_its_connection_and_never_reconnects_implicitly(service: Service, lane: Lane) -> None:
     lane.work(0)
     connection = lane._connection
     lane.work(1)
@@ -266,7 +266,7 @@ def test_a_lane_of_a_node_keeps_its_connection_and_connects_nowhere_by_itself(se
 
 
 @pytest.mark.parametrize("body", [b'{"data": {}}', b'{"data": null}', b"[]", b"<html>", b""])
-def test_an_answer_without_a_value_is_reported_as_invented(
+def test_a_response_without_a_value_is_reported_as_invented(
     service: Service, lane: Lane, told: Callable[[], list[Request]], body: bytes
 ) -> None:
     service.spoilt = [(404, b""), (204, b""), (200, body)]

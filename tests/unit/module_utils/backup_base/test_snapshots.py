@@ -13,7 +13,7 @@ from ansible_collections.egi.secrets.plugins.module_utils.backup_base.errors imp
 
 
 @pytest.mark.parametrize("meta", [b"3", b'{"Index": null}', b"[" * 5000], ids=["number", "no index", "deep"])
-def test_other_metadata_with_right_checksums(tmp_path, meta):
+def test_invalid_metadata_is_refused_despite_correct_checksums(tmp_path, meta):
     files = {"meta.json": meta, "state.bin": b""}
     files["SHA256SUMS"] = "".join(f"{hashlib.sha256(each).hexdigest()}  {name}\n" for name, each in files.items()).encode()
     with tarfile.open(tmp_path / "snap", "w:gz") as archive:

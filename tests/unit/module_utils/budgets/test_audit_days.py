@@ -1,4 +1,4 @@
-"""Audit files are kept for days, on the node and in the memory of the other hosts, whatever the clocks say."""
+"""Retention of audit files on a node, and of their digests on other hosts, also with wrong clocks."""
 
 from __future__ import annotations
 
@@ -75,7 +75,7 @@ def test_a_file_dated_in_the_future_is_deleted_after_the_retention_period(node):
     assert not file.exists()
 
 
-def test_the_limit_holds_after_a_first_run_in_the_future(node):
+def test_the_size_limit_applies_after_a_first_run_with_the_clock_ahead(node):
     before = node.rotate(size=20 * MB)
     node.clock += YEAR
     node.run()

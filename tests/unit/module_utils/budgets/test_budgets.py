@@ -1,4 +1,4 @@
-"""The real job of the budgets on three simulated nodes, through weeks. A model stands for the server and its clocks."""
+"""The real quota job runs for simulated weeks on three nodes. The server and its clocks are a model."""
 
 from __future__ import annotations
 
@@ -31,18 +31,18 @@ BIG = 900_000
 
 
 class Request(NamedTuple):
-    """One that the server has accepted. `counts` is what docs/budgets.md says, without the bytes for its path."""
+    """A request that the server has accepted. `counts`: its size by the rules of docs/budgets.md, without its path."""
 
     person: str
     place: str
     counts: int
     when: float
     ttl: float
-    seen: int  # the term of the active node; -1 if that has not checked yet
+    seen: int  # term of the active node that counted it; -1 if not counted yet
 
 
 class World:
-    """It also stands for the module `time` of the active node."""
+    """A model of the cluster. It also replaces the module `time` of the active node."""
 
     def __init__(self, home):
         self.home, self.now, self.wrong, self.active, self.term, self.checked = home, 0.0, 0, "one", 0, False
@@ -81,7 +81,10 @@ class World:
         self.checked = True
 
     def refuses(self, person, place):
-        """As the policies do: tests/integration/budgets/test_limits.py tries them."""
+        """Return whether the policies would refuse a request.
+
+        tests/integration/budgets/test_limits.py tests the real ones.
+        """
 
         def has(name):
             group = self.groups[name]
@@ -145,7 +148,7 @@ class World:
         return sum(size for (each, _), size in self.secrets.items() if each == folder)
 
     def breaks_a_rule(self, person, place):
-        """By the rules in docs/budgets.md, with all requests that the service has ever accepted."""
+        """Return whether a user exceeds a limit of docs/budgets.md, counting all requests that were ever accepted."""
 
         def sent(to, seconds=None):
             own = [each for each in self.requests if (each.person, each.place) == (person, to)]
@@ -157,7 +160,10 @@ class World:
         return too_many or self.stored(place) > (VO if place in VOS else PERSON)
 
     def must_be_stopped(self, person, place):
-        """By what the active node has seen. It forgets up to a minute early, or ten for a day."""
+        """Return whether the requests that the active node has seen require a block.
+
+        The node may forget a request one minute early for the hourly limit, and ten minutes early for the daily limit.
+        """
         own = [each for each in self.requests if (each.person, each.place, each.seen) == (person, place, self.term)]
         hour, day = (sum(each.counts for each in own if self.now - each.when < most) for most in (HOUR - 61, DAY - 601))
         if place == "lockers":
@@ -171,7 +177,7 @@ def places():
 
 
 def simulated(stack):
-    """Return a world whose first node has counted once."""
+    """Return a model in which the first node has run the job once."""
     world, patch = (
         World(Path(stack.enter_context(tempfile.TemporaryDirectory()))),
         stack.enter_context(pytest.MonkeyPatch.context()),
@@ -247,7 +253,7 @@ def test_users_within_their_limits_are_not_blocked_and_deleting_data_unblocks(ex
                 for person in PEOPLE if folder in VOS else [folder.removeprefix("users/")]:
                     world.delete(person, folder, name)
             world.check()
-            for person, place in (each for each in places() if world.refuses(*each)):  # only a long TTL keeps a stop
+            for person, place in (each for each in places() if world.refuses(*each)):  # only a long TTL keeps a block
                 assert world.breaks_a_rule(person, place if place == "lockers" else "wrapped")
             world.wait(30 * DAY)
             for folder, name in list(world.secrets):
@@ -275,7 +281,7 @@ def test_storage_per_user_stays_bounded_although_the_active_node_changes_each_da
     assert 3 * PERSON < most < 3 * PERSON + 2 * BIG
 
 
-def test_writes_under_a_clock_in_the_future_count_for_one_hour_and_never_again(world):
+def test_writes_made_while_the_clock_was_ahead_count_for_one_hour_only(world):
     world.set_clock(300 * DAY)
     for _ in range(4):
         world.write("ada", "", "x", BIG)
@@ -310,7 +316,7 @@ def test_filling_a_vo_blocks_no_other_folder(world):
 
 
 @pytest.mark.parametrize(("size", "suspended"), [(20, False), (BIG, True)])
-def test_reads_are_refused_only_after_a_guessed_size_was_measured(world, size, suspended):
+def test_reads_are_refused_only_after_an_estimated_size_was_confirmed(world, size, suspended):
     world.secrets["users/ada", "x"] = size
     world.log("ada", "update", "secrets/users/ada/x", size="")  # without Content-Length
     seen = []
@@ -334,7 +340,7 @@ def test_a_wrapped_list_counts_the_names_in_its_folder(world, length, suspended)
 
 
 def send_all_that_lasts(world):
-    """Exceed three limits until the TTLs end: Ada and Ben with wrapped responses of a guessed size, Cleo with lockers."""
+    """Exceed three limits until the TTLs end: Ada and Ben with wrapped responses of estimated size, Cleo with lockers."""
     world.log("ada", "update", "secrets/users/ada/x", size="")
     for _ in range(20):
         for person, path in (("ada", "secrets/users/ada/x"), ("ben", "cubbyhole/x")):
@@ -350,7 +356,7 @@ def refused(world):
 LASTING = [("ada", "users/ada"), ("ben", "lockers"), ("cleo", "lockers")]
 
 
-def test_the_next_active_node_counts_guessed_sizes_until_their_ttls_end(world):
+def test_the_next_active_node_counts_estimated_sizes_until_their_ttls_expire(world):
     send_all_that_lasts(world)
     world.change_active_node("two")
     seen = []

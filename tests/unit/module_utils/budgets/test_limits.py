@@ -1,4 +1,4 @@
-"""Which audit files go first, which settings are refused, and what the status says of a job that fails."""
+"""Which audit files are deleted first, which settings are refused, and how the status reports a failed job."""
 
 from __future__ import annotations
 
@@ -49,7 +49,7 @@ def test_a_wrong_setting_gives_one_message(wrong, words):
     assert words in message
 
 
-def test_a_job_that_fails_is_reported_with_its_reason_and_an_earlier_release_is_not():
+def test_a_failed_job_is_reported_but_a_node_without_the_job_is_not():
     jobs = {"budgets": {"checked": 1e9 - 1000, "problem": "a refused sys/mounts"}, "audit-limit": {"checked": 1e9}}
     (todo,) = limits_todo({"a": {"now": 1e9, "limits": jobs}, "b": {"now": 1e9}, "c": None}, has_leader=True)
     assert (todo.alert, "a refused sys/mounts" in todo.what) == ("SecretsLimitsFail", True)

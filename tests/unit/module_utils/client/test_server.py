@@ -25,7 +25,7 @@ DONE = (200, {"data": {"a": 1}})
 
 
 class Handler(http.server.BaseHTTPRequestHandler):
-    """Sends the answers of the list, one after the other."""
+    """Sends the listed responses in order."""
 
     def do_GET(self) -> None:
         self.server.paths.append(self.path)
@@ -58,7 +58,7 @@ def authority(tmp_path):
 
 @pytest.fixture
 def answers(authority, paths, monkeypatch: pytest.MonkeyPatch) -> Iterator[tuple[subject.Server, list[object]]]:
-    """A node, and the list of its answers."""
+    """A node, and the list of its responses."""
     monkeypatch.setattr(subject, "_PAUSE", 0.0)
     service = http.server.ThreadingHTTPServer(("127.0.0.1", 0), Handler)
     service.socket = context_of(authority, "localhost").wrap_socket(service.socket, server_side=True)

@@ -29,14 +29,16 @@ EVEN = {"a": 50_100, "b": 50_101, "c": 50_102}  # indexes reported by the nodes
 
 
 @pytest.mark.parametrize(("indexes", "passed"), [(EVEN, True), ({}, False), ({"a": 50_100, "b": 50_101}, False)])
-def test_the_gate_uses_the_nodes_indexes(monkeypatch: pytest.MonkeyPatch, indexes: Any, passed: bool) -> None:
+def test_the_health_gate_uses_the_raft_indexes_that_nodes_report(
+    monkeypatch: pytest.MonkeyPatch, indexes: Any, passed: bool
+) -> None:
     autopilot = AutopilotState(1, {name: Peer(name, healthy=True, voter=True, index=at) for name, at in LATE.items()})
     monkeypatch.setattr(health, "observe_nodes", lambda _: NODES)
     monkeypatch.setattr(ActiveNode, "read", lambda *_: (autopilot, standbys.Standbys(indexes=indexes)))
     assert (health.wait_until_healthy({}, [], {}, 0.0).problems == []) is passed
 
 
-def test_membership_changes_use_the_nodes_indexes(monkeypatch: pytest.MonkeyPatch) -> None:
+def test_membership_changes_use_the_raft_indexes_that_nodes_report(monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setattr(membership_server, "observe_nodes", lambda _: NODES)
     monkeypatch.setattr(membership_server, "applied_indexes", lambda *_: EVEN)
     active: Any = ActiveNode({})

@@ -173,7 +173,7 @@ RUNS = [replace(ALICE, operator=name, process=replace(ALICE.process, pid=pid)) f
 STEP = st.tuples(
     st.sampled_from(range(len(RUNS))),
     st.sampled_from(["take", "release", "renew", "die"]),
-    st.integers(0, LEASE),  # s that pass before
+    st.integers(0, LEASE),  # seconds before this step
     st.lists(st.tuples(st.sampled_from(range(len(RUNS))), st.sampled_from(["take", "release"])), max_size=2),
 )
 
@@ -246,7 +246,7 @@ def test_only_the_playbook_is_taken_from_the_arguments(arguments: tuple[str, ...
     assert lock_owner.playbook_of(arguments) == playbook
 
 
-def test_a_process_has_ended_if_its_id_is_free_or_used_again() -> None:
+def test_a_process_has_ended_if_its_pid_is_unused_or_reused() -> None:
     mine = lock_owner.current()[0]
     assert not lock_owner.ended(mine)
     assert lock_owner.ended(replace(mine, started=mine.started + 1))

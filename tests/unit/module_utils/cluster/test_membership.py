@@ -109,7 +109,7 @@ def test_a_running_site_missing_in_the_inventory_stays_until_its_successor_votes
     assert (dead.kind, dead.name) == (Kind.REMOVE, "ifca")
 
 
-def test_site_that_responds_is_not_dead() -> None:
+def test_a_site_that_responds_is_not_treated_as_dead() -> None:
     """As after a short network failure or an election. It is removed later, after its successor has joined."""
     found, raft = hosts("iisas", "infn", "lip", lip=EMPTY), peers(*THREE, dead=("ifca",))
     raft[2] = replace(raft[2], answers=True)
@@ -145,7 +145,7 @@ def test_no_removal_breaks_the_quorum() -> None:
     assert "Without ifca, 1 of 2 voters would be healthy, which is not a quorum" in step.why
 
 
-def test_five_sites_and_back_to_three() -> None:
+def test_a_cluster_grows_to_five_sites_and_shrinks_to_three() -> None:
     grown = hosts(*FIVE, cesnet=EMPTY, lip=EMPTY)
     assert words(plan(grown, peers(*THREE), request())) == ["add cesnet", "add lip", "done"]
     assert words(plan(hosts(*THREE), peers(*FIVE, leader="lip"), request("cesnet", "lip"))) == [

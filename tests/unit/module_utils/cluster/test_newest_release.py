@@ -40,7 +40,7 @@ def test_response_without_a_release_is_an_error(tmp_path, answer):
         newest_release.newest((tmp_path / "list").as_uri())
 
 
-def test_only_for_github_the_list_replaces_the_latest_release():
+def test_the_release_list_replaces_the_latest_release_url_only_for_github():
     releases = "https://api.github.com/repos/openbao/openbao/releases"
     assert newest_release.list_url(f"{releases}/latest") == f"{releases}?per_page=10"
     assert newest_release.list_url("https://mirror.test/releases/latest") == "https://mirror.test/releases/latest"

@@ -269,6 +269,6 @@ def test_the_pinned_checksums_are_complete() -> None:
         (b"#!/bin/sh\n", ""),
     ],
 )
-def test_the_architecture_of_a_binary(tmp_path: Path, header: bytes, architecture: str) -> None:
+def test_the_architecture_of_a_binary_is_detected(tmp_path: Path, header: bytes, architecture: str) -> None:
     (tmp_path / "bao").write_bytes(header)
     assert architecture_of(tmp_path / "bao") == architecture

@@ -43,7 +43,7 @@ def versions(running: str | None, wanted: str) -> list[str]:
 @pytest.mark.parametrize(
     ("running", "wanted"), [("2.7.1", "2.7.2"), ("2.5.0", "2.7.2"), ("2.7.2", "2.7.2"), (None, "2.7.2"), ("2.9.9", "2.10.0")]
 )
-def test_newer_within_the_major_version_is_an_upgrade(running: str | None, wanted: str) -> None:
+def test_a_newer_release_of_the_same_major_version_is_an_upgrade(running: str | None, wanted: str) -> None:
     assert versions(running, wanted) == []
 
 
@@ -57,7 +57,7 @@ def test_newer_within_the_major_version_is_an_upgrade(running: str | None, wante
         ("/opt/mine/bao", "2.7.2", "/opt/mine/bao is not a version"),
     ],
 )
-def test_what_upstream_does_not_support_is_refused(running: str, wanted: str, words: str) -> None:
+def test_version_changes_that_upstream_does_not_support_are_refused(running: str, wanted: str, words: str) -> None:
     (problem,) = versions(running, wanted)
 
     assert words in problem

@@ -65,7 +65,7 @@ def test_the_deployed_settings_are_accepted(host):
     assert (host.problems(), settings.warnings(host.wanted, {"a": host.state()})) == ("", [])
 
 
-def test_another_log_dir_needs_another_name_of_the_device(host):
+def test_a_new_log_dir_needs_a_new_audit_device_name(host):
     assert "give the device a new name" in host.problems(log_dir="/srv", audit_devices=devices("/srv"))
     assert host.problems(log_dir="/srv", audit_devices=devices("/srv", "file-2")) == ""
 
@@ -75,12 +75,12 @@ def test_an_incomplete_device_is_left_to_the_validation_of_the_role(host, device
     assert host.problems(audit_devices=[*devices(LOGS), device]) == ""
 
 
-def test_a_new_host_needs_the_devices_of_the_cluster(host):
+def test_a_new_host_needs_the_audit_devices_of_the_cluster(host):
     wanted = replace(host.wanted, name="new", log_dir="/srv", audit_devices=devices("/srv"))
     assert "new could not become active" in settings.problems(wanted, {"a": host.state(), "new": {"settings": None}})[0]
 
 
-def test_a_standby_with_another_device_is_reported_and_can_be_set_back(host):
+def test_a_standby_with_another_audit_device_is_reported_and_can_be_set_back(host):
     active = host.state(active=True)
     host.restart_with(LOGS, "/srv")
     states = {"a": host.state(), "b": active}
@@ -100,7 +100,7 @@ def test_the_unit_must_allow_an_audit_file(host):
     assert host.problems(audit_devices=devices("/srv", "file-2")) == ""
 
 
-def test_one_old_device_must_stay_usable(host):
+def test_one_old_audit_device_must_stay_usable(host):
     state = host.state()
     del state["settings"]["audit"]["syslog"]
     assert "Add a syslog device first" in host.problems(state, log_dir="/srv", audit_devices=devices("/srv", "file-2"))

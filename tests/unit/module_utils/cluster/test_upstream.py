@@ -51,6 +51,6 @@ def test_a_changed_file_is_refused(obtain, tmp_path, file, message):
     assert list(tmp_path.glob("cache/**/bao")) == []
 
 
-def test_an_older_release_is_not_taken_for_a_newer_one(obtain, tmp_path):
+def test_an_older_release_is_not_mistaken_for_a_newer_one(obtain, tmp_path):
     (tmp_path / "mirror/v2.7.2").rename(tmp_path / "mirror/v2.7.3")
     assert "does not list openbao_2.7.3_linux_amd64.tar.gz" in obtain(version="2.7.3").refused()

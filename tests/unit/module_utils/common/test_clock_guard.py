@@ -1,4 +1,4 @@
-"""Which clock keeps a node sealed."""
+"""When a wrong clock keeps a node sealed."""
 
 from __future__ import annotations
 

@@ -27,7 +27,7 @@ def test_a_command_gets_only_the_given_variables(monkeypatch):
     assert commands.run(["sh", "-c", script], 60, environment={"GIVEN": "a"}, directory="/", merged=True).stdout == "a\n/\n"
 
 
-def test_the_error_of_a_slow_command_has_no_argument():
+def test_a_timeout_error_does_not_contain_the_arguments():
     with pytest.raises(TimeoutError, match=r"^sleep did not finish within 0.05 s$"):
         commands.run(["sleep", "600"], 0.05)
 

@@ -1,4 +1,4 @@
-"""Requests of the programs on hosts, to a server that answers with what it has received."""
+"""Requests of the programs on hosts, to a server that echoes what it has received."""
 
 import json
 import os
@@ -64,7 +64,7 @@ def test_a_unix_connection_reports_the_server_pid_and_is_closed(local):
     assert (local.pid, local.sock) == (os.getpid(), None)
 
 
-def test_a_patch_of_a_secret_with_any_name(local):
+def test_a_secret_with_any_name_can_be_patched(local):
     got = echo(local, "PATCH", "a/b ?#%ž", {}, token="t")
     assert (got["path"], got["body"], got["X-Vault-Token"]) == ("/v1/a/b%20%3F%23%25%C5%BE", "{}", "t")
     assert got["Content-Type"] == "application/merge-patch+json"
@@ -89,7 +89,7 @@ def test_the_name_is_verified_at_the_address(tls):
 
 
 def test_the_real_address_replaces_loopback(tls):
-    with TCPServer(("127.0.1.1", tls[0]), Echo):  # it never answers
+    with TCPServer(("127.0.1.1", tls[0]), Echo):  # it never responds
         assert echo(http_client.TlsConnection(NAME, *tls, address="127.0.1.1", real_address="127.0.0.2"))
 
 

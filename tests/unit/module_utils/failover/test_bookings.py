@@ -98,7 +98,7 @@ def test_each_example_in_the_advice_is_accepted(start, zone):
         (replace(LATER, why="a\nb"), "one line"),
     ],
 )
-def test_a_booking_is_refused(new, message):
+def test_an_invalid_booking_is_refused(new, message):
     with pytest.raises(HoldError, match=message):
         bookings.added([IFCA], new, 0, 40)
 

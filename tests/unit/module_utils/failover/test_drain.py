@@ -1,4 +1,4 @@
-"""Whether a site can be drained, has lost its names, or can be released."""
+"""Whether a site can be drained, no longer has a generic name, or can be released."""
 
 from __future__ import annotations
 

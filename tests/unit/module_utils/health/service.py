@@ -21,7 +21,10 @@ WELL = Peer(sealed=False, clock=(0.2, 0.5))
 
 
 def parts(node, *, state=(), checker=(), backups=(), units=(), member=(), updates=(), system=(), hold=None, **printed):
-    """Return the report of a node. The arguments update its parts; any other is what the source of that subject prints."""
+    """Return the report of a node.
+
+    The named arguments update its parts. Any other argument is the command output for that subject.
+    """
     report = copy.deepcopy(healthy.REPORT) | {"observer": node[6:]} | dict(checker)
     for held, until in (hold or {}).items():
         report["sites"][held[6:]]["hold"] = {"by": "alice", "until": until, "why": "new disks"}
@@ -69,7 +72,7 @@ def status(changes, nodes=NODES, peers=(), variables=(), *, mutes=(), unreachabl
 
 
 class Heartbeats:
-    """The heartbeat programs of all nodes, with a clock of their own. A dict stands for the records in the cluster."""
+    """The heartbeat programs of all nodes, with a simulated clock. A dict replaces the records in the cluster."""
 
     def __init__(self, receiver, home, monkeypatch):
         self.receiver, self.home, self.now, self.mutes = receiver, home, NOW, []

@@ -1,4 +1,4 @@
-"""The end of all backups is critical, and a problem of one node is not."""
+"""It is critical when all backups stop, but not when those of one node stop."""
 
 import pytest
 
@@ -27,7 +27,7 @@ def backups(*stored, sent_to=(), **fields):
     ],
     ids=["old", "none", "damaged", "from the future", "no program"],
 )
-def test_it_raises_a_new_alarm_beside_a_lasting_warning(nodes, failure):
+def test_stopped_backups_raise_a_new_alarm_despite_an_existing_warning(nodes, failure):
     nodes.everywhere = CASES["OverBudget"] | CASES["UpdatesOverdue"]
     before = nodes.silent(2)
     nodes.everywhere |= failure
@@ -37,7 +37,7 @@ def test_it_raises_a_new_alarm_beside_a_lasting_warning(nodes, failure):
     assert (found.todo[0].check.name, "Users are served" in screen(found)) == ("BackupsStopped", True)
 
 
-def test_it_raises_an_alarm_while_a_node_is_down(nodes):
+def test_stopped_backups_raise_an_alarm_while_a_node_is_down(nodes):
     nodes.dead, nodes.everywhere = {LAST}, OLD
     assert url_of("service", nodes) in nodes.silent()
 
@@ -54,7 +54,7 @@ def test_it_raises_an_alarm_while_a_node_is_down(nodes):
     ],
     ids=["new cluster", "not deployed yet", "restore", "returned node", "one node receives", "off-site host receives"],
 )
-def test_it_raises_no_false_alarm(nodes, changes):
+def test_backups_stopped_raises_no_false_alarm(nodes, changes):
     nodes.changes = changes
     assert url_of("service", nodes) not in nodes.silent(2)
     assert status(changes).verdict != "critical"

@@ -1,4 +1,7 @@
-"""Each check reaches the status and a heartbeat. tests/integration/test_health_checks.py does the same for Prometheus."""
+"""Each failed check appears in the status and stops a heartbeat.
+
+tests/integration/test_health_checks.py tests the same for Prometheus.
+"""
 
 from __future__ import annotations
 
@@ -55,7 +58,7 @@ def test_each_alert_has_the_severity_and_the_link_of_its_check():
     assert held["labels"]["check_severity"] == "none"
 
 
-def test_the_rules_and_the_table_are_those_of_the_catalogue():
+def test_the_generated_alert_rules_and_table_match_the_catalogue():
     assert subprocess.run([sys.executable, ROOT / "docs/make_health.py", "--check"], check=False).returncode == 0
 
 
@@ -65,14 +68,14 @@ def test_a_node_gets_all_checks(program):
 
 
 @pytest.mark.parametrize("name", ON_NODES)
-def test_a_check_reaches_the_status(name):
+def test_a_failed_check_appears_in_the_status(name):
     node, changes = on_node(name)
     around = {key: changes.pop(key) for key in ("nodes", "peers") if key in changes}
     assert CHECKS[name] in [each.check for each in service.status({node: changes}, **around).todo]
 
 
 @pytest.mark.parametrize("name", ON_NODES)
-def test_a_check_stops_one_heartbeat_with_its_name_and_nothing_about_users(name, tmp_path, monkeypatch):
+def test_a_failed_check_stops_one_heartbeat_and_sends_its_name_but_no_user_data(name, tmp_path, monkeypatch):
     node, changes = on_node(name)
     url = {"node": node, "service": "service"}.get(CHECKS[name].channel, "warning")
     with receiving("127.0.0.1", [*NODES, "service", "warning"]) as receiver:
@@ -95,7 +98,7 @@ def test_the_status_begins_with_its_verdict_and_the_critical_problems():
     assert {"what", "runbook", "alert", "check", "severity", "scope", "host", "link"} == set(status.as_json()["todo"][0])
 
 
-def test_a_stopped_unit_is_listed_without_its_consequence():
+def test_a_stopped_unit_suppresses_the_problem_that_it_causes():
     stopped = {"units": {"faults": [{"unit": "cron.service", "state": "stopped", "reason": ""}]}}
     todo = service.status({SECOND: stopped | CASES["CheckerSilent"], LAST: CASES["CheckerSilent"]}).todo
     assert [(each.check.name, each.host) for each in todo] == [("CheckerSilent", LAST), ("UnitFailed", SECOND)]

@@ -1,4 +1,4 @@
-"""Which URLs go silent, with a receiver that responds as Healthchecks does."""
+"""Which heartbeats stop for each problem, with a mock of the receiver Healthchecks."""
 
 from __future__ import annotations
 
@@ -57,7 +57,7 @@ def test_exceeded_quota_does_not_stop_a_node_heartbeat(nodes):
 
 
 @pytest.mark.parametrize("standing", [{}, WARNING])
-def test_a_slow_rolling_restart_changes_nothing(nodes, standing):
+def test_a_slow_rolling_restart_raises_no_alarm(nodes, standing):
     nodes.changes[LAST] = standing
     before = nodes.silent(3)
     for node in NODES:
@@ -82,7 +82,7 @@ def test_a_node_that_only_users_cannot_reach_is_reported_by_the_others(nodes):
     assert nodes.silent(2) == {url_of("warning", nodes)}
 
 
-def test_a_node_that_cannot_share_is_a_warning_and_reports_critical_problems_itself(nodes):
+def test_a_node_that_cannot_share_its_report_warns_and_reports_critical_problems_itself(nodes):
     nodes.refused = {SECOND}
     assert nodes.silent(1) == set(), "as in an election"
     assert nodes.silent() == {url_of("warning", nodes)}
@@ -104,14 +104,14 @@ def test_heartbeat_ignores_the_failure_of_its_own_unit(nodes):
     assert nodes.silent(2) == set()
 
 
-def test_a_problem_of_the_service_fails_no_installation_and_the_receiver_starts_to_watch(new):
+def test_the_first_heartbeat_is_sent_and_succeeds_despite_a_service_problem(new):
     new.everywhere = OF_SERVICE
     assert [new.beat(node) for node in NODES] == [0, 0, 0]
     assert new.receiver.called_since(0) == set(new.receiver.urls)
     assert new.silent(1) == {url_of("service", new)}
 
 
-def test_a_broken_node_that_has_never_called_fails_because_nobody_watches_it(new):
+def test_the_job_fails_on_a_broken_node_until_its_first_heartbeat_was_sent(new):
     for changes, code in ((CASES["DiskFull"], 1), ({}, 0), (CASES["DiskFull"], 0)):
         new.everywhere = changes
         assert new.beat(FIRST) == code
@@ -177,7 +177,7 @@ def test_a_proxy_gets_its_password_but_not_the_path_of_an_https_url(server, monk
     assert error == "receiver.invalid does not respond through the proxy: Tunnel connection failed: 403 Forbidden"
 
 
-def test_uptime_kuma_gets_down_only_for_a_lasting_problem(nodes, server):
+def test_uptime_kuma_gets_status_down_only_for_a_lasting_problem(nodes, server):
     nodes.receiver.urls[FIRST] = server.url + KUMA
     nodes.beat(FIRST)
     nodes.changes[FIRST] = STOPPED
@@ -203,7 +203,7 @@ def test_the_sample_report_keeps_the_alarm_of_another_node_during_an_election(ne
     assert "UpdatesOverdue on vault-iisas" in new.receiver.reasons[url_of("warning", new)]
 
 
-def test_uptime_kuma_gets_one_down_for_each_outage_of_a_shared_url(nodes, server):
+def test_uptime_kuma_gets_status_down_once_for_each_outage_of_a_shared_url(nodes, server):
     nodes.receiver.urls["service"] = server.url + KUMA
     for outages in (1, 2):
         nodes.everywhere = {}
@@ -213,7 +213,7 @@ def test_uptime_kuma_gets_one_down_for_each_outage_of_a_shared_url(nodes, server
         assert sum("status=down" in path for path in server.asked) == outages
 
 
-def test_a_down_that_uptime_kuma_has_not_accepted_is_repeated(nodes, server):
+def test_status_down_is_sent_again_if_uptime_kuma_has_not_accepted_it(nodes, server):
     nodes.receiver.urls[FIRST], nodes.changes[FIRST] = server.url + KUMA, STOPPED
     for server.status in (200, 502, 200, 200):
         nodes.now += 600
@@ -249,7 +249,7 @@ def test_node_failure_that_ends_a_problem_still_raises_a_new_alarm(nodes, victim
     assert new_url in nodes.silent(2)
 
 
-def test_each_silent_url_has_its_reason_if_no_node_can_share(nodes):
+def test_each_stopped_heartbeat_has_a_reason_if_no_node_can_share_its_report(nodes):
     nodes.refused = set(NODES)
     silent = nodes.silent()
     assert silent == (nodes.receiver.urls.keys() - set(NODES) or {LAST})

@@ -1,4 +1,4 @@
-"""From the files on three nodes to the findings of the status and of a node itself."""
+"""Detecting a node that has missed a deployment, from the files on three nodes."""
 
 import json
 import os
@@ -89,7 +89,7 @@ def test_the_newest_revision_counts_and_not_the_majority(status):
     assert [finding.host for finding in todo] == [SECOND, LAST]
 
 
-def test_a_node_that_has_caught_up_later_does_not_outdate_the_others(status):
+def test_a_node_that_was_updated_later_does_not_make_the_others_outdated(status):
     assert status(deploy(WEEK), deploy(WEEK), deploy()).todo == []
     assert alarms(deploy(WEEK), {FIRST: deploy(keys=dict(reversed(KEYS.items())))}) == []
 

@@ -64,7 +64,7 @@ def test_suggested_mute_entries_cover_all_warnings():
     assert mutes.VARIABLE not in screen(found)
 
 
-def test_a_muted_unit_does_not_hide_its_consequence():
+def test_a_muted_unit_does_not_suppress_the_problem_that_it_causes():
     stopped = {"units": {"faults": [{"unit": "cron.service", "state": "stopped", "reason": ""}]}}
     found = status({LAST: stopped | CASES["CheckerSilent"]}, mutes=valid(ENTRY | {"check": "UnitFailed"}))
     assert [finding.check.name for finding in found.todo] == ["CheckerSilent"]

@@ -32,7 +32,7 @@ def test_unknown_result_is_neither_a_problem_nor_healthy(report, left_out):
     assert (found.todo, left_out in found.not_checked) == ([], True)
 
 
-def test_a_repair_counts_before_the_standbys_know_it():
+def test_a_recovery_on_the_active_node_overrides_older_reports_of_standbys():
     assert status({FIRST: reported(), LAST: reported(failed=2, time=NOW - 30)}).todo == []
 
 

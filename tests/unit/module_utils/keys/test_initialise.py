@@ -67,7 +67,7 @@ def test_an_initialised_cluster_keeps_its_bundle() -> None:
         ([node("n1", "sealed", threshold=2, shares=5)], {"n1": MADE}, "n1 is unsealed by 2 of 5 shares"),
     ],
 )
-def test_what_would_lose_or_mix_up_keys_is_refused(
+def test_an_initialisation_that_would_lose_or_mix_up_keys_is_refused(
     states: list[NodeState], copies: dict[str, Bundle], sentence: str
 ) -> None:
     with pytest.raises(CeremonyError, match=sentence):

@@ -26,7 +26,7 @@ def node(role: str, missing: int = 0, holders: str = "") -> dict[str, object]:
         ([], SITE),
     ],
 )
-def test_while_the_first_root_token_is_valid(nodes: list[dict[str, object]], expected: str) -> None:
+def test_next_step_while_the_first_root_token_is_valid(nodes: list[dict[str, object]], expected: str) -> None:
     assert next_step.sentence(nodes, "alice") == f"Next: {expected}"
 
 

@@ -76,7 +76,7 @@ def test_messages_never_ask_for_a_nodes_share():
         ({}, ["SecretsAutoUnsealStopped"]),
     ],
 )
-def test_the_status(report, alerts):
+def test_the_status_reports_auto_unseal_problems(report, alerts):
     assert [each.alert for each in status_with("auto_unseal", "vault", {"a": report, "down": None}, now=1000).todo] == alerts
 
 
@@ -95,7 +95,7 @@ def test_the_status(report, alerts):
         ({"vault_server_listen_address": "192.0.2.1:8200"}, "needs an IP address"),
     ],
 )
-def test_the_preflight_of_the_role(variables, says):
+def test_the_preflight_validates_auto_unseal_settings(variables, says):
     (task,) = safe_load((ROOT / "roles/auto_unseal/tasks/preflight.yml").read_text())
     given = {"auto_unseal_enabled": True, "vault_node_ipv4": "{{ ['192.0.2.' ~ lab_address] }}"} | variables | task["vars"]
     trusted = {name: trust_as_template(value) if isinstance(value, str) else value for name, value in given.items()}

@@ -132,7 +132,7 @@ def test_a_key_without_its_secret_part_is_not_available(home: PgpHome) -> None:
 
 
 def pinentry(home: PgpHome, answer: str) -> None:
-    """Install a pinentry that gives one answer, and records its terminal."""
+    """Install a pinentry that gives one response, and records its terminal."""
     program = home.path / "pinentry"
     program.write_text(
         "#!/bin/sh\necho OK\nwhile read -r line; do\n"

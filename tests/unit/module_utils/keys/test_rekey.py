@@ -95,7 +95,7 @@ class Model:
     attempts: dict[str, Rotation] = field(default_factory=dict)
 
     def request(self, method: str, path: str, body: Mapping[str, Any] | None = None) -> dict[str, Any]:
-        """Answer as the active node. The controller may be killed before a request, or before its answer arrives."""
+        """Respond as the active node. The controller may be killed before a request, or before its response arrives."""
         if self.fuse == 0:
             raise CutError
         answer = self._answer(method, path.rpartition("/")[2], body or {})
@@ -140,7 +140,7 @@ class Model:
 
     def _verify(self, rotation: Rotation, body: Mapping[str, Any]) -> dict[str, Any]:
         assert body["nonce"] == rotation.verifying
-        rotation.verified.append(body["key"])  # counts also a share that it has
+        rotation.verified.append(body["key"])  # a duplicate share counts too
         if len(rotation.verified) < rotation.threshold:
             return {"progress": len(rotation.verified), "nonce": rotation.verifying}
         given, rotation.verified = rotation.verified, []
@@ -332,7 +332,7 @@ def assert_converges(model: Model, threshold: int = 3, *, in_turn: bool = False)
 def test_another_controller_continues_after_an_interruption_at_any_request(
     tmp_path: Path, threshold: int, moves: bool
 ) -> None:
-    """The controller is killed before an answer arrives. The threshold may be the same before and after."""
+    """The controller is killed before a response arrives. The threshold may be the same before and after."""
     cut = 0
     for fuse in range(1, 20):
         model = model_in(tmp_path / str(fuse))
@@ -414,7 +414,7 @@ def test_no_sequence_of_events_loses_the_keys_or_blocks_the_rekey(history: list[
 
 
 def model_in_doubt(place: Path, threshold: int, *, arrived: bool) -> Model:
-    """The last new share arrived or not, nobody knows which, and another node is active."""
+    """Return a model in which it is unknown whether the last new share arrived, and another node has become active."""
     model = model_in(place)
     if threshold == 3:
         model.run("a", PEOPLE, 3)
@@ -482,7 +482,7 @@ def test_keys_that_match_no_share_are_reported(tmp_path: Path) -> None:
 
 
 def closing_on_two_controllers(place: Path) -> Model:
-    """A run on controller b has no last share, and is killed. A run on a submits it, and loses the answer."""
+    """A run on controller b has no last share, and is killed. A run on a submits it, and loses the response."""
     model = model_in(place)
     model.run("a", PEOPLE, 2, anew=True, steps=STEPS[:3])
     pending = model.newest().pending

@@ -1,4 +1,4 @@
-"""A cluster that stores the numbers of earlier keys."""
+"""A cluster that still stores the threshold and share count from before a rekey."""
 
 from __future__ import annotations
 
@@ -19,7 +19,7 @@ from tests.unit.module_utils.keys.test_unseal import NEW, OLD, Keyring, Member, 
 
 
 def rekeyed(before, threshold):
-    """Return a bundle with `threshold` of 3 shares, after a rekey from other numbers."""
+    """Return a bundle with `threshold` of 3 shares, after a rekey from another threshold and share count."""
     return replace(first_bundle(), threshold=threshold, serial=1, replaces=(Retired("a" * 64, *before),))
 
 
@@ -30,11 +30,11 @@ def test_shares_fit_if_there_are_enough_for_the_stored_threshold(stored, thresho
     assert [keys.threshold for keys in rekeyed(stored, threshold).fitting("n1", stored)] == needed
 
 
-def test_numbers_that_the_cluster_never_had_do_not_fit():
+def test_a_threshold_and_share_count_that_the_cluster_never_had_do_not_match():
     assert rekeyed((2, 5), 2).fitting("n1", (2, 4)) == []
 
 
-def test_earlier_numbers_do_not_show_that_the_last_share_has_arrived():
+def test_an_earlier_threshold_does_not_prove_that_the_last_share_arrived():
     bundle = rekeyed((3, 3), 2)
     attempt = RecordedAttempt("nonce", 3, bundle.keys.holders)
     closing = replace(bundle, pending=Pending(attempt, "today", bundle.shares, closing=True))
@@ -78,7 +78,7 @@ def test_the_status_says_what_to_do(monkeypatch, role, threshold, unproven, advi
     assert [advice in each.what for each in found if "cluster stores" in each.what] == ([True] if advice else [])
 
 
-def test_the_copy_of_a_migration_must_show_the_new_numbers(monkeypatch):
+def test_a_migrated_node_must_report_the_new_threshold_and_share_count(monkeypatch):
     states = [NodeState("n2", "standby", SealStatus(True, False, 2, 5, 0, "", "", "2.7.2"))]
     monkeypatch.setattr(new_keys, "observe_nodes", lambda _: states)
 

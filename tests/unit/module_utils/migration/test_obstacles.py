@@ -1,4 +1,4 @@
-"""What stops a move, and what the survey says of services that the tests with real servers do not have."""
+"""Blockers of a migration, and survey results for setups that the tests with real servers do not cover."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""How the survey reads policies, and who the closing would shut out."""
+"""How the survey reads policies, and who close_old_access would lock out."""
 
 from __future__ import annotations
 
@@ -43,14 +43,14 @@ def test_a_declared_client_with_an_undeclared_audience_is_locked_out():
 
 
 @pytest.mark.parametrize("subject", ["users", "v*"])
-def test_no_subject_has_a_shared_folder_as_its_older_one(subject):
+def test_a_subject_whose_legacy_folder_would_be_a_shared_folder_is_refused(subject):
     role = {"auth": "jwt", "name": "personal", "settings": {"user_claim": "sub", "bound_claims": {"sub": [subject]}}}
 
     with pytest.raises(DeclarationError, match="would give access to other users' folders"):
         older_folders.added_to({"older_folders": True, "roles": [role]})
 
 
-def test_an_older_folder_can_be_named_for_a_restore():
+def test_a_legacy_folder_can_be_named_for_a_restore():
     assert folder_of("secrets/ada@egi.eu/app") == "ada@egi.eu/app"
 
 

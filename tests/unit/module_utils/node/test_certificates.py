@@ -34,12 +34,12 @@ def pem(der: bytes) -> str:
 
 
 @pytest.mark.parametrize("year", [2049, 2051])
-def test_not_after_in_both_encodings(year: int) -> None:
+def test_not_after_is_parsed_in_both_encodings(year: int) -> None:
     ends = dt.datetime(year, 5, 6, 7, 8, 9, tzinfo=dt.UTC)
     assert certificates.read(create(ends)).not_after == ends
 
 
-def test_not_before() -> None:
+def test_not_before_is_parsed() -> None:
     assert certificates.read(create()).not_before == dt.datetime(2026, 1, 1, tzinfo=dt.UTC)
 
 
@@ -56,7 +56,7 @@ def test_serial_number_as_openssl_prints_it(serial: int) -> None:
     assert certificates.read(create(serial=serial)).serial == digits.zfill(len(digits) + len(digits) % 2)
 
 
-def test_issuer() -> None:
+def test_issuer_is_parsed() -> None:
     assert certificates.read(create()).issuer == "CN=Some CA,O=IISAS, Košice,C=SK"
     assert certificates.read(create(issuer=[])).issuer == ""
     assert certificates.read(create(issuer=[(NameOID.SERIAL_NUMBER, "7")])).issuer == "550405=7"
@@ -73,7 +73,7 @@ def test_invalid_certificate_is_refused(der: bytes) -> None:
         certificates.read(der)
 
 
-def test_all_certificates_in_a_text() -> None:
+def test_all_certificates_in_a_text_are_found() -> None:
     one, two = create(), create(serial=2)
     text = f"# Root\n{pem(one)}\nsubject=second\n{pem(two)}"
     assert certificates.from_pem(text) == [one, two]

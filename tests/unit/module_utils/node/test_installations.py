@@ -79,7 +79,7 @@ def test_one_file_is_enough_to_detect_another_server(tmp_path: Path, file: str, 
         ),
     ],
 )
-def test_hosts_that_are_accepted(tmp_path: Path, files: dict[str, str]) -> None:
+def test_hosts_without_a_foreign_server_are_accepted(tmp_path: Path, files: dict[str, str]) -> None:
     assert found(tmp_path, files) == Found([], [])
 
 
@@ -98,5 +98,5 @@ def test_our_other_product_is_refused_until_its_data_is_wiped(tmp_path: Path) ->
     assert found(tmp_path, {}, VAULT).refused == []
 
 
-def test_the_operator_can_vouch_only_for_the_data_directory(tmp_path: Path) -> None:
+def test_the_operator_can_override_only_the_check_of_the_data_directory(tmp_path: Path) -> None:
     assert found(tmp_path, {DATA: "", "opt/vault/data/vault.db": ""}, data_is_ours=True).refused == ["opt/vault/data"]

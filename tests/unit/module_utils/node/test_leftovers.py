@@ -34,7 +34,7 @@ def host(tmp_path: Path) -> FormerMember:
     return FormerMember(OPENBAO, ["/var/backups/secrets"], tmp_path)
 
 
-def test_what_a_wipe_has_left_is_listed(host: FormerMember) -> None:
+def test_files_that_remain_after_a_wipe_are_listed(host: FormerMember) -> None:
     _, server, backups, audit = describe("ifca", host, wiped=True)
 
     assert "/srv/bao. Delete them there" in server
@@ -65,7 +65,7 @@ def test_only_the_backups_and_their_key_are_deleted(host: FormerMember) -> None:
     assert host.backup_files() == []
 
 
-def test_a_new_machine_at_the_old_address_is_not_called_stopped(tmp_path: Path) -> None:
+def test_a_new_machine_at_the_old_address_is_not_reported_as_stopped(tmp_path: Path) -> None:
     (line,) = describe("ifca", FormerMember(OPENBAO, [], tmp_path), wiped=True)
 
     assert "never had a server" in line

@@ -53,11 +53,11 @@ def refusal(read: Callable[[bytes], str], content: bytes) -> str:
         pytest.param(lambda old, new: (old + new).replace("\n", "\n\n").encode(), id="empty lines"),
     ],
 )
-def test_variants_of_pem(two: tuple[str, str], saved: Saved) -> None:
+def test_pem_variants_are_normalised(two: tuple[str, str], saved: Saved) -> None:
     assert pem.certificates(saved(*two)) == "".join(two)
 
 
-def test_output_of_openssl_and_der(two: tuple[str, str], tmp_path: Path) -> None:
+def test_openssl_output_and_der_are_accepted(two: tuple[str, str], tmp_path: Path) -> None:
     old, _ = two
     (tmp_path / "ca.crt").write_text(old)
     for options in (["-text"], ["-outform", "DER"]):
@@ -97,7 +97,7 @@ def test_private_key_in_a_certificate_file_is_refused_and_not_quoted(two: tuple[
     assert key.splitlines()[1] not in message
 
 
-def test_variants_of_private_keys(two: tuple[str, str], key: str) -> None:
+def test_private_key_variants_are_accepted(two: tuple[str, str], key: str) -> None:
     for saved in (key.encode("utf-16"), key.replace("\n", "\r\n").encode("utf-8-sig"), (two[0].rstrip() + key).encode()):
         assert pem.private_key(saved) == key
 

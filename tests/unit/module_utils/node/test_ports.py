@@ -38,7 +38,7 @@ def test_another_process_is_named(other_process: tuple[int, int]) -> None:
     assert taken(held, {"pid": pid}) == {}
 
 
-def test_own_and_free_ports() -> None:
+def test_own_and_free_ports_are_no_conflict() -> None:
     with socket.create_server(("127.0.0.1", 0)) as own:
         port = own.getsockname()[1]
         holder = listening("127.0.0.1", [port])[str(port)]
@@ -87,7 +87,7 @@ def test_addresses_conflict_as_in_the_kernel(bound: str, server: str, conflict: 
         assert (listening(server, [port])[str(port)] is not None) is conflict
 
 
-def test_a_socket_with_an_unknown_owner(tmp_path: Path) -> None:
+def test_a_socket_with_an_unknown_owner_is_reported(tmp_path: Path) -> None:
     (tmp_path / "net").mkdir()
     line = "   0: 0100007F:2009 00000000:0000 0A 00000000:00000000 00:00000000 00000000     0        0 4242 1 0 100 0 0 10 0"
     (tmp_path / "net/tcp").write_text(f"  sl  local_address rem_address   st\n{line}\n")

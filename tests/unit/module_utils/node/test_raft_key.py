@@ -1,4 +1,4 @@
-"""A TLS key of Raft from the future. The scenario `recovery` reads a real journal."""
+"""A Raft TLS key that is not valid yet. The scenario `recovery` reads a real journal."""
 
 from __future__ import annotations
 

@@ -33,7 +33,7 @@ def node(recovery="", *, data=True, voters=""):
         pytest.param((node(), node(), node()), "", "", id="a power cut at all sites"),
     ],
 )
-def test_nodes_that_were_left_behind(states, active, expected):
+def test_nodes_left_out_of_a_recovery_are_detected(states, active, expected):
     roles = {name: "active" if name in active else "sealed" for name in "abc"}
     assert "".join(left_behind(dict(zip("abc", states, strict=True)), roles)) == expected
 

@@ -131,7 +131,7 @@ def test_the_unit_is_read() -> None:
     assert (unit["active"], unit["pid"], unit["need_daemon_reload"]) == ("active", 7, True)
 
 
-def test_a_server_that_systemd_starts_again_and_again_is_seen_with_its_failure() -> None:
+def test_a_server_in_a_restart_loop_is_reported_with_its_failure() -> None:
     results = iter(["success", "success", "exit-code"])
 
     unit = state.unit_after_start("a.service", lambda _command: f"ActiveState=activating\nResult={next(results)}\n")
@@ -146,7 +146,7 @@ def test_a_server_that_was_stopped_or_killed_has_not_crashed(active: str, result
     assert damage.crash_reason(unit, str) == ""
 
 
-def test_the_reason_of_a_crash_has_no_line_of_the_log() -> None:
+def test_the_crash_reason_omits_ordinary_log_lines() -> None:
     unit = {"active": "failed", "pid": 0, "result": "exit-code", "invocation": "1"}
     printed = 'Error: no certificate.\n2027-01-01T00:00:00Z [INFO] http: TLS handshake error: text\n{"type":"request"}\n'
 

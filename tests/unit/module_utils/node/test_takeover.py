@@ -36,13 +36,13 @@ def test_only_the_affected_standbys_may_be_stopped(cause):
 
 
 @pytest.mark.parametrize("cause", CAUSES)
-def test_step_down_needs_one_successor_and_no_harmful_one(cause):
+def test_step_down_needs_a_ready_standby_and_none_that_would_fail_if_elected(cause):
     assert named(takeover.against_step_down([Standby("a", **cause), Standby("b")])) == ([] if cause == FAR else ["a"])
     assert named(takeover.against_step_down([Standby("a", **cause)])) == ["a"]
 
 
 @pytest.mark.parametrize(("other", "stopped", "tolerance"), [(2, "a", 1), (0, "a", 0), (2, "c", 0)])
-def test_only_a_repair_excuses_standbys_that_report_a_missing_key(other, stopped, tolerance):
+def test_standbys_with_a_missing_key_count_as_healthy_only_for_a_repair(other, stopped, tolerance):
     raft = AutopilotState(0, {name: Peer(name, healthy=name == "c") for name in "abc"})
 
     assert raft.for_repair([Standby("a", missing_key=2), Standby("b", missing_key=other)], stopped).tolerance == tolerance

@@ -137,7 +137,7 @@ def test_the_backup_stays_if_the_served_certificate_is_unknown(disk: Pair, backu
     assert backup.sha256
 
 
-def test_a_certificate_file_with_a_key_is_not_restored_for_all_to_read(
+def test_a_certificate_file_with_a_key_is_not_restored_as_world_readable(
     disk: Pair, backup: Pair, pairs: list[Content]
 ) -> None:
     old, new, _ = pairs

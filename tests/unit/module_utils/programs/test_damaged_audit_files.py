@@ -1,4 +1,4 @@
-"""Each reader of rotated audit files reports a cut or damaged gzip, and reads the rest."""
+"""Each reader of rotated audit files reports a truncated or damaged gzip, and reads the rest."""
 
 from __future__ import annotations
 
@@ -38,7 +38,7 @@ def read_of(host: str) -> bytes:
 
 
 def logs(directory: Path, damage: str) -> Path:
-    """Write a damaged file, a whole one and the current one. Return the first."""
+    """Write a damaged file, an intact one and the current one. Return the first."""
     first, second = (directory / f"audit.log-20261202-{int(time.time()) - age}.gz" for age in (20, 10))
     stored = gzip.compress(b"".join(read_of(f"early{number}") for number in range(9)), compresslevel=0, mtime=0)
     first.write_bytes(DAMAGES[damage](stored))
@@ -60,7 +60,7 @@ def watched(directory: Path) -> dict[str, Any]:
 
 
 @each_damage
-def test_the_watch_of_teams(tmp_path: Path, damage: str) -> None:
+def test_the_teams_watch_reports_a_damaged_file_and_reads_the_rest(tmp_path: Path, damage: str) -> None:
     damaged = logs(tmp_path, damage)
     report = watched(tmp_path)
     assert {"infra/root/later", "infra/root/now"} <= set(report["reads"])
@@ -68,7 +68,9 @@ def test_the_watch_of_teams(tmp_path: Path, damage: str) -> None:
     assert str(damaged) in (tmp_path / "prom").read_text()
 
 
-def test_the_watch_reads_up_to_the_cut_and_reports_it_for_an_hour(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
+def test_the_watch_reads_a_truncated_file_and_reports_it_for_an_hour(
+    tmp_path: Path, monkeypatch: pytest.MonkeyPatch
+) -> None:
     logs(tmp_path, "cut")
     assert "infra/root/early3" in watched(tmp_path)["reads"]
     start, shown = time.time(), []
@@ -86,7 +88,7 @@ def test_the_watch_does_not_report_a_file_that_logrotate_is_compressing(tmp_path
 
 
 @each_damage
-def test_the_search(tmp_path: Path, damage: str) -> None:
+def test_the_audit_search_reports_a_damaged_file_and_reads_the_rest(tmp_path: Path, damage: str) -> None:
     damaged, places = logs(tmp_path, damage), list[str]()
     log = audit_log.lines(audit_files.since(tmp_path / "audit.log", 0), "2026", "2027", places)
     found, _ = audit_log.requests(log, audit_log.Search(), 99)
@@ -95,7 +97,9 @@ def test_the_search(tmp_path: Path, damage: str) -> None:
 
 
 @each_damage
-def test_the_digests_of_backups(tmp_path: Path, damage: str, monkeypatch: pytest.MonkeyPatch) -> None:
+def test_the_backup_digests_report_a_damaged_file_as_altered(
+    tmp_path: Path, damage: str, monkeypatch: pytest.MonkeyPatch
+) -> None:
     monkeypatch.setattr(backup_audit, "_CHANGING", -1)
     damaged = logs(tmp_path, damage)
     sent = backup_audit.digests(tmp_path, tmp_path)

@@ -1,4 +1,4 @@
-"""The check of the users' path causes no failure of its own."""
+"""The job secrets-users-path must not cause failures itself."""
 
 from __future__ import annotations
 

@@ -11,7 +11,7 @@ from ansible_collections.egi.secrets.plugins.module_utils.reconcile.compare impo
     ("text", "expected"),
     [("90", 90), ("90s", 90), ("1h30m", 5400), ("2d", 172800), ("200ms", 0.2), ("1x", None), ("", None)],
 )
-def test_durations(text: str, expected: float | None) -> None:
+def test_durations_are_parsed(text: str, expected: float | None) -> None:
     assert seconds(text) == expected
 
 
@@ -34,7 +34,7 @@ def test_durations(text: str, expected: float | None) -> None:
         (50, 50.0),
     ],
 )
-def test_equal_values(declared: object, live: object) -> None:
+def test_equivalent_values_compare_equal(declared: object, live: object) -> None:
     assert same(declared, live)
 
 
@@ -53,7 +53,7 @@ def test_equal_values(declared: object, live: object) -> None:
         ("1h", "soon"),
     ],
 )
-def test_different_values(declared: object, live: object) -> None:
+def test_different_values_compare_unequal(declared: object, live: object) -> None:
     assert not same(declared, live)
 
 

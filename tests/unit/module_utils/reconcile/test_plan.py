@@ -115,7 +115,7 @@ def test_secrets_of_a_vo_are_removed_only_by_name() -> None:
     assert plans.make([], Live(), ledger, vos=["vo.one"], remove=["vo:vo.two"]).removed_vos == ["vo.two"]
 
 
-def test_candidates_of_an_interrupted_run_are_removed() -> None:
+def test_temporary_objects_of_an_interrupted_run_are_removed() -> None:
     existing: dict[Ident, dict[str, object]] = {
         Ident("auth", f"jwt{CANDIDATE_AUTH}"): {},
         Ident("policy", "operator.candidate"): {},
@@ -144,7 +144,7 @@ def test_partial_plan_removes_nothing() -> None:
     assert not plan.changes
 
 
-def test_hash_of_a_secret() -> None:
+def test_the_hash_of_a_secret_is_salted_and_matches_only_that_secret() -> None:
     hashed = hash_of("correct horse")
     assert matches("correct horse", hashed)
     assert not matches("battery staple", hashed)

@@ -27,7 +27,7 @@ def test_the_alarm_is_one_problem_also_during_maintenance(key: str, alert: str) 
 
 
 def test_the_status_has_the_newest_date_of_an_accepted_update() -> None:
-    reports = copy.deepcopy(REPORTS)  # the third is of an earlier release
+    reports = copy.deepcopy(REPORTS)  # the third report is from an earlier release
     name = next(iter(reports[0]["names"]))
     reports[0]["names"][name]["last_accepted"] = 1_700_000_000.0
     reports[1]["names"][name]["last_accepted"] = 1_800_000_000.0

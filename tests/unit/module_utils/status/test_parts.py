@@ -1,4 +1,4 @@
-"""The route from optional parts into the status."""
+"""How the reports of optional components get into the status."""
 
 from __future__ import annotations
 
@@ -32,7 +32,7 @@ def alert(name, severity="warning"):
         ("user_dns", BOTH, ["user_dns"]),
     ],
 )
-def test_a_part_is_asked_only_where_it_is_declared(group, variables, asked):
+def test_a_component_is_queried_only_on_hosts_that_declare_it(group, variables, asked):
     assert [
         each
         for each in part_reports.commands({"group_names": [group], **variables}.get)

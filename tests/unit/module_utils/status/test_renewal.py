@@ -1,4 +1,4 @@
-"""Warnings about certificates are a share of their lifetime, and a renewal that does not work is a problem."""
+"""Warnings about certificates are based on a fraction of their lifetime, and a renewal that does not work is a problem."""
 
 from __future__ import annotations
 
@@ -39,7 +39,7 @@ def test_the_warning_begins_in_the_last_quarter_and_the_last_30_days(left: int, 
         ("files", None, 3, ""),  # it only answers challenges of the others
     ],
 )
-def test_a_renewal_that_fails_or_does_not_run(
+def test_a_renewal_that_fails_or_does_not_run_is_reported(
     tmp_path: Path, source: str, error: str | None, hours_later: int, says: str
 ) -> None:
     (tmp_path / renewal_record.SETTINGS).write_text(json.dumps({"source": source, "interval": HOUR}))

@@ -103,7 +103,7 @@ def hosts() -> list[dict[str, Any]]:
 
 
 def changed(**change: object) -> Status:
-    """The status if this is changed on the second node."""
+    """Return the status with these changes on the second node."""
     those = hosts()
     those[1]["state"] = copy.deepcopy(those[1]["state"]) | change
     return status_of(those, REVOKED)
@@ -256,12 +256,12 @@ HEALTHY = ServiceFacts(CLOCKS, checkers=REPORTS, backups=BACKUPS, lock="", names
 
 
 def beside(**change: Any) -> Status:
-    """The status if other facts about the service are changed."""
+    """Return the status with these changes in the facts about the service."""
     return status_of(hosts(), REVOKED, (), replace(HEALTHY, **change))
 
 
 def reported(**change: Any) -> Status:
-    """The status if this is changed in all reports of checkers."""
+    """Return the status with these changes in the reports of all checkers."""
     return beside(checkers=[each | change for each in REPORTS])
 
 
@@ -404,7 +404,7 @@ def test_the_status_before_there_is_a_cluster() -> None:
     assert "No node that was reached is active." in screen(status)
 
 
-def test_a_node_that_lags_and_one_that_does_not_vote() -> None:
+def test_lagging_and_non_voting_nodes_are_reported() -> None:
     those = hosts()
     those[0]["state"]["server"]["applied_index"] = 5000
     those[0]["state"]["server"]["autopilot"] |= {"nodes": dict.fromkeys(NODES[:2], True), "failure_tolerance": 0}
@@ -498,7 +498,7 @@ def serving(value: bool | None, why: str = "") -> dict[str, Any]:
         ({"names": {}}, "The checkers at infn, iisas, ifca do not know vault.example, which is in the inventory"),
     ],
 )
-def test_names_that_are_not_where_they_should_be(change: dict[str, Any], words: str) -> None:
+def test_misdirected_generic_names_are_reported(change: dict[str, Any], words: str) -> None:
     (todo,) = reported(**change).todo
     assert words in todo.what
     assert todo.runbook == "docs/failover.md"
@@ -612,7 +612,7 @@ def test_a_damaged_copy_of_the_bundle_is_a_problem() -> None:
     assert "damaged" in screen(status_of(hosts(), REVOKED, [DAMAGED.found("The unseal bundle on vault-infn is damaged.")]))
 
 
-def test_durations() -> None:
+def test_durations_are_formatted() -> None:
     assert [duration(each) for each in (-1, 59, 60, 7200, 200_000)] == ["0 s", "59 s", "1 min", "2 h", "2 d"]
 
 
@@ -625,7 +625,7 @@ def test_durations() -> None:
         ({"plan": [], "foreign": []}, "Configuration: as in the inventory."),
     ],
 )
-def test_it_says_whether_the_configuration_was_compared(outcome: dict[str, Any] | None, says: str) -> None:
+def test_the_status_says_whether_the_configuration_was_compared(outcome: dict[str, Any] | None, says: str) -> None:
     status = service_status(inventory(vault_config_outcome=outcome) if outcome else inventory())
     assert bool(status.todo) is bool(outcome and outcome.get("failed"))
     assert says in " ".join(screen(status).split())
@@ -714,20 +714,20 @@ def one_todo(those: list[dict[str, Any]], beside: ServiceFacts) -> str:
     return todo.what
 
 
-def test_a_sealed_node() -> None:
+def test_a_sealed_node_is_one_problem() -> None:
     those = unhealthy("vault-infn")
     those[1]["state"]["server"] = SEALED
     for at in ("ifca", "infn"):
         assert one_todo(those, seen(*NOT_SERVED, at=at)).startswith("vault-infn is sealed. Unseal it")
 
 
-def test_a_host_that_is_off() -> None:
+def test_a_host_that_is_down_is_one_problem() -> None:
     those = unhealthy("vault-infn")
     those[1]["state"] = None
     assert "vault-infn cannot be reached by SSH" in one_todo(those, seen(*NOT_SERVED, SILENT, by=("iisas", "ifca")))
 
 
-def test_a_majority_that_is_sealed() -> None:
+def test_a_sealed_majority_is_one_problem() -> None:
     those = copy.deepcopy(hosts())
     those[0]["state"]["server"] = server(leader=None)
     for host in those[1:]:
@@ -736,18 +736,18 @@ def test_a_majority_that_is_sealed() -> None:
     assert said == "vault-infn, vault-ifca are sealed. Unseal them with egi.secrets.operate.unseal."
 
 
-def test_no_leader_though_all_are_unsealed() -> None:
+def test_no_leader_among_unsealed_nodes_is_one_problem() -> None:
     those = copy.deepcopy(hosts())
     for host in those:
         host["state"]["server"] = server(leader=None)
     assert one_todo(those, seen(*NOT_SERVED, *STALLED, SILENT, at="infn")).startswith("No node is active")
 
 
-def test_a_checker_that_does_not_run() -> None:
+def test_a_stopped_checker_is_one_problem() -> None:
     assert "The checker at infn gives no report" in one_todo(hosts(), seen(SILENT, by=("iisas", "ifca")))
 
 
-def test_a_site_that_does_not_serve_two_names() -> None:
+def test_a_site_that_fails_for_two_names_is_one_problem() -> None:
     assert one_todo(hosts(), seen(*NOT_SERVED)).endswith("report: infn does not serve one.example, two.example: sealed.")
     there = one_todo(hosts(), seen(*NOT_SERVED, at="infn"))
     assert there == "DNS sends users of one.example, two.example to infn, which does not serve them (sealed)."

@@ -93,7 +93,7 @@ def test_a_program_of_another_release_is_named(tmp_path, changed):
 
 
 @pytest.mark.parametrize("unit", [each.unit for each in PRODUCTS.values()])
-def test_the_shared_task_refuses_a_server(unit):
+def test_unit_start_refuses_the_servers_unit(unit):
     with pytest.raises(unit_start.UnitError, match="upgrade_cluster"):
         unit_start.apply([unit_start.Wanted(unit)], check=True)
 
@@ -135,7 +135,7 @@ def test_missing_notification_settings_cause_a_warning(monitors, variables, word
     assert [words in each for each in found] == [True] * bool(words)
 
 
-def test_the_example_warns_until_it_has_urls_whose_password_is_not_needed():
+def test_the_example_warns_until_heartbeat_urls_are_set_even_if_encrypted():
     def warnings(**facts):
         variables = Inventory(ROOT / "example/inventory", **facts).variables("vault-infn")
         return told.untold(variables["groups"], variables["hostvars"])

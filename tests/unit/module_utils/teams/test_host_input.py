@@ -31,7 +31,7 @@ def test_each_root_password_passes_strict_rules_of_pam_pwquality():
 
 
 def certificate(key=KEY, begins=0):
-    """Return a certificate for 30 days, which begins in so many days."""
+    """Return a certificate that is valid for 30 days, starting the given number of days from now."""
     name, start = x509.Name.from_rfc4514_string("CN=web"), NOW + timedelta(begins)
     builder = x509.CertificateBuilder(name, name, key.public_key(), 1, start, start + timedelta(30))
     return builder.sign(key, hashes.SHA256()).public_bytes(serialization.Encoding.PEM).decode()
@@ -90,7 +90,7 @@ FAULTS = [
 
 
 @pytest.mark.parametrize(("cause", "chain", "key"), FAULTS, ids=[each[0] for each in FAULTS])
-def test_each_fault_of_a_pair_has_its_own_message(tmp_path, cause, chain, key):
+def test_each_fault_of_a_certificate_or_key_has_its_own_message(tmp_path, cause, chain, key):
     need("openssl")
     with pytest.raises(TeamError) as refused:
         install(tmp_path, chain, key)

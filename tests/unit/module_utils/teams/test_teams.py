@@ -61,7 +61,7 @@ def test_a_mistake_is_named(change, words):
     ("other", "words"),
     [({"members": [ADA | {"subject": "x@egi.eu"}]}, "two subjects"), ({"members": [ADA], "hosts": [HOST]}, "in two teams")],
 )
-def test_teams_must_agree(other, words):
+def test_conflicting_team_declarations_are_refused(other, words):
     with pytest.raises(DeclarationError, match=words):
         declaration.read([TEAM, {"name": "other", **other}])
 
@@ -99,7 +99,7 @@ BESIDE = [
         '{"path": {"%s": [{"policy": "read"}]}}',
     ],
 )
-def test_each_rule_that_reaches_an_approval_is_found(rule, form):
+def test_each_policy_rule_that_bypasses_an_approval_is_found(rule, form):
     assert len(bypass.in_policies(declaration.read([TEAM]), {"other": form % rule})) == (rule in AROUND)
 
 
@@ -156,7 +156,7 @@ def test_which_changes_are_reported(path, reported):
         ("update", "sys/control-group/authorize", True),
     ],
 )
-def test_which_requests_of_somebody_who_is_no_member_are_reported(operation, path, reported):
+def test_which_requests_of_non_members_are_reported(operation, path, reported):
     entry = {"request": {"operation": operation, "path": path}, "auth": {"display_name": "approle", "policies": ["own"]}}
     assert bool(audit.danger(entry, ["teams/data/infra/open/"], {"approle": ["own"]})) == reported
 

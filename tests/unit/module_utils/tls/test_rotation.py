@@ -44,7 +44,7 @@ def plan(trusts: frozenset[str], declared: frozenset[str], by: frozenset[str], n
     return decide(clients(trusts, declared), served(by), new or [], NAMES)
 
 
-def test_nothing_to_do() -> None:
+def test_unchanged_certificates_need_no_step() -> None:
     found = plan(OLD, OLD, OLD)
     assert (found.phase, found.problems) == ("nothing", [])
     assert found.next == "Nothing is left to do."
@@ -59,7 +59,7 @@ def test_renewal_under_the_same_ca_is_one_step() -> None:
     assert found.next == "Nothing is left to do."
 
 
-def test_three_steps_for_another_ca() -> None:
+def test_a_change_of_ca_takes_three_steps() -> None:
     first = plan(OLD, BOTH, OLD)
     assert (first.phase, first.problems) == ("trust", [])
     assert "will also trust CN=New CA" in first.description

@@ -100,7 +100,7 @@ def check(
     )
 
 
-def test_valid_files() -> None:
+def test_valid_files_are_accepted() -> None:
     result = check(*ROOT.issue())
 
     assert (result.problems, result.warnings) == ((), ())
@@ -131,7 +131,7 @@ def test_intermediate_certificate_in_the_certificate_file() -> None:
     ("names", "missing"),
     [(["node.example.org"], "vault.example.org"), ([], "no DNS name"), (["*.org"], "node.example.org")],
 )
-def test_missing_names(names: list[str], missing: str) -> None:
+def test_missing_names_are_reported(names: list[str], missing: str) -> None:
     assert missing in check(*ROOT.issue(names)).problems[0]
 
 

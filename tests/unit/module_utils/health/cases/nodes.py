@@ -1,4 +1,4 @@
-"""What the active node finds by itself."""
+"""Problems that the active node detects by itself."""
 
 import json
 

@@ -38,7 +38,7 @@ class Host:
     def __init__(self, disk=100 * GB):
         self.settings, self.disk = settings_of("a"), disk
         self.time, self.ahead, self.booted, self.restored = BEGIN, 0, BEGIN, 0.0
-        self.backups, self.thinned = [], []  # the second: when, and which
+        self.backups, self.thinned = [], []  # `thinned` has the time and the backup of each pruning
         self.history = history.History.begin({}, self.time, 0, 0)
 
     @property
@@ -53,7 +53,7 @@ class Host:
         return [each for each in self.backups if each.sender == sender]
 
     def run(self):
-        """Do what a run does after the verification."""
+        """Run the steps of the backup job that follow the verification."""
         received = {each.name: each.received for each in self.backups}
         self.history.advance(received, self.clock, self.time - self.booted, self.restored)
         decision = retention.decide(self.settings, self.history, self.backups, self.spare)

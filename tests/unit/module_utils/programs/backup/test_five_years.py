@@ -1,4 +1,4 @@
-"""Five years without a person, hour by hour, with the default limits and the programs' own decisions.
+"""Simulates five unattended years, hour by hour, with the default limits and the programs' own decisions.
 
 The members b and c send backups to a, which also keeps its audit files, and follows a hold. Only files and servers are left
 out.
@@ -28,9 +28,12 @@ pytestmark = pytest.mark.long
 # In days.
 OFF = {"a": range(500, 560), "c": range(1100, 1160)}
 STANDBY = range(600, 965)  # a writes no audit log
-FLOOD, AUDIT_FLOOD = range(1300, 1310), range(1400, 1402)  # of b with backups; of a stranger with requests
+FLOOD, AUDIT_FLOOD = (
+    range(1300, 1310),
+    range(1400, 1402),
+)  # days on which b sends a flood of backups; days with a flood of requests
 RESTORE = 800
-# Hour → by how much the clock of a is ahead from then on.
+# Hour → the clock offset of host a from that hour on.
 JUMPS = {
     **{200 * 24 + 2: YEAR, 200 * 24 + 3: 0},
     **{420 * 24: -YEAR, 427 * 24: 0},
@@ -47,13 +50,13 @@ def size_on(day):
 
 
 class Years:
-    """Plays the years, and notes what has happened. Times are the true ones."""
+    """Simulates the years and records the events. All times are true times, not those of a host's clock."""
 
     def __init__(self):
         self.host, self.hour = Host(), 0
         self.settings = {name: settings_of(name) for name in MEMBERS}
         self.sent, self.last_sent = {name: {} for name in MEMBERS}, {}
-        self.honest, self.refused, self.most_used = [], [], 0  # arrivals and refusals of honest backups
+        self.honest, self.refused, self.most_used = [], [], 0  # arrivals and refusals of legitimate backups
         self.warned, self.unannounced = None, []
         self.days = {}  # day → alerts, age of the backup that a restore would take, and age of the oldest of b
         self.ages, self.files, self.made = Ages(Elapsed(0, 0)), {}, {}
@@ -130,7 +133,7 @@ class Years:
                 self.audit_warned = host.time
 
     def follow_hold(self):
-        """An operator holds a site each month, and at each jump. Here a has the cluster's clock."""
+        """Simulate a hold each month and at each clock jump. The cluster uses the clock of host a."""
         clock = self.host.clock
         if self.hour % (30 * 24) == 7 or JUMPS.get(self.hour):
             self.hold, self.held[self.hour] = (Hold(clock + HOLD), clock, self.hour), []
@@ -150,7 +153,7 @@ def test_the_backups_stay_within_their_limit(years):
     assert 7 * GB < years.most_used <= years.host.settings.limit
 
 
-def test_honest_backups_never_stop(years):
+def test_legitimate_backups_never_stop(years):
     gaps = [later - earlier for earlier, later in pairwise(years.honest)]
     assert years.refused == []
     assert [gap // DAY for gap in gaps if gap > 2 * HOUR] == [len(OFF["a"])]
@@ -184,34 +187,34 @@ def test_a_restore_takes_a_new_backup_whatever_the_clock_was(years):
     assert late == []
 
 
-def test_a_date_in_the_future_is_reported_and_right_clocks_cause_no_alert(years):
+def test_a_date_in_the_future_is_reported_and_correct_clocks_cause_no_alert(years):
     assert all("SecretsBackupFromFuture" in years.days[day][0] for day in (200, 420, 703))
     stale = {day for day, (alerts, *_) in years.days.items() if "SecretsBackupNotStored" in alerts}
     assert stale <= {*range(420, 427), *range(700, 703), 1305, 1600, 1601}
 
 
-def test_audit_files_are_kept_for_their_days_also_on_a_standby(years):
+def test_audit_files_are_kept_for_the_retention_period_also_on_a_standby(years):
     assert min(age for age, _ in years.expired) >= AUDIT_DAYS * DAY
     assert max(age for age, day in years.expired if not 560 <= day <= 620) <= AUDIT_DAYS * DAY + 2 * HOUR
     assert [day for _, day in years.expired if STANDBY[0] + AUDIT_DAYS < day < STANDBY[-1] + AUDIT_DAYS] == []
     assert len(years.expired) + len(years.deleted) + len(years.files) == len(years.made)
 
 
-def test_the_audit_files_stay_within_their_limit_and_only_a_flood_goes_after_a_warning(years):
+def test_audit_files_stay_within_their_limit_and_only_a_flood_is_deleted_early(years):
     assert years.most_audit <= AUDIT_LIMIT
     assert {each.early for _, each in years.deleted} == {True}
     assert BEGIN + AUDIT_FLOOD[0] * DAY <= years.audit_warned < years.deleted[0][0]
 
 
-def test_no_hold_counts_for_longer_than_its_time(years):
-    """One from the future counts for that time again when its date comes, unless somebody has followed the alarm."""
+def test_no_hold_applies_for_longer_than_its_duration(years):
+    """A future-dated hold applies a second time when its date comes, unless an operator has acted on the alarm."""
     assert max(len(hours) for hours in years.held.values()) <= 2 * HOLD // HOUR
     assert all(years.held[hour] == [hour, hour + 1] for hour in years.held if hour % (30 * 24) == 7 and hour < 400 * 24)
     assert years.held[200 * 24 + 2] == [200 * 24 + 2]
 
 
-def test_a_sender_that_fills_the_disk_takes_no_backup_from_another():
-    """From the second year on, b sends the largest backup that is accepted, each hour of ten days in a hundred."""
+def test_a_sender_that_fills_the_disk_displaces_no_backup_of_another():
+    """From the second year on, b sends the largest backup that is accepted, hourly on ten of every hundred days."""
     flooded = Host(disk=9 * GB)
     for hour in range(5 * 365 * 24):
         assert flooded.live(1, 20 * MB, "c") == []
@@ -227,7 +230,7 @@ def test_a_sender_that_fills_the_disk_takes_no_backup_from_another():
 
 
 @pytest.mark.parametrize("size", [2900 * MB, 3400 * MB])
-def test_very_large_backups_go_on_and_only_what_blocks_the_next_one_is_pruned(size):
+def test_very_large_backups_continue_and_only_what_blocks_the_next_one_is_pruned(size):
     host = Host()
     host.live(365 * 24, 20 * MB, "b")
     for _ in range(4 * 365 * 24):

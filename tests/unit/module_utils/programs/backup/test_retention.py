@@ -1,4 +1,4 @@
-"""Which backups a host keeps: with room, without it, and under a wrong clock."""
+"""Which backups a host keeps: with enough disk space, with too little, and with a wrong clock."""
 
 from __future__ import annotations
 
@@ -39,7 +39,7 @@ def test_a_later_backup_removes_none_of_the_last_day(host):
     assert first not in host.backups
 
 
-def test_a_sender_pushes_out_no_backup_of_another(host):
+def test_a_sender_cannot_displace_the_backups_of_another(host):
     before = host.of("c")
     for _ in range(30):
         host.time += 1
@@ -48,7 +48,7 @@ def test_a_sender_pushes_out_no_backup_of_another(host):
 
 
 @pytest.mark.parametrize("size", [200 * MB, 500 * MB, 1500 * MB])
-def test_backups_go_on_when_the_data_jumps_and_the_warning_comes_first(host, size):
+def test_backups_continue_after_sudden_data_growth_and_a_warning_precedes_pruning(host, size):
     oldest = host.of("b")[0]
     host.live(3, size)
     assert (host.thinned, host.alerts()) == ([], {"SecretsBackupRoomLow"})
@@ -57,14 +57,14 @@ def test_backups_go_on_when_the_data_jumps_and_the_warning_comes_first(host, siz
     assert oldest not in [each for _, each in host.thinned]
 
 
-def test_backups_go_on_when_the_disk_is_smaller_than_their_limits():
+def test_backups_continue_when_the_disk_is_smaller_than_their_limits():
     host = Host(disk=6 * GB)
     assert host.live(60 * 24, 200 * MB) == []
     assert host.spare > 0
     assert host.alerts() == {"SecretsBackupRoomLow"}
 
 
-def test_a_host_that_an_earlier_release_has_filled_takes_backups_again():
+def test_a_host_that_an_earlier_release_has_filled_accepts_backups_again():
     host = Host()
     host.settings = replace(host.settings, limit=100 * GB)
     host.live(60, 500 * MB)
@@ -101,19 +101,19 @@ def test_nothing_is_pruned_if_the_next_backup_cannot_fit_anyway(host):
     assert (host.thinned, "SecretsBackupNotStored" in host.alerts()) == ([], True)
 
 
-def test_a_sender_cannot_use_the_share_of_another():
+def test_a_sender_cannot_use_the_disk_quota_of_another():
     host = Host(disk=10 * GB)
     assert "their share of 5000000000 bytes" in host.receive("b", 6 * GB)
     assert [host.receive(sender, 5 * GB) for sender in "bc"] == ["", ""]
 
 
-def test_a_stalled_transfer_does_not_shrink_the_shares(tmp_path):
+def test_a_stalled_transfer_does_not_shrink_the_quotas_of_senders(tmp_path):
     (tmp_path / ".stalled.partial").write_bytes(bytes(700))
     with mock.patch("os.statvfs", return_value=mock.Mock(f_bavail=300, f_blocks=1000, f_frsize=1)):
         assert storage.spare(tmp_path) == 900
 
 
-def test_backups_go_on_after_the_shares_have_shrunk():
+def test_backups_continue_after_the_quotas_of_senders_have_shrunk():
     host = Host(disk=6 * GB)
     host.live(20 * 24, 200 * MB)
     host.disk = 3 * GB
@@ -141,7 +141,7 @@ def test_nothing_is_pruned_while_no_backup_arrives(host):
 
 
 @pytest.mark.parametrize("ahead", [YEAR, -YEAR])
-def test_a_wrong_clock_changes_nothing_of_what_is_kept(host, ahead):
+def test_a_wrong_clock_does_not_affect_retention(host, ahead):
     right = Host()
     right.live(40 * 24, MB)
     for host.ahead in (ahead, 0):
@@ -150,7 +150,7 @@ def test_a_wrong_clock_changes_nothing_of_what_is_kept(host, ahead):
         assert [each.taken for each in host.backups] == [each.taken for each in right.backups]
 
 
-def test_time_counts_across_a_boot_but_not_a_jump_of_the_uptime():
+def test_elapsed_time_continues_across_a_reboot_and_ignores_an_uptime_jump():
     count = Elapsed(1000, 500)
     assert [count.advanced(uptime).seconds for uptime in (800, 40, YEAR)] == [1300, 1040, 1000 + HOUR]
 

@@ -25,7 +25,7 @@ def play(members, off, seconds):
         on = [host for host in members if host not in off or tick < BEGIN + 12 * HOUR]
         for now, host in sorted((tick + chance.randrange(20), host) for host in on):
             arrived = [each for each in received[host] if each.received <= now]
-            if tick > BEGIN + 6 * HOUR:  # this run verifies what has arrived; until now, the one before was the newest
+            if tick > BEGIN + 6 * HOUR:  # measure the age of the newest verified backup before this run verifies more
                 longest[host] = max(longest[host], now - max(each.received for each in arrived if each.verified))
             received[host][: len(arrived)] = [Stored("", each.sender, each.received, 1, True) for each in arrived]
             for receiver in send.due(settings_of(host, members), sent[host], arrived, now):
@@ -37,7 +37,7 @@ def play(members, off, seconds):
 
 @pytest.mark.parametrize("seconds", [2, 100, 200])
 @pytest.mark.parametrize(("members", "off"), [("abc", "a"), ("abc", "b"), ("abc", "c"), ("abcde", "bc"), ("abcde", "bd")])
-def test_a_host_that_is_off_causes_no_problem_of_another(members, off, seconds):
+def test_a_host_that_is_down_causes_no_alarm_on_another(members, off, seconds):
     _, longest = play(members, off, seconds)
     assert max(wait for host, wait in longest.items() if host not in off) < MISSED * HOUR + GRACE
 
@@ -48,7 +48,7 @@ def test_while_all_hosts_are_up_each_sends_only_in_its_turn(seconds):
     assert len([each for each in received["a"] if each.received > BEGIN + 6 * HOUR]) == 12
 
 
-def test_a_backup_from_the_future_does_not_stand_for_a_new_one():
+def test_a_future_dated_backup_does_not_count_as_recent():
     future = [Stored("", "b", BEGIN + 365 * 24 * HOUR, 1, True)]
     now = BEGIN // (3 * HOUR) * 3 * HOUR + HOUR  # the turn of b
     assert [each.name for each in send.due(settings_of("a", "abc"), {}, future, now)] == ["b", "c"]

@@ -25,7 +25,7 @@ Lock(Path(sys.argv[1])).take()
 
 @contextmanager
 def between_runs(state_dir: Path) -> Iterator[IO[str]]:
-    """Yield the output of the next run. Its line says whether it was asked for a check."""
+    """Yield the output of the next run. The run prints whether it was asked for a check."""
     command = [sys.executable, "-c", _RUN, str(state_dir)]
     with subprocess.Popen(command, env={"PYTHONPATH": PROGRAM}, stdout=subprocess.PIPE, text=True) as process:
         try:

@@ -1,7 +1,7 @@
 """HTTPS and DNS servers on loopback that behave correctly, or have a fault.
 
-A site is an address of its own (127.0.0.x) with one port for all, as generic names have it. What a server does with a
-connection is a function; those below are the bad days.
+Each site has its own address (127.0.0.x), and all use the same port, as behind a generic name. A function defines how a
+server handles a connection. Most functions below simulate a fault.
 """
 
 from __future__ import annotations
@@ -32,9 +32,9 @@ from cryptography.x509.oid import NameOID
 
 from tests.integration.servers import SIGNS
 
-# s. Everything that must succeed has this much time, because the machine may be busy.
+# Timeout in seconds for everything that must succeed. It is generous, because the machine may be busy.
 PATIENT = 60.0
-# s. A hanging server hangs for this time, which is longer than any test may take.
+# Seconds for which a hanging server hangs. This is longer than any test may take.
 LONG = 2 * PATIENT
 
 
@@ -104,7 +104,7 @@ class Request:
     """An HTTP request.
 
     Args:
-        method: of HTTP.
+        method: HTTP method.
         path: with the query.
         headers: names in lower case.
         body: as sent.
@@ -130,9 +130,9 @@ class TcpServer:
     """A TCP server that calls `behave` for each connection, in a separate thread.
 
     Args:
-        behave: what it does; it may be changed while it runs.
-        address: of loopback.
-        port: 0: one that is free.
+        behave: connection handler, which can be replaced while the server runs.
+        address: loopback address.
+        port: TCP port, or 0 for any free port.
     """
 
     behave: Behaviour
@@ -226,7 +226,7 @@ def closing(_: TcpServer, connection: socket.socket) -> None:
 
 
 def babbling(_: TcpServer, connection: socket.socket) -> None:
-    """Answer with plain HTTP instead of TLS."""
+    """Respond with plain HTTP instead of TLS."""
     connection.recv(100)
     connection.sendall(b"HTTP/1.1 400 Bad Request\r\nContent-Length: 0\r\n\r\n")
     connection.close()
@@ -294,7 +294,7 @@ def trickling(server: TcpServer, secure: ssl.SSLSocket) -> None:
 
 
 def lingering(text: bytes) -> Callable[[TcpServer, ssl.SSLSocket], None]:
-    """Answer, and keep the connection open."""
+    """Respond, and keep the connection open."""
 
     def then(server: TcpServer, secure: ssl.SSLSocket) -> None:
         secure.sendall(text)
@@ -350,7 +350,7 @@ class DnsServer:
     """A DNS server, by UDP and TCP on one port.
 
     Args:
-        answer: to a question; None: none at all. It may be changed while it runs.
+        answer: returns the response to a query, or None for no response. It can be replaced while the server runs.
         by_tcp: the same for TCP, where that differs.
     """
 
@@ -411,7 +411,7 @@ class DnsServer:
 
 
 def saying(*addresses: str, ttl: int = 60) -> Answerer:
-    """Answer with these addresses, with authority."""
+    """Send an authoritative answer with these addresses."""
 
     def answer(question: dns.message.Message) -> dns.message.Message:
         said = dns.message.make_response(question)

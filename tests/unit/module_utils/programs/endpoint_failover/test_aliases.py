@@ -42,7 +42,7 @@ ALIAS = Alias("alias.test", 443, NAME)
 
 @dataclass
 class Environment(FakeEnvironment):
-    """Also has sites whose port of the alias is closed, and a CNAME. The other checkers agree with this one."""
+    """Adds a CNAME, and sites at which the port of the alias is closed. The other checkers agree with this one."""
 
     closed: set[str] = field(default_factory=set)
     cname: str = ""
@@ -127,7 +127,7 @@ def test_a_cname_gets_no_update_and_is_reported_with_its_remedy(tmp_path: Path) 
 
 @pytest.mark.parametrize("reply", [UpdateReply(UpdateStatus.UNCHANGED, "nochg"), UpdateReply(UpdateStatus.REFUSED, "abuse")])
 @pytest.mark.parametrize("remedy", ["account", "request"])
-def test_updates_without_effect_end_until_an_operator_acts(reply: UpdateReply, remedy: str) -> None:
+def test_updates_without_effect_stop_until_an_operator_acts(reply: UpdateReply, remedy: str) -> None:
     env = Environment(reply=reply)
     env.outcomes["infn"] = DEAD
     checker = env.checker()

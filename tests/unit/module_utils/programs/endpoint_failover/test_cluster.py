@@ -149,7 +149,7 @@ def test_a_refused_token_is_replaced_at_once(sites: Sites) -> None:
 
 @pytest.mark.parametrize("login", [(200, auth("s.other")), (400, {"errors": ["invalid role or secret ID"]}), (403, {})])
 def test_repeated_logins_become_rare(sites: Sites, login: tuple[int, Any]) -> None:
-    """Each login creates a lease in the cluster, also if the token has no rights."""
+    """Each login creates a lease in the cluster, also if the token has no permissions."""
     sites.answers["auth/approle/login"] = login
     cluster = sites.cluster()
     tried = []
@@ -375,13 +375,13 @@ def test_other_keys_among_the_holds_are_ignored(sites: Sites) -> None:
 
 
 @pytest.mark.parametrize("content", [{}, {"names": 7}, {"names": {NAME: 7}}, {"names": {NAME: {"infn": "sideways"}}}, []])
-def test_an_invalid_report_is_none_with_its_version(sites: Sites, content: Any) -> None:
+def test_an_invalid_report_is_read_as_none_but_keeps_its_version(sites: Sites, content: Any) -> None:
     shared = read(sites, **{"failover/views/infn": content})
     assert shared.views["infn"] == (None, 3)
 
 
 @pytest.mark.parametrize("content", [{}, {"holder": "infn"}, {**vars_of(LEASE), "phase": "asleep"}, [], {"lock": "x"}])
-def test_an_invalid_lease_is_none_with_its_version(sites: Sites, content: Any) -> None:
+def test_an_invalid_lease_is_read_as_none_but_keeps_its_version(sites: Sites, content: Any) -> None:
     assert read(sites, **{f"failover/lease/{NAME}": content}).leases[NAME] == (None, 3)
 
 
@@ -410,7 +410,7 @@ def test_invalid_responses_do_not_end_the_run(sites: Sites, content: Any) -> Non
     assert token_of(cluster) == subject.DUMMY_TOKEN
 
 
-def test_reading_takes_one_timeout_for_each_site_that_stops_answering(sites: Sites, certified: ssl.SSLContext) -> None:
+def test_reading_takes_one_timeout_for_each_site_that_stops_responding(sites: Sites, certified: ssl.SSLContext) -> None:
     def behave(server: TcpServer, connection: Any) -> None:
         answering: Behaviour = servers.answering(certified, sites.handle)
         (servers.silent if server.requests else answering)(server, connection)

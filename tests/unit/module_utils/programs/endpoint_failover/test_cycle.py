@@ -75,9 +75,9 @@ class FakeEnvironment:
         lease: lease of every name, and its version.
         leased: whether a lease can be taken.
         readable: whether the cluster can be read.
-        reply: answer of the DynDNS server.
+        reply: response of the DynDNS server.
         arrives: whether DNS gets the updates.
-        takes: type of effect → duration of the next one, s.
+        takes: type of effect → duration of the next one in seconds.
     """
 
     outcomes: dict[str, ProbeResult] = field(default_factory=lambda: dict.fromkeys(SITES, OK))
@@ -345,7 +345,7 @@ def test_the_clusters_clock_is_read_from_its_writes(env: FakeEnvironment, checke
 # --- moving
 
 
-def test_a_move_goes_step_by_step(env: FakeEnvironment, checker: Checker) -> None:
+def test_a_move_performs_its_steps_in_order(env: FakeEnvironment, checker: Checker) -> None:
     kill(env)
     env.pass_checks(checker, 2)
 
@@ -426,7 +426,7 @@ def test_nothing_is_sent_when_the_target_is_held_meanwhile() -> None:
     assert not only(SendUpdate, effects)
 
 
-def test_nothing_is_sent_when_another_has_moved_it_meanwhile() -> None:
+def test_nothing_is_sent_when_another_checker_has_moved_the_name_meanwhile() -> None:
     effects = meanwhile(lambda env: env.place.update(primary="ifca", secondary="ifca"))
 
     assert [lease.lease.phase for lease in only(WriteLease, effects)] == [Phase.MOVING, Phase.DONE]
@@ -560,7 +560,7 @@ def test_after_a_refusal_the_update_is_not_repeated_at_once(env: FakeEnvironment
 
 
 def seconds_until_sent(env: FakeEnvironment, checker: Checker) -> float:
-    """Make checks until an update is sent, for an hour at most. Return the time, s."""
+    """Make checks until an update is sent, for an hour at most. Return the time in seconds."""
     began = env.now
     while env.now - began < 3600 and not only(SendUpdate, env.pass_checks(checker, 1)):
         pass
@@ -568,7 +568,7 @@ def seconds_until_sent(env: FakeEnvironment, checker: Checker) -> float:
 
 
 @pytest.mark.parametrize(("consequence", "least"), [(UpdateStatus.LOCKED, 120), (UpdateStatus.REFUSED, 900)])
-def test_the_pause_after_an_update_depends_on_the_answer(
+def test_the_pause_after_an_update_depends_on_the_response(
     consequence: UpdateStatus, least: int, env: FakeEnvironment, checker: Checker
 ) -> None:
     kill(env)
@@ -844,7 +844,7 @@ def test_alarms_of_the_program_are_reported_too(env: FakeEnvironment, checker: C
     assert reported(env.pass_checks(checker, 10), "alarm") == ["The disk is full."]
 
 
-def test_a_checker_continues_from_the_memory_of_another_run(env: FakeEnvironment, checker: Checker) -> None:
+def test_a_checker_continues_from_the_saved_state_of_another_run(env: FakeEnvironment, checker: Checker) -> None:
     kill(env)
     env.pass_checks(checker, 2)
     other = Checker(checker.settings, checker.memory, checker.clock)

@@ -71,7 +71,7 @@ DOWN = Score(fails=3, serving=False, since=990.0, why="refused")
 
 
 def at(primary: str | None, secondary: str | None = None) -> Place:
-    """Return a place by both DNS servers; None: the server does not answer. Default: both have the same."""
+    """Return a name's location according to both DNS servers. None: no response. By default, both servers agree."""
     secondary = primary if secondary is None else secondary
     said = {"primary": primary, "secondary": secondary}
     return Place(
@@ -289,7 +289,9 @@ ADDRESSES = {"192.0.2.2": "infn", "192.0.2.3": "ifca"}
     ],
     ids=["agreed", "uneven", "no record", "foreign", "two records", "primary silent", "secondary silent", "all silent"],
 )
-def test_the_place_of_a_name_comes_from_the_dns_answers(answers: list[tuple[str, list[str] | None]], place: Place) -> None:
+def test_the_location_of_a_name_comes_from_the_dns_answers(
+    answers: list[tuple[str, list[str] | None]], place: Place
+) -> None:
     said = tuple(DnsAnswer(server, tuple(each or ()), "" if each is not None else "no answer") for server, each in answers)
 
     assert decide.place_of(said, ADDRESSES, "primary") == place
@@ -303,7 +305,7 @@ def test_servers_that_do_not_answer_do_not_count_as_different(place: Place, agre
     assert place.agreed == agreed
 
 
-def test_a_hidden_primary_has_no_place() -> None:
+def test_a_hidden_primary_reports_no_location() -> None:
     said = (DnsAnswer("secondary", ("192.0.2.2",)),)
 
     assert decide.place_of(said, ADDRESSES, "").primary is None
@@ -694,7 +696,7 @@ def test_a_hidden_primary_is_not_waited_for() -> None:
     assert decide.decide(s).action is Action.TAKE_LEASE
 
 
-def test_an_obstacle_releases_the_lease_which_tells_the_others_of_the_lock() -> None:
+def test_an_obstacle_releases_the_lease_and_records_the_domain_lock_in_it() -> None:
     memory = moving(not_before=NOW + 120, wait="dnserr", lock=125.0)
     decision = decide.decide(situation(["infn"], memory=memory, lease=OURS))
 
@@ -803,7 +805,7 @@ def test_a_completed_move_resets_the_failures() -> None:
         (UpdateStatus.RETRY, None, NOW + decide.RETRY_WAIT_MIN, 0.0, ""),
     ],
 )
-def test_the_memory_after_an_update_depends_on_the_answer(
+def test_the_state_after_an_update_depends_on_the_response(
     consequence: UpdateStatus, sent_at: float | None, not_before: float, lock: float, blocked: str
 ) -> None:
     found = decide.after_send(moving(), UpdateReply(consequence, "text"), NOW, "account")

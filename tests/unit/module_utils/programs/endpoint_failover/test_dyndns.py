@@ -96,7 +96,7 @@ def test_the_request_follows_the_protocol(account: Dyndns, authority: Authority,
         (500, f"good {ADDRESS}", RETRY),  # HTTP 500 means that the text is not reliable
     ],
 )
-def test_each_answer_has_its_status(http_status: int, body: str, status: UpdateStatus) -> None:
+def test_each_response_is_mapped_to_its_status(http_status: int, body: str, status: UpdateStatus) -> None:
     reply = dyndns.read(http_status, body, ADDRESS)
 
     assert reply.status is status
@@ -105,7 +105,7 @@ def test_each_answer_has_its_status(http_status: int, body: str, status: UpdateS
         assert f"HTTP {http_status}" in reply.text
 
 
-def test_control_characters_in_answers_are_removed() -> None:
+def test_control_characters_in_responses_are_removed() -> None:
     for body in ("\x1b[2J\x1b]0;owned\x07", f"good {ADDRESS} \x1b[2J", "nohost \x9b31m"):
         assert dyndns.read(200, body, ADDRESS).text.isprintable()
 

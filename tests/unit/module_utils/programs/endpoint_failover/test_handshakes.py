@@ -92,7 +92,7 @@ def test_one_lost_connection_is_no_alarm(settings: Settings, server: TcpServer) 
 
 
 @pytest.mark.parametrize(("left", "lifetime", "warns"), [(20, 365, True), (22, 365, False), (15, 45, False), (11, 45, True)])
-def test_a_certificate_that_ends_soon(left: int, lifetime: int, warns: bool) -> None:
+def test_a_certificate_that_expires_soon_is_reported(left: int, lifetime: int, warns: bool) -> None:
     now = time.time()
     last = Handshake(now, "", now + (left - lifetime) * DAY, now + left * DAY)
     assert ("expires on" in handshakes.problem("dyndns.test", last)) == warns
@@ -114,7 +114,7 @@ def test_a_damaged_file_is_replaced(settings: Settings, content: str) -> None:
     assert after_a_run(settings).reached() == {NAME, SECOND}
 
 
-def test_the_command_tries_now_and_the_running_checker_learns_the_result(
+def test_try_dyndns_connects_immediately_and_the_running_checker_gets_the_result(
     settings: Settings, server: TcpServer, authority: Authority, tmp_path: Path, capsys: pytest.CaptureFixture[str]
 ) -> None:
     file, running = write(tmp_path, settings), after_a_run(settings)

@@ -125,7 +125,7 @@ def test_of_many_runs_that_start_together_one_stays(tmp_path: Path) -> None:
     assert said == ["in", "out"] * (len(said) // 2)
 
 
-def test_a_holder_is_found_that_has_written_nothing(tmp_path: Path) -> None:
+def test_the_lock_holder_is_found_even_if_the_lock_file_is_empty(tmp_path: Path) -> None:
     late = """
         import fcntl, signal, sys, threading
         from pathlib import Path

@@ -184,7 +184,7 @@ def test_a_stopped_run_saves_its_state(env: Environment) -> None:
     assert StateFile(env.settings.state_dir).load()[0] == run.checker.memory
 
 
-def test_a_run_ends_after_run_for(env: Environment) -> None:
+def test_a_run_ends_after_its_configured_duration(env: Environment) -> None:
     with in_time():
         Run(replace(env.settings, rules=replace(env.settings.rules, run_for=0.5))).run()
 

@@ -51,7 +51,7 @@ def file(tmp_path: Path, authority: servers.Authority) -> Path:
 
 
 def well(directory: Path, ago: float = 0.0) -> None:
-    """Write a state file: the last check was `ago` s ago, and both names are at infn."""
+    """Write a state file: the last check was `ago` seconds ago, and both names are at infn."""
     now = time.monotonic() - ago
     memory = Memory(
         scores={name: dict.fromkeys(SITES, Score(serving=True, since=now)) for name in (NAME, SECOND)},
@@ -172,7 +172,9 @@ def test_nudge_without_a_running_checker_is_an_error(file: Path, capsys: pytest.
     assert "Check that cron runs" in capsys.readouterr().err
 
 
-def test_reach_reports_names_without_an_address(file: Path, tmp_path: Path, capsys: pytest.CaptureFixture[str]) -> None:
+def test_the_reach_command_reports_names_without_an_address(
+    file: Path, tmp_path: Path, capsys: pytest.CaptureFixture[str]
+) -> None:
     content = json.loads(file.read_text())
     with DnsServer(saying("127.0.0.12")) as dns:
         for name in content["names"]:
@@ -245,7 +247,7 @@ def memory_of(sites: Sites, wanted: Callable[[Memory], bool]) -> Callable[[], bo
     return lambda: wanted(StateFile(sites.settings.state_dir).load()[0])
 
 
-def test_once_makes_a_single_check(busy: tuple[Sites, Path, list[float]]) -> None:
+def test_the_once_option_makes_a_single_check(busy: tuple[Sites, Path, list[float]]) -> None:
     sites, file, beats = busy
     with started(file, "--once") as once:
         assert once.wait(PATIENT) == 0

@@ -1,4 +1,4 @@
-"""A hold that may be forgotten is an alarm."""
+"""A hold that operators may have forgotten raises an alarm."""
 
 from __future__ import annotations
 

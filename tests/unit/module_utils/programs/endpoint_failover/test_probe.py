@@ -32,7 +32,7 @@ ACTIVE, STANDBY, UNINITIALISED, SEALED = 200, 429, 501, 503
 
 
 def vault(context: ssl.SSLContext, *, health: int = ACTIVE, write: int = 200, content: Any = None) -> Behaviour:
-    """Answer the write and the request for sys/health with these statuses."""
+    """Respond to the write and the request for sys/health with these statuses."""
 
     def handle(request: Request) -> bytes:
         if request.path.startswith("/v1/sys/health"):
@@ -43,7 +43,7 @@ def vault(context: ssl.SSLContext, *, health: int = ACTIVE, write: int = 200, co
 
 
 def hanging(context: ssl.SSLContext, health: Behaviour) -> Behaviour:
-    """Never answer writes. `health`: behaviour for sys/health."""
+    """Never respond to writes. `health`: behaviour for sys/health."""
     first = servers.after_request(context, servers.never_answering)
 
     def behave(server: TcpServer, connection: Any) -> None:
@@ -135,7 +135,7 @@ def test_errors_of_any_type_are_reported_on_one_line(
     assert why.isprintable()
 
 
-def test_a_standby_without_an_active_node_does_not_answer_the_write(
+def test_a_standby_without_an_active_node_does_not_respond_to_the_write(
     tmp_path: Path, authority: Authority, certified: ssl.SSLContext
 ) -> None:
     cut_off = hanging(certified, vault(certified, health=STANDBY))

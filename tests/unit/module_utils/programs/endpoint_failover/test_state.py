@@ -278,7 +278,7 @@ def test_unchanged_settings_drop_nothing(tmp_path: Path) -> None:
     assert without_removed(memory, settings_of(tmp_path)) == memory
 
 
-def test_the_file_of_a_release_without_cname_and_futile_is_read(tmp_path: Path) -> None:
+def test_a_state_file_without_newer_fields_is_read(tmp_path: Path) -> None:
     stored(tmp_path)
     file = tmp_path / "memory.json"
     older = file.read_text().replace(', "cname": ""', "").replace(', "futile": 0', "")

@@ -233,7 +233,7 @@ def test_each_format_has_a_message_about_a_stopped_checker(settings: Settings, a
     assert status.nagios(found)[1].startswith(f"UNKNOWN: {text[:-1]} | ")
 
 
-def test_nagios_output_is_one_line_with_one_bar(settings: Settings) -> None:
+def test_nagios_output_is_one_line_with_one_pipe_character(settings: Settings) -> None:
     _, line = nagios(settings, well(alarms={"x": AlarmState("a|b\nc\x1b[2J", 0.0)}))
     assert line.count("|") == 1
     assert line.isprintable()

@@ -1,4 +1,4 @@
-"""Each fault of a pair has its own message."""
+"""Each fault of a certificate or its key has its own message."""
 
 import subprocess
 

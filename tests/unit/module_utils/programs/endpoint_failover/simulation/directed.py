@@ -1,4 +1,4 @@
-"""Short histories of difficult situations that random histories seldom contain."""
+"""Hand-written fault histories for difficult situations that random histories seldom contain."""
 
 from __future__ import annotations
 
@@ -38,7 +38,7 @@ def hiccup(rng: random.Random) -> Directed:
 def election(rng: random.Random) -> Directed:
     """No node is active for a few seconds, because all are slow."""
     at = rng.uniform(10, 14)
-    end = at + rng.uniform(3, 5.5)  # longer: the active node would be fenced (fence_after)
+    end = at + rng.uniform(3, 5.5)  # after a longer time, the active node would be fenced (fence_after)
     cut = [Fault(at, "server", site, "slow") for site in ("iisas", "infn", "ifca")]
     back = [Fault(end + rng.uniform(0, 0.4), "server", site, "ok") for site in ("iisas", "infn", "ifca")]
     return Directed(sorted([*cut, *back], key=lambda fault: fault.at), most=0)
@@ -83,7 +83,7 @@ def updates_are_refused(rng: random.Random) -> Directed:
 
 
 def there_and_back(rng: random.Random) -> Directed:
-    """A name moves there and back while the secondary lags, so the DynDNS server answers that nothing has to change."""
+    """A name moves there and back while the secondary lags, so the DynDNS server responds that nothing has to change."""
     first, second = rng.sample(SITES, 2)
     at = rng.uniform(10, 12)
     return Directed(
@@ -175,7 +175,7 @@ def frozen_while_it_moves(rng: random.Random) -> Directed:
 
 
 def frozen_alone(rng: random.Random) -> Directed:
-    """The same with only one checker."""
+    """The only running checker is frozen after a site has died, and continues when the site is back."""
     directed = frozen_while_it_moves(rng)
     frozen = next(fault.who for fault in directed.history if fault.to == "frozen")
     others = [Fault(1, "checker", site, "killed") for site in ALL if site != frozen]

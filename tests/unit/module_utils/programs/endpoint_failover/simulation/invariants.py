@@ -28,26 +28,26 @@ BOUND = "within a bound at a serving site"
 FENCE = "only a stalled leader that others can replace is fenced"
 STALLED = "a leader that cannot write is stopped"
 
-# s. A change of the service so shortly before an update is no fault of the decision.
+# A checker cannot be blamed for missing a change within this many seconds before its update.
 UNDER_WAY = 2.0
-# s. Checkers know the clock of the active node from their last write, so they may notice a change so late.
+# Checkers learn the active node's clock from their last write, so they may notice a change this many seconds late.
 STAMP = 4.0
-# s. A failure that moves a name must have existed within this time: `fall` checks, and the exchange of reports.
+# A failure may move a name for this many seconds: the time for `fall` checks and for the exchange of reports.
 SEEN = 15.0
 # A site that was down for AWAY seconds while others served must serve in `rise` checks before it is a target. Clocks run at
 # different speeds, so only a SHARE of this time is required.
 AWAY, SHARE = 20.0, 0.9
-# s. A site without a name is probed only every `idle_interval` (30 s). A checker can miss a shorter outage.
+# In seconds. A site without a name is probed only every `idle_interval` (30 s). A checker can miss a shorter outage.
 UNSEEN = 35.0
-# s. If nothing has changed for so long, a name moves once at most.
+# If nothing has changed for this many seconds, a name moves at most once.
 STILL = 20.0
-# s. The DynDNS server refuses the whole domain for so long.
+# Seconds for which the DynDNS server refuses all updates of a locked domain.
 LOCKED = 120.0
 RATE_WINDOW = 600.0
-# s. While nothing changes, a name must be at a serving site after this time; after a lock or lost updates; after a refusal.
-# The transfer to the secondary takes additional time.
+# Seconds without changes after which a name must point to a serving site: normally, after a domain lock or lost updates,
+# and after a refusal. The transfer to the secondary takes additional time.
 BOUND_WELL, BOUND_TROUBLE, BOUND_REFUSED = 60.0, 420.0, 1300.0
-# s. At the end, the correct state must last for so long.
+# At the end, the correct state must last for this many seconds.
 CALM = 12.0
 
 
@@ -55,7 +55,7 @@ class BrokenError(AssertionError):
     """An invariant is broken.
 
     Args:
-        invariant: which.
+        invariant: its name.
         text: what happened.
     """
 
@@ -111,7 +111,7 @@ class Invariants:
     _locked: dict[str, tuple[float, str]] = field(default_factory=dict)  # checker → when, and for which name
     _away: dict[str, tuple[float, float]] = field(default_factory=dict)
     _back: dict[str, float] = field(default_factory=dict)
-    _named: dict[str, bool] = field(default_factory=dict)  # when it went away
+    _named: dict[str, bool] = field(default_factory=dict)  # site → whether a name pointed to it when it failed
     _missed_by: dict[str, set[str]] = field(default_factory=dict)
     _held: set[str] = field(default_factory=set)
     _released: dict[str, float] = field(default_factory=dict)
@@ -122,7 +122,7 @@ class Invariants:
     _moved_at: dict[str, list[float]] = field(default_factory=lambda: defaultdict(list))
     _sent_at: dict[tuple[str, str], list[float]] = field(default_factory=lambda: defaultdict(list))
     _fenceable: dict[str, Truth] = field(default_factory=dict)
-    _bookings: dict[Booking, float] = field(default_factory=dict)  # → when it was cancelled
+    _bookings: dict[Booking, float] = field(default_factory=dict)  # booking → when it was cancelled
     _some_served: float = 0.0
     _at: float = 0.0
 
@@ -207,7 +207,7 @@ class Invariants:
         if too_soon and self._serves[target].now and observer not in self._missed_by[target]:
             self._broken(FLAPPING, f"{event}, which came back {now - self._back[target]:.2f} s ago")
         locked_at, locked_name = self._locked.get(observer, (float("-inf"), ""))
-        # Without its memory, a checker knows what the others know: the lease tells of the lock, but only for that name.
+        # A checker that has lost its state learns of a domain lock only from the lease, and only for that name.
         knows = name == locked_name or not any(each.who == observer and locked_at < each.at < now for each in self.wiped)
         if knows and now - locked_at < LOCKED:
             self._broken(LOCK, event)
@@ -316,7 +316,7 @@ class Invariants:
             service.processes[observer].is_running
             and service.dyndns == "up"
             and service.primary.takes_updates
-            # With an outdated secondary, the DynDNS server answers that nothing has to change.
+            # With an outdated secondary, the DynDNS server responds that nothing has to change.
             and service.secondary.state != "refuses updates"
             and observer not in service.revoked
             and service.linked(observer, service.primary_at)

@@ -31,7 +31,7 @@ DURATION = 120.0
 
 
 def play_seed(seed: int, only: str = "") -> Invariants:
-    """Simulate the random history of a seed, in some cases with lost requests and answers."""
+    """Simulate the random history of a seed, in some cases with lost requests and responses."""
     rng = random.Random(seed)  # noqa: S311  # a simulation, not a secret
     history = random_history(rng, DURATION)
     service = {
@@ -189,7 +189,7 @@ def test_after_a_short_outage_the_name_has_moved_once_at_most(seed: int) -> None
 
 
 @several
-def test_names_leave_hanging_and_dark_sites(seed: int) -> None:
+def test_names_leave_hanging_and_powered_off_sites(seed: int) -> None:
     """Both candidates fail in turn, so the name moves once or twice."""
     history = [
         Fault(10, "server", "infn", "hung"),

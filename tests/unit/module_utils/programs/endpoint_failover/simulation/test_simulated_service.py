@@ -88,7 +88,7 @@ def test_without_a_quorum_no_node_is_active(service: SimulatedService) -> None:
     assert (service.leader, service.serves("iisas")) == ("", False)
 
 
-def test_a_dark_site_has_no_dns_and_no_checker(service: SimulatedService) -> None:
+def test_a_powered_off_site_has_no_dns_and_no_checker(service: SimulatedService) -> None:
     apply(service, Fault(0, "site", "iisas", "dark"))
 
     assert (service.primary.up, service.dyndns, service.processes["iisas"].is_running) == (False, "down", False)

@@ -1,4 +1,4 @@
-"""Three simulated checkers send trial updates."""
+"""Three simulated checkers send test updates."""
 
 import random
 from dataclasses import dataclass, field, replace
@@ -28,7 +28,7 @@ KEY = f"lease/{NAME}"
 
 @dataclass
 class Updates:
-    """A Monitor that records the updates: trials, moves, and trials that had another address than the primary."""
+    """A Monitor that records test updates, moves, and test updates whose address differed from that on the primary."""
 
     trials: list[float] = field(default_factory=list)
     moves: list[str] = field(default_factory=list)
@@ -76,7 +76,7 @@ def test_all_checkers_together_send_one_update_in_four_weeks(lease, expected):
     assert (len(service.monitor.trials), service.monitor.moves, alarms(service)) == (expected, [], [])
 
 
-def test_the_lease_keeps_the_last_move_and_gets_the_date():
+def test_a_test_update_records_its_date_in_the_lease_and_keeps_the_last_move():
     service = started(moved(29))
     service.run(60)
     lease = service.store[KEY][0]
@@ -132,7 +132,7 @@ def test_an_unresponsive_server_raises_an_alarm_after_the_second_test_update():
     assert service.store[KEY][0].trial.wait == 4 * trials.FIRST_WAIT
 
 
-def test_a_move_waits_while_an_update_without_an_answer_may_arrive():
+def test_a_move_waits_while_an_update_without_a_response_may_arrive():
     service = started(moved(29))
     service.dyndns = "hung"
     while not service.store[KEY][0].lock:
@@ -147,7 +147,7 @@ def test_a_move_waits_while_an_update_without_an_answer_may_arrive():
     assert service.monitor.moves == ["ifca"]
 
 
-def test_a_failed_move_keeps_the_date():
+def test_a_failed_move_keeps_the_date_of_the_last_test_update():
     service = started(moved(3))
     service.dyndns = "refuses"
     apply(service, Fault(0, "server", "infn", "dead"))
@@ -158,7 +158,7 @@ def test_a_failed_move_keeps_the_date():
 
 @pytest.mark.long
 def test_a_test_update_never_overlaps_a_move(monkeypatch):
-    """A trial is due at all times, while sites fail and names move."""
+    """A test update is due at all times, while sites fail and names move."""
     monkeypatch.setattr(trials, "is_due", lambda *_: True)
     monkeypatch.setattr(trial_update, "TRIAL_REPEAT", 0.0)
     sent = moves = 0
