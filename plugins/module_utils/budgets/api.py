@@ -21,10 +21,10 @@ class Api:
     def __init__(self, settings: Settings, member: Member) -> None:
         self._settings, self._member = settings, member
         self.node = member.name
-        self.others = [each.name for each in settings.members if each != member]
+        self.others = [other.name for other in settings.members if other != member]
 
     def leader(self) -> dict[str, Any]:
-        """Return what this node knows of the active one: `is_self`, `active_time`, `leader_address`. Nothing if sealed."""
+        """Return this node's view of the active node: `is_self`, `active_time`, `leader_address`. A sealed node has none."""
         with cluster.request(self._settings, self._member, "GET", "sys/leader", accept=range(600)) as response:
             return http_client.json_object(response.read())
 
@@ -32,8 +32,8 @@ class Api:
         """Return the `data` of a response, or all of it if it has no such field. Empty if there is nothing to read."""
         accept = (HTTPStatus.OK, HTTPStatus.NO_CONTENT, *([HTTPStatus.NOT_FOUND] if method == "GET" else []))
         with cluster.request(self._settings, self._member, method, path, body, token=self._token, accept=accept) as response:
-            found = http_client.json_object(response.read())
-            return {} if response.status == HTTPStatus.NOT_FOUND else found.get("data", found) or {}
+            content = http_client.json_object(response.read())
+            return {} if response.status == HTTPStatus.NOT_FOUND else content.get("data", content) or {}
 
     def record(self, name: str) -> dict[str, Any]:
         """Return what a node has stored with `store`; empty if none has."""
@@ -45,15 +45,15 @@ class Api:
 
     def first_sizes(self, sizes: Mapping[str, int]) -> dict[str, int]:
         """Return the sizes of large folders at the cluster's first measurement. On the first call, store `sizes`."""
-        if found := self.record("first-sizes"):
-            return dict(json.loads(found["sizes"]))
+        if record := self.record("first-sizes"):
+            return dict(json.loads(record["sizes"]))
         self.store("first-sizes", {"sizes": json.dumps(sizes)})
         return dict(sizes)
 
     def secrets(self) -> Iterator[tuple[str, int]]:
         """Yield the API path and the size of each secret, from a snapshot. Its values are encrypted."""
         if not (mount := self.ask("GET", "sys/mounts").get("secrets/")):
-            return  # it was deleted, so nobody stores anything
+            return  # the mount was deleted, so there are no secrets
         prefix = f"logical/{mount['uuid']}/"
         with cluster.request(
             self._settings, self._member, "GET", "sys/storage/raft/snapshot", token=self._token

@@ -18,20 +18,20 @@ class Ages:
     """The ages of the files.
 
     Attributes:
-        clock: its count begins with 0.
-        seen: name of each file, without `.gz` → when it was first seen, by `clock`. 0: it was there at the beginning.
+        clock: the elapsed time since this record was created.
+        seen: file name without `.gz` → when it was first seen, by `clock`; 0 if it existed before this record.
     """
 
     clock: Elapsed
     seen: dict[str, float] = field(default_factory=dict)
 
     def advanced(self, names: Iterable[str], uptime: float) -> Ages:
-        """Return the ages of these files at `time.monotonic()`. Those that were not there before are new."""
+        """Return the updated ages of these files. `uptime` is `time.monotonic()`. Unknown files start at age 0."""
         clock = self.clock.advanced(uptime)
         return Ages(clock, {name: self.seen.get(name, clock.seconds) for name in names})
 
     def expired(self, days: int) -> list[str]:
-        """Return the names of the files that were kept for so many days."""
+        """Return the names of the files that are older than `days`."""
         return [name for name, seen in self.seen.items() if self.clock.seconds - seen > days * DAY]
 
 

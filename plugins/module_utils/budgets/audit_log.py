@@ -24,21 +24,21 @@ from . import audit_ages, settings
 from .settings import MB, Limits
 
 JOB = "audit-limit"
-KEEP_FREE = 1.5  # times the reserve of Raft, so that a flood does not stop users' writes
-_PARTS = 10  # the current file is rotated at this fraction of the disk space that earlier days leave
-_SAVE = 600  # seconds after which the ages are written, even if the files are the same
-_PLAIN = 60  # seconds for which a file stays uncompressed if space allows: rsyslog sends only such files
-_REOPEN = 2.0  # seconds to wait for the server's first entry in the new file
+KEEP_FREE = 1.5  # keep this multiple of the disk reserve free, so that a request flood does not block users' writes
+_PARTS = 10  # rotate the current file when it takes 1/10 of the space that the files of earlier days leave free
+_SAVE_INTERVAL = 600  # seconds after which the ages are written, even if the files are the same
+_COMPRESS_DELAY = 60  # seconds, if disk space allows, because rsyslog ships only uncompressed files
+_REOPEN_TIMEOUT = 2.0  # seconds to wait for the server's first entry in the new file
 _ROTATED = re.compile(r"-(early-)?\d{8}-(\d{10})(\.gz)?$")
 
 
 @dataclass(frozen=True)
 class Rotated:
-    """A rotated file. The older one sorts first, even if a wrong clock has named it.
+    """A rotated audit file. Files sort by their real age, even if a wrong clock has put a wrong time into a name.
 
     Attributes:
-        time: in its name, in seconds since the epoch.
-        early: this job has rotated it.
+        time: the rotation time in its name, in seconds since the epoch.
+        early: whether this job rotated it, rather than logrotate.
         size: in bytes.
         path: the file.
         seen: when this job first saw it: see `audit_ages.Ages`.
@@ -63,22 +63,22 @@ def to_delete(rotated: Iterable[Rotated], over_limit: float, over_disk: float) -
     Args:
         rotated: the files that may be deleted.
         over_limit: bytes above the limit.
-        over_disk: bytes that the disk needs.
+        over_disk: bytes that must be freed because the disk is too full.
     """
     ordered = sorted(rotated)
-    flood = _of_floods(ordered)
+    flood = _flood_files(ordered)
     deleted, freed = [], 0
     for candidates, needed in ((flood, max(over_limit, over_disk)), (sorted(set(ordered) - set(flood)), over_limit)):
-        for each in candidates:
+        for file in candidates:
             if freed < needed:
-                deleted.append(each)
-                freed += each.size
+                deleted.append(file)
+                freed += file.size
     return deleted
 
 
-def _of_floods(ordered: list[Rotated]) -> list[Rotated]:
-    first = {each.time // DAY: each for each in reversed(ordered) if each.early}
-    return [each for each in ordered if each.early and each != first[each.time // DAY]]
+def _flood_files(ordered: list[Rotated]) -> list[Rotated]:
+    first = {file.time // DAY: file for file in reversed(ordered) if file.early}
+    return [file for file in ordered if file.early and file != first[file.time // DAY]]
 
 
 class AuditLog:
@@ -95,18 +95,20 @@ class AuditLog:
         """Rotate, compress and delete as much as is needed."""
         self._unfinished.unlink(missing_ok=True)
         self._expire()
-        self._check()
-        while plain := [each for each in self._rotated() if each.early and each.path.suffix != ".gz"]:
-            can_wait = abs(time.time() - plain[0].time) < _PLAIN and self._report["used"] < self._report["room"] / 2
-            if not self._reopen(plain[0].path) or can_wait:
+        self._enforce_limit()
+        while uncompressed := [file for file in self._rotated() if file.early and file.path.suffix != ".gz"]:
+            can_wait = (
+                abs(time.time() - uncompressed[0].time) < _COMPRESS_DELAY and self._report["used"] < self._report["room"] / 2
+            )
+            if not self._reopen(uncompressed[0].path) or can_wait:
                 break
-            self._compress(plain[0].path)
-            self._check()
+            self._compress(uncompressed[0].path)
+            self._enforce_limit()
         return 0
 
     def _expire(self) -> None:
         """Delete the files whose retention period has ended. For files found by the first run, it starts at that run."""
-        before, uptime, names = self._ages, time.monotonic(), [_name(each.path) for each in self._rotated()]
+        before, uptime, names = self._ages, time.monotonic(), [_name_without_gz(file.path) for file in self._rotated()]
         self._ages = (
             before.advanced(names, uptime) if before else audit_ages.Ages(Elapsed(0, uptime), dict.fromkeys(names, 0))
         )
@@ -114,65 +116,67 @@ class AuditLog:
             for suffix in ("", ".gz"):
                 self._current.with_name(name + suffix).unlink(missing_ok=True)
             print(f"Deleted {name}: it was kept for {self._limits.audit_days} days", flush=True)
-        if not before or before.seen != self._ages.seen or abs(uptime - before.clock.uptime) > _SAVE:
+        if not before or before.seen != self._ages.seen or abs(uptime - before.clock.uptime) > _SAVE_INTERVAL:
             with suppress(OSError):  # a full disk must not stop the job
                 audit_ages.write(self._ages_file, self._ages)
 
-    def _check(self) -> None:
+    def _enforce_limit(self) -> None:
         """Rotate the current file if it is large, delete files that exceed the limit, and write the report."""
-        used, room = self._measure()
+        used, capacity = self._measure()
         early = self._current.with_name(f"{self._current.name}-early-{time.strftime('%Y%m%d')}-{int(time.time())}")
         taken = early.exists() or Path(f"{early}.gz").exists()
-        if _size(self._current) > max(MB, (room - self._history()) / _PARTS) and not taken:
+        if _size(self._current) > max(MB, (capacity - self._history_bytes()) / _PARTS) and not taken:
             self._current.rename(early)
             self._reopen(early)
         self._report.setdefault("since", time.time())
-        if is_future(self._report.get("deleted", 0), time.time()):  # its alert would last until then
+        if is_future(self._report.get("deleted", 0), time.time()):  # otherwise the alert would last until that future date
             self._report["deleted"] = time.time()
-        used, room = self._measure()
-        # Compress first: one file may wait for that, unless the disk is nearly full.
-        waiting = [each.size for each in self._counted() if each.early and each.path.suffix != ".gz"]
+        used, capacity = self._measure()
+        # Prefer compression to deletion: do not count one file that awaits compression, unless the disk is nearly full.
+        waiting = [file.size for file in self._counted() if file.early and file.path.suffix != ".gz"]
         if waiting and settings.free(self._current.parent) > 2 * waiting[0]:
             used -= waiting[0]
-        for each in to_delete(self._counted(), used - self._limits.audit, used - room):
-            each.path.unlink(missing_ok=True)
+        for file in to_delete(self._counted(), used - self._limits.audit, used - capacity):
+            file.path.unlink(missing_ok=True)
             self._report["deleted"] = time.time()
-            print(f"Deleted {each.path.name} early, because the audit log is out of disk space", flush=True)
+            print(f"Deleted {file.path.name} early, because the audit log is out of disk space", flush=True)
         self._publish()
 
     def _measure(self) -> tuple[int, int]:
         """Return the bytes that count against the limit, and the bytes that they may take on this disk."""
-        used = sum(each.size for each in self._counted()) + _size(self._current)
+        used = sum(file.size for file in self._counted()) + _size(self._current)
         directory = self._current.parent
         shared = directory.stat().st_dev == self._limits.data_dir.stat().st_dev
         free = settings.free(directory)
         spare = free - (KEEP_FREE * self._limits.reserve if shared else (used + free) / _PARTS)
-        least = self._history() + self._limits.reserve / _PARTS if shared else 0  # a full disk must not erase the log
-        return used, int(min(self._limits.audit, max(least, used + spare)))
+        minimum = (
+            self._history_bytes() + self._limits.reserve / _PARTS if shared else 0
+        )  # a full disk must not erase the log
+        return used, int(min(self._limits.audit, max(minimum, used + spare)))
 
-    def _history(self) -> int:
+    def _history_bytes(self) -> int:
         """Return the bytes of the counted files that a flood did not cause."""
         counted = self._counted()
-        return sum(each.size for each in set(counted) - set(_of_floods(counted)))
+        return sum(file.size for file in set(counted) - set(_flood_files(counted)))
 
     def _counted(self) -> list[Rotated]:
         """Return the files that were rotated after the first run of this job. It deletes no others early."""
         since = self._report.get("since", time.time())
         if is_future(since, time.time()):
-            return [each for each in self._rotated() if each.early or each.seen]
-        return [each for each in self._rotated() if each.early or each.time > since]
+            return [file for file in self._rotated() if file.early or file.seen]
+        return [file for file in self._rotated() if file.early or file.time > since]
 
     def _rotated(self) -> list[Rotated]:
         named = ((path, _ROTATED.search(path.name)) for path in self._current.parent.glob(f"{self._current.name}-*"))
         seen, now = (self._ages.seen, self._ages.clock.seconds) if self._ages else ({}, 0.0)
         return sorted(
-            Rotated(int(name[2]), bool(name[1]), _size(path), path, seen.get(_name(path), now))
+            Rotated(int(name[2]), bool(name[1]), _size(path), path, seen.get(_name_without_gz(path), now))
             for path, name in named
             if name
         )
 
     def _reopen(self, rotated: Path) -> bool:
-        """Let the server open the current file. Return whether it has stopped writing to a rotated one."""
+        """Make the server reopen its audit file. Return whether it has stopped writing to the rotated file."""
         if _size(self._current):
             return True
         self._current.touch(0o640)
@@ -181,15 +185,15 @@ class AuditLog:
             with closing(http_client.UnixConnection(self._limits.socket, 5)) as server:
                 server.connect()
                 os.kill(server.pid, signal.SIGHUP)
-        except (FileNotFoundError, ConnectionRefusedError, ProcessLookupError):  # it does not run
+        except (FileNotFoundError, ConnectionRefusedError, ProcessLookupError):  # the server is not running
             return True
-        deadline = time.monotonic() + _REOPEN
+        deadline = time.monotonic() + _REOPEN_TIMEOUT
         while not _size(self._current) and time.monotonic() < deadline:
             time.sleep(0.05)
         return bool(_size(self._current)) or _size(rotated) == size
 
     def _compress(self, path: Path) -> None:
-        """Compress a file. A flood can be faster than that, so the limit is checked each second."""
+        """Compress a file. The log can grow faster than it is compressed, so the size limit is enforced every second."""
         checked = time.monotonic()
         try:
             with path.open("rb") as plain, gzip.open(self._unfinished, "wb", compresslevel=3) as packed:
@@ -197,7 +201,7 @@ class AuditLog:
                 while block := plain.read(MB):
                     packed.write(block)
                     if time.monotonic() - checked > 1:
-                        self._check()
+                        self._enforce_limit()
                         checked = time.monotonic()
                         if not path.exists():
                             return
@@ -210,11 +214,11 @@ class AuditLog:
             self._unfinished.unlink(missing_ok=True)
 
     def _publish(self) -> None:
-        used, room = self._measure()
-        self._report |= {"checked": time.time(), "used": used, "room": room}
+        used, capacity = self._measure()
+        self._report |= {"checked": time.time(), "used": used, "room": capacity}
         lines = [
             metrics.line("secrets_audit_bytes", used),
-            metrics.line("secrets_audit_room_bytes", room),
+            metrics.line("secrets_audit_room_bytes", capacity),
             metrics.line("secrets_audit_deleted_timestamp_seconds", round(self._report.get("deleted", 0))),
             metrics.line("secrets_limits_checked_timestamp_seconds", round(time.time()), part=JOB),
         ]
@@ -223,7 +227,7 @@ class AuditLog:
             metrics.write(self._limits.metrics / JOB / "metrics.prom", lines)
 
 
-def _name(path: Path) -> str:
+def _name_without_gz(path: Path) -> str:
     return path.name.removesuffix(".gz")
 
 

@@ -27,22 +27,22 @@ from .stops import VO_SLOTS, Stops
 from .tally import SMALL, Tally, key, names_key
 
 JOB = "budgets"
-_RECOUNT, _RECOUNT_STOPPED = 3600, 300  # seconds between two counts without a write
-_REST = 10  # times as long as a count took, until the next
-_HANDED_OVER = 20  # the largest counts of lockers and wrapped responses, for the next active node
+_RECOUNT_INTERVAL, _RECOUNT_INTERVAL_BLOCKED = 3600, 300  # seconds between routine measurements of the storage
+_RECOUNT_PAUSE_FACTOR = 10  # after a measurement, wait at least this many times as long as it took
+_MAX_SHARED_COUNTS = 20  # so many of the largest locker and wrapping counts are saved for the next active node
 
 
-def run(known: Settings, limits: Limits) -> int:
+def run(settings: Settings, limits: Limits) -> int:
     """Check once, and write the report. Return 1 if that has failed."""
     with (limits.state / JOB / "lock").open("a") as lock:
         fcntl.flock(lock, fcntl.LOCK_EX)
         before: dict[str, Any] = {"checked": time.time()} | json_files.read(limits.report_file(JOB))
         report = dict(before)
         try:
-            api = Api(known, next(each for each in known.members if each.name == limits.node))
+            api = Api(settings, next(member for member in settings.members if member.name == limits.node))
             report = _check(api, limits, report) | {"checked": time.time()}
         except (BackupError, OSError, sqlite3.Error) as error:
-            if type(error) is sqlite3.DatabaseError:  # it is damaged
+            if type(error) is sqlite3.DatabaseError:  # the database is damaged
                 (limits.state / JOB / "tally.db").unlink()
             report["problem"] = str(error)
             if isinstance(error, ForbiddenError):
@@ -55,25 +55,25 @@ def _check(api: Api, limits: Limits, before: dict[str, Any]) -> dict[str, Any]:
     """Return the new report. A block of all users is recorded in `before` at once, because later steps can fail."""
     leader, low = api.leader(), disks.is_low(limits, was_low=bool(before.get("low")))
     if not leader.get("is_self"):
-        told = disks.tell(api, limits, before.get("told", {}), low=low) if leader.get("leader_address") else {}
-        return {"low": low, "told": told}
-    stays = _why_it_stays(api) if low else ""
-    if low and not stays:
+        disk_report = disks.tell(api, limits, before.get("told", {}), low=low) if leader.get("leader_address") else {}
+        return {"low": low, "told": disk_report}
+    stay_reason = _try_step_down(api) if low else ""
+    if low and not stay_reason:
         print("This node has stepped down, because its disk is nearly full")
         return {"low": low}
     file, term = limits.state / JOB / "tally.db", str(leader.get("active_time"))
     if before.get("term") != term:  # other nodes have been active, or the host has started again
         file.unlink(missing_ok=True)
         before["term"] = term
-    if low or before.get("everybody"):  # first, because all that follows needs space
-        before |= _brake(api, limits, low=low)
+    if low or before.get("everybody"):  # block first, because the following steps need disk space
+        before |= _update_global_block(api, limits, low=low)
     with closing(sqlite3.connect(file)) as database, database:
         stops = Stops(api)
-        job = _Active(api, limits, stops, Tally(database, limits.largest, stops.folder_of), low)
-        return job.check(before, database) | {"term": term, "stays_active": stays}
+        job = _ActiveNodeRun(api, limits, stops, Tally(database, limits.largest, stops.folder_of), low)
+        return job.check(before, database) | {"term": term, "stays_active": stay_reason}
 
 
-def _why_it_stays(api: Api) -> str:
+def _try_step_down(api: Api) -> str:
     """Step down, or return why not. An error must not keep the writes from being blocked."""
     try:
         return disks.step_down(api)
@@ -81,7 +81,7 @@ def _why_it_stays(api: Api) -> str:
         return str(error)
 
 
-def _brake(api: Api, limits: Limits, *, low: bool) -> dict[str, Any]:
+def _update_global_block(api: Api, limits: Limits, *, low: bool) -> dict[str, Any]:
     """Block or allow the writes of all users, and return that part of the report."""
     everybody = low or disks.most_are_low(api)
     Stops(api).stop_everybody(stop=everybody)
@@ -89,7 +89,7 @@ def _brake(api: Api, limits: Limits, *, low: bool) -> dict[str, Any]:
 
 
 @dataclass
-class _Active:
+class _ActiveNodeRun:
     """One run on the active node. `low`: whether its disk is low."""
 
     api: Api
@@ -102,42 +102,44 @@ class _Active:
         """Return the new report."""
         if not self.tally.kept("audit"):
             self.api.log_sizes()
-            self._take_over()
+            self._load_lasting_counts()
         changed = self.tally.follow(self.limits.audit_file)
-        if changed and self.api.log_sizes():  # a restore has turned that off, so each request has counted as the largest
+        if changed and self.api.log_sizes():  # a restore had disabled size logging, so discard the inflated counts
             database.rollback()
             self.tally.keep("audit", {"read": None, "offsets": {}})
             self.tally.follow(self.limits.audit_file)
         database.commit()
-        if "problem" in before:  # that run may have changed the groups
+        if "problem" in before:  # the last run failed, and may have changed only some of the groups
             self.tally.keep("applied", {})
         count, stopping = Count(**self.tally.kept("count")), bool(before.get("stopped") or before.get("everybody"))
         if self._is_due(count, stopping=stopping):
             count = self._count(count)
         elif not (changed or stopping or "problem" in before or rules.decide(self.limits, count, [])):
-            return dict(before)  # without a login
+            return dict(before)  # nothing to do, so avoid a login
         return self._enforce(count)
 
     def _is_due(self, count: Count, *, stopping: bool) -> bool:
         """Return whether to measure the storage now. That reads all data, so it waits until it can change a decision."""
         age, grown = time.monotonic() - count.ended, self.tally.uncounted()
-        doubt = any(count.stored.get(each, 0) + size > count.budget(self.limits, each) for each, size in grown.items())
-        doubt |= bool(self.tally.kept("unmeasured"))
-        old = age > (_RECOUNT_STOPPED if stopping else _RECOUNT)
-        return not count.ended or (age >= _REST * count.took and (doubt or old))
+        may_exceed = any(
+            count.stored.get(folder, 0) + size > count.budget(self.limits, folder) for folder, size in grown.items()
+        )
+        may_exceed |= bool(self.tally.kept("unmeasured"))
+        is_old = age > (_RECOUNT_INTERVAL_BLOCKED if stopping else _RECOUNT_INTERVAL)
+        return not count.ended or (age >= _RECOUNT_PAUSE_FACTOR * count.took and (may_exceed or is_old))
 
     def _count(self, last: Count) -> Count:
         began = time.monotonic()
         self.tally.start_count()
         with ThreadPoolExecutor(1) as pool:
-            counting = pool.submit(_add_up, self.api.secrets())
-            while wait([counting], self.limits.interval).not_done:  # much data takes minutes, and users go on writing
+            counting = pool.submit(_sum_sizes, self.api.secrets())
+            while wait([counting], self.limits.interval).not_done:  # this can take minutes, and users keep writing
                 self.tally.follow(self.limits.audit_file)
                 self.low |= disks.is_low(self.limits, was_low=False)
                 if last.ended:
                     self._enforce(last)
                 else:
-                    _brake(self.api, self.limits, low=self.low)
+                    _update_global_block(self.api, self.limits, low=self.low)
         stored, sizes = counting.result()
         self.tally.follow(self.limits.audit_file)
         self.tally.end_count(began, sizes)
@@ -148,43 +150,46 @@ class _Active:
 
     def _enforce(self, count: Count) -> dict[str, Any]:
         """Block and unblock requests, and return the report."""
-        report, sent = _brake(self.api, self.limits, low=self.low), self.tally.sent()
-        broken = rules.decide(self.limits, count, sent)
-        told = [asdict(stop) for stop in broken]
-        if self.tally.kept("applied") != (applied := {"count": count.ended, "stops": told}):  # each user costs API calls
-            people = [stop for stop in broken if stop.folder.startswith("users/")]
-            suspended = [stop.folder for stop in people if stop.place == rules.WRAPPED]
-            self.stops.stop_people(people, self.tally.wrapped_from(suspended))
+        report, sent = _update_global_block(self.api, self.limits, low=self.low), self.tally.sent()
+        exceeded = rules.decide(self.limits, count, sent)
+        records = [asdict(stop) for stop in exceeded]
+        # Skip if unchanged, because each user costs API calls.
+        if self.tally.kept("applied") != (applied := {"count": count.ended, "stops": records}):
+            user_blocks = [stop for stop in exceeded if stop.folder.startswith("users/")]
+            suspended = [stop.folder for stop in user_blocks if stop.place == rules.WRAPPED]
+            self.stops.stop_people(user_blocks, self.tally.wrapped_from(suspended))
             self.tally.keep("applied", applied)
-        over = [stop.folder.removeprefix("vos/") for stop in broken if stop.folder.startswith("vos/")]
-        writers = [(vo, entity) for vo, entity in self.tally.writers() if report["everybody"] or vo in over]
-        vos = list(dict.fromkeys([*(vo for vo, _ in writers), *over]))[:VO_SLOTS]
+        full_vos = [stop.folder.removeprefix("vos/") for stop in exceeded if stop.folder.startswith("vos/")]
+        writers = [(vo, entity) for vo, entity in self.tally.writers() if report["everybody"] or vo in full_vos]
+        vos = list(dict.fromkeys([*(vo for vo, _ in writers), *full_vos]))[:VO_SLOTS]
         self.stops.stop_vos(vos, [entity for vo, entity in writers if vo in vos])
-        self._hand_over(sent)
-        return report | {"stops": told, "stopped": {each["folder"]: each for each in told}}
+        self._save_lasting_counts(sent)
+        return report | {"stops": records, "stopped": {record["folder"]: record for record in records}}
 
-    def _hand_over(self, sent: Iterable[Sent]) -> None:
+    def _save_lasting_counts(self, sent: Iterable[Sent]) -> None:
         """Store the counts that last for days. Otherwise each change of the active node would reset them."""
-        largest = sorted((each for each in sent if each.period == LIFE), key=lambda each: -each.size)[:_HANDED_OVER]
+        largest = sorted((count for count in sent if count.period == LIFE), key=lambda count: -count.size)[
+            :_MAX_SHARED_COUNTS
+        ]
         rows: dict[str, list[object]] = {"rows": [], "guesses": []}
-        for each in largest:
-            rows["guesses" if each.is_guess else "rows"].append([each.person, each.place, self.tally.parts(each)])
-        fields, now = {name: json.dumps(each) for name, each in rows.items()}, time.monotonic()
+        for count in largest:
+            rows["guesses" if count.is_guess else "rows"].append([count.person, count.place, self.tally.parts(count)])
+        fields, now = {name: json.dumps(values) for name, values in rows.items()}, time.monotonic()
         if self.tally.kept("lasting") != (stored := {**fields, "hour": now // 3600}):
             self.api.store("lasting", {**fields, "monotonic": now, "date": time.time()})
             self.tally.keep("lasting", stored)
 
-    def _take_over(self) -> None:
-        """Read what `_hand_over` has stored. A wrong date can end these counts early, or prolong them by an hour."""
-        if found := self.api.record("lasting"):
-            shift = time.monotonic() - found["monotonic"] - max(0, time.time() - found["date"])
-            for person, place, parts in json.loads(found["rows"]) + json.loads(found.get("guesses", "[]")):
+    def _load_lasting_counts(self) -> None:
+        """Load the counts that the previous active node saved. A wrong clock can end them early, or add up to an hour."""
+        if record := self.api.record("lasting"):
+            shift = time.monotonic() - record["monotonic"] - max(0, time.time() - record["date"])
+            for user, place, parts in json.loads(record["rows"]) + json.loads(record.get("guesses", "[]")):
                 for until, size in parts:
-                    self.tally.add(Sent(person, place, LIFE, size), until + shift)
+                    self.tally.add(Sent(user, place, LIFE, size), until + shift)
 
 
-def _add_up(secrets: Iterable[tuple[str, int]]) -> tuple[dict[str, int], dict[str, int]]:
-    """Return the size of each folder; and by `key`, that of its names and of each secret that is not small."""
+def _sum_sizes(secrets: Iterable[tuple[str, int]]) -> tuple[dict[str, int], dict[str, int]]:
+    """Return the size of each folder, and a map from `key` to the size of each large secret and of each folder's names."""
     folders, sizes = Counter[str](), Counter[str]()
     for path, size in secrets:
         folder = rules.folder_of(path)
@@ -198,7 +203,8 @@ def _add_up(secrets: Iterable[tuple[str, int]]) -> tuple[dict[str, int], dict[st
 def _publish(limits: Limits, before: Mapping[str, Any], report: Mapping[str, Any]) -> None:
     """Log what has changed, and write the report and the metrics."""
     stops, earlier = (
-        {(one["folder"], one["reason"], one["place"]): one for one in each.get("stops", ())} for each in (report, before)
+        {(stop["folder"], stop["reason"], stop["place"]): stop for stop in source.get("stops", ())}
+        for source in (report, before)
     )
     for folder, reason, place in stops.keys() - earlier.keys():
         used, budget = (stops[folder, reason, place][name] / MB for name in ("used", "budget"))

@@ -9,10 +9,11 @@ from typing import NamedTuple
 from .settings import Limits
 
 LOCKERS, WRAPPED = "lockers", "wrapped"  # places where a user stores data, apart from the folders
-GUESSED = "guessed"  # another place: wrapped responses of lockers whose size is not known
-# How long something counts. The last means until the TTL of its locker or wrapped response is over.
+GUESSED = "guessed"  # a pseudo-place for wrapped locker responses whose size is unknown
+# The periods over which writes are counted. LIFE lasts until the locker or wrapped response expires.
 HOUR, DAY, LIFE = "hour", "day", "life"
-# Times the hourly limit, and times the user's quota. The bound in the docs is calculated from them.
+# The limit for each period, as a multiple of the hourly limit (folders) or of the user's quota (other places).
+# The worst case in docs/budgets.md is calculated from these.
 _FOLDER_FACTORS, _OTHER_FACTORS = {HOUR: 1, DAY: 4}, {DAY: 1, LIFE: 3}
 
 
@@ -32,13 +33,13 @@ class Sent(NamedTuple):
 
 @dataclass(frozen=True)
 class Count:
-    """The sizes in a snapshot.
+    """A measurement of the folders' sizes, taken from a snapshot.
 
     Attributes:
-        stored: by folder.
-        first: large folders at the first count of this cluster.
-        ended: when, by `time.monotonic`. 0: nothing was counted yet.
-        took: seconds.
+        stored: the size of each folder.
+        first: the sizes of large folders at this cluster's first measurement.
+        ended: when the measurement ended, by `time.monotonic`; 0 if there has been none.
+        took: its duration in seconds.
     """
 
     stored: Mapping[str, int] = field(default_factory=dict)
@@ -58,10 +59,10 @@ class Stop:
     Attributes:
         folder: the one that stores too much, or that of the user who has sent too much.
         reason: `stored`, `written` or `wrapped`.
-        used: the count.
-        budget: its limit.
+        used: the bytes that were stored or sent.
+        budget: the limit in bytes.
         place: a folder, `LOCKERS`, `WRAPPED` or `GUESSED`.
-        period: empty for `stored`.
+        period: `HOUR`, `DAY` or `LIFE`; empty if the reason is `stored`.
     """
 
     folder: str
@@ -79,17 +80,19 @@ def periods(place: str) -> Iterable[str]:
 
 def decide(limits: Limits, count: Count, sent: Iterable[Sent]) -> list[Stop]:
     """Return the limits that are exceeded. Pure function."""
-    found = [Stop(folder, "stored", size, count.budget(limits, folder), folder) for folder, size in count.stored.items()]
-    for person, place, period, size in sent:
+    candidates = [
+        Stop(folder, "stored", size, count.budget(limits, folder), folder) for folder, size in count.stored.items()
+    ]
+    for user, place, period, size in sent:
         if place in (LOCKERS, WRAPPED, GUESSED):
-            limit = count.budget(limits, person) * _OTHER_FACTORS[period]
+            limit = count.budget(limits, user) * _OTHER_FACTORS[period]
         elif period == LIFE:  # wrapped responses from a folder, before a snapshot has measured them
-            limit = count.budget(limits, person)
-        else:  # it grows with the quota of the user or of the folder
-            grown = (limits.hourly * count.budget(limits, each) // limits.default(each) for each in (person, place))
-            limit = max(limits.hourly, *grown) * _FOLDER_FACTORS[period]
-        found.append(Stop(person, "wrapped" if place in (WRAPPED, GUESSED) else "written", size, limit, place, period))
-    return sorted(each for each in found if each.used > each.budget)
+            limit = count.budget(limits, user)
+        else:  # the write limit scales with the quota of the user or of the folder
+            scaled = (limits.hourly * count.budget(limits, stop) // limits.default(stop) for stop in (user, place))
+            limit = max(limits.hourly, *scaled) * _FOLDER_FACTORS[period]
+        candidates.append(Stop(user, "wrapped" if place in (WRAPPED, GUESSED) else "written", size, limit, place, period))
+    return sorted(stop for stop in candidates if stop.used > stop.budget)
 
 
 def folder_of(path: str) -> str:

@@ -32,11 +32,11 @@ class Limits:
         largest: size of the largest request that the server accepts.
         audit: limit of all audit files together.
         audit_days: how long audit files are kept.
-        audit_file: the one that the server writes.
-        data_dir: of Raft.
-        socket: of the server.
-        state: has a directory for each job, `budgets` and `audit-limit`.
-        metrics: has the same two, for the node exporter.
+        audit_file: the audit file that the server currently writes.
+        data_dir: Raft's data directory.
+        socket: the server's Unix socket.
+        state: the state directory, with a subdirectory for each job: `budgets` and `audit-limit`.
+        metrics: the node exporter's directory, with the same two subdirectories.
     """
 
     node: str
@@ -68,14 +68,14 @@ def load(directory: Path) -> Limits:
     """Read the settings.
 
     Raises:
-        BackupError: they are missing or not as the role writes them.
+        BackupError: the file is missing or invalid.
     """
     try:
-        given = json.loads((directory / FILE).read_text())
-        paths = {name: Path(given[name]) for name in ("audit_file", "data_dir", "socket", "state", "metrics")}
+        values = json.loads((directory / FILE).read_text())
+        paths = {name: Path(values[name]) for name in ("audit_file", "data_dir", "socket", "state", "metrics")}
         with suppress(OSError):  # the jobs report a missing directory
-            given["reserve"] = min(given["reserve"], shutil.disk_usage(paths["data_dir"]).total // 3)
-        return Limits(**given | paths)
+            values["reserve"] = min(values["reserve"], shutil.disk_usage(paths["data_dir"]).total // 3)
+        return Limits(**values | paths)
     except (OSError, ValueError, TypeError, KeyError) as error:
         raise BackupError(f"{directory / FILE} cannot be used ({error}): run egi.secrets.deploy.backup") from None
 

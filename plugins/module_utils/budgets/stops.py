@@ -10,24 +10,24 @@ from ..backup_base.errors import BackupError
 from .api import Api
 from .rules import GUESSED, LOCKERS, WRAPPED, Stop
 
-# Each is a group, and its policy. The users' commands find the cause of a refusal by these names.
-STOPPED = "egi-secrets-stopped"  # writes to the own folder, which stores too much
+# Each name is both a group and its policy. The client recognises the cause of a refusal by these names. They block:
+STOPPED = "egi-secrets-stopped"  # writes to the user's folder, because it exceeds its quota
 STOPPED_VOS = "egi-secrets-stopped-vos"  # writes to VOs that store too much
-PAUSED = "egi-secrets-paused"  # writes to the own folder, after too many of them
+PAUSED = "egi-secrets-paused"  # writes to the user's folder, because the user has written too much
 PAUSED_VOS = "egi-secrets-paused-vos"  # the same for VOs
 PAUSED_LOCKERS = "egi-secrets-paused-lockers"  # new lockers, and writes to lockers
 SUSPENDED = "egi-secrets-suspended"  # reads too, after too many wrapped responses
 SUSPENDED_LOCKERS = "egi-secrets-suspended-lockers"  # reads of lockers, if the size of those responses is a guess
-BRAKE = (PAUSED_LOCKERS, STOPPED)  # the policy `default` ends with these while all users are blocked
+BRAKE = (PAUSED_LOCKERS, STOPPED)  # appended to the policy `default` while all users are blocked
 
-VO_SLOTS = 32  # VOs that a group can name at the same time
-LOGINS = ("jwt", "oidc", "vo")  # a user has an entity for each
-_MOST_WRITERS = 2000  # a group must fit into one entry of Raft
+VO_SLOTS = 32  # the maximum number of VOs that one group can block
+LOGINS = ("jwt", "oidc", "vo")  # auth mounts; a user has an entity for each
+_MAX_WRITERS = 2000  # a group must fit into one entry of Raft
 
 
 def joined(*policies: str) -> str:
     """Return the text of a policy that has the rules of several."""
-    return "\n\n".join(each.strip() for each in policies)
+    return "\n\n".join(policy.strip() for policy in policies)
 
 
 def without(policy: str, brake: Sequence[str]) -> str:
@@ -38,7 +38,7 @@ def without(policy: str, brake: Sequence[str]) -> str:
 
 
 class Stops:
-    """The groups of the cluster. Each method can raise BackupError."""
+    """Manages the groups and policies that block requests. Each method can raise BackupError."""
 
     def __init__(self, api: Api) -> None:
         self._ask = api.ask
@@ -46,7 +46,9 @@ class Stops:
     def folder_of(self, entity: str) -> str:
         """Return `users/<subject>`; empty if the entity does not belong to a user."""
         aliases = self._ask("POST", "identity/lookup/entity", {"id": entity}).get("aliases") or ()
-        return next((f"users/{each['name']}" for each in aliases if each["mount_accessor"] in self._accessors.values()), "")
+        return next(
+            (f"users/{alias['name']}" for alias in aliases if alias["mount_accessor"] in self._accessors.values()), ""
+        )
 
     def stop_people(self, stops: Iterable[Stop], wrapped_from: Sequence[str]) -> None:
         """Apply these blocks, and remove all others.
@@ -65,7 +67,7 @@ class Stops:
             if group == PAUSED_VOS:
                 vos[group].append(stop.place.removeprefix("vos/"))
             members[group] |= self._entities(self._aliases(stop.folder.removeprefix("users/")))
-        members[PAUSED_LOCKERS] |= members[SUSPENDED_LOCKERS]  # by this group, the users' commands name the cause
+        members[PAUSED_LOCKERS] |= members[SUSPENDED_LOCKERS]  # the client needs this group to report the cause
         for name, entities in members.items():
             exempt = self._operators if entities and name not in (STOPPED, PAUSED) else set()
             self._set_group(name, entities - exempt, vos.get(name, []))
@@ -74,16 +76,16 @@ class Stops:
         """Block writes to these VOs, for the given entities and for those that are already blocked."""
         members: set[str] = set()
         if vos:
-            known = set(self._group(STOPPED_VOS).get("member_entity_ids") or ())
-            new = self._entities({"id": each} for each in set(writers[:_MOST_WRITERS]) - known)
-            members = (known | new) - self._operators
+            current = set(self._group(STOPPED_VOS).get("member_entity_ids") or ())
+            new = self._entities({"id": entity} for entity in set(writers[:_MAX_WRITERS]) - current)
+            members = (current | new) - self._operators
         self._set_group(STOPPED_VOS, members, vos)
 
     def stop_everybody(self, *, stop: bool) -> None:
         """Block or allow the writes of all users and lockers."""
-        default, *brake = (self._ask("GET", f"sys/policies/acl/{each}").get("policy", "") for each in ("default", *BRAKE))
-        plain = without(default, brake)
-        if (wanted := joined(plain, *brake) if stop else plain) != default.strip():
+        default, *brake = (self._ask("GET", f"sys/policies/acl/{name}").get("policy", "") for name in ("default", *BRAKE))
+        base_policy = without(default, brake)
+        if (wanted := joined(base_policy, *brake) if stop else base_policy) != default.strip():
             self._ask("POST", "sys/policies/acl/default", {"policy": wanted})
 
     @cached_property
@@ -102,7 +104,7 @@ class Stops:
 
     def _entities(self, lookups: Iterable[Mapping[str, str]]) -> set[str]:
         """Return the ids of the entities that exist. The server rejects a group with an unknown member."""
-        return {found["id"] for each in lookups if (found := self._ask("POST", "identity/lookup/entity", each))}
+        return {entity["id"] for lookup in lookups if (entity := self._ask("POST", "identity/lookup/entity", lookup))}
 
     def _group(self, name: str) -> dict[str, Any]:
         if not (group := self._ask("GET", f"identity/group/name/{name}")):

@@ -97,12 +97,12 @@ def node(request, tmp_path_factory):
     """A node with quotas of 1 MB. The folder OLD exceeds its quota before the job first runs."""
     home = tmp_path_factory.mktemp("limits")
     with running(home, request.param, vault_config_older_folders=True) as service, pytest.MonkeyPatch.context() as patch:
-        patch.setattr(budgets, "_REST", 0)
+        patch.setattr(budgets, "_RECOUNT_PAUSE_FACTOR", 0)
         clock = Clock()
         for module in (budgets, tally):
             patch.setattr(module, "time", clock)
-        patch.setattr(audit_log, "_PLAIN", 0)
-        patch.setattr(audit_log, "_REOPEN", 0.5)
+        patch.setattr(audit_log, "_COMPRESS_DELAY", 0)
+        patch.setattr(audit_log, "_REOPEN_TIMEOUT", 0.5)
         server, root, role = service.server.cluster.servers[0], service.server.client(), "auth/approle/role/backup"
         for name in ("approle", "budgets", "audit-limit"):
             (home / name).mkdir()
