@@ -1400,15 +1400,15 @@
 - fault: A stolen host pushes out the backups of other hosts with its own.
   promise: docs/backup.md, a stolen member cannot remove backups
   file: plugins/module_utils/programs/backup/retention.py
-  old: "(int(arrived // length), each.sender)"
+  old: "(int(arrived // length), backup.sender)"
   new: '(int(arrived // length), "")'
   test: tests/unit/module_utils/programs/backup/test_retention.py::test_with_enough_disk_space_nothing_is_pruned_early
 
 - fault: A stolen host erases its older backups within hours, by sending large ones.
   promise: docs/backup.md, older backups go at a bounded rate
   file: plugins/module_utils/programs/backup/retention.py
-  old: "_PAUSE = 6 * HOUR"
-  new: "_PAUSE = 0"
+  old: "_PRUNE_INTERVAL = 6 * HOUR"
+  new: "_PRUNE_INTERVAL = 0"
   test: tests/unit/module_utils/programs/backup/test_retention.py::test_a_flood_removes_older_backups_slowly
 
 - fault: One run with a wrong clock deletes the audit files.
@@ -1442,8 +1442,8 @@
 - fault: A rehearsal decrypts the secrets of all users on a node.
   promise: docs/runbooks/rehearse-restore.md, without users' secrets
   file: plugins/module_utils/programs/backup/opened.py
-  old: return bool(own and own.match(path))
-  new: return not own or bool(own.match(path))
+  old: return bool(selected and selected.match(path))
+  new: return not selected or bool(selected.match(path))
   test: tests/integration/programs/test_backup.py::test_an_opened_backup_has_no_tokens_and_one_folder_at_most
 
 - fault: Newer secrets are overwritten with those of a backup.
@@ -1498,15 +1498,15 @@
 - fault: Root on a node alters a rotated audit file, and replaces its digest on the other hosts.
   promise: docs/audit.md, altered and missing files
   file: plugins/module_utils/programs/backup/audit.py
-  old: 'first = {name: digest for name, digest in sent.items() if digest} | known.get("first", {})'
-  new: 'first = known.get("first", {}) | {name: digest for name, digest in sent.items() if digest}'
+  old: 'first = {name: digest for name, digest in sent.items() if digest} | record.get("first", {})'
+  new: 'first = record.get("first", {}) | {name: digest for name, digest in sent.items() if digest}'
   test: tests/integration/programs/test_backup.py::test_altered_and_removed_audit_files_are_found
 
 - fault: Nobody is told that an audit file was removed too early.
   promise: docs/audit.md, altered and missing files
   file: plugins/module_utils/programs/backup/audit.py
-  old: now) < kept - 1
-  new: now) > kept
+  old: now) < retention_days - 1
+  new: now) > retention_days
   test: tests/integration/programs/test_backup.py::test_altered_and_removed_audit_files_are_found
 
 - fault: A host that needs a reboot is not rebooted.

@@ -94,13 +94,13 @@
 - fault: Backups are pruned although the next one cannot fit.
   promise: docs/backup.md, it prunes nothing
   file: plugins/module_utils/programs/backup/retention.py
-  old: "if least > fits"
-  new: "if least < 0"
+  old: "if lowest_usage > fits"
+  new: "if lowest_usage < 0"
   test: tests/unit/module_utils/programs/backup/test_retention.py::test_nothing_is_pruned_if_the_next_backup_cannot_fit_anyway
 
 - fault: A guessed size blocks the reads of secrets.
   promise: docs/budgets.md, "estimates never block reads"
   file: plugins/module_utils/budgets/tally.py
-  old: "person, GUESSED, guessed"
-  new: "person, WRAPPED, guessed"
+  old: "user, GUESSED, guessed"
+  new: "user, WRAPPED, guessed"
   test: tests/integration/budgets/test_limits.py::test_wrapped_responses_of_estimated_size_suspend_only_lockers

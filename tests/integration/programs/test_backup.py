@@ -263,7 +263,7 @@ def test_truncated_altered_and_old_backups_are_detected(sites: Sites, service: C
 
 @pytest.mark.long
 def test_altered_and_removed_audit_files_are_found(sites: Sites, tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
-    monkeypatch.setattr(audit, "_CHANGING", 0)
+    monkeypatch.setattr(audit, "_SETTLE_TIME", 0)
     logs = tmp_path / "logs"
     logs.mkdir()
     days = [logs / f"audit.log-20261201-{time.time() - 86400 * day:.0f}" for day in (61, 30, 20, 10)]

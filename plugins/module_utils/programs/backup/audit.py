@@ -17,10 +17,10 @@ from ...common import audit_files, json_files
 from ...common.clocks import DAY
 
 _ROTATED = re.compile(r".+-\d{8}-(\d{10})")  # logrotate's name, with the time of the rotation; without .gz
-_CHANGING = 300.0  # seconds after a change in which the server or logrotate may still write to the file
-_BUDGET = 60.0  # seconds of reading for one backup. The next backup has the rest
-_MOST = 10_000  # files of one sender
-_MOST_MISSING = 1000  # that are remembered. A flood of the log must not make backups fail
+_SETTLE_TIME = 300.0  # seconds after a change in which the server or logrotate may still write to the file
+_TIME_LIMIT = 60.0  # seconds of hashing per backup. The remaining files are hashed for the next backup
+_MAX_FILES = 10_000  # per sender
+_MAX_MISSING = 1000  # missing files to remember, so that a flood of audit entries cannot make backups fail
 _DAMAGED = "damaged"  # in place of the digest of a file whose gzip cannot be read
 
 
@@ -28,8 +28,8 @@ class Now(NamedTuple):
     """The current time on the receiver.
 
     Attributes:
-        date: the earlier of its own clock and the cluster's, in seconds since the epoch. So neither can hide a missing file.
-        elapsed: by the clock of its history.
+        date: the earlier of its own time and the cluster's (epoch seconds), so that one wrong clock cannot hide a lost file.
+        elapsed: the elapsed time, by `History.clock`.
     """
 
     date: float
@@ -40,27 +40,31 @@ def digests(directory: Path, state: Path) -> dict[str, str]:
     """Return the SHA-256 of the uncompressed content of each rotated audit file.
 
     Args:
-        directory: with the audit files.
+        directory: the directory with the audit files.
         state: the program's state directory. It keeps the digests, so that a file is only read again after a change.
 
     Returns:
         The digests by name, without `.gz`. Empty for a file that was not read yet.
     """
-    known, found = json_files.read(state / "audit.json"), {}
+    cached, current = json_files.read(state / "audit.json"), {}
     begin = time.monotonic()
-    for path in sorted(directory.glob("*")):  # while logrotate compresses a file, both exist, and the whole one is first
+    for path in sorted(directory.glob("*")):  # during compression both files exist, and the complete one sorts first
         name = path.name.removesuffix(".gz")
-        if name in found or not _ROTATED.fullmatch(name):
+        if name in current or not _ROTATED.fullmatch(name):
             continue
         try:
             changed = path.stat().st_ctime
-            found[name] = known.get(name, ["", 0.0])
-            if changed != found[name][1] and abs(time.time() - changed) > _CHANGING and time.monotonic() - begin < _BUDGET:
-                found[name] = [_digest(path), changed]
+            current[name] = cached.get(name, ["", 0.0])
+            if (
+                changed != current[name][1]
+                and abs(time.time() - changed) > _SETTLE_TIME
+                and time.monotonic() - begin < _TIME_LIMIT
+            ):
+                current[name] = [_digest(path), changed]
         except OSError:  # logrotate has just removed it, or it cannot be read
-            found.pop(name, None)
-    json_files.write(state / "audit.json", found)
-    return {name: digest for name, (digest, _) in found.items()}
+            current.pop(name, None)
+    json_files.write(state / "audit.json", current)
+    return {name: digest for name, (digest, _) in current.items()}
 
 
 def remember(storage: Path, sender: str, sent: Mapping[str, str], days: int, now: Now) -> None:
@@ -74,18 +78,18 @@ def remember(storage: Path, sender: str, sent: Mapping[str, str], days: int, now
         now: when they were verified.
 
     Raises:
-        BackupError: it sends too many.
+        BackupError: the sender has too many audit files.
     """
     path = storage / f"{sender}.audit.json"
-    known = json_files.read(path)
-    first = {name: digest for name, digest in sent.items() if digest} | known.get("first", {})
-    seen = {name: known.get("seen", {}).get(name, now.elapsed) for name in first}
+    record = json_files.read(path)
+    first = {name: digest for name, digest in sent.items() if digest} | record.get("first", {})
+    seen = {name: record.get("seen", {}).get(name, now.elapsed) for name in first}
     gone = [name for name in first if name not in sent]
     expired = {name for name in gone if now.elapsed - seen[name] >= days * DAY}
-    for name in (*expired, *[each for each in gone if each not in expired][_MOST_MISSING:]):
+    for name in (*expired, *[file for file in gone if file not in expired][_MAX_MISSING:]):
         del first[name], seen[name]
-    if len({*first, *sent}) > _MOST:
-        raise BackupError(f"{sender} has more than {_MOST} rotated audit files")
+    if len({*first, *sent}) > _MAX_FILES:
+        raise BackupError(f"{sender} has more than {_MAX_FILES} rotated audit files")
     json_files.write(path, {"first": first, "last": sent, "seen": seen, "now": now})
 
 
@@ -96,23 +100,25 @@ def problems(storage: Path, days: Mapping[str, int]) -> dict[str, dict[str, list
         storage: directory for received backups.
         days: how long each sender keeps its files.
     """
-    found = {}
-    for sender, kept in days.items():
-        known = json_files.read(storage / f"{sender}.audit.json") or {"first": {}, "last": {}}
-        last, seen = known["last"], known.get("seen", {})
-        now = Now(*known.get("now", (time.time(), 0)))  # releases up to 1.1.0 wrote neither
-        found[sender] = {
+    by_sender = {}
+    for sender, retention_days in days.items():
+        record = json_files.read(storage / f"{sender}.audit.json") or {"first": {}, "last": {}}
+        last, seen = record["last"], record.get("seen", {})
+        now = Now(*record.get("now", (time.time(), 0)))  # releases up to 1.1.0 wrote neither `now` nor `seen`
+        by_sender[sender] = {
             "altered": [
                 name
-                for name, digest in known["first"].items()
+                for name, digest in record["first"].items()
                 if last.get(name) not in (None, "", digest) or last.get(name) == _DAMAGED
             ],
-            # This host learns of a file some hours after its rotation.
+            # Allow one day less, because this host learns of a file only hours after its rotation.
             "missing": [
-                name for name in known["first"] if name not in last and _age(name, seen.get(name, 0), now) < kept - 1
+                name
+                for name in record["first"]
+                if name not in last and _age(name, seen.get(name, 0), now) < retention_days - 1
             ],
         }
-    return found
+    return by_sender
 
 
 def _digest(path: Path) -> str:
@@ -124,6 +130,6 @@ def _digest(path: Path) -> str:
 
 
 def _age(name: str, seen: float, now: Now) -> float:
-    """Return the days since a file was rotated. Its name may have a date in the future, and this host may have been off."""
+    """Return a file's age in days: the larger of two estimates, because a clock may be wrong, or this host was off."""
     rotated = _ROTATED.fullmatch(name)
     return max(now.date - int(rotated[1]), now.elapsed - seen) / DAY if rotated else float("inf")

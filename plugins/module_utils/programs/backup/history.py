@@ -1,6 +1,6 @@
 """What a host remembers about the backups that it stores: history.json, beside them.
 
-The date in the name of a backup is only as good as the clock was. So order and age come from `clocks.Elapsed`.
+The date in a backup's name is wrong if the clock was wrong. So order and age come from `clocks.Elapsed`.
 """
 
 from __future__ import annotations
@@ -22,10 +22,10 @@ class Room:
 
     Attributes:
         newest: name of its newest verified backup.
-        credit: how many older backups may still be pruned to free space after that one.
-        size: what its backups may take, by the limit and the free space.
-        used: what they take.
-        needed: what they would take with all hours, days and months.
+        credit: how many older backups may still be pruned early, until the next backup arrives.
+        size: the space available to the sender, given its limit and the free disk space.
+        used: the space that its backups use.
+        needed: the space that a full set of hourly, daily and monthly backups would use.
         low_since: when the warning began; None while there is enough space.
         thinned: when an older backup was last pruned to free space; None: not during this warning.
     """
@@ -44,12 +44,12 @@ class History:
     """The history of the backups on a host.
 
     Attributes:
-        clock: its count begins with the date of the first run.
+        clock: the elapsed time, counted on from the date of the first run.
         arrived: name of each backup → when it arrived, by `clock`.
         periods: `hourly`, `daily` and `monthly` → the last periods that have had a verified backup.
         restored: date of the last restore of the cluster, in seconds since the epoch; 0 without one.
         before_restore: names of the backups that arrived before it.
-        rooms: by sender.
+        rooms: the disk space of each sender.
         raft_key: digest of Raft's TLS key in the newest backup; empty if it is not known.
         raft_key_seen: when the first and the last backup with that key were verified, by `clock`.
     """
@@ -110,7 +110,7 @@ def read(storage: Path) -> History | None:
     try:
         if content.pop("format") != FORMAT:
             return None
-        rooms = {sender: Room(**each) for sender, each in content["rooms"].items()}
+        rooms = {sender: Room(**fields) for sender, fields in content["rooms"].items()}
         return History(**content | {"clock": Elapsed(**content["clock"]), "rooms": rooms})
     except (KeyError, TypeError, AttributeError):
         return None

@@ -7,7 +7,7 @@ from pathlib import Path
 from ...backup_base.errors import BackupError
 from ...common import commands
 
-_SECONDS = 300.0  # for a command
+_COMMAND_TIMEOUT = 300.0  # seconds
 _SSHD_KEY = Path("/etc/ssh/ssh_host_ed25519_key.pub")
 
 
@@ -18,7 +18,7 @@ def public_keys(ssh_key: Path, gnupg_home: Path, host: str, *, create: bool) -> 
         ssh_key: file of the private SSH key.
         gnupg_home: directory of the PGP key.
         host: name for new keys.
-        create: False reads only; a missing key is then empty.
+        create: whether to create missing keys. If False, a missing key is returned as an empty string.
 
     Returns:
         `ssh_key`, `pgp_key` (armored), `host_key` of the host's SSH server, and `created`: whether a key is or would be new.
@@ -58,7 +58,7 @@ def _read(path: Path) -> str:
 
 
 def _run(command: list[str]) -> str:
-    done = commands.run(command, _SECONDS)
-    if done.returncode:
-        raise BackupError(f"{command[0]} failed: {' '.join(done.stderr.split())}")
-    return done.stdout
+    result = commands.run(command, _COMMAND_TIMEOUT)
+    if result.returncode:
+        raise BackupError(f"{command[0]} failed: {' '.join(result.stderr.split())}")
+    return result.stdout

@@ -42,37 +42,37 @@ def main() -> int:
     keys = commands.add_parser("keys", help="print this host's public keys as JSON")
     keys.add_argument("host")
     keys.add_argument("--create", action="store_true", help="create missing keys first")
-    given = parser.parse_args()
+    options = parser.parse_args()
     try:
-        if given.command == "keys":  # it has no settings yet
+        if options.command == "keys":  # runs before the settings are installed
             files = settings.DIRECTORY / settings.SSH_KEY, STATE / package.HOME
-            print(json.dumps(host_keys.public_keys(*files, given.host, create=given.create)))
+            print(json.dumps(host_keys.public_keys(*files, options.host, create=options.create)))
             return 0
-        if given.command == "limit-audit":
+        if options.command == "limit-audit":
             return audit_log.AuditLog(limits.load(settings.DIRECTORY)).run()
-        known = settings.load()
-        if given.command == "budgets":
-            return budgets.run(known, limits.load(known.directory))
-        if given.command == "receive":
-            print(receive.serve(known, given.sender, os.environ.get("SSH_ORIGINAL_COMMAND", ""), sys.stdin.buffer))
-        elif given.command == "status":
-            print(json.dumps(status(known, STATE)))
-        elif given.command == "reach":
-            for name, why in send.reach(known, STATE).items():
-                print(f"{known.host} cannot send backups to {name}: {why}.")
-        elif given.command == "open":
+        config = settings.load()
+        if options.command == "budgets":
+            return budgets.run(config, limits.load(config.directory))
+        if options.command == "receive":
+            print(receive.serve(config, options.sender, os.environ.get("SSH_ORIGINAL_COMMAND", ""), sys.stdin.buffer))
+        elif options.command == "status":
+            print(json.dumps(status(config, STATE)))
+        elif options.command == "reach":
+            for name, reason in send.reach(config, STATE).items():
+                print(f"{config.host} cannot send backups to {name}: {reason}.")
+        elif options.command == "open":
             signal.signal(signal.SIGTERM, lambda *_: sys.exit(1))  # so that the decrypted backup is removed
-            with opened.opened(known, STATE, given.backup, given.folder) as copy_of_cluster:
-                opened.serve(copy_of_cluster, STATE, opened.SOCKET, given.before)
+            with opened.opened(config, STATE, options.backup, options.folder) as copy_of_cluster:
+                opened.serve(copy_of_cluster, STATE, opened.SOCKET, options.before)
         else:
-            return work(known, STATE)
+            return work(config, STATE)
     except (BackupError, OSError) as error:
         print(error, file=sys.stderr)
         return 1
     return 0
 
 
-def work(known: settings.Settings, state: Path) -> int:
+def work(config: settings.Settings, state: Path) -> int:
     """Send a backup if one is due, and verify received ones. Return 1 if something failed."""
     with (state / "lock").open("w") as lock:
         try:
@@ -80,48 +80,48 @@ def work(known: settings.Settings, state: Path) -> int:
         except BlockingIOError:
             print("The previous run is still in progress, so this run does nothing.", flush=True)
             return 0
-        for left in state.glob("tmp*"):  # by a run that was killed
-            shutil.rmtree(left)
+        for leftover in state.glob("tmp*"):  # from a killed run
+            shutil.rmtree(leftover)
         # A backup can grow when it is decrypted and unpacked. It must not fill the disk, which the server may use too.
         disk = os.statvfs(state)
         resource.setrlimit(resource.RLIMIT_FSIZE, (disk.f_bavail * disk.f_frsize // 4,) * 2)
-        if send.read_unreached(state):  # the status names them until they are repaired
-            send.reach(known, state)
-        received = storage.stored(known.storage)
+        if send.read_unreached(state):  # test again, so that the status stops reporting repaired receivers
+            send.reach(config, state)
+        received = storage.stored(config.storage)
         requested = _requested(state)
-        due = list(known.receivers) if requested else send.due(known, send.read_sent(state), received, time.time())
-        keys = recipients.states(known)
-        problems = _send(known, state, due, keys)
+        due = list(config.receivers) if requested else send.due(config, send.read_sent(state), received, time.time())
+        keys = recipients.states(config)
+        problems = _send(config, state, due, keys)
         if requested and not problems and _requested(state) == requested:  # a later request needs a later snapshot
             (state / REQUESTED).unlink()
-        before = {each.name for each in received if each.verified is not None}
-        backups = verify.run(known, state)
+        already_checked = {stored.name for stored in received if stored.verified is not None}
+        backups = verify.run(config, state)
         for backup in backups:
-            if backup.name not in before:
+            if backup.name not in already_checked:
                 print(f"{backup.name}: {backup.problem or 'verified'}", flush=True)
                 problems.append(backup.problem)
-        for backup in copies.run(known, backups):
-            print(f"{backup.name}: {backup.problem or f'copied to {known.copy_to}'}", flush=True)
+        for backup in copies.run(config, backups):
+            print(f"{backup.name}: {backup.problem or f'copied to {config.copy_to}'}", flush=True)
             problems.append(backup.problem)
-        metrics.write(known, storage.stored(known.storage), opened.last_rehearsal(state), keys)  # with the new copies
+        metrics.write(config, storage.stored(config.storage), opened.last_rehearsal(state), keys)  # with the new copies
     return 1 if any(problems) else 0
 
 
 def _send(
-    known: settings.Settings, state: Path, due: list[settings.Receiver], keys: list[recipients.OperatorKey]
+    config: settings.Settings, state: Path, due: list[settings.Receiver], keys: list[recipients.OperatorKey]
 ) -> list[str]:
     """Send a backup to the hosts for which one is due, and log the result. Return the problems."""
     if not due:
-        if known.receivers:
+        if config.receivers:
             print("No backup is due on this node. To take one now, run egi.secrets.operate.take_backup.", flush=True)
         return []
     for key in keys:
         if key.problem:
             print(f"The PGP key of {key.operator} {key.problem}, so backups are not encrypted to it", flush=True)
-    sent = send.run(known, state, due)
+    sent = send.run(config, state, due)
     for receiver in due:
         print(f"{receiver.name}: {sent[receiver.name].problem or 'backup sent'}", flush=True)
-    return ["no host has received the backup"] if send.reaches_nobody(known, sent) else []
+    return ["no host has received the backup"] if send.reaches_nobody(config, sent) else []
 
 
 def _requested(state: Path) -> int:
@@ -132,26 +132,28 @@ def _requested(state: Path) -> int:
         return 0
 
 
-def status(known: settings.Settings, state: Path) -> dict[str, Any]:
+def status(config: settings.Settings, state: Path) -> dict[str, Any]:
     """Return the state of the backups on this host."""
-    disk, past = os.statvfs(known.storage), history.read(known.storage)
+    disk, backup_history = os.statvfs(config.storage), history.read(config.storage)
     return {
-        "host": known.host,
+        "host": config.host,
         "now": time.time(),
-        "installed": (known.directory / settings.SSH_KEY).stat().st_mtime,
-        "interval": known.interval,
-        "copy_to": known.copy_to,
-        "backups": [asdict(each) for each in storage.stored(known.storage)],
-        "sent": {name: asdict(each) for name, each in send.read_sent(state).items()},
+        "installed": (config.directory / settings.SSH_KEY).stat().st_mtime,
+        "interval": config.interval,
+        "copy_to": config.copy_to,
+        "backups": [asdict(item) for item in storage.stored(config.storage)],
+        "sent": {name: asdict(item) for name, item in send.read_sent(state).items()},
         "unreached": send.read_unreached(state),
         "free": disk.f_bavail * disk.f_frsize,
-        "low_room": {sender: asdict(room) for sender, room in history.low_rooms(past, known.audit_days).items()},
-        "raft_key_unchanged": history.raft_key_age(past, known.audit_days),
-        "open": opened.open_copy(),
+        "low_room": {
+            sender: asdict(space) for sender, space in history.low_rooms(backup_history, config.audit_days).items()
+        },
+        "raft_key_unchanged": history.raft_key_age(backup_history, config.audit_days),
+        "open": opened.temporary_server_info(),
         "rehearsed": opened.last_rehearsal(state),
-        "operator_keys": [asdict(each) for each in recipients.states(known)],
-        "audit": audit.problems(known.storage, known.audit_days),
-        "limits": limits.reports(known.directory),
+        "operator_keys": [asdict(item) for item in recipients.states(config)],
+        "audit": audit.problems(config.storage, config.audit_days),
+        "limits": limits.reports(config.directory),
     }
 
 

@@ -25,30 +25,30 @@ def write(
     A date in the future is ignored.
 
     Args:
-        settings: of this host.
+        settings: the settings of this host.
         backups: the backups on this host, in the order of their arrival.
         rehearsed: the last rehearsal of a restore, as `opened.last_rehearsal` returns it.
         keys: the operators' PGP keys.
     """
-    backups, now, known = list(backups), time.time(), history.read(settings.storage)
-    dated = [each for each in backups if not is_future(each.received, now)]
-    verified = [each for each in dated if each.verified]
-    checked = [each.verified for each in dated if each.verified is not None]
+    backups, now, backup_history = list(backups), time.time(), history.read(settings.storage)
+    dated = [backup for backup in backups if not is_future(backup.received, now)]
+    verified = [backup for backup in dated if backup.verified]
+    checked = [backup.verified for backup in dated if backup.verified is not None]
     installed = int((settings.directory / SSH_KEY).stat().st_mtime)
     installed = 0 if is_future(installed, now) else installed
     rehearsed = None if rehearsed and is_future(rehearsed["time"], now) else rehearsed
     values = {
         "interval_seconds": settings.interval,
-        "verified_timestamp_seconds": max((dates(each.received, each.taken)[0] for each in verified), default=installed),
+        "verified_timestamp_seconds": max((dates(item.received, item.taken)[0] for item in verified), default=installed),
         "rehearsed_timestamp_seconds": rehearsed["time"] if rehearsed else installed,
         "ever_verified": int(bool(verified)),
         "ever_rehearsed": int(bool(rehearsed)),
         "newest_damaged": int(checked[-1:] == [False]),
         "future_dates": len(backups) - len(dated),
-        "room_low": len(history.low_rooms(known, settings.audit_days)),
-        "raft_key_unchanged_seconds": round(history.raft_key_age(known, settings.audit_days)),
+        "room_low": len(history.low_rooms(backup_history, settings.audit_days)),
+        "raft_key_unchanged_seconds": round(history.raft_key_age(backup_history, settings.audit_days)),
         "audit_files_altered": sum(
-            len(files) for each in audit.problems(settings.storage, settings.audit_days).values() for files in each.values()
+            len(files) for item in audit.problems(settings.storage, settings.audit_days).values() for files in item.values()
         ),
     }
     if settings.copy_to:

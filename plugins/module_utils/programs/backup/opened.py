@@ -33,9 +33,9 @@ from ...common import json_files
 from . import package, places, storage, write_back
 
 SOCKET = Path("/run/secrets-backup-open/socket")
-_COPY = "copy.json"  # beside the socket: what is open. systemd removes both when the program ends
+_OPEN_BACKUP_FILE = "copy.json"  # beside the socket. systemd removes both when the program exits
 RECORD = "rehearsal.json"  # in the program's state directory: when the shares last opened a backup
-_CANARY = "sys/policies/acl/operator"  # exists in every configured cluster, and is no secret
+_CANARY = "sys/policies/acl/operator"  # read as a test: it exists in every configured cluster, and is not secret
 _QUOTAS = "sys/quotas"  # they refuse requests through a Unix socket, which have no client address
 _ATTEMPT, _UPDATE = "sys/generate-root/attempt", "sys/generate-root/update"
 
@@ -46,10 +46,10 @@ class Opened:
 
     Attributes:
         server: it is sealed until there are enough shares.
-        settings: of this host.
-        backup: the backup in it.
+        settings: the settings of this host.
+        backup: the backup that was restored to the server.
         bundle: the unseal bundle of the backup, JSON.
-        folder: whose secrets are written back, such as `users/ada@egi.eu`, or one secret. Empty: none, this is a rehearsal.
+        folder: the folder or secret to write back, such as `users/ada@egi.eu`; empty for a rehearsal.
         threshold: number of shares that open it.
         asked: `folder` as the operators gave it, perhaps with a shortened subject.
         shares: the shares by their index.
@@ -67,7 +67,7 @@ class Opened:
     suffix: str = ""
 
     def answer(self, request: Mapping[str, Any]) -> dict[str, Any]:
-        """Take an operator's shares. If they are enough, use the copy: rehearse a restore, or write the secrets back.
+        """Add an operator's shares. Once the threshold is reached, rehearse a restore or write the secrets back.
 
         Args:
             request: `shares`, index → key. After there are enough: `login`, an AppRole that may write to the folder.
@@ -91,15 +91,15 @@ class Opened:
         }
         if len(self.shares) >= self.threshold and (request.get("login") or not self.folder):
             try:
-                state |= self._use(request.get("login") or {})
+                state |= self._rehearse_or_restore(request.get("login") or {})
                 state["done"] = True
             except BackupError as error:
                 state["problem"] = str(error)
                 self.shares.clear()
         return state | {"given": sorted(self.shares)}
 
-    def _use(self, login: Mapping[str, str]) -> dict[str, Any]:
-        token = self._open()
+    def _rehearse_or_restore(self, login: Mapping[str, str]) -> dict[str, Any]:
+        token = self._unseal()
         if not self.folder:
             self.server.ask("GET", _CANARY, token=token)
             return {}
@@ -119,7 +119,7 @@ class Opened:
         if places.has_versions(self.folder):  # such a mount also lists deleted secrets
             paths = [path for path in paths if self._read(path, token)[0] != http.client.NOT_FOUND]
         outcome = write_back.create_missing(
-            self.settings, login, sorted(paths), partial(self._stored, token=token), self.suffix
+            self.settings, login, sorted(paths), partial(self._read_data, token=token), self.suffix
         )
         outcome.not_restored |= unlisted
         return asdict(outcome)
@@ -127,7 +127,7 @@ class Opened:
     def _read(self, path: str, token: str) -> tuple[int, bytes]:
         return self.server.exchange_bytes("GET", places.data(path), token=token)
 
-    def _stored(self, path: str, token: str) -> bytes:
+    def _read_data(self, path: str, token: str) -> bytes:
         status, response = self._read(path, token)
         try:
             return write_back.data_of(response)
@@ -142,14 +142,14 @@ class Opened:
             raise ServerError(f"The temporary server refused to list {path}: HTTP {status}, {response.get('errors')}")
         return list(response["data"]["keys"])
 
-    def _open(self) -> str:
+    def _unseal(self) -> str:
         """Unseal the server, and return a root token for it."""
         keys = list(self.shares.values())[: self.threshold]
         if self.server.ask("GET", "sys/seal-status")["sealed"]:
             for key in keys:
                 self.server.ask("PUT", "sys/unseal", {"key": key})
             self.server.wait_until_active()
-        self.server.exchange("DELETE", _ATTEMPT)  # of a use that failed
+        self.server.exchange("DELETE", _ATTEMPT)  # cancel an attempt left over from a failure
         attempt = self.server.ask("PUT", _ATTEMPT, {})
         for key in keys:
             response = self.server.ask("PUT", _UPDATE, {"nonce": attempt["nonce"], "key": key})
@@ -162,14 +162,14 @@ def keeps(folder: str) -> Callable[[str], bool]:
     """Return a filter for the snapshot records to restore: no tokens, no quotas, and one folder or one secret only."""
     # KV version 2 has an id of its own in each path, and encrypts the names. So all mounts of that version are restored.
     inside = "[0-9a-f]{8}(-[0-9a-f]{4}){3}-[0-9a-f]{12}" if places.has_versions(folder) else re.escape(folder)
-    own = re.compile(rf"logical/[0-9a-f-]+/{inside}(/|\Z)") if folder else None
+    selected = re.compile(rf"logical/[0-9a-f-]+/{inside}(/|\Z)") if folder else None
 
-    def kept(path: str) -> bool:
+    def should_keep(path: str) -> bool:
         if path.startswith("logical/"):  # secrets, and the cubbyholes of tokens
-            return bool(own and own.match(path))
+            return bool(selected and selected.match(path))
         return not path.startswith((*snapshots.TOKENS, _QUOTAS))
 
-    return kept
+    return should_keep
 
 
 def with_whole_subject(folder: str, snapshot: Path) -> str:
@@ -182,7 +182,7 @@ def with_whole_subject(folder: str, snapshot: Path) -> str:
     if not short:
         return folder
     pattern = re.compile(f"logical/[0-9a-f-]+/users/({short[1]}[^/]*)/")
-    subjects = sorted({found[1] for found in map(pattern.match, snapshots.paths(snapshot)) if found})
+    subjects = sorted({match[1] for match in map(pattern.match, snapshots.paths(snapshot)) if match})
     if len(subjects) > 1:
         raise BackupError(f"Several users begin with {short[1]}: {', '.join(subjects)}. Write the whole subject")
     return f"users/{subjects[0]}{short[2] or ''}" if subjects else folder
@@ -193,28 +193,28 @@ def opened(settings: Settings, state: Path, name: str, folder: str) -> Iterator[
     """Restore a backup of this host to a temporary server.
 
     Args:
-        settings: of this host.
+        settings: the settings of this host.
         state: the program's state directory.
-        name: of the backup.
-        folder: whose secrets are restored; empty: none.
+        name: the backup's name.
+        folder: the folder whose secrets are restored; empty for none.
 
     Raises:
         BackupError: there is no such backup, or it cannot be restored.
     """
-    backup = next((each for each in storage.stored(settings.storage) if each.name == name and each.verified), None)
+    backup = next((stored for stored in storage.stored(settings.storage) if stored.name == name and stored.verified), None)
     if backup is None:
         raise BackupError(f"{settings.host} has no verified backup {name}")
-    for left in state.glob("open-*"):  # by a program that was killed
-        shutil.rmtree(left)
-    with tempfile.TemporaryDirectory(dir=state, prefix="open-") as place:
-        directory = Path(place)
+    for leftover in state.glob("open-*"):  # from a killed run
+        shutil.rmtree(leftover)
+    with tempfile.TemporaryDirectory(dir=state, prefix="open-") as temporary:
+        directory = Path(temporary)
         package.unpack(settings.storage / name, directory, state / package.HOME)
         snapshot = directory / package.SNAPSHOT
-        whole = with_whole_subject(folder, snapshot)
+        full_folder = with_whole_subject(folder, snapshot)
         with trial_server(settings.binary, snapshot.stat().st_size) as server:
-            threshold, _ = server.restore(snapshot, keeps(whole))
+            threshold, _ = server.restore(snapshot, keeps(full_folder))
             snapshot.unlink()
-            yield Opened(server, settings, backup, (directory / package.BUNDLE).read_text(), whole, threshold, folder)
+            yield Opened(server, settings, backup, (directory / package.BUNDLE).read_text(), full_folder, threshold, folder)
 
 
 def serve(copy: Opened, state: Path, path: Path, before: str = "") -> None:
@@ -223,13 +223,15 @@ def serve(copy: Opened, state: Path, path: Path, before: str = "") -> None:
     Args:
         copy: the temporary server.
         state: the program's state directory.
-        path: of the socket.
+        path: the path of the socket.
         before: the time that the operators gave to choose the backup.
     """
     with socket.socket(socket.AF_UNIX, socket.SOCK_STREAM) as listener:
         listener.bind(str(path))
         listener.listen()
-        path.with_name(_COPY).write_text(json.dumps({"backup": copy.backup.name, "folder": copy.asked, "before": before}))
+        path.with_name(_OPEN_BACKUP_FILE).write_text(
+            json.dumps({"backup": copy.backup.name, "folder": copy.asked, "before": before})
+        )
         _notify_systemd()
         done = False
         while not done:
@@ -242,9 +244,9 @@ def serve(copy: Opened, state: Path, path: Path, before: str = "") -> None:
                 stream.write(json.dumps(response) + "\n")
 
 
-def open_copy() -> dict[str, str] | None:
-    """Return which `backup` is open on this host, for which `folder`, and the operators' option `before`; None: none is."""
-    return json_files.read(SOCKET.with_name(_COPY)) or None
+def temporary_server_info() -> dict[str, str] | None:
+    """Return the `backup`, `folder` and `before` option of this host's temporary server; None if none is running."""
+    return json_files.read(SOCKET.with_name(_OPEN_BACKUP_FILE)) or None
 
 
 def last_rehearsal(state: Path) -> dict[str, Any] | None:
@@ -253,7 +255,7 @@ def last_rehearsal(state: Path) -> dict[str, Any] | None:
 
 
 def _notify_systemd() -> None:
-    """Report that the copy is ready (sd_notify(3)). Until then, the unit's start waits. It fails if the restore does."""
+    """Notify systemd that the copy is ready (sd_notify(3)). `systemctl start` waits for this, or fails with the restore."""
     if address := os.environ.get("NOTIFY_SOCKET"):
         with socket.socket(socket.AF_UNIX, socket.SOCK_DGRAM) as notify:
             notify.sendto(b"READY=1", address.replace("@", "\0", 1))

@@ -21,7 +21,7 @@ FORMAT = 1  # `format` in the manifest. A manifest without it has format 1
 SNAPSHOT, MANIFEST, BUNDLE = "snapshot.snap", "manifest.json", "unseal-bundle.json"
 HOME = "gnupg"  # below the program's state directory: the host's own PGP key
 _BUNDLES = "unseal-bundle*.json"
-_SECONDS = 1800.0  # for gpg on a host: as long as the unit may run
+_GPG_TIMEOUT = 1800.0  # seconds; the same as the unit's timeout
 _GPG = ("gpg", "--batch", "--no-tty", "--quiet", "--yes")
 
 
@@ -37,14 +37,14 @@ def pack(snapshot: Path, bundles: Path, manifest: Mapping[str, Any], target: Pat
     Raises:
         BackupError: there is no unseal bundle, which is needed to open the snapshot.
     """
-    found = sorted(bundles.glob(_BUNDLES))
-    if bundles / BUNDLE not in found:
+    bundle_files = sorted(bundles.glob(_BUNDLES))
+    if bundles / BUNDLE not in bundle_files:
         raise BackupError(f"{bundles} has no {BUNDLE}, which is needed to open a snapshot")
-    described = target.with_suffix(".manifest")
-    described.write_text(json.dumps({"format": FORMAT, **manifest}))
+    manifest_file = target.with_suffix(".manifest")
+    manifest_file.write_text(json.dumps({"format": FORMAT, **manifest}))
     with tarfile.open(target, "w") as archive:
-        archive.add(described, MANIFEST)
-        for bundle in found:
+        archive.add(manifest_file, MANIFEST)
+        for bundle in bundle_files:
             archive.add(bundle, bundle.name)
         archive.add(snapshot, SNAPSHOT)
 
@@ -74,7 +74,7 @@ def unpack(backup: Path, directory: Path, home: Path | None) -> dict[str, Any]:
 
     Args:
         backup: its file.
-        directory: for the content.
+        directory: the directory to unpack it into.
         home: the GnuPG home with the secret key; None is the operator's own.
 
     Returns:
@@ -83,18 +83,18 @@ def unpack(backup: Path, directory: Path, home: Path | None) -> dict[str, Any]:
     Raises:
         BackupError: no key of the home opens it, it was changed, it has a newer format, or it is not a backup.
     """
-    opened = directory / "opened"
-    opened.touch(mode=0o600)
+    decrypted = directory / "opened"
+    decrypted.touch(mode=0o600)
     try:
-        _run(home, "--output", opened, "--decrypt", backup)
-        with tarfile.open(opened, "r:") as archive:
+        _run(home, "--output", decrypted, "--decrypt", backup)
+        with tarfile.open(decrypted, "r:") as archive:
             for member in archive:  # Debian 12's extractall() has no filter
                 content = archive.extractfile(member)
                 if content is None or Path(member.name).name != member.name:
                     raise ValueError(f"{member.name} is not a file of a backup")
                 with (directory / member.name).open("wb") as file:
                     shutil.copyfileobj(content, file)
-                if member.name == MANIFEST:  # at once: a newer format can have other members
+                if member.name == MANIFEST:  # check the format first, because a newer one can have other members
                     _check_format(backup, json.loads((directory / MANIFEST).read_text()))
         manifest: dict[str, Any] = json.loads((directory / MANIFEST).read_text())
         int(manifest["index"]), int(manifest["taken"])
@@ -103,25 +103,25 @@ def unpack(backup: Path, directory: Path, home: Path | None) -> dict[str, Any]:
     except (tarfile.TarError, OSError, ValueError, KeyError, TypeError, AttributeError) as error:
         raise BackupError(f"{backup.name} is not a backup: {error}") from None
     finally:
-        opened.unlink(missing_ok=True)
+        decrypted.unlink(missing_ok=True)
     return manifest
 
 
 def _check_format(backup: Path, manifest: Mapping[str, Any]) -> None:
-    found = manifest.get("format", 1)
-    if type(found) is not int or found < 1:
+    version = manifest.get("format", 1)
+    if type(version) is not int or version < 1:
         raise ValueError("`format` in its manifest is not a version")
-    if found > FORMAT:
+    if version > FORMAT:
         raise BackupError(
-            f"{backup.name} has format {found}, and this release reads backups up to format {FORMAT}. Install a newer "
+            f"{backup.name} has format {version}, and this release reads backups up to format {FORMAT}. Install a newer "
             "release of egi.secrets. To update the hosts, run egi.secrets.deploy.backup with it"
         )
 
 
 def _run(home: Path | None, *arguments: str | Path) -> None:
     if home:
-        done = commands.run([*_GPG, "--homedir", home, *arguments], _SECONDS)
+        result = commands.run([*_GPG, "--homedir", home, *arguments], _GPG_TIMEOUT)
     else:  # gpg may ask the operator for a passphrase, so it keeps the terminal and has no time limit
-        done = subprocess.run([*_GPG, *arguments], capture_output=True, text=True, check=False)
-    if done.returncode:
-        raise BackupError(f"gpg failed: {' '.join(done.stderr.split()) or done.returncode}")
+        result = subprocess.run([*_GPG, *arguments], capture_output=True, text=True, check=False)
+    if result.returncode:
+        raise BackupError(f"gpg failed: {' '.join(result.stderr.split()) or result.returncode}")

@@ -23,7 +23,7 @@ from . import retention, storage
 from .storage import Stored
 
 _CHUNK = 1 << 20
-_WAITING = 2  # backups of one sender that may wait for their verification
+_MAX_UNVERIFIED = 2  # per sender
 _STORE = re.compile(r"store (\d{1,15}) ([0-9a-f]{64})")
 
 
@@ -31,7 +31,7 @@ def serve(settings: Settings, sender: str, request: str, stream: BinaryIO) -> st
     """Handle one request from another host.
 
     Args:
-        settings: of this host.
+        settings: the settings of this host.
         sender: inventory name of the other host, from its key in authorized_keys.
         request: `ping`, `check`, or `store <bytes> <sha256>`.
         stream: the encrypted backup.
@@ -45,11 +45,11 @@ def serve(settings: Settings, sender: str, request: str, stream: BinaryIO) -> st
     if request == "ping":
         return "reached"
     if request == "check":
-        _refuse(settings, sender, 0)
+        _check_acceptable(settings, sender, 0)
         return "ready"
-    if not (asked := _STORE.fullmatch(request)):
+    if not (match := _STORE.fullmatch(request)):
         raise BackupError("This key can only store a backup")
-    size, digest = int(asked[1]), asked[2]
+    size, digest = int(match[1]), match[2]
     with (settings.storage / f".{sender}.lock").open("w") as lock:
         try:
             fcntl.flock(lock, fcntl.LOCK_EX | fcntl.LOCK_NB)
@@ -59,8 +59,8 @@ def serve(settings: Settings, sender: str, request: str, stream: BinaryIO) -> st
 
 
 def _store(settings: Settings, sender: str, size: int, digest: str, stream: BinaryIO) -> str:
-    _refuse(settings, sender, size)
-    sweep(settings.storage.glob(".*.partial"))  # of interrupted transfers
+    _check_acceptable(settings, sender, size)
+    sweep(settings.storage.glob(".*.partial"))  # left over from interrupted transfers
     descriptor, partial = tempfile.mkstemp(prefix=".", suffix=".partial", dir=settings.storage)
     try:
         fcntl.flock(descriptor, fcntl.LOCK_EX)
@@ -84,16 +84,16 @@ def refusal(settings: Settings, backups: Sequence[Stored], sender: str, size: in
     """Return why a backup is refused; empty if it is not. Pure function.
 
     Args:
-        settings: of this host.
-        backups: those on this host.
-        sender: of the new one.
-        size: of the new one, in bytes.
+        settings: the settings of this host.
+        backups: the backups on this host.
+        sender: the sender of the new backup.
+        size: the size of the new backup, in bytes.
         spare: bytes that backups may still take on the filesystem.
     """
-    own = [each for each in backups if each.sender == sender]
-    if sum(each.verified is None for each in own) >= _WAITING:
-        return f"{_WAITING} backups of {sender} are waiting for verification"
-    used = sum(each.size for each in own)
+    own = [backup for backup in backups if backup.sender == sender]
+    if sum(backup.verified is None for backup in own) >= _MAX_UNVERIFIED:
+        return f"{_MAX_UNVERIFIED} backups of {sender} are waiting for verification"
+    used = sum(backup.size for backup in own)
     if used + size > settings.limit:
         return (
             f"The backups of {sender} use {used} of {settings.limit} bytes, and the new one has {size}: raise backup_limit"
@@ -108,16 +108,16 @@ def refusal(settings: Settings, backups: Sequence[Stored], sender: str, size: in
     return ""
 
 
-def _refuse(settings: Settings, sender: str, size: int) -> None:
-    if why := refusal(settings, storage.stored(settings.storage), sender, size, storage.spare(settings.storage)):
-        raise BackupError(why)
+def _check_acceptable(settings: Settings, sender: str, size: int) -> None:
+    if reason := refusal(settings, storage.stored(settings.storage), sender, size, storage.spare(settings.storage)):
+        raise BackupError(reason)
 
 
 def _receive(stream: BinaryIO, file: BinaryIO, size: int, digest: str) -> None:
-    found, left = hashlib.sha256(), size
-    while left and (chunk := stream.read(min(left, _CHUNK))):
+    checksum, remaining = hashlib.sha256(), size
+    while remaining and (chunk := stream.read(min(remaining, _CHUNK))):
         file.write(chunk)
-        found.update(chunk)
-        left -= len(chunk)
-    if left or found.hexdigest() != digest:
+        checksum.update(chunk)
+        remaining -= len(chunk)
+    if remaining or checksum.hexdigest() != digest:
         raise BackupError("The backup arrived incomplete")

@@ -8,7 +8,7 @@ from dataclasses import dataclass
 from ...backup_base.settings import Settings
 from ...common import commands
 
-_SECONDS = 300.0  # for gpg; the unit gets the disk only while it is idle
+_GPG_TIMEOUT = 300.0  # seconds; long, because the unit runs with idle I/O priority
 _UNUSABLE = {"r": "is revoked", "e": "has expired", "i": "is invalid", "d": "is disabled"}  # GnuPG's doc/DETAILS
 
 
@@ -36,7 +36,7 @@ def states(settings: Settings) -> list[OperatorKey]:
 
 def _state(name: str, armored: str, home: str) -> OperatorKey:
     command = ["gpg", "--homedir", home, "--batch", "--no-autostart", "--with-colons", "--show-keys"]
-    listing = commands.run(command, _SECONDS, stdin=armored).stdout
+    listing = commands.run(command, _GPG_TIMEOUT, stdin=armored).stdout
     keys = [line.split(":") for line in listing.splitlines() if line.startswith(("pub:", "sub:"))]
     if not keys:
         return OperatorKey(name, "cannot be read")

@@ -18,11 +18,11 @@ from ...common import commands, json_files
 from . import audit, package, recipients
 from .storage import Stored
 
-_LATE = 1.25  # intervals without any backup after which another host takes it
-_NEXT = 0.25  # intervals that the hosts after that one wait in addition
+_LATE_INTERVALS = 1.25  # after so many intervals without a backup, another host takes one
+_STAGGER_INTERVALS = 0.25  # each further host waits this much longer
 _JITTER = 60  # seconds by which the timers of two hosts can differ
-_CONNECT = 10  # seconds
-_SLOWEST = 100_000  # bytes a second
+_CONNECT_TIMEOUT = 10  # seconds
+_MIN_BYTES_PER_SECOND = 100_000  # determines the timeout of a transfer
 
 
 @dataclass(frozen=True)
@@ -59,11 +59,11 @@ def _reason(error: Exception) -> str:
 def read_sent(state: Path) -> dict[str, Sent]:
     """Return the last attempts by receiver."""
     try:
-        sent = {name: Sent(**each) for name, each in json_files.read(state / "sent.json").items()}
-    except TypeError:  # of another release
+        sent = {name: Sent(**attempt) for name, attempt in json_files.read(state / "sent.json").items()}
+    except TypeError:  # another release has written the file
         return {}
     now = time.time()  # the clock may have been wrong
-    return {name: replace(each, time=each.time if each.time <= now else 0.0) for name, each in sent.items()}
+    return {name: replace(attempt, time=attempt.time if attempt.time <= now else 0.0) for name, attempt in sent.items()}
 
 
 def read_unreached(state: Path) -> dict[str, str]:
@@ -76,7 +76,7 @@ def reach(settings: Settings, state: Path) -> dict[str, str]:
     unreached = {}
     for receiver in settings.receivers:
         try:
-            _ask(settings, receiver, "ping")
+            _ssh_request(settings, receiver, "ping")
         except BackupError as error:
             unreached[receiver.name] = _reason(error).rstrip(".")
     if unreached != read_unreached(state):
@@ -87,11 +87,11 @@ def reach(settings: Settings, state: Path) -> dict[str, str]:
 def due(settings: Settings, sent: Mapping[str, Sent], received: Iterable[Stored], now: float) -> list[Receiver]:
     """Return the hosts that this host must send a backup to now. Pure function.
 
-    In each interval it is the turn of another host. If no backup arrived for longer, the hosts after it send one. A member
-    gets none in its own turn, so it cannot wait that long: it gets one as soon as the next turn is missed.
+    The hosts take turns, one per interval. If a backup is overdue, the following hosts send one. A member receives no backup
+    during its own turn, so it is sent one as soon as the next turn is missed.
 
     Args:
-        settings: of this host.
+        settings: the settings of this host.
         sent: what was sent, by receiver.
         received: the backups on this host. Their senders have sent them to all other hosts too.
         now: in seconds since the epoch.
@@ -99,16 +99,16 @@ def due(settings: Settings, sent: Mapping[str, Sent], received: Iterable[Stored]
     if not settings.turns:
         return []
     interval, turn = settings.interval, int(now // settings.interval) % settings.turns
-    arrived = [(each.sender, each.received) for each in received if each.received <= now]
-    own = {receiver.name: sent.get(receiver.name, Sent()).time for receiver in settings.receivers}
+    arrived = [(backup.sender, backup.received) for backup in received if backup.received <= now]
+    last_sent = {receiver.name: sent.get(receiver.name, Sent()).time for receiver in settings.receivers}
     if turn == settings.turn:
-        return [receiver for receiver in settings.receivers if own[receiver.name] < now // interval * interval]
-    missed = (_LATE + _NEXT * ((settings.turn - turn) % settings.turns)) * interval
-    if now - max([0, *(when for _, when in arrived), *own.values()]) >= missed:
-        return [receiver for receiver in settings.receivers if own[receiver.name] < now - interval]
+        return [receiver for receiver in settings.receivers if last_sent[receiver.name] < now // interval * interval]
+    missed = (_LATE_INTERVALS + _STAGGER_INTERVALS * ((settings.turn - turn) % settings.turns)) * interval
+    if now - max([0, *(when for _, when in arrived), *last_sent.values()]) >= missed:
+        return [receiver for receiver in settings.receivers if last_sent[receiver.name] < now - interval]
 
     def waited(name: str) -> float:
-        return now - max([own[name], *(when for sender, when in arrived if sender != name)])
+        return now - max([last_sent[name], *(when for sender, when in arrived if sender != name)])
 
     return [receiver for receiver in settings.receivers if waited(receiver.name) > 2 * interval + _JITTER]
 
@@ -122,34 +122,34 @@ def run(settings: Settings, state: Path, receivers: Iterable[Receiver]) -> dict[
     """Take one backup, and send it to some hosts.
 
     Returns:
-        The last attempts by receiver, also of others.
+        The last attempt for each receiver, including those not in `receivers`.
     """
     names = [receiver.name for receiver in settings.receivers]
-    sent = defaultdict(Sent, {name: each for name, each in read_sent(state).items() if name in names})
+    sent = defaultdict(Sent, {name: attempt for name, attempt in read_sent(state).items() if name in names})
     ready = []
-    for receiver in receivers:  # a backup is only taken for those that can store it
+    for receiver in receivers:  # take a backup only if a receiver can store it
         try:
-            _ask(settings, receiver, "check")
+            _ssh_request(settings, receiver, "check")
             ready.append(receiver)
         except BackupError as error:
             sent[receiver.name] = sent[receiver.name].failed(error)
     if ready:
-        with tempfile.TemporaryDirectory(dir=state) as place:
-            opened, problem, keys = Path(place) / "backup.tar", "", []
+        with tempfile.TemporaryDirectory(dir=state) as directory:
+            archive, problem, keys = Path(directory) / "backup.tar", "", []
             try:
                 keys = _operator_keys(settings)
-                _take(settings, opened, state)
+                _take(settings, archive, state)
             except (BackupError, OSError) as error:
                 problem = str(error)
             for receiver in ready:
                 try:
                     if problem:
                         raise BackupError(problem)
-                    _send(settings, receiver, opened, state, keys)
+                    _send(settings, receiver, archive, state, keys)
                     sent[receiver.name] = Sent(time.time())
                 except (BackupError, OSError) as error:
                     sent[receiver.name] = sent[receiver.name].failed(error)
-    json_files.write(state / "sent.json", {name: asdict(each) for name, each in sent.items()})
+    json_files.write(state / "sent.json", {name: asdict(attempt) for name, attempt in sent.items()})
     return sent
 
 
@@ -158,7 +158,7 @@ def _operator_keys(settings: Settings) -> list[str]:
     states = recipients.states(settings)
     usable = [key for key, state in zip(settings.operators, states, strict=True) if not state.problem]
     if not usable:
-        reasons = ", ".join(f"the key of {each.operator} {each.problem}" for each in states)
+        reasons = ", ".join(f"the key of {status.operator} {status.problem}" for status in states)
         raise BackupError(f"No operator's PGP key can be used: {reasons}")
     return usable
 
@@ -172,34 +172,44 @@ def _take(settings: Settings, target: Path, state: Path) -> None:
     snapshot.unlink()
 
 
-def _send(settings: Settings, receiver: Receiver, opened: Path, state: Path, keys: list[str]) -> None:
+def _send(settings: Settings, receiver: Receiver, archive: Path, state: Path, keys: list[str]) -> None:
     """Encrypt a backup for one receiver and the operators, and send it."""
-    encrypted = opened.with_suffix(".gpg")
-    package.encrypt(opened, encrypted, [*keys, receiver.pgp_key], state / package.HOME)
+    encrypted = archive.with_suffix(".gpg")
+    package.encrypt(archive, encrypted, [*keys, receiver.pgp_key], state / package.HOME)
     with encrypted.open("rb") as file:
         digest = hashlib.file_digest(file, "sha256").hexdigest()
     size = encrypted.stat().st_size
     with encrypted.open("rb") as file:
-        _ask(settings, receiver, f"store {size} {digest}", file.fileno(), seconds=_CONNECT + size / _SLOWEST)
+        _ssh_request(
+            settings,
+            receiver,
+            f"store {size} {digest}",
+            file.fileno(),
+            seconds=_CONNECT_TIMEOUT + size / _MIN_BYTES_PER_SECOND,
+        )
 
 
-def _ask(
-    settings: Settings, receiver: Receiver, request: str, stream: int = subprocess.DEVNULL, seconds: float = 3 * _CONNECT
+def _ssh_request(
+    settings: Settings,
+    receiver: Receiver,
+    request: str,
+    stream: int = subprocess.DEVNULL,
+    seconds: float = 3 * _CONNECT_TIMEOUT,
 ) -> None:
     options = {
         "AddressFamily": cluster.ssh_family(settings, receiver.address),
         "BatchMode": "yes",
-        "ConnectTimeout": _CONNECT,
+        "ConnectTimeout": _CONNECT_TIMEOUT,
         "IdentitiesOnly": "yes",
-        "ServerAliveInterval": _CONNECT,
+        "ServerAliveInterval": _CONNECT_TIMEOUT,
         "StrictHostKeyChecking": "yes",
         "UserKnownHostsFile": settings.directory / "known_hosts",
     }
     command = ["ssh", "-F", "none", "-i", str(settings.directory / SSH_KEY), "-p", str(receiver.port)]
     command += [f"-o{name}={value}" for name, value in options.items()]
     try:
-        done = commands.run([*command, f"secrets-backup@{receiver.address}", request], seconds, stdin=stream)
+        result = commands.run([*command, f"secrets-backup@{receiver.address}", request], seconds, stdin=stream)
     except TimeoutError:
         raise BackupError(f"{receiver.name} did not answer within {seconds:.0f} s") from None
-    if done.returncode:
-        raise _ReceiverError(receiver.name, " ".join(done.stderr.split()) or f"ssh ended with {done.returncode}")
+    if result.returncode:
+        raise _ReceiverError(receiver.name, " ".join(result.stderr.split()) or f"ssh ended with {result.returncode}")

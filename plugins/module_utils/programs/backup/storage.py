@@ -13,8 +13,8 @@ from ...common import json_files
 from . import history
 
 SUFFIX = ".backup"
-_FREE = 0.1  # part of the filesystem that is left free
-_NAME = "%Y%m%dT%H%M%SZ"
+_RESERVED_FRACTION = 0.1  # part of the filesystem that is left free
+_TIME_FORMAT = "%Y%m%dT%H%M%SZ"
 
 
 @dataclass(frozen=True)
@@ -22,9 +22,9 @@ class Stored:
     """A received backup, and what its verification found.
 
     Attributes:
-        name: of its file.
+        name: its file name.
         sender: inventory name of the host that sent it.
-        received: by this host's clock, in seconds since the epoch.
+        received: when it arrived, by this host's clock, in seconds since the epoch.
         size: in bytes.
         verified: None before the verification, then whether it succeeded.
         problem: why it failed, or why it was not copied.
@@ -48,37 +48,37 @@ class Stored:
 
 def name_of(sender: str, now: float) -> str:
     """Return the name of the file of a backup that is received now."""
-    return f"{dt.datetime.fromtimestamp(now, dt.UTC):{_NAME}}-{sender}{SUFFIX}"
+    return f"{dt.datetime.fromtimestamp(now, dt.UTC):{_TIME_FORMAT}}-{sender}{SUFFIX}"
 
 
 def stored(storage: Path) -> list[Stored]:
-    """Return all received backups in the order of their arrival. After a wrong clock, their dates have another order."""
-    found = []
+    """Return all received backups in the order of their arrival, even if a wrong clock has dated them differently."""
+    backups = []
     for path in sorted(storage.glob(f"*{SUFFIX}")):
         time, _, sender = path.name.removesuffix(SUFFIX).partition("-")
         try:
-            received = int(dt.datetime.strptime(time, _NAME).replace(tzinfo=dt.UTC).timestamp())
-        except ValueError:  # somebody put it there
+            received = int(dt.datetime.strptime(time, _TIME_FORMAT).replace(tzinfo=dt.UTC).timestamp())
+        except ValueError:  # this program did not create the file
             continue
         backup = Stored(path.name, sender, received, path.stat().st_size)
-        with suppress(TypeError):  # the record is of another release
-            backup = replace(backup, **json_files.read(_record(storage, backup)))
-        found.append(backup)
-    known = history.read(storage)
-    return sorted(found, key=lambda each: known.arrived.get(each.name, float("inf"))) if known else found
+        with suppress(TypeError):  # another release has written the record
+            backup = replace(backup, **json_files.read(_record_file(storage, backup)))
+        backups.append(backup)
+    record = history.read(storage)
+    return sorted(backups, key=lambda item: record.arrived.get(item.name, float("inf"))) if record else backups
 
 
 def record(storage: Path, backup: Stored) -> None:
     """Store the result of a backup's verification."""
     content = {name: value for name, value in asdict(backup).items() if name not in ("name", "size")}
-    json_files.write(_record(storage, backup), content)
+    json_files.write(_record_file(storage, backup), content)
 
 
 def remove(storage: Path, backups: Iterable[Stored]) -> None:
     """Remove backups, each before the record of its verification."""
     for backup in backups:
         (storage / backup.name).unlink(missing_ok=True)
-        _record(storage, backup).unlink(missing_ok=True)
+        _record_file(storage, backup).unlink(missing_ok=True)
 
 
 def spare(storage: Path) -> float:
@@ -90,8 +90,8 @@ def spare(storage: Path) -> float:
     for path in storage.glob(".*.partial"):
         with suppress(FileNotFoundError):
             unfinished += path.stat().st_size
-    return (disk.f_bavail - _FREE * disk.f_blocks) * disk.f_frsize + unfinished
+    return (disk.f_bavail - _RESERVED_FRACTION * disk.f_blocks) * disk.f_frsize + unfinished
 
 
-def _record(storage: Path, backup: Stored) -> Path:
+def _record_file(storage: Path, backup: Stored) -> Path:
     return storage / backup.name.replace(SUFFIX, ".json")

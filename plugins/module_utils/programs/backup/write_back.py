@@ -16,9 +16,9 @@ from ...backup_base.settings import Settings
 from ...common import approle
 from . import places
 
-_ATTEMPTS = 6  # of a request; they outlast a rate limit and an election
-_PART = re.compile(rb'"[^"\\]*(?:\\.[^"\\]*)*":?|[{}]')  # a text in JSON, or a brace outside of one
-_PAUSE = 1.0  # seconds; grows with each attempt
+_ATTEMPTS = 6  # per request; enough to outlast a rate limit or an election
+_JSON_TOKEN = re.compile(rb'"[^"\\]*(?:\\.[^"\\]*)*":?|[{}]')  # a JSON string, or a brace outside a string
+_RETRY_DELAY = 1.0  # seconds; grows with each attempt
 
 
 @dataclass
@@ -39,9 +39,9 @@ def create_missing(
     """Write secrets to the cluster. One that fails does not stop the others.
 
     Args:
-        settings: of this host.
+        settings: the settings of this host.
         login: `role_id` and `secret_id` of an AppRole that may create the secrets, and list their folders.
-        paths: of the secrets, as in places.py.
+        paths: the paths of the secrets, as in places.py.
         stored: returns the JSON of a secret in the backup, or raises BackupError.
         suffix: a secret that exists is restored under its name with this ending. Empty: it is not restored.
 
@@ -69,13 +69,13 @@ def data_of(response: bytes) -> bytes:
         ValueError: the response is not a JSON object with that member, as the server writes it.
     """
     depth, start = 0, 0
-    for found in _PART.finditer(response):  # not with a JSON parser, which has a limit for the depth
-        part = found[0]
+    for match in _JSON_TOKEN.finditer(response):  # a JSON parser would limit the nesting depth
+        part = match[0]
         if depth == 1 and part == b'"data":':
-            start = found.end()
+            start = match.end()
         depth += (part == b"{") - (part == b"}")
         if start and depth == 1 and part == b"}":
-            return response[start : found.end()]
+            return response[start : match.end()]
     raise ValueError("no data")
 
 
@@ -101,24 +101,24 @@ class _Writer:
             self.send("PUT", places.data(path), stored)
             return
         self.send("PUT", places.data(path), b'{"data":%s}' % data_of(stored))
-        if noted := json.loads(stored)["metadata"].get("custom_metadata"):  # the owner and the date
-            self.send("PUT", places.metadata(path), json.dumps({"custom_metadata": noted}).encode())
+        if custom := json.loads(stored)["metadata"].get("custom_metadata"):  # the owner and the date
+            self.send("PUT", places.metadata(path), json.dumps({"custom_metadata": custom}).encode())
 
     def send(self, method: str, path: str, body: bytes | None = None) -> bytes:
-        """Return the response. After all attempts of one request have failed, others get only one, until one succeeds."""
-        status, response = self._once(method, path, body)
+        """Send a request with retries. Once a request has used up its retries, none is retried until the server recovers."""
+        status, response = self._send_once(method, path, body)
         for attempt in range(1, self._attempts):
-            if not _may_pass(status):
+            if not _is_transient(status):
                 break
-            time.sleep(attempt * _PAUSE)
-            status, response = self._once(method, path, body, find_active=True)
-        self._attempts = 1 if _may_pass(status) else _ATTEMPTS
+            time.sleep(attempt * _RETRY_DELAY)
+            status, response = self._send_once(method, path, body, find_active=True)
+        self._attempts = 1 if _is_transient(status) else _ATTEMPTS
         if status in (http.client.OK, http.client.NO_CONTENT) or (method, status) == ("LIST", http.client.NOT_FOUND):
             return response
         reason = " ".join(response.decode(errors="replace").split())[:200]
         raise BackupError(f"{self._member.name} answered HTTP {status}, {reason}" if status else reason)
 
-    def _once(self, method: str, path: str, body: bytes | None, *, find_active: bool = False) -> tuple[int, bytes]:
+    def _send_once(self, method: str, path: str, body: bytes | None, *, find_active: bool = False) -> tuple[int, bytes]:
         """Return status and content of a response; 0 and the reason if there is none."""
         try:
             if find_active:
@@ -131,6 +131,6 @@ class _Writer:
             return 0, str(error).encode()
 
 
-def _may_pass(status: int) -> bool:
+def _is_transient(status: int) -> bool:
     """Return whether a later attempt may succeed: no response, a redirect, a rate limit, or an error of the server."""
     return status in (0, http.client.TEMPORARY_REDIRECT, http.client.TOO_MANY_REQUESTS, *range(500, 600))

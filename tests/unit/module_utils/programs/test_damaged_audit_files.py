@@ -100,7 +100,7 @@ def test_the_audit_search_reports_a_damaged_file_and_reads_the_rest(tmp_path: Pa
 def test_the_backup_digests_report_a_damaged_file_as_altered(
     tmp_path: Path, damage: str, monkeypatch: pytest.MonkeyPatch
 ) -> None:
-    monkeypatch.setattr(backup_audit, "_CHANGING", -1)
+    monkeypatch.setattr(backup_audit, "_SETTLE_TIME", -1)
     damaged = logs(tmp_path, damage)
     sent = backup_audit.digests(tmp_path, tmp_path)
     backup_audit.remember(tmp_path, "infn", sent, 60, backup_audit.Now(0, 0))
