@@ -127,8 +127,8 @@
 - fault: A name is not moved to the first candidate in the inventory's order.
   promise: docs/failover.md, The new site
   file: plugins/module_utils/programs/endpoint_failover/decide.py
-  old: return min(able,
-  new: return min(reversed(able),
+  old: return min(eligible,
+  new: return min(reversed(eligible),
   test: tests/unit/module_utils/programs/endpoint_failover/test_decide.py::test_the_target_is_the_first_candidate_that_serves
 - fault: A name is moved to a held site.
   promise: docs/failover.md, The new site
@@ -194,7 +194,7 @@
 - fault: A resolver's cached answer is taken for the DNS server's own.
   promise: docs/failover.md, DNS
   file: plugins/module_utils/programs/endpoint_failover/dns_lookup.py
-  old: not answer.flags & dns.flags.AA
+  old: not response.flags & dns.flags.AA
   new: 'False'
   test: tests/unit/module_utils/programs/endpoint_failover/test_dns_lookup.py::test_an_answer_without_authority_is_an_error
 
@@ -250,7 +250,7 @@
 - fault: Updates that fail are repeated without a pause.
   promise: docs/failover.md, Answers of the DynDNS server
   file: plugins/module_utils/programs/endpoint_failover/decide.py
-  old: return min(most, least * 2.0 ** min(tries - 1, 16))
+  old: return min(maximum, minimum * 2.0 ** min(tries - 1, 16))
   new: return 0.0
   test: tests/unit/module_utils/programs/endpoint_failover/test_cycle.py::test_a_lost_update_is_repeated_with_growing_pauses
 - fault: A checker sends more than max_sends updates of a name in ten minutes.
@@ -282,7 +282,7 @@
 - fault: An election that takes long stops all nodes of the cluster.
   promise: docs/failover.md, Fencing
   file: plugins/module_utils/programs/endpoint_failover/steps/fence.py
-  old: and each.role == "active"
+  old: and result.role == "active"
   new: ''
   test: tests/unit/module_utils/programs/endpoint_failover/test_cycle.py::test_no_node_is_stopped_during_an_election
 
@@ -435,7 +435,7 @@
 - fault: Rules that contradict each other are deployed.
   promise: docs/failover.md, Settings
   file: plugins/module_utils/programs/endpoint_failover/settings.py
-  old: if value < least
+  old: if value < minimum
   new: if False
   test: tests/unit/module_utils/programs/endpoint_failover/test_settings.py::test_each_rule_has_a_minimum
 - fault: With default rules, a name leaves a failed site only after a quarter of a minute.
@@ -450,7 +450,7 @@
 - fault: endpoint-failover status ends without an error although the checker makes no checks.
   promise: docs/failover.md, introduction
   file: plugins/module_utils/programs/endpoint_failover/main.py
-  old: return int(status.is_inactive(found))
+  old: return int(status.is_inactive(report))
   new: return 0
   test: tests/unit/module_utils/programs/endpoint_failover/test_main.py::test_status_of_a_checker_that_makes_no_checks_is_an_error
 - fault: endpoint-failover status says "Nothing needs doing" of a checker that does not run.

@@ -15,7 +15,7 @@ from typing import Any
 from .model import MAX_TIME
 
 KEY = "bookings/all"
-WARN_AHEAD = 86400.0  # s before the start. From then on, checkers say whether a downtime will be an outage.
+WARN_AHEAD = 86400.0  # seconds before a downtime, from which the checkers warn if it will cause an outage
 
 
 @dataclass(frozen=True, slots=True)
@@ -24,7 +24,7 @@ class Booking:
 
     Args:
         site: the site.
-        drain: when names and leadership begin to leave it.
+        drain: when the generic names and the leadership begin to move away from the site.
         start: when it may be switched off.
         end: when it should serve again.
         by: the operator.
@@ -60,7 +60,10 @@ def shown(time: float) -> str:
 
 def stored(bookings: Iterable[Booking]) -> dict[str, Any]:
     """Return the content of the key. The list is one string, because the audit log stores a hash of each value."""
-    return {"format": 1, "bookings": json.dumps([asdict(each) for each in sorted(bookings, key=lambda each: each.start)])}
+    return {
+        "format": 1,
+        "bookings": json.dumps([asdict(booking) for booking in sorted(bookings, key=lambda booking: booking.start)]),
+    }
 
 
 def parse(content: Mapping[str, Any] | None) -> tuple[Booking, ...] | None:
@@ -68,13 +71,21 @@ def parse(content: Mapping[str, Any] | None) -> tuple[Booking, ...] | None:
     if not content:
         return ()
     try:
-        found = tuple(
-            Booking(str(each["site"]), int(each["drain"]), int(each["start"]), int(each["end"]), each["by"], each["why"])
-            for each in json.loads(content["bookings"])
+        bookings = tuple(
+            Booking(
+                str(fields["site"]),
+                int(fields["drain"]),
+                int(fields["start"]),
+                int(fields["end"]),
+                fields["by"],
+                fields["why"],
+            )
+            for fields in json.loads(content["bookings"])
         )
         valid = all(
-            0 <= each.drain <= each.start < each.end < MAX_TIME and (each.by + each.why).isprintable() for each in found
+            0 <= booking.drain <= booking.start < booking.end < MAX_TIME and (booking.by + booking.why).isprintable()
+            for booking in bookings
         )
-        return found if valid and content["format"] == 1 else None
+        return bookings if valid and content["format"] == 1 else None
     except (KeyError, TypeError, ValueError, AttributeError, OverflowError):
         return None

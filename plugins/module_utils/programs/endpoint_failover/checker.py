@@ -13,7 +13,7 @@ from .memory import Memory
 from .model import Alarm, ProbeResult, ProbeStatus, Score, SiteStatus, View
 from .settings import Settings
 
-# s. After this time, a lasting fault no longer causes more frequent checks.
+# Seconds after which a lasting fault no longer causes more frequent checks.
 ALERT_DURATION = 300.0
 
 
@@ -24,14 +24,14 @@ class Checker:
     Args:
         settings: its settings.
         memory: what it remembers. Each check changes it.
-        clock: this host's monotonic clock, s.
+        clock: this host's monotonic clock, in seconds.
         dry_run: decide, but send no updates.
         accounts: name → fingerprint of its DynDNS account.
         requested_sites: name → site to which an operator on this node is moving it.
         run_alarms: alarms of the program itself.
         may_try: names that may get a test update, because this node reaches their DynDNS server.
         cluster_read: whether this check has read the shared state.
-        turn: counts the reports, so that the sites take turns in writing them.
+        turn: the number of reports so far, used to rotate the site through which they are written.
         reported: the report that was last written.
         reported_at: when it was written.
         step_down_at: when a step-down was last considered.
@@ -109,7 +109,7 @@ class Checker:
 
     def results(self) -> list[tuple[str, ProbeResult]]:
         """Return the results of this check's probes, one for each name: site, result."""
-        return [each for outcomes in self.outcomes.values() for each in outcomes.items()]
+        return [result for outcomes in self.outcomes.values() for result in outcomes.items()]
 
     def usable_sites(self) -> tuple[str, ...]:
         """Return the sites through which this checker can use the cluster now, its own site first."""
@@ -141,8 +141,10 @@ class Checker:
             for site in self.settings.sites
         )
         moving = any(
-            each.lease or each.sent_at is not None or (each.trouble and now - each.trouble_since < ALERT_DURATION)
-            for each in self.memory.names.values()
+            name_memory.lease
+            or name_memory.sent_at is not None
+            or (name_memory.trouble and now - name_memory.trouble_since < ALERT_DURATION)
+            for name_memory in self.memory.names.values()
         )
         at_down_site = any(
             self.status(name, site) is SiteStatus.DOWN and now - self.memory.scores[name][site].since < ALERT_DURATION

@@ -30,7 +30,7 @@ from .settings import Settings, Site
 
 T = TypeVar("T")
 
-# s, between two attempts to log in; it doubles after each refusal.
+# Seconds between two login attempts. The wait doubles after each refusal.
 LOGIN_WAIT_MIN, LOGIN_WAIT_MAX = 15.0, 600.0
 # An invalid token. The active node refuses it with 403, which proves that the request was forwarded.
 DUMMY_TOKEN = "s.none"  # noqa: S105
@@ -42,7 +42,7 @@ class Token:
 
     Args:
         value: the token; empty: none.
-        renew_at: when half of its lifetime is over, s of the monotonic clock.
+        renew_at: when half of its lifetime is over, in seconds of the monotonic clock.
         ends_at: when it expires.
         boot: id of the boot that this clock belongs to.
     """
@@ -63,7 +63,7 @@ class ClusterClient:
         settings: the checker's settings.
         context: TLS context with the trusted CAs.
         boot: id of this boot.
-        clock: the monotonic clock, s.
+        clock: the monotonic clock, in seconds.
     """
 
     def __init__(
@@ -114,7 +114,7 @@ class ClusterClient:
         response = self._request_any(via, "PUT", f"auth/{cluster.login}/login", body, token="")
         own = self.sites[self._settings.observer]
         if response is not None and own.listeners and own_server.refuses_source(response.errors):
-            self.sites[self._settings.observer] = Site(own.address)  # until the next run
+            self.sites[self._settings.observer] = Site(own.address)  # use the public address until the next run
             response = self._request_any(via, "PUT", f"auth/{cluster.login}/login", body, token="")
         if response is None:
             return
@@ -145,7 +145,7 @@ class ClusterClient:
         try:
             files.write(self._file, json.dumps(asdict(self._token)), durable=False)
         except OSError:
-            return  # the next run logs in again; state.py reports the disk
+            return  # the next run logs in again; state.py reports the disk error
 
     def _stored_token(self) -> Token:
         try:
@@ -167,7 +167,7 @@ class ClusterClient:
         return ProbeRequest(path, self._headers(), body)
 
     def publish(self, view: View, via: Sequence[str]) -> float | None:
-        """Write the report. Return the cluster's time, s since the epoch; None if that failed."""
+        """Write the report. Return the cluster's time, seconds since the epoch; None if that failed."""
         write = self.heartbeat(view)
         for site in via:
             try:
@@ -207,22 +207,30 @@ class ClusterClient:
         keys = [*(f"failover/views/{other}" for other in others), *(f"failover/lease/{name}" for name in names)]
         for site in via:
             try:
-                held = [each for each in self._list_keys(site, f"{mount}/metadata/holds") if each in self._settings.sites]
-                paths = [*keys, *(f"holds/{each}" for each in held)]
+                held = [
+                    held_site
+                    for held_site in self._list_keys(site, f"{mount}/metadata/holds")
+                    if held_site in self._settings.sites
+                ]
+                paths = [*keys, *(f"holds/{held_site}" for held_site in held)]
                 with ThreadPoolExecutor(len(paths) + 1) as pool:
                     reading = pool.submit(self._read_bookings, site)
                     responses = dict(zip(paths, pool.map(lambda path: self._read_key(site, path), paths), strict=True))  # noqa: B023
                 booked = reading.result()
             except UnreachableError:
                 continue
-            found = {path: _content(response) for path, response in responses.items()}
-            written = {each: _time(responses[f"holds/{each}"].part("data", "metadata")) for each in held}
+            contents = {path: _content(response) for path, response in responses.items()}
+            written = {held_site: _time(responses[f"holds/{held_site}"].part("data", "metadata")) for held_site in held}
             return SharedState(
-                views={other: _parse(found[f"failover/views/{other}"], _parse_view) for other in others},
-                holds={each: hold for each in held if (hold := _parse(found[f"holds/{each}"], _parse_hold)[0]) is not None},
-                leases={name: _parse(found[f"failover/lease/{name}"], _parse_lease) for name in names},
+                views={other: _parse(contents[f"failover/views/{other}"], _parse_view) for other in others},
+                holds={
+                    held_site: hold
+                    for held_site in held
+                    if (hold := _parse(contents[f"holds/{held_site}"], _parse_hold)[0]) is not None
+                },
+                leases={name: _parse(contents[f"failover/lease/{name}"], _parse_lease) for name in names},
                 bookings=booked,
-                held_since={each: since for each, since in written.items() if since is not None},
+                held_since={held_site: since for held_site, since in written.items() if since is not None},
             )
         return None
 
@@ -267,9 +275,11 @@ class ClusterClient:
         last_error = UnreachableError("connect", "no name")
         deadline = time.monotonic() + self._settings.rules.timeout
         for name in self._settings.probed:
-            where, left = self.sites[site], deadline - time.monotonic()
+            target, seconds_left = self.sites[site], deadline - time.monotonic()
             try:
-                return Connection(where.address, name.port, name.name, self._context, left, listeners=where.listeners)
+                return Connection(
+                    target.address, name.port, name.name, self._context, seconds_left, listeners=target.listeners
+                )
             except UnreachableError as error:
                 last_error = error
         raise last_error
@@ -295,7 +305,7 @@ class ClusterClient:
 
 
 def commit_time(response: Response) -> float | None:
-    """Return when a write was committed, by the cluster's clock, s since the epoch."""
+    """Return when a write was committed, by the cluster's clock, seconds since the epoch."""
     return _time(response.part("data"))
 
 
@@ -325,17 +335,18 @@ def _read_secret(path: str) -> str:
         mode = stat.S_IMODE(Path(path).stat().st_mode)
         text = Path(path).read_text(encoding="ascii").strip()
     except (OSError, UnicodeDecodeError) as error:
-        why = error.strerror if isinstance(error, OSError) else "not text"
+        reason = error.strerror if isinstance(error, OSError) else "not text"
         raise IdentityError(
-            f"{path} cannot be read ({why}), so this checker cannot log in to the cluster. Run egi.secrets.deploy.failover."
+            f"{path} cannot be read ({reason}), so this checker cannot log in to the cluster. "
+            "Run egi.secrets.deploy.failover."
         ) from None
     if mode & 0o077 or not text:
         raise IdentityError(f"{path} is empty, or users other than its owner can read it (mode {mode:04o}, must be 0600).")
     return text
 
 
-def _parse(found: tuple[dict[str, Any] | None, int], parser: Callable[[dict[str, Any]], T]) -> tuple[T | None, int]:
-    content, version = found
+def _parse(stored: tuple[dict[str, Any] | None, int], parser: Callable[[dict[str, Any]], T]) -> tuple[T | None, int]:
+    content, version = stored
     if content is None:
         return None, version
     try:
@@ -372,5 +383,5 @@ def _parse_lease(content: dict[str, Any]) -> Lease:
 
 
 def _parse_trial(content: dict[str, Any]) -> Trial:
-    accepted, tried, wait = (float(content[each]) for each in ("accepted", "tried", "wait"))
+    accepted, tried, wait = (float(content[key]) for key in ("accepted", "tried", "wait"))
     return Trial(accepted, tried, wait, printable(str(content["error"])))

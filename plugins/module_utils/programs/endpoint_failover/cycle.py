@@ -28,7 +28,7 @@ def check(checker: Checker) -> Generator[Effect, Any, float]:
         Effects. The caller carries them out and sends back their results.
 
     Returns:
-        Time from the start of this check to the start of the next one, s.
+        Time from the start of this check to the start of the next one, in seconds.
     """
     began = checker.clock()
     checker.cluster_read = False

@@ -36,22 +36,24 @@ from .settings import Name, Rules
 
 T = TypeVar("T")
 
-# All in s. After a failed update of the primary, the DynDNS server refuses the whole domain for 120 s (docs/dns.md).
+# All times are in seconds. After a failed update of the primary, the DynDNS server refuses the whole domain for 120 s
+# (docs/dns.md).
 LOCK_WAIT = 125.0
 # After a refusal (password, host, abuse) an operator must act. More requests make it worse.
 REFUSED_WAIT = 900.0
-# An update while the primary does not answer would lock the domain. After this time it may be that only we cannot reach it.
+# An update while the primary is down would lock the domain. After this time, send it anyway: the primary may be unreachable
+# only from this node.
 PRIMARY_WAIT = 120.0
 RETRY_WAIT_MIN, RETRY_WAIT_MAX = 2.0, 60.0
 LOST_WAIT_MIN, LOST_WAIT_MAX = 5.0, 300.0
 RATE_WINDOW = 600.0
 # Updates without effect after which a checker stops. nsupdate.info counts them, and can delete the record for abuse.
 MAX_FUTILE = 8
-# A checker sends no update so shortly before its lease expires: the update could arrive later.
+# A checker sends no update in the last seconds of its lease, because the update could arrive after the lease has expired.
 LEASE_MARGIN = 2.0
 # `NameMemory.trouble` while an operator requests another site. The value is stored in memory.json.
 REQUESTED = "wish"
-# The same while the name is at a site that is drained for a booked downtime.
+# `NameMemory.trouble` while the name is at a site that is drained for a booked downtime.
 BOOKED = "booked"
 
 
@@ -64,11 +66,11 @@ class Situation:
         rules: intervals and thresholds.
         observer: site of this checker.
         sites: all sites.
-        now: this host's monotonic clock, s.
-        cluster_now: the cluster's clock, s since the epoch, for holds.
+        now: this host's monotonic clock, in seconds.
+        cluster_now: the cluster's clock, seconds since the epoch, for holds.
         scores: probe history of each site, this check included.
         outcomes: results of this check; sites that were not probed are missing.
-        place: where the name is, by its DNS servers.
+        place: where the name points, according to its DNS servers.
         memory: what this checker remembers about the name.
         views: reports of the other checkers.
         holds: sites on hold.
@@ -110,7 +112,7 @@ def score(
         old: history of each site.
         outcomes: results of the sites that were probed.
         rules: `fall` and `rise`.
-        now: monotonic time, s.
+        now: monotonic time, in seconds.
         cluster_serves: a site served under another name in this check.
     """
     any_serves = cluster_serves or any(outcome.serves for outcome in outcomes.values())
@@ -145,12 +147,12 @@ def _count_failure(before: Score, fails: int, why: str, rules: Rules, now: float
 
 def reset_after_pause(scores: Mapping[str, Score]) -> dict[str, Score]:
     """Return the histories after a pause of this checker: it starts to count again."""
-    return {site: replace(each, fails=0, oks=0, serving=None) for site, each in scores.items()}
+    return {site: replace(history, fails=0, oks=0, serving=None) for site, history in scores.items()}
 
 
 def reset_after_outage(scores: Mapping[str, Score]) -> dict[str, Score]:
     """Return the histories after a time in which no site served: sites must show again that they serve."""
-    return {site: replace(each, oks=0, serving=None) if each.serving else each for site, each in scores.items()}
+    return {site: replace(history, oks=0, serving=None) if history.serving else history for site, history in scores.items()}
 
 
 def status_of(history: Score, rules: Rules) -> SiteStatus:
@@ -166,7 +168,7 @@ def place_of(answers: tuple[DnsAnswer, ...], site_of: Mapping[str, str], primary
     """Return where a name points, according to the answers of its DNS servers.
 
     Args:
-        answers: of all servers.
+        answers: the answers of all servers.
         site_of: address → site.
         primary: name of the zone's primary; empty: it is hidden.
     """
@@ -179,7 +181,7 @@ def place_of(answers: tuple[DnsAnswer, ...], site_of: Mapping[str, str], primary
         return ", ".join(site_of.get(address, address) for address in answer.addresses)
 
     return Place(
-        primary=next((place(each) for each in answers if each.server == primary and not each.error), None),
+        primary=next((place(reply) for reply in answers if reply.server == primary and not reply.error), None),
         places=tuple(place(answer) for answer in answers if not answer.error),
         silent=tuple(answer.server for answer in answers if answer.error),
     )
@@ -192,7 +194,7 @@ def watch(old: WatchedKey[T] | None, value: T | None, version: int, now: float) 
         old: the result of the previous reading; None: this is the first.
         value: its content.
         version: its version in the KV store; 0 if it does not exist.
-        now: monotonic time just before it was read, s.
+        now: monotonic time just before it was read, in seconds.
     """
     if old is None:
         return WatchedKey(value, version, changed_after=NEVER, seen_since=now, read_at=now)
@@ -222,8 +224,8 @@ def is_held(site: str, holds: Mapping[str, Hold], cluster_now: float) -> bool:
 def is_down(s: Situation, site: str) -> bool:
     """Whether a majority of the active checkers reports a site as down.
 
-    A checker of which it is not known yet whether it is active counts, but has no vote. Otherwise the first checker to start
-    would be a majority alone. A stale one does not count.
+    A checker whose state is still unknown counts towards the total, but does not vote. Otherwise the first checker to start
+    would be a majority by itself. A checker with a stale report is not counted.
     """
     down = status_of(s.scores.get(site, Score()), s.rules) is SiteStatus.DOWN
     votes, counted = int(down), 1
@@ -326,7 +328,7 @@ def _completed(s: Situation) -> Decision:
         last = s.lease.value
         if last is not None and (last.holder, last.phase, last.target) == (s.observer, Phase.FAILED, memory.target):
             version = s.lease.version  # no other checker has had the lease since, so this move succeeded late
-    # Without the lease, or without an update of its own, another checker moved it there.
+    # Unless this checker had the lease and sent an update, another checker has made the move.
     has_sent = memory.sent_at is not None or memory.tries > 0
     move = CompletedMove(memory.source, memory.target, memory.why, s.cluster_now) if version and has_sent else None
     cleared = NameMemory(lease=memory.lease, sends=memory.sends, last=move or memory.last)
@@ -337,24 +339,24 @@ def _completed(s: Situation) -> Decision:
 
 
 def _dns_alarms(s: Situation) -> tuple[Alarm, ...]:
-    found = [
+    alarms = [
         Alarm(f"dns {s.name.name} {server}", f"DNS server {server} does not respond for {s.name.name}.")
         for server in s.place.silent
     ]
     since = s.memory.uneven_since
     if since is not None and s.now - since >= s.rules.settle:
-        found.append(
+        alarms.append(
             Alarm(
                 f"dns {s.name.name} differ",
                 f"The DNS servers of {s.name.name} still differ after {s.rules.settle:g} s ({'; '.join(s.place.places)}). "
                 "Check the transfers from the primary to the secondary.",
             )
         )
-    return tuple(found)
+    return tuple(alarms)
 
 
 def _place_problem(s: Situation, place: str) -> tuple[str, str]:
-    """Return why a name should not be at a place, as kind and text; both empty if it may."""
+    """Return why a name should not point to this place, as a kind and a message; both are empty if there is no problem."""
     if place == NO_RECORD:
         return "no record", "it has no address record"
     if place not in s.sites:
@@ -397,7 +399,7 @@ def _requested_move(s: Situation) -> tuple[str, str]:
 
 
 def _required_duration(s: Situation) -> float:
-    """Return how long a reason to move must have lasted before the name moves, s."""
+    """Return how long a reason to move must have lasted before the name moves, in seconds."""
     if s.memory.trouble == "uneven":
         return s.rules.settle
     if s.memory.trouble in ("down", "held", BOOKED, REQUESTED):
@@ -431,16 +433,16 @@ def _postpone(s: Situation, why: str, alarms: tuple[Alarm, ...]) -> Decision:
 
 
 def _target(s: Situation) -> str:
-    """Return the new site; empty if there is none. Users of an alias must not lose a site that serves them."""
+    """Return the site to move to; empty if there is none. It must serve every alias that the current site serves."""
     needed = {alias for place in s.place.places if not is_down(s, place) for alias in _served_aliases(s, place)}
-    able = [site for site in s.name.candidates if is_eligible(s, site) and needed <= _served_aliases(s, site)]
-    # A site with a booked downtime that still serves is better than a place that does not.
+    eligible = [site for site in s.name.candidates if is_eligible(s, site) and needed <= _served_aliases(s, site)]
+    # As a last resort, use a site that has a booked downtime but still works.
     urgent = _place_problem(s, s.place.primary or s.place.places[0])[0] not in ("", BOOKED, "alias")
-    able = [site for site in able if site not in s.booked] or (able if urgent else [])
-    if s.memory.trouble == REQUESTED or s.requested_site in able:
-        return s.requested_site if s.requested_site in able else ""
+    eligible = [site for site in eligible if site not in s.booked] or (eligible if urgent else [])
+    if s.memory.trouble == REQUESTED or s.requested_site in eligible:
+        return s.requested_site if s.requested_site in eligible else ""
     # If the DNS servers differ, prefer a site that one of them has already.
-    return min(able, key=lambda site: (-len(_served_aliases(s, site)), site not in s.place.places), default="")
+    return min(eligible, key=lambda site: (-len(_served_aliases(s, site)), site not in s.place.places), default="")
 
 
 def _wait_for_dns(s: Situation) -> Decision:
@@ -524,7 +526,7 @@ def after_lease(memory: NameMemory, lease: Lease, version: int, asked_at: float)
         memory: the memory before.
         lease: the requested lease.
         version: its new version; 0 if this checker did not get it, or does not know.
-        asked_at: monotonic time just before the request was sent, s.
+        asked_at: monotonic time just before the request was sent, in seconds.
     """
     if not version:
         return replace(memory, lease=0)
@@ -539,7 +541,7 @@ def after_send(memory: NameMemory, reply: UpdateReply, now: float, account: str)
     Args:
         memory: the memory before.
         reply: response of the DynDNS server.
-        now: monotonic time, s.
+        now: monotonic time, in seconds.
         account: fingerprint of the account that was used.
     """
     sends = (*(sent for sent in memory.sends if now - sent < RATE_WINDOW), now)
@@ -570,11 +572,11 @@ def after_lock(memory: NameMemory, reply: UpdateReply, now: float) -> NameMemory
     Args:
         memory: the memory before.
         reply: response of the DynDNS server.
-        now: monotonic time, s.
+        now: monotonic time, in seconds.
     """
     return replace(memory, not_before=max(memory.not_before, now + LOCK_WAIT), wait=reply.text)
 
 
-def _back_off(tries: int, least: float, most: float) -> float:
-    """Return how long to wait after `tries` failures in a row, s. It doubles from `least` to `most`."""
-    return min(most, least * 2.0 ** min(tries - 1, 16))
+def _back_off(tries: int, minimum: float, maximum: float) -> float:
+    """Return how long to wait after `tries` failures in a row, s. It doubles from `minimum` to `maximum`."""
+    return min(maximum, minimum * 2.0 ** min(tries - 1, 16))

@@ -21,30 +21,30 @@ def lookup(name: str, server: DnsServer, timeout: float, host: str = "") -> DnsA
     """Return the addresses of a name from one DNS server, by UDP, or by TCP if the answer is truncated.
 
     Args:
-        name: fully qualified.
+        name: the fully qualified name.
         server: the DNS server.
-        timeout: for all requests together, s.
-        host: the name that updates change, if it is another one. Only a CNAME to this name is followed.
+        timeout: the time limit for all queries together, in seconds.
+        host: the name's host at the DynDNS server, if it differs. Only a CNAME to this host is followed.
     """
     deadline = time.monotonic() + timeout
     try:
         query = dns.message.make_query(name, dns.rdatatype.A, flags=0)  # no recursion: only authoritative data
         try:
-            answer = dns.query.udp(
+            response = dns.query.udp(
                 query, server.address, timeout, server.port, ignore_unexpected=True, raise_on_truncation=True
             )
         except dns.message.Truncated:
-            answer = dns.query.tcp(query, server.address, max(0.0, deadline - time.monotonic()), server.port)
-        if answer.rcode() not in _ANSWERED:
-            return DnsAnswer(server.name, error=dns.rcode.to_text(answer.rcode()))
-        if not isinstance(answer, dns.message.QueryMessage) or not answer.flags & dns.flags.AA:
+            response = dns.query.tcp(query, server.address, max(0.0, deadline - time.monotonic()), server.port)
+        if response.rcode() not in _ANSWERED:
+            return DnsAnswer(server.name, error=dns.rcode.to_text(response.rcode()))
+        if not isinstance(response, dns.message.QueryMessage) or not response.flags & dns.flags.AA:
             return DnsAnswer(server.name, error="not authoritative for the zone")
-        chain = answer.resolve_chaining()
+        chain = response.resolve_chaining()
     except dns.exception.Timeout:
         return DnsAnswer(server.name, error="no answer in time")
     except (OSError, ValueError, dns.exception.DNSException) as error:
-        why = getattr(error, "strerror", None) or type(error).__name__
-        return DnsAnswer(server.name, error=str(why).lower())
+        reason = getattr(error, "strerror", None) or type(error).__name__
+        return DnsAnswer(server.name, error=str(reason).lower())
     target = chain.canonical_name.to_text(omit_final_dot=True).lower() if chain.cnames else ""
     if target not in ("", host):
         return DnsAnswer(server.name, cname=target)

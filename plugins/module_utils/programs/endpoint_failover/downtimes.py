@@ -11,38 +11,38 @@ from .model import Alarm, NameMemory, Score
 from .settings import Settings
 
 OUTAGE = "outage"  # first word of the alarm's key; the second is the site
-MOVE_TIME = 30.0  # s. A name that has not left its site after this time is stuck.
+MOVE_TIME = 30.0  # seconds; a name that has not left its site after this time is stuck
 OLD_HOLD = "hold"  # first word of the alarm's key; the second is the site
-# s. A hold suppresses alerts, so it must not be forgotten. Maximum age without an end time, and with one.
+# The age in seconds at which a hold raises an alarm: without an end time, and with one. A forgotten hold would hide alerts.
 LONGEST_OPEN_HOLD, LONGEST_HOLD = 4 * 3600.0, 7 * 86400.0
 
 
-def alarms(found: Iterable[Alarm], settings: Settings, memory: Memory, now: float) -> list[Alarm]:
+def alarms(current: Iterable[Alarm], settings: Settings, memory: Memory, now: float) -> list[Alarm]:
     """Return the alarms without those that a booking explains, and with coming outages and old holds.
 
     Args:
-        found: the alarms of this check.
+        current: the alarms of this check.
         settings: the checker's settings.
         memory: what it remembers.
-        now: monotonic time, s.
+        now: monotonic time, in seconds.
     """
     cluster_now = now + (memory.cluster_offset or 0.0)
-    silent = memory.booked(cluster_now).keys() - {site for place in memory.places.values() for site in place.places}
-    planned = {f"observer {site}" for site in silent}
-    planned |= {f"site {site} {name.name}" for site in silent for name in settings.probed}
-    result = [alarm for alarm in found if alarm.key not in planned]
-    if not memory.reads_bookings and any(each.end > cluster_now for each in memory.bookings):
+    drained = memory.booked(cluster_now).keys() - {site for place in memory.places.values() for site in place.places}
+    planned = {f"observer {site}" for site in drained}
+    planned |= {f"site {site} {name.name}" for site in drained for name in settings.probed}
+    result = [alarm for alarm in current if alarm.key not in planned]
+    if not memory.reads_bookings and any(booked.end > cluster_now for booked in memory.bookings):
         result.append(Alarm("bookings", "The booked downtimes can no longer be read. Run egi.secrets.site."))
     for booking in reversed(memory.bookings):  # of two alarms for one site, the last one counts
         soon = booking.site in settings.sites and booking.start - WARN_AHEAD <= cluster_now < booking.end
-        if soon and (why := _outage(booking, settings, memory, now)):
-            text = f"The downtime of {booking.site} from {shown(booking.start)} will be an outage: {why}."
+        if soon and (reason := _outage(booking, settings, memory, now)):
+            text = f"The downtime of {booking.site} from {shown(booking.start)} will be an outage: {reason}."
             result.append(Alarm(f"{OUTAGE} {booking.site}", f"{text} Repair that, or ask the site to postpone its work."))
     return result + _old_holds(settings, memory, cluster_now)
 
 
 def _old_holds(settings: Settings, memory: Memory, cluster_now: float) -> list[Alarm]:
-    booked, found = memory.booked(cluster_now), []
+    booked, result = memory.booked(cluster_now), []
     for site, hold in memory.maintenance(cluster_now).items():
         by_hand = is_held(site, memory.holds, cluster_now)
         since = memory.held_since.get(site, cluster_now) if by_hand else booked[site].drain
@@ -53,12 +53,12 @@ def _old_holds(settings: Settings, memory: Memory, cluster_now: float) -> list[A
                 f"{'' if hold.until else ', with no end time'}, so no name can move there. "
                 f"If the work is done, run {playbook}."
             )
-            found.append(Alarm(f"{OLD_HOLD} {site}", text))
-    return found
+            result.append(Alarm(f"{OLD_HOLD} {site}", text))
+    return result
 
 
 def _outage(booking: Booking, settings: Settings, memory: Memory, now: float) -> str:
-    """Return why users will not be served without the site of a booking; empty if they will."""
+    """Return why a booked downtime will cause an outage; empty if the other sites can cover it."""
     cluster_now = now + (memory.cluster_offset or 0.0)
     maintenance = memory.maintenance(cluster_now)
 
@@ -73,10 +73,14 @@ def _outage(booking: Booking, settings: Settings, memory: Memory, now: float) ->
         return "the other sites do not form a quorum" + (f" (down or held: {', '.join(lost)})" if lost else "")
     for name in settings.names:
         aliases = [
-            each for each in settings.aliases_of(name.name) if memory.scores.get(each, {}).get(booking.site, Score()).serving
+            hostname
+            for hostname in settings.aliases_of(name.name)
+            if memory.scores.get(hostname, {}).get(booking.site, Score()).serving
         ]
         if not any(
-            all(will_serve(site, each) for each in (name.name, *aliases)) for site in name.candidates if site in others
+            all(will_serve(site, hostname) for hostname in (name.name, *aliases))
+            for site in name.candidates
+            if site in others
         ):
             return f"no other candidate can take {name.name}"
         move = memory.names.get(name.name, NameMemory())

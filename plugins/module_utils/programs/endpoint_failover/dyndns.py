@@ -21,7 +21,7 @@ from .model import UpdateReply, UpdateStatus
 from .settings import Dyndns
 
 # First word of the body → status, and explanation.
-ANSWERS = {
+RETURN_CODES = {
     "good": (UpdateStatus.SENT, ""),
     "nochg": (UpdateStatus.UNCHANGED, ""),
     "dnserr": (UpdateStatus.LOCKED, "it could not update the primary DNS server, and refuses the domain for two minutes"),
@@ -56,10 +56,10 @@ def update(dyndns: Dyndns, address: str, context: SSLContext, timeout: float) ->
         dyndns: the DynDNS server and the account.
         address: new IPv4 address of the name.
         context: TLS context with the trusted CAs.
-        timeout: for the whole request, s.
+        timeout: the time limit for the whole request, in seconds.
 
     Returns:
-        The response and its meaning. Whether DNS has changed must be checked there.
+        The response and its meaning. Only a DNS lookup shows whether the record has changed.
     """
     try:
         secret = Path(dyndns.secret_file).read_text(encoding="utf-8").strip()
@@ -103,12 +103,12 @@ def read(status: int, body: str, address: str) -> UpdateReply:
     words = printable(body).split()
     first = words[0].lower() if words else ""
     quoted = f"HTTP {status}, {' '.join(words)[:_MAX_QUOTED] or 'no text'}"
-    known = ANSWERS.get(first)
-    if status in (UNAUTHORIZED, FORBIDDEN) and (known is None or known[0] is not UpdateStatus.REFUSED):
+    return_code = RETURN_CODES.get(first)
+    if status in (UNAUTHORIZED, FORBIDDEN) and (return_code is None or return_code[0] is not UpdateStatus.REFUSED):
         return UpdateReply(UpdateStatus.REFUSED, f"the DynDNS server refuses this account ({quoted})")
-    if known is None or (known[0] in _ACCEPTED and status != OK):
+    if return_code is None or (return_code[0] in _ACCEPTED and status != OK):
         return UpdateReply(UpdateStatus.RETRY, f"the DynDNS server sent an unknown response ({quoted})")
-    meaning, explanation = known
+    meaning, explanation = return_code
     if meaning in _ACCEPTED:
         if len(words) > 1 and words[1] != address:
             return UpdateReply(UpdateStatus.REFUSED, f"the DynDNS server set an address other than {address} ({quoted})")

@@ -25,7 +25,7 @@ class Observation:
     Args:
         outcomes: name → site → result of the probe.
         answers: name → answers of its DNS servers.
-        stamp: the cluster's time of the last write, s since the epoch; None if no write succeeded.
+        stamp: the cluster's time of the last write, seconds since the epoch; None if no write succeeded.
         standby: whether this site's node is known to be a standby. It is only asked together with pings.
     """
 
@@ -53,7 +53,7 @@ class ReadSharedState:
 
 @dataclass(frozen=True, slots=True)
 class SharedState:
-    """Result of ReadSharedState: for reports and leases content and version of the key, None and 0 if it is missing."""
+    """The result of ReadSharedState. Each report and lease is a pair of content and version; (None, 0) if it is missing."""
 
     views: Mapping[str, tuple[View | None, int]]
     holds: Mapping[str, Hold]

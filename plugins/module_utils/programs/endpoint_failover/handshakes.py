@@ -24,10 +24,11 @@ from .settings import Dyndns, Settings
 from .trials import ALARM, DAY
 
 FILE = "handshakes.json"
-# All in s.
-AFTER_FAILURE, AFTER_WARNING = 60.0, 3600.0  # until the next handshake, so that a repair is seen soon
-SECOND_TRY = 5.0  # one lost packet, or a restart of the server, does not count as a failure
-WARN_AHEAD = 21 * DAY  # of the end of a certificate, but at most a quarter of its lifetime: renewals are due at a third
+# All times are in seconds.
+AFTER_FAILURE, AFTER_WARNING = 60.0, 3600.0  # wait until the next handshake; short, so that a repair is noticed soon
+SECOND_TRY = 5.0  # wait before a retry, so that a lost packet or a server restart does not count as a failure
+# Before a certificate expires, but at most a quarter of its lifetime, because renewal is due at a third.
+WARN_AHEAD = 21 * DAY
 
 
 @dataclass(frozen=True, slots=True)
@@ -56,9 +57,9 @@ class Handshake:
         return not 0 <= now - self.at < (AFTER_FAILURE if self.error else AFTER_WARNING if self.expires_soon else DAY)
 
 
-def server_of(where: Dyndns) -> str:
+def server_of(account: Dyndns) -> str:
     """Return host and port of a DynDNS server."""
-    return urlsplit(where.url).netloc
+    return urlsplit(account.url).netloc
 
 
 def servers(settings: Settings) -> dict[str, Dyndns]:
@@ -66,20 +67,20 @@ def servers(settings: Settings) -> dict[str, Dyndns]:
     return {server_of(name.dyndns): name.dyndns for name in settings.names}
 
 
-def shake(where: Dyndns, timeout: float) -> Handshake:
+def shake(account: Dyndns, timeout: float) -> Handshake:
     """Make a handshake, and a second one if it fails. No request is sent."""
-    why = ""
+    reason = ""
     for pause in (0.0, SECOND_TRY):
         time.sleep(pause)
         try:
-            connection = dyndns.connect(where, tls_context(where.ca_file), timeout)
+            connection = dyndns.connect(account, tls_context(account.ca_file), timeout)
         except UnreachableError as error:
-            why = error.why
+            reason = error.why
         else:
             validity = connection.validity()
             connection.close()
             return Handshake(time.time(), "", *validity)
-    return Handshake(time.time(), why)
+    return Handshake(time.time(), reason)
 
 
 def problem(server: str, last: Handshake) -> str:
@@ -102,8 +103,8 @@ def read(directory: Path) -> dict[str, Handshake]:
     """Return server → its last handshake; nothing without a readable file."""
     try:
         return {
-            server: Handshake(float(each["at"]), str(each["error"]), float(each["begins"]), float(each["expires"]))
-            for server, each in json.loads((directory / FILE).read_text(encoding="utf-8")).items()
+            server: Handshake(float(fields["at"]), str(fields["error"]), float(fields["begins"]), float(fields["expires"]))
+            for server, fields in json.loads((directory / FILE).read_text(encoding="utf-8")).items()
         }
     except (OSError, ValueError, KeyError, TypeError, AttributeError):
         return {}
@@ -115,7 +116,7 @@ def store(directory: Path, results: Mapping[str, Handshake]) -> None:
     Raises:
         OSError: it cannot be written.
     """
-    files.write(directory / FILE, json.dumps({server: asdict(each) for server, each in results.items()}), durable=False)
+    files.write(directory / FILE, json.dumps({server: asdict(result) for server, result in results.items()}), durable=False)
 
 
 class Handshakes:
@@ -135,19 +136,21 @@ class Handshakes:
         """Load new results from the file, and start the handshakes that are due."""
         if self._thread is not None and self._thread.is_alive():
             return
-        known = servers(self._settings)
+        configured = servers(self._settings)
         if (stored := read(self._settings.state_dir)) != self._stored:
-            self._stored, self.results = stored, {server: stored[server] for server in known if server in stored}
+            self._stored, self.results = stored, {server: stored[server] for server in configured if server in stored}
         now = time.time()
-        due = {key: each for key, each in known.items() if key not in self.results or self.results[key].is_old(now)}
+        due = {
+            key: account for key, account in configured.items() if key not in self.results or self.results[key].is_old(now)
+        }
         if due:
-            self._thread = threading.Thread(target=self._make, args=(due,), daemon=True)
+            self._thread = threading.Thread(target=self._run_handshakes, args=(due,), daemon=True)
             self._thread.start()
 
-    def _make(self, due: Mapping[str, Dyndns]) -> None:
+    def _run_handshakes(self, due: Mapping[str, Dyndns]) -> None:
         timeout = self._settings.rules.dyndns_timeout
-        self.results = self.results | {server: shake(where, timeout) for server, where in due.items()}
-        with suppress(OSError):  # state.py reports the disk
+        self.results = self.results | {server: shake(account, timeout) for server, account in due.items()}
+        with suppress(OSError):  # state.py reports the disk error
             store(self._settings.state_dir, self.results)
 
     def reached(self) -> set[str]:

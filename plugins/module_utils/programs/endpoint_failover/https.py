@@ -26,7 +26,7 @@ from .errors import UnreachableError
 
 T = TypeVar("T")
 
-# bytes. All expected responses are much shorter.
+# In bytes. All expected responses are much shorter.
 MAX_RESPONSE = 256 * 1024
 _BLOCK = 16 * 1024
 _LENGTH = re.compile(rb"\r\ncontent-length:[ \t]*(\d+)[ \t]*\r\n", re.IGNORECASE)
@@ -65,7 +65,7 @@ class Response:
     def errors(self) -> str:
         """The server's error messages, on one line."""
         errors = self.json.get("errors")
-        return printable("; ".join(str(each) for each in errors)) if isinstance(errors, list) else ""
+        return printable("; ".join(str(error) for error in errors)) if isinstance(errors, list) else ""
 
 
 def tls_context(ca_file: str) -> ssl.SSLContext:
@@ -84,7 +84,7 @@ def tls_context(ca_file: str) -> ssl.SSLContext:
 
 def printable(text: str) -> str:
     """Return a text from outside as one line without control characters, safe for terminals and logs."""
-    return " ".join("".join(each if each.isprintable() else " " for each in text).split())
+    return " ".join("".join(char if char.isprintable() else " " for char in text).split())
 
 
 class Connection:
@@ -95,8 +95,8 @@ class Connection:
         port: TCP port.
         name: the host name for which the certificate must be valid.
         context: TLS context with the trusted CAs.
-        timeout: for everything until the response is complete, s.
-        listeners: of the server at that address, if it runs on this host. The one with that port is used instead.
+        timeout: the time limit in seconds, from connecting until the response is complete.
+        listeners: the server's listeners, if it runs on this host. The listener with this port is then used instead.
 
     Raises:
         UnreachableError: no connection (`connect`), or no verified TLS (`tls`).
@@ -108,7 +108,7 @@ class Connection:
         self._deadline = time.monotonic() + timeout
         self._name = name
         try:
-            local = (each for each in map(own_server.route, listeners) if each.port == port)
+            local = (route for route in map(own_server.route, listeners) if route.port == port)
             tcp = _connect(next(local, own_server.Route(address, port)), self._deadline)
         except (OSError, ValueError, OverflowError) as error:
             raise UnreachableError("connect", _describe(error)) from None
@@ -131,9 +131,9 @@ class Connection:
             self._socket.close()
 
     def validity(self) -> tuple[float, float]:
-        """Return when the server's certificate begins and ends, s since the epoch."""
+        """Return when the server's certificate begins and ends, seconds since the epoch."""
         certificate = self._socket.getpeercert() or {}
-        begins, ends = (ssl.cert_time_to_seconds(str(certificate[each])) for each in ("notBefore", "notAfter"))
+        begins, ends = (ssl.cert_time_to_seconds(str(certificate[field])) for field in ("notBefore", "notAfter"))
         return begins, ends
 
     def request(self, method: str, path: str, headers: Mapping[str, str], body: bytes = b"") -> Response:
@@ -141,7 +141,7 @@ class Connection:
 
         Args:
             method: HTTP method.
-            path: quoted, with a leading slash.
+            path: the URL-quoted path, with a leading slash.
             headers: additional headers.
             body: request body.
 
@@ -168,13 +168,13 @@ class Connection:
             self.close()
 
     def _send(self, content: bytes) -> None:
-        left = memoryview(content)
+        unsent = memoryview(content)
 
         def send() -> int:
-            return self._socket.send(left)
+            return self._socket.send(unsent)
 
-        while left:
-            left = left[self._complete(send) :]
+        while unsent:
+            unsent = unsent[self._complete(send) :]
 
     def _receive(self) -> Response:
         content = bytearray()
@@ -197,7 +197,8 @@ class Connection:
     def _complete(self, step: Callable[[], T]) -> T:
         """Repeat a step until it no longer waits for the socket, and return its result."""
         while True:
-            if time.monotonic() > self._deadline:  # a server that sends without pause never makes us wait
+            # Check here too, because a server that sends continuously never causes a wait.
+            if time.monotonic() > self._deadline:
                 raise TimeoutError
             try:
                 return step()
@@ -207,10 +208,10 @@ class Connection:
                 self._wait(select.POLLOUT)
 
     def _wait(self, event: int) -> None:
-        left = self._deadline - time.monotonic()
+        seconds_left = self._deadline - time.monotonic()
         poll = select.poll()
         poll.register(self._socket, event)
-        if left <= 0 or not poll.poll(left * 1000):
+        if seconds_left <= 0 or not poll.poll(seconds_left * 1000):
             raise TimeoutError
 
 
@@ -220,19 +221,19 @@ def _connect(route: own_server.Route, deadline: float) -> socket.socket:
     IPv4 comes first, because every site has it. An address that does not answer leaves time for the others.
     """
     errors: list[OSError] = []
-    found = _resolve(route.address, route.port, deadline - time.monotonic())
-    for family, kind, protocol, _, where in sorted(found, key=lambda each: each[0] != socket.AF_INET):
-        left = deadline - time.monotonic()
-        if left <= 0:
+    addresses = _resolve(route.address, route.port, deadline - time.monotonic())
+    for family, kind, protocol, _, socket_address in sorted(addresses, key=lambda info: info[0] != socket.AF_INET):
+        seconds_left = deadline - time.monotonic()
+        if seconds_left <= 0:
             raise TimeoutError
         try:
-            with ExitStack() as failed:
-                tcp = failed.enter_context(socket.socket(family, kind, protocol))
-                tcp.settimeout(left / (len(found) - len(errors)))
+            with ExitStack() as cleanup:
+                tcp = cleanup.enter_context(socket.socket(family, kind, protocol))
+                tcp.settimeout(seconds_left / (len(addresses) - len(errors)))
                 if route.source:
                     tcp.bind((route.source, 0))
-                tcp.connect(where)
-                failed.pop_all()
+                tcp.connect(socket_address)
+                cleanup.pop_all()
                 return tcp
         except OSError as error:
             errors.append(error)
@@ -243,17 +244,17 @@ def _resolve(address: str, port: int, seconds: float) -> Sequence[tuple[Any, ...
     """Return the result of `getaddrinfo`, which has no timeout: names are resolved in a thread."""
     with suppress(socket.gaierror):
         return socket.getaddrinfo(address, port, type=socket.SOCK_STREAM, flags=socket.AI_NUMERICHOST)
-    found: queue.SimpleQueue[Sequence[tuple[Any, ...]] | Exception] = queue.SimpleQueue()
+    results: queue.SimpleQueue[Sequence[tuple[Any, ...]] | Exception] = queue.SimpleQueue()
 
     def resolve() -> None:
         try:
-            found.put(socket.getaddrinfo(address, port, type=socket.SOCK_STREAM))
+            results.put(socket.getaddrinfo(address, port, type=socket.SOCK_STREAM))
         except (OSError, ValueError) as error:
-            found.put(error)
+            results.put(error)
 
     threading.Thread(target=resolve, daemon=True).start()
     try:
-        result = found.get(timeout=seconds)
+        result = results.get(timeout=seconds)
     except queue.Empty:
         raise TimeoutError from None
     if isinstance(result, Exception):

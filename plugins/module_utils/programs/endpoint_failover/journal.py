@@ -35,5 +35,5 @@ def log_event(priority: int, event: str, fields: Mapping[str, str]) -> None:
 
 
 def _quoted(text: str) -> str:
-    line = "".join(each if each.isprintable() else " " for each in text)
-    return line if line and all(each not in ' "=' for each in line) else '"' + line.replace('"', "'") + '"'
+    line = "".join(char if char.isprintable() else " " for char in text)
+    return line if line and all(char not in ' "=' for char in line) else '"' + line.replace('"', "'") + '"'

@@ -17,11 +17,11 @@ from typing import Self
 
 from .errors import FailoverError
 
-# s. A run ends after its current check, which may wait for a DynDNS server.
+# Seconds to wait for the previous run. It exits after its current check, which may be waiting for a DynDNS server.
 END_TIMEOUT = 25.0
-# s. The kernel releases the lock of a killed run at once.
+# Seconds to wait after SIGKILL. The kernel releases the lock of a killed run at once.
 KILL_TIMEOUT = 3.0
-_PAUSE = 0.05
+_POLL_INTERVAL = 0.05
 _LOCKS = Path("/proc/locks")
 
 
@@ -67,7 +67,7 @@ class Lock:
         """Take the lock. A run that holds it is asked to end.
 
         Args:
-            timeout: how long it has to finish its check before it is killed, s.
+            timeout: how long it has to finish its check before it is killed, in seconds.
 
         Returns:
             False if another run is already waiting for the lock. Then this run is not needed.
@@ -94,7 +94,7 @@ class Lock:
     def runs(self) -> set[Holder]:
         """Return the process that holds the lock, and the one that waits for it. Between two runs, none holds it."""
         # In this order, because a run stops waiting only when it has the lock.
-        return {found for file in (self._queue, self._file) if (found := _holder(file))}
+        return {process for file in (self._queue, self._file) if (process := _holder(file))}
 
     def _wait_for_holder(self, timeout: float) -> None:
         signalled: Holder | None = None
@@ -108,7 +108,7 @@ class Lock:
                 if holder is not None and holder != signalled:
                     holder.signal(number)
                     signalled = holder
-                time.sleep(_PAUSE)
+                time.sleep(_POLL_INTERVAL)
         raise FailoverError(
             f"Another run{f' (process {signalled.pid})' if signalled else ''} holds {self._file} and does not end. Check "
             "the processes of this user, and what they wait for."
@@ -126,8 +126,8 @@ def start_time(pid: int) -> int:
 
 def _holder(file: Path) -> Holder | None:
     pid = _locking_process(file)
-    found = Holder(pid, start_time(pid))
-    return found if found.started else None
+    process = Holder(pid, start_time(pid))
+    return process if process.started else None
 
 
 def _locking_process(file: Path) -> int:
@@ -138,20 +138,20 @@ def _locking_process(file: Path) -> int:
     except OSError:
         return 0
     # 7: FLOCK  ADVISORY  WRITE 4711 fe:00:2147285 0 EOF
-    found = [fields for fields in map(str.split, lines) if fields[1:4] == ["FLOCK", "ADVISORY", "WRITE"]]
+    locks = [fields for fields in map(str.split, lines) if fields[1:4] == ["FLOCK", "ADVISORY", "WRITE"]]
     device = f"{os.major(status.st_dev):02x}:{os.minor(status.st_dev):02x}"
-    for _, _, _, _, pid, where, *_ in found:
+    for _, _, _, _, pid, file_id, *_ in locks:
         # btrfs shows another device here than in stat: then check whether the process has the file open.
-        if where == f"{device}:{status.st_ino}" or (where.endswith(f":{status.st_ino}") and _has_open(pid, status)):
+        if file_id == f"{device}:{status.st_ino}" or (file_id.endswith(f":{status.st_ino}") and _has_open(pid, status)):
             return int(pid)
     return 0
 
 
 def _has_open(pid: str, status: os.stat_result) -> bool:
     with suppress(OSError):
-        for each in Path(f"/proc/{pid}/fd").iterdir():
+        for descriptor in Path(f"/proc/{pid}/fd").iterdir():
             with suppress(OSError):
-                if os.path.samestat(each.stat(), status):
+                if os.path.samestat(descriptor.stat(), status):
                     return True
     return False
 

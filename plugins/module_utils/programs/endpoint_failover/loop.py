@@ -41,7 +41,7 @@ from .state import StateFile, without_removed
 
 # Number of checks after `trigger_check` that include all sites and the cluster. The caller waits for their result.
 FULL_CHECKS = 3
-# s, between two writes of the state file while nothing changes.
+# Seconds between two writes of the state file while nothing changes.
 SAVE_INTERVAL = 10.0
 _PRIORITY = {"alarm": syslog.LOG_WARNING, "fence": syslog.LOG_CRIT, "would": syslog.LOG_INFO}
 # Events whose text goes to standard output, which cron mails.
@@ -131,7 +131,7 @@ class Run:
                 self._wake_up.get_nowait()
 
     def check(self) -> float:
-        """Make one check. Return the time from its start to the start of the next one, s."""
+        """Make one check. Return the time from its start to the start of the next one, in seconds."""
         checker = self.checker
         self.cluster.log_in((self.settings.observer, *self.settings.others), refused=self._refused)
         self._refused = False
@@ -157,32 +157,32 @@ class Run:
 
     def _run_alarms(self) -> list[Alarm]:
         """Return the problems of this program itself."""
-        found = []
+        alarms = []
         if self.cluster.login_error:
-            found.append(Alarm("login", self.cluster.login_error))
+            alarms.append(Alarm("login", self.cluster.login_error))
         if self.state.write_error:
             text = (
                 f"The state file {self.state.file} cannot be written ({self.state.write_error}). The checker continues "
                 "without it."
             )
-            found.append(Alarm("memory", text))
+            alarms.append(Alarm("memory", text))
         if self._metrics_error:
             text = (
                 f"The metrics file {self.settings.textfile} cannot be written ({self._metrics_error}). Check that the disk "
                 "has free space and that the checker's user may write to that directory."
             )
-            found.append(Alarm("textfile", text))
-        return found
+            alarms.append(Alarm("textfile", text))
+        return alarms
 
     def _take_retry_requests(self) -> None:
-        known = self.checker.memory.names
-        for name in known:
+        names = self.checker.memory.names
+        for name in names:
             if not self.dry_run and move_requests.take_retry(self.settings.state_dir, name):
-                known[name] = after_retry_request(known[name])
+                names[name] = after_retry_request(names[name])
 
     def _take_trial_request(self) -> None:
         if not self.dry_run:
-            with suppress(OSError):  # there is none
+            with suppress(OSError):  # no test update was requested
                 (self.settings.state_dir / try_dyndns.REQUEST).unlink()
                 self.checker.memory.trials_wanted = {name.name: time.monotonic() for name in self.settings.names}
 
@@ -247,27 +247,29 @@ class Run:
             for name in effect.names
         }
         standby = write is PING and self._own_role() == "standby"
-        found = {site: _probe_result(attempt, settings) for site, attempt in probes.items()}
+        results = {site: _probe_result(attempt, settings) for site, attempt in probes.items()}
         answers = {
             name: tuple(_dns_answer(attempt, server) for server, attempt in attempts.items())
             for name, attempts in lookups.items()
         }
         self.answers = {**self.answers, **answers}
         outcomes = {
-            name.name: {site: each.outcomes[name.name] for site, each in found.items()} for name in settings.probed if found
+            name.name: {site: result.outcomes[name.name] for site, result in results.items()}
+            for name in settings.probed
+            if results
         }
-        if any(each.kind is ProbeStatus.FORBIDDEN for sites in outcomes.values() for each in sites.values()):
+        if any(result.kind is ProbeStatus.FORBIDDEN for sites in outcomes.values() for result in sites.values()):
             self._refused = True
-        stamps = [commit_time(each.answer) for each in found.values() if each.answer is not None]
+        stamps = [commit_time(result.answer) for result in results.values() if result.answer is not None]
         return Observation(outcomes, answers, max((stamp for stamp in stamps if stamp is not None), default=None), standby)
 
     def _own_role(self) -> str:
         return node_role(self.settings.sites[self.settings.observer], self.settings.names[0], self._site_tls)
 
     def _send(self, effect: SendUpdate) -> Any:  # noqa: ANN401
-        where = self.settings.name(effect.name).dyndns
+        account = self.settings.name(effect.name).dyndns
         address = self.settings.sites[effect.site].address
-        reply = dyndns.update(where, address, self._dyndns_tls[effect.name], self.settings.rules.dyndns_timeout)
+        reply = dyndns.update(account, address, self._dyndns_tls[effect.name], self.settings.rules.dyndns_timeout)
         journal.log_event(syslog.LOG_NOTICE, "update", {"name": effect.name, "to": effect.site, "answer": reply.text})
         return reply
 
@@ -300,7 +302,7 @@ class Run:
         """Return everything whose changes must be in the state file at once."""
         memory = self.checker.memory
         leases = {name: watched.version for name, watched in memory.leases.items()}
-        serving = {name: {site: each.serving for site, each in scores.items()} for name, scores in memory.scores.items()}
+        serving = {name: {site: score.serving for site, score in scores.items()} for name, scores in memory.scores.items()}
         return (
             serving,
             list(memory.alarms),
@@ -336,8 +338,8 @@ def _probe_result(attempt: Future[SiteProbe], settings: Settings) -> SiteProbe:
     try:
         return attempt.result()
     except Exception as error:  # an unexpected error at one site must not stop the check of the others
-        why = f"{type(error).__name__}: {error}"[:200]
-        return SiteProbe({name.name: ProbeResult(ProbeStatus.SITE_FAULT, why) for name in settings.probed})
+        reason = f"{type(error).__name__}: {error}"[:200]
+        return SiteProbe({name.name: ProbeResult(ProbeStatus.SITE_FAULT, reason) for name in settings.probed})
 
 
 def _dns_answer(attempt: Future[DnsAnswer], server: str) -> DnsAnswer:

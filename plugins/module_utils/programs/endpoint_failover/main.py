@@ -19,7 +19,7 @@ from .errors import FailoverError
 from .settings import Rules, Settings, load
 
 SETTINGS = Path("/etc/endpoint-failover/settings.json")
-# s. `status --now` waits so long for the check that it triggered. A site that is down takes one `timeout`.
+# Seconds for which `status --now` waits for the check that it triggered. A site that is down adds one probe timeout.
 CHECK_TIMEOUT = 5.0
 
 
@@ -28,9 +28,9 @@ def main(arguments: Sequence[str] | None = None) -> int:
 
     0: done; 1: not done, or `status` of a checker that makes no checks; 2: wrong usage. `status --nagios` returns 0 to 3.
     """
-    given = _parser().parse_args(arguments)
+    options = _parser().parse_args(arguments)
     try:
-        code: int = given.command(given)
+        code: int = options.command(options)
     except (FailoverError, OSError) as error:
         sys.stderr.write(f"{error}\n")
         return 1
@@ -78,7 +78,7 @@ def _parser() -> argparse.ArgumentParser:
     trial.set_defaults(command=_try_dyndns)
 
     validate = commands.add_parser("validate", help="validate the settings")
-    validate.set_defaults(command=lambda given: 0 if load(given.settings) else 1)
+    validate.set_defaults(command=lambda options: 0 if load(options.settings) else 1)
 
     simulate = commands.add_parser("simulate", help="show what the checkers would do during faults; changes nothing")
     simulate.add_argument(
@@ -106,9 +106,9 @@ def _seconds(text: str) -> float:
     raise argparse.ArgumentTypeError(f"{text!r} is not a number of seconds")
 
 
-def _load_settings(given: argparse.Namespace) -> Settings:
+def _load_settings(options: argparse.Namespace) -> Settings:
     """Return the settings. Root becomes the checker's user, which could not read files that root writes."""
-    settings = load(given.settings)
+    settings = load(options.settings)
     with suppress(FileNotFoundError):  # the command reports a missing directory
         owner = settings.state_dir.stat()
         if os.geteuid() == 0 and owner.st_uid:
@@ -118,10 +118,10 @@ def _load_settings(given: argparse.Namespace) -> Settings:
     return settings
 
 
-def _check(given: argparse.Namespace) -> int:
+def _check(options: argparse.Namespace) -> int:
     """Start the checker. An error that ends it is also logged, because cron's mail is often not read."""
     try:
-        return _run(given)
+        return _run(options)
     except FailoverError as error:
         journal.log_event(syslog.LOG_ERR, "failed", {"text": str(error)})
         raise
@@ -133,12 +133,12 @@ def _check(given: argparse.Namespace) -> int:
         raise
 
 
-def _run(given: argparse.Namespace) -> int:
+def _run(options: argparse.Namespace) -> int:
     from .lock import Lock  # noqa: PLC0415  # each command imports only what it needs
     from .loop import Run  # noqa: PLC0415
 
-    settings = _load_settings(given)
-    if given.dry_run:
+    settings = _load_settings(options)
+    if options.dry_run:
         Run(settings, dry_run=True).run(once=True)
         return 0
     # Until the handler is installed, SIGUSR1 would end this process.
@@ -149,26 +149,26 @@ def _run(given: argparse.Namespace) -> int:
         run = Run(settings)
         run.install_signal_handlers()
         signal.pthread_sigmask(signal.SIG_UNBLOCK, {signal.SIGUSR1})
-        run.run(once=given.once)
+        run.run(once=options.once)
     return 0
 
 
-def _status(given: argparse.Namespace) -> int:
+def _status(options: argparse.Namespace) -> int:
     from . import status  # noqa: PLC0415
 
     try:
-        found = _fresh_report(_load_settings(given)) if given.now else status.report(_load_settings(given))
+        report = _fresh_report(_load_settings(options)) if options.now else status.report(_load_settings(options))
     except FailoverError as error:
-        if not given.nagios:
+        if not options.nagios:
             raise
         sys.stdout.write(f"UNKNOWN: {error}\n")
         return status.UNKNOWN
-    if given.nagios:
-        code, line = status.nagios(found)
+    if options.nagios:
+        code, line = status.nagios(report)
         sys.stdout.write(f"{line}\n")
         return code
-    sys.stdout.write(json.dumps(found, indent=1) + "\n" if given.json else status.table(found))
-    return int(status.is_inactive(found))
+    sys.stdout.write(json.dumps(report, indent=1) + "\n" if options.json else status.table(report))
+    return int(status.is_inactive(report))
 
 
 def _fresh_report(settings: Settings) -> dict[str, Any]:
@@ -178,48 +178,51 @@ def _fresh_report(settings: Settings) -> dict[str, Any]:
     began = time.monotonic()
     triggered = move_requests.trigger_check(settings.state_dir)
     while True:
-        passed, found = time.monotonic() - began, status.report(settings)  # in this order: a report takes time
-        if not triggered or _is_newer(found, passed) or passed > CHECK_TIMEOUT:
-            return found
+        # Read the clock first, because a report takes time.
+        elapsed, report = time.monotonic() - began, status.report(settings)
+        if not triggered or _is_newer(report, elapsed) or elapsed > CHECK_TIMEOUT:
+            return report
         time.sleep(0.05)
 
 
-def _is_newer(found: Mapping[str, Any], passed: float) -> bool:
-    """Whether the check of a report began within the last `passed` s."""
-    age: float | None = found["age"]
-    return age is not None and age + 0.001 < passed
+def _is_newer(report: Mapping[str, Any], elapsed: float) -> bool:
+    """Whether the check in a report began within the last `elapsed` seconds."""
+    age: float | None = report["age"]
+    return age is not None and age + 0.001 < elapsed
 
 
-def _move(given: argparse.Namespace) -> int:
+def _move(options: argparse.Namespace) -> int:
     from . import move_requests, status  # noqa: PLC0415
 
-    settings = _load_settings(given)
-    names = _selected_names(settings, given.to, given.name)
-    sites = dict.fromkeys(names, given.to)
+    settings = _load_settings(options)
+    names = _selected_names(settings, options.to, options.name)
+    sites = dict.fromkeys(names, options.to)
     began, last = time.monotonic(), ""
-    move_requests.add(settings.state_dir, sites, given.timeout)
+    move_requests.add(settings.state_dir, sites, options.timeout)
     move_requests.ask_retry(settings.state_dir, names)  # after the request, so that the update is for its site
     try:
         while True:
-            passed, found = time.monotonic() - began, status.report(settings)  # in this order: a report takes time
-            left = [name for name in names if found["names"][name]["at"] != given.to]
-            newer = _is_newer(found, passed)
-            if newer and not left:
+            elapsed, report = time.monotonic() - began, status.report(settings)  # read the clock first
+            pending = [name for name in names if report["names"][name]["at"] != options.to]
+            newer = _is_newer(report, elapsed)
+            if newer and not pending:
                 break
-            if passed > given.timeout:
-                raise FailoverError(_failure_text(found, left if newer else [], given.to, given.timeout))
-            line = "; ".join(f"{name}: {found['names'][name]['why'] or 'waiting for the next check'}" for name in left)
+            if elapsed > options.timeout:
+                raise FailoverError(_failure_text(report, pending if newer else [], options.to, options.timeout))
+            line = "; ".join(f"{name}: {report['names'][name]['why'] or 'waiting for the next check'}" for name in pending)
             if line and line != last:
-                sys.stdout.write(f"{passed:4.0f} s  {line}\n")
+                sys.stdout.write(f"{elapsed:4.0f} s  {line}\n")
                 sys.stdout.flush()
                 last = line
-            if not move_requests.read(settings.state_dir).keys() >= set(left):  # the checker may have overwritten the file
-                move_requests.add(settings.state_dir, sites, given.timeout - passed)
+            if not move_requests.read(settings.state_dir).keys() >= set(
+                pending
+            ):  # the checker may have overwritten the file
+                move_requests.add(settings.state_dir, sites, options.timeout - elapsed)
             time.sleep(0.25)
     finally:
         move_requests.remove(settings.state_dir, sites)
     took = time.monotonic() - began
-    sys.stdout.write(f"{', '.join(names)}: all DNS servers have {given.to} after {took:.1f} s.\n")
+    sys.stdout.write(f"{', '.join(names)}: all DNS servers have {options.to} after {took:.1f} s.\n")
     return 0
 
 
@@ -229,14 +232,14 @@ def _selected_names(settings: Settings, site: str, names: Sequence[str] | None) 
     Raises:
         FailoverError: there is no such name, or the site is not among its candidates.
     """
-    known = {name.name: name for name in settings.names}
+    declared = {name.name: name for name in settings.names}
     for alias in settings.aliases:
         if alias.name in (names or ()):
             raise FailoverError(f"{alias.name} is an alias, which follows its generic name. Set --name to {alias.alias_of}.")
-    unknown = [name for name in names or () if name not in known]
+    unknown = [name for name in names or () if name not in declared]
     if unknown:
-        raise FailoverError(f"There is no generic name {', '.join(unknown)}. Set --name to one of {', '.join(known)}.")
-    selected = [known[name] for name in names or known]
+        raise FailoverError(f"There is no generic name {', '.join(unknown)}. Set --name to one of {', '.join(declared)}.")
+    selected = [declared[name] for name in names or declared]
     refused = [f"{name.name} ({', '.join(name.candidates)})" for name in selected if site not in name.candidates]
     if refused:
         raise FailoverError(
@@ -246,29 +249,29 @@ def _selected_names(settings: Settings, site: str, names: Sequence[str] | None) 
     return [name.name for name in selected]
 
 
-def _failure_text(found: dict[str, object], left: Sequence[str], site: str, seconds: float) -> str:
-    names: dict[str, dict[str, str]] = found["names"]  # type: ignore[assignment]
-    reasons = "; ".join(f"{name}: {names[name]['why'] or 'it was not moved'}" for name in left)
+def _failure_text(report: dict[str, object], pending: Sequence[str], site: str, seconds: float) -> str:
+    names: dict[str, dict[str, str]] = report["names"]  # type: ignore[assignment]
+    reasons = "; ".join(f"{name}: {names[name]['why'] or 'it was not moved'}" for name in pending)
     return (
         f"Not moved to {site} within {seconds:g} s. The request was cancelled. {reasons or 'The checker made no check'}. "
         "See `endpoint-failover status`."
     )
 
 
-def _nudge(given: argparse.Namespace) -> int:
+def _nudge(options: argparse.Namespace) -> int:
     from . import move_requests  # noqa: PLC0415
 
-    settings = _load_settings(given)
+    settings = _load_settings(options)
     if not move_requests.trigger_check(settings.state_dir):
         raise FailoverError(f"The checker at {settings.observer} is not running. Check that cron runs on this host.")
     return 0
 
 
-def _reach(given: argparse.Namespace) -> int:
+def _reach(options: argparse.Namespace) -> int:
     from .dns_lookup import lookup  # noqa: PLC0415
     from .https import Connection, tls_context  # noqa: PLC0415
 
-    settings = _load_settings(given)
+    settings = _load_settings(options)
     context, failed = tls_context(settings.ca_file), 0
     moved = {alias.name: alias.alias_of for alias in settings.aliases}
     for name in settings.probed:
@@ -280,12 +283,12 @@ def _reach(given: argparse.Namespace) -> int:
             listeners = settings.sites[site].listeners if site in settings.sites else ()
             try:
                 connection = Connection(address, name.port, name.name, context, 5.0, listeners=listeners)
-                answer = connection.request("GET", "/v1/sys/health", {})
+                response = connection.request("GET", "/v1/sys/health", {})
             except FailoverError as error:
-                failed += name is record  # a name can move while no site serves its alias
+                failed += name is record  # a failing alias is not an error, because it may fail at all sites
                 sys.stdout.write(f"{name.name}:{name.port} is at {site} ({address}), which does not answer: {error}\n")
             else:
-                sys.stdout.write(f"{name.name}:{name.port} is answered by {site} ({address}): HTTP {answer.status}\n")
+                sys.stdout.write(f"{name.name}:{name.port} is answered by {site} ({address}): HTTP {response.status}\n")
         if not addresses:
             failed += 1
             reasons = "; ".join(
@@ -296,18 +299,18 @@ def _reach(given: argparse.Namespace) -> int:
     return 1 if failed else 0
 
 
-def _try_dyndns(given: argparse.Namespace) -> int:
+def _try_dyndns(options: argparse.Namespace) -> int:
     from . import try_dyndns  # noqa: PLC0415
 
-    try_dyndns.run(_load_settings(given), update=given.update)
+    try_dyndns.run(_load_settings(options), update=options.update)
     return 0
 
 
-def _simulate(given: argparse.Namespace) -> int:
+def _simulate(options: argparse.Namespace) -> int:
     from .simulation import command  # noqa: PLC0415
 
-    rules = Rules() if given.default_rules or not given.settings.exists() else load(given.settings).rules
-    command.run(command.changed_rules(rules, given.set), given.history, given.seed, given.duration, given.svg)
+    rules = Rules() if options.default_rules or not options.settings.exists() else load(options.settings).rules
+    command.run(command.changed_rules(rules, options.set), options.history, options.seed, options.duration, options.svg)
     return 0
 
 

@@ -53,7 +53,7 @@ class Memory:
         alert: whether the next checks must be more frequent and complete.
         bookings: booked downtimes, as last read.
         reads_bookings: whether the last attempt to read them succeeded.
-        held_since: site → when its hold was written, s since the epoch.
+        held_since: site → when its hold was written, seconds since the epoch.
         accounts: name → fingerprint of its DynDNS account in the last check.
         trials_wanted: name → since when it needs a test update, although none is due.
     """
@@ -89,9 +89,9 @@ class Memory:
 
     def booked(self, cluster_now: float) -> dict[str, Booking]:
         """Return the sites that must be drained now, each with its booking."""
-        return {each.site: each for each in self.bookings if each.is_active(cluster_now)}
+        return {booking.site: booking for booking in self.bookings if booking.is_active(cluster_now)}
 
     def maintenance(self, cluster_now: float) -> dict[str, Hold]:
         """Return the sites that are held now, by an operator or for a booking."""
-        found = {site: Hold(each.end, each.by, each.why) for site, each in self.booked(cluster_now).items()}
-        return found | {site: hold for site, hold in self.holds.items() if hold.is_active(cluster_now)}
+        booked = {site: Hold(booking.end, booking.by, booking.why) for site, booking in self.booked(cluster_now).items()}
+        return booked | {site: hold for site, hold in self.holds.items() if hold.is_active(cluster_now)}

@@ -13,7 +13,7 @@ from .memory import Memory
 from .model import DnsAnswer, Score
 from .settings import Settings
 
-INTERVAL = 15.0  # s, between two writes
+INTERVAL = 15.0  # seconds between two writes
 
 HELP = {
     "endpoint_failover_last_check_timestamp_seconds": "When the checker last made a check.",

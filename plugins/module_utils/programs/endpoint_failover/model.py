@@ -14,7 +14,7 @@ from collections.abc import Mapping
 from dataclasses import dataclass, field
 from typing import Any, Generic, TypeVar
 
-_FUTURE = 900.0  # s by which the date of a hold may be ahead of the cluster's clock
+_MAX_CLOCK_SKEW = 900.0  # seconds by which the date of a hold may be ahead of the cluster's clock
 # The year 9999. A later end, such as one in milliseconds by mistake, means: until the hold is released.
 MAX_TIME = 253_402_300_000.0
 
@@ -44,7 +44,7 @@ class ProbeResult:
         kind: what happened.
         why: the reason of a failure, in a few words.
         role: the node's role by sys/health, asked after a failed write: active, standby, sealed, uninitialised; or empty.
-        ms: duration, ms.
+        ms: the duration in milliseconds.
     """
 
     kind: ProbeStatus
@@ -145,13 +145,13 @@ class Hold:
         return self.until == 0 or self.until > now
 
     def is_misdated(self, written: float | None, now: float) -> bool:
-        """Whether its end comes from a clock that was ahead. Such a hold does not count: it could last for years.
+        """Whether the hold was written by a clock that was ahead. Such a hold is ignored, because it could last for years.
 
         Args:
             written: when the cluster has stored it; None: not known. Both are seconds since the epoch.
             now: the cluster's clock.
         """
-        return self.until != 0 and written is not None and written > now + _FUTURE
+        return self.until != 0 and written is not None and written > now + _MAX_CLOCK_SKEW
 
 
 class Phase(enum.StrEnum):
@@ -167,9 +167,9 @@ class Trial:
     """What is known about the last update of a name. Times are seconds since the epoch by the cluster's clock; 0: never.
 
     Args:
-        accepted: when the DynDNS server last accepted one.
-        tried: when the last one was sent, apart from those of failed moves.
-        wait: from then until the next one, s; 0 if it was accepted.
+        accepted: when the DynDNS server last accepted an update.
+        tried: when the last update was sent, not counting those of failed moves.
+        wait: seconds from `tried` until the next attempt; 0 if the update was accepted.
         error: why it failed.
     """
 
@@ -189,7 +189,7 @@ class Lease:
         source: where the name was: a site, or what DNS had instead.
         target: the new site.
         why: the reason of the move, or of its failure.
-        lock: for how long no checker may send an update, s, from when each checker first reads this version.
+        lock: seconds during which no checker may send an update, counted from when each checker first reads this version.
         at: when it was written, seconds since the epoch by the cluster's clock; for display only.
         trial: the last update, if that is not this move. Checkers of release 1.1.0 do not keep it.
     """
@@ -212,7 +212,7 @@ class DnsAnswer:
         server: name of the server in the settings.
         addresses: sorted. Empty without an error: there is no record.
         error: why there is no answer; empty if there is one.
-        ttl: how long resolvers may keep the answer, s.
+        ttl: how long resolvers may keep the answer, in seconds.
         cname: the name that the record points to if it is a CNAME, which no update can change; otherwise empty.
     """
 
@@ -228,8 +228,8 @@ class Place:
     """Where a name points, according to its DNS servers.
 
     Args:
-        primary: place by the primary; None if it did not answer.
-        places: place by each server that answered, in their order: a site, an address of no site, `no record`, or
+        primary: where the primary says that the name points; None if it did not answer.
+        places: the same for each server that answered, in order: a site, an address that is not a site's, `no record`, or
             `CNAME to <name>`.
         silent: servers that did not answer.
     """
@@ -245,7 +245,7 @@ class Place:
 
     @property
     def cname(self) -> str:
-        """The target if the name is a CNAME, by the primary or else by any server; empty if it is none."""
+        """The CNAME target according to the primary or, without its answer, any server; empty if there is no CNAME."""
         places = self.places if self.primary is None else (self.primary,)
         return next((place.removeprefix(CNAME_TO) for place in places if place.startswith(CNAME_TO)), "")
 
@@ -258,7 +258,7 @@ class UpdateStatus(enum.StrEnum):
     """Meaning of the DynDNS server's response to an update."""
 
     SENT = "sent"
-    """Accepted. Whether DNS has changed must be checked there."""
+    """The update was accepted. Only a DNS lookup shows whether the record has changed."""
     UNCHANGED = "unchanged"
     """The server reports that nothing has to change. It compares with the secondary, which may be out of date."""
     LOCKED = "locked"
@@ -321,7 +321,7 @@ class NameMemory:
     """What a checker remembers about a name from one check to the next.
 
     Args:
-        trouble: kind of the reason to move it; empty if there is none.
+        trouble: why the name should move, as a keyword such as `down` or `held`; empty if it should stay.
         trouble_since: since when this reason exists.
         uneven_since: since when the DNS servers differ; None if they do not.
         lease: version of the lease while this checker has it; otherwise 0.
@@ -333,11 +333,11 @@ class NameMemory:
         tries: failed updates in a row.
         not_before: when the next update may be sent.
         wait: the reason to wait until then.
-        lock: for how long the other checkers may not send an update either, s; written into the lease.
+        lock: seconds during which the other checkers must not send an update either. It is written into the lease.
         blocked: fingerprint of the DynDNS account whose last update had no effect. A changed account is tried at once.
         sends: when the latest updates were sent.
         last: this checker's last completed move.
-        futile: updates since the name was last at a good site that the DynDNS server refused, or accepted without effect.
+        futile: the number of refused or ineffective updates since the name last pointed to a working site.
     """
 
     trouble: str = ""
@@ -365,7 +365,7 @@ class Decision:
 
     Args:
         action: the next step.
-        why: the reason, a few words or a sentence.
+        why: the reason, for messages.
         memory: what to remember.
         target: the new site, for TAKE_LEASE and SEND_UPDATE.
         lease: what to write, for TAKE_LEASE and RELEASE_LEASE.

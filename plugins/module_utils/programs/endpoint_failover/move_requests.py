@@ -15,7 +15,7 @@ from .errors import FailoverError
 from .lock import Lock
 from .state import boot_id
 
-FILE = "wishes.json"  # an older program may read it as well
+FILE = "wishes.json"  # keep this name: a checker of an earlier release may read the file
 
 
 @dataclass(frozen=True, slots=True)
@@ -24,7 +24,7 @@ class MoveRequest:
 
     Args:
         site: the new site.
-        until: when the request expires, s of the monotonic clock.
+        until: when the request expires, in seconds of the monotonic clock.
         boot: id of the boot that this clock belongs to.
     """
 

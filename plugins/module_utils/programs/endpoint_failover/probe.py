@@ -19,7 +19,7 @@ from .https import Connection, Response
 from .model import ProbeResult, ProbeStatus
 from .settings import Alias, Name, Site
 
-# s, to read the role of a node after a failed write.
+# Seconds allowed for reading the role of a node after a failed write.
 HEALTH_TIMEOUT = 0.5
 OK = range(200, 300)
 FORBIDDEN, NOT_FOUND, WRONG_METHOD = 403, 404, 405
@@ -31,10 +31,10 @@ class ProbeRequest:
     """The request of a probe.
 
     Args:
-        path: quoted.
-        headers: with the token.
+        path: the URL-quoted path.
+        headers: the request headers, including the token.
         body: JSON.
-        method: of HTTP.
+        method: the HTTP method.
     """
 
     path: str
@@ -69,7 +69,7 @@ def probe(site: Site, names: Sequence[Name | Alias], write: ProbeRequest, contex
         names: the generic names and their aliases.
         write: the test write, or PING.
         context: TLS context with the trusted CAs.
-        timeout: s. Reading the node's role after a failed write takes additional time.
+        timeout: the time limit in seconds. Reading the node's role after a failed write takes additional time.
 
     Returns:
         A result for each name, and the response to the write. Results differ if the certificate or the port is wrong for
@@ -78,13 +78,13 @@ def probe(site: Site, names: Sequence[Name | Alias], write: ProbeRequest, contex
     began = time.monotonic()
     with ThreadPoolExecutor(len(names)) as pool:
         responses = list(
-            pool.map(lambda each: _request(site, each, context, timeout, write if each is names[0] else None), names)
+            pool.map(lambda target: _request(site, target, context, timeout, write if target is names[0] else None), names)
         )
     # With a wrong certificate or port for the first name, users of another name may still be able to write.
-    writer = next((at for at, response in enumerate(responses) if _was_connected(response)), 0)
+    writer = next((index for index, response in enumerate(responses) if _was_connected(response)), 0)
     if writer:
-        left = max(timeout - (time.monotonic() - began), HEALTH_TIMEOUT)
-        responses[writer] = _request(site, names[writer], context, left, write)
+        seconds_left = max(timeout - (time.monotonic() - began), HEALTH_TIMEOUT)
+        responses[writer] = _request(site, names[writer], context, seconds_left, write)
     written = responses[writer]
     if write is PING and isinstance(written, Response) and written.status in (WRONG_METHOD, FORBIDDEN, NOT_FOUND):
         verdict = ProbeResult(ProbeStatus.OK)
@@ -92,8 +92,8 @@ def probe(site: Site, names: Sequence[Name | Alias], write: ProbeRequest, contex
         verdict = _write_result(written, lambda: node_role(site, names[writer], context))
     verdict = replace(verdict, ms=round((time.monotonic() - began) * 1000, 1))
     outcomes = {
-        name.name: verdict if at == writer else _result_without_write(verdict, response)
-        for at, (name, response) in enumerate(zip(names, responses, strict=True))
+        name.name: verdict if index == writer else _result_without_write(verdict, response)
+        for index, (name, response) in enumerate(zip(names, responses, strict=True))
     }
     return SiteProbe(outcomes, written if isinstance(written, Response) else None)
 
@@ -130,8 +130,8 @@ def _write_result(response: Response | UnreachableError, role: Callable[[], str]
     node = role()
     if node in ("sealed", "uninitialised"):
         return ProbeResult(ProbeStatus.SITE_FAULT, node, node)
-    why = f"a write was refused: HTTP {response.status}" + (f", {response.errors}" if response.errors else "")
-    return ProbeResult(ProbeStatus.WRITE_FAILED, why[:200], node)
+    reason = f"a write was refused: HTTP {response.status}" + (f", {response.errors}" if response.errors else "")
+    return ProbeResult(ProbeStatus.WRITE_FAILED, reason[:200], node)
 
 
 def _result_without_write(verdict: ProbeResult, response: Response | UnreachableError) -> ProbeResult:

@@ -24,20 +24,20 @@ class Rules:
     """Intervals, timeouts and thresholds. Times are in seconds.
 
     Args:
-        interval: between checks of sites with a name, and of those that are down.
-        idle_interval: between test writes through all sites, if all is well.
-        retry: between checks while the state of a site is unclear.
-        timeout: for each probe and each request to the cluster.
+        interval: the time between checks of the sites to which a name points, and of sites that are down.
+        idle_interval: the time between test writes through all sites, while there is no problem.
+        retry: the time between checks while the state of a site is unclear.
+        timeout: the time limit for each probe and each request to the cluster.
         fall: failures in a row after which a site is down.
         rise: successes in a row after which it is up again.
         view_ttl: a checker whose report has not changed for so long is not counted.
-        shared_interval: between reads of reports and holds, if all is well.
+        shared_interval: the time between reads of reports and holds, while there is no problem.
         lease_time: an unchanged lease expires after this time.
-        dyndns_timeout: for an update.
-        dns_timeout: for a DNS query.
+        dyndns_timeout: the time limit for an update.
+        dns_timeout: the time limit for a DNS query.
         settle: DNS servers may differ for so long, because the transfer to the secondary takes time.
         verify: an update may take so long to reach all DNS servers.
-        max_sends: updates of a name in ten minutes.
+        max_sends: the maximum number of updates of a name in ten minutes.
         run_for: longest time that one run lasts. Normally the next run, started by cron, ends it earlier.
         fence_after: checks in a row in which the active node cannot write before it is stopped.
         alarm_repeat: a lasting alarm is reported again after this time.
@@ -63,18 +63,18 @@ class Rules:
 
     def problems(self) -> list[str]:
         """Return a message for each invalid or inconsistent value."""
-        found = [
-            f"check.{each.name} is {getattr(self, each.name)}, and must be a number greater than 0."
-            for each in dataclasses.fields(self)
-            if not 0 < getattr(self, each.name) < math.inf
+        messages = [
+            f"check.{rule.name} is {getattr(self, rule.name)}, and must be a number greater than 0."
+            for rule in dataclasses.fields(self)
+            if not 0 < getattr(self, rule.name) < math.inf
         ]
-        if found:
-            return found
+        if messages:
+            return messages
 
-        def at_least(name: str, least: float, because: str) -> None:
+        def at_least(name: str, minimum: float, because: str) -> None:
             value = getattr(self, name)
-            if value < least:
-                found.append(f"check.{name} is {value:g}, and must be at least {least:g}: {because}.")
+            if value < minimum:
+                messages.append(f"check.{name} is {value:g}, and must be at least {minimum:g}: {because}.")
 
         at_least("interval", self.retry, "while something is unclear, checks must be more frequent (check.retry)")
         at_least(
@@ -100,11 +100,11 @@ class Rules:
         at_least("settle", 5, "by default BIND notifies its secondary after 5 s (notify-delay)")
         at_least("run_for", 75, "cron starts the next run after a minute, sometimes later")
         if self.dns_timeout > self.timeout:
-            found.append(
+            messages.append(
                 f"check.dns_timeout is {self.dns_timeout:g}, and must be at most check.timeout ({self.timeout:g}): "
                 "a DNS server that does not answer must not delay the check of the sites."
             )
-        return found
+        return messages
 
 
 @dataclass(frozen=True, slots=True)
@@ -112,7 +112,7 @@ class Site:
     """A site of the service.
 
     Args:
-        address: IPv4 address in DNS of a name at this site.
+        address: the IPv4 address that a generic name gets when it points to this site.
         listeners: only for the checker's own site: address and port of each listener of its server. The checker connects
             there, because a node may not reach its own public address.
     """
@@ -251,7 +251,7 @@ class Settings:
 
     def name(self, name: str) -> Name:
         """Return the settings of a generic name."""
-        return next(each for each in self.names if each.name == name)
+        return next(candidate for candidate in self.names if candidate.name == name)
 
 
 def load(path: Path) -> Settings:
@@ -281,104 +281,106 @@ def parse(content: Any) -> Settings:  # noqa: ANN401  # any JSON
     Raises:
         SettingsError: they are not valid.
     """
-    made: Settings = _read(Settings, content, "")
-    found = problems(made)
-    if found:
-        raise SettingsError("\n".join(found))
-    return made
+    settings: Settings = _read(Settings, content, "")
+    messages = problems(settings)
+    if messages:
+        raise SettingsError("\n".join(messages))
+    return settings
 
 
 def problems(settings: Settings) -> list[str]:
     """Return a message for each invalid or inconsistent value."""
-    found = settings.rules.problems()
+    messages = settings.rules.problems()
     if settings.observer not in settings.sites:
-        found.append(f"observer is {settings.observer!r}, and must be one of the sites {', '.join(sorted(settings.sites))}.")
+        messages.append(
+            f"observer is {settings.observer!r}, and must be one of the sites {', '.join(sorted(settings.sites))}."
+        )
     if not settings.names:
-        found.append("names is empty. Declare a generic name, or remove the checker.")
+        messages.append("names is empty. Declare a generic name, or remove the checker.")
     for name, site in settings.sites.items():
         if not _is_ipv4(site.address):
-            found.append(f"sites.{name}.address is {site.address!r}, and must be an IPv4 address for an A record.")
-        found.extend(
-            f"sites.{name}.listeners has {each!r}, and must have addresses with a port, such as [::]:8200."
-            for each in site.listeners
-            if not each.rpartition(":")[2].isdecimal()
+            messages.append(f"sites.{name}.address is {site.address!r}, and must be an IPv4 address for an A record.")
+        messages.extend(
+            f"sites.{name}.listeners has {listener!r}, and must have addresses with a port, such as [::]:8200."
+            for listener in site.listeners
+            if not listener.rpartition(":")[2].isdecimal()
         )
     if len(settings.site_of) < len(settings.sites):
-        found.append(
+        messages.append(
             "Two sites have the same address. Each needs its own, otherwise DNS does not show at which site a name is."
         )
     names = [name.name for name in settings.probed]
     if len(set(names)) < len(names):
-        found.append(f"names has duplicates ({', '.join(names)}). Declare each generic name once.")
-    for each in settings.names:
-        found.extend(_name_problems(each, settings.sites))
-    found.extend(
+        messages.append(f"names has duplicates ({', '.join(names)}). Declare each generic name once.")
+    for generic_name in settings.names:
+        messages.extend(_name_problems(generic_name, settings.sites))
+    messages.extend(
         f"The alias {alias.name} needs a TCP port (it has {alias.port}) and a generic name (it has {alias.alias_of!r})."
         for alias in settings.aliases
         if not 0 < alias.port <= MAX_PORT or alias.alias_of not in {name.name for name in settings.names}
     )
-    found.extend(
+    messages.extend(
         f"{one.name} and {other.name} are the same host at the DynDNS server, but have different candidates. The checkers "
         f"would move it back and forth. Declare one with alias_of."
         for one, other in itertools.combinations(settings.names, 2)
         if (one.dyndns.url, one.dyndns.host) == (other.dyndns.url, other.dyndns.host)
         and set(one.candidates) != set(other.candidates)
     )
-    return found
+    return messages
 
 
-def _name_problems(each: Name, sites: Mapping[str, Site]) -> list[str]:
-    found = [
+def _name_problems(name: Name, sites: Mapping[str, Site]) -> list[str]:
+    messages = [
         f"The generic name {spelled!r} must be written {plain!r}, as on the DynDNS server."
-        for spelled in sorted({each.name, each.dyndns.host})
+        for spelled in sorted({name.name, name.dyndns.host})
         if spelled != (plain := spelled.lower().rstrip("."))
     ]
-    unknown = [site for site in each.candidates if site not in sites]
-    if unknown or not each.candidates or len(set(each.candidates)) < len(each.candidates):
-        found.append(
-            f"candidates of {each.name} are {list(each.candidates)}, and must be some of the sites "
+    unknown = [site for site in name.candidates if site not in sites]
+    if unknown or not name.candidates or len(set(name.candidates)) < len(name.candidates):
+        messages.append(
+            f"candidates of {name.name} are {list(name.candidates)}, and must be some of the sites "
             f"{', '.join(sorted(sites))}, without duplicates."
         )
-    if not 0 < each.port <= MAX_PORT:
-        found.append(f"port of {each.name} is {each.port}, and must be a TCP port (1 to {MAX_PORT}).")
-    if not each.servers:
-        found.append(
-            f"servers of {each.name} is empty. Declare the DNS servers of its zone: the checkers ask them where the name is."
+    if not 0 < name.port <= MAX_PORT:
+        messages.append(f"port of {name.name} is {name.port}, and must be a TCP port (1 to {MAX_PORT}).")
+    if not name.servers:
+        messages.append(
+            f"servers of {name.name} is empty. Declare the DNS servers of its zone: the checkers ask them where the name is."
         )
-    if len({server.name for server in each.servers}) < len(each.servers):
-        found.append(f"servers of {each.name} has duplicates. Each DNS server needs its own name.")
-    found.extend(
-        f"servers of {each.name}: {server.name} is {server.address}, port {server.port}, and must be an IP address with "
+    if len({server.name for server in name.servers}) < len(name.servers):
+        messages.append(f"servers of {name.name} has duplicates. Each DNS server needs its own name.")
+    messages.extend(
+        f"servers of {name.name}: {server.name} is {server.address}, port {server.port}, and must be an IP address with "
         f"a port (1 to {MAX_PORT}), because the checkers do not use a resolver."
-        for server in each.servers
+        for server in name.servers
         if not (_is_ip(server.address) and 0 < server.port <= MAX_PORT)
     )
-    if each.primary and each.primary not in {server.name for server in each.servers}:
-        found.append(
-            f"primary of {each.name} is {each.primary!r}, and must be the name of one of its servers, or empty "
+    if name.primary and name.primary not in {server.name for server in name.servers}:
+        messages.append(
+            f"primary of {name.name} is {name.primary!r}, and must be the name of one of its servers, or empty "
             "if the primary is hidden."
         )
-    if not _is_https(each.dyndns.url):
-        found.append(
-            f"dyndns.url of {each.name} is {_without_password(each.dyndns.url)!r}, and must be "
+    if not _is_https(name.dyndns.url):
+        messages.append(
+            f"dyndns.url of {name.name} is {_without_password(name.dyndns.url)!r}, and must be "
             "https://<host>/nic/update. The host secret must not be in the URL, and is only sent over verified TLS."
         )
-    return found
+    return messages
 
 
 def _read(kind: Any, value: Any, where: str) -> Any:  # noqa: ANN401  # any type of a setting
-    """Return a JSON value as the type of its setting. `where`: its place in the file, for messages."""
+    """Convert a JSON value to the type of its setting. `where` is its key path in the file, for error messages."""
     origin, arguments = typing.get_origin(kind), typing.get_args(kind)
     if dataclasses.is_dataclass(kind) or origin is Mapping:
         if not isinstance(value, dict):
             raise SettingsError(f"{where or 'The file'} is of type {type(value).__name__}, and must be an object.")
         if origin is Mapping:
-            return {key: _read(arguments[1], each, f"{where}.{key}") for key, each in value.items()}
+            return {key: _read(arguments[1], item, f"{where}.{key}") for key, item in value.items()}
         return _read_object(kind, value, f"{where}." if where else "")
     if origin is tuple:
         if not isinstance(value, list):
             raise SettingsError(f"{where} is {value!r}, and must be a list.")
-        return tuple(_read(arguments[0], each, f"{where}[{number}]") for number, each in enumerate(value))
+        return tuple(_read(arguments[0], item, f"{where}[{number}]") for number, item in enumerate(value))
     accepted: Any = {float: (int, float), Path: str}.get(kind, kind)
     if not isinstance(value, accepted) or isinstance(value, bool):
         raise SettingsError(f"{where} is {value!r}, and must be of type {kind.__name__}.")
@@ -387,16 +389,16 @@ def _read(kind: Any, value: Any, where: str) -> Any:  # noqa: ANN401  # any type
 
 def _read_object(kind: Any, content: Mapping[str, Any], prefix: str) -> Any:  # noqa: ANN401
     """Return a dataclass. Missing keys get its defaults."""
-    types, left, values = typing.get_type_hints(kind), dict(content), {}
-    for each in dataclasses.fields(kind):
-        key = each.metadata.get("key", each.name)
-        required = each.default is dataclasses.MISSING and each.default_factory is dataclasses.MISSING
-        if required and left.get(key, "") == "":
+    types, unread, values = typing.get_type_hints(kind), dict(content), {}
+    for setting in dataclasses.fields(kind):
+        key = setting.metadata.get("key", setting.name)
+        required = setting.default is dataclasses.MISSING and setting.default_factory is dataclasses.MISSING
+        if required and unread.get(key, "") == "":
             raise SettingsError(f"{prefix}{key} is missing or empty.")
-        if key in left:
-            values[each.name] = _read(types[each.name], left.pop(key), f"{prefix}{key}")
-    if left:
-        unknown = ", ".join(prefix + key for key in sorted(left))
+        if key in unread:
+            values[setting.name] = _read(types[setting.name], unread.pop(key), f"{prefix}{key}")
+    if unread:
+        unknown = ", ".join(prefix + key for key in sorted(unread))
         raise SettingsError(f"Unknown settings: {unknown}. Correct the spelling, or remove them.")
     return kind(**values)
 

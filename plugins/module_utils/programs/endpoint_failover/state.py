@@ -83,7 +83,7 @@ class StateFile:
 
 
 def without_removed(memory: Memory, settings: Settings) -> Memory:
-    """Return the memory without sites and names that are not in the settings: a removed site has no checker that counts."""
+    """Return the memory without the sites and names that were removed from the settings, so that they get no vote."""
     sites, names = settings.sites, {name.name for name in settings.names}
     probed = {name.name for name in settings.probed}
     return replace(
@@ -94,7 +94,7 @@ def without_removed(memory: Memory, settings: Settings) -> Memory:
         views=_only(memory.views, settings.others),
         holds=_only(memory.holds, sites),
         leases=_only(memory.leases, names),
-        names={name: each for name, each in _only(memory.names, names).items() if each.target in ("", *sites)},
+        names={name: state for name, state in _only(memory.names, names).items() if state.target in ("", *sites)},
         places=_only(memory.places, names),
         last=_only(memory.last, names),
         trials_wanted=_only(memory.trials_wanted, names),
@@ -116,11 +116,11 @@ def boot_id() -> str:
 def encode(value: Any) -> Any:  # noqa: ANN401  # any type in the memory
     """Return a value as JSON types."""
     if is_dataclass(value) and not isinstance(value, type):
-        return {each.name: encode(getattr(value, each.name)) for each in fields(value)}
+        return {field.name: encode(getattr(value, field.name)) for field in fields(value)}
     if isinstance(value, Mapping):
-        return {str(key): encode(each) for key, each in value.items()}
+        return {str(key): encode(item) for key, item in value.items()}
     if isinstance(value, (tuple, list)):
-        return [encode(each) for each in value]
+        return [encode(item) for item in value]
     return value.value if isinstance(value, Enum) else value
 
 
@@ -132,12 +132,12 @@ def decode(kind: Any, value: Any) -> Any:  # noqa: ANN401, PLR0911  # one for ea
     """
     origin, arguments = typing.get_origin(kind), typing.get_args(kind)
     if origin in (typing.Union, types.UnionType):
-        inner = next(each for each in arguments if each is not type(None))
+        inner = next(item for item in arguments if item is not type(None))
         return None if value is None else decode(inner, value)
     if origin is tuple:
-        return tuple(decode(arguments[0], each) for each in value)
+        return tuple(decode(arguments[0], item) for item in value)
     if isinstance(origin, type) and issubclass(origin, Mapping):
-        return {key: decode(arguments[1], each) for key, each in value.items()}
+        return {key: decode(arguments[1], item) for key, item in value.items()}
     plain: Any = origin or kind
     if is_dataclass(plain):
         return _decode_dataclass(plain, arguments, value)
@@ -154,7 +154,7 @@ def _decode_dataclass(kind: Any, arguments: tuple[Any, ...], value: Any) -> Any:
     """Return a dataclass, possibly a generic one, from its fields."""
     variables = dict(zip(getattr(kind, "__parameters__", ()), arguments, strict=False))
     hints = typing.get_type_hints(kind)
-    names = [each.name for each in fields(kind) if each.name in value or each.name not in _OPTIONAL]
+    names = [field.name for field in fields(kind) if field.name in value or field.name not in _OPTIONAL]
     return kind(**{name: decode(_resolve_type(hints[name], variables), value[name]) for name in names})
 
 
@@ -163,6 +163,6 @@ def _resolve_type(hint: Any, variables: Mapping[Any, Any]) -> Any:  # noqa: ANN4
     if isinstance(hint, TypeVar):
         return variables[hint]
     if typing.get_origin(hint) in (typing.Union, types.UnionType):
-        parts = [_resolve_type(each, variables) for each in typing.get_args(hint)]
+        parts = [_resolve_type(argument, variables) for argument in typing.get_args(hint)]
         return typing.Union[tuple(parts)]  # noqa: UP007  # built at run time
     return hint

@@ -18,7 +18,7 @@ from .model import CNAME_TO, MAX_TIME, NEVER, DnsAnswer, Score
 from .settings import Name, Settings
 from .state import StateFile
 
-# s. cron starts the checker every minute. If its last check is older than this, it does not run.
+# In seconds. cron starts the checker every minute, so an older last check means that it is not running.
 MAX_AGE = 90.0
 OK, WARNING, CRITICAL, UNKNOWN = range(4)
 
@@ -45,18 +45,18 @@ def report(settings: Settings) -> dict[str, Any]:
         "cluster_time": round(cluster_now, 1),
         "sites": {site: _site(settings, memory, site, now, cluster_now) for site in settings.sites},
         "names": {name.name: _name(settings, memory, answers, name) for name in settings.names},
-        "handshakes": {server: asdict(each) for server, each in handshakes.read(settings.state_dir).items()},
+        "handshakes": {server: asdict(item) for server, item in handshakes.read(settings.state_dir).items()},
         "aliases": {alias.name: {"port": alias.port, "alias_of": alias.alias_of} for alias in settings.aliases},
         "observers": {observer: _observer(settings, memory, observer, now) for observer in settings.others},
-        "bookings": [asdict(each) for each in memory.bookings if each.end > cluster_now],
+        "bookings": [asdict(item) for item in memory.bookings if item.end > cluster_now],
         "alarms": alarms,
         "memory": state.read_error,
     }
 
 
-def is_inactive(found: Mapping[str, Any]) -> bool:
+def is_inactive(status: Mapping[str, Any]) -> bool:
     """Whether the checker of this report makes no checks."""
-    return found["age"] is None or found["age"] > MAX_AGE
+    return status["age"] is None or status["age"] > MAX_AGE
 
 
 def _inactive_alarm(observer: str, age: float | None) -> dict[str, Any]:
@@ -75,15 +75,15 @@ def _alarm(key: str, raised: AlarmState, now: float) -> dict[str, Any]:
 
 def _site(settings: Settings, memory: Memory, site: str, now: float, cluster_now: float) -> dict[str, Any]:
     hold = memory.maintenance(cluster_now).get(site)
-    under = {}
+    by_name = {}
     for name in settings.probed:
         score = memory.scores.get(name.name, {}).get(site, Score())
-        under[name.name] = {
+        by_name[name.name] = {
             "serving": score.serving,
             "why": "" if score.serving and not score.fails else score.why,
             "for": None if score.since == NEVER else round(now - score.since),
         }
-    return {"address": settings.sites[site].address, "names": under, "hold": asdict(hold) if hold else None}
+    return {"address": settings.sites[site].address, "names": by_name, "hold": asdict(hold) if hold else None}
 
 
 def _name(settings: Settings, memory: Memory, answers: Mapping[str, tuple[DnsAnswer, ...]], name: Name) -> dict[str, Any]:
@@ -99,7 +99,7 @@ def _name(settings: Settings, memory: Memory, answers: Mapping[str, tuple[DnsAns
             answer.server: {
                 "at": CNAME_TO + answer.cname
                 if answer.cname
-                else ", ".join(settings.site_of.get(each, each) for each in answer.addresses),
+                else ", ".join(settings.site_of.get(address, address) for address in answer.addresses),
                 "error": answer.error,
                 "ttl": answer.ttl,
             }
@@ -122,71 +122,86 @@ def _observer(settings: Settings, memory: Memory, observer: str, now: float) -> 
 # --- for operators
 
 
-def table(found: Mapping[str, Any]) -> str:
+def table(status: Mapping[str, Any]) -> str:
     """Return a report as text."""
-    lines = [*_head(found), "", *_sites(found), "", *_names(found), *(f"{Booking(**each)}." for each in found["bookings"])]
+    lines = [
+        *_header(status),
+        "",
+        *_sites(status),
+        "",
+        *_names(status),
+        *(f"{Booking(**booking)}." for booking in status["bookings"]),
+    ]
     alarms = [
         f"  {alarm['text']}" + ("" if alarm["for"] is None else f" (for {_duration(alarm['for'])})")
-        for alarm in found["alarms"]
+        for alarm in status["alarms"]
     ]
     lines += ["", "To do:", *alarms] if alarms else ["", "Nothing needs doing."]
     return "\n".join(lines) + "\n"
 
 
-def _head(found: Mapping[str, Any]) -> Iterator[str]:
-    age = "has made no check yet" if found["age"] is None else f"checked {found['age']:.0f} s ago"
-    yield f"The checker at {found['observer']} {age}.{'' if found['running'] else ' It is not running.'}"
-    if found["memory"]:
-        yield found["memory"]
-    if not found["identity"]:
+def _header(status: Mapping[str, Any]) -> Iterator[str]:
+    age = "has made no check yet" if status["age"] is None else f"checked {status['age']:.0f} s ago"
+    yield f"The checker at {status['observer']} {age}.{'' if status['running'] else ' It is not running.'}"
+    if status["memory"]:
+        yield status["memory"]
+    if not status["identity"]:
         yield "The cluster refuses this checker (403), so it cannot move names."
-    silent = [site for site, each in found["observers"].items() if each["fresh"] is False]
+    silent = [site for site, checker in status["observers"].items() if checker["fresh"] is False]
     if silent:
         yield f"Checkers that do not report: {', '.join(silent)}."
 
 
-def _sites(found: Mapping[str, Any]) -> list[str]:
+def _sites(status: Mapping[str, Any]) -> list[str]:
     rows = [["SITE", "NAME", "SERVES", "FOR", "HELD", "REASON"]]
-    for site, each in found["sites"].items():
-        for name, under in each["names"].items():
-            word = {True: "yes", False: "NO", None: "unknown"}[under["serving"]]
-            since = "-" if under["for"] is None else _duration(under["for"])
-            rows.append([site, name, word, since, _held(each["hold"]), under["why"] or "-"])
+    for site, details in status["sites"].items():
+        for name, result in details["names"].items():
+            word = {True: "yes", False: "NO", None: "unknown"}[result["serving"]]
+            since = "-" if result["for"] is None else _duration(result["for"])
+            rows.append([site, name, word, since, _format_hold(details["hold"]), result["why"] or "-"])
     return _columns(rows)
 
 
-def _names(found: Mapping[str, Any]) -> list[str]:
+def _names(status: Mapping[str, Any]) -> list[str]:
     rows = [["NAME", "SITE IN DNS", "CANDIDATES", "LAST MOVE"]]
-    for name, each in found["names"].items():
+    for name, details in status["names"].items():
         places = "; ".join(
-            f"{server}: {answer['error'] or answer['at'] or 'no record'}" for server, answer in each["servers"].items()
+            f"{server}: {answer['error'] or answer['at'] or 'no record'}" for server, answer in details["servers"].items()
         )
         rows.append(
-            [f"{name}:{each['port']}", places or "unknown", ", ".join(each["candidates"]), _change(each["last_change"])]
+            [
+                f"{name}:{details['port']}",
+                places or "unknown",
+                ", ".join(details["candidates"]),
+                _format_move(details["last_change"]),
+            ]
         )
-    rows += [[f"{name}:{each['port']}", f"alias of {each['alias_of']}", "-", "-"] for name, each in found["aliases"].items()]
+    rows += [
+        [f"{name}:{details['port']}", f"alias of {details['alias_of']}", "-", "-"]
+        for name, details in status["aliases"].items()
+    ]
     lines = _columns(rows)
     lines += [
-        f"The DynDNS server last accepted an update of {name}: {_time(each['last_accepted'])}."
-        for name, each in found["names"].items()
-        if each.get("last_accepted")
+        f"The DynDNS server last accepted an update of {name}: {_time(details['last_accepted'])}."
+        for name, details in status["names"].items()
+        if details.get("last_accepted")
     ]
-    return [*lines, *(f"{name}: {each['why']}." for name, each in found["names"].items() if each["why"])]
+    return [*lines, *(f"{name}: {details['why']}." for name, details in status["names"].items() if details["why"])]
 
 
-def _change(lease: Mapping[str, Any] | None) -> str:
+def _format_move(lease: Mapping[str, Any] | None) -> str:
     if lease is None:
         return "-"
     word = {"done": "to", "moving": "in progress to", "failed": "failed to"}[lease["phase"]]
     return f"{_time(lease['at'])} {word} {lease['target']} by {lease['holder']}: {lease['why']}"
 
 
-def _held(hold: Mapping[str, Any] | None) -> str:
+def _format_hold(hold: Mapping[str, Any] | None) -> str:
     if hold is None:
         return "-"
     until = f"until {_time(hold['until'])}" if hold["until"] else "until released"
     return " ".join(
-        each for each in (until, f"by {hold['by']}" if hold["by"] else "", f"({hold['why']})" if hold["why"] else "") if each
+        part for part in (until, f"by {hold['by']}" if hold["by"] else "", f"({hold['why']})" if hold["why"] else "") if part
     )
 
 
@@ -211,44 +226,44 @@ def _duration(seconds: float) -> str:
 # --- for Nagios
 
 
-def nagios(found: Mapping[str, Any]) -> tuple[int, str]:
+def nagios(status: Mapping[str, Any]) -> tuple[int, str]:
     """Return the exit status and the line of a Nagios plugin.
 
     Args:
-        found: a report.
+        status: a report.
     """
     not_served, without_target = [], []
-    booked = {each["site"] for each in found["bookings"] if Booking(**each).is_active(found["cluster_time"])}
-    for name, each in found["names"].items():
-        at = each["at"]
-        serving = [site for site in each["candidates"] if site in booked or _can_take(found, name, site)]
-        if at is None or at not in found["sites"] or found["sites"][at]["names"][name]["serving"] is False:
-            not_served.append(f"{name} is at {at or _differing(each)}")
+    booked = {booking["site"] for booking in status["bookings"] if Booking(**booking).is_active(status["cluster_time"])}
+    for name, details in status["names"].items():
+        at = details["at"]
+        serving = [site for site in details["candidates"] if site in booked or _can_take(status, name, site)]
+        if at is None or at not in status["sites"] or status["sites"][at]["names"][name]["serving"] is False:
+            not_served.append(f"{name} is at {at or _differing(details)}")
         elif len(serving) < 2:  # noqa: PLR2004  # its own site, and one to move to
             without_target.append(f"no other site can take {name}")
-    for alias, each in found["aliases"].items():
-        at = found["names"][each["alias_of"]]["at"]
-        if at not in found["sites"] or found["sites"][at]["names"][alias]["serving"] is False:
+    for alias, details in status["aliases"].items():
+        at = status["names"][details["alias_of"]]["at"]
+        if at not in status["sites"] or status["sites"][at]["names"][alias]["serving"] is False:
             not_served.append(f"the alias {alias} is not served")
-    names = len(found["names"]) + len(found["aliases"])
-    figures = f"names_serving={names - len(not_served)};;;0;{names} alarms={len(found['alarms'])}"
+    names = len(status["names"]) + len(status["aliases"])
+    figures = f"names_serving={names - len(not_served)};;;0;{names} alarms={len(status['alarms'])}"
     # Nagios parses everything after a bar as performance data.
-    texts = [printable(alarm["text"]).rstrip(".").replace("|", "/") for alarm in found["alarms"]]
-    if is_inactive(found):
-        return UNKNOWN, f"UNKNOWN: {found['memory']}{' ' if found['memory'] else ''}{texts[0]} | {figures}"
+    texts = [printable(alarm["text"]).rstrip(".").replace("|", "/") for alarm in status["alarms"]]
+    if is_inactive(status):
+        return UNKNOWN, f"UNKNOWN: {status['memory']}{' ' if status['memory'] else ''}{texts[0]} | {figures}"
     if not_served:
         return CRITICAL, f"CRITICAL: {'; '.join([*not_served, *texts])} | {figures}"
-    if without_target or texts or not found["identity"]:
+    if without_target or texts or not status["identity"]:
         return WARNING, f"WARNING: {'; '.join([*without_target, *texts]) or 'the cluster refuses this checker'} | {figures}"
-    where = ", ".join(f"{name} at {each['at']}" for name, each in found["names"].items())
+    where = ", ".join(f"{name} at {details['at']}" for name, details in status["names"].items())
     return OK, f"OK: {where} | {figures}"
 
 
-def _can_take(found: Mapping[str, Any], name: str, site: str) -> bool:
-    each = found["sites"].get(site)
-    return bool(each) and each["names"][name]["serving"] is True and each["hold"] is None
+def _can_take(status: Mapping[str, Any], name: str, site: str) -> bool:
+    details = status["sites"].get(site)
+    return bool(details) and details["names"][name]["serving"] is True and details["hold"] is None
 
 
-def _differing(each: Mapping[str, Any]) -> str:
-    places = {answer["at"] or "no record" for answer in each["servers"].values() if not answer["error"]}
+def _differing(details: Mapping[str, Any]) -> str:
+    places = {answer["at"] or "no record" for answer in details["servers"].values() if not answer["error"]}
     return " and ".join(sorted(places)) or "an unknown address"

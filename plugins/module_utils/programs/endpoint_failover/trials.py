@@ -12,10 +12,10 @@ from .decide import LOCK_WAIT
 from .model import Alarm, Lease, Phase, Trial, UpdateReply, UpdateStatus, WatchedKey
 from .settings import Rules
 
-# All in s.
+# All times are in seconds.
 DAY = 86400.0
 PERIOD = 28 * DAY
-FIRST_WAIT = 300.0  # after a failure. Each further one waits four times as long, up to a day
+FIRST_WAIT = 300.0  # after the first failure. Each further failure quadruples the wait, up to a day
 SKEW = 3600.0  # a time that is further in the future was written with a wrong clock
 
 WHY = "trial update"  # `why` of a lease that records no move. Checkers of other releases compare this text
@@ -59,9 +59,9 @@ def ended(old: Lease | None, taken: Lease, reply: UpdateReply | None, rules: Rul
 
     Args:
         old: the lease before the test.
-        taken: as `begun` has returned it.
+        taken: the lease that `begun` returned.
         reply: response of the DynDNS server; None: nothing was sent.
-        rules: for `lease_time`.
+        rules: the checker's rules, for `lease_time`.
     """
     restored, pending = old if old and old.phase is not Phase.MOVING else replace(taken, phase=Phase.DONE), of(taken)
     if reply is None:

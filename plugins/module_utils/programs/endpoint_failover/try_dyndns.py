@@ -13,7 +13,7 @@ from .settings import Settings
 from .state import StateFile
 
 REQUEST = "try-update"  # the running checker removes this file, and sends the updates: only it can take a lease
-TIMEOUT = 30.0  # s, for the updates
+TIMEOUT = 30.0  # seconds to wait for the test updates
 
 
 def run(settings: Settings, *, update: bool) -> None:
@@ -24,20 +24,20 @@ def run(settings: Settings, *, update: bool) -> None:
         update: send a test update even if the last update has not failed, and the account has not changed.
 
     Raises:
-        FailoverError: one of them has failed.
+        FailoverError: a handshake, a move or a test update has failed.
     """
     timeout = settings.rules.dyndns_timeout
-    results = {server: handshakes.shake(where, timeout) for server, where in handshakes.servers(settings).items()}
+    results = {server: handshakes.shake(account, timeout) for server, account in handshakes.servers(settings).items()}
     handshakes.store(settings.state_dir, results)
     problems = [text for server, last in results.items() if (text := handshakes.problem(server, last))]
     for server, last in results.items():
         if not last.error:
             sys.stdout.write(f"The DynDNS server {server} answers with a valid certificate.\n")
-    reached = not any(each.error for each in results.values())
+    reached = not any(result.error for result in results.values())
     stuck = _retry_moves(settings) if reached else []
     problems += stuck
-    before, wanted = _trials(settings), StateFile(settings.state_dir).load()[0].trials_wanted
-    if reached and not stuck and (update or wanted or any(each.error for each in before.values())):
+    before, wanted = _last_updates(settings), StateFile(settings.state_dir).load()[0].trials_wanted
+    if reached and not stuck and (update or wanted or any(result.error for result in before.values())):
         problems += _update(settings, before)
     move_requests.trigger_check(settings.state_dir)
     if problems:
@@ -46,22 +46,24 @@ def run(settings: Settings, *, update: bool) -> None:
 
 def _retry_moves(settings: Settings) -> list[str]:
     """End the wait after updates that were refused or had no effect. Return which names still cannot be moved."""
-    state, declared = StateFile(settings.state_dir), {each.name for each in settings.names}
-    before = {name: each for name, each in state.load()[0].names.items() if each.blocked and name in declared}
+    state, declared = StateFile(settings.state_dir), {generic.name for generic in settings.names}
+    before = {name: move for name, move in state.load()[0].names.items() if move.blocked and name in declared}
     move_requests.ask_retry(settings.state_dir, before)
     running = bool(before) and move_requests.trigger_check(settings.state_dir)
     deadline = time.monotonic() + (TIMEOUT if running else 0)
     while True:
-        left = {name: each for name, each in state.load()[0].names.items() if name in before and each.trouble}
-        if all(each.tries > before[name].tries for name, each in left.items()) or time.monotonic() > deadline:
-            return [f"{name} cannot be moved: {each.wait or 'DNS does not have the update'}." for name, each in left.items()]
+        pending = {name: move for name, move in state.load()[0].names.items() if name in before and move.trouble}
+        if all(move.tries > before[name].tries for name, move in pending.items()) or time.monotonic() > deadline:
+            return [
+                f"{name} cannot be moved: {move.wait or 'DNS does not have the update'}." for name, move in pending.items()
+            ]
         time.sleep(0.2)
 
 
-def _trials(settings: Settings) -> dict[str, Trial]:
+def _last_updates(settings: Settings) -> dict[str, Trial]:
     """Return name → its last update, without the names that a checker is updating now."""
     memory, _ = StateFile(settings.state_dir).load()
-    leases = {each.name: memory.lease(each.name) for each in settings.names}
+    leases = {generic.name: memory.lease(generic.name) for generic in settings.names}
     return {name: trials.of(lease) for name, lease in leases.items() if not lease or lease.phase is not Phase.MOVING}
 
 
@@ -72,7 +74,7 @@ def _update(settings: Settings, before: Mapping[str, Trial]) -> list[str]:
         return [f"The checker at {settings.observer} is not running, so no update was sent. Check that cron runs."]
     deadline = time.monotonic() + TIMEOUT
     while True:
-        ended = {name: last for name, last in _trials(settings).items() if last != before.get(name)}
+        ended = {name: last for name, last in _last_updates(settings).items() if last != before.get(name)}
         if len(ended) == len(settings.names) or time.monotonic() > deadline:
             break
         time.sleep(0.2)
@@ -80,7 +82,8 @@ def _update(settings: Settings, before: Mapping[str, Trial]) -> list[str]:
         if not last.error:
             sys.stdout.write(f"The DynDNS server has accepted an update of {name}.\n")
     return [f"The test update of {name} failed: {last.error}." for name, last in ended.items() if last.error] + [
-        f"{each.name} has had no update yet. It gets one when it points to a working site: see `endpoint-failover status`."
-        for each in settings.names
-        if each.name not in ended
+        f"{generic.name} has had no update yet. It gets one when it points to a working site: "
+        "see `endpoint-failover status`."
+        for generic in settings.names
+        if generic.name not in ended
     ]

@@ -10,7 +10,7 @@ from pathlib import Path
 from .lock import Lock
 
 _CHECKER_STATE = Path("/var/lib/endpoint-failover")
-_CHECK = 0.7  # s, enough for a check of sites that answer
+_CHECK_WAIT = 0.7  # seconds; enough for a check if all sites respond
 
 
 def trigger_check() -> None:
@@ -18,10 +18,10 @@ def trigger_check() -> None:
     asked, woken = time.time(), False
     for run in Lock(_CHECKER_STATE).runs():
         with suppress(OSError):
-            # The checker's user could make its lock a link to that of another program.
+            # Check the owner, because the checker's user could replace its lock file with a link to another program's.
             if Path(f"/proc/{run.pid}").stat().st_uid == _CHECKER_STATE.stat().st_uid:
                 run.signal(signal.SIGUSR1)
                 woken = True
     with suppress(OSError):
-        while woken and time.time() < asked + _CHECK and (_CHECKER_STATE / "memory.json").stat().st_mtime < asked:
+        while woken and time.time() < asked + _CHECK_WAIT and (_CHECKER_STATE / "memory.json").stat().st_mtime < asked:
             time.sleep(0.02)

@@ -19,10 +19,10 @@ from ..settings import Rules
 from .faults import SITES, Fault, apply, default_settings, random_history
 from .service import SimulatedService
 
-# What → (time in s, state), at each change.
+# Subject (a site, a name or "active node") → the time in seconds and the new state of each change.
 States = dict[str, list[tuple[float, str]]]
 
-# The summary assumes that resolvers keep an address for TTL s, and averages over this many times of their first query.
+# The summary assumes that resolvers cache an address for TTL seconds. It averages over PHASES different cache start times.
 TTL, PHASES = 60.0, 12
 # Geometry of the drawing, in pixels.
 LEFT, TOP, ROW, WIDTH = 60, 40, 34, 1000
@@ -38,10 +38,10 @@ class Printer:
     def changed(self, service: SimulatedService) -> None:
         """Print the states that have changed."""
         now = {site: "serves" if service.serves(site) else "does not serve" for site in service.sites}
-        for what, state in {**now, "active node": service.leader or "none", **service.primary.records}.items():
-            if not self.states[what] or self.states[what][-1][1] != state:
-                self.states[what].append((service.now, state))
-                self.print(service, f"{what}: {state}")
+        for subject, state in {**now, "active node": service.leader or "none", **service.primary.records}.items():
+            if not self.states[subject] or self.states[subject][-1][1] != state:
+                self.states[subject].append((service.now, state))
+                self.print(service, f"{subject}: {state}")
 
     def moved(self, service: SimulatedService, name: str, source: str, target: str) -> None:
         """Print the new site of a name."""
@@ -53,7 +53,7 @@ class Printer:
         self.print(service, f"checker at {observer}: sends an update of {name} to {target}")
 
     def answered(self, service: SimulatedService, observer: str, name: str, consequence: UpdateStatus) -> None:
-        """Print the DynDNS server's answer."""
+        """Print the DynDNS server's response."""
         self.print(service, f"checker at {observer}: gets the answer '{consequence}' for {name}")
 
     def notified(self, service: SimulatedService, observer: str, event: Notify) -> None:
@@ -72,9 +72,9 @@ def draw(states: States, name: str, history: Sequence[Fault], duration: float) -
     shapes.append(f'<text x="{LEFT}" y="20">green: serves; grey line: active node; blue line: {name}</text>')
     rows = {site: TOP + ROW * row for row, site in enumerate(SITES)}
 
-    def spans(what: str) -> list[tuple[float, float, str]]:
+    def spans(subject: str) -> list[tuple[float, float, str]]:
         """Return start, width and state of each period."""
-        changes = [*states[what], (duration, "")]
+        changes = [*states[subject], (duration, "")]
         return [(LEFT + at * scale, (end - at) * scale, state) for (at, state), (end, _) in itertools.pairwise(changes)]
 
     def bar(x: float, y: float, width: float, height: float, colour: str) -> str:
@@ -83,8 +83,8 @@ def draw(states: States, name: str, history: Sequence[Fault], duration: float) -
     for site, y in rows.items():
         shapes.append(f'<text x="8" y="{y + 18}">{site}</text>')
         shapes += [bar(x, y, width, 24, "#a5cfb7" if state == "serves" else "#e8a4ad") for x, width, state in spans(site)]
-    for what, offset, colour in (("active node", 20, "#555555"), (name, 8, "#30638e")):
-        shapes += [bar(x, rows[site] + offset, width, 4, colour) for x, width, site in spans(what) if site in rows]
+    for subject, offset, colour in (("active node", 20, "#555555"), (name, 8, "#30638e")):
+        shapes += [bar(x, rows[site] + offset, width, 4, colour) for x, width, site in spans(subject) if site in rows]
     for number, fault in enumerate(history):
         x, y = LEFT + fault.at * scale, bottom + 20 + 16 * number
         shapes.append(f'<path d="M {x:.1f} {TOP} V {y}" stroke="#555555" stroke-dasharray="2 3"/>')
@@ -148,7 +148,7 @@ def read_history(file: Path) -> list[Fault]:
     """
     try:
         content = json.loads(file.read_text(encoding="utf-8"))
-        return [Fault(float(each["at"]), str(each["what"]), str(each["who"]), str(each["to"])) for each in content]
+        return [Fault(float(fault["at"]), str(fault["what"]), str(fault["who"]), str(fault["to"])) for fault in content]
     except (OSError, ValueError, KeyError, TypeError) as error:
         raise SettingsError(
             f"The history {file} cannot be used: {error}. It must be a JSON list of objects with at (s), what, who and to."
@@ -162,7 +162,7 @@ def run(rules: Rules, history_file: Path | None, seed: int, duration: float, svg
         rules: intervals and thresholds of the checkers.
         history_file: the faults; None: random ones.
         seed: seed of all random numbers.
-        duration: simulated time, s.
+        duration: simulated time, in seconds.
         svg: file for a drawing, or None.
 
     Raises:

@@ -19,7 +19,7 @@ class Fault:
     """A fault, or its end.
 
     Args:
-        at: time from the start, s.
+        at: time from the start, in seconds.
         what: what changes, see `WHAT`.
         who: the site; `a-b` for the link between two sites; `primary` or `secondary` for a DNS server; empty for the DynDNS
             server, and for the logins of all checkers.
@@ -36,8 +36,8 @@ class Fault:
 
     def __post_init__(self) -> None:
         is_amount = self.what in ("hold", "booking", "clock")
-        known = self.to in WHAT.get(self.what, ()) or (is_amount and math.isfinite(float(self.to)))
-        if not known:
+        is_valid = self.to in WHAT.get(self.what, ()) or (is_amount and math.isfinite(float(self.to)))
+        if not is_valid:
             raise ValueError(f"There is no fault {self.what!r} with the state {self.to!r}. These exist: {WHAT}")
         if self.who not in WHO.get(self.what, SITES):
             raise ValueError(f"`who` of a fault {self.what!r} is {self.who!r}, not one of {WHO.get(self.what, SITES)}")
@@ -45,8 +45,8 @@ class Fault:
             raise ValueError(f"`at` of a fault is {self.at}, but must be 0 or more seconds")
 
 
-# what → its possible states. For a hold, `to` is its duration in s (0: until it is released), or `released`. For a clock, it
-# is the error of the host's clock in s. For a booking, it is the time until the downtime starts in s, or `cancelled`.
+# Fault kind → its possible states. For a hold, `to` is its duration in seconds (0: until it is released), or `released`.
+# For a clock, it is the clock's error in seconds. For a booking, it is the seconds until the downtime, or `cancelled`.
 WHAT = {
     "server": SERVERS,
     "power": ("on", "off"),
@@ -62,7 +62,7 @@ WHAT = {
     "booking": ("60", "cancelled"),
     "identity": ("valid", "revoked"),
 }
-# what → whom it can affect, where that is not a site.
+# Fault kind → its possible targets. Kinds that are not listed affect a site.
 WHO = {
     "link": tuple(f"{one}-{other}" for one, other in itertools.permutations(SITES, 2)),
     "dns": ("primary", "secondary"),
@@ -133,8 +133,8 @@ def apply(service: SimulatedService, fault: Fault) -> None:  # noqa: PLR0912  # 
         case "booking":
             service.book(fault.who, None if to == "cancelled" else float(to))
         case _:
-            whose = {fault.who} if fault.who else set(service.processes)
-            service.revoked = service.revoked - whose if to == "valid" else service.revoked | whose
+            affected = {fault.who} if fault.who else set(service.processes)
+            service.revoked = service.revoked - affected if to == "valid" else service.revoked | affected
     service.update_leader()
 
 
@@ -153,28 +153,28 @@ def random_history(rng: random.Random, duration: float, most: int = 6) -> list[F
 
     Args:
         rng: source of all random numbers.
-        duration: latest time at which a fault begins or ends, s.
+        duration: latest time at which a fault begins or ends, in seconds.
         most: maximum number of faults.
     """
-    found: list[Fault] = []
+    faults: list[Fault] = []
     for _ in range(rng.randint(1, most)):
         start = rng.uniform(5, duration * 0.8)
         end = min(duration, start + rng.choice((1.0, 3.0, 8.0, 20.0, 60.0)) * rng.uniform(0.7, 1.5))
         lasting = rng.random() < 0.25  # noqa: PLR2004 - a quarter of the faults does not end
         what, who, bad, good = _random_fault(rng)
         if what == "flicker":
-            found.extend(_flicker(rng, who, start, end))
+            faults.extend(_flicker(rng, who, start, end))
             continue
-        found.append(Fault(start, what, who, bad))
+        faults.append(Fault(start, what, who, bad))
         if not lasting:
-            found.append(Fault(end, what, who, good))
-    return sorted(found, key=lambda fault: fault.at)
+            faults.append(Fault(end, what, who, good))
+    return sorted(faults, key=lambda fault: fault.at)
 
 
 def _random_fault(rng: random.Random) -> tuple[str, str, str, str]:
     """Return what, who, the state of the fault, and the state at its end."""
     site = rng.choice(SITES)
-    # The two candidates cut from each other, both linked to the third site: simple checkers would move the name repeatedly.
+    # Often cut the link between the two candidates only. Without voting, checkers would move the name back and forth.
     pair = "infn-ifca" if rng.random() < 0.5 else "-".join(rng.sample(SITES, 2))  # noqa: PLR2004
     bad_server = rng.choice(SERVERS[1:])
     restart = rng.choice(("started", "started without memory"))
@@ -200,9 +200,9 @@ def _random_fault(rng: random.Random) -> tuple[str, str, str, str]:
 
 def _flicker(rng: random.Random, site: str, start: float, end: float) -> list[Fault]:
     """Return the faults of a server that stops and starts repeatedly."""
-    found, at, up = [], start, True
+    faults, at, up = [], start, True
     while at < end:
         up = not up
-        found.append(Fault(at, "server", site, "ok" if up else "dead"))
+        faults.append(Fault(at, "server", site, "ok" if up else "dead"))
         at += rng.uniform(0.5, 5.0)
-    return [*found, Fault(at, "server", site, "ok")]
+    return [*faults, Fault(at, "server", site, "ok")]

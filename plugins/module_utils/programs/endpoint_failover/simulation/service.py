@@ -33,24 +33,24 @@ from ..memory import Memory
 from ..model import DnsAnswer, Hold, ProbeResult, ProbeStatus, UpdateReply, UpdateStatus, View
 from ..settings import Settings
 
-# Start of the cluster's clock, s since the epoch.
+# Start of the cluster's clock, seconds since the epoch.
 EPOCH = 1_800_000_000.0
-# Measured durations in s: an election, a refused connection, a write, a DNS query, a DynDNS update.
+# Measured durations in seconds: an election, a refused connection, a write, a DNS query, a DynDNS update.
 ELECTION = (1.5, 3.5)
 REFUSED = 0.002
 WRITE = (0.005, 0.15)
 DNS = (0.001, 0.04)
 UPDATE = (0.008, 0.05)
-# s. The DynDNS server refuses the domain for so long after a failed update, and is slower if the secondary is down.
+# Seconds: how long the DynDNS server locks the domain after a failed update, and its delay while the secondary is down.
 DOMAIN_LOCK = 120.0
 SLOW_UPDATE = 2.0
-# Duration of a write on a laggy server, as a share of the timeout, and of a query to a slow DNS server, s.
+# Duration of a write on a laggy server (a fraction of the timeout), and of a query to a slow DNS server (seconds).
 LAGGY = (0.3, 0.95)
 SLOW_DNS = (0.3, 1.2)
-# s. The drain begins so long before a booked downtime, which lasts so long.
+# Seconds: how long before a booked downtime the drain begins, and how long the downtime lasts.
 DRAIN_AHEAD, DOWNTIME = 60, 600
 
-# stalled: its audit devices are full, so as the active node it commits nothing. slow: answers too late; laggy: just in time.
+# stalled: its audit devices are full, so it commits nothing while active. slow: responds too late. laggy: just in time.
 SERVERS = ("ok", "dead", "hung", "sealed", "stalled", "slow", "laggy")
 NAMESERVERS = ("up", "down", "slow", "refuses updates")
 # refuses: rejects the account. forgets: answers "good" and changes nothing.
@@ -87,7 +87,7 @@ class SiteState:
 
 @dataclass(slots=True)
 class Process:
-    """A checker's process. Its clock is `now` * `rate` + `offset`. A frozen one continues with `waiting`."""
+    """A checker's process. Its clock is `now` * `rate` + `offset`. After a freeze, it resumes by calling `waiting`."""
 
     checker: Checker
     offset: float
@@ -127,10 +127,10 @@ class Nameserver:
 def _copy(memory: Memory) -> Memory:
     """Return a copy that later checks do not change. The values in the dictionaries are immutable."""
     copied = replace(memory)
-    for each in fields(memory):
-        value = getattr(memory, each.name)
+    for attribute in fields(memory):
+        value = getattr(memory, attribute.name)
         if isinstance(value, dict):
-            setattr(copied, each.name, {key: dict(v) if isinstance(v, dict) else v for key, v in value.items()})
+            setattr(copied, attribute.name, {key: dict(v) if isinstance(v, dict) else v for key, v in value.items()})
     return copied
 
 
@@ -144,9 +144,9 @@ class SimulatedService:
         monitor: is called for each event.
         primary_at: site of the DNS primary and of the DynDNS server.
         secondary_at: site of the DNS secondary.
-        loss: share of requests that are lost.
-        answer_loss: share of writes and updates that are carried out, but whose answer is lost.
-        lag: longest time until the secondary has a change, s.
+        loss: the fraction of requests that are lost.
+        answer_loss: the fraction of writes and updates that are carried out, but whose response is lost.
+        lag: longest time until the secondary has a change, in seconds.
     """
 
     settings: dict[str, Settings]
@@ -186,9 +186,9 @@ class SimulatedService:
         service.primary, service.secondary = Nameserver(dict(names)), Nameserver(dict(names))
         service.leader = rng.choice(list(first.sites))
         service.clock_skew = {site: rng.uniform(-2, 2) for site in first.sites}
-        for observer, each in settings.items():
+        for observer, site_settings in settings.items():
             offset, rate = rng.uniform(0, 1e5), rng.uniform(0.998, 1.002)
-            checker = Checker(each, Memory(), lambda: 0.0)
+            checker = Checker(site_settings, Memory(), lambda: 0.0)
             process = Process(checker, offset, rate)
             checker.clock = service._clock_of(process)
             service.processes[observer] = process
@@ -202,12 +202,12 @@ class SimulatedService:
     # --- time
 
     def schedule(self, delay: float, action: Callable[[], None]) -> None:
-        """Call `action` after `delay` s."""
+        """Call `action` after `delay` seconds."""
         self._count += 1
         heapq.heappush(self._heap, (self.now + delay, self._count, action))
 
     def run(self, until: float) -> None:
-        """Run until the simulated time `until`, s."""
+        """Run until the simulated time `until`, in seconds."""
         heap = self._heap
         while heap and heap[0][0] <= until:
             self.now, _, action = heapq.heappop(heap)
@@ -230,7 +230,7 @@ class SimulatedService:
         return self.is_voter(site) and 2 * peers > len(self.sites)
 
     def commits(self, site: str, *, or_stalls: bool = False) -> bool:
-        """Whether a write through a site would be committed in time. `or_stalls`: or only reach the active node."""
+        """Whether a write through a site would be committed in time. With `or_stalls`, reaching the leader is enough."""
         leader = self.leader
         return (
             bool(leader)
@@ -249,7 +249,7 @@ class SimulatedService:
         return self.linked(observer, site) and self.serves(site)
 
     def cluster_now(self) -> float:
-        """Return the time of the active node, s since the epoch."""
+        """Return the time of the active node, seconds since the epoch."""
         return EPOCH + self.now + self.clock_skew.get(self.leader, 0.0)
 
     def is_held(self, site: str) -> bool:
@@ -272,9 +272,9 @@ class SimulatedService:
     def _elect(self, number: int) -> None:
         if number != self._election or self.leader:
             return
-        able = [site for site in self.sites if self._can_be_active(site)]
-        if able:
-            self.leader = self.rng.choice(able)
+        eligible = [site for site in self.sites if self._can_be_active(site)]
+        if eligible:
+            self.leader = self.rng.choice(eligible)
             self.monitor.changed(self)
 
     def cut(self, links: Iterable[tuple[str, str]], ways: tuple[bool, ...]) -> None:
@@ -354,86 +354,86 @@ class SimulatedService:
     def _carry_out(self, process: Process, life: int, effect: Effect) -> None:
         observer = process.checker.settings.observer
 
-        def answer(delay: float, result: Any) -> None:  # noqa: ANN401
+        def respond(delay: float, result: Any) -> None:  # noqa: ANN401
             self.schedule(delay, lambda: self._resume(process, life, result))
 
         match effect:
             case Observe():
-                delay, looked = self._look(observer, effect)
-                answer(delay, looked)
+                delay, observation = self._observe(observer, effect)
+                respond(delay, observation)
             case PublishView():
                 done = any(self._write(observer, site, f"views/{observer}", effect.view) for site in effect.via)
-                answer(self._took(observer, effect.via, done), self.cluster_now() if done else None)
+                respond(self._request_time(observer, effect.via, done), self.cluster_now() if done else None)
             case ReadSharedState():
                 # Holds are read before the rest, so the result can be inconsistent.
                 held = dict(self.holds)
-                self.schedule(self._latency(WRITE), lambda: answer(*self._read(observer, effect, held)))
+                self.schedule(self._latency(WRITE), lambda: respond(*self._read(observer, effect, held)))
             case WriteLease():
-                self.schedule(self._latency(WRITE), lambda: answer(*self._lease(observer, effect)))
+                self.schedule(self._latency(WRITE), lambda: respond(*self._lease(observer, effect)))
             case SendUpdate():
-                self.schedule(self._latency(UPDATE), lambda: answer(*self._update(observer, effect)))
+                self.schedule(self._latency(UPDATE), lambda: respond(*self._update(observer, effect)))
             case Pause():
-                answer(effect.seconds, None)
+                respond(effect.seconds, None)
             case Fence():
                 self.sites[observer].server = "dead"
                 self.update_leader()
-                answer(0.0, None)
+                respond(0.0, None)
             case StepDown():
-                answer(0.0, self._step_down(observer))
+                respond(0.0, self._step_down(observer))
             case Notify():
                 self.monitor.notified(self, observer, effect)
-                answer(0.0, None)
+                respond(0.0, None)
 
     def _step_down(self, observer: str) -> bool:
         if observer != self.leader or observer in self.revoked or not self.serves(observer):
             return False
         # Raft hands the leadership over without an election.
-        able = [site for site in self.sites if site != observer and self._can_be_active(site)]
-        self.leader = self.rng.choice(able or [""])
+        eligible = [site for site in self.sites if site != observer and self._can_be_active(site)]
+        self.leader = self.rng.choice(eligible or [""])
         self.update_leader()
         return True
 
     def _latency(self, bounds: tuple[float, float]) -> float:
         return self.rng.uniform(*bounds)
 
-    def _took(self, observer: str, via: tuple[str, ...], done: bool) -> float:
-        """Return the duration of a request that was tried through several sites, s."""
+    def _request_time(self, observer: str, via: tuple[str, ...], done: bool) -> float:
+        """Return the duration of a request that was tried through several sites, in seconds."""
         timeout = self.settings[observer].rules.timeout
-        return self._answer_time(via[0], timeout) if done and via else max(1, len(via)) * timeout
+        return self._response_time(via[0], timeout) if done and via else max(1, len(via)) * timeout
 
-    def _answer_time(self, site: str, timeout: float) -> float:
-        """Return the duration of a write through a site, s."""
+    def _response_time(self, site: str, timeout: float) -> float:
+        """Return the duration of a write through a site, in seconds."""
         laggy = "laggy" in (self.sites[site].server, self.sites[self.leader].server if self.leader else "")
         return timeout * self._latency(LAGGY) if laggy else self._latency(WRITE)
 
-    def _look(self, observer: str, effect: Observe) -> tuple[float, Observation]:
+    def _observe(self, observer: str, effect: Observe) -> tuple[float, Observation]:
         settings = self.settings[observer]
         longest, stamp = 0.001, None
-        found: dict[str, ProbeResult] = {}
+        results: dict[str, ProbeResult] = {}
         for site in effect.sites:
-            took, outcome = self._probe(observer, site, effect.view)
-            longest = max(longest, took)
-            found[site] = outcome
+            duration, outcome = self._probe(observer, site, effect.view)
+            longest = max(longest, duration)
+            results[site] = outcome
             if outcome.kind is ProbeStatus.OK and effect.view is not None:
                 stamp = self.cluster_now()
         answers = {}
         for name in effect.names:
-            both = []
+            dns_answers = []
             for server, at, state in (
                 ("primary", self.primary_at, self.primary),
                 ("secondary", self.secondary_at, self.secondary),
             ):
-                took = self._latency(SLOW_DNS if state.state == "slow" else DNS)
+                duration = self._latency(SLOW_DNS if state.state == "slow" else DNS)
                 reached = state.up and self.linked(observer, at) and self.rng.random() >= self.loss
-                if reached and took <= settings.rules.dns_timeout:
-                    longest = max(longest, took)
+                if reached and duration <= settings.rules.dns_timeout:
+                    longest = max(longest, duration)
                     site = state.records.get(name, "")
-                    both.append(DnsAnswer(server, (settings.sites[site].address,) if site else ()))
+                    dns_answers.append(DnsAnswer(server, (settings.sites[site].address,) if site else ()))
                 else:
                     longest = max(longest, settings.rules.dns_timeout)
-                    both.append(DnsAnswer(server, (), "no answer"))
-            answers[name] = tuple(both)
-        outcomes = {name.name: dict(found) for name in settings.names} if effect.sites else {}
+                    dns_answers.append(DnsAnswer(server, (), "no answer"))
+            answers[name] = tuple(dns_answers)
+        outcomes = {name.name: dict(results) for name in settings.names} if effect.sites else {}
         return longest, Observation(outcomes, answers, stamp, standby=self.is_voter(observer) and observer != self.leader)
 
     def _probe(self, observer: str, site: str, view: View | None) -> tuple[float, ProbeResult]:
@@ -443,16 +443,18 @@ class SimulatedService:
             return fault
         role = "active" if site == self.leader else "standby"
         if view is None and self.commits(site, or_stalls=True):
-            return self._answer_time(site, timeout), ProbeResult(ProbeStatus.OK)
+            return self._response_time(site, timeout), ProbeResult(ProbeStatus.OK)
         if not self.commits(site):
-            took = 0.05 if self.leader and self.sites[self.leader].server == "stalled" else self.rng.choice((0.02, timeout))
-            return took, ProbeResult(ProbeStatus.WRITE_FAILED, "write failed", role)
-        took = self._answer_time(site, timeout)
+            duration = (
+                0.05 if self.leader and self.sites[self.leader].server == "stalled" else self.rng.choice((0.02, timeout))
+            )
+            return duration, ProbeResult(ProbeStatus.WRITE_FAILED, "write failed", role)
+        duration = self._response_time(site, timeout)
         if observer in self.revoked:
-            return took, ProbeResult(ProbeStatus.FORBIDDEN, "403")
+            return duration, ProbeResult(ProbeStatus.FORBIDDEN, "403")
         if not self._write(observer, site, f"views/{observer}", view):
             return timeout, ProbeResult(ProbeStatus.WRITE_FAILED, "no answer", role)
-        return took, ProbeResult(ProbeStatus.OK)
+        return duration, ProbeResult(ProbeStatus.OK)
 
     def _fault(self, observer: str, site: str, timeout: float) -> tuple[float, ProbeResult] | None:
         """Return duration and result of a probe if the site itself is at fault."""
@@ -465,10 +467,13 @@ class SimulatedService:
             (not state.certificate, 0.01, "certificate has expired"),
             (state.server == "sealed", 0.01, "sealed"),
         )
-        return next(((took, ProbeResult(ProbeStatus.SITE_FAULT, why)) for so, took, why in faults if so), None)
+        return next(
+            ((duration, ProbeResult(ProbeStatus.SITE_FAULT, reason)) for applies, duration, reason in faults if applies),
+            None,
+        )
 
     def _write(self, observer: str, site: str, key: str, value: Any) -> bool:  # noqa: ANN401
-        """Write a key through a site, if that works now. Return whether there was an answer."""
+        """Write a key through a site, if that works now. Return whether there was a response."""
         if observer in self.revoked or not self.sees(observer, site):
             return False
         self.store[key] = (value, self.store.get(key, (None, 0))[1] + 1)
@@ -484,16 +489,16 @@ class SimulatedService:
                 continue
             shared = SharedState(
                 views={other: self.store.get(f"views/{other}", (None, 0)) for other in settings.others},
-                holds={each: hold for each, (hold, _) in held.items()},
+                holds={held_site: hold for held_site, (hold, _) in held.items()},
                 leases={name: self.store.get(f"lease/{name}", (None, 0)) for name in effect.names},
                 bookings=self.bookings,
             )
             timeout = settings.rules.timeout
-            return number * timeout + self._answer_time(site, timeout), shared
-        return self._took(observer, effect.via, done=False), None
+            return number * timeout + self._response_time(site, timeout), shared
+        return self._request_time(observer, effect.via, done=False), None
 
     def _lost(self, observer: str, site: str, share: float) -> bool:
-        """Whether a request or its answer is lost. Nothing is lost within a site."""
+        """Whether a request or its response is lost. Nothing is lost within a site."""
         lost = observer != site and self.rng.random() < share
         if lost:
             self.losses.setdefault((observer, site), []).append(self.now)
@@ -503,13 +508,13 @@ class SimulatedService:
         key, timeout = f"lease/{effect.name}", self.settings[observer].rules.timeout
         if not self.sees(observer, effect.site) or self._lost(observer, effect.site, self.loss):
             return timeout, 0
-        took, version = self._answer_time(effect.site, timeout), self.store.get(key, (None, 0))[1]
+        duration, version = self._response_time(effect.site, timeout), self.store.get(key, (None, 0))[1]
         if observer in self.revoked or version != effect.cas:
-            return took, 0
+            return duration, 0
         self.store[key] = (effect.lease, version + 1)
         if self.rng.random() < self.answer_loss:
             return timeout, 0  # the next attempt finds another version
-        return took, version + 1
+        return duration, version + 1
 
     # --- DNS and DynDNS
 
@@ -520,11 +525,11 @@ class SimulatedService:
         if self.dyndns in ("down", "hung") or not self.linked(observer, self.primary_at) or self.rng.random() < self.loss:
             return timeout, UpdateReply(UpdateStatus.RETRY, "no answer")
         self.monitor.sent(self, observer, effect.name, effect.site)
-        took, reply = self._handle(effect)
-        if self.rng.random() < self.answer_loss or took > timeout:
-            took, reply = timeout, UpdateReply(UpdateStatus.RETRY, "no answer")
+        duration, reply = self._handle(effect)
+        if self.rng.random() < self.answer_loss or duration > timeout:
+            duration, reply = timeout, UpdateReply(UpdateStatus.RETRY, "no answer")
         self.monitor.answered(self, observer, effect.name, reply.status)
-        return took, reply
+        return duration, reply
 
     def _handle(self, effect: SendUpdate) -> tuple[float, UpdateReply]:
         """Process an update like nsupdate.info: it compares with the *secondary*, and updates the primary."""
@@ -535,19 +540,19 @@ class SimulatedService:
         if self.now < self.locked_until:
             return 0.01, UpdateReply(UpdateStatus.LOCKED, "dnserr")
         reachable = self.secondary.up and self.linked(self.primary_at, self.secondary_at)
-        took = 0.01 if reachable else SLOW_UPDATE
+        duration = 0.01 if reachable else SLOW_UPDATE
         if not self.primary.takes_updates:
             self.locked_until = self.now + DOMAIN_LOCK
-            return took + SLOW_UPDATE, UpdateReply(UpdateStatus.LOCKED, "dnserr")
-        known = self.secondary if reachable else self.primary
-        if known.records.get(effect.name) == effect.site:
-            return took, UpdateReply(UpdateStatus.UNCHANGED, "nochg")
+            return duration + SLOW_UPDATE, UpdateReply(UpdateStatus.LOCKED, "dnserr")
+        compared = self.secondary if reachable else self.primary
+        if compared.records.get(effect.name) == effect.site:
+            return duration, UpdateReply(UpdateStatus.UNCHANGED, "nochg")
         source = self.primary.records.get(effect.name, "")
         self.primary.records[effect.name] = effect.site
         if source != effect.site:
             self.monitor.moved(self, effect.name, source, effect.site)
             self.schedule(self.rng.uniform(0.003, self.lag), self._transfer)
-        return took, UpdateReply(UpdateStatus.SENT, "good")
+        return duration, UpdateReply(UpdateStatus.SENT, "good")
 
     def _transfer(self) -> None:
         """Transfer the zone to the secondary, and repeat that until it works."""

@@ -19,17 +19,17 @@ ALARM_CHECKS = 3
 def find_alarms(checker: Checker) -> list[Alarm]:
     """Return the alarms about sites, holds, the cluster and the other checkers."""
     memory, settings = checker.memory, checker.settings
-    found = []
+    alarms = []
     for name in settings.probed:
-        for site, each in memory.scores.get(name.name, {}).items():
-            if decide.status_of(each, settings.rules) is SiteStatus.DOWN:
-                found.append(Alarm(f"site {site} {name.name}", f"{site} does not serve {name.name}: {each.why}."))
+        for site, score in memory.scores.get(name.name, {}).items():
+            if decide.status_of(score, settings.rules) is SiteStatus.DOWN:
+                alarms.append(Alarm(f"site {site} {name.name}", f"{site} does not serve {name.name}: {score.why}."))
     for site in memory.misdated_holds:
         advice = f"Hold the site again, or run egi.secrets.operate.restore_site -e site={site}."
         text = f"The hold of {site} has a date in the future, and is ignored. {advice}"
-        found.append(Alarm(f"misdated {site}", text))
+        alarms.append(Alarm(f"misdated {site}", text))
     if memory.identity:
-        found.append(
+        alarms.append(
             Alarm(
                 "identity",
                 "The cluster is available, but refuses this checker (403), so this checker cannot move names. Run "
@@ -37,15 +37,15 @@ def find_alarms(checker: Checker) -> list[Alarm]:
             )
         )
     elif checker.outcomes and not checker.usable_sites():
-        reasons = {each.why for _, each in checker.results()}
-        found.append(Alarm("cluster", f"No site accepts a write ({'; '.join(sorted(reasons))}). No name is moved."))
-    found.extend(
+        reasons = {result.why for _, result in checker.results()}
+        alarms.append(Alarm("cluster", f"No site accepts a write ({'; '.join(sorted(reasons))}). No name is moved."))
+    alarms.extend(
         Alarm(f"observer {observer}", f"The checker at {observer} does not report.")
         for observer, watched in memory.views.items()
-        # At the time of the last reading: the alarm continues until the next one, which can be half a minute later.
+        # Judge by the time of the last read, so that the alarm lasts until the next read, up to half a minute later.
         if decide.is_stale(watched, settings.rules, watched.read_at)
     )
-    return found
+    return alarms
 
 
 def report_alarms(checker: Checker, alarms: Iterable[Alarm]) -> Generator[Effect, Any, None]:

@@ -16,7 +16,7 @@ def exchange_views(checker: Checker) -> Generator[Effect, Any, None]:
     if not checker.usable_sites() or checker.is_outdated():
         return
     if checker.is_unclear():
-        # The cluster has the report from before this check.
+        # Publish again, because the stored report is from before this check.
         checker.record_write((yield PublishView(checker.view(), checker.usable_sites())))
     elif now - checker.memory.shared_at < _shared_interval(checker):
         return
@@ -24,7 +24,7 @@ def exchange_views(checker: Checker) -> Generator[Effect, Any, None]:
 
 
 def _shared_interval(checker: Checker) -> float:
-    """Return how often reports are read while nothing is unclear, s.
+    """Return how often reports are read while nothing is unclear, in seconds.
 
     While a name may have to move, the reports must stay fresh. After a refusal of the DynDNS server this takes longer
     than the frequent checks (ALERT_DURATION).
@@ -32,10 +32,10 @@ def _shared_interval(checker: Checker) -> float:
     memory, rules = checker.memory, checker.settings.rules
     views = [checker.view(), *(watched.value for watched in memory.views.values() if watched.value is not None)]
     move_pending = any(
-        view.status(each, site) is SiteStatus.DOWN
+        view.status(item, site) is SiteStatus.DOWN
         for name, place in memory.places.items()
-        for each in (name, *checker.settings.aliases_of(name))
+        for item in (name, *checker.settings.aliases_of(name))
         for site in place.places
         for view in views
-    ) or any(each.trouble for each in memory.names.values())
+    ) or any(item.trouble for item in memory.names.values())
     return min(rules.shared_interval, rules.view_ttl / 2) if move_pending else rules.shared_interval

@@ -10,7 +10,7 @@ from ..checker import Checker
 from ..effects import Effect, Fence, Notify
 from ..model import Alarm, ProbeStatus
 
-# s. A stopped node stays down until an operator repairs it. So the request is not repeated earlier.
+# Seconds before the request is repeated. A stopped node stays down until an operator repairs it.
 FENCE_REPEAT = 600.0
 
 
@@ -18,9 +18,9 @@ def fence(checker: Checker) -> Generator[Effect, Any, list[Alarm]]:
     """Request the stop of this site's server if it is active, no site accepts a write, and the others are a quorum."""
     memory, settings = checker.memory, checker.settings
     reasons = [
-        each.why
-        for site, each in checker.results()
-        if site == settings.observer and each.kind is ProbeStatus.WRITE_FAILED and each.role == "active"
+        result.why
+        for site, result in checker.results()
+        if site == settings.observer and result.kind is ProbeStatus.WRITE_FAILED and result.role == "active"
     ]
     memory.stalled = memory.stalled + 1 if reasons and not checker.usable_sites() else 0
     if memory.stalled < settings.rules.fence_after:
@@ -29,7 +29,7 @@ def fence(checker: Checker) -> Generator[Effect, Any, list[Alarm]]:
     alarm = Alarm("stalled", text)
     if not settings.fence_file:
         return [alarm]
-    standbys = len({site for site, each in checker.results() if site in settings.others and each.role == "standby"})
+    standbys = len({site for site, result in checker.results() if site in settings.others and result.role == "standby"})
     if standbys < len(settings.sites) // 2 + 1:
         return [
             replace(alarm, text=f"{text} It is not stopped, because the other standbys ({standbys}) do not form a quorum.")

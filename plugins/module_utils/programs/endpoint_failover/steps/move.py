@@ -12,9 +12,9 @@ from ..effects import Effect, Notify, Pause, SendUpdate, WriteLease
 from ..model import Action, Decision, Lease, NameMemory, Phase, Place, UpdateReply, UpdateStatus
 from ..settings import Name
 
-# Number of DNS lookups after an update in the same check, and the pause between them in s.
+# The number of DNS lookups after an update in the same check, and the seconds between them.
 POLLS, POLL_INTERVAL = 8, 0.25
-# Steps for a name in one check: leases taken and released, and updates. Normally a handful.
+# The maximum number of steps for a name in one check. Taking a lease, an update and releasing the lease are one step each.
 MAX_STEPS = 8
 
 

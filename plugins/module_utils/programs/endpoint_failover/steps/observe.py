@@ -45,8 +45,10 @@ def observe(checker: Checker, now: float) -> Generator[Effect, Any, None]:
     for name, outcomes in checker.outcomes.items():
         old = memory.scores.get(name, {})
         # An alias can fail at all sites while the cluster serves, for example before its port is opened.
-        witness = name in {alias.name for alias in checker.settings.aliases} and memory.served_at == now
-        memory.scores[name] = decide.score(old, outcomes, checker.settings.rules, checker.clock(), cluster_serves=witness)
+        cluster_serves = name in {alias.name for alias in checker.settings.aliases} and memory.served_at == now
+        memory.scores[name] = decide.score(
+            old, outcomes, checker.settings.rules, checker.clock(), cluster_serves=cluster_serves
+        )
         memory.outcomes.setdefault(name, {}).update(outcomes)
         if not ping:
             memory.checked.update(dict.fromkeys(outcomes, now))

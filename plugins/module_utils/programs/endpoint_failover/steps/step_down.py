@@ -8,7 +8,7 @@ from typing import Any
 from ..checker import Checker
 from ..effects import Effect, Notify, StepDown
 
-# s between two attempts to step down before a downtime. For 10 s, OpenBao does not let the node become active again.
+# Seconds between two attempts to step down before a downtime. OpenBao keeps the node from becoming active again for 10 s.
 STEP_DOWN_REPEAT = 10.0
 
 

@@ -11,7 +11,7 @@ from ..effects import Effect, SendUpdate, WriteLease
 from ..model import Alarm, NameMemory, SiteStatus, UpdateReply
 from ..settings import Name
 
-# s between two attempts to take the lease for a test update.
+# Seconds between two attempts to take the lease for a test update.
 TRIAL_REPEAT = 5.0
 
 
@@ -22,14 +22,14 @@ def try_updates(checker: Checker) -> Generator[Effect, Any, list[Alarm]]:
         if memory.accounts.get(name, account) != account:
             memory.trials_wanted[name] = checker.clock()
     memory.accounts = dict(checker.accounts)
-    for each in names:
-        if _is_trial_due(checker, each) and _is_at_rest(checker, each) and not checker.dry_run:
-            yield from _try_update(checker, each)
+    for generic in names:
+        if _is_test_due(checker, generic) and _is_stable(checker, generic) and not checker.dry_run:
+            yield from _try_update(checker, generic)
             break
-    return [alarm for each in names for alarm in trials.alarms(each.name, trials.of(memory.lease(each.name)))]
+    return [alarm for generic in names for alarm in trials.alarms(generic.name, trials.of(memory.lease(generic.name)))]
 
 
-def _is_trial_due(checker: Checker, name: Name) -> bool:
+def _is_test_due(checker: Checker, name: Name) -> bool:
     memory, now = checker.memory, checker.clock()
     if name.name not in checker.may_try or name.name not in memory.leases or memory.cluster_offset is None:
         return False
@@ -43,15 +43,15 @@ def _is_trial_due(checker: Checker, name: Name) -> bool:
     )
 
 
-def _is_at_rest(checker: Checker, name: Name) -> bool:
+def _is_stable(checker: Checker, name: Name) -> bool:
     """Whether all DNS servers have the name at a site that serves, and nothing suggests a move of any name."""
-    place, known = checker.memory.places.get(name.name), checker.memory.names.get(name.name, NameMemory())
+    place, state = checker.memory.places.get(name.name), checker.memory.names.get(name.name, NameMemory())
     return (
         place is not None
         and not place.silent
         and place.agreed in checker.usable_sites()
         and checker.status(name.name, place.agreed) is SiteStatus.UP
-        and not (known.trouble or checker.clock() < known.not_before or checker.is_unclear() or checker.is_outdated())
+        and not (state.trouble or checker.clock() < state.not_before or checker.is_unclear() or checker.is_outdated())
     )
 
 
@@ -72,8 +72,8 @@ def _try_update(checker: Checker, name: Name) -> Generator[Effect, Any, None]:
     if in_time and memory.places[name.name] == place:
         reply = yield SendUpdate(name.name, site)
         memory.trials_wanted.pop(name.name, None)
-    back = trials.ended(old.value, taken, reply, rules)
+    final_lease = trials.ended(old.value, taken, reply, rules)
     for via in checker.usable_sites():
-        if released := (yield WriteLease(name.name, back, version, via)):
-            memory.leases[name.name] = decide.watch(memory.leases[name.name], back, released, checker.clock())
+        if released := (yield WriteLease(name.name, final_lease, version, via)):
+            memory.leases[name.name] = decide.watch(memory.leases[name.name], final_lease, released, checker.clock())
             return
