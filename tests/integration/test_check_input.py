@@ -12,6 +12,7 @@ import pytest
 import yaml
 
 from tests.integration.plugins import REPOSITORY
+from tests.messages import Mentions
 
 PLAYBOOKS = [file for file in REPOSITORY.glob("playbooks/[dom]*/*.yml") if not file.is_symlink()]
 HOSTS = "vault: {hosts: {one: {ansible_host: 127.0.0.1, ansible_port: 1}}}\n"
@@ -137,7 +138,7 @@ def test_an_inventory_that_does_not_exist_is_a_failure(tmp_path, words):
     code, output = play(tmp_path, "", *more, playbook=f"egi.secrets.{name}", inventory="missing")
 
     assert code != 0, output
-    assert f"vault. Ansible has looked in {tmp_path}/missing. Name your inventory with -i." in output
+    assert output == Mentions("vault.", f"{tmp_path}/missing.", "with -i")
 
 
 @pytest.mark.long

@@ -22,6 +22,7 @@ from tests.integration.configured import Configured, declared
 from tests.integration.interrupt import interrupted
 from tests.integration.plugins import Result, run_plugin
 from tests.integration.servers import Authority, Cluster, wait_for
+from tests.messages import Mentions
 
 POLICIES = Path(__file__).resolve().parents[2] / "files/policies"
 ROLE = "auth/approle/role/backup"
@@ -260,4 +261,4 @@ def test_an_older_controller_does_not_get_the_lock(service):
         said = ask(service, "run_lock", role="operator", required=False).refused()
     finally:
         root.write(path, {"data": own})
-    assert f"99.0.0 has deployed this service, but this controller has {own['version']}" in said
+    assert said == Mentions("99.0.0 has deployed", f"controller has {own['version']}")

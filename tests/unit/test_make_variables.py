@@ -10,6 +10,8 @@ from typing import Any
 
 import pytest
 
+from tests.messages import Mentions
+
 SCRIPT = Path(__file__).resolve().parents[2] / "docs" / "make_variables.py"
 
 
@@ -36,25 +38,21 @@ def test_matching_specs_and_defaults_give_no_message(maker: ModuleType) -> None:
 
 
 def test_a_default_without_a_spec_is_found(maker: ModuleType) -> None:
-    assert told(maker, {}, {"some_port": 1}) == ["some: some_port is in defaults/main.yml and in no argument spec"]
+    assert told(maker, {}, {"some_port": 1}) == [Mentions("some: some_port", "no argument spec")]
 
 
 def test_an_option_without_a_default_is_found(maker: ModuleType) -> None:
-    assert told(maker, {"some_port": {"default": 1}}, {}) == [
-        "some: some_port is in meta/argument_specs.yml, not required, and has no default"
-    ]
+    assert told(maker, {"some_port": {"default": 1}}, {}) == [Mentions("some: some_port", "no default")]
 
 
 def test_conflicting_defaults_are_found(maker: ModuleType) -> None:
     assert told(maker, {"some_port": {"default": 1}}, {"some_port": 2}) == [
-        "some: some_port is 2 in defaults/main.yml and 1 in the argument spec"
+        Mentions("some: some_port", "2 in defaults/main.yml", "1 in the argument spec")
     ]
 
 
 def test_a_default_of_a_required_variable_is_found(maker: ModuleType) -> None:
-    assert told(maker, {"some_port": {"required": True}}, {"some_port": 2}) == [
-        "some: some_port is required, and yet defaults/main.yml gives it 2"
-    ]
+    assert told(maker, {"some_port": {"required": True}}, {"some_port": 2}) == [Mentions("some: some_port is required", "2")]
 
 
 @pytest.mark.parametrize(

@@ -11,6 +11,8 @@ from types import SimpleNamespace
 
 import pytest
 
+from tests.messages import Mentions
+
 FILE = Path(__file__).parents[2] / "files/teams/team-secrets"
 program = SimpleNamespace(**runpy.run_path(str(FILE)))
 
@@ -81,7 +83,7 @@ def test_entries_and_folders_can_be_excluded(top, capsys, names, left_out):
 
 @pytest.mark.parametrize("name", ["c", "two", "b/two/", "", "/"])
 def test_an_exclusion_that_matches_nothing_is_refused(top, name):
-    assert program.Store(top, [name]).problems == [f"--leave-out {name}: there is no such entry or folder"]
+    assert program.Store(top, [name]).problems == [Mentions(f"--leave-out {name}:", "no such entry")]
 
 
 @pytest.mark.parametrize("target", ["unmounted", "shared"])

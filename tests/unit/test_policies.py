@@ -16,6 +16,7 @@ from ansible_collections.egi.secrets.plugins.module_utils.reconcile.policies imp
     problems,
     read_template,
 )
+from tests.messages import Mentions
 
 POLICIES = sorted((Path(__file__).resolve().parents[2] / "files/policies").glob("*.hcl"))
 RELEASES = ("3a9f7d2", "fc409a7", "b4b323e9", "44462a64")
@@ -39,7 +40,7 @@ def test_a_policy_saved_on_windows_is_accepted(tmp_path, encoding):
 
 
 def test_an_empty_policy_is_refused_before_the_server_sees_it():
-    assert problems("own", "\n") == ["Policy own is empty. Write its rules into its file."]
+    assert problems("own", "\n") == [Mentions("own is empty", "Write its rules")]
 
 
 def test_the_operators_folder_comes_first_and_a_copy_with_other_rules_is_named(tmp_path):

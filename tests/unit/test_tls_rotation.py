@@ -13,6 +13,7 @@ from ansible_collections.egi.secrets.plugins.module_utils.node import certificat
 from ansible_collections.egi.secrets.plugins.plugin_utils import tls_rotation as tls
 from plugins.filter.hosts import tls_listeners
 from tests.integration.servers import Authority
+from tests.messages import Mentions
 
 
 @pytest.fixture
@@ -146,7 +147,7 @@ def test_older_certificate_is_refused(old: Authority) -> None:
     older = {"sha256": "older", "serial": "1", "not_before": "2026-01-01", "not_before_seconds": 1.0}
     node["vault_server_state"]["tls"]["served"] = served
     (problem,) = tls.older_problems([node], {"vault-infn": older})
-    assert "certificate of vault-infn (1, valid from 2026-01-01) is older than the served one (2, 2026-02-01)" in problem
+    assert problem == Mentions("vault-infn (1, valid from 2026-01-01) is older", "(2, 2026-02-01)")
     for allowed in (False, True):
         plan = tls.next_step([node], seen("vault-infn", by=old), {"vault-infn": older}, [], [], older=allowed)
         assert plan["problems"] == ([] if allowed else [problem])

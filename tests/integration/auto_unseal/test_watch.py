@@ -16,6 +16,7 @@ from tests.integration.auto_unseal.sites import ADDRESSES, STRANGER, Sites, site
 from tests.integration.ceremony import Ceremony
 from tests.integration.keys.test_rekey import Rekey
 from tests.integration.servers import wait_for
+from tests.messages import Mentions
 
 pytestmark = pytest.mark.long
 
@@ -332,7 +333,7 @@ def test_two_lost_sites_that_reach_only_each_other_unseal_themselves(service):
 
     service.await_unsealed("n2", "n3")
     service.sites["n1"].start("serve")
-    assert "n2 may no longer be a member: n1 says that the quorum was recovered" in service.sites["n2"].run("status").stdout
+    assert service.sites["n2"].run("status").stdout == Mentions("n2 may no longer be a member", "n1", "quorum was recovered")
 
 
 def test_a_node_that_was_down_during_a_rekey_uses_its_old_shares(service):

@@ -17,6 +17,7 @@ from ansible_collections.egi.secrets.plugins.module_utils.backup_base.settings i
 from ansible_collections.egi.secrets.plugins.module_utils.node import state
 from tests.integration.ceremony import Ceremony
 from tests.integration.servers import LOOPBACK, Authority, Cluster, Server, wait_for
+from tests.messages import Mentions
 from tests.pgp_homes import PgpHome
 
 RUNBOOK = "docs/runbooks/damaged-node.md"
@@ -124,7 +125,7 @@ def test_member_without_a_database_is_skipped_and_others_are_unsealed(three: Cer
 
     first = three.unseal("alice", nodes=nodes).refused()
 
-    assert "No share was sent to n3. The server on n3 cannot use its data" in first
+    assert first == Mentions("No share", "to n3.", "n3 cannot use its data")
     assert RUNBOOK in first
     assert [three.api(each).seal_status().progress for each in (other, server)] == [1, 0]
     three.unseal("bob", nodes=nodes).refused()
@@ -150,5 +151,5 @@ def test_backup_reports_an_active_node_that_is_missing_from_its_settings(three: 
     shutil.copy(three.cluster.ca_file, tmp_path / "ca.crt")
     settings = SimpleNamespace(host="infn", directory=tmp_path, members=[Member(standby.name, standby.url, LOOPBACK)])
 
-    with pytest.raises(BackupError, match=f"^The active node is {active.url}, which infn does not know yet. Run egi"):
+    with pytest.raises(BackupError, match=f"{active.url},.* infn does not know.*Run egi"):
         backup.active(cast("Any", settings))

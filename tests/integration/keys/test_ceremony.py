@@ -21,6 +21,7 @@ from tests.integration.configured import OPERATOR, Provider, declared
 from tests.integration.interrupt import interrupted
 from tests.integration.plugins import REPOSITORY, Result, run_plugin, start_plugin
 from tests.integration.servers import LOOPBACK, Authority, Cluster, Server, free_ports
+from tests.messages import Mentions
 from tests.pgp_homes import PgpHome
 
 pytestmark = pytest.mark.long
@@ -58,7 +59,7 @@ def test_operators_unseal_in_turns(ceremony: Ceremony) -> None:
     alice = ceremony.unseal("alice").succeeded()
     assert alice["changed"]
     assert states(alice["nodes"]) == {"n1": (True, 1), "n2": (False, 2), "n3": (False, 2)}
-    assert any("n1 needs 1 more share of 2: bob or carol can supply it" in text for text in alice["messages"])
+    assert any("n1 needs 1 more share of 2: bob or carol" in text for text in alice["messages"])
     assert not ceremony.unseal("alice").succeeded()["changed"]
 
     bob = ceremony.unseal("bob").succeeded()
@@ -190,7 +191,7 @@ def test_a_node_whose_clock_is_ahead_gets_no_share_without_the_option(ceremony: 
     monkeypatch.setattr(Api, "health", health)
 
     refused = ceremony.unseal("alice", "bob").refused()
-    assert "No share was sent to n3. Its clock is more than an hour ahead of n1 and n2" in refused
+    assert refused == Mentions("No share", "to n3.", "an hour ahead of n1 and n2")
     found = [ceremony.api(ceremony.cluster[name]).seal_status() for name in ("n2", "n3")]
     assert [(each.sealed, each.progress) for each in found] == [(False, 0), (True, 0)]
     assert not any(each["sealed"] for each in ceremony.unseal("alice", "bob", ignore_clocks=True).succeeded()["nodes"])

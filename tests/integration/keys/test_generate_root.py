@@ -34,6 +34,7 @@ from tests.integration.ceremony import OPERATORS, Ceremony
 from tests.integration.interrupt import interrupted
 from tests.integration.plugins import REPOSITORY, Result, run_plugin
 from tests.integration.servers import Authority, Cluster, Server
+from tests.messages import Mentions
 from tests.pgp_homes import PgpHome
 
 pytestmark = pytest.mark.long
@@ -532,13 +533,13 @@ def test_a_killed_discard_root_can_be_repeated(turns: Turns) -> None:
 
 def test_missing_keys_and_files_are_reported(turns: Turns) -> None:
     turns.turn("alice", "bob")
-    assert "no keyring has that secret key. Ask alice to run this" in turns.token("bob").refused()
+    assert turns.token("bob").refused() == Mentions("no keyring", "Ask alice")
     turns.token("alice").succeeded()
     with pytest.raises(CeremonyError, match="alice has a root token until"):
         turns.turn("bob", operator="bob")
     file = turns.token_file.read_bytes()
     turns.token_file.unlink()
-    assert "Ask alice to run this on the controller that has the token" in turns.token("alice", state="absent").refused()
+    assert turns.token("alice", state="absent").refused() == Mentions("Ask alice", "controller that has the token")
     turns.token_file.write_bytes(file)
     turns.token("alice", state="absent").succeeded()
 

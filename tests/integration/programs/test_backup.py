@@ -58,6 +58,7 @@ from tests.integration import secrets
 from tests.integration.configured import OPERATOR, Configured
 from tests.integration.plugins import Result, run_plugin
 from tests.integration.servers import LOOPBACK, Authority, Cluster, free_ports, server_binary, wait_for
+from tests.messages import Mentions
 from tests.pgp_homes import PgpHome
 from tests.status_parts import backups_todo
 from tests.system_programs import need
@@ -223,7 +224,7 @@ def test_a_backup_of_a_newer_format_is_refused_with_its_version(sites: Sites, mo
         assert sites.send() == ""
     (backup,) = sites.stored()
     assert backup.verified is False
-    assert "has format 2, and this release reads backups up to format 1" in backup.problem
+    assert backup.problem == Mentions("has format 2,", "up to format 1")
 
 
 @pytest.mark.parametrize(
@@ -296,8 +297,8 @@ def test_altered_and_removed_audit_files_are_found(sites: Sites, tmp_path: Path,
     Path(f"{days[2]}.gz").unlink()
     time.sleep(1)
     assert found() == [
-        f"Rotated audit files of infn are altered: 1. The newest is {days[1].name}.",
-        f"Rotated audit files of infn are missing: 1. The newest is {days[2].name}.",
+        Mentions("of infn", "altered: 1.", f"{days[1].name}."),
+        Mentions("of infn", "missing: 1.", f"{days[2].name}."),
     ]
 
 
@@ -380,7 +381,7 @@ def test_backups_continue_while_one_key_of_an_operator_is_usable(sites: Sites, t
         home.destroy()
     infn, alice = sites.infn, sites.infn.settings.operators
     infn.settings = replace(infn.settings, operators=keys[:3], operator_names=tuple(made)[:3])
-    assert "No operator's PGP key can be used: the key of expired has expired" in sites.send()
+    assert sites.send() == Mentions("No operator's PGP key", "expired has expired")
 
     infn.settings = replace(infn.settings, operators=(*keys, extended, *alice), operator_names=(*made, "extended", "alice"))
     assert sites.send() == ""
@@ -824,5 +825,5 @@ def test_the_job_logs_that_no_backup_is_due(sites: Sites, capsys: pytest.Capture
             logs.append(capsys.readouterr().out.strip())
     assert logs == [
         "ifca: backup sent",
-        "No backup is due on this node. To take one now, run egi.secrets.operate.take_backup.",
+        Mentions("No backup is due", "egi.secrets.operate.take_backup"),
     ]

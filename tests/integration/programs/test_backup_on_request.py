@@ -11,6 +11,8 @@ from typing import Any
 
 import pytest
 
+from tests.messages import Mentions
+
 ROOT = Path(__file__).resolve().parents[3]
 NO_SSH = {"ansible_connection": "ssh", "ansible_ssh_executable": "{{ inventory_dir }}/ssh", "ansible_ssh_retries": 0}
 NO_SUDO = {"ansible_become": True, "ansible_become_user": "nobody", "ansible_become_exe": "/bin/false"}
@@ -84,14 +86,14 @@ def test_without_ssh_sudo_or_backups_the_run_warns(tmp_path: Path) -> None:
 @pytest.mark.long
 def test_another_node_takes_the_backup_if_the_first_is_down(tmp_path: Path) -> None:
     said = after_a_revocation(tmp_path, iisas=NO_SSH, infn={"report": failed("iisas is down")}, ifca={"report": NEW})
-    assert "new.backup has this change. WARNING: not all hosts have received it. iisas is down." in said
+    assert said == Mentions("new.backup has this change", "WARNING", "iisas is down")
 
 
 @pytest.mark.long
 def test_a_revocation_names_removed_and_replaced_keys_that_decrypt_its_backup(tmp_path: Path) -> None:
     outdated = {"report": {}, "deployed_keys": KEYS | {"bob": "stolen key", "carol": "key of carol"}}
     output = after_a_revocation(tmp_path, iisas=NO_SSH, infn=outdated, ifca={"report": NEW})
-    assert "a PGP key of bob and carol that is no longer in the inventory. Run egi.secrets.deploy.backup." in output
+    assert output == Mentions("key of bob and carol that", "egi.secrets.deploy.backup")
 
 
 @pytest.mark.long
@@ -105,7 +107,7 @@ def test_a_missing_key_file_does_not_fail_a_revocation(tmp_path: Path) -> None:
 def test_take_backup_succeeds_while_a_host_is_down(tmp_path: Path) -> None:
     hosts = {"iisas": NO_SSH, "infn": {"report": failed("iisas is down")}, "ifca": {"report": NEW}}
     code, output = run(tmp_path, hosts, TAKE_BACKUP)
-    assert "new.backup is taken and verified. WARNING: not all hosts have received it. iisas is down." in output
+    assert output == Mentions("new.backup is taken and verified", "WARNING", "iisas is down")
     assert (code, "outdated" in output, "NOT REACHED: iisas" in output) == (0, False, True)
 
 

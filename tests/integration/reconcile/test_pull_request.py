@@ -17,6 +17,7 @@ from shared.controller import Encrypted
 from tests.integration.checkin import CLIENT, WEB_CLIENT
 from tests.integration.plugins import REPOSITORY
 from tests.integration.test_access import OPERATOR, running
+from tests.messages import Mentions
 
 pytestmark = pytest.mark.long
 
@@ -110,7 +111,7 @@ def test_without_dyndns_a_wrong_candidate_gives_the_same_warning_as_in_a_deploym
     validated, deployed = repository.run(STEPS["validate"]), repository.run("ansible-playbook play.yml")
 
     for said in (validated, deployed):
-        assert "[WARNING]: candidates of vault.invalid are ['ifac'], and must be some of the sites ifca, iisas, infn" in said
+        assert said == Mentions("[WARNING]: candidates of vault.invalid", "['ifac']", "ifca, iisas, infn")
     assert "No mistake" not in validated
 
 

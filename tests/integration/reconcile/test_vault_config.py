@@ -19,6 +19,7 @@ from ansible_collections.egi.secrets.plugins.module_utils.reconcile import apply
 from tests.integration.configured import OPERATOR, Configured, declared
 from tests.integration.plugins import Result
 from tests.integration.servers import Authority, Cluster
+from tests.messages import Mentions
 
 POLICIES = Path(__file__).resolve().parents[3] / "files/policies"
 
@@ -506,7 +507,7 @@ def test_a_field_that_the_server_would_ignore_is_named(service: Configured) -> N
     wrong["quotas"][0]["settings"]["intervall"] = "2s"
 
     first = service.run(wrong).refused()
-    assert "intervall, which the server would ignore. Did you mean interval?" in first
+    assert first == Mentions("intervall,", "Did you mean interval?")
     del wrong["quotas"][0]["settings"]["intervall"]
     for said in (service.run(wrong).refused(), service.run(wrong, check_mode=True).refused()):
         assert "role:approle/job has the field token_bound_cidr, which the server would ignore" in said

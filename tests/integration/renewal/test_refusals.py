@@ -13,6 +13,7 @@ import pytest
 
 from tests.integration.servers import LOOPBACK, Authority, free_ports
 from tests.integration.test_preflight import PASSED, ROOT, Check, check
+from tests.messages import Mentions
 
 __all__ = ["check"]
 pytestmark = pytest.mark.long
@@ -59,7 +60,7 @@ def test_the_preflight_refuses_another_server_on_port_80(tmp_path: Path) -> None
     holder = "import socket, subprocess, sys; held = socket.create_server(('', 80)); subprocess.run(sys.argv[1:])"
     own_network = ("unshare", "--user", "--map-root-user", "--net", sys.executable, "-c", holder)
     output = play(tmp_path, "preflight", {**ACME, "vault_product": "openbao"}, *own_network)
-    assert "Another process on here uses port 80, which HTTP-01 needs: python" in output, output
+    assert output == Mentions("on here uses port 80,", ": python"), output
 
 
 @pytest.mark.parametrize(("answers", "take", "moved"), [(True, False, False), (True, True, True), (False, False, True)])

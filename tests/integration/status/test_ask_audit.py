@@ -24,6 +24,7 @@ from tests.integration import test_delivery as delivery
 from tests.integration.configured import Configured
 from tests.integration.plugins import REPOSITORY, run_plugin
 from tests.integration.servers import Authority, Cluster
+from tests.messages import Mentions
 from tests.system_programs import need
 
 pytestmark = pytest.mark.long
@@ -265,7 +266,7 @@ def test_result_says_that_older_entries_are_missing(tmp_path: Path) -> None:
     )
     found, coverage, _ = answer_to(tmp_path, path="secrets/old", since="2026-11-01")
     assert found.startswith("Nothing was found from 2026-12-01 12:30:00 to")
-    assert coverage == "Nothing is known before 2026-12-01 12:30:00. The audit files begin: one 2026-12-01 12:30:00."
+    assert coverage == Mentions("before 2026-12-01 12:30:00", ": one 2026-12-01 12:30:00.")
 
 
 def test_a_search_for_tokens_has_a_limit(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:

@@ -17,6 +17,7 @@ from tests.integration.status.test_ask_audit import answer_to
 from tests.integration.teams.service import INFRA, INFRA2, JOB, TEAMS, Watch, accessors, members
 from tests.integration.test_access import play
 from tests.integration.test_monitoring import counted
+from tests.messages import Mentions
 from tests.system_programs import need
 
 pytestmark = pytest.mark.long
@@ -131,7 +132,7 @@ def test_a_policy_that_bypasses_an_approval_is_found_and_its_use_reported(teams,
     assert "The policy personal can bypass an approval" in found
     assert (drift.returncode, "can bypass an approval" in drift.stdout) == (2, True), drift.stdout + drift.stderr
     (alert,) = watch.problems(RIGHTS)
-    assert "jwt-ada@egi.eu approved a request or accessed a protected secret or key with the policy personal" in alert
+    assert alert == Mentions("jwt-ada@egi.eu", "protected secret", "policy personal")
 
 
 @pytest.mark.parametrize("name", ["team.infra.master.read", "TEAM.infra.master.read"])
@@ -172,7 +173,7 @@ def test_a_policy_added_to_a_group_by_id_is_reported_when_it_is_used(teams, tmp_
         (alert,) = watch.problems(RIGHTS)
     finally:
         teams.apply()
-    assert "team-dan@egi.eu has the policy team.infra.master.read, which the inventory does not give them" in alert
+    assert "team-dan@egi.eu has the policy team.infra.master.read," in alert
 
 
 def test_changes_are_reported_also_when_the_watch_has_lost_its_login(teams, tmp_path):

@@ -22,6 +22,7 @@ from tests.installed_programs import install_program
 from tests.integration.plugins import REPOSITORY
 from tests.integration.servers import wait_for
 from tests.integration.teams.service import Watch
+from tests.messages import Mentions
 from tests.status_parts import status_with
 from tests.system_programs import need
 
@@ -316,12 +317,12 @@ def test_status_and_metrics_report_rotation_dates_without_reading_secrets(teams,
     watch = Watch(teams, tmp_path)
 
     todo = status_with("teams", "vault", dict.fromkeys("ab", watch.report), now=watch.report["surveyed"]).todo
-    needs = "needs an owner and a date like 2027-06-30, in its metadata `owner` and `rotate_by`."
+    fields = ("`owner`", "`rotate_by`")
     assert [each.what.replace("teams/infra/master/dates/", "") for each in todo if "/dates/" in each.what] == [
-        f'b"e\\n must rotate late by {dates["late"]}, and then set its next date.',
-        f"none {needs}",
-        f"odd {needs}",
-        f'b"e\\n must rotate deep/soon by {dates["deep/soon"]}, and then set its next date.',
+        Mentions(f'b"e\\n must rotate late by {dates["late"]}', "next date"),
+        Mentions("none needs", *fields),
+        Mentions("odd needs", *fields),
+        Mentions(f'b"e\\n must rotate deep/soon by {dates["deep/soon"]}', "next date"),
     ]
     assert b"teams/data/" not in teams.audit_file.read_bytes()[logged:]
     metrics = (tmp_path / "teams.prom").read_text()

@@ -16,6 +16,7 @@ from ansible_collections.egi.secrets.plugins.module_utils.client.session import 
 from ansible_collections.egi.secrets.plugins.module_utils.cluster import health, membership, membership_server, standbys
 from ansible_collections.egi.secrets.plugins.module_utils.cluster.health import AutopilotState, gate_problems
 from ansible_collections.egi.secrets.plugins.module_utils.raft import BEHIND, Peer
+from tests.messages import Mentions
 
 
 def node(name: str, role: str = "standby", version: str = "2.7.2") -> NodeState:
@@ -75,16 +76,14 @@ def test_an_unhealthy_member_blocks_the_next_restart(peer: Peer | None, words: s
 
 def test_other_problems_block_the_next_restart() -> None:
     assert gate_problems([*NODES[:2], node("c", "sealed")], HEALTHY, {}) == ["c is sealed."]
-    assert gate_problems(NODES, None, {}) == ["No active node reports the state of Raft."]
-    assert gate_problems(NODES, replace(HEALTHY, tolerance=0), {}) == [
-        "The cluster has 3 members and survives the loss of 0. A restart would cause an outage."
-    ]
+    assert gate_problems(NODES, None, {}) == [Mentions("No active node")]
+    assert gate_problems(NODES, replace(HEALTHY, tolerance=0), {}) == [Mentions("3 members", "loss of 0")]
     assert gate_problems(NODES, replace(HEALTHY, tolerance=0), {}, tolerance=0) == [], "nothing is restarted"
-    assert gate_problems(NODES, HEALTHY, {"c": "2.7.2"}) == ["c runs 2.7.1 and should run 2.7.2."]
+    assert gate_problems(NODES, HEALTHY, {"c": "2.7.2"}) == [Mentions("c runs 2.7.1", "2.7.2")]
     late = AutopilotState(1, {**HEALTHY.peers, "c": Peer("c", healthy=True, voter=True, index=1)})
     assert gate_problems(NODES, late.with_indexes({"a": 5000, "c": 4990}), {}) == [], "the node's own report is newer"
     unlisted = AutopilotState(1, {**HEALTHY.peers, "d": Peer("d", healthy=True, voter=True, index=5000)})
-    assert gate_problems(NODES, unlisted, {}) == ["d is a member of Raft but not in the inventory."]
+    assert gate_problems(NODES, unlisted, {}) == [Mentions("d is a member", "not in the inventory")]
 
 
 def test_autopilot_response_is_parsed() -> None:

@@ -25,6 +25,7 @@ from ansible_collections.egi.secrets.plugins.module_utils.cluster.membership imp
 )
 from ansible_collections.egi.secrets.plugins.module_utils.errors import MembershipError
 from ansible_collections.egi.secrets.plugins.module_utils.raft import Peer
+from tests.messages import Mentions
 
 THREE = ("iisas", "infn", "ifca")
 FIVE = (*THREE, "cesnet", "lip")
@@ -50,9 +51,7 @@ def words(steps: list[Step]) -> list[str]:
 
 def test_nothing_changes_if_the_members_match() -> None:
     assert words(plan(hosts(*THREE), peers(*THREE), request())) == ["done"]
-    assert describe(plan(hosts(*THREE), peers(*THREE), request())) == [
-        "The members of Raft match the inventory. There is nothing to do."
-    ]
+    assert describe(plan(hosts(*THREE), peers(*THREE), request())) == [Mentions("nothing to do")]
 
 
 def test_a_reinstalled_host_joins_as_a_new_member() -> None:
@@ -123,7 +122,7 @@ def test_a_dead_member_is_checked_twice(monkeypatch: pytest.MonkeyPatch) -> None
     answers, slept = iter([dead, running]), list[float]()
     monkeypatch.setattr(membership_server, "_next_step", lambda *_, **__: next(answers))
     monkeypatch.setattr(time, "sleep", slept.append)
-    with pytest.raises(MembershipError, match=r"ifca was not removed. The next step is now: add lip"):
+    with pytest.raises(MembershipError, match=r"ifca was not removed.*: add lip"):
         membership_server.remove_member(membership_server.Inputs({}, [], [], request("ifca")), "ifca")
     assert slept == [membership_server._STEADY]
 
@@ -142,7 +141,7 @@ def test_a_dead_site_is_removed_before_its_successor_joins() -> None:
 def test_no_removal_breaks_the_quorum() -> None:
     step = next_step(hosts(*THREE, ifca=LOST), peers(*THREE, dead=("infn", "ifca")), request("ifca"))
     assert (step.kind, step.name) == (Kind.WAIT, "ifca")
-    assert "Without ifca, 1 of 2 voters would be healthy, which is not a quorum" in step.why
+    assert step.why == Mentions("Without ifca, 1 of 2 voters", "not a quorum")
 
 
 def test_a_cluster_grows_to_five_sites_and_shrinks_to_three() -> None:

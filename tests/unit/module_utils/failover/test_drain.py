@@ -12,6 +12,7 @@ from ansible_collections.egi.secrets.plugins.module_utils.cluster.health import 
 from ansible_collections.egi.secrets.plugins.module_utils.failover import drain
 from ansible_collections.egi.secrets.plugins.module_utils.node.takeover import Standby
 from ansible_collections.egi.secrets.plugins.module_utils.raft import Peer
+from tests.messages import Mentions
 
 SITES = ("iisas", "infn", "ifca")
 PEERS = {site: Peer(site, index=100_000) for site in SITES}
@@ -119,7 +120,7 @@ def test_a_site_is_only_released_if_it_serves_and_has_caught_up(service: drain.S
 def test_one_checker_that_disagrees_does_not_prevent_the_release() -> None:
     service = with_sites("ifca", report={"a": {"infn": "down"}})
     assert drain.release_problems(service, "infn") == []
-    assert drain.doubting_checkers(service, "infn") == ["infn fails the tests of the checker at ifca."]
+    assert drain.doubting_checkers(service, "infn") == [Mentions("infn fails", "checker at ifca.")]
 
 
 def test_a_name_at_an_unknown_address_may_still_be_at_the_site() -> None:

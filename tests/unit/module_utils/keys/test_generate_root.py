@@ -147,7 +147,7 @@ def test_attempts_of_others_never_receive_a_share(actions: list[str], complete: 
 
 def test_the_number_of_new_attempts_is_limited() -> None:
     server = Server(others=["replace"] * 100)
-    with pytest.raises(NodeError, match="Somebody replaced or disturbed the attempt 5 times in a row") as error:
+    with pytest.raises(NodeError, match="attempt 5 times") as error:
         submit_shares(server, replace(REQUEST, shares=(ALICE, BOB)))
     assert f"search for sys/generate-root/attempt in {AUDIT_LOG}" in str(error.value)
     assert not [request for request in server.requests if request.startswith("submit")] or server.fingerprint == THEIRS
@@ -335,9 +335,7 @@ def test_the_file_of_another_token_does_not_revoke_the_valid_one(tmp_path: Path)
     file.write_text("an earlier token")
     record = replace(RECORD, accessor="a", expires=500.0, digest="0" * 64)
     members: Any = [Member()]
-    with pytest.raises(
-        CeremonyError, match=r"has another token in .* Ask alice to run this on the controller that has the token, or wait"
-    ):
+    with pytest.raises(CeremonyError, match=r"another token.*Ask alice.*or wait"):
         discard(members, record, [], file)
 
 

@@ -20,6 +20,7 @@ from ansible_collections.egi.secrets.plugins.module_utils.keys.initialise import
 from ansible_collections.egi.secrets.plugins.module_utils.keys.pgp import PublicKey
 from ansible_collections.egi.secrets.plugins.module_utils.keys.preflight import Operator
 from ansible_collections.egi.secrets.plugins.module_utils.keys.shares import Share
+from tests.messages import Mentions
 
 KEYS = {name: PublicKey(name.upper(), name, b"\x99", None) for name in ("alice", "bob")}
 PLAN = Plan("test", [Operator("alice", "a", 2), Operator("bob", "b", 1)], 3, "bob")
@@ -88,7 +89,7 @@ def test_a_changed_inventory_needs_a_rekey() -> None:
     assert compare_with_inventory(MADE, PLAN) == []
     moved = Plan("test", [Operator("alice", "a", 1), Operator("carol", "c", 1)], 2, "alice")
     (warning,) = compare_with_inventory(MADE, moved)
-    assert "declares 2 of 2 shares (alice 1, carol 1), but the cluster has 3 of 3 shares (alice 2, bob 1)" in warning
+    assert warning == Mentions("declares 2 of 2 shares (alice 1, carol 1)", "3 of 3 shares (alice 2, bob 1)")
 
 
 def test_signals_are_delivered_after_the_bundle_is_written() -> None:

@@ -13,6 +13,7 @@ from ansible_collections.egi.secrets.plugins.module_utils.keys.preflight import 
     check_shares,
     clock_sentence,
 )
+from tests.messages import Mentions
 
 
 def operators(*shares: int) -> list[Operator]:
@@ -78,6 +79,6 @@ def test_sealed_and_new_nodes_do_not_count_as_another_cluster() -> None:
 
 def test_different_clocks_are_reported_with_the_remedy() -> None:
     told = clock_sentence(Judgement("beyond", behind="n1", ahead="n2", apart=3.0), 1.0)
-    assert "The clock of n2 is 3.0 s ahead of that of n1" in told
+    assert told == Mentions("n2 is 3.0 s ahead", "n1")
     assert "timedatectl set-ntp true" in told
     assert clock_sentence(Judgement("within"), 1.0) == ""

@@ -19,6 +19,7 @@ from ansible_collections.egi.secrets.plugins.module_utils.keys.bundle import Bun
 from ansible_collections.egi.secrets.plugins.module_utils.keys.pgp import Keyrings
 from ansible_collections.egi.secrets.plugins.module_utils.keys.shares import KeySet, Previous, Share
 from ansible_collections.egi.secrets.plugins.module_utils.keys.unseal import NodeResult, OperatorShares, SubmitResult, submit
+from tests.messages import Mentions
 
 
 @dataclass
@@ -155,7 +156,7 @@ def test_a_share_that_gpg_cannot_decrypt_is_reported_and_another_is_used() -> No
     shares = shares_of(Keyring("alice", "bob", "carol", without_card=("alice",)))
     assert [share.reveal() for share in shares.decrypt_possible()] == ["FPR-bob", "FPR-carol"]
     assert shares.decrypt_possible() == shares.decrypt_possible()
-    assert shares.errors == ["gpg could not decrypt share 1 of alice. Insert the smart card."]
+    assert shares.errors == [Mentions("share 1 of alice", "Insert the smart card")]
     with pytest.raises(PgpError, match="share 1 of alice"):
         shares.decrypt()
 

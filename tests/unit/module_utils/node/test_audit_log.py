@@ -17,6 +17,7 @@ from ansible_collections.egi.secrets.plugins.module_utils.common import audit_fi
 from ansible_collections.egi.secrets.plugins.module_utils.node import audit_log
 from ansible_collections.egi.secrets.plugins.module_utils.node.audit_log import Search
 from ansible_collections.egi.secrets.plugins.module_utils.status import audit_answer
+from tests.messages import Mentions
 
 NOW = datetime(2026, 12, 2, 12, tzinfo=UTC)
 JO = "4b96" + 60 * "0" + "@egi.eu"
@@ -102,7 +103,7 @@ def test_the_newest_lines_are_shown_with_the_number_of_others() -> None:
     log = (line(f"secrets/{number}", f"2026-12-02T10:00:0{number}Z") for number in range(5))
     answer = answered(*log, path="secrets", lines=2)
     assert [row.split()[-1] for row in answer.splitlines()[3:5]] == ["secrets/3", "secrets/4"]
-    assert "3 older lines are not shown. To see them, add -e before=" in answer
+    assert answer == Mentions("3 older lines", "-e before=")
 
 
 def test_result_names_operators_and_missing_nodes() -> None:

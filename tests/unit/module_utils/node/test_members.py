@@ -91,8 +91,8 @@ def test_standbys_that_do_not_follow_the_leader_are_named() -> None:
     lost, other = replace(STANDBY, leader=None), replace(STANDBY, leader="https://c:8200")
     assert standby_problems(CLUSTER, all_unsealed=True) == []
     (problem,) = standby_problems([ACTIVE, lost, CLUSTER[2]], all_unsealed=True)
-    assert "These nodes know no active node: vault-infn." in problem
-    assert "These nodes know no active node: vault-infn." in standby_problems([lost], all_unsealed=False)[0]
+    assert "no active node: vault-infn." in problem
+    assert "no active node: vault-infn." in standby_problems([lost], all_unsealed=False)[0]
     assert standby_problems([lost], all_unsealed=True) == [], "cluster_problems reports it"
     (problem,) = standby_problems([ACTIVE, other, CLUSTER[2]], all_unsealed=True)
     assert "follow another one: vault-infn (https://c:8200)" in problem

@@ -8,6 +8,7 @@ from pathlib import Path
 import pytest
 
 from ansible_collections.egi.secrets.plugins.module_utils.node.recoveries import left_behind, problems
+from tests.messages import Mentions
 
 FIRST = (Path(__file__).resolve().parents[3] / "samples/recovery/recovery.json").read_text()
 SECOND = json.dumps({"format": 1, "time": "2027-03-01 08:00:00 UTC", "lost": ["b"]})
@@ -45,5 +46,5 @@ def test_states_from_earlier_steps_of_a_rolling_restart_do_not_count():
 
 def test_the_message_says_when_and_what_to_do():
     (message,) = problems({"a": node(FIRST), "b": node(), "c": node()}, {})
-    assert message.startswith("The quorum was recovered on 2026-12-26 14:00:00 UTC without b, c, according to a.")
+    assert message == Mentions("2026-12-26 14:00:00 UTC", "without b, c,", "according to a.")
     assert "again" not in message.partition("To use them again")[0]

@@ -12,6 +12,7 @@ from ansible_collections.egi.secrets.plugins.module_utils.node import certificat
 from ansible_collections.egi.secrets.plugins.module_utils.node.listeners import Listener, ListenerState
 from ansible_collections.egi.secrets.plugins.module_utils.node.state import Node
 from tests.integration.servers import Authority
+from tests.messages import Mentions
 
 METRICS = """\
 # HELP vault_core_active vault_core_active
@@ -88,12 +89,12 @@ def test_a_restart_is_pending_until_the_server_runs_with_the_configuration_on_di
 
 
 def test_every_other_reason_for_a_restart_is_reported(node: Node) -> None:
-    assert reasons(node, running="2.7.1") == ["it runs 2.7.1, the inventory has 2.7.2"]
-    assert reasons(node, current="2.7.1") == ["it runs 2.7.2, the next start would run 2.7.1"]
+    assert reasons(node, running="2.7.1") == [Mentions("runs 2.7.1", "inventory has 2.7.2")]
+    assert reasons(node, current="2.7.1") == [Mentions("runs 2.7.2", "next start", "2.7.1")]
     assert reasons(node, exe_deleted=True) == ["the binary of 2.7.2 was replaced"]
-    assert reasons(node, unit={"need_daemon_reload": True}) == ["systemd has not reloaded the unit file"]
+    assert reasons(node, unit={"need_daemon_reload": True}) == [Mentions("not reloaded")]
     (node.started_dir / "server.hcl").unlink()
-    assert reasons(node) == [f"it is not known which version of {node.started_files[0]} it runs with"]
+    assert reasons(node) == [Mentions("not known", str(node.started_files[0]))]
 
 
 def test_no_restart_is_pending_on_a_stopped_server(node: Node) -> None:

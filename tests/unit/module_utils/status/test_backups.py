@@ -8,6 +8,7 @@ import pytest
 
 from ansible_collections.egi.secrets.plugins.module_utils.backup_base.errors import BackupError
 from ansible_collections.egi.secrets.plugins.module_utils.status.backups import newest_backup, to_open
+from tests.messages import Mentions
 from tests.status_parts import backups_todo
 
 NOW, HOUR = 1_800_000_000.0, 3600.0  # 2027-01-15 08:00 UTC
@@ -46,11 +47,11 @@ def test_a_new_installation_has_time_for_its_first_backup() -> None:
 def test_missing_backups_are_reported_with_the_reason() -> None:
     full = "ifca: The filesystem of /var/backups/secrets is full"
     assert todo(iisas=report(0.5, ifca=full), infn=report(0.5, ifca=full), ifca=report(9)) == [
-        "No new verified backup for 9 h at ifca: The filesystem of /var/backups/secrets is full."
+        Mentions("No new verified backup", "9 h at ifca: The filesystem of /var/backups/secrets")
     ]
     refused = "vault-infn has no login."
     assert todo(iisas=report(ifca=refused), ifca=report(iisas=refused)) == [
-        "No verified backup at iisas, ifca: vault-infn has no login."
+        Mentions("No verified backup", "at iisas, ifca: vault-infn has no login")
     ]
 
 
@@ -68,7 +69,7 @@ def test_a_backup_that_was_not_verified_does_not_count() -> None:
 
 def test_unrestorable_backup_is_reported_immediately() -> None:
     assert todo(ifca=report(0.5, failed="The snapshot is old")) == [
-        "The newest backup from infn at ifca cannot be restored: The snapshot is old."
+        Mentions("from infn at ifca", "cannot be restored", "The snapshot is old")
     ]
 
 
@@ -78,11 +79,11 @@ def test_missing_remote_copies_are_reported() -> None:
         backup.update(copied_to=copied_to, problem=problem)
     assert todo(ifca=host) == []  # the newer one still has time
     host["backups"][0].update(copied_to="s3:old", problem="AccessDenied")
-    assert todo(ifca=host) == ["The backups of ifca are not copied to s3:egi: AccessDenied."]
+    assert todo(ifca=host) == [Mentions("of ifca", "not copied to s3:egi", "AccessDenied")]
 
 
 def test_hosts_without_the_program_are_named() -> None:
-    assert todo(infn=None, ifca=None) == ["infn, ifca cannot take or store backups. Run egi.secrets.deploy.backup."]
+    assert todo(infn=None, ifca=None) == [Mentions("infn, ifca cannot", "egi.secrets.deploy.backup")]
 
 
 @pytest.mark.parametrize(

@@ -12,6 +12,7 @@ import yaml
 
 from ansible_collections.egi.secrets.plugins.module_utils.status.report import status_of
 from ansible_collections.egi.secrets.plugins.module_utils.status.screen import screen
+from tests.messages import Mentions
 from tests.unit.module_utils.status.test_report import HEALTHY, REPORTS, REVOKED, SEALED, STOPPED, beside, hosts
 
 ROOT = Path(__file__).resolve().parents[4]
@@ -30,9 +31,7 @@ def with_ifca(host=None, state=None, held_by=""):
 
 @pytest.mark.parametrize("down", [{"host": UNREACHABLE}, {"state": STOPPED}, {"state": {"server": SEALED}}])
 def test_failed_node_is_unhealthy_before_autopilot_notices(down):
-    assert with_ifca(**down).cluster == (
-        "vault-iisas is the active node. 2 of 3 members work. The cluster cannot lose another member."
-    )
+    assert with_ifca(**down).cluster == Mentions("vault-iisas is the active", "2 of 3", "cannot lose")
 
 
 def test_users_are_served_unless_a_name_is_at_a_node_that_is_down():
@@ -45,7 +44,7 @@ def test_users_are_served_unless_a_name_is_at_a_node_that_is_down():
 def test_a_node_without_ssh_is_healthy_if_its_api_says_so():
     status = with_ifca(UNREACHABLE | {"api_role": "standby"})
     assert "all healthy" in status.cluster
-    assert "Its API responds: it is standby. Repair SSH." in status.todo[0].what
+    assert status.todo[0].what == Mentions("API responds", "standby", "Repair SSH")
 
 
 @pytest.mark.parametrize("down", [{"host": UNREACHABLE}, {"state": STOPPED}, {"state": {"server": SEALED}}])

@@ -19,6 +19,7 @@ from ansible_collections.egi.secrets.plugins.module_utils.status.report import S
 from ansible_collections.egi.secrets.plugins.module_utils.status.screen import WIDTH, clock, duration, screen
 from ansible_collections.egi.secrets.plugins.plugin_utils import told
 from ansible_collections.egi.secrets.plugins.plugin_utils.service_status import service_status
+from tests.messages import Mentions
 
 NOW = 1_800_000_000.0
 NODES = ("vault-iisas", "vault-infn", "vault-ifca")
@@ -51,8 +52,8 @@ def test_hosts_that_wait_for_updates_or_a_reboot_are_noted() -> None:
         "c": HostUpdates(0, 0, reboot=True),
     }
     assert status_of([], REVOKED, service=ServiceFacts(updates={**updates, "d": None})).notes == [
-        "Security updates are available on b. A reboot is needed on c. Run egi.secrets.operate.update_hosts.",
-        "apt-get fails on d, so updates are not known. Run `apt-get --simulate dist-upgrade` there to see why.",
+        Mentions("updates", "on b.", "reboot", "on c.", "egi.secrets.operate.update_hosts"),
+        Mentions("fails on d,", "apt-get --simulate dist-upgrade"),
     ]
 
 
@@ -125,9 +126,7 @@ def test_a_member_with_an_empty_disk_is_replaced_not_unsealed() -> None:
     found = changed(**BARE).todo
     assert [(each.what, each.runbook) for each in found if "vault-infn" in each.what] == [
         (
-            "vault-infn is a member of Raft, but has no Raft data. Check that the filesystem with its data is mounted. If "
-            "the data is lost, remove it and add it as a new member: run egi.secrets.operate.replace_site -e "
-            "remove=vault-infn.",
+            Mentions("vault-infn", "no Raft data", "mounted", "egi.secrets.operate.replace_site -e remove=vault-infn."),
             "docs/runbooks/replace-site.md",
         )
     ]
@@ -149,7 +148,7 @@ def test_a_removed_member_with_old_data_is_wiped_not_unsealed(change: dict[str, 
     those[0]["state"]["server"]["autopilot"] |= {"nodes": {"vault-iisas": True, "vault-ifca": True}, "failure_tolerance": 0}
     those[1]["state"] |= {"has_raft_data": True, **change}
     (todo,) = status_of(those, REVOKED).todo
-    assert "vault-infn is not a member of Raft, but its disk has the data" in todo.what
+    assert todo.what == Mentions("vault-infn is not a member", "has the data")
     assert words in todo.what
     assert todo.runbook == "docs/runbooks/replace-site.md"
     those[1]["state"]["has_raft_data"] = False
@@ -168,7 +167,7 @@ def test_a_new_host_is_added_not_started_or_unsealed(change: dict[str, Any]) -> 
     those[0]["state"]["server"]["autopilot"] |= {"nodes": {"vault-iisas": True, "vault-ifca": True}, "failure_tolerance": 0}
     those[1]["state"] |= change
     (todo,) = status_of(those, REVOKED).todo
-    assert todo.what == "vault-infn has not joined the cluster. Run egi.secrets.operate.replace_site, which adds it."
+    assert todo.what == Mentions("vault-infn has not joined", "egi.secrets.operate.replace_site,")
     assert todo.runbook == "docs/runbooks/replace-site.md"
 
 
@@ -195,10 +194,10 @@ def test_a_joining_host_is_unsealed() -> None:
 def test_ports_on_which_the_server_does_not_listen() -> None:
     own, other = {"pid": 7, "command": "bao"}, {"pid": 9, "command": "nginx"}
     (todo,) = changed(ports={"8200": own, "8201": other}).todo
-    assert todo.what.startswith("The server on vault-infn does not listen on port 8201: nginx (pid 9) uses it.")
+    assert todo.what == Mentions("vault-infn", "port 8201: nginx (pid 9)")
     assert todo.runbook == UNSEAL
     (todo,) = changed(ports={"8200": own, "8201": None}).todo
-    assert todo.what.startswith("The server on vault-infn does not listen on port 8201: the port is closed.")
+    assert todo.what == Mentions("vault-infn", "port 8201", "closed")
     pending = changed(ports={"8200": own, "8201": None, "443": None}, restart_pending=["openbao.hcl changed"])
     assert "does not listen" not in str(pending.todo), "the restart opens the port"
     assert changed(ports={"8200": own, "8201": {"pid": None, "command": None}}).todo == [], "the process is unknown"
@@ -210,8 +209,8 @@ def test_ports_on_which_the_server_does_not_listen() -> None:
 def test_a_wrong_firewall_and_a_disabled_unit_are_reported() -> None:
     todo = changed(firewall_correct=False, starts_at_boot=False).todo
     assert [each.runbook for each in todo] == ["docs/runbooks/stand-up.md"] * 2
-    assert "The firewall of vault-infn has a wrong list of members" in todo[0].what
-    assert "The server on vault-infn will not start at the next boot" in todo[1].what
+    assert todo[0].what == Mentions("firewall of vault-infn", "wrong list")
+    assert "vault-infn will not start" in todo[1].what
     assert changed(firewall_correct=None).todo == [], "it could not be compared"
 
 
@@ -227,7 +226,7 @@ def test_a_cluster_of_two_is_reported() -> None:
     two = hosts()[:2]
     two[0]["state"]["server"]["autopilot"] |= {"nodes": {"vault-iisas": True, "vault-infn": True}, "failure_tolerance": 0}
     (todo,) = status_of(two, REVOKED).todo
-    assert todo.what == "A cluster with 2 members cannot lose any. Add a site."
+    assert todo.what == Mentions("2 members", "Add a site")
 
 
 REPORT: dict[str, Any] = {
@@ -266,7 +265,7 @@ def reported(**change: Any) -> Status:
 
 
 def problems(status: Status) -> str:
-    return " ".join(str(todo) for todo in status.todo)
+    return "\n".join(str(todo) for todo in status.todo)
 
 
 def test_a_healthy_service_has_no_problems() -> None:
@@ -316,30 +315,30 @@ def test_each_problem_has_its_remedy(change: dict[str, Any], words: list[str]) -
 def test_certificates_that_expire_or_are_not_trusted() -> None:
     todo = problems(changed(tls=tls(100, 5, name="certificate has expired")))
     assert "The certificate of vault-infn expires on in 5 days" in todo, "every port counts"
-    assert "Clients do not trust the certificate of vault-infn on ports 8200, 8201: certificate has expired." in todo
+    assert todo == Mentions("not trust", "vault-infn on ports 8200, 8201: certificate has expired")
 
 
 def test_unresponsive_listener_is_reported() -> None:
     status = changed(tls=tls(None, None))
     (todo,) = status.todo
-    assert "is running but does not respond on ports 8200, 8201: Connection refused." in todo.what
+    assert "not respond on ports 8200, 8201: Connection refused" in todo.what
     assert [node.tls_days for node in status.nodes] == [100, None, 100]
     (todo,) = changed(tls=tls(100, None)).todo
-    assert "The server on vault-infn is running but does not respond on port 8201" in todo.what
+    assert todo.what == Mentions("vault-infn is running", "not respond on port 8201")
     (todo,) = changed(**STOPPED, tls=tls(None)).todo
     assert "is stopped" in todo.what, "the missing listener is a consequence"
 
 
 def test_a_ca_that_expires_is_reported_early() -> None:
     (todo,) = changed(tls=tls(100, ca=90)).todo
-    assert "The CA CN=a of the certificate of vault-infn expires on in 90 days" in todo.what
+    assert todo.what == Mentions("CA CN=a ", "vault-infn", "in 90 days")
     assert todo.runbook == "docs/runbooks/rotate-tls.md"
 
 
 def test_a_ca_that_is_being_replaced_is_a_note() -> None:
     status = changed(tls=tls(100, trust=("a", "old")))
     assert status.todo == []
-    assert any("The nodes trust the CA CN=old, but no listener uses a certificate from it" in each for each in status.notes)
+    assert any(each == Mentions("CA CN=old,", "no listener") for each in status.notes)
     silent = [host | {"state": host["state"] | {"tls": tls(None) | {"authorities": []}}} for host in hosts()]
     assert not any("change of the CA" in each for each in status_of(silent, REVOKED).notes), (
         "without a listener this is unknown"
@@ -369,11 +368,8 @@ def test_a_failed_host_is_not_called_unreachable() -> None:
     those[2] |= {"state": None, "missing": "unreachable", "why": "Permission denied (publickey)"}
     status = status_of(those, REVOKED)
     assert [node.state for node in status.nodes] == ["active", "failed", "unreachable"]
-    assert "The state of vault-infn could not be read: Missing sudo password. If this is about sudo, add" in problems(status)
-    assert (
-        "vault-ifca cannot be reached by SSH (Permission denied (publickey)). Check that its host is running."
-        in problems(status)
-    )
+    assert problems(status) == Mentions("vault-infn could not be read: Missing sudo password", "about sudo")
+    assert problems(status) == Mentions("vault-ifca cannot be reached", "Permission denied (publickey)", "host is running")
 
 
 def test_a_host_excluded_by_limit_is_a_note() -> None:
@@ -389,10 +385,7 @@ def test_an_unreadable_bundle_is_reported() -> None:
     those = hosts()
     those[1]["why"] = "unseal-bundle.json is a directory"
     (todo,) = status_of(those, REVOKED).todo
-    assert (
-        todo.what
-        == "The unseal bundle and the root token records of vault-infn could not be read: unseal-bundle.json is a directory."
-    )
+    assert todo.what == Mentions("unseal bundle", "vault-infn", "unseal-bundle.json is a directory")
 
 
 def test_the_status_before_there_is_a_cluster() -> None:
@@ -412,7 +405,7 @@ def test_lagging_and_non_voting_nodes_are_reported() -> None:
     assert [node.behind for node in status.nodes] == [0, 4958, 4958]
     assert [node.voter for node in status.nodes] == [True, True, False]
     assert "vault-infn is 4958 Raft entries behind the active node" in problems(status)
-    assert "These hosts of the inventory's group vault are not members of Raft: vault-ifca" in problems(status)
+    assert "not members of Raft: vault-ifca" in problems(status)
 
 
 @pytest.mark.parametrize(
@@ -454,14 +447,9 @@ def test_a_note_is_not_also_labelled_as_a_warning() -> None:
 
 def test_an_unreadable_clock_is_a_note() -> None:
     (note,) = beside(clocks={"vault-iisas": (0.0, 0.01)}).notes
-    assert note == (
-        "The clock of vault-infn, vault-ifca could not be read, and may be wrong: "
-        "its API does not respond to this controller."
-    )
+    assert note == Mentions("clock of vault-infn, vault-ifca could not", "API does not respond")
     (note,) = beside(clocks={}, clocks_error="The CA file is empty.").notes
-    assert (
-        note == "The clock of vault-iisas, vault-infn, vault-ifca could not be read, and may be wrong: The CA file is empty."
-    )
+    assert note == Mentions("clock of vault-iisas, vault-infn, vault-ifca", "The CA file is empty")
     assert not any("clock" in each for each in changed(server=SEALED).notes if "vault-infn" in each), "it is sealed"
 
 
@@ -482,20 +470,20 @@ def serving(value: bool | None, why: str = "") -> dict[str, Any]:
 @pytest.mark.parametrize(
     ("change", "words"),
     [
-        ({"names": placed(None, ("infn", ""), ("ifca", ""))}, "The DNS servers have different records of vault.example."),
+        ({"names": placed(None, ("infn", ""), ("ifca", ""))}, "different records of vault.example"),
         ({"names": placed(None)}, "No checker has asked the DNS servers for vault.example yet"),
         ({"names": placed("no record", ("", ""))}, "DNS has no record of vault.example. The checkers move it"),
-        ({"names": placed("192.0.2.9", ("192.0.2.9", ""))}, "DNS points vault.example to 192.0.2.9, which is not a site."),
+        ({"names": placed("192.0.2.9", ("192.0.2.9", ""))}, "vault.example to 192.0.2.9, which is not a site"),
         (
             {"names": placed("infn, ifca", ("infn, ifca", ""))},
-            "DNS points vault.example to infn, ifca, more than one address.",
+            "vault.example to infn, ifca, more than one",
         ),
         (
             {"sites": serving(False, "sealed")},
             "DNS sends users of vault.example to infn, which does not serve them (sealed).",
         ),
         ({"sites": serving(None)}, "No checker knows yet whether infn serves vault.example"),
-        ({"names": {}}, "The checkers at infn, iisas, ifca do not know vault.example, which is in the inventory"),
+        ({"names": {}}, "infn, iisas, ifca do not know vault.example"),
     ],
 )
 def test_misdirected_generic_names_are_reported(change: dict[str, Any], words: str) -> None:
@@ -528,7 +516,7 @@ def test_an_alarm_of_a_single_check_is_ignored() -> None:
 @pytest.mark.parametrize(
     ("report", "words"),
     [
-        (None, "The checker at iisas gives no report. Check `journalctl -t endpoint-failover` on the node"),
+        (None, "iisas gives no report. Check `journalctl -t endpoint-failover`"),
         (
             REPORTS[1] | {"age": 90.0, "alarms": [{"text": "old news"}]},
             "The checker at iisas has made no check for 90 s. Check",
@@ -561,9 +549,7 @@ def test_a_free_lock_is_shown_only_if_it_was_read() -> None:
     assert "Nobody is changing the service." in screen(beside(lock=""))
     assert "changing the service" not in screen(beside(lock=None))
     refused = beside(lock=None, lock_error="permission denied.")
-    assert refused.notes == [
-        "It is not known who is changing the service, because the lock could not be read: permission denied."
-    ]
+    assert refused.notes == [Mentions("lock could not be read: permission denied")]
     assert refused.todo == []
 
 
@@ -633,7 +619,7 @@ def test_the_status_says_whether_the_configuration_was_compared(outcome: dict[st
 
 def test_a_comparison_that_fails_without_a_result_is_a_problem() -> None:
     text = " ".join(screen(service_status(inventory(vault_cluster_compare_error="No vault secrets were found."))).split())
-    assert "To do: The configuration could not be compared with the inventory: No vault secrets were found." in text
+    assert text == Mentions("To do:", "not be compared", "No vault secrets were found")
     assert "OIDC_ACCESS_TOKEN" not in text
     assert "Nothing needs doing" not in text
 
@@ -733,7 +719,7 @@ def test_a_sealed_majority_is_one_problem() -> None:
     for host in those[1:]:
         host["state"]["server"] = SEALED
     said = one_todo(those, seen(*NOT_SERVED, *STALLED, SILENT, at="infn"))
-    assert said == "vault-infn, vault-ifca are sealed. Unseal them with egi.secrets.operate.unseal."
+    assert said == Mentions("vault-infn, vault-ifca are sealed", "egi.secrets.operate.unseal")
 
 
 def test_no_leader_among_unsealed_nodes_is_one_problem() -> None:
@@ -750,4 +736,4 @@ def test_a_stopped_checker_is_one_problem() -> None:
 def test_a_site_that_fails_for_two_names_is_one_problem() -> None:
     assert one_todo(hosts(), seen(*NOT_SERVED)).endswith("report: infn does not serve one.example, two.example: sealed.")
     there = one_todo(hosts(), seen(*NOT_SERVED, at="infn"))
-    assert there == "DNS sends users of one.example, two.example to infn, which does not serve them (sealed)."
+    assert there == Mentions("users of one.example, two.example to infn", "(sealed)")

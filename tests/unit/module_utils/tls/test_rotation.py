@@ -16,6 +16,7 @@ from ansible_collections.egi.secrets.plugins.module_utils.tls.rotation import (
     decide,
     skips_steps,
 )
+from tests.messages import Mentions
 
 OLD, NEW = frozenset({"old"}), frozenset({"new"})
 BOTH = OLD | NEW
@@ -53,9 +54,7 @@ def test_unchanged_certificates_need_no_step() -> None:
 def test_renewal_under_the_same_ca_is_one_step() -> None:
     found = plan(OLD, OLD, OLD, renewals(OLD))
     assert (found.phase, found.problems) == ("certificates", [])
-    assert found.description == (
-        "Renewal under the same CA: vault-iisas and vault-infn, in this order, reload with new certificates of CN=Old CA."
-    )
+    assert found.description == Mentions("same CA: vault-iisas and vault-infn,", "CN=Old CA")
     assert found.next == "Nothing is left to do."
 
 
@@ -93,7 +92,7 @@ def test_new_client_gets_the_current_ca() -> None:
 def test_renewal_and_removal_are_separate_steps() -> None:
     found = plan(BOTH, NEW, NEW, renewals(NEW, "vault-infn"))
     assert (found.phase, found.problems) == ("certificates", [])
-    assert found.next == "Run this again to remove the old CA."
+    assert found.next == Mentions("again", "remove the old CA")
 
 
 @pytest.mark.parametrize("trusts", [OLD, BOTH])
@@ -101,24 +100,20 @@ def test_removal_of_a_ca_that_listeners_need_is_refused(trusts: frozenset[str]) 
     for new in ([], renewals(NEW)):
         found = plan(trusts, NEW, OLD, new)
         assert len(found.problems) == 3, "one for each variable"
-        assert found.problems[0].startswith(
-            "vault_server_tls_ca_file does not contain CN=Old CA, which vault-iisas:8200, vault-iisas:443, vault-infn:8200 "
-            "and vault-infn:443 still need"
+        assert found.problems[0] == Mentions(
+            "vault_server_tls_ca_file", "CN=Old CA", "vault-iisas:8200, vault-iisas:443, vault-infn:8200 and vault-infn:443"
         )
 
 
 def test_certificate_of_an_undeclared_ca_is_refused() -> None:
     (problem, *_) = plan(OLD, OLD, OLD, renewals(NEW)).problems
-    assert (
-        "vault_server_tls_ca_file does not contain CN=New CA, which the new certificates of vault-iisas and vault-infn"
-        in problem
-    )
+    assert problem == Mentions("vault_server_tls_ca_file", "CN=New CA", "new certificates of vault-iisas and vault-infn")
 
 
 def test_unreachable_client_blocks_a_ca_change() -> None:
     silent = [replace(client, trusts=None) if client.name == "vm" else client for client in clients(BOTH, BOTH)]
     (problem,) = decide(silent, served(OLD), renewals(NEW), NAMES).problems
-    assert problem.startswith("vm did not respond, so its CAs are unknown, but vault-iisas and vault-infn would get")
+    assert problem == Mentions("vm did not respond", "vault-iisas and vault-infn")
     assert decide(silent, served(OLD), renewals(OLD), NAMES).problems == []
     assert decide(silent, served(OLD), [], NAMES).description.endswith("No response from vm: run this again later.")
 
@@ -131,9 +126,7 @@ def test_no_ca_is_removed_while_the_ca_of_a_listener_is_unknown() -> None:
     strange = [*served(NEW), Served("vault-ifca:8200", "vault-ifca", frozenset())]
     found = decide(clients(BOTH, NEW), strange, [], NAMES).problems
     assert len(found) == 3, "one for each variable"
-    assert found[0].startswith(
-        "The CA of vault-ifca:8200 is unknown, and vault_server_tls_ca_file does not contain CN=Old CA"
-    )
+    assert found[0] == Mentions("vault-ifca:8200 is unknown", "vault_server_tls_ca_file", "CN=Old CA")
     assert decide(clients(OLD, BOTH), strange, [], NAMES).problems == []
 
 

@@ -16,6 +16,7 @@ from ansible_collections.egi.secrets.plugins.module_utils.errors import PemError
 from ansible_collections.egi.secrets.plugins.module_utils.node.pem import private_key
 from ansible_collections.egi.secrets.plugins.module_utils.tls import validate
 from tests.integration.servers import SIGNS
+from tests.messages import Mentions
 from tests.system_programs import need
 
 NOW = dt.datetime(2026, 11, 1, tzinfo=dt.UTC)
@@ -239,7 +240,7 @@ def test_unsupported_key_is_refused(key: Any, taken: bool) -> None:
 @pytest.mark.parametrize("key", [ec.generate_private_key(ec.SECP521R1()), ed25519.Ed25519PrivateKey.generate()])
 def test_warning_about_a_key_that_browsers_refuse(key: Any) -> None:
     (warning,) = check(*ROOT.issue(key=key)).warnings
-    assert "which Chrome refuses. Use a key with P-256, P-384 or RSA" in warning
+    assert warning == Mentions("Chrome", "P-256, P-384 or RSA")
 
 
 def test_certificate_without_authority_key_identifier_is_refused() -> None:

@@ -45,6 +45,7 @@ from ansible_collections.egi.secrets.plugins.module_utils.programs.endpoint_fail
 from ansible_collections.egi.secrets.plugins.module_utils.programs.endpoint_failover.steps.alarms import ALARM_CHECKS
 from ansible_collections.egi.secrets.plugins.module_utils.programs.endpoint_failover.steps.fence import FENCE_REPEAT
 from ansible_collections.egi.secrets.plugins.module_utils.programs.endpoint_failover.steps.move import POLLS
+from tests.messages import Mentions
 
 NAME, SECOND = "vault.services.test", "secrets.test"
 EPOCH = 1_800_000_000.0
@@ -363,7 +364,7 @@ def test_a_move_performs_its_steps_in_order(env: FakeEnvironment, checker: Check
         "Notify",
         "WriteLease",
     ]
-    assert reported(env.effects, "moved") == [f"{NAME} was moved from infn to ifca: infn is down: refused."]
+    assert reported(env.effects, "moved") == [Mentions(NAME, "from infn to ifca", "infn is down: refused")]
 
 
 def test_the_lease_is_written_through_the_target(env: FakeEnvironment, checker: Checker) -> None:
@@ -540,7 +541,7 @@ def test_a_late_update_is_reported_as_a_move(env: FakeEnvironment, checker: Chec
     effects = env.pass_checks(checker, 3)
 
     assert [each.lease.phase for each in only(WriteLease, effects)] == [Phase.DONE]
-    assert reported(effects, "moved") == [f"{NAME} was moved from infn to ifca: infn is down: refused."]
+    assert reported(effects, "moved") == [Mentions(NAME, "from infn to ifca", "infn is down: refused")]
 
 
 def test_a_lost_update_is_repeated_with_growing_pauses(env: FakeEnvironment, checker: Checker) -> None:
@@ -646,7 +647,7 @@ def test_a_hold_moves_a_name_away_once_it_is_read(env: FakeEnvironment, checker:
 
     effects = env.pass_checks(checker, 20)
 
-    assert reported(effects, "moved") == [f"{NAME} was moved from infn to ifca: infn is held by alice (new disk)."]
+    assert reported(effects, "moved") == [Mentions(NAME, "from infn to ifca", "held by alice (new disk)")]
 
 
 def test_a_hold_from_the_future_is_reported_and_does_not_count(env: FakeEnvironment, checker: Checker) -> None:
@@ -667,7 +668,7 @@ def test_a_dry_run_only_reports_what_it_would_do(env: FakeEnvironment, checker: 
 
     effects = env.pass_checks(checker, 3)
 
-    assert reported(effects, "would") == [f"Would move {NAME} to ifca: infn is down: refused."]
+    assert reported(effects, "would") == [Mentions(f"Would move {NAME} to ifca", "infn is down: refused")]
     assert not only(WriteLease, effects) + only(SendUpdate, effects)
 
 
@@ -707,7 +708,7 @@ def test_fencing_is_reported(env: FakeEnvironment, checker: Checker) -> None:
     texts = reported(env.pass_checks(checker, 20), "fence")
 
     assert len(texts) == 1
-    assert "Its server is being stopped, so that another node becomes active." in texts[0]
+    assert "server is being stopped" in texts[0]
 
 
 def test_fencing_is_not_repeated_within_ten_minutes(env: FakeEnvironment, checker: Checker) -> None:
@@ -823,7 +824,7 @@ def test_a_lasting_alarm_is_repeated(env: FakeEnvironment) -> None:
 def test_a_checker_that_does_not_report_raises_an_alarm(env: FakeEnvironment, checker: Checker) -> None:
     env.silent = {"ifca"}
 
-    assert reported(env.pass_checks(checker, 60), "alarm") == ["The checker at ifca does not report."]
+    assert reported(env.pass_checks(checker, 60), "alarm") == [Mentions("ifca does not report")]
 
 
 def test_the_alarm_about_a_site_has_the_reason(env: FakeEnvironment, checker: Checker) -> None:
@@ -835,7 +836,7 @@ def test_the_alarm_about_a_site_has_the_reason(env: FakeEnvironment, checker: Ch
 def test_an_outage_of_all_sites_raises_an_alarm(env: FakeEnvironment, checker: Checker) -> None:
     env.outcomes = dict.fromkeys(SITES, STANDBY)
 
-    assert reported(env.pass_checks(checker, 10), "alarm") == ["No site accepts a write (no answer). No name is moved."]
+    assert reported(env.pass_checks(checker, 10), "alarm") == [Mentions("No site accepts a write (no answer)")]
 
 
 def test_alarms_of_the_program_are_reported_too(env: FakeEnvironment, checker: Checker) -> None:

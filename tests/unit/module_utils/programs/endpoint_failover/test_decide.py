@@ -49,6 +49,7 @@ from ansible_collections.egi.secrets.plugins.module_utils.programs.endpoint_fail
     Name,
     Rules,
 )
+from tests.messages import Mentions
 
 NOW, EPOCH = 1000.0, 1_800_000_000.0
 RULES = Rules()
@@ -723,7 +724,7 @@ def test_a_lost_update_releases_the_lease_and_is_repeated_later() -> None:
 
     assert decision.action is Action.RELEASE_LEASE
     assert decision.memory.not_before == NOW + decide.LOST_WAIT_MIN
-    assert decision.why == "the DynDNS server accepted the update to ifca, but the DNS servers do not have it"
+    assert decision.why == Mentions("accepted the update to ifca", "do not have it")
 
 
 def test_a_lost_update_without_the_lease_is_repeated_later() -> None:

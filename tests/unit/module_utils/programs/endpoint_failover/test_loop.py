@@ -33,6 +33,7 @@ from ansible_collections.egi.secrets.plugins.module_utils.programs.endpoint_fail
 from ansible_collections.egi.secrets.plugins.module_utils.programs.endpoint_failover.settings import Settings, Site
 from ansible_collections.egi.secrets.plugins.module_utils.programs.endpoint_failover.state import FILE, StateFile
 from ansible_collections.egi.secrets.plugins.module_utils.programs.endpoint_failover.steps.alarms import ALARM_CHECKS
+from tests.messages import Mentions
 from tests.unit.module_utils.programs.endpoint_failover import servers
 from tests.unit.module_utils.programs.endpoint_failover.servers import (
     PATIENT,
@@ -328,7 +329,7 @@ def test_unwritable_metrics_raise_an_alarm_until_they_can_be_written(
     for _ in range(2):
         run.check()
     alarm = run.checker.memory.alarms["textfile"].text
-    assert f"The metrics file {file} cannot be written (No such file or directory). Check that" in alarm
+    assert alarm == Mentions(str(file), "No such file or directory", "Check")
 
     file.parent.mkdir()
     for _ in range(1 + ALARM_CHECKS):

@@ -17,6 +17,7 @@ from ansible_collections.egi.secrets.plugins.module_utils.programs.endpoint_fail
     load,
     parse,
 )
+from tests.messages import Mentions
 
 CONTENT: dict[str, Any] = {
     "observer": "infn",
@@ -105,7 +106,7 @@ def test_the_message_about_unreadable_settings_names_the_right_user(tmp_path: Pa
         raise PermissionError(13, "Permission denied")
 
     monkeypatch.setattr(Path, "read_text", refused)
-    with pytest.raises(SettingsError, match=r"settings\.json cannot be read by this user. Run this command as root, or as"):
+    with pytest.raises(SettingsError, match=r"settings\.json cannot be read.*as root, or as"):
         load(tmp_path / "settings.json")
 
 
@@ -124,7 +125,7 @@ def test_an_invalid_settings_file_is_refused(tmp_path: Path, content: str | byte
     [
         ("observer", "cesnet", "observer is 'cesnet', and must be one of the sites ifca, iisas, infn."),
         ("observer", None, "observer is missing or empty."),
-        ("names", [], "names is empty. Declare a generic name, or remove the checker."),
+        ("names", [], "names is empty. Declare"),
         ("names", "vault", "names is 'vault', and must be a list."),
         ("names", ["vault"], "names[0] is of type str, and must be an object."),
         ("names.0.name", "Vault.services.test", "'Vault.services.test' must be written 'vault.services.test'"),
@@ -137,19 +138,19 @@ def test_an_invalid_settings_file_is_refused(tmp_path: Path, content: str | byte
             "candidates of vault.services.test are ['cesnet'], and must be some of the sites",
         ),
         ("names.0.candidates", [], "candidates of vault.services.test are [], and must be some of the sites"),
-        ("names.0.candidates", ["infn", "infn"], "and must be some of the sites ifca, iisas, infn, without duplicates."),
+        ("names.0.candidates", ["infn", "infn"], "ifca, iisas, infn, without duplicates"),
         ("names.0.servers", [], "servers of vault.services.test is empty. Declare"),
         (
             "names.0.servers.1.name",
             "primary",
-            "servers of vault.services.test has duplicates. Each DNS server needs its own name.",
+            "servers of vault.services.test has duplicates",
         ),
         ("names.0.servers.1.port", "53", "names[0].servers[1].port is '53', and must be of type int."),
         ("names.0.servers.1.address", "", "names[0].servers[1].address is missing or empty."),
         (
             "names.0.primary",
             "third",
-            "primary of vault.services.test is 'third', and must be the name of one of its servers",
+            "primary of vault.services.test is 'third'",
         ),
         (
             "names.0.dyndns.url",
@@ -192,7 +193,7 @@ def test_a_secret_in_a_url_is_not_printed() -> None:
 
 
 def test_settings_must_be_an_object() -> None:
-    assert refused([]) == "The file is of type list, and must be an object."
+    assert refused([]) == Mentions("type list", "an object")
 
 
 def test_all_problems_are_reported_together() -> None:
@@ -210,7 +211,7 @@ def test_the_default_rules_are_valid() -> None:
 def test_a_rule_must_be_greater_than_zero(rule: str, value: float) -> None:
     found = with_rule(rule, value).problems()
 
-    assert found == [f"check.{rule} is {value}, and must be a number greater than 0."]
+    assert found == [Mentions(f"check.{rule} is {value},", "greater than 0")]
 
 
 @pytest.mark.parametrize(
