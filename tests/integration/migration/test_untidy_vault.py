@@ -221,6 +221,7 @@ def test_close_old_access_completes_everything_else_if_an_auth_method_cannot_be_
     assert new.root.read("sys/policies/acl/admin") is None
     assert ["auth:ldap" in note for note in status[:-1]] == [True]
     assert (plan["plan"], plan["grants"]) == ([], [])
+    assert list(old_access.as_stored(new.root).objects) == ["auth:ldap"], "the drift check accepts each name in the record"
 
 
 @pytest.mark.parametrize("denied", ["sys/auth/userpass", "auth/approle/role/close-old-access"])
