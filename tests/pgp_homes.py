@@ -29,9 +29,9 @@ class PgpHome:
 
     def gpg(self, *arguments: str, stdin: bytes = b"") -> bytes:
         command = ["gpg", "--homedir", str(self.path), "--batch", "--no-tty", "--quiet", "--yes", *arguments]
-        done = subprocess.run(command, input=stdin, capture_output=True, check=False)
-        assert done.returncode == 0, f"{command}: {done.stderr.decode()}"
-        return done.stdout
+        result = subprocess.run(command, input=stdin, capture_output=True, check=False)
+        assert result.returncode == 0, f"{command}: {result.stderr.decode()}"
+        return result.stdout
 
     def make_key(
         self,

@@ -76,12 +76,12 @@ class _Relaying(http.server.BaseHTTPRequestHandler):
             return
         onward = http.client.HTTPSConnection("localhost", relay.target.port, context=relay.trust, timeout=20)
         onward.request(self.command, self.path, body, dict(self.headers))
-        answer = onward.getresponse()
-        content = answer.read()
+        response = onward.getresponse()
+        content = response.read()
         onward.close()
         if fault == "lost":
             return
-        self.send_response(307 if fault else answer.status)
+        self.send_response(307 if fault else response.status)
         self.send_header("Location", f"https://localhost:{relay.target.port}{self.path}")
         self.send_header("Content-Type", "application/json")
         self.send_header("Content-Length", str(len(content)))
@@ -97,10 +97,10 @@ class _Relaying(http.server.BaseHTTPRequestHandler):
 @contextmanager
 def relay(target: Server, authority: Authority, name: str = "localhost") -> Iterator[Relay]:
     """Run a `Relay` with a certificate for a name."""
-    made = Relay(target)
-    made.socket = context_of(authority, name).wrap_socket(made.socket, server_side=True, do_handshake_on_connect=False)
-    with serving(made):
-        yield made
+    relay = Relay(target)
+    relay.socket = context_of(authority, name).wrap_socket(relay.socket, server_side=True, do_handshake_on_connect=False)
+    with serving(relay):
+        yield relay
 
 
 class _Tunnel(http.server.BaseHTTPRequestHandler):
@@ -117,8 +117,8 @@ class _Tunnel(http.server.BaseHTTPRequestHandler):
 @contextmanager
 def proxy() -> Iterator[int]:
     """Run an HTTPS proxy that resolves every name to this machine."""
-    with serving(http.server.ThreadingHTTPServer((LOOPBACK, 0), _Tunnel)) as made:
-        yield made.server_port
+    with serving(http.server.ThreadingHTTPServer((LOOPBACK, 0), _Tunnel)) as server:
+        yield server.server_port
 
 
 class Link(socketserver.ThreadingTCPServer):
@@ -143,8 +143,8 @@ class Link(socketserver.ThreadingTCPServer):
 
         with socket.create_connection((LOOPBACK, self.target)) as onward:
             other, delivery = {onward: request, request: onward}, threading.Thread(target=deliver, daemon=True)
-            for each in other:
-                each.setsockopt(socket.IPPROTO_TCP, socket.TCP_NODELAY, 1)
+            for sock in other:
+                sock.setsockopt(socket.IPPROTO_TCP, socket.TCP_NODELAY, 1)
             delivery.start()
             with suppress(OSError):
                 while data := (ready := select.select(list(other), [], [])[0][0]).recv(65536):
@@ -156,5 +156,5 @@ class Link(socketserver.ThreadingTCPServer):
 @contextmanager
 def link(target: int, round_trip: float = 0) -> Iterator[Link]:
     """Run a `Link`."""
-    with serving(Link(target, round_trip)) as made:
-        yield made
+    with serving(Link(target, round_trip)) as server:
+        yield server

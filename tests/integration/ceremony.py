@@ -46,13 +46,13 @@ class Ceremony:
         return [str(self.people[name].path) for name in names]
 
     def run(self, operation: str, **arguments: Any) -> Result:
-        given: dict[str, Any] = {
+        options: dict[str, Any] = {
             "nodes": self.cluster.arguments,
             "ca_file": str(self.cluster.ca_file),
             "timeout": 3.0,
             **arguments,
         }
-        result = run_plugin(operation, **given)
+        result = run_plugin(operation, **options)
         self.outputs.append(result.output)
         return result
 
@@ -91,7 +91,9 @@ class Ceremony:
             return found
 
         def all_vote() -> bool:
-            return {each["node_id"] for each in members() if each["voter"]} == {each.name for each in self.cluster.servers}
+            return {member["node_id"] for member in members() if member["voter"]} == {
+                server.name for server in self.cluster.servers
+            }
 
         wait_for(all_vote, seconds, lambda: f"members: {members()}\n{self.cluster.journals()}")
 

@@ -70,8 +70,8 @@ class Checkin(Provider):
         """Return a token, signed with another key if `key` is set. Claims that are None are omitted."""
         now = int(time.time())
         content = {"iss": self.issuer, "sub": subject, "azp": CLIENT, "iat": now, "exp": now + 300, **claims}
-        told = {name: value for name, value in content.items() if value is not None}
-        return jwt.encode(told, key or self.key, algorithm="RS256", headers={"kid": "1"})
+        present_claims = {name: value for name, value in content.items() if value is not None}
+        return jwt.encode(present_claims, key or self.key, algorithm="RS256", headers={"kid": "1"})
 
     def service_token(self) -> str:
         """Return an access token of the service account."""
@@ -132,7 +132,7 @@ class Checkin(Provider):
 @contextmanager
 def checkin(authority: Authority, port: int) -> Iterator[Checkin]:
     """Run the mock provider."""
-    made = Checkin(port)
+    provider = Checkin(port)
 
     class Handler(http.server.BaseHTTPRequestHandler):
         def do_POST(self) -> None:
@@ -141,22 +141,22 @@ def checkin(authority: Authority, port: int) -> Iterator[Checkin]:
         def do_GET(self) -> None:
             form = self.rfile.read(int(self.headers.get("Content-Length") or 0)).decode()
             bearer = self.headers.get("Authorization", "").removeprefix("Bearer ")
-            if self.path in made.hanging and self.headers["User-Agent"].startswith("Go-"):
-                arrived, ended = made.hanging.pop(self.path)
+            if self.path in provider.hanging and self.headers["User-Agent"].startswith("Go-"):
+                arrived, ended = provider.hanging.pop(self.path)
                 arrived.set()
                 ended.wait()
                 return
-            if made.is_away:
+            if provider.is_away:
                 return
             path, _, query = self.path.partition("?")
-            if path == "/device" and made.client_secret not in ("", *parse_qs(form).get("client_secret", [])):
+            if path == "/device" and provider.client_secret not in ("", *parse_qs(form).get("client_secret", [])):
                 self.respond(401, "", {"error": "unauthorized_client"})
-            elif refusal := made.refusals.get(path):
+            elif refusal := provider.refusals.get(path):
                 self.respond(400, "", refusal)
             elif path == "/auth":
-                self.respond(*made.check_request(query))
+                self.respond(*provider.check_request(query))
             else:
-                self.respond(200, "", made.answer(self.path, form, bearer))
+                self.respond(200, "", provider.answer(self.path, form, bearer))
 
         def respond(self, status: int, location: str, content: str | dict[str, Any]) -> None:
             body = (content if isinstance(content, str) else json.dumps(content)).encode()
@@ -172,7 +172,7 @@ def checkin(authority: Authority, port: int) -> Iterator[Checkin]:
             pass
 
     service = http.server.ThreadingHTTPServer(("127.0.0.1", port), Handler)
-    made.tls = context_of(authority, "localhost")
-    service.socket = made.tls.wrap_socket(service.socket, server_side=True)
+    provider.tls = context_of(authority, "localhost")
+    service.socket = provider.tls.wrap_socket(service.socket, server_side=True)
     with serving(service):
-        yield made
+        yield provider

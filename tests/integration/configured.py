@@ -118,16 +118,16 @@ class Configured:
     def start(cls, cluster: Cluster, policy_dir: Path) -> Configured:
         cluster.start()
         server = cluster.servers[0]
-        made = cls(cluster, Provider(), policy_dir)
-        client = made.client("none yet")
-        answer = client.write("sys/init", {"secret_shares": 1, "secret_threshold": 1})
-        made.root, made.share = answer["root_token"], answer["keys"][0]
-        client.write("sys/unseal", {"key": answer["keys"][0]})
+        service = cls(cluster, Provider(), policy_dir)
+        client = service.client("none yet")
+        response = client.write("sys/init", {"secret_shares": 1, "secret_threshold": 1})
+        service.root, service.share = response["root_token"], response["keys"][0]
+        client.write("sys/unseal", {"key": response["keys"][0]})
         deadline = time.monotonic() + 60
-        while not made.is_active(client):
+        while not service.is_active(client):
             assert time.monotonic() < deadline, server.journal()
             time.sleep(0.05)
-        return made
+        return service
 
     def unseal(self, server: Server) -> None:
         """Unseal another server of the cluster. A new one accepts the share only after it has found the cluster.
@@ -169,12 +169,12 @@ class Configured:
 
     def log_in(self, role: str, subject: str = OPERATOR, **claims: Any) -> Client:
         """Log in with a role, and return a client with the new token."""
-        answer = self.client().write("auth/jwt/login", {"jwt": self.provider.token(subject, **claims), "role": role})
-        return self.client(answer["auth"]["client_token"])
+        response = self.client().write("auth/jwt/login", {"jwt": self.provider.token(subject, **claims), "role": role})
+        return self.client(response["auth"]["client_token"])
 
     def run(self, declaration: dict[str, Any] | None = None, *, check_mode: bool = False, **arguments: Any) -> Result:
         """Run the operation `configure`, with the root token unless there is a `jwt` or `token`."""
-        given: dict[str, Any] = {
+        options: dict[str, Any] = {
             "nodes": self.cluster.arguments,
             "ca_file": str(self.cluster.ca_file),
             "token": "" if "jwt" in arguments else self.root,
@@ -183,4 +183,4 @@ class Configured:
             "declared": declaration or declared(self.provider),
             "policy_dir": str(self.policy_dir),
         }
-        return run_plugin("configure", check_mode=check_mode, **{**given, **arguments})
+        return run_plugin("configure", check_mode=check_mode, **{**options, **arguments})

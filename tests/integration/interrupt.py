@@ -44,11 +44,11 @@ def interrupted(operation: Callable[[], object], after: int, *, logouts: bool = 
         send(connection, method, url, *arguments, **more)
 
     def getresponse(connection: HTTPConnection) -> HTTPResponse:
-        answer = receive(connection)
+        response = receive(connection)
         if connection is last:
-            answer.close()
+            response.close()
             raise _Killed
-        return answer
+        return response
 
     try:
         with mock.patch.multiple(HTTPConnection, putrequest=putrequest, getresponse=getresponse):

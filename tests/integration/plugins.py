@@ -105,11 +105,11 @@ def _run_operation(name: str, arguments: dict[str, Any], check_mode: bool) -> di
 
 
 def _run_module(name: str, arguments: dict[str, Any], check_mode: bool) -> dict[str, Any]:
-    given = {"ANSIBLE_MODULE_ARGS": {**arguments, "_ansible_check_mode": check_mode, "_ansible_diff": True}}
-    sent = mock.patch.multiple(basic, _ANSIBLE_ARGS=json.dumps(given).encode(), _ANSIBLE_PROFILE="legacy")
-    with sent, redirect_stdout(io.StringIO()) as answer, suppress(SystemExit):
+    module_input = {"ANSIBLE_MODULE_ARGS": {**arguments, "_ansible_check_mode": check_mode, "_ansible_diff": True}}
+    sent = mock.patch.multiple(basic, _ANSIBLE_ARGS=json.dumps(module_input).encode(), _ANSIBLE_PROFILE="legacy")
+    with sent, redirect_stdout(io.StringIO()) as output, suppress(SystemExit):
         importlib.import_module(f"{PLUGINS}.modules.{name}").main()
-    result: dict[str, Any] = json.loads(answer.getvalue())
+    result: dict[str, Any] = json.loads(output.getvalue())
     return result
 
 

@@ -35,14 +35,14 @@ def examples(number: int) -> list[dict[str, Any]]:
 def write(service: Configured, path: str, body: bytes) -> bytes:
     """Store a secret from its JSON, and return what `read` returns."""
     client = service.client()
-    answer = client._transport.send("PUT", path, client._token, data=body)
-    assert answer.status_code == 204, answer.text
+    response = client._transport.send("PUT", path, client._token, data=body)
+    assert response.status_code == 204, response.text
     return read(service, path)
 
 
 def read(service: Configured, path: str) -> bytes:
     """Return the server's response for a secret, without the id of the request."""
     client = service.client()
-    answer = client._transport.send("GET", path, client._token)
-    assert answer.status_code == 200, answer.text
-    return answer.content.partition(b",")[2]
+    response = client._transport.send("GET", path, client._token)
+    assert response.status_code == 200, response.text
+    return response.content.partition(b",")[2]

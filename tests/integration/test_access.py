@@ -58,12 +58,12 @@ class Service:
     def login(self, name: str, role: str = "", **claims: Any) -> str:
         """Log in with an access token that has the entitlements. Operators use their own client."""
         client = WITH_ENTITLEMENTS if name in PEOPLE else CLIENT
-        given = {"azp": client, "entitlements": ENTITLEMENTS.get(name, []), **claims}
-        return self.login_with(self.checkin.token(PEOPLE.get(name, OPERATOR), **given), role)
+        all_claims = {"azp": client, "entitlements": ENTITLEMENTS.get(name, []), **claims}
+        return self.login_with(self.checkin.token(PEOPLE.get(name, OPERATOR), **all_claims), role)
 
     def login_with(self, token: str, role: str = "") -> str:
-        answer = self.server.client("none").write("auth/jwt/login", {"jwt": token, "role": role})
-        return str(answer["auth"]["client_token"])
+        response = self.server.client("none").write("auth/jwt/login", {"jwt": token, "role": role})
+        return str(response["auth"]["client_token"])
 
     def web(self, name: str, role: str = "web", **claims: Any) -> str:
         """Log in as the web UI does."""
@@ -71,9 +71,9 @@ class Service:
         asked = client.write("auth/oidc/oidc/auth_url", {"role": role, "redirect_uri": CALLBACK})["data"]["auth_url"]
         back = self.checkin.authorize(asked, PEOPLE[name], **{"entitlements": ENTITLEMENTS[name], **claims})
         # client.read would quote the question mark.
-        answer = client._transport.send("GET", "auth/oidc/oidc/callback", params=back)
-        assert answer.status_code == 200, answer.text
-        return str(answer.json()["auth"]["client_token"])
+        response = client._transport.send("GET", "auth/oidc/oidc/callback", params=back)
+        assert response.status_code == 200, response.text
+        return str(response.json()["auth"]["client_token"])
 
     def device(self, subject: str, role: str, entitlements: list[str] | None) -> str:
         """Log in for a VO with a device code."""
@@ -90,8 +90,8 @@ class Service:
         return {"PATH": os.environ["PATH"], **address}
 
     def locker(self, owner: str, **more: object) -> str:
-        answer = self.server.client(owner).write("auth/token/create", {**LOCKER, **more})
-        return str(answer["auth"]["client_token"])
+        response = self.server.client(owner).write("auth/token/create", {**LOCKER, **more})
+        return str(response["auth"]["client_token"])
 
     def stopped(self) -> tuple[str, str]:
         """Return a token and a locker of a user who has exceeded the storage quota."""
@@ -108,11 +108,11 @@ class Service:
 
     def service(self, name: str) -> str:
         operator, role = self.server.client(self.login("alice", "configurator")), f"auth/approle/role/{name}"
-        given = {
+        credentials = {
             "role_id": (operator.read(f"{role}/role-id") or {})["role_id"],
             "secret_id": operator.write(f"{role}/secret-id", {})["data"]["secret_id"],
         }
-        return str(self.server.client("none").write("auth/approle/login", given)["auth"]["client_token"])
+        return str(self.server.client("none").write("auth/approle/login", credentials)["auth"]["client_token"])
 
     def persona(self, name: str) -> str:
         """Return a token of a persona of the access matrix."""
@@ -148,8 +148,8 @@ class Service:
 @pytest.fixture(scope="module")
 def service(tmp_path_factory: pytest.TempPathFactory) -> Iterator[Service]:
     """The service with the lab's configuration. Tests share it, and must restore it."""
-    with running(tmp_path_factory.mktemp("access")) as made:
-        yield made
+    with running(tmp_path_factory.mktemp("access")) as service:
+        yield service
 
 
 @contextmanager
@@ -197,10 +197,10 @@ def test_access_matrix(service: Service, persona: str) -> None:
     rows = [row for row in MATRIX.rows if not (row.refused_body or row.unauthenticated)]
     places = [place for row in rows for place in (row.place(SUBJECTS), row.list_place(SUBJECTS))]
     asker = service.server.client(service.login("alice", "configurator"))
-    told = asker.write("sys/capabilities", {"token": service.persona(persona), "paths": places})["data"]
+    capabilities = asker.write("sys/capabilities", {"token": service.persona(persona), "paths": places})["data"]
     wrong = []
     for row in rows:
-        here, listed = told[row.place(SUBJECTS)], told[row.list_place(SUBJECTS)]
+        here, listed = capabilities[row.place(SUBJECTS)], capabilities[row.list_place(SUBJECTS)]
         has = {WORDS[one] for one in here if one in WORDS and one != "list"} | ({"l"} if "list" in listed else set())
         if has & set(row.tries) != set(row.told(persona)):
             wrong.append(f"{row.what} ({row.path}): {row.may(persona) or 'nothing'}, and the server says {here} {listed}")
@@ -244,7 +244,7 @@ def test_show_drift_compares_an_encrypted_secret_only_with_the_password(service:
 
 
 @pytest.mark.parametrize(
-    ("mistake", "words"),
+    ("mistake", "expected"),
     [
         ({}, ""),
         ({"vault_product": "vault"}, ""),
@@ -258,12 +258,12 @@ def test_show_drift_compares_an_encrypted_secret_only_with_the_password(service:
     ],
     ids=str,
 )
-def test_preflight_needs_no_server(service: Service, tmp_path: Path, mistake: dict[str, Any], words: str) -> None:
+def test_preflight_needs_no_server(service: Service, tmp_path: Path, mistake: dict[str, Any], expected: str) -> None:
     task = {"import_role": {"name": "egi.secrets.vault_config", "tasks_from": "preflight"}}
     (tmp_path / "play.yml").write_text(json.dumps([{"hosts": "vault", "gather_facts": False, "tasks": [task]}]))
     closed = {"vault_api_address": f"https://localhost:{free_ports(1)[0]}"}
-    done = play(service, str(tmp_path / "play.yml"), "-e", json.dumps(closed | mistake))
-    assert (done.returncode, words in done.stdout) == (2 if words else 0, True), done.stdout + done.stderr
+    result = play(service, str(tmp_path / "play.yml"), "-e", json.dumps(closed | mistake))
+    assert (result.returncode, expected in result.stdout) == (2 if expected else 0, True), result.stdout + result.stderr
 
 
 def test_show_drift_fails_for_a_difference(service: Service, tmp_path: Path) -> None:
@@ -309,8 +309,8 @@ def test_no_operation_waits_with_an_expired_access_token(service: Service, opera
     cluster = service.server.cluster
     expired = service.checkin.token(OPERATOR, **FORGED["expired half a minute ago"])
     nodes = [each | {"site_name": "ifca"} for each in cluster.arguments]
-    done = run_plugin(operation, nodes=nodes, ca_file=str(cluster.ca_file), jwt=expired, **WAITING[operation])
-    assert ("to a new access token" in done.refused(), "Waiting for" in done.output) == (True, False), done.output
+    result = run_plugin(operation, nodes=nodes, ca_file=str(cluster.ca_file), jwt=expired, **WAITING[operation])
+    assert ("to a new access token" in result.refused(), "Waiting for" in result.output) == (True, False), result.output
 
 
 @pytest.mark.parametrize("role", ["operator", "configurator", "training.egi.eu", "vo.reading.egi.eu.writers"])
@@ -358,32 +358,32 @@ def log_in_by_command(service: Service, role: str, entitlements: list[str] | Non
         command, env=service.environment, stdout=subprocess.PIPE, stderr=subprocess.PIPE, text=True
     ) as run:
         assert run.stdout and run.stderr
-        said = run.stderr.readline()
-        if "user_code" in said:
-            service.checkin.confirm(said.split()[-1], PEOPLE["ada"], entitlements=entitlements)
-        said += run.stderr.read()
-        return run.wait(), run.stdout.read(), said
+        stderr = run.stderr.readline()
+        if "user_code" in stderr:
+            service.checkin.confirm(stderr.split()[-1], PEOPLE["ada"], entitlements=entitlements)
+        stderr += run.stderr.read()
+        return run.wait(), run.stdout.read(), stderr
 
 
 def test_a_member_logs_in_by_command(service: Service) -> None:
-    code, token, said = log_in_by_command(service, VO, [MEMBER])
-    assert (code, token.strip() in said) == (0, False), said
+    code, token, stderr = log_in_by_command(service, VO, [MEMBER])
+    assert (code, token.strip() in stderr) == (0, False), stderr
     member = service.server.client(token.strip())
     member.write(f"secrets/vos/{VO}/ours", {"a": "1"})
     assert (member.read("auth/token/lookup-self") or {})["display_name"].split("-") == ["vo", PEOPLE["ada"]]  # as fedcloud
 
 
 @pytest.mark.parametrize(
-    ("role", "entitlements", "words"),
+    ("role", "entitlements", "expected"),
     [(VO, [READER], "not a member"), (VO, None, "sent no entitlements"), ("vo.unknown", [MEMBER], "has no folder")],
 )
-def test_a_refused_login_names_its_cause(service: Service, role: str, entitlements: list[str] | None, words: str) -> None:
-    code, token, said = log_in_by_command(service, role, entitlements)
-    assert (code, token, words in said) == (1, "", True), said
+def test_a_refused_login_names_its_cause(service: Service, role: str, entitlements: list[str] | None, expected: str) -> None:
+    code, token, stderr = log_in_by_command(service, role, entitlements)
+    assert (code, token, expected in stderr) == (1, "", True), stderr
 
 
 @pytest.mark.parametrize(
-    ("error", "description", "words"),
+    ("error", "description", "expected"),
     [
         ("invalid_grant", "Client not allowed for OAuth 2.0 Device Authorization Grant", "does not allow device codes"),
         ("unauthorized_client", "Client is not allowed to initiate OAuth 2.0 Device Authorization Grant.", "device codes"),
@@ -394,11 +394,11 @@ def test_a_refused_login_names_its_cause(service: Service, role: str, entitlemen
     ],
 )
 def test_a_client_that_checkin_refuses_is_named(
-    service: Service, monkeypatch: pytest.MonkeyPatch, error: str, description: str, words: str
+    service: Service, monkeypatch: pytest.MonkeyPatch, error: str, description: str, expected: str
 ) -> None:
     monkeypatch.setitem(service.checkin.refusals, "/device", {"error": error, "error_description": description})
-    code, token, said = log_in_by_command(service, VO, [MEMBER])
-    assert (code, token, words in said, "{" in said) == (1, "", True, False), said
+    code, token, stderr = log_in_by_command(service, VO, [MEMBER])
+    assert (code, token, expected in stderr, "{" in stderr) == (1, "", True, False), stderr
 
 
 HOUR = 3600
@@ -424,8 +424,8 @@ def test_lifetimes_of_logins(service: Service, persona: str, hours: float, at_mo
 
 
 def test_lifetime_of_the_role_configurator(service: Service) -> None:
-    told = service.server.client(service.login("alice", "configurator")).read("auth/token/lookup-self") or {}
-    assert 0 < told["ttl"] <= 20 * 60
+    token_info = service.server.client(service.login("alice", "configurator")).read("auth/token/lookup-self") or {}
+    assert 0 < token_info["ttl"] <= 20 * 60
 
 
 @pytest.mark.parametrize(
@@ -442,11 +442,11 @@ def test_lockers_with_other_properties_are_refused(service: Service, body: dict[
 
 
 def test_locker_does_not_show_its_owner(service: Service) -> None:
-    told = service.server.client(service.persona("locker")).read("auth/token/lookup-self")
-    assert told
+    token_info = service.server.client(service.persona("locker")).read("auth/token/lookup-self")
+    assert token_info
     random = ("id", "accessor", "entity_id")  # these can contain "ada" by chance
-    assert "ada" not in str({name: value for name, value in told.items() if name not in random})
-    assert PEOPLE["ada"] not in str(told)
+    assert "ada" not in str({name: value for name, value in token_info.items() if name not in random})
+    assert PEOPLE["ada"] not in str(token_info)
 
 
 def test_a_locker_is_revoked_with_its_owners_token(service: Service) -> None:
@@ -477,8 +477,8 @@ def test_account_without_entitlements(service: Service) -> None:
 
 def test_other_redirect_uris_are_refused(service: Service) -> None:
     asked = {"role": "web", "redirect_uri": "https://elsewhere.test/ui/vault/auth/oidc/oidc/callback"}
-    answer = service.server.client("none").write("auth/oidc/oidc/auth_url", asked)
-    assert not (answer.get("data") or {}).get("auth_url")
+    response = service.server.client("none").write("auth/oidc/oidc/auth_url", asked)
+    assert not (response.get("data") or {}).get("auth_url")
 
 
 @pytest.mark.parametrize(

@@ -32,7 +32,7 @@ def slow(*values):
 
 
 @pytest.mark.parametrize(
-    ("playbook", "options", "words"),
+    ("playbook", "options", "expected"),
     [
         (BLOCK, ["--tags", "x"], "without --tags"),
         slow(str(PLAYBOOKS / "operate/show-drift.yml"), ["--skip-tags", "untagged"], "without --tags"),
@@ -42,11 +42,11 @@ def slow(*values):
         slow("egi.secrets.operate.show_status", ["--limit", "localhost,other"], "without --limit"),
     ],
 )
-def test_an_option_that_skips_work_is_refused(tmp_path, playbook, options, words):
+def test_an_option_that_skips_work_is_refused(tmp_path, playbook, options, expected):
     code, output = play(tmp_path, "", *options, playbook=playbook)
 
     assert code != 0, output
-    assert (words in output, "Nothing was changed." in output, "No mistake" in output) == (True, True, False), output
+    assert (expected in output, "Nothing was changed." in output, "No mistake" in output) == (True, True, False), output
 
 
 @pytest.mark.long
@@ -65,24 +65,24 @@ def test_a_playbook_runs_with_the_default_strategy_free(tmp_path):
 
 def test_no_play_depends_on_the_default_strategy():
     files = [*PLAYBOOKS.glob("*.yml"), *PLAYBOOKS.glob("*/*.yml")]
-    plays = [each for file in files for each in yaml.load(file.read_text(), yaml.CSafeLoader) if "hosts" in each]
+    plays = [play for file in files for play in yaml.load(file.read_text(), yaml.CSafeLoader) if "hosts" in play]
 
     assert plays
-    assert [each["name"] for each in plays if each.get("strategy") != "linear"] == []
+    assert [play["name"] for play in plays if play.get("strategy") != "linear"] == []
 
 
 @pytest.mark.long
 @pytest.mark.parametrize(
-    ("options", "words"),
+    ("options", "expected"),
     [(["--tags", "mine"], "my task ran"), (["--start-at-task", "Mine"], "my task ran"), (["--tags", "theirs"], "person=?")],
 )
-def test_tags_in_an_importing_playbook_select_all_of_our_tasks_or_none(tmp_path, options, words):
+def test_tags_in_an_importing_playbook_select_all_of_our_tasks_or_none(tmp_path, options, expected):
     (tmp_path / "own.yml").write_text(OWN)
     local = f"{{ansible_connection: local, ansible_python_interpreter: {sys.executable}}}"  # --start-at-task gathers facts
 
     code, output = play(tmp_path, local, *options, *FIRST_TASK, playbook="own.yml")
 
-    assert (words in output, code == 0) == (True, "theirs" not in options), output
+    assert (expected in output, code == 0) == (True, "theirs" not in options), output
 
 
 @pytest.mark.long

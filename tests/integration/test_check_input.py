@@ -37,8 +37,8 @@ def play(
     environment = {name: value for name, value in os.environ.items() if not name.startswith("ANSIBLE_")}
     environment |= {"ANSIBLE_COLLECTIONS_PATH": str(REPOSITORY / "collections"), "HOME": str(folder)} | settings
     command = [Path(sys.executable).with_name("ansible-playbook"), "-i", inventory, playbook, *arguments]
-    done = subprocess.run(command, cwd=folder, env=environment, capture_output=True, text=True, check=False)
-    return done.returncode, " ".join((done.stdout + done.stderr).split())
+    result = subprocess.run(command, cwd=folder, env=environment, capture_output=True, text=True, check=False)
+    return result.returncode, " ".join((result.stdout + result.stderr).split())
 
 
 def test_mistakes_stop_a_playbook_at_its_first_task(tmp_path):
@@ -56,7 +56,7 @@ endpoint_names: [{name: x, port: "44 3"}]
     code, output = play(tmp_path, variables, *arguments, playbook="egi.secrets.operate.drain_site")
 
     assert (code, output.count("TASK [")) == (2, 1), output
-    for words in (
+    for fragment in (
         "vault_config_voss. Did you mean vault_config_vos?",
         "vault_api_prot. Did you mean vault_api_port?",
         "vault_config_operators appears twice in",
@@ -68,7 +68,7 @@ endpoint_names: [{name: x, port: "44 3"}]
         """Write -e "why='disk change'".""",
         "vault_server_extra_ports is a string, but must be a list",
     ):
-        assert words in output
+        assert fragment in output
     assert "sesame" not in output
 
 
@@ -127,14 +127,14 @@ def test_our_inventories_pass(tmp_path, inventory):
 
 def test_the_first_play_of_each_playbook_needs_hosts():
     for file in PLAYBOOKS:
-        patterns = [each["hosts"] for each in yaml.load(file.read_text(), yaml.CSafeLoader) if each["hosts"] != "localhost"]
+        patterns = [play["hosts"] for play in yaml.load(file.read_text(), yaml.CSafeLoader) if play["hosts"] != "localhost"]
         assert "egi.secrets.hosts" in patterns[0], file
 
 
 @pytest.mark.long
-@pytest.mark.parametrize("words", ["migrate.survey", "operate.show_status --limit one", "deploy.client", "site"])
-def test_an_inventory_that_does_not_exist_is_a_failure(tmp_path, words):
-    name, *more = words.split()
+@pytest.mark.parametrize("command_line", ["migrate.survey", "operate.show_status --limit one", "deploy.client", "site"])
+def test_an_inventory_that_does_not_exist_is_a_failure(tmp_path, command_line):
+    name, *more = command_line.split()
     code, output = play(tmp_path, "", *more, playbook=f"egi.secrets.{name}", inventory="missing")
 
     assert code != 0, output

@@ -36,20 +36,20 @@ def service(tmp_path_factory: pytest.TempPathFactory, authority: Authority) -> I
     for server in cluster.servers:
         authority.issue(server.fqdn, *NAMES)
     try:
-        made = Configured.start(cluster, REPOSITORY / "files/policies")
-        made.run().succeeded()
-        root = made.client()
+        service = Configured.start(cluster, REPOSITORY / "files/policies")
+        service.run().succeeded()
+        root = service.client()
         root.write(f"secrets/users/{ADA}/app/db", {"password": PASSWORD})
 
         for server in cluster.servers[1:]:
-            made.unseal(server)
+            service.unseal(server)
 
         def all_vote() -> bool:
             members = (root.read("sys/storage/raft/configuration") or {})["config"]["servers"]
-            return sum(each["voter"] for each in members) == 3
+            return sum(member["voter"] for member in members) == 3
 
         wait_for(all_vote, 120, cluster.journals)
-        yield made
+        yield service
     finally:
         cluster.stop()
 
@@ -77,7 +77,7 @@ class User:
     def start(self, command: list[str], address: str, nodes: str, **variables: str) -> subprocess.Popen[str]:
         (self.home / "sitecustomize.py").write_text(network.RESOLVER)
         ca, token = str(self.service.cluster.ca_file), self.service.provider.token(ADA)
-        given = {
+        environment = {
             "HOME": str(self.home),
             "PYTHONPATH": f"{self.home}:{PACKAGE}",
             "EGI_SECRETS_NODES": f"{address}={nodes}",
@@ -86,7 +86,9 @@ class User:
             **dict.fromkeys(("SSL_CERT_FILE", "REQUESTS_CA_BUNDLE"), ca),
             **dict.fromkeys(("OIDC_ACCESS_TOKEN", "FEDCLOUD_OIDC_ACCESS_TOKEN"), token),
         }
-        return subprocess.Popen(command, env=given | variables, stdout=subprocess.PIPE, stderr=subprocess.STDOUT, text=True)
+        return subprocess.Popen(
+            command, env=environment | variables, stdout=subprocess.PIPE, stderr=subprocess.STDOUT, text=True
+        )
 
     def run(self, client: str, address: str, nodes: str, *arguments: str, **variables: str) -> tuple[int, str]:
         return ended(self.start(self.command(client, address, nodes, *arguments), address, nodes, **variables))
@@ -121,8 +123,8 @@ def user(service: Configured, tmp_path: Path) -> User:
 
 @pytest.fixture
 def relay(service: Configured, authority: Authority) -> Iterator[network.Relay]:
-    with network.relay(service.cluster.servers[0], authority) as made:
-        yield made
+    with network.relay(service.cluster.servers[0], authority) as relay:
+        yield relay
 
 
 @pytest.fixture(scope="module")
@@ -153,25 +155,25 @@ def broken(service: Configured, authority: Authority, tmp_path_factory: pytest.T
 @pytest.mark.parametrize("client", CLIENTS)
 @pytest.mark.parametrize("fault", ["refused", "silent", "sealed", "frozen", "certificate", "no name", "resolver hangs"])
 def test_a_standby_is_used_when_the_generic_name_and_another_node_fail(user, broken, client, fault):
-    done = user.run(client, broken[fault], f"{broken['frozen']},{nodes_at(user.ports[1])}")
-    assert user.was_served(client, *done), done
+    result = user.run(client, broken[fault], f"{broken['frozen']},{nodes_at(user.ports[1])}")
+    assert user.was_served(client, *result), result
 
 
 @pytest.mark.parametrize("client", CLIENTS)
 def test_nodes_are_reached_through_a_proxy(user, client):
     with network.proxy() as port:
         nodes = nodes_at(user.ports[1], host="node.test")
-        done = user.run(client, name(free_ports(1)[0], "unknown.test"), nodes, https_proxy=f"http://{LOOPBACK}:{port}")
-    assert user.was_served(client, *done), done
+        result = user.run(client, name(free_ports(1)[0], "unknown.test"), nodes, https_proxy=f"http://{LOOPBACK}:{port}")
+    assert user.was_served(client, *result), result
 
 
 def test_user_data_has_the_fallback_nodes(user, broken, tmp_path):
     code, output = user.run("secrets-for-vm", broken["refused"], nodes_at(*user.ports))
     vm = Vm(tmp_path, output[output.index("#cloud-config") :])
 
-    done = ended(user.start(vm.command, "", ""))
+    result = ended(user.start(vm.command, "", ""))
 
-    assert (code, user.was_served("vm", *done)) == (0, True), done
+    assert (code, user.was_served("vm", *result)) == (0, True), result
 
 
 @pytest.mark.parametrize("client", CLIENTS)
@@ -180,9 +182,9 @@ def test_a_node_whose_certificate_lacks_the_generic_name_gets_no_request(user, r
     address, nodes = name(8200, "unknown.test"), name(relay.server_port)
     with user.start(user.command(client, address, nodes), address, nodes) as process:
         assert process.stdout
-        said = next((line for line in process.stdout if "unknown.test" in line), "")
+        output = next((line for line in process.stdout if "unknown.test" in line), "")
         process.kill()  # a VM would try for ever
-    assert ("certificate is not valid for 'unknown.test'" in said, relay.seen) == (True, []), said
+    assert ("certificate is not valid for 'unknown.test'" in output, relay.seen) == (True, []), output
 
 
 @pytest.mark.parametrize("client", ["secrets-for-vm", "fedcloud"])
@@ -214,16 +216,16 @@ def test_the_error_names_each_address_if_none_is_available(user, broken, client)
 )
 def test_a_locker_is_used_once_if_the_response_is_lost(user, relay, command, fault):
     root = user.service.client()
-    made = root.write("auth/token/create", {"policies": ["default"], "num_uses": 5})["auth"]
-    user.service.client(made["client_token"]).write("cubbyhole/job", {"password": PASSWORD})
+    auth = root.write("auth/token/create", {"policies": ["default"], "num_uses": 5})["auth"]
+    user.service.client(auth["client_token"]).write("cubbyhole/job", {"password": PASSWORD})
     relay.spoiled, relay.fault = "cubbyhole", fault
     client, *arguments = command.split()
     both = name(relay.server_port), nodes_at(relay.server_port)
 
-    code, output = user.run(client, *both, *arguments, FEDCLOUD_LOCKER_TOKEN=made["client_token"])
+    code, output = user.run(client, *both, *arguments, FEDCLOUD_LOCKER_TOKEN=auth["client_token"])
 
-    left = root.write("auth/token/lookup-accessor", {"accessor": made["accessor"]})["data"]["num_uses"]
-    assert (code, left, made["client_token"] in output) == (1, 3, False), output
+    left = root.write("auth/token/lookup-accessor", {"accessor": auth["accessor"]})["data"]["num_uses"]
+    assert (code, left, auth["client_token"] in output) == (1, 3, False), output
     assert "was not sent again" in output
 
 
@@ -263,8 +265,8 @@ def test_run_with_secrets_reports_no_theft_after_a_lost_response(user, relay, tm
 
 def test_a_vm_gets_its_secret_if_the_token_is_still_unused(user, relay):
     relay.spoiled, relay.fault = "unwrap", "unsent"
-    done = user.run("vm", name(relay.server_port), nodes_at(relay.server_port))
-    assert user.was_served("vm", *done), done
+    result = user.run("vm", name(relay.server_port), nodes_at(relay.server_port))
+    assert user.was_served("vm", *result), result
     assert [path.rpartition("/")[2] for path in relay.seen if path != PING][-3:] == ["unwrap", "lookup", "unwrap"]
 
 
@@ -277,7 +279,7 @@ def test_clients_wait_for_the_election_when_the_active_node_hangs(user):
     active.send_signal(signal.SIGSTOP)
     try:
         started = {client: user.start(command, *both) for client, command in commands.items()}
-        done = {client: ended(process) for client, process in started.items()}
+        results = {client: ended(process) for client, process in started.items()}
     finally:
         active.send_signal(signal.SIGCONT)
-    assert [client for client in CLIENTS if not user.was_served(client, *done[client])] == [], done
+    assert [client for client in CLIENTS if not user.was_served(client, *results[client])] == [], results

@@ -56,8 +56,8 @@ def test_a_user_reads_and_writes_after_the_active_node_was_killed(demo, tmp_path
         "OIDC_ACCESS_TOKEN": provider.token("ada@egi.eu"),
     }
 
-    def secret(*words):
-        return subprocess.check_output([*COMMAND, "secret", *words], env=environment, text=True).strip()
+    def secret(*arguments):
+        return subprocess.check_output([*COMMAND, "secret", *arguments], env=environment, text=True).strip()
 
     secret("put", "before", "password=first")
 

@@ -24,11 +24,11 @@ def run(program: str, *arguments: str | Path, place: Path) -> str:
     """Run a program of Ansible in a folder of collections, without an ansible.cfg."""
     environment = {name: value for name, value in os.environ.items() if not name.startswith("ANSIBLE_")}
     environment |= {"ANSIBLE_COLLECTIONS_PATH": str(place), "HOME": str(place)}
-    done = subprocess.run(
+    result = subprocess.run(
         [PROGRAMS / program, *arguments], env=environment, cwd=place, capture_output=True, text=True, check=False
     )
-    assert done.returncode == 0, done.stdout + done.stderr
-    return done.stdout
+    assert result.returncode == 0, result.stdout + result.stderr
+    return result.stdout
 
 
 @pytest.fixture(scope="module", params=["git", pytest.param("package", marks=pytest.mark.long)])

@@ -40,12 +40,12 @@ print(len(held))
 )
 def test_one_client_cannot_use_all_connections(tmp_path: Path, server: str, clients: list[str], connections: int) -> None:
     table = tmp_path / "limit.nft"
-    given = {"service": "dns", "port": 5300, "exempt": ["127.0.0.3"], "connections": LIMIT}
+    variables = {"service": "dns", "port": 5300, "exempt": ["127.0.0.3"], "connections": LIMIT}
     template = Environment(trim_blocks=True).from_string(TEMPLATE.read_text())  # noqa: S701  # no HTML
-    table.write_text(template.render({f"connection_limit_{name}": value for name, value in given.items()}))
+    table.write_text(template.render({f"connection_limit_{name}": value for name, value in variables.items()}))
     need("nft")
     need("ip")
     need_user_namespaces()
     apart = ["unshare", "--user", "--map-root-user", "--net", sys.executable, "-c", CONNECT]
-    done = subprocess.run([*apart, table, server, *clients], capture_output=True, text=True, check=False)
-    assert done.stdout.strip() == str(connections), done.stderr
+    result = subprocess.run([*apart, table, server, *clients], capture_output=True, text=True, check=False)
+    assert result.stdout.strip() == str(connections), result.stderr

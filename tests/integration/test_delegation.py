@@ -29,13 +29,13 @@ def delegated(tmp_path, inventory, *options, source="vault-iisas", target="vault
     (tmp_path / "ssh").chmod(0o755)
     task = {"raw": "true", "delegate_to": target}
     (tmp_path / "play.json").write_text(json.dumps([{"hosts": source, "gather_facts": False, "tasks": [*before, task]}]))
-    done = subprocess.run(
+    result = subprocess.run(
         [Path(sys.executable).with_name("ansible-playbook"), "-v", "-i", inventory, *options, tmp_path / "play.json"],
         env=os.environ | {"ANSIBLE_SSH_EXECUTABLE": str(tmp_path / "ssh"), "ANSIBLE_STDOUT_CALLBACK": "default"},
         cwd=ROOT, stdin=subprocess.DEVNULL, capture_output=True, text=True, check=False,
     )  # fmt: skip
-    assert done.returncode == 0, done.stdout + done.stderr
-    return done.stdout.partition("connected to ")[2].split()[0].removesuffix(".")
+    assert result.returncode == 0, result.stdout + result.stderr
+    return result.stdout.partition("connected to ")[2].split()[0].removesuffix(".")
 
 
 @pytest.mark.parametrize(("name", "zone"), [("production", "services.fedcloud.eu"), ("lab", "lab.test")])

@@ -37,16 +37,16 @@ def service(tmp_path_factory: pytest.TempPathFactory, request: pytest.FixtureReq
     try:
         with pytest.MonkeyPatch.context() as patch:
             patch.setenv("TZ", getattr(request, "param", "Europe/Bratislava"))  # the API gives times in the server's zone
-            made = Configured.start(cluster, REPOSITORY / "files/policies")
-        declaration = declared(made.provider)
+            service = Configured.start(cluster, REPOSITORY / "files/policies")
+        declaration = declared(service.provider)
         declaration["services"] = ORCHESTRATORS
-        made.run(declaration).succeeded()
-        root = made.client()
+        service.run(declaration).succeeded()
+        root = service.client()
         root.write(f"secrets/users/{ADA}/app/db", {"password": PASSWORD, "port": 5432})
         root.write(f"secrets/users/{ADA}/app/web", {"key": PASSWORD})
         for path in ("vo.one/shared", "vo.one/im/app", "vo.two/app", "vo.two/app/more"):
             root.write(f"secrets/vos/{path}", {"key": PASSWORD})
-        yield made
+        yield service
     finally:
         cluster.stop()
 
@@ -64,18 +64,18 @@ def command(service: Configured, *options: str, **login: str) -> dict[str, Any]:
 def run(service: Configured, *options: str, **environment: str) -> subprocess.CompletedProcess[str]:
     """Run the user's command, by default as ada."""
     login = environment or {"OIDC_ACCESS_TOKEN": service.provider.token(ADA, entitlements=["urn:one"])}
-    done = subprocess.run(**command(service, *options, **login), capture_output=True, text=True, check=False, timeout=120)
-    output = done.stdout + done.stderr
+    result = subprocess.run(**command(service, *options, **login), capture_output=True, text=True, check=False, timeout=120)
+    output = result.stdout + result.stderr
     assert "Traceback" not in output
     login = {name: value for name, value in login.items() if name != "VAULT_ADDR"}
     assert not [secret for secret in (PASSWORD, *map(str.strip, login.values())) if secret in output], output
-    return done
+    return result
 
 
 def user_data(service: Configured, *options: str, **environment: str) -> str:
-    done = run(service, "--ca-file", str(service.cluster.servers[0].ca_file), *options, **environment)
-    assert done.returncode == 0, done.stderr
-    return done.stdout
+    result = run(service, "--ca-file", str(service.cluster.servers[0].ca_file), *options, **environment)
+    assert result.returncode == 0, result.stderr
+    return result.stdout
 
 
 class Vm:
@@ -93,10 +93,10 @@ class Vm:
 
     def start(self, *options: str, tokens: str = "") -> tuple[int, str]:
         """Run the program of egi-secrets.service. Return its exit code and what it writes to the journal."""
-        done = subprocess.run(
+        result = subprocess.run(
             [*self.command, *options], input=tokens, capture_output=True, text=True, check=False, timeout=120
         )
-        return done.returncode, done.stdout + done.stderr
+        return result.returncode, result.stdout + result.stderr
 
     @property
     def secrets(self) -> dict[str, str]:
@@ -175,10 +175,10 @@ def test_the_user_learns_that_a_token_has_expired_while_they_waited(service: Con
 
         service.client().write("auth/token/revoke", {"token": token["token"]})
 
-        said, _ = waiting.communicate(timeout=120)
+        output, _ = waiting.communicate(timeout=120)
     finally:
         waiting.kill()
-    assert (waiting.returncode, "db: NOT OPENED in time" in said) == (1, True), said
+    assert (waiting.returncode, "db: NOT OPENED in time" in output) == (1, True), output
 
 
 def test_a_vm_retries_until_the_service_is_reachable(service: Configured, tmp_path: Path) -> None:
@@ -215,8 +215,8 @@ def test_a_running_vm_gets_new_values(service: Configured, tmp_path: Path) -> No
 
 def test_a_secret_is_delivered_from_a_locker(service: Configured, tmp_path: Path) -> None:
     login = service.log_in("personal", ADA)
-    made = login.write("auth/token/create", {"policies": ["default"], "num_uses": 2, "ttl": "1h", "renewable": False})
-    locker = made["auth"]["client_token"]
+    response = login.write("auth/token/create", {"policies": ["default"], "num_uses": 2, "ttl": "1h", "renewable": False})
+    locker = response["auth"]["client_token"]
     service.client(locker).write("cubbyhole/job", {"password": PASSWORD})
 
     vm = Vm(tmp_path, user_data(service, "job", FEDCLOUD_LOCKER_TOKEN=locker))
@@ -227,14 +227,14 @@ def test_a_secret_is_delivered_from_a_locker(service: Configured, tmp_path: Path
 
 
 def test_a_missing_secret_is_found_before_the_vm_is_created(service: Configured) -> None:
-    done = run(service, "app/db", "app/dbb")
+    result = run(service, "app/db", "app/dbb")
 
-    assert (done.returncode, done.stdout) == (1, "")
-    assert "app/dbb: there is no such secret" in done.stderr
+    assert (result.returncode, result.stdout) == (1, "")
+    assert "app/dbb: there is no such secret" in result.stderr
 
 
 @pytest.mark.parametrize(
-    ("path", "claims", "words"),
+    ("path", "claims", "expected"),
     [
         ("secrets/vos/vo.one/shared", {}, "secrets-for-vm --login vo.one"),
         ("secrets/vos/vo.one/shared", {"entitlements": ["urn:two"]}, "not a member"),
@@ -243,11 +243,11 @@ def test_a_missing_secret_is_found_before_the_vm_is_created(service: Configured)
         ("app/db", {"iat": 1_700_000_000, "exp": 1_700_003_600}, "has expired"),
     ],
 )
-def test_a_refusal_names_its_cause(service: Configured, path: str, claims: dict[str, Any], words: str) -> None:
-    done = run(service, path, OIDC_ACCESS_TOKEN=service.provider.token(ADA, **claims))
+def test_a_refusal_names_its_cause(service: Configured, path: str, claims: dict[str, Any], expected: str) -> None:
+    result = run(service, path, OIDC_ACCESS_TOKEN=service.provider.token(ADA, **claims))
 
-    assert (done.returncode, words in done.stderr) == (1, True), done.stderr
-    assert ("new access token" in done.stderr) == ("exp" in claims)
+    assert (result.returncode, expected in result.stderr) == (1, True), result.stderr
+    assert ("new access token" in result.stderr) == ("exp" in claims)
 
 
 def test_a_service_waits_for_the_secrets(service: Configured, tmp_path: Path) -> None:
@@ -337,10 +337,10 @@ def test_a_program_starts_with_its_secrets(service: Configured, orchestrator: di
     folder.mkdir(mode=0o700)
     (folder / "app_key").touch()
     (folder / "app_key").chmod(0o666)  # as another user could have made it
-    made = user_data(service, "--tokens", "app=secrets/vos/vo.one/im/app", **orchestrator)
+    data = user_data(service, "--tokens", "app=secrets/vos/vo.one/im/app", **orchestrator)
 
-    first = start_program(service, folder, made, "cat", f"{folder}/app_key")
-    second = start_program(service, folder, made, "echo", "started")
+    first = start_program(service, folder, data, "cat", f"{folder}/app_key")
+    second = start_program(service, folder, data, "echo", "started")
 
     assert (first.returncode, first.stdout) == (0, PASSWORD), first.stderr
     assert {path.stat().st_mode & 0o077 for path in (folder, folder / "app_key")} == {0}

@@ -26,15 +26,15 @@ SHARED = "secrets/vos/vo.one/im"  # both ada and the orchestrator can pass it on
 
 
 def store(service: Configured, **values: dict) -> list[str]:
-    for name, each in values.items():
-        service.client().write(f"{SHARED}/{name}", each)
+    for name, content in values.items():
+        service.client().write(f"{SHARED}/{name}", content)
     return [f"{SHARED}/{name}" for name in values]
 
 
 def wrapping_tokens(service: Configured) -> int:
     client = service.client()
     accessors = client.names("auth/token/accessors")
-    found = [client.write("auth/token/lookup-accessor", {"accessor": each})["data"] for each in accessors]
+    found = [client.write("auth/token/lookup-accessor", {"accessor": accessor})["data"] for accessor in accessors]
     return sum(each["policies"] == ["response-wrapping"] for each in found)
 
 
@@ -54,8 +54,8 @@ def test_an_unusable_key_is_reported_before_wrapping_or_else_on_the_vm(service, 
     values, options, key = case
     paths, before = store(service, **values), wrapping_tokens(service)
 
-    done = run(service, *paths, *options)
-    assert (done.returncode, key in done.stderr, wrapping_tokens(service)) == (1, True, before), done.stderr
+    result = run(service, *paths, *options)
+    assert (result.returncode, key in result.stderr, wrapping_tokens(service)) == (1, True, before), result.stderr
 
     vm = Vm(tmp_path, user_data(service, *paths, *options, **orchestrator))  # the orchestrator cannot read the keys
     (code, first), (_, second) = vm.start(), vm.start()
@@ -102,40 +102,40 @@ def test_numbers_and_line_ends_stay_as_they_are(service, tmp_path):
 
 
 def test_a_program_gets_keys_that_are_not_valid_file_names(service, tmp_path):
-    made = run(service, "--tokens", *store(service, dots={".": "one", "..": "two", "": "none"}))
+    result = run(service, "--tokens", *store(service, dots={".": "one", "..": "two", "": "none"}))
 
-    assert "open-secrets cannot write the key '..' of dots" in made.stderr
-    assert start_program(service, tmp_path / "run", made.stdout, "true").returncode == 0
+    assert "open-secrets cannot write the key '..' of dots" in result.stderr
+    assert start_program(service, tmp_path / "run", result.stdout, "true").returncode == 0
     found = {file.name: file.read_text() for file in (tmp_path / "run").iterdir()}
     assert found == {"dots_.": "one", "dots_..": "two", "dots_": "none"}
 
 
 def test_a_program_does_not_start_with_two_values_in_one_file(service, tmp_path):
-    made = run(service, "--tokens", *store(service, db={"admin_password": "x"}, db_admin={"password": "y"}))
-    done = start_program(service, tmp_path, made.stdout, "echo", "started")
+    result = run(service, "--tokens", *store(service, db={"admin_password": "x"}, db_admin={"password": "y"}))
+    completed = start_program(service, tmp_path, result.stdout, "echo", "started")
 
-    assert "would both be called db_admin_password" in made.stderr
-    assert (done.stdout, "'admin_password' of db" in done.stderr) == ("", True), done.stderr
+    assert "would both be called db_admin_password" in result.stderr
+    assert (completed.stdout, "'admin_password' of db" in completed.stderr) == ("", True), completed.stderr
 
 
 def test_a_wrong_folder_or_command_spends_no_token(service, tmp_path):
-    made = user_data(service, "--tokens", "app/db")
+    data = user_data(service, "--tokens", "app/db")
     (tmp_path / "file").touch()
 
-    failed = [start_program(service, tmp_path / name, made, command) for name, command in (("file", "true"), ("a", "tru"))]
+    failed = [start_program(service, tmp_path / name, data, command) for name, command in (("file", "true"), ("a", "tru"))]
 
-    assert [(done.returncode, done.stderr.count("\n")) for done in failed] == [(1, 1), (1, 1)]
-    assert start_program(service, tmp_path / "a", made, "true").returncode == 0
+    assert [(result.returncode, result.stderr.count("\n")) for result in failed] == [(1, 1), (1, 1)]
+    assert start_program(service, tmp_path / "a", data, "true").returncode == 0
 
 
 @pytest.mark.skipif(os.geteuid() != 0, reason="needs another user")
 def test_the_user_of_a_container_can_read_its_secrets(service, tmp_path):
     as_999 = f"cd {tmp_path}/db && exec setpriv --reuid 999 --regid 999 --clear-groups cat db_password"
-    made = user_data(service, "--tokens", "app/db")
+    data = user_data(service, "--tokens", "app/db")
 
-    done = start_program(service, tmp_path / "db", made, "sh", "-c", as_999, options=("--owner", "999"))
+    result = start_program(service, tmp_path / "db", data, "sh", "-c", as_999, options=("--owner", "999"))
 
-    assert done.stdout == PASSWORD, done.stderr
+    assert result.stdout == PASSWORD, result.stderr
     assert {path.stat().st_mode & 0o077 for path in (tmp_path / "db", tmp_path / "db/db_password")} == {0}
 
 
@@ -151,7 +151,7 @@ def test_a_pasted_token_and_url_are_normalised(service, token):
 
 
 @pytest.mark.parametrize(
-    ("options", "environment", "words"),
+    ("options", "environment", "expected"),
     [
         (["--within", "0"], {}, "not a duration"),
         (["--within", "1.5"], {}, "not a duration"),
@@ -162,10 +162,12 @@ def test_a_pasted_token_and_url_are_normalised(service, token):
         ([], {"VAULT_TOKEN": "s.first\nhalf"}, "VAULT_TOKEN has a space, a line break"),
     ],
 )
-def test_bad_input_gets_a_one_line_error(service, options, environment, words):
-    done = run(service, "app/db", *options, **environment)
-    assert (done.returncode != 0, done.stdout, words in done.stderr.splitlines()[-1]) == (True, "", True), done.stderr
-    assert "s.first" not in done.stderr
+def test_bad_input_gets_a_one_line_error(service, options, environment, expected):
+    result = run(service, "app/db", *options, **environment)
+    assert (result.returncode != 0, result.stdout, expected in result.stderr.splitlines()[-1]) == (True, "", True), (
+        result.stderr
+    )
+    assert "s.first" not in result.stderr
 
 
 def test_ca_files_and_user_data_are_accepted_in_common_encodings(service, tmp_path):
@@ -179,9 +181,9 @@ def test_ca_files_and_user_data_are_accepted_in_common_encodings(service, tmp_pa
     for ca, config in forms:
         (tmp_path / "ca").write_bytes(ca)
         (tmp_path / "own").write_bytes(config)
-        done = run(service, "app/db", "--ca-file", str(tmp_path / "ca"), "--cloud-config", str(tmp_path / "own"))
-        assert json.dumps(pem) in done.stdout, done.stderr
-        assert "I2Nsb3VkLWNvbmZpZwpydW5jbWQ6IFtlY2hvIMSNXQo=" in done.stdout  # `own` in base64
+        result = run(service, "app/db", "--ca-file", str(tmp_path / "ca"), "--cloud-config", str(tmp_path / "own"))
+        assert json.dumps(pem) in result.stdout, result.stderr
+        assert "I2Nsb3VkLWNvbmZpZwpydW5jbWQ6IFtlY2hvIMSNXQo=" in result.stdout  # `own` in base64
 
 
 @pytest.mark.parametrize(("comment", "size"), [("", 47000), ("  # für uns", 29000)])
@@ -202,10 +204,10 @@ def test_the_largest_user_data_that_1_0_0_accepted_still_works(service, tmp_path
     own = f"#!/bin/sh\n# {base64.b64encode(os.urandom(size)).decode()}"[:size]
     (tmp_path / "own").write_text(own)
 
-    done = run(service, "app/db", "--cloud-config", str(tmp_path / "own"), *options)
+    result = run(service, "app/db", "--cloud-config", str(tmp_path / "own"), *options)
 
-    assert done.returncode == 0 and len(base64.b64encode(done.stdout.encode())) <= 65535, done.stderr
-    included, boothook, *_ = (part.get_payload() for part in email.message_from_string(done.stdout).get_payload())
+    assert result.returncode == 0 and len(base64.b64encode(result.stdout.encode())) <= 65535, result.stderr
+    included, boothook, *_ = (part.get_payload() for part in email.message_from_string(result.stdout).get_payload())
     in_this_folder = """systemctl() { :; }; install() { sed "s|/etc/egi-|$PWD/egi-|" > "${5##*/}"; }\n"""
     subprocess.run(["sh", "-c", in_this_folder + boothook, "boothook"], cwd=tmp_path, check=True)
     trust = {"SSL_CERT_FILE": str(service.cluster.servers[0].ca_file)}
@@ -218,9 +220,9 @@ def test_oversized_user_data_is_refused_before_a_token_is_created(service, tmp_p
     (tmp_path / "own").write_text(f"#!/bin/sh\n# {base64.b64encode(os.urandom(36000)).decode()}\n")
     options, before = ("app/db", "--cloud-config", str(tmp_path / "own")), wrapping_tokens(service)
 
-    done = run(service, *options)
+    result = run(service, *options)
 
-    assert (done.returncode, done.stdout) == (1, "") and "the limit is 49149" in done.stderr
+    assert (result.returncode, result.stdout) == (1, "") and "the limit is 49149" in result.stderr
     assert wrapping_tokens(service) == before
     assert run(service, *options, "--max-size", "65536").returncode == 0
 
@@ -234,10 +236,12 @@ def test_own_user_data_that_cloud_init_would_drop_is_refused(service, tmp_path):
 def test_invalid_tokens_get_a_one_line_error(service, tmp_path: Path, tokens):
     command = [sys.executable, REPOSITORY / "files/delivery/run-with-secrets", tmp_path, "true"]
     nowhere = {"VAULT_ADDR": "https://127.0.0.1:9"}
-    done = subprocess.run(command, input=tokens, env=nowhere, capture_output=True, text=True, check=False, timeout=20)
+    result = subprocess.run(command, input=tokens, env=nowhere, capture_output=True, text=True, check=False, timeout=20)
     on_vm = Vm(tmp_path, user_data(service, "app/db")).start("-", tokens=tokens)
 
-    assert (done.returncode, done.stderr) == on_vm == (1, "Standard input is not the output of `secrets-for-vm --tokens`\n")
+    assert (
+        (result.returncode, result.stderr) == on_vm == (1, "Standard input is not the output of `secrets-for-vm --tokens`\n")
+    )
 
 
 # Runs a program without its pauses, and prints the first 30.

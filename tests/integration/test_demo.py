@@ -73,9 +73,9 @@ def test_the_demo_runs_and_its_printed_lines_work(checkout: Path, other_service:
 
     def shell(*lines: str, code: int = 0, **more: str) -> str:
         command = ["bash", "-e", "-o", "pipefail", "-c", "\n".join(lines)]
-        done = subprocess.run(command, cwd=checkout, env=theirs | more, capture_output=True, text=True, check=False)
-        assert done.returncode == code, done.stdout + done.stderr
-        return done.stderr if code else done.stdout
+        result = subprocess.run(command, cwd=checkout, env=theirs | more, capture_output=True, text=True, check=False)
+        assert result.returncode == code, result.stdout + result.stderr
+        return result.stderr if code else result.stdout
 
     output = shell("make demo")
     password = re.findall(r"password=(\w+)", output)[0]

@@ -34,10 +34,10 @@ def behind(rules: str, *command: str | Path) -> str:
     need_user_namespaces()
     apart = ["unshare", "--user", "--map-root-user", "--net", "sh", "-c", 'ip link set lo up && nft "$0" && exec "$@"']
     environment = os.environ | {"ANSIBLE_CONFIG": str(REPOSITORY / "ansible.cfg")}
-    done = subprocess.run(
+    result = subprocess.run(
         [*apart, table, *command], cwd=REPOSITORY, env=environment, capture_output=True, text=True, check=False
     )
-    return " ".join((done.stdout + done.stderr).split())
+    return " ".join((result.stdout + result.stderr).split())
 
 
 def check(folder: Path, rules: str, **more: object) -> str:
@@ -48,12 +48,12 @@ def check(folder: Path, rules: str, **more: object) -> str:
     (folder / "inventory/defaults.yml").write_text("plugin: egi.secrets.defaults")
     (folder / "inventory/hosts.yml").write_text(json.dumps({"vault": {"hosts": hosts, "vars": variables}}))
     (folder / "play.yml").write_text(json.dumps([{"hosts": "one:two", "tasks": [task, {"debug": {"msg": PASSED}}]}]))
-    given = {
+    all_variables = {
         "__vault_server_config_file": f"{folder}/server.hcl",
         "endpoint_names": [{"name": "a.test", "port": 443}],
     } | more
     ansible = Path(sys.executable).with_name("ansible-playbook")
-    return behind(rules, ansible, "-i", folder / "inventory", folder / "play.yml", "-e", json.dumps(given))
+    return behind(rules, ansible, "-i", folder / "inventory", folder / "play.yml", "-e", json.dumps(all_variables))
 
 
 @pytest.mark.parametrize("address", ["127.0.0.1", "::1"])

@@ -42,7 +42,7 @@ def expect(tmp_path, rules, cases):
                 {
                     "expr": f"count by (alertname) (ALERTS{{{selector}}})",
                     "eval_time": "2m",
-                    "exp_samples": [{"labels": f'{{alertname="{each}"}}', "value": 1} for each in alerts],
+                    "exp_samples": [{"labels": f'{{alertname="{alert}"}}', "value": 1} for alert in alerts],
                 }
             ],
         }
@@ -55,7 +55,7 @@ def expect(tmp_path, rules, cases):
 @pytest.mark.long
 def test_each_check_raises_its_alert(tmp_path):
     checks = [each for each in catalogue.checks().values() if each.expression]
-    expect(tmp_path, RULES, [(series_of(each.name), f'check="{each.name}"', [each.alert]) for each in checks])
+    expect(tmp_path, RULES, [(series_of(check.name), f'check="{check.name}"', [check.alert]) for check in checks])
 
 
 def test_a_problem_of_the_service_is_one_alert_although_all_nodes_report_it(tmp_path):
@@ -84,7 +84,7 @@ def test_the_series_of_other_services_change_nothing(tmp_path):
 def test_a_copy_of_the_released_rules_works_with_the_metrics_of_the_nodes_check(tmp_path):
     alerts = ("NodeProblem", "UnitFailed", "TestAlarm", "UpdatesOverdue", "CertificateNotRenewed", "CeremonyOpen")
     checks = [each for each in catalogue.checks().values() if each.alert.removeprefix("Secrets") in alerts]
-    cases = [(series_of(each.name), f'alertname="{each.alert}"', [each.alert]) for each in checks]
+    cases = [(series_of(check.name), f'alertname="{check.alert}"', [check.alert]) for check in checks]
     installing = scraped(FIRST, {"member": {"bundle": '{"root_token": {"revoked_at": null}}'}})
     cases += [(scraped(FIRST, {}) | ACTIVE, "", []), (installing | ACTIVE, "", ["SecretsCeremonyOpen"])]
     expect(tmp_path, RELEASED, cases)
@@ -92,7 +92,7 @@ def test_a_copy_of_the_released_rules_works_with_the_metrics_of_the_nodes_check(
 
 def test_released_alerts_keep_their_names_and_severities():
     old, new = (
-        {(each["alert"], each["labels"]["severity"]) for each in yaml.safe_load(file.read_text())["groups"][0]["rules"]}
+        {(rule["alert"], rule["labels"]["severity"]) for rule in yaml.safe_load(file.read_text())["groups"][0]["rules"]}
         for file in (RELEASED, RULES)
     )
     assert {each for each in new if each[0] in dict(old)} == old

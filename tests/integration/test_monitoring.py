@@ -17,9 +17,9 @@ __all__ = ["log_dir"]
 
 
 def run(*command: str | Path) -> str:
-    done = subprocess.run([need(str(command[0])), *command[1:]], capture_output=True, text=True, check=False)
-    assert done.returncode == 0, done.stdout + done.stderr
-    return done.stdout
+    result = subprocess.run([need(str(command[0])), *command[1:]], capture_output=True, text=True, check=False)
+    assert result.returncode == 0, result.stdout + result.stderr
+    return result.stdout
 
 
 def test_alerts_fire_when_they_should() -> None:
@@ -57,9 +57,9 @@ def test_lines_in_an_unknown_format_are_counted(tmp_path: Path) -> None:
 def test_changes_by_a_playbook_do_not_count_as_manual_changes(log_dir: Path, tmp_path: Path) -> None:
     """A playbook holds the lock while it changes something."""
     lines = (log_dir / "audit.log").read_text().splitlines(keepends=True)
-    done = [line for line in lines if '"type":"response"' in line]
-    taken, released = (line for line in done if '"path":"operations/data/lock/run"' in line)
-    (change,) = (line for line in done if '"path":"sys/policies/acl/extra"' in line)
+    responses = [line for line in lines if '"type":"response"' in line]
+    taken, released = (line for line in responses if '"path":"operations/data/lock/run"' in line)
+    (change,) = (line for line in responses if '"path":"sys/policies/acl/extra"' in line)
     for name, log, expected in (("held", (taken, change), 0), ("released", (taken, released, change), 1)):
         (tmp_path / name).write_text("".join(log))
         by_hand = ("secrets_configuration_changes_by_hand_total", "", expected)

@@ -33,16 +33,16 @@ def test_the_short_output_is_the_same(tmp_path):
 
 
 def test_the_playbooks_of_operations_have_no_deprecated_syntax():
-    done = test_output.run(
-        "--syntax-check", *(each for each in REPOSITORY.glob("playbooks/[om]*/*.yml") if not each.is_symlink())
+    result = test_output.run(
+        "--syntax-check", *(path for path in REPOSITORY.glob("playbooks/[om]*/*.yml") if not path.is_symlink())
     )
 
-    assert (done.returncode, DEPRECATED in done.stderr) == (0, False), done.stderr
+    assert (result.returncode, DEPRECATED in result.stderr) == (0, False), result.stderr
 
 
 def test_an_operation_uses_nothing_deprecated(tmp_path):
     task = {"egi.secrets.choose_backup": {}}
-    done = test_output.run("-v", test_output.playbook(tmp_path, [task]))
+    result = test_output.run("-v", test_output.playbook(tmp_path, [task]))
 
-    assert "has a verified backup" in done.stdout
-    assert DEPRECATED not in done.stderr, done.stderr
+    assert "has a verified backup" in result.stdout
+    assert DEPRECATED not in result.stderr, result.stderr

@@ -17,13 +17,16 @@ def test_the_running_release_and_the_newest_one_before_it_stay(tmp_path):
             (tmp_path / host / version / "bao").touch()
         hosts[host] = {"vault_server_state": {"versions": {"installed": installed, "running": running, "current": running}}}
     task = {"include_role": {"name": "egi.secrets.vault_server", "tasks_from": "remove-old-releases"}}
-    given = {"__vault_server_paths": {"install_dir": f"{tmp_path}/{{{{ inventory_hostname }}}}"}, "vault_version": "2.11.0"}
-    given |= {"ansible_connection": "local", "ansible_python_interpreter": sys.executable}
+    variables = {
+        "__vault_server_paths": {"install_dir": f"{tmp_path}/{{{{ inventory_hostname }}}}"},
+        "vault_version": "2.11.0",
+    }
+    variables |= {"ansible_connection": "local", "ansible_python_interpreter": sys.executable}
     (tmp_path / "hosts.yml").write_text(json.dumps({"vault": {"hosts": hosts}}))
     (tmp_path / "play.yml").write_text(json.dumps([{"hosts": "vault", "gather_facts": False, "tasks": [task]}]))
     ansible = Path(sys.executable).with_name("ansible-playbook")
 
-    subprocess.run([ansible, "-i", tmp_path / "hosts.yml", "-e", json.dumps(given), tmp_path / "play.yml"], check=True)
+    subprocess.run([ansible, "-i", tmp_path / "hosts.yml", "-e", json.dumps(variables), tmp_path / "play.yml"], check=True)
 
-    left = {host: sorted(each.name for each in (tmp_path / host).iterdir()) for host in hosts}
+    left = {host: sorted(path.name for path in (tmp_path / host).iterdir()) for host in hosts}
     assert left == {"upgraded": ["2.10.0", "2.11.0"], "behind": installed}

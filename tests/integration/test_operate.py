@@ -36,9 +36,9 @@ def service(tmp_path_factory: pytest.TempPathFactory) -> Iterator[Configured]:
     directory = tmp_path_factory.mktemp("service")
     cluster = Cluster(directory, ["one"], Authority(directory))
     try:
-        made = Configured.start(cluster, Path(shutil.copytree(POLICIES, directory / "policies")))
-        made.run().succeeded()
-        yield made
+        service = Configured.start(cluster, Path(shutil.copytree(POLICIES, directory / "policies")))
+        service.run().succeeded()
+        yield service
     finally:
         cluster.stop()
 
@@ -68,18 +68,18 @@ def accessors(service: Configured) -> set[str]:
 
 
 def test_each_host_is_given_an_identity_once(service: Configured) -> None:
-    foreseen = identities(service, {"a": "", "b": ""}, check_mode=True).succeeded()
-    assert (foreseen["changed"], foreseen["issued"], foreseen["missing"]) == (True, {}, ["a", "b"])
+    predicted = identities(service, {"a": "", "b": ""}, check_mode=True).succeeded()
+    assert (predicted["changed"], predicted["issued"], predicted["missing"]) == (True, {}, ["a", "b"])
     assert accessors(service) == set()
 
-    made = identities(service, {"a": "", "b": ""}).succeeded()
-    held = {host: each["accessor"] for host, each in made["issued"].items()}
+    result = identities(service, {"a": "", "b": ""}).succeeded()
+    held = {host: each["accessor"] for host, each in result["issued"].items()}
     assert accessors(service) == set(held.values())
-    login = {"role_id": made["role_id"], "secret_id": made["issued"]["a"]["secret_id"]}
+    login = {"role_id": result["role_id"], "secret_id": result["issued"]["a"]["secret_id"]}
     assert service.client().write("auth/approle/login", login)["auth"]["client_token"]
 
     again = identities(service, held).succeeded()
-    assert (again["changed"], again["issued"], again["role_id"]) == (False, {}, made["role_id"])
+    assert (again["changed"], again["issued"], again["role_id"]) == (False, {}, result["role_id"])
 
 
 def test_a_secret_id_that_no_host_has_is_revoked(service: Configured) -> None:
@@ -90,18 +90,18 @@ def test_a_secret_id_that_no_host_has_is_revoked(service: Configured) -> None:
     some = ask(service, IDENTITY, role="configurator", service="backup", held=held, complete=False).succeeded()
     assert (some["changed"], stray["secret_id_accessor"] in accessors(service)) == (False, True)
 
-    done = identities(service, held).succeeded()
-    assert done["revoked"] == [stray["secret_id_accessor"]]
+    result = identities(service, held).succeeded()
+    assert result["revoked"] == [stray["secret_id_accessor"]]
     assert accessors(service) == set(held.values())
     with pytest.raises(RefusedError):
-        service.client().write("auth/approle/login", {"role_id": done["role_id"], "secret_id": stray["secret_id"]})
+        service.client().write("auth/approle/login", {"role_id": result["role_id"], "secret_id": stray["secret_id"]})
 
 
 def test_an_identity_that_was_revoked_is_replaced(service: Configured) -> None:
-    done = identities(service, {"a": "00000000-0000-0000-0000-000000000000"}).succeeded()
+    result = identities(service, {"a": "00000000-0000-0000-0000-000000000000"}).succeeded()
 
-    assert done["missing"] == ["a"]
-    assert accessors(service) == {done["issued"]["a"]["accessor"]}
+    assert result["missing"] == ["a"]
+    assert accessors(service) == {result["issued"]["a"]["accessor"]}
 
 
 @pytest.mark.parametrize("changes", [1, 2, 3])
@@ -143,10 +143,10 @@ def test_an_unknown_service_and_a_login_without_permission_are_refused(service: 
 
 def test_a_second_drain_sets_an_expiry_on_an_unlimited_hold(service):
     hold(service, site="infn", why="new disks").succeeded()
-    done = hold(service, site="infn", duration="2h").succeeded()
+    result = hold(service, site="infn", duration="2h").succeeded()
     hold(service, site="infn", state="released").succeeded()
 
-    assert (done["hold"]["until"] - done["now"], done["hold"]["why"]) == (7200, "new disks")
+    assert (result["hold"]["until"] - result["now"], result["hold"]["why"]) == (7200, "new disks")
 
 
 def test_a_hold_with_an_unreadable_end_lasts_until_it_is_released(service):
@@ -166,8 +166,8 @@ def test_a_future_dated_hold_is_ignored_and_can_be_replaced(service):
 
 
 def test_a_hold_can_be_extended_but_not_shortened(service: Configured) -> None:
-    foreseen = hold(service, duration="2h", why="disks", check_mode=True).succeeded()
-    assert (foreseen["changed"], foreseen["holds"]) == (True, {})
+    predicted = hold(service, duration="2h", why="disks", check_mode=True).succeeded()
+    assert (predicted["changed"], predicted["holds"]) == (True, {})
 
     held = hold(service, duration="2h", why="disks").succeeded()
     assert held["hold"] == {"until": held["hold"]["until"], "by": "alice", "why": "disks"}
@@ -184,8 +184,8 @@ def test_a_hold_can_be_extended_but_not_shortened(service: Configured) -> None:
     assert hold(service, state="read").succeeded()["holds"]["ifca"] == longer["hold"]
 
     assert hold(service, state="released", by="bob").succeeded()["changed"]
-    done = hold(service, state="released").succeeded()
-    assert (done["changed"], done["hold"], done["holds"]) == (False, None, {})
+    result = hold(service, state="released").succeeded()
+    assert (result["changed"], result["hold"], result["holds"]) == (False, None, {})
 
 
 def test_a_site_is_held_again_after_its_hold_was_released_or_has_expired(service: Configured) -> None:
@@ -221,20 +221,20 @@ def test_a_checker_can_read_a_hold_but_not_create_one(service: Configured) -> No
 
 def test_leadership_is_handed_over(ceremony: Ceremony) -> None:
     ceremony.stand_up()
-    given: dict[str, Any] = {
+    options: dict[str, Any] = {
         "nodes": ceremony.cluster.arguments,
         "ca_file": str(ceremony.cluster.ca_file),
         "token": ceremony.root_token().reveal(),
     }
     ceremony.await_voters()
-    before = run_plugin("step_down", node="n2", **given).succeeded()
+    before = run_plugin("step_down", node="n2", **options).succeeded()
     assert (before["changed"], before["leader"], before["attempts"]) == (False, "n1", 0)
-    assert run_plugin("step_down", node="n1", check_mode=True, **given).succeeded()["leader"] == "n1"
+    assert run_plugin("step_down", node="n1", check_mode=True, **options).succeeded()["leader"] == "n1"
 
-    done = run_plugin("step_down", node="n1", **given).succeeded()
-    assert done["changed"]
-    assert done["leader"] in {"n2", "n3"}
-    assert not run_plugin("step_down", node="n1", **given).succeeded()["changed"]
+    result = run_plugin("step_down", node="n1", **options).succeeded()
+    assert result["changed"]
+    assert result["leader"] in {"n2", "n3"}
+    assert not run_plugin("step_down", node="n1", **options).succeeded()["changed"]
 
 
 def test_a_standby_cannot_answer_the_checkers_ping_by_itself(ceremony: Ceremony) -> None:
@@ -258,7 +258,7 @@ def test_an_older_controller_does_not_get_the_lock(service):
     own = root.read(path)["data"]
     root.write(path, {"data": {"version": "99.0.0"}})
     try:
-        said = ask(service, "run_lock", role="operator", required=False).refused()
+        message = ask(service, "run_lock", role="operator", required=False).refused()
     finally:
         root.write(path, {"data": own})
-    assert said == Mentions("99.0.0 has deployed", f"controller has {own['version']}")
+    assert message == Mentions("99.0.0 has deployed", f"controller has {own['version']}")

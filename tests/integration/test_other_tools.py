@@ -90,21 +90,21 @@ def run_job(server, directory, **claims):
 
 def test_hvac_writes_and_reads_a_secret_of_the_user(server, tmp_path):
     (example,) = examples("other-tools.md", "python")
-    done = run(server, [sys.executable, "-c"], example, tmp_path, OIDC_ACCESS_TOKEN=server.provider.token("a-1@egi.eu"))
-    assert done.stdout == "correct horse\n", done.stderr
+    result = run(server, [sys.executable, "-c"], example, tmp_path, OIDC_ACCESS_TOKEN=server.provider.token("a-1@egi.eu"))
+    assert result.stdout == "correct horse\n", result.stderr
 
 
 def test_a_ci_job_reads_its_secret(server, tmp_path):
-    done = run_job(server, tmp_path)
-    assert (tmp_path / "password").read_text() == "of the VO", done.stderr
+    result = run_job(server, tmp_path)
+    assert (tmp_path / "password").read_text() == "of the VO", result.stderr
 
 
 @pytest.mark.parametrize(
     "claims", [{"project_id": "23"}, {"ref_protected": "false"}, {"aud": "https://other.test"}], ids=json.dumps
 )
 def test_another_job_cannot_log_in(server, tmp_path, claims):
-    done = run_job(server, tmp_path, **claims)
-    assert ("error validating" in done.stderr, (tmp_path / "password").read_text()) == (True, ""), done.stderr
+    result = run_job(server, tmp_path, **claims)
+    assert ("error validating" in result.stderr, (tmp_path / "password").read_text()) == (True, ""), result.stderr
 
 
 def credentials(server):
@@ -132,10 +132,10 @@ def test_ansible_gives_the_secret_to_all_hosts_without_printing_it(server, tmp_p
     play = yaml.safe_dump([{"hosts": "all", "connection": "local", "gather_facts": False, "tasks": [task, check]}])
     program = ["sh", "-c", 'printf %s "$1" > play.yml && "$0" -m ansible playbook -v -i a,b play.yml', sys.executable]
 
-    done = run(server, program, play, tmp_path, VAULT_TOKEN=approle_client(server).token, LC_ALL="C.UTF-8")
+    result = run(server, program, play, tmp_path, VAULT_TOKEN=approle_client(server).token, LC_ALL="C.UTF-8")
 
-    assert done.stdout.count("All assertions passed") == 2, done.stdout + done.stderr
-    assert "of the VO" not in done.stdout + done.stderr
+    assert result.stdout.count("All assertions passed") == 2, result.stdout + result.stderr
+    assert "of the VO" not in result.stdout + result.stderr
 
 
 def test_the_agent_keeps_a_private_file_up_to_date(server, tmp_path):

@@ -42,13 +42,13 @@ def run(*arguments):
 
 
 def test_only_changes_messages_and_problems_are_printed(tmp_path):
-    done = run(playbook(tmp_path, TASKS))
-    text, _, recap = done.stdout.partition("\nPLAY RECAP")
+    result = run(playbook(tmp_path, TASKS))
+    text, _, recap = result.stdout.partition("\nPLAY RECAP")
     lines = [line for line in text.splitlines() if not line.startswith(("... ", "censored: "))]
     failure = ["FAILED: Fail [one, two]", "non-zero return code", "the reason"]
     assert lines == ["changed: Change something [one, two]", "first", "second", "third", *failure]
-    assert "the name old" in done.stderr
-    assert (done.returncode, recap.count("failed=1")) == (2, 2)
+    assert "the name old" in result.stderr
+    assert (result.returncode, recap.count("failed=1")) == (2, 2)
 
 
 @pytest.mark.long

@@ -82,10 +82,10 @@ def check(tmp_path: Path, authority: Authority, people: dict[str, PgpHome]) -> C
         script = f'ip link set lo up && mount -t tmpfs tmpfs /run && mount -t tmpfs tmpfs /srv && {prepare} && exec "$@"'
         command = ["unshare", "--user", "--map-root-user", "--mount", "--net", "sh", "-c", script, "sh"]
         command += [str(Path(sys.executable).with_name("ansible-playbook")), "-i", "hosts.yml", "play.yml"]
-        done = subprocess.run(
+        result = subprocess.run(
             [*command, "-e", json.dumps(more)], env=environment, cwd=tmp_path, capture_output=True, text=True, check=False
         )
-        return " ".join((done.stdout + done.stderr).split())
+        return " ".join((result.stdout + result.stderr).split())
 
     return run
 
@@ -99,7 +99,7 @@ def test_a_bare_host_passes_while_another_one_is_down(check: Check, tmp_path: Pa
 
 
 @pytest.mark.parametrize(
-    ("prepare", "more", "says"),
+    ("prepare", "more", "expected"),
     [
         ("true", {}, "here has no systemd. Supported: Debian 12"),
         (f"{SYSTEMD} /srv/vault/data && touch /srv/vault/data/vault.db", {}, "did not install: /srv/vault/data."),
@@ -115,11 +115,11 @@ def test_a_bare_host_passes_while_another_one_is_down(check: Check, tmp_path: Pa
     ],
 )
 def test_preflight_refuses_invalid_hosts_and_settings(
-    check: Check, prepare: str, more: dict[str, object], says: str
+    check: Check, prepare: str, more: dict[str, object], expected: str
 ) -> None:
     output = check(prepare, **more)
 
-    assert says in output, output
+    assert expected in output, output
     assert PASSED not in output
 
 

@@ -26,11 +26,11 @@ def service(tmp_path_factory: pytest.TempPathFactory) -> Iterator[Configured]:
     directory = tmp_path_factory.mktemp("probe")
     cluster = Cluster(directory, ["one"], Authority(directory))
     try:
-        made = Configured.start(cluster, REPOSITORY / "files/policies")
-        declaration = declared(made.provider)
+        service = Configured.start(cluster, REPOSITORY / "files/policies")
+        declaration = declared(service.provider)
         declaration["roles"].append({"auth": "approle", "name": "argo", "settings": SETTINGS})
-        made.run(declaration).succeeded()
-        yield made
+        service.run(declaration).succeeded()
+        yield service
     finally:
         cluster.stop()
 
@@ -53,10 +53,10 @@ def probe(server: Server, *options: str, limits: tuple[str, ...] = ("-C", "0")) 
     """Run the plugin. Return its exit code and output. The test certificates are valid for one day."""
     target = () if {"-u", "--url"} & set(options) else ("-H", server.fqdn, "-p", str(server.port))
     command = [sys.executable, str(REPOSITORY / "files/probes/check_secrets"), *target]
-    given = ["--address", LOOPBACK, "--ca-file", str(server.ca_file), *limits, *options]
-    done = subprocess.run([*command, *given], capture_output=True, text=True, check=False, timeout=20)
-    assert done.stderr == ""
-    return done.returncode, done.stdout
+    arguments = ["--address", LOOPBACK, "--ca-file", str(server.ca_file), *limits, *options]
+    result = subprocess.run([*command, *arguments], capture_output=True, text=True, check=False, timeout=20)
+    assert result.stderr == ""
+    return result.returncode, result.stdout
 
 
 def test_a_healthy_server_is_ok(server: Server) -> None:

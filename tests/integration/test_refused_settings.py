@@ -36,33 +36,33 @@ def refusal(tmp_path):
     environment = os.environ | {"ANSIBLE_SSH_EXECUTABLE": str(ssh), "LAB_NAME": "none", "LAB_HOSTS": "dns,dyndns"}
 
     def run(playbook, *options, **variables):
-        given = {"lab_state_dir": str(tmp_path), "vault_node_ipv4": ["192.0.2.1"]} | variables
+        all_variables = {"lab_state_dir": str(tmp_path), "vault_node_ipv4": ["192.0.2.1"]} | variables
         ansible = [Path(sys.executable).with_name("ansible-playbook"), "-i", "inventories/lab", "-i", tmp_path / "team.yml"]
-        done = subprocess.run(
-            [*ansible, "-e", json.dumps(given), *options, playbook],
+        result = subprocess.run(
+            [*ansible, "-e", json.dumps(all_variables), *options, playbook],
             env=environment, cwd=ROOT, text=True, check=False,
             stdin=subprocess.DEVNULL, stdout=subprocess.PIPE, stderr=subprocess.STDOUT,
         )  # fmt: skip
-        assert (done.returncode, called.exists()) == (2, False), done.stdout
-        return " ".join(done.stdout.split())
+        assert (result.returncode, called.exists()) == (2, False), result.stdout
+        return " ".join(result.stdout.split())
 
     return run
 
 
 @pytest.mark.parametrize(
-    ("given", "sentence"),
+    ("variables", "expected"),
     [
         ({"dns_server_kind": "primary"}, "Exactly one host must be the primary (dns_server_kind is primary, primary)"),
         ({"dns_server_transfer_key": "short"}, "The TSIG key transfer is not 32 bytes in base64"),
         ({"dns_server_zones": [{"name": "services.lab.test", "names": ["a.b.test"]}]}, "a.b.test is not in the zone"),
     ],
 )
-def test_invalid_dns_settings_are_refused(refusal, given, sentence):
-    assert sentence in refusal("egi.secrets.deploy.dns", **given)
+def test_invalid_dns_settings_are_refused(refusal, variables, expected):
+    assert expected in refusal("egi.secrets.deploy.dns", **variables)
 
 
 @pytest.mark.parametrize(
-    ("given", "sentence"),
+    ("variables", "expected"),
     [
         ({"dyndns_server_secrets": {}}, "no secret for secrets.egi.lab.test, vault.services.lab.test"),
         (
@@ -71,13 +71,13 @@ def test_invalid_dns_settings_are_refused(refusal, given, sentence):
         ),
     ],
 )
-def test_invalid_dyndns_settings_are_refused(refusal, given, sentence):
-    assert sentence in refusal("egi.secrets.deploy.dyndns", **given)
+def test_invalid_dyndns_settings_are_refused(refusal, variables, expected):
+    assert expected in refusal("egi.secrets.deploy.dyndns", **variables)
 
 
 def test_a_root_password_without_readers_is_refused(refusal):
-    said = refusal("egi.secrets.deploy.teams", "--limit", "vm", team_secrets_teams=[TEAM | {"root_readers": []}])
-    assert "Nobody could read the new root password" in said
+    output = refusal("egi.secrets.deploy.teams", "--limit", "vm", team_secrets_teams=[TEAM | {"root_readers": []}])
+    assert "Nobody could read the new root password" in output
 
 
 def test_revoking_the_key_of_an_unknown_node_is_refused(refusal):
@@ -88,14 +88,14 @@ def test_ambiguous_subject_patterns_are_refused(refusal, tmp_path):
     (tmp_path / "team.yml").write_text("user_dns: {hosts: {names-iisas: }}")
     task = {"import_role": {"name": "egi.secrets.vault_config", "tasks_from": "preflight"}}
     (tmp_path / "preflight.yml").write_text(json.dumps([{"hosts": "vault", "gather_facts": False, "tasks": [task]}]))
-    given = {"vault_product": "vault", "vault_config_subjects": ["*-*-*-*-*"], "vault_config_older_folders": True}
-    given |= {"vault_config_user_claim": "voperson_id", "vault_config_web_client_secret": "for this test"}
-    sentences = [
+    variables = {"vault_product": "vault", "vault_config_subjects": ["*-*-*-*-*"], "vault_config_older_folders": True}
+    variables |= {"vault_config_user_claim": "voperson_id", "vault_config_web_client_secret": "for this test"}
+    fragments = [
         "With UUIDs in vault_config_subjects on HashiCorp",
         "With vault_config_older_folders",
         "identifies users by sub",
     ]
 
     for change, expected in [({}, 3), ({"vault_config_plain_subjects": True}, 1), ({"vault_product": "openbao"}, 1)]:
-        said = refusal(tmp_path / "preflight.yml", **given | change)
-        assert [each for each in sentences if each in said] == sentences[-expected:], said
+        output = refusal(tmp_path / "preflight.yml", **variables | change)
+        assert [fragment for fragment in fragments if fragment in output] == fragments[-expected:], output

@@ -287,5 +287,5 @@ def test_a_running_vm_gets_new_values(service, tmp_path):
 
 def test_the_tokens_in_user_data_are_found_and_looked_up(service):
     """The restore has removed all tokens."""
-    done = delivery.run(service, "--wait", str(SAMPLES / "user-data"))
-    assert [line.partition(":")[0] for line in done.stdout.splitlines()] == ["db", "vo"], done.stderr
+    result = delivery.run(service, "--wait", str(SAMPLES / "user-data"))
+    assert [line.partition(":")[0] for line in result.stdout.splitlines()] == ["db", "vo"], result.stderr

@@ -29,8 +29,8 @@ def play(tmp_path):
 
     def run(*arguments):
         command = [Path(sys.executable).with_name("ansible-playbook"), "-i", "inventory", *arguments]
-        done = subprocess.run(command, cwd=tmp_path, env=environment, capture_output=True, text=True, check=False)
-        return done.returncode, " ".join((done.stdout + done.stderr).split())
+        result = subprocess.run(command, cwd=tmp_path, env=environment, capture_output=True, text=True, check=False)
+        return result.returncode, " ".join((result.stdout + result.stderr).split())
 
     return run
 
@@ -74,8 +74,8 @@ def test_a_refusal_names_the_host_the_reason_and_the_runbook(play, command, reas
 
     last_task = output.rpartition("TASK [")[2]
     assert code == 4, output
-    for words in ("Nothing was changed", "cannot reach one", reason, "site-down.md#if-a-playbook-refuses"):
-        assert words in last_task, output
+    for fragment in ("Nothing was changed", "cannot reach one", reason, "site-down.md#if-a-playbook-refuses"):
+        assert fragment in last_task, output
 
 
 @pytest.mark.long

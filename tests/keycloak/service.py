@@ -74,7 +74,7 @@ class Service:
     def web_login(self, user: str, role: str = ""):
         return web_login(self.server, self.url, role, lambda url: self.realm.sign_in(url, user))
 
-    def fedcloud(self, home: Path, *words: str, token: str = "", user: str = "") -> tuple[int, str]:
+    def fedcloud(self, home: Path, *arguments: str, token: str = "", user: str = "") -> tuple[int, str]:
         """Run `fedcloud secret`, and return its exit code and all output. `user` confirms a device code."""
         variables = {
             "PATH": os.environ["PATH"],
@@ -86,7 +86,7 @@ class Service:
             "OIDC_ACCESS_TOKEN": token,
         }
         pipes = {"stdin": subprocess.DEVNULL, "stdout": subprocess.PIPE, "stderr": subprocess.STDOUT}
-        with subprocess.Popen([*COMMAND, "secret", *words], cwd=home, env=variables, text=True, **pipes) as process:
+        with subprocess.Popen([*COMMAND, "secret", *arguments], cwd=home, env=variables, text=True, **pipes) as process:
             try:
                 output = process.stdout.readline()
                 if "user_code" in output:

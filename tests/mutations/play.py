@@ -96,14 +96,18 @@ def play(mutation: Mutation, copy: Path) -> str:
     try:
         if mutation.playbook and (played := run(copy, "ansible-playbook", mutation.playbook)).returncode:
             return f"NOT PLAYED: {mutation.playbook} failed:\n{played.stdout[-1500:]}"
-        done = tests(copy, mutation.test)
+        result = tests(copy, mutation.test)
     finally:
         path.write_text(before)
         if mutation.playbook:
             run(copy, "ansible-playbook", mutation.playbook)
-    if done.returncode == 1:  # 2 and above: pytest could not run it
+    if result.returncode == 1:  # 2 and above: pytest could not run it
         return "caught"
-    return "MISSED" if done.returncode == 0 else f"NOT PLAYED: pytest ended with {done.returncode}:\n{done.stdout[-1500:]}"
+    return (
+        "MISSED"
+        if result.returncode == 0
+        else f"NOT PLAYED: pytest ended with {result.returncode}:\n{result.stdout[-1500:]}"
+    )
 
 
 @contextmanager
@@ -114,9 +118,9 @@ def copies(count: int) -> Iterator[Queue[Path]]:
     changed = subprocess.run(["git", "stash", "create"], cwd=ROOT, capture_output=True, text=True, check=True).stdout.strip()
     free: Queue[Path] = Queue()
     with tempfile.TemporaryDirectory() as folder:
-        made = [Path(folder) / str(number) for number in range(count)]
+        worktrees = [Path(folder) / str(number) for number in range(count)]
         try:
-            for copy in made:
+            for copy in worktrees:
                 make = ["git", "worktree", "add", "--quiet", "--detach", str(copy), changed or "HEAD"]
                 subprocess.run(make, cwd=ROOT, check=True)
                 for name in (".venv", ".cache", ".lab"):
@@ -124,7 +128,7 @@ def copies(count: int) -> Iterator[Queue[Path]]:
                 free.put(copy)
             yield free
         finally:
-            for copy in made:
+            for copy in worktrees:
                 subprocess.run(["git", "worktree", "remove", "--force", copy], cwd=ROOT, check=False)
 
 

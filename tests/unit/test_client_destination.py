@@ -21,10 +21,10 @@ as_root = pytest.mark.skipif(os.geteuid() != 0, reason="needs another user")
 @pytest.fixture
 def file():
     with tempfile.TemporaryDirectory() as name:  # other users cannot enter tmp_path
-        made = Path(name, "svc.key")
-        made.write_text(OLD)
-        made.chmod(0o644)
-        yield made
+        path = Path(name, "svc.key")
+        path.write_text(OLD)
+        path.chmod(0o644)
+        yield path
 
 
 @contextmanager
@@ -106,7 +106,7 @@ def test_a_file_that_is_a_mount_point_can_be_written(file, monkeypatch):
 
 def test_an_acl_is_preserved(file):
     entries = [(1, 6, -1), (2, 4, OTHER), (4, 0, -1), (16, 4, -1), (32, 0, -1)]  # u::rw,u:OTHER:r,g::-,m::r,o::-
-    acl = struct.pack("<I", 2) + b"".join(struct.pack("<HHi", *each) for each in entries)
+    acl = struct.pack("<I", 2) + b"".join(struct.pack("<HHi", *entry) for entry in entries)
     try:
         os.setxattr(file, "system.posix_acl_access", acl)
     except OSError:

@@ -25,7 +25,7 @@ def test_the_default_nodes_are_used_only_for_the_default_service(monkeypatch: py
     monkeypatch.delenv("EGI_SECRETS_NODES", raising=False)
     service = FOR_VM["DEFAULT_SERVICE"]
     addresses = (service, "https://own.test:8200", service + "0", service.replace("https", "http"))
-    assert [len(FOR_VM["nodes_of"](each)) for each in addresses] == [3, 0, 0, 0]
+    assert [len(FOR_VM["nodes_of"](address)) for address in addresses] == [3, 0, 0, 0]
 
 
 def test_an_empty_variable_disables_the_fallback_nodes(monkeypatch: pytest.MonkeyPatch) -> None:

@@ -49,25 +49,25 @@ def text_of(file: Path) -> str:
 @pytest.mark.parametrize("command", list(commands()))
 def test_a_command_works_as_printed(command: str) -> None:
     line = shlex.split(re.sub(r"<\w[^<>]*>", "VALUE", command), comments=True)
-    words = list(itertools.takewhile(lambda word: word not in (">", "|", "&&"), line))
-    program = (PlaybookCLI if words[0] == "ansible-playbook" else AdHocCLI)(words)
+    arguments = list(itertools.takewhile(lambda word: word not in (">", "|", "&&"), line))
+    program = (PlaybookCLI if arguments[0] == "ansible-playbook" else AdHocCLI)(arguments)
     program.init_parser()
     assert program.parser
-    given = program.parser.parse_args(words[1:])
-    in_production = any("lab" not in inventory for inventory in given.inventory or [])
+    parsed = program.parser.parse_args(arguments[1:])
+    in_production = any("lab" not in inventory for inventory in parsed.inventory or [])
 
-    if words[0] == "ansible":
-        assert given.become_ask_pass or not (given.become and in_production), "sudo needs --ask-become-pass"
+    if arguments[0] == "ansible":
+        assert parsed.become_ask_pass or not (parsed.become and in_production), "sudo needs --ask-become-pass"
         return
-    files = [file_of(playbook) for playbook in given.args]
+    files = [file_of(playbook) for playbook in parsed.args]
     text = "".join(map(text_of, files))
-    for option in re.findall(r"(?:^| )(\w+)=", " ".join(given.extra_vars)):
+    for option in re.findall(r"(?:^| )(\w+)=", " ".join(parsed.extra_vars)):
         documented = re.search(rf"^ +{option}:", VARIABLES, re.MULTILINE) or f"{{{{ {option} |" in DEFAULTS
         assert documented or re.search(rf"-e {option}=|\b{option}( \||:| is defined)|['\"]{option}['\"]", text), option
     if in_production:
         names = [str(file.relative_to(ROOT / "playbooks").with_suffix("")) for file in files]
-        assert given.become_ask_pass or "become: true" not in text, "sudo needs --ask-become-pass"
-        assert given.ask_vault_pass or given.vault_password_files or not any(map(ENCRYPTED.fullmatch, names)), (
+        assert parsed.become_ask_pass or "become: true" not in text, "sudo needs --ask-become-pass"
+        assert parsed.ask_vault_pass or parsed.vault_password_files or not any(map(ENCRYPTED.fullmatch, names)), (
             "encrypted values need --ask-vault-pass"
         )
 

@@ -52,26 +52,28 @@ def test_every_make_target_is_valid_shell() -> None:
     makefile = (ROOT / "Makefile").read_text().replace("$(MAKE)", "make")  # make runs lines with $(MAKE) even with -n
     for target in re.findall(r"^([a-z-]+):", makefile, flags=re.MULTILINE):
         command = f"make -n -f - {target} | bash -n"
-        done = subprocess.run(["bash", "-c", command], cwd=ROOT, input=makefile, capture_output=True, text=True, check=False)
-        assert (done.returncode, done.stderr) == (0, ""), target
+        result = subprocess.run(
+            ["bash", "-c", command], cwd=ROOT, input=makefile, capture_output=True, text=True, check=False
+        )
+        assert (result.returncode, result.stderr) == (0, ""), target
 
 
 def test_every_variable_that_is_named_exists() -> None:
-    known = (ROOT / "docs" / "variables.md").read_text()
+    documented = (ROOT / "docs" / "variables.md").read_text()
     pages = [page for page in PAGES if page.is_relative_to(ROOT / "docs") or page.parent == ROOT]
     pages.remove(ROOT / "docs/upgrading.md")  # it lists old names
     named = {name for page in pages for name in re.findall(r"`(vault_\w+)`", page.read_text())}
     roles_and_modules = {path.stem for folder in ("roles", "plugins/modules") for path in (ROOT / folder).iterdir()}
 
-    assert {name for name in named - roles_and_modules if f"`{name}`" not in known} == set()
+    assert {name for name in named - roles_and_modules if f"`{name}`" not in documented} == set()
 
 
 def test_the_command_for_the_redirect_uris_works() -> None:
     page = (ROOT / "docs/runbooks/stand-up.md").read_text()
     found = re.search(r"^ +(ansible -i [^\n]*\\\n[^\n]*)$", page, flags=re.MULTILINE)
     assert found
-    done = subprocess.run(["bash", "-c", found[1]], cwd=ROOT, capture_output=True, text=True, check=False)
-    assert "https://secrets.egi.eu/ui/vault/auth/oidc/oidc/callback" in done.stdout, done.stdout + done.stderr
+    result = subprocess.run(["bash", "-c", found[1]], cwd=ROOT, capture_output=True, text=True, check=False)
+    assert "https://secrets.egi.eu/ui/vault/auth/oidc/oidc/callback" in result.stdout, result.stdout + result.stderr
 
 
 def test_the_list_of_playbooks_that_take_the_lock_is_complete() -> None:
@@ -114,7 +116,9 @@ def test_pages_and_anchors_in_messages_exist() -> None:
     for link in set(re.findall(r"docs/\S+", found)):
         page, _, anchor = link.partition("#")
         headings = re.findall(r"^#+ (.+)", (ROOT / page).read_text(), flags=re.MULTILINE)
-        assert not anchor or anchor in {re.sub(r"[^\w -]", "", each).lower().replace(" ", "-") for each in headings}, link
+        assert not anchor or anchor in {re.sub(r"[^\w -]", "", heading).lower().replace(" ", "-") for heading in headings}, (
+            link
+        )
 
 
 def test_the_map_of_the_code_names_files_and_functions_that_exist():

@@ -14,14 +14,14 @@ from plugins.filter.hosts import raft_members
 from tests.integration.plugins import run_plugin
 
 
-@pytest.mark.parametrize(("names", "told"), [([{"name": "vault.example"}], True), ([], False), (None, False)])
-def test_checkers_are_expected_where_the_inventory_has_names(names: object, told: bool) -> None:
+@pytest.mark.parametrize(("names", "expected"), [([{"name": "vault.example"}], True), ([], False), (None, False)])
+def test_checkers_are_expected_where_the_inventory_has_names(names: object, expected: bool) -> None:
     host = {"vault_node_id": "vault-infn", "site_name": "infn", "endpoint_failover_names": names}
-    assert not any("checker" in todo.what for todo in service_status([host]).todo)  # without a DynDNS service
+    assert not any("checker" in finding.what for finding in service_status([host]).todo)  # without a DynDNS service
     host["endpoint_failover_dyndns_url"] = "https://dyndns.example/nic/update"
     assert service_status([host]).nodes[0].state == "not asked"
     status = service_status([host])
-    assert any("No checker made a check" in todo.what for todo in status.todo) is told
+    assert any("No checker made a check" in finding.what for finding in status.todo) is expected
 
 
 def test_the_status_has_the_aliases() -> None:
@@ -34,7 +34,7 @@ LOST = {"unreachable": True, "msg": "Failed to connect to the host via ssh: No r
 
 
 @pytest.mark.parametrize(
-    ("said", "state", "why"),
+    ("expected", "state", "why"),
     [
         ({}, "not asked", ""),
         ({"vault_server_state_result": LOST, "vault_cluster_member": LOST}, "unreachable", "No route to host"),
@@ -42,8 +42,8 @@ LOST = {"unreachable": True, "msg": "Failed to connect to the host via ssh: No r
         ({"vault_cluster_read_error": "vault_version is missing."}, "failed", "vault_version is missing"),
     ],
 )
-def test_the_reason_for_a_missing_report_is_shown(said: dict[str, object], state: str, why: str) -> None:
-    host = {"vault_node_id": "vault-infn", "site_name": "infn", **said}
+def test_the_reason_for_a_missing_report_is_shown(expected: dict[str, object], state: str, why: str) -> None:
+    host = {"vault_node_id": "vault-infn", "site_name": "infn", **expected}
     (node,) = service_status([host]).nodes
     assert (node.state, node.why) == (state, why)
 
@@ -56,12 +56,12 @@ def test_a_rekey_in_progress_has_its_own_page(damaged: bool, page: str) -> None:
     begun = replace(bundle, serial=1, pending=Pending(RecordedAttempt("a1", 1, bundle.keys.holders), "2026-11-23T00:00:00Z"))
     content = "{}" if damaged else begun.render()
     host = {"vault_node_id": "vault-infn", "site_name": "infn", "vault_cluster_member": {"bundle": content}}
-    todo = service_status([host]).todo
-    assert [each.runbook for each in todo if each.runbook == page] == [page], todo
+    findings = service_status([host]).todo
+    assert [finding.runbook for finding in findings if finding.runbook == page] == [page], findings
 
 
 @pytest.mark.parametrize(
-    ("told", "lock", "noted"),
+    ("expected", "lock", "noted"),
     [
         (None, None, False),
         ({"skipped": True, "changed": False}, None, False),
@@ -71,8 +71,10 @@ def test_a_rekey_in_progress_has_its_own_page(damaged: bool, page: str) -> None:
         ({"msg": "MODULE FAILURE"}, None, True),
     ],
 )
-def test_an_unreadable_lock_does_not_count_as_free(told: dict[str, object] | None, lock: str | None, noted: bool) -> None:
-    status = service_status([], {}, told)
+def test_an_unreadable_lock_does_not_count_as_free(
+    expected: dict[str, object] | None, lock: str | None, noted: bool
+) -> None:
+    status = service_status([], {}, expected)
     assert status.lock == lock
     assert any("could not be read" in note for note in status.notes) is noted
 

@@ -19,21 +19,25 @@ def rendered(role: str, template: str, **variables: Any) -> dict[str, Any]:
 
 
 @pytest.mark.parametrize(
-    ("given", "with_urls", "expected"), [(f"{PROXY}\n", True, PROXY), ("", True, ""), (PROXY, False, None)]
+    ("all_variables", "with_urls", "expected"), [(f"{PROXY}\n", True, PROXY), ("", True, ""), (PROXY, False, None)]
 )
-def test_a_node_has_the_proxy_only_in_the_file_with_the_secret_urls(given, with_urls, expected):
-    variables = {"monitoring_heartbeat_proxy": given, "with_urls": with_urls, "vault_server_check_settings": {}}
+def test_a_node_has_the_proxy_only_in_the_file_with_the_secret_urls(all_variables, with_urls, expected):
+    variables = {"monitoring_heartbeat_proxy": all_variables, "with_urls": with_urls, "vault_server_check_settings": {}}
     assert rendered("monitoring", "settings.json.j2", **variables).get("proxy") == expected
 
 
-@pytest.mark.parametrize(("given", "expected"), [(f"{PROXY}\n", PROXY), ("", None)])
-def test_alertmanager_uses_the_proxy_only_for_its_heartbeat(given, expected):
+@pytest.mark.parametrize(("variables", "expected"), [(f"{PROXY}\n", PROXY), ("", None)])
+def test_alertmanager_uses_the_proxy_only_for_its_heartbeat(variables, expected):
     receivers = rendered(
         "monitoring_server",
         "alertmanager.yml.j2",
-        monitoring_server_heartbeat_proxy=given,
+        monitoring_server_heartbeat_proxy=variables,
         monitoring_server_heartbeat_url="https://heartbeat.example.org/ping",
         monitoring_server_webhook="https://chat.example.org/hook",
     )["receivers"]
-    http = {each["name"]: hook.get("http_config", {}) for each in receivers for hook in each.get("webhook_configs", [])}
+    http = {
+        receiver["name"]: hook.get("http_config", {})
+        for receiver in receivers
+        for hook in receiver.get("webhook_configs", [])
+    }
     assert (http["heartbeat"].get("proxy_url"), http["operators"]) == (expected, {})

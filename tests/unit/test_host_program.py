@@ -27,8 +27,8 @@ def script(file, text):
 
 
 def output(command, **options):
-    done = subprocess.run(command, capture_output=True, text=True, check=False, **options)
-    return (done.stdout or done.stderr).strip()
+    result = subprocess.run(command, capture_output=True, text=True, check=False, **options)
+    return (result.stdout or result.stderr).strip()
 
 
 @pytest.mark.parametrize("program", PROGRAMS)
@@ -57,25 +57,27 @@ def test_only_the_code_of_other_releases_is_deleted(tmp_path):
 def launch(tmp_path):
     """Runs the command of a role through a link. Python, and what would change this machine, only print their arguments."""
 
-    def run(role, *words, uid=0, python="python", **environment):
+    def run(role, *arguments, uid=0, python="python", **environment):
         for name in ("runuser", "systemctl", "python"):
             script(tmp_path / "bin" / name, f'#!/bin/sh\nIFS="|"\necho "{name}|$*"\n')
         script(tmp_path / "bin/id", f"#!/bin/sh\necho {uid}\n")
         loader = DataLoader()
-        known = loader.load_from_file(str(ROOT / "roles" / role / "vars/main.yml"), trusted_as_template=True)
-        known |= {"ansible_managed": "", "ansible_facts": {"egi_secrets_python": python}}
-        templar = Templar(loader, variables=known | {"__host_program_spec": known[f"__{role}_program"]})
+        role_variables = loader.load_from_file(str(ROOT / "roles" / role / "vars/main.yml"), trusted_as_template=True)
+        role_variables |= {"ansible_managed": "", "ansible_facts": {"egi_secrets_python": python}}
+        templar = Templar(loader, variables=role_variables | {"__host_program_spec": role_variables[f"__{role}_program"]})
         settings = templar.template(trust_as_template((ROLE / "templates/launcher.conf.j2").read_text()))
         script(tmp_path / "lib/command/launcher.conf", settings)
         text = (ROLE / "files/launcher").read_text().replace("/usr/local", str(tmp_path)).replace("/usr/sbin/", "")
         (tmp_path / "link").symlink_to(script(tmp_path / "bin/command", text))
-        return output(["./link", *words], cwd=tmp_path, env={"PATH": f"{tmp_path}/bin:{os.environ['PATH']}", **environment})
+        return output(
+            ["./link", *arguments], cwd=tmp_path, env={"PATH": f"{tmp_path}/bin:{os.environ['PATH']}", **environment}
+        )
 
     return run
 
 
 @pytest.mark.parametrize(
-    ("role", "words", "expected"),
+    ("role", "command_line", "expected"),
     [
         ("team_secrets", "", "runuser -u team-watch -g team-watch -G adm -- ./link"),
         ("backup", "keys a --create", "runuser -u secrets-backup -- ./link keys a --create"),
@@ -87,8 +89,8 @@ def launch(tmp_path):
         ("team_host", "run", "python"),
     ],
 )
-def test_the_launcher_selects_the_user_when_root_runs_a_command(launch, role, words, expected):
-    assert launch(role, *words.split()).startswith(expected.replace(" ", "|"))
+def test_the_launcher_selects_the_user_when_root_runs_a_command(launch, role, command_line, expected):
+    assert launch(role, *command_line.split()).startswith(expected.replace(" ", "|"))
 
 
 def test_the_user_of_the_service_runs_the_command_with_the_arguments_as_typed(launch):

@@ -84,8 +84,8 @@ def test_the_role_accepts_the_inventory(name: str, role: str) -> None:
     hosts = inventory(name).hosts(GROUPS.get(role, "vault"))
     for host in hosts:
         variables = inventory(name).variables(host)
-        given = inventory(name).templar(host).template({key: variables[key] for key in spec.keys() & variables.keys()})
-        assert ArgumentSpecValidator(spec).validate(given).error_messages == []
+        values = inventory(name).templar(host).template({key: variables[key] for key in spec.keys() & variables.keys()})
+        assert ArgumentSpecValidator(spec).validate(values).error_messages == []
     assert hosts or role in GROUPS
 
 

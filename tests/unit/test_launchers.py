@@ -86,23 +86,23 @@ class Host:
         file.chmod(0o755)
         return file
 
-    def run(self, launcher: str, *words: str, uid: int, **variables: object) -> str:
+    def run(self, launcher: str, *arguments: str, uid: int, **variables: object) -> str:
         source, loader = ROOT / "roles" / launcher, DataLoader()
-        known = {
+        role_variables = {
             **loader.load_from_file(str(source.parents[1] / "vars/main.yml"), trusted_as_template=True),
             "ansible_managed": "Ansible",
             "ansible_facts": {"egi_secrets_python": str(self.directory / "bin/python")},
             **variables,
         }
-        text = Templar(loader, variables=known).template(trust_as_template(source.read_text()))
+        text = Templar(loader, variables=role_variables).template(trust_as_template(source.read_text()))
         text = re.sub(r"/usr/sbin/(?=runuser)|/opt/dyndns/current/bin/", "", text)
         text = text.replace("/etc/dyndns/dump.conf", os.devnull)
         self.script("command", text.replace("/var/backups/dyndns", str(self.directory)))
         environment = {"PATH": f"{self.directory}/bin:{os.environ['PATH']}", "AS_UID": str(uid), "PYTHONPATH": ":/own"}
-        done = subprocess.run(
-            ["./command", *words], cwd=self.directory, env=environment, capture_output=True, text=True, check=False
+        result = subprocess.run(
+            ["./command", *arguments], cwd=self.directory, env=environment, capture_output=True, text=True, check=False
         )
-        return (done.stdout or done.stderr).strip()
+        return (result.stdout or result.stderr).strip()
 
 
 @pytest.fixture
@@ -120,11 +120,13 @@ USERS_DNS = [
 ]
 
 
-@pytest.mark.parametrize(("launcher", "words", "expected"), AS_ROOT + USERS_DNS)
-def test_root_does_not_run_the_command_of_a_service_itself(host: Host, launcher: str, words: str, expected: str) -> None:
-    assert host.run(launcher, *words.split(), uid=0).startswith(expected)
+@pytest.mark.parametrize(("launcher", "command_line", "expected"), AS_ROOT + USERS_DNS)
+def test_root_does_not_run_the_command_of_a_service_itself(
+    host: Host, launcher: str, command_line: str, expected: str
+) -> None:
+    assert host.run(launcher, *command_line.split(), uid=0).startswith(expected)
 
 
-@pytest.mark.parametrize(("launcher", "words"), [each[:2] for each in AS_ROOT])
-def test_the_user_of_the_service_runs_the_command(host: Host, launcher: str, words: str) -> None:
-    assert host.run(launcher, *words.split(), uid=999).startswith(("python ", "pg_dump "))
+@pytest.mark.parametrize(("launcher", "command_line"), [each[:2] for each in AS_ROOT])
+def test_the_user_of_the_service_runs_the_command(host: Host, launcher: str, command_line: str) -> None:
+    assert host.run(launcher, *command_line.split(), uid=999).startswith(("python ", "pg_dump "))

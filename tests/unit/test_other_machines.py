@@ -14,7 +14,7 @@ PYTHON_3_15 = f'exec {sys.executable} -c "import sys; sys.version_info = (3, 15,
 
 
 @pytest.mark.parametrize(
-    ("target", "machine", "said"),
+    ("target", "machine", "expected"),
     [
         ("demo", "Darwin arm64", "this is Darwin arm64"),
         ("test", "Linux aarch64", "this is Linux aarch64"),
@@ -24,16 +24,16 @@ PYTHON_3_15 = f'exec {sys.executable} -c "import sys; sys.version_info = (3, 15,
         ("test", "Linux x86_64", "is not Python 3.11, 3.12, 3.13 or 3.14"),
     ],
 )
-def test_make_refuses_in_one_line(tmp_path, target, machine, said):
+def test_make_refuses_in_one_line(tmp_path, target, machine, expected):
     for name, script in {"uname": f"echo {machine}", "id": "echo 1000", "python3": PYTHON_3_15}.items():
         (tmp_path / name).write_text(f"#!/bin/sh\n{script}\n")
         (tmp_path / name).chmod(0o755)
     command = [shutil.which("make"), target, "PYTHON=python3", f"VENV={tmp_path}/new/venv", f"CACHE={tmp_path}/new"]
 
-    done = subprocess.run(command, cwd=ROOT, env={"PATH": str(tmp_path)}, capture_output=True, text=True, check=False)
+    result = subprocess.run(command, cwd=ROOT, env={"PATH": str(tmp_path)}, capture_output=True, text=True, check=False)
 
-    ours, _of_make = done.stderr.splitlines()
-    assert said in ours
+    ours, _of_make = result.stderr.splitlines()
+    assert expected in ours
     assert not (tmp_path / "new").exists()
 
 

@@ -80,9 +80,9 @@ def test_an_edit_during_the_run_does_not_affect_the_run(run, checkout):
 def test_a_skipped_test_fails_the_part(tmp_path):
     (tmp_path / "test_one.py").write_text("import pytest\ndef test_it(): pytest.skip('no browser')\n")
 
-    done = subprocess.run(
+    result = subprocess.run(
         [sys.executable, "-m", "pytest", "-p", "shared.no_skips"],
         cwd=tmp_path, env=os.environ | {"PYTEST_DISABLE_PLUGIN_AUTOLOAD": "1"}, capture_output=True, text=True, check=False,
     )  # fmt: skip
 
-    assert (done.returncode, "no browser" in done.stdout) == (1, True)
+    assert (result.returncode, "no browser" in result.stdout) == (1, True)

@@ -37,7 +37,7 @@ def test_the_password_is_found(entry, password, notes):
 
 
 @pytest.mark.parametrize(
-    ("entry", "words"),
+    ("entry", "expected"),
     [
         (b"\npw\n", "is empty"),
         (b"GOPASS-SECRET-1.0\nUser: ada\n\nPassword: in the text\n", "is empty"),
@@ -52,8 +52,8 @@ def test_the_password_is_found(entry, password, notes):
         (b"portal\nPassword: pw\n", "another password"),
     ],
 )
-def test_a_password_that_may_be_wrong_gets_a_warning(entry, words):
-    assert words in program.doubt_about(program.fields_of(entry))
+def test_a_password_that_may_be_wrong_gets_a_warning(entry, expected):
+    assert expected in program.doubt_about(program.fields_of(entry))
 
 
 @pytest.mark.parametrize("encoding", ["utf-8", "utf-8-sig", "utf-16"])
@@ -98,9 +98,9 @@ def test_a_folder_that_cannot_be_read_is_named(top, mode, named):
     (top / "b").chmod(mode)
     as_user = ["setpriv", "--bounding-set=-all", "--inh-caps=-all"] if os.geteuid() == 0 else []
     code = f"import runpy, pathlib; print(*runpy.run_path('{FILE}')['Store'](pathlib.Path(), []).problems)"
-    said = subprocess.check_output([*as_user, sys.executable, "-c", code], cwd=top, text=True)
+    output = subprocess.check_output([*as_user, sys.executable, "-c", code], cwd=top, text=True)
     (top / "b").chmod(0o700)
-    assert said == f"{named} cannot be read: Permission denied\n"
+    assert output == f"{named} cannot be read: Permission denied\n"
 
 
 @pytest.mark.parametrize(
@@ -115,9 +115,9 @@ def test_a_folder_that_cannot_be_read_is_named(top, mode, named):
 def test_links_are_named_and_no_loop_is_followed(top, capsys, links, copies):
     for name, target in links.items():
         (top / name).symlink_to(target)
-    store, said = program.Store(top, []), capsys.readouterr().err
+    store, stderr = program.Store(top, []), capsys.readouterr().err
     assert (set(store.files), store.problems) == (ALL | copies, [])
-    assert all(f"Warning: {name} is a link" in said for name in links)
+    assert all(f"Warning: {name} is a link" in stderr for name in links)
 
 
 def test_a_file_that_is_not_an_entry_is_reported(top, capsys):

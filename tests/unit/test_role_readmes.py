@@ -30,4 +30,4 @@ def test_readme_links_lead_to_installed_files(role):
         assert not any(fnmatch(str(each), pattern) for each in (path, *path.parents) for pattern in NOT_INSTALLED), link
         if anchor:
             headings = re.findall(r"(?m)^#+ (.+)", (ROOT / path).read_text())
-            assert anchor in {re.sub(r"[^\w -]", "", each).lower().replace(" ", "-") for each in headings}, link
+            assert anchor in {re.sub(r"[^\w -]", "", heading).lower().replace(" ", "-") for heading in headings}, link

@@ -16,10 +16,10 @@ def value(role: str, name: str, **facts: Any) -> Any:
 
 
 @pytest.mark.parametrize(
-    ("server", "answers"), [(None, False), ({"health": None}, False), ({"health": {"sealed": True}}, True)], ids=str
+    ("server", "responds"), [(None, False), ({"health": None}, False), ({"health": {"sealed": True}}, True)], ids=str
 )
-def test_a_process_that_does_not_respond_counts_as_stopped(server: dict[str, Any] | None, answers: bool) -> None:
-    assert value("rolling_restart", "server_answers", vault_server_state={"running": True, "server": server}) is answers
+def test_a_process_that_does_not_respond_counts_as_stopped(server: dict[str, Any] | None, responds: bool) -> None:
+    assert value("rolling_restart", "server_answers", vault_server_state={"running": True, "server": server}) is responds
 
 
 def test_only_holds_of_others_on_present_sites_stop_a_restart() -> None:

@@ -100,5 +100,5 @@ def test_only_a_cluster_that_waits_for_shares_is_left_unconfigured(servers: list
     hosts = {f"n{number}": {"vault_config_member": {"server": server}} for number, server in enumerate(servers)}
     play: dict[str, Any] = {"hostvars": hosts, "ansible_play_hosts": list(hosts), "groups": {"vault": list(hosts)}}
     text = variables_of("vault_config")["__vault_config_not_ready"]
-    said = render(text, role="vault_config", vault_config_issuer="https://provider.test", **play)
-    assert bool(said) is skipped
+    messages = render(text, role="vault_config", vault_config_issuer="https://provider.test", **play)
+    assert bool(messages) is skipped

@@ -30,6 +30,6 @@ def test_each_ignored_file_is_named(tmp_path, files):
     places = [("group_vars", "all"), ("group_vars", "vault"), ("host_vars", "one.test")]
     read = {Path(each) for kind, name in places for each in DataLoader().find_vars_files(str(tmp_path / kind), name)}
 
-    named = {Path(sentence.split()[2].rstrip(",")) for sentence in unread_files.variables([str(tmp_path)], GROUPS)}
+    named = {Path(message.split()[2].rstrip(",")) for message in unread_files.variables([str(tmp_path)], GROUPS)}
 
-    assert named == {each for each in tmp_path.rglob("*") if each.is_file()} - read
+    assert named == {path for path in tmp_path.rglob("*") if path.is_file()} - read

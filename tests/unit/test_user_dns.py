@@ -22,7 +22,7 @@ def test_names_that_can_be_registered(name):
 
 
 @pytest.mark.parametrize(
-    ("name", "said"),
+    ("name", "expected"),
     [
         *[
             (each, "1 to 63")
@@ -35,8 +35,8 @@ def test_names_that_can_be_registered(name):
         *[(each, "looks like the reserved") for each in ("1ogin", "log-in", "rnail", "vvww", "p0rtal", "eg1")],
     ],
 )
-def test_names_that_are_refused(name, said):
-    with pytest.raises(RefusedError, match=said):
+def test_names_that_are_refused(name, expected):
+    with pytest.raises(RefusedError, match=expected):
         rules.check_name(name, "vm.example.net", ["portal"])
 
 

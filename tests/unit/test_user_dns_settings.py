@@ -48,7 +48,7 @@ def test_valid_settings_are_accepted(problems, settings):
 
 
 @pytest.mark.parametrize(
-    ("settings", "says"),
+    ("settings", "expected"),
     [
         (domain(name="VM.example.org"), "must be a DNS name in lower case"),
         ({"name": "dns.vm.example.org"}, "contains dns.vm.example.org, a name of this service"),
@@ -83,15 +83,15 @@ def test_valid_settings_are_accepted(problems, settings):
         ({"hosts_per_user": "0"}, "must be at least 1"),
     ],
 )
-def test_a_mistake_gives_one_message_without_a_secret(problems, settings, says):
+def test_a_mistake_gives_one_message_without_a_secret(problems, settings, expected):
     (message,) = problems(settings)
 
-    assert says in message
+    assert expected in message
     assert "hidden" not in message
 
 
 @pytest.mark.parametrize(
-    ("groups", "says"),
+    ("groups", "expected"),
     [
         ({"user_dns": {"hosts": {"names": {}, "second": {}}}}, "has 2 hosts"),
         ({"dyndns": {"hosts": {"names": {}}}}, "names is in the groups user_dns and dyndns"),
@@ -99,7 +99,7 @@ def test_a_mistake_gives_one_message_without_a_secret(problems, settings, says):
         ({"all": {"vars": {"endpoint_names": [{"name": "vault.vm.example.org"}]}}}, "contains vault.vm.example.org"),
     ],
 )
-def test_user_dns_has_one_host_and_shares_nothing_with_the_service(problems, groups, says):
+def test_user_dns_has_one_host_and_shares_nothing_with_the_service(problems, groups, expected):
     (message,) = problems({}, **groups)
 
-    assert says in message
+    assert expected in message

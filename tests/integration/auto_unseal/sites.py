@@ -28,8 +28,8 @@ class Site:
         self.name, self.directory, self.state = name, directory, directory / "state"
         self.ahead = 0  # clock offset in seconds, for processes that start later
         self.processes: dict[str, subprocess.Popen[bytes]] = {}
-        for each in ("tang", "holds"):
-            (self.state / each).mkdir(parents=True)
+        for subdirectory in ("tang", "holds"):
+            (self.state / subdirectory).mkdir(parents=True)
         paths = {each: directory / each for each in ("state", "runtime", "metrics", "bundle", "recovery", "rollback")}
         paths |= {"socket": server / "bao.sock", "raft_log": server / "raft/raft/raft.db"}
         self.settings: dict[str, Any] = {"paths": {key: str(path) for key, path in paths.items()}}
@@ -61,9 +61,9 @@ class Site:
         return subprocess.run(**self._command(*arguments), input=stdin, capture_output=True, text=True, check=False)
 
     def must(self, *arguments: str, stdin: str = "") -> str:
-        done = self.run(*arguments, stdin=stdin)
-        assert done.returncode == 0, done.stdout + done.stderr
-        return done.stdout
+        result = self.run(*arguments, stdin=stdin)
+        assert result.returncode == 0, result.stdout + result.stderr
+        return result.stdout
 
     def start(self, command: str) -> None:
         with (self.directory / f"{command}.log").open("ab") as log:

@@ -38,8 +38,8 @@ class _Answering(http.server.BaseHTTPRequestHandler):
 
 @pytest.fixture
 def sites(tmp_path) -> Iterator[Sites]:
-    with sites_with_keys(tmp_path) as made:
-        yield made
+    with sites_with_keys(tmp_path) as sites:
+        yield sites
 
 
 @pytest.fixture
@@ -52,11 +52,11 @@ def server(sites, tmp_path) -> Iterator[Sealed]:
     (site.state / "allowed").touch()
     shares = [{"fingerprint": site.key["fingerprint"], "message": "gQ=="}] * 3
     (site.directory / "bundle").write_text(json.dumps({"threshold": 2, "shares": shares}))
-    with Sealed(str(tmp_path / "n1/bao.sock"), _Answering) as made:
-        made.answer = {"sealed": True, "t": 2, "n": 3}
-        threading.Thread(target=made.serve_forever, daemon=True).start()
-        yield made
-        made.shutdown()
+    with Sealed(str(tmp_path / "n1/bao.sock"), _Answering) as server:
+        server.answer = {"sealed": True, "t": 2, "n": 3}
+        threading.Thread(target=server.serve_forever, daemon=True).start()
+        yield server
+        server.shutdown()
 
 
 def obstacle(site: Site) -> str:

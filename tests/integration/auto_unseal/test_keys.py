@@ -22,8 +22,8 @@ pytestmark = pytest.mark.long
 
 @pytest.fixture
 def sites(tmp_path) -> Iterator[Sites]:
-    with sites_with_keys(tmp_path) as made:
-        yield made
+    with sites_with_keys(tmp_path) as sites:
+        yield sites
 
 
 def opens(site: Site, *helpers: str, key: node_key.NodeKey | None = None) -> bool:
@@ -44,7 +44,7 @@ def test_each_other_site_can_decrypt_the_key_and_logs_it_and_no_files_are_left(s
     assert (opens(sites["n1"], "n2"), opens(sites["n1"], "n3")) == (True, True)
     assert sites.releases("n1") == before + 2
     assert f"Released the key of n1 to {ADDRESSES['n1']}." in sites["n3"].log("serve")
-    assert [each.name for each in (sites["n1"].directory / "runtime").iterdir()] == ["lock"]
+    assert [path.name for path in (sites["n1"].directory / "runtime").iterdir()] == ["lock"]
     processes = subprocess.run(["ps", "-eo", "args"], capture_output=True, text=True, check=True).stdout
     assert f"{sites['n1'].directory}/runtime" not in processes
     assert sites.bind() == {"n1": [], "n2": [], "n3": []}
@@ -67,7 +67,7 @@ def test_invalid_requests_of_a_member_decrypt_no_key(sites):
     path, before = f"/rec/{node_key.read(sites['n1'].state / 'key.json').key_ids['n2']}", sites.releases("n1")
     requests = [("POST", path, "no key"), ("POST", path, "x" * 3000), ("GET", path), ("POST", "/rec/../n3"), ("GET", "/adv")]
 
-    assert [sites["n2"].ask(ADDRESSES["n1"], *each) for each in requests] == [400, 400, 404, 404, 404]
+    assert [sites["n2"].ask(ADDRESSES["n1"], *request) for request in requests] == [400, 400, 404, 404, 404]
     assert sites.releases("n1") == before
 
 
@@ -75,7 +75,7 @@ def test_a_member_can_change_only_its_own_pause_and_others_cannot(sites):
     kept = sites["n2"].state / "holds"
     assert [sites["n2"].ask(each, "PUT", "/hold") for each in (STRANGER, ADDRESSES["n1"])] == [403, 200]
     assert [sites["n2"].ask(each, "DELETE", "/hold") for each in (STRANGER, ADDRESSES["n3"])] == [403, 200]
-    assert [each.name for each in kept.iterdir()] == ["n1"]
+    assert [path.name for path in kept.iterdir()] == ["n1"]
 
     sites["n2"].ask(ADDRESSES["n1"], "DELETE", "/hold")
 
@@ -118,11 +118,11 @@ def test_a_key_is_not_stored_if_a_tang_cannot_be_reached(sites):
     (sites["n1"].state / "key.json").unlink()
     sites["n3"].stop()
 
-    done = sites["n1"].run("bind", stdin=sites.advertise())
+    result = sites["n1"].run("bind", stdin=sites.advertise())
 
-    assert done.returncode == 2
-    assert "The tang server of n3 at 127.0.0.13" in done.stderr
-    assert "firewalls allow port" in done.stderr
+    assert result.returncode == 2
+    assert "The tang server of n3 at 127.0.0.13" in result.stderr
+    assert "firewalls allow port" in result.stderr
     assert not (sites["n1"].state / "key.json").exists()
 
 

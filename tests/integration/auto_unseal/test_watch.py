@@ -41,10 +41,10 @@ class Service:
         return {"nodes": nodes, "auto_unseal": True, "risk_accepted": True}
 
     def replace_shares(self, *operators: str, **options: Any) -> str:
-        told = self.rekey.run(*operators or ("alice", "bob"), **options)
+        messages = self.rekey.run(*operators or ("alice", "bob"), **options)
         for site in self.sites.values():
             (site.directory / "bundle").write_text(self.ceremony.bundle_file.read_text())
-        return told
+        return messages
 
     def power_off(self, *names: str) -> None:
         for name in names:
@@ -140,7 +140,7 @@ def test_nodes_unseal_after_all_reboot_and_while_one_site_is_down(service):
     service.await_unsealed("n2")
 
     wait_for(lambda: "active" in [service.ceremony.api(service.cluster[each]).health().role for each in ("n1", "n2")], 60)
-    active = next(each for each in service.cluster.servers if service.ceremony.api(each).health().role == "active")
+    active = next(server for server in service.cluster.servers if service.ceremony.api(server).health().role == "active")
     assert service.ceremony.client(active).read("sys/policies/acl/kept")["policy"] == "# written before"
     metrics = service.sites["n2"].directory / "metrics"
     wait_for(lambda: "secrets_auto_unseal_last_hour 2" in metrics.read_text(), 30, metrics.read_text)

@@ -110,16 +110,16 @@ def node(request, tmp_path_factory):
         (home / "approle/secret-id").write_text(root.write(f"{role}/secret-id", {})["data"]["secret_id"])
         (home / "ca.crt").write_text(server.ca_file.read_text())
         members = tuple(Member(name, server.url, "127.0.0.1") for name in ("one", "two", "three"))
-        known = Settings("one", home, home, home, 1, 1, 1, 1, 1, members, directory=home)
+        settings = Settings("one", home, home, home, 1, 1, 1, 1, 1, members, directory=home)
         sizes = {"person": MB, "vo": MB, "hourly": 20 * MB, "reserve": 1, "largest": 2**20, "audit": 1000 * MB}
         places = {"audit_file": home / "logs/audit.log", "data_dir": home, "state": home, "metrics": home}
         limits = Limits("one", 15, exceptions={}, audit_days=60, socket=server.socket, **sizes, **places)
-        made = Node(service, known, limits, clock)
+        node = Node(service, settings, limits, clock)
         for number in range(4):
             root.write(f"secrets/{OLD}/{number}", LARGE)
-        assert made.check() == {}
-        audit_log.AuditLog(made.limits).run()
-        yield made
+        assert node.check() == {}
+        audit_log.AuditLog(node.limits).run()
+        yield node
 
 
 def test_a_user_over_quota_is_blocked_for_each_auth_method_until_they_delete_data(node):
@@ -131,7 +131,7 @@ def test_a_user_over_quota_is_blocked_for_each_auth_method_until_they_delete_dat
     writes = [(token, f"secrets/{each}/more", SMALL) for token in logins for each in (folder, "ada@egi.eu")]
 
     assert node.check()[folder] == "stored"
-    assert not any(node.writes(*each) for each in writes)
+    assert not any(node.writes(*write) for write in writes)
     assert (node.client(ada).read(f"secrets/{folder}/large"), node.client(ada).names(f"secrets/{folder}/")) == (
         LARGE,
         ["large"],
@@ -140,12 +140,12 @@ def test_a_user_over_quota_is_blocked_for_each_auth_method_until_they_delete_dat
     assert node.writes(locker, "cubbyhole/a") and node.writes(ada, "auth/token/create", LOCKER)
     with pytest.raises(RefusedError, match="403"):
         node.client(locker).read(f"secrets/{folder}/large")
-    assert [each.alert for each in node.todo() if folder in each.what] == ["SecretsOverBudget"]
+    assert [finding.alert for finding in node.todo() if folder in finding.what] == ["SecretsOverBudget"]
     assert f'folder="{folder}",reason="stored"' in (node.limits.metrics / "budgets/metrics.prom").read_text()
 
     node.client(ada).delete(f"secrets/{folder}/large")
     assert folder not in node.check()
-    assert all(node.writes(*each) for each in writes)
+    assert all(node.writes(*write) for write in writes)
 
 
 def test_a_blocked_vo_does_not_block_the_folders_of_its_members(node):
@@ -170,7 +170,7 @@ def test_a_write_loop_in_a_vo_blocks_only_that_user_in_that_vo(node):
     assert node.check(hourly=3 * MB)[folder] == "written"
     assert not node.writes(looper, place)
     assert node.writes(other, place) and node.writes(looper, f"secrets/{folder}/a")
-    assert any(f"Writes of {folder} to vos/{VO} are refused" in each.what for each in node.todo())
+    assert any(f"Writes of {folder} to vos/{VO} are refused" in finding.what for finding in node.todo())
     node.clock.ahead += 3600
     assert (folder in node.check(hourly=3 * MB), node.writes(looper, place)) == (False, True)
 
@@ -188,7 +188,7 @@ def test_locker_writes_count_towards_the_owners_quota_for_a_day(node):
     (folder, owner), (others, other) = node.person(), node.person()
     assert all(node.writes(node.service.locker(owner), "cubbyhole/job", {"value": "x" * 80_000}) for _ in range(10))
     lockers = [node.service.locker(other) for _ in range(2)]
-    assert all(node.writes(each, "cubbyhole/job", LARGE) for each in lockers)
+    assert all(node.writes(locker, "cubbyhole/job", LARGE) for locker in lockers)
 
     assert node.check().keys() & {folder, others} == {others}
     assert not (node.writes(lockers[0], "cubbyhole/a") or node.writes(other, "auth/token/create", LOCKER))
@@ -257,7 +257,7 @@ def test_wrapped_responses_of_estimated_size_suspend_only_lockers(node):
     assert not node.writes(owner, "auth/token/create", LOCKER)
     assert node.send(owner, "GET", own, wrap="1h").ok and node.writes(owner, own)
     assert "egi-secrets-paused-lockers" in node.client(owner).read("auth/token/lookup-self")["identity_policies"]
-    assert any(f"The lockers of {folder} are suspended" in each.what for each in node.todo())
+    assert any(f"The lockers of {folder} are suspended" in finding.what for finding in node.todo())
     node.later(DAY)
     assert (folder in node.check(), node.client(locker).read("cubbyhole/a")) == (False, SMALL)
 
@@ -300,16 +300,16 @@ def test_low_disk_space_blocks_only_the_writes_of_users(node):
     node.check(reserve=10**18)
     folder, newcomer = node.person()
     writes = [(newcomer, f"secrets/{folder}/a"), (locker, "cubbyhole/a"), (member, f"secrets/vos/{VO}/c")]
-    assert not any(node.writes(*each) for each in writes)
+    assert not any(node.writes(*write) for write in writes)
     assert node.client(member).read("secrets/users/ben@egi.eu/a") == SMALL
     assert node.writes(service.persona("operator"), "operations/data/holds/a", {"data": SMALL})
     assert node.writes(service.persona("checker"), "operations/data/failover/a", {"data": SMALL})
-    assert "SecretsWritesStopped" in [each.alert for each in node.todo()]
+    assert "SecretsWritesStopped" in [finding.alert for finding in node.todo()]
     drift = service.server.run(service.declared, check_mode=True, find_grants=True).succeeded()
     assert (drift["plan"], drift["grants"]) == ([], [])
 
     node.check()
-    assert all(node.writes(*each) for each in writes)
+    assert all(node.writes(*write) for write in writes)
 
 
 def test_low_disk_space_on_both_standbys_blocks_users_but_on_one_does_not(node):
@@ -403,8 +403,8 @@ def test_audit_log_rotation_loses_no_entry_and_writes_still_count_towards_quotas
     names += flood(node, 1)
 
     files = audit_files.since(node.limits.audit_file, 0)
-    logged = b"".join(audit_files.opened(each).read() for each in files)
-    assert ([each.suffix for each in files], all(name.encode() in logged for name in names[::10])) == ([".gz", ".log"], True)
+    logged = b"".join(audit_files.opened(file).read() for file in files)
+    assert ([file.suffix for file in files], all(name.encode() in logged for name in names[::10])) == ([".gz", ".log"], True)
     assert folder in node.check()
 
 
@@ -416,8 +416,8 @@ def test_a_flood_is_reported_before_its_files_are_deleted_and_older_logs_are_kep
         assert len(alerts) < 20
         flood(node, 2)
         limit_audit(node, audit=6 * MB)
-        alerts += [each.alert for each in node.todo() if "Audit" in each.alert] or [""]
-        assert sum(each.stat().st_size for each in logs.iterdir() if each != old) <= 6 * MB
+        alerts += [finding.alert for finding in node.todo() if "Audit" in finding.alert] or [""]
+        assert sum(path.stat().st_size for path in logs.iterdir() if path != old) <= 6 * MB
     assert (alerts.count("SecretsAuditLarge") > 1, old.exists()) == (True, True)
 
     monkeypatch.setattr(settings, "free", lambda _: 0)

@@ -58,7 +58,7 @@ class Nodes:
         self.client(name).write("sys/unseal", {"key": self.server.share})
 
     def active(self):
-        apis = [Api(self.known, each) for each in self.known.members]
+        apis = [Api(self.known, member) for member in self.known.members]
         return [api.node for api in apis if api.leader().get("is_self")]
 
 
@@ -69,18 +69,18 @@ def started(tmp_path_factory):
     try:
         server = Configured.start(cluster, REPOSITORY / "files/policies")
         wanted = declared(server.provider, budgets=True, services=[{"name": "backup", "addresses": [LOOPBACK]}])
-        server.run(wanted | {"roles": [each for each in wanted["roles"] if each["name"] != "backup"]}).succeeded()
+        server.run(wanted | {"roles": [role for role in wanted["roles"] if role["name"] != "backup"]}).succeeded()
         root, role = server.client(), "auth/approle/role/backup"
         (home / "approle").mkdir()
         (home / "approle/role-id").write_text(root.read(f"{role}/role-id")["role_id"])
         (home / "approle/secret-id").write_text(root.write(f"{role}/secret-id", {})["data"]["secret_id"])
-        members = tuple(Member(each.name, each.url, LOOPBACK) for each in cluster.servers)
-        made = Nodes(server, Settings("one", home, home, home, 1, 1, 1, 1, 1, members, directory=home), {})
+        members = tuple(Member(server.name, server.url, LOOPBACK) for server in cluster.servers)
+        nodes = Nodes(server, Settings("one", home, home, home, 1, 1, 1, 1, 1, members, directory=home), {})
         for name in NODES:
             (cluster[name].directory / "budgets").mkdir()
-            wait_for(lambda name=name: made.client(name).request("GET", "sys/seal-status")["initialized"], 120)
-            made.unseal(name)
-        yield made
+            wait_for(lambda name=name: nodes.client(name).request("GET", "sys/seal-status")["initialized"], 120)
+            nodes.unseal(name)
+        yield nodes
     finally:
         cluster.stop()
 
@@ -101,8 +101,8 @@ def stays(nodes, name="one"):
     report = nodes.check(name)
     assert (report["everybody"], nodes.active()) == (True, [name])
     jobs = {"budgets": report, "audit-limit": {"checked": time.time()}}
-    (todo,) = limits_todo({name: {"now": time.time(), "limits": jobs}}, has_leader=True)
-    return todo.what
+    (finding,) = limits_todo({name: {"now": time.time(), "limits": jobs}}, has_leader=True)
+    return finding.what
 
 
 @pytest.mark.parametrize("free", [RESERVE - 1, RESERVE + 1])
@@ -115,9 +115,9 @@ def test_no_step_down_if_another_node_lacks_disk_space(nodes, free):
 @pytest.mark.parametrize("content", [{"until": 2**33}, {"of": "another release"}])
 def test_no_step_down_while_a_run_holds_the_lock(nodes, content):
     nodes.client().write(LOCK, {"data": content})
-    said = stays(nodes)
+    message = stays(nodes)
     nodes.client().write(LOCK, {"data": {"until": 1}})
-    assert "holds the lock" in said
+    assert "holds the lock" in message
 
 
 def test_no_step_down_if_a_standby_cannot_take_over(nodes):
@@ -129,9 +129,9 @@ def test_no_step_down_if_a_standby_cannot_take_over(nodes):
 
 def test_no_step_down_during_a_rekey(nodes):
     nodes.client().write("sys/rotate/root/init", {"secret_shares": 1, "secret_threshold": 1})
-    said = stays(nodes)
+    message = stays(nodes)
     nodes.client().delete("sys/rotate/root/init")
-    assert "a rekey is in progress" in said
+    assert "a rekey is in progress" in message
 
 
 def test_no_step_down_if_another_node_is_down(nodes):
@@ -140,9 +140,9 @@ def test_no_step_down_if_another_node_is_down(nodes):
     nodes.server.cluster["two"].start()
     nodes.server.cluster["two"].wait_for_port()
     assert nodes.check("two")["told"] == {}, "a sealed node tells nothing, and its job does not fail"
-    said = stays(nodes)
+    message = stays(nodes)
     nodes.unseal("two")
-    assert "two is not a healthy voter" in said
+    assert "two is not a healthy voter" in message
 
 
 def test_a_step_down_blocks_no_writes_and_happens_at_most_once_an_hour(nodes):

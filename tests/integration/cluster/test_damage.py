@@ -29,14 +29,14 @@ def three(tmp_path_factory: pytest.TempPathFactory, authority: Authority, people
     servers = Cluster(directory / "servers", ["n1", "n2", "n3"], authority)
     servers.start()
     try:
-        made = Ceremony(servers, people, directory / "controller")
+        ceremony = Ceremony(servers, people, directory / "controller")
         assert damage_of(servers["n3"]) is None, "it has not joined"
-        made.stand_up()
+        ceremony.stand_up()
         wait_for(lambda: b"core/keyring" in (servers["n3"].directory / "raft/vault.db").read_bytes(), 60)
         assert damage_of(servers["n3"]) is None
         servers["n3"].kill()
         (servers["n3"].directory / "raft").rename(servers["n3"].directory / "good")
-        yield made
+        yield ceremony
     finally:
         servers.stop()
 

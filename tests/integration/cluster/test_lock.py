@@ -57,9 +57,9 @@ def service(tmp_path_factory: pytest.TempPathFactory) -> Iterator[Configured]:
     directory = tmp_path_factory.mktemp("service")
     cluster = Cluster(directory, ["one"], Authority(directory))
     try:
-        made = Configured.start(cluster, Path(shutil.copytree(POLICIES, directory / "policies")))
-        made.run().succeeded()
-        yield made
+        service = Configured.start(cluster, Path(shutil.copytree(POLICIES, directory / "policies")))
+        service.run().succeeded()
+        yield service
     finally:
         cluster.stop()
 
@@ -90,10 +90,10 @@ def lock(service: Configured, *, check_mode: bool = False, **arguments: Any) -> 
 def test_a_second_run_is_refused_and_the_first_continues(service: Configured, other: Run) -> None:
     assert other.lock(given(service))["held"]
 
-    told = lock(service).refused()
-    assert "alice has held the lock since" in told
-    assert f"process {other.process.pid} " in told
-    assert "Nothing was changed" in told
+    message = lock(service).refused()
+    assert "alice has held the lock since" in message
+    assert f"process {other.process.pid} " in message
+    assert "Nothing was changed" in message
     assert "alice has held" in lock(service, required=False).refused()
     assert "alice has held" in lock(service, check_mode=True).refused()
     assert not lock(service, state="released").succeeded()["changed"]
@@ -195,7 +195,7 @@ def test_no_token_is_left_and_check_mode_writes_nothing(service: Configured) -> 
     lock(service, state="released").succeeded()
     tokens = service.client().names("auth/token/accessors")
     names = [
-        service.client().write("auth/token/lookup-accessor", {"accessor": each})["data"]["display_name"] for each in tokens
+        service.client().write("auth/token/lookup-accessor", {"accessor": token})["data"]["display_name"] for token in tokens
     ]
     assert [name for name in names if name.startswith("jwt")] == []
 

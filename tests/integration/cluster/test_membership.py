@@ -31,10 +31,10 @@ def cluster(
     for name in THREE:
         servers[name].wait_for_port()
     try:
-        made = Ceremony(servers, people, directory / "controller")
-        made.init(nodes=arguments(made, THREE)).succeeded()
-        made.unseal("alice", "bob", nodes=arguments(made, THREE)).succeeded()
-        yield made
+        ceremony = Ceremony(servers, people, directory / "controller")
+        ceremony.init(nodes=arguments(ceremony, THREE)).succeeded()
+        ceremony.unseal("alice", "bob", nodes=arguments(ceremony, THREE)).succeeded()
+        yield ceremony
     finally:
         servers.stop()
 
@@ -60,7 +60,7 @@ def membership(ceremony: Ceremony, names: list[str], **wanted: Any) -> Result:
     """Run the operation with these hosts in the group vault. All servers are in the inventory."""
     hosts = [{"name": name, "has_data": disk(ceremony.cluster[name])} for name in names]
     asked = list(dict.fromkeys([*names, *wanted.get("remove", [])]))
-    given = {
+    options = {
         "nodes": arguments(ceremony, [name for name in asked if name in [*THREE, "n4"]]),
         "ca_file": str(ceremony.cluster.ca_file),
         "token": ceremony.root_token().reveal(),
@@ -69,7 +69,7 @@ def membership(ceremony: Ceremony, names: list[str], **wanted: Any) -> Result:
         "patience": 40.0,
         **wanted,
     }
-    return run_plugin("membership", **given)
+    return run_plugin("membership", **options)
 
 
 def started(server: Server) -> None:
@@ -88,7 +88,9 @@ def join(ceremony: Ceremony, names: list[str]) -> None:
 
 
 def leader(ceremony: Ceremony) -> str:
-    active = [each.name for each in ceremony.cluster.servers if runs(each) and ceremony.api(each).health().role == "active"]
+    active = [
+        server.name for server in ceremony.cluster.servers if runs(server) and ceremony.api(server).health().role == "active"
+    ]
     assert len(active) == 1, active
     return active[0]
 

@@ -36,9 +36,9 @@ def cluster(
     servers = Cluster(directory / "servers", ["n1", "n2", "n3"], authority)
     servers.start()
     try:
-        made = Ceremony(servers, people, directory / "controller")
-        made.stand_up()
-        yield made
+        ceremony = Ceremony(servers, people, directory / "controller")
+        ceremony.stand_up()
+        yield ceremony
     finally:
         servers.stop()
 
@@ -67,7 +67,7 @@ def gate(ceremony: Ceremony, patience: float = 30.0, **arguments: Any) -> Result
 def test_a_standby_that_receives_no_data_is_not_healthy(healthy: Ceremony) -> None:
     """With another cluster port it still sends heartbeats, so autopilot reports it as healthy."""
     active = gate(healthy)["leader"]
-    standby = next(each for each in healthy.cluster.servers if each.name != active)
+    standby = next(server for server in healthy.cluster.servers if server.name != active)
     file = standby.directory / "server.hcl"
     before = file.read_text()
     file.write_text(before.replace(f":{standby.cluster_port}", f":{free_ports(1)[0]}"))
@@ -118,7 +118,9 @@ def left_behind(since: float = 0.0) -> list[Path]:
     """Return temporary files of the module, and of the temporary servers that it has started since a time."""
     tmp = Path("/tmp")  # noqa: S108 - nothing is written there
     copies = [
-        Path(each.path) for each in os.scandir(tmp) if since and re.match(r"snapshot\d", each.name) and _since(each, since)
+        Path(entry.path)
+        for entry in os.scandir(tmp)
+        if since and re.match(r"snapshot\d", entry.name) and _since(entry, since)
     ]
     return [*tmp.glob("snapshot-trial-*"), *copies]
 

@@ -29,8 +29,8 @@ FIXED = {
 
 @pytest.fixture
 def nodes(tmp_path_factory, authority, people):
-    with three_nodes(tmp_path_factory.mktemp("sequence"), authority, people) as made:
-        yield made
+    with three_nodes(tmp_path_factory.mktemp("sequence"), authority, people) as nodes:
+        yield nodes
 
 
 @pytest.mark.parametrize(("steps", "repaired"), FIXED.values(), ids=FIXED)

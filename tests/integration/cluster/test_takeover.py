@@ -21,8 +21,8 @@ pytestmark = pytest.mark.long
 
 @pytest.fixture(scope="module")
 def running(tmp_path_factory, authority, people):
-    with three_nodes(tmp_path_factory.mktemp("takeover"), authority, people) as made:
-        yield made
+    with three_nodes(tmp_path_factory.mktemp("takeover"), authority, people) as nodes:
+        yield nodes
 
 
 @pytest.fixture

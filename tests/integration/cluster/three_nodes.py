@@ -117,7 +117,9 @@ class ThreeNodes:
     # --- the cluster
 
     def roles(self) -> dict[str, str]:
-        return {node.name: node.role for node in observe_nodes([self.ceremony.api(each) for each in self.cluster.servers])}
+        return {
+            node.name: node.role for node in observe_nodes([self.ceremony.api(server) for server in self.cluster.servers])
+        }
 
     def wait(self, condition, what: str) -> None:
         wait_for(condition, PATIENCE, lambda: f"Waited for {what}. {self.roles()}\n{self.cluster.journals()}")

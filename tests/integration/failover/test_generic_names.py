@@ -58,7 +58,7 @@ def test_without_dyndns_no_name_is_moved(tmp_path: Path) -> None:
 
 
 @pytest.mark.parametrize(
-    ("variables", "sentence"),
+    ("variables", "expected"),
     [
         ({"endpoint_names": [{"name": "b.test", "alias_of": "c.test"}]}, "alias_of of b.test is 'c.test'"),
         ({"endpoint_names": [NAMES[0], {"name": "b.test", "alias_of": "a.test", "candidates": ["one"]}]}, "Remove its"),
@@ -70,22 +70,22 @@ def test_without_dyndns_no_name_is_moved(tmp_path: Path) -> None:
         (DYNDNS, "servers of a.test is empty"),
     ],
 )
-def test_a_mistake_in_the_inventory_is_refused(tmp_path: Path, variables: dict[str, Any], sentence: str) -> None:
+def test_a_mistake_in_the_inventory_is_refused(tmp_path: Path, variables: dict[str, Any], expected: str) -> None:
     run = play(tmp_path, "preflight", **variables)
     assert run.returncode != 0
-    assert sentence in run.stdout, run.stdout + run.stderr
+    assert expected in run.stdout, run.stdout + run.stderr
 
 
 def test_a_name_that_is_a_cname_is_refused(tmp_path: Path) -> None:
     def cname(question: dns.message.Message) -> dns.message.Message:
-        said = dns.message.make_response(question)
-        said.flags |= dns.flags.AA
-        said.answer.append(dns.rrset.from_text(question.question[0].name, 60, "IN", "CNAME", "other.test."))
-        return said
+        response = dns.message.make_response(question)
+        response.flags |= dns.flags.AA
+        response.answer.append(dns.rrset.from_text(question.question[0].name, 60, "IN", "CNAME", "other.test."))
+        return response
 
     with servers.DnsServer(cname) as server:
-        known = [{"name": "ns", "address": server.address, "port": server.port}]
-        run = play(tmp_path, "preflight", endpoint_failover_dns_servers=known, **DYNDNS)
+        dns_servers = [{"name": "ns", "address": server.address, "port": server.port}]
+        run = play(tmp_path, "preflight", endpoint_failover_dns_servers=dns_servers, **DYNDNS)
     assert run.returncode != 0
     assert "a.test is a CNAME to other.test in DNS" in run.stdout, run.stdout + run.stderr
     assert "b.test is a CNAME" not in run.stdout

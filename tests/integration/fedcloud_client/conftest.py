@@ -19,8 +19,8 @@ from tests.integration.test_access import Service, running
 
 @pytest.fixture(scope="session")
 def client_service(tmp_path_factory: pytest.TempPathFactory) -> Iterator[Service]:
-    with running(tmp_path_factory.mktemp("client"), vault_config_older_folders=True) as made:
-        yield made
+    with running(tmp_path_factory.mktemp("client"), vault_config_older_folders=True) as service:
+        yield service
 
 
 @pytest.fixture
@@ -43,9 +43,9 @@ def quick_user(client_service: Service, tmp_path: Path, monkeypatch, capfdbinary
     monkeypatch.chdir(tmp_path)
 
     class QuickUser(User):
-        def tries(self, *words, stdin=b"", **variables) -> Done:
-            is_for_vm, code = words[0] == "secrets-for-vm", 0
-            argv = [*words] if is_for_vm else ["fedcloud", "secret", *words]
+        def tries(self, *arguments, stdin=b"", **variables) -> Done:
+            is_for_vm, code = arguments[0] == "secrets-for-vm", 0
+            argv = [*arguments] if is_for_vm else ["fedcloud", "secret", *arguments]
             log = {"FEDCLOUD_LOG_FILE": os.devnull, "FEDCLOUD_LOG_CONFIG_FILE": os.devnull}
             with (
                 mock.patch.dict(os.environ, self.variables | log | variables, clear=True),
@@ -61,7 +61,7 @@ def quick_user(client_service: Service, tmp_path: Path, monkeypatch, capfdbinary
                     if not isinstance(interrupt.__context__, SimulatedInterrupt):
                         raise
                     code = -signal.SIGINT
-            out, said = capfdbinary.readouterr()
-            return Done(1, out, f"{said.decode()}{code}\n") if isinstance(code, str) else Done(code, out, said.decode())
+            out, stderr = capfdbinary.readouterr()
+            return Done(1, out, f"{stderr.decode()}{code}\n") if isinstance(code, str) else Done(code, out, stderr.decode())
 
     return QuickUser(client_service, tmp_path, f"{secrets.token_hex(8)}@egi.eu")

@@ -36,7 +36,7 @@ def in_group(user, name):
 
 
 @pytest.mark.parametrize(
-    ("group", "command", "words"),
+    ("group", "command", "expected"),
     [
         (stops.STOPPED, PUT, "Your folder exceeds its storage quota. Run `fedcloud secret usage`"),
         (stops.PAUSED, PUT, "quota for writes to your folder"),
@@ -47,19 +47,19 @@ def in_group(user, name):
         (stops.SUSPENDED, PUT_IN_VO, "quota for wrapped responses"),
     ],
 )
-def test_a_refusal_names_its_quota(user, group, command, words):
+def test_a_refusal_names_its_quota(user, group, command, expected):
     with in_group(user, group):
-        done = [user.tries(*command, **login) for login in (member(user), *([] if "--vo" in command else [{}]))]
-    assert [(each.code, words in each.said) for each in done] == [(1, True)] * len(done), done
+        results = [user.tries(*command, **login) for login in (member(user), *([] if "--vo" in command else [{}]))]
+    assert [(each.code, expected in each.said) for each in results] == [(1, True)] * len(results), results
 
 
 def test_other_refusals_name_no_quota(user):
     reader = member(user, "vo.reading.egi.eu")
     with in_group(user, stops.STOPPED_VOS):
-        said = user.tries("put", "a", "k=v", "--vo", "vo.reading.egi.eu", **reader).said
+        stderr = user.tries("put", "a", "k=v", "--vo", "vo.reading.egi.eu", **reader).said
     user.service.server.client(reader["FEDCLOUD_VAULT_TOKEN"]).write("auth/token/revoke-self", {})
-    said += user.tries("get", "a", **reader).said
-    assert ("only be allowed to read" in said, "has expired" in said, "quota" in said) == (True, True, False)
+    stderr += user.tries("get", "a", **reader).said
+    assert ("only be allowed to read" in stderr, "has expired" in stderr, "quota" in stderr) == (True, True, False)
 
 
 def test_full_disks_are_not_reported_as_an_exceeded_quota(user):
@@ -67,16 +67,16 @@ def test_full_disks_are_not_reported_as_an_exceeded_quota(user):
     default, *brake = (root.read(f"sys/policies/acl/{name}")["policy"] for name in ("default", *stops.BRAKE))
     root.write("sys/policies/acl/default", {"policy": stops.joined(default, *brake)})
     with in_group(user, stops.STOPPED_VOS):
-        said = [user.tries(*command, **login).said for command in (PUT, PUT_IN_VO)]
+        messages = [user.tries(*command, **login).said for command in (PUT, PUT_IN_VO)]
     root.write("sys/policies/acl/default", {"policy": default})
-    assert ["disks of the service are nearly full" in each and "delete" not in each for each in said] == [True, True]
+    assert ["disks of the service are nearly full" in each and "delete" not in each for each in messages] == [True, True]
 
 
 def test_explaining_a_refusal_spends_no_use_of_a_locker(user):
     locker = user.locker()
     with in_group(user, stops.PAUSED_LOCKERS):
-        said = user.tries(*PUT, **locker).said
-    assert ("quota for lockers" in said, user.look_up(locker["FEDCLOUD_LOCKER_TOKEN"])["num_uses"]) == (True, 9)
+        stderr = user.tries(*PUT, **locker).said
+    assert ("quota for lockers" in stderr, user.look_up(locker["FEDCLOUD_LOCKER_TOKEN"])["num_uses"]) == (True, 9)
     assert (user.tries("usage", **locker).code, user.look_up(locker["FEDCLOUD_LOCKER_TOKEN"])["num_uses"]) == (2, 9)
 
 
@@ -96,8 +96,8 @@ def test_secrets_for_vm_names_the_quota(user):
     user.runs(*PUT)
     command = [sys.executable, REPOSITORY / "files/delivery/secrets-for-vm", "a"]
     with in_group(user, stops.SUSPENDED):
-        done = subprocess.run(command, env=user.variables, capture_output=True, text=True, check=False)
-    assert (done.returncode, "quota for wrapped responses" in done.stderr) == (1, True), done.stderr
+        result = subprocess.run(command, env=user.variables, capture_output=True, text=True, check=False)
+    assert (result.returncode, "quota for wrapped responses" in result.stderr) == (1, True), result.stderr
 
 
 def test_usage_of_current_and_legacy_folder_matches_the_size_in_a_snapshot(user, tmp_path):
@@ -110,7 +110,7 @@ def test_usage_of_current_and_legacy_folder_matches_the_size_in_a_snapshot(user,
     root.write("secrets/users/another@egi.eu/a", {"k": "x" * 500_000})
 
     with in_group(user, stops.STOPPED):
-        total, older, _, *largest = (said := user.runs("usage")).splitlines()
+        total, older, _, *largest = (output := user.runs("usage")).splitlines()
 
     with (tmp_path / "snapshot").open("wb") as file:
         root.download("sys/storage/raft/snapshot", file)
@@ -118,7 +118,7 @@ def test_usage_of_current_and_legacy_folder_matches_the_size_in_a_snapshot(user,
     assert float(re.fullmatch(r"Your folder stores about (.*) kB in 12 secrets.", total)[1]) * 1000 == pytest.approx(
         counted, 0.01
     )
-    assert (older, len(largest), "hidden" in said) == ("Of that, 300.2 kB are in your older folder.", 10, False)
+    assert (older, len(largest), "hidden" in output) == ("Of that, 300.2 kB are in your older folder.", 10, False)
     assert [line.split()[-1] for line in largest[:2]] == [f"../../{user.subject}/deep/old", "page"]
 
 

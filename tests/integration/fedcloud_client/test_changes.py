@@ -41,7 +41,7 @@ def test_patch_of_an_encrypted_secret_needs_its_passphrase_except_to_remove(user
 
 
 @pytest.mark.parametrize(
-    ("words", "code", "advice"),
+    ("command_line", "code", "advice"),
     [
         ("patch db", 1, "No values"),
         ("patch none k=horse", 1, "Create it with `put`"),
@@ -76,9 +76,11 @@ def test_patch_of_an_encrypted_secret_needs_its_passphrase_except_to_remove(user
         ("locker create --num-uses horse", 2, "integer"),
     ],
 )
-def test_a_wrong_command_changes_nothing_and_its_error_contains_no_secret(user, words, code, advice):
-    done = user.tries(*words.split())
-    assert (done.code, advice in done.said, "horse" in done.said, user.stored("db")) == (code, True, False, DB), done.said
+def test_a_wrong_command_changes_nothing_and_its_error_contains_no_secret(user, command_line, code, advice):
+    result = user.tries(*command_line.split())
+    assert (result.code, advice in result.said, "horse" in result.said, user.stored("db")) == (code, True, False, DB), (
+        result.said
+    )
 
 
 @pytest.mark.parametrize("after", ["find", "store"])
@@ -99,8 +101,8 @@ def test_patch_keeps_its_own_key_and_that_of_a_simultaneous_writer(user, monkeyp
 def test_patch_fails_if_its_change_keeps_being_overwritten(user, monkeypatch):
     monkeypatch.setattr(Folder, "store", lambda *_: user.store("db", DB))
     monkeypatch.setattr("egi_secrets_client.store.changes.ATTEMPTS", 2)
-    done = user.tries("patch", "db", "ours=1")
-    assert (done.code, "overwriting your change" in done.said) == (1, True)
+    result = user.tries("patch", "db", "ours=1")
+    assert (result.code, "overwriting your change" in result.said) == (1, True)
 
 
 def test_copy_overwrites_only_with_force(user):
@@ -126,8 +128,8 @@ def test_copy_to_a_vo_and_back(user):
     ],
 )
 def test_input_from_a_failed_command_overwrites_a_secret_only_with_force(user, words, variables):
-    done = user.tries(*words.split(), **variables)
-    assert (done.code, "--force" in done.said, user.stored("db")) == (1, True, DB), done.said
+    result = user.tries(*words.split(), **variables)
+    assert (result.code, "--force" in result.said, user.stored("db")) == (1, True, DB), result.said
     user.runs(*words.split(), "--force", **variables)
     assert user.stored("db") != DB
 
@@ -141,14 +143,17 @@ def test_an_empty_value_is_accepted_if_it_is_explicit_or_the_secret_is_new(user)
 def test_the_checks_spend_no_use_of_a_locker(user):
     user.caches_login()
     locker = user.locker()
-    codes = [user.tries(*words.split(), **locker).code for words in ("put a k=-", "patch a k=v", "copy a b", "undo a")]
+    codes = [
+        user.tries(*command_line.split(), **locker).code
+        for command_line in ("put a k=-", "patch a k=v", "copy a b", "undo a")
+    ]
     assert (codes, user.look_up(locker["FEDCLOUD_LOCKER_TOKEN"])["num_uses"]) == ([0, 2, 2, 1], 9)
 
 
 def test_the_full_path_of_a_vo_gets_a_warning(user):
-    for words in (["put", "pw=NEW"], ["get"], ["delete"]):
-        done = user.tries(words[0], f"secrets/vos/{VO}/shared", *words[1:])
-        assert (done.code, f"--vo {VO} shared" in done.said) == (0, True)
+    for arguments in (["put", "pw=NEW"], ["get"], ["delete"]):
+        result = user.tries(arguments[0], f"secrets/vos/{VO}/shared", *arguments[1:])
+        assert (result.code, f"--vo {VO} shared" in result.said) == (0, True)
 
 
 def test_ciphertext_causes_a_warning_and_can_be_stored_only_unchanged(user):
@@ -189,45 +194,45 @@ def test_systemd_reads_the_format_env(user):
 def test_dropped_nested_keys_are_named(user, command):
     user.caches_login()
     user.runs("put", *command.split()[1:], stdin=b'{"db": {"user": "ada", "password": "old"}}')
-    done = user.tries(*command.split(), stdin=b'{"db": {"password": "new"}}')
-    assert (done.code, "dropped 'db.user'." in done.said, "ada" in done.said) == (0, True, False), done.said
+    result = user.tries(*command.split(), stdin=b'{"db": {"password": "new"}}')
+    assert (result.code, "dropped 'db.user'." in result.said, "ada" in result.said) == (0, True, False), result.said
     assert user.runs("get", "x", "db", *["-d", "phrase"] * ("-e" in command)) == '{"password": "new"}'
 
 
 @pytest.mark.parametrize("command", ["patch db password=-", "put db password=- -b"])
 @pytest.mark.parametrize("line_break", [b"\n", b"\r\n"])
 def test_a_single_line_break_counts_as_empty_input(user, command, line_break):
-    done = user.tries(*command.split(), stdin=line_break)
-    assert (done.code, "--force" in done.said, user.stored("db")) == (1, True, DB)
+    result = user.tries(*command.split(), stdin=line_break)
+    assert (result.code, "--force" in result.said, user.stored("db")) == (1, True, DB)
 
 
 @pytest.mark.parametrize("command", ["put", "patch"])
 def test_an_empty_passphrase_causes_a_warning(user, command):
-    done = user.tries(command, "db", "k=v", "-e", "")
-    assert (done.code, "not encrypted" in done.said) == (0, True)
+    result = user.tries(command, "db", "k=v", "-e", "")
+    assert (result.code, "not encrypted" in result.said) == (0, True)
 
 
 @pytest.mark.parametrize("command", ["copy app new", "copy app/ db --force", "get app", "patch app k=v"])
 def test_a_folder_is_not_reported_as_a_missing_secret(user, command):
     user.store("app/db", DB)
-    done = user.tries(*command.split())
-    assert (done.code, "is a folder" in done.said) == (1, True), done.said
+    result = user.tries(*command.split())
+    assert (result.code, "is a folder" in result.said) == (1, True), result.said
 
 
 def test_a_path_that_cannot_be_stored_is_not_sent(user):
     with user.audited() as requests:
-        done = user.tries("put", "é" * 16_500, "k=v")
-    assert (done.code, "too long" in done.said, [path for _, path in requests if "é" in path]) == (1, True, [])
+        result = user.tries("put", "é" * 16_500, "k=v")
+    assert (result.code, "too long" in result.said, [path for _, path in requests if "é" in path]) == (1, True, [])
 
 
 def test_only_a_new_long_path_causes_a_warning(user):
     results = [user.tries("put", "x" * length, "k=v") for length in (1024, 1025, 1025)]
-    assert [(done.code, "1024" in done.said) for done in results] == [(0, False), (0, True), (0, False)]
+    assert [(result.code, "1024" in result.said) for result in results] == [(0, False), (0, True), (0, False)]
 
 
 @pytest.mark.parametrize("path", ["x/.../y", "...", pytest.param("a/" * 1100 + "z", marks=pytest.mark.long, id="deep")])
 def test_the_recursive_list_shows_unusual_paths(user, path):
-    done = user.tries("put", path, "k=v")
-    if "parent references" in done.said:
+    result = user.tries("put", path, "k=v")
+    if "parent references" in result.said:
         pytest.skip("This server stores no path with two dots.")
-    assert user.runs("list", "-r").split() == sorted(["db", path]), done.said
+    assert user.runs("list", "-r").split() == sorted(["db", path]), result.said

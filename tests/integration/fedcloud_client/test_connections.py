@@ -30,15 +30,17 @@ def no_failover(monkeypatch):
 
 @pytest.fixture
 def relay(user, authority):
-    with network.relay(user.service.server.cluster.servers[0], authority) as made:
-        user.variables |= through(made.server_port) | {"SSL_CERT_FILE": str(authority.ca_file)}
-        yield made
+    with network.relay(user.service.server.cluster.servers[0], authority) as relay:
+        user.variables |= through(relay.server_port) | {"SSL_CERT_FILE": str(authority.ca_file)}
+        yield relay
 
 
-@pytest.mark.parametrize("words", ["get db", "patch db a=b", "copy db new", "usage", "locker create", "secrets-for-vm db"])
-def test_a_command_opens_one_connection(user, no_failover, words):
+@pytest.mark.parametrize(
+    "command_line", ["get db", "patch db a=b", "copy db new", "usage", "locker create", "secrets-for-vm db"]
+)
+def test_a_command_opens_one_connection(user, no_failover, command_line):
     with network.link(user.service.server.cluster.servers[0].port) as link:
-        user.runs(*words.split(), **through(link.port))
+        user.runs(*command_line.split(), **through(link.port))
     assert link.connections == 1
 
 
@@ -56,9 +58,9 @@ def test_the_ping_is_skipped_only_for_plain_reads_with_an_unlimited_token(user, 
     locker = user.locker()
     limited = user.service.server.client().write("auth/token/create", {"num_uses": 9, "display_name": "x"})["auth"]
 
-    def requests(words, **variables):
+    def requests(command_line, **variables):
         relay.seen.clear()
-        user.tries(*words.split(), **variables)
+        user.tries(*command_line.split(), **variables)
         return " ".join("ping" if path == PING else path.rpartition("/")[2] for path in relay.seen)
 
     assert requests("get db") == "ping login db ping revoke-self"
@@ -76,8 +78,8 @@ def test_a_plain_read_is_sent_again_if_its_node_fails(user, relay, fault):
 
 def test_a_failed_revocation_changes_no_result(user, relay):
     relay.spoiled, relay.fault = "revoke-self", "unsent"
-    done = user.tries("get", "db", "k")
-    assert (done.code, done.out, done.said, relay.spoiled) == (0, b"v", "", "")
+    result = user.tries("get", "db", "k")
+    assert (result.code, result.out, result.said, relay.spoiled) == (0, b"v", "", "")
 
 
 @pytest.mark.parametrize("fault", ["unsent", "lost"])

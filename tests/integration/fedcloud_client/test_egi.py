@@ -27,9 +27,9 @@ def run(tmp_path):
     def run(*command, **variables):
         paths = {"PYTHONPATH": f"{PACKAGE}:{published()}", "PYTHONPYCACHEPREFIX": f"{published()}/__pycache__"}
         nowhere = {"HOME": str(tmp_path), "VAULT_ADDR": "localhost:1", "PATH": "/nowhere"}
-        done = subprocess.run(command, env=paths | nowhere | variables, capture_output=True, text=True, check=False)
-        assert "Traceback" not in done.stderr, done.stderr
-        return done
+        result = subprocess.run(command, env=paths | nowhere | variables, capture_output=True, text=True, check=False)
+        assert "Traceback" not in result.stderr, result.stderr
+        return result
 
     return run
 
@@ -44,18 +44,18 @@ def test_egis_subcommands_find_the_openstack_that_is_installed_with_them(run):
     assert run(sys.executable, "-c", show, "--help").stdout.split()[-1] == f"/nowhere:{sysconfig.get_path('scripts')}"
 
 
-@pytest.mark.parametrize("words", ["token check", "secret list"])
-def test_the_oidc_agent_account_is_saved_but_no_token(run, tmp_path, words):
+@pytest.mark.parametrize("command_line", ["token check", "secret list"])
+def test_the_oidc_agent_account_is_saved_but_no_token(run, tmp_path, command_line):
     own = tmp_path / ".config/fedcloud/config.yaml"
-    command = (sys.executable, "-c", WITH_AGENT, *words.split(), "--oidc-agent-account")
+    command = (sys.executable, "-c", WITH_AGENT, *command_line.split(), "--oidc-agent-account")
 
     run(*command, "mine", FEDCLOUD_OIDC_ACCESS_TOKEN="eyJ", FEDCLOUD_SITE="OTHER")
     assert (own.read_text(), own.stat().st_mode & 0o077) == ("oidc_agent_account: mine\n", 0)
 
     own.write_text("site: SITE\n")
-    done = run(*command, "next", FEDCLOUD_SITE="OTHER")
+    result = run(*command, "next", FEDCLOUD_SITE="OTHER")
     assert own.read_text() == "oidc_agent_account: next\nsite: SITE\n", "saved settings are kept"
-    assert (done.returncode, done.stderr[:7]) == (1, "Error: "), "the agent's token is not valid"
+    assert (result.returncode, result.stderr[:7]) == (1, "Error: "), "the agent's token is not valid"
 
 
 def test_fedcloud_secret_imports_no_slow_library(run):
@@ -69,8 +69,8 @@ def test_fedcloud_secret_imports_no_slow_library(run):
 
 
 def test_a_missing_fedcloudclient_is_reported(run):
-    done = run(*COMMAND, "openstack", "server", "list", PYTHONPATH=str(PACKAGE))
-    assert (done.returncode, "fedcloudclient is not installed" in done.stderr) == (1, True)
+    result = run(*COMMAND, "openstack", "server", "list", PYTHONPATH=str(PACKAGE))
+    assert (result.returncode, "fedcloudclient is not installed" in result.stderr) == (1, True)
     assert "Python" not in run(*COMMAND, "--help", PYTHONPATH=str(PACKAGE)).stdout
 
 

@@ -25,10 +25,10 @@ def cached_tokens(user):
 
 
 def test_a_user_without_a_vo_logs_in_for_at_most_a_day(user):
-    done = user.logs_in()
+    result = user.logs_in()
 
     ((file, token),) = cached_tokens(user).items()
-    assert (done.code, done.out, token in done.said) == (0, b"", False), done.said
+    assert (result.code, result.out, token in result.said) == (0, b"", False), result.said
     assert [stat.S_IMODE(each.stat().st_mode) for each in (file, file.parent)] == [0o600, 0o700]
     user.runs("put", "first", "k=v")
     assert user.stored("first") == {"k": "v"}
@@ -62,7 +62,7 @@ def test_members_and_writers_log_in_for_their_vos(user):
 
 
 @pytest.mark.parametrize(
-    ("variables", "words"),
+    ("variables", "expected"),
     [
         ({"FEDCLOUD_LOCKER_TOKEN": "s.wrong"}, "The locker has expired"),
         ({"FEDCLOUD_LOCKER_TOKEN": "\n"}, "is blank"),
@@ -72,20 +72,22 @@ def test_members_and_writers_log_in_for_their_vos(user):
     ],
     ids=str,
 )
-def test_failed_credentials_never_fall_back_to_the_cached_token(user, variables, words):
+def test_failed_credentials_never_fall_back_to_the_cached_token(user, variables, expected):
     user.caches_login()
-    done = user.tries("put", "x", "k=v", **variables)
-    assert (done.code, words in done.said, user.stored("x")) == (1, True, None), done.said
+    result = user.tries("put", "x", "k=v", **variables)
+    assert (result.code, expected in result.said, user.stored("x")) == (1, True, None), result.said
 
 
 def test_a_cached_token_is_sent_to_no_other_service(user, authority):
     file = user.caches_login()
     with network.relay(user.service.server.cluster.servers[0], authority) as other:
         there = {"VAULT_ADDR": f"https://localhost:{other.server_port}", "SSL_CERT_FILE": str(authority.ca_file)}
-        said = [user.tries(*words, **there).said for words in (["list"], ["locker", "create"], ["logout"])]
+        messages = [user.tries(*arguments, **there).said for arguments in (["list"], ["locker", "create"], ["logout"])]
 
     assert (other.seen, file.exists()) == ([], True)
-    assert ("No login found" in said[0], "No login found" in said[1], "still logged in" in said[2]) == (True,) * 3, said
+    assert ("No login found" in messages[0], "No login found" in messages[1], "still logged in" in messages[2]) == (
+        True,
+    ) * 3, messages
 
 
 def test_a_cached_token_that_others_can_read_is_refused_but_can_be_revoked(user):
@@ -96,8 +98,8 @@ def test_a_cached_token_that_others_can_read_is_refused_but_can_be_revoked(user)
 
 def test_an_expired_cached_token_is_reported(user):
     user.caches_login(until=0)
-    done = user.tries("list")
-    assert (done.code, "1970-01-01 00:00" in done.said, "fedcloud secret login" in done.said) == (1, True, True)
+    result = user.tries("list")
+    assert (result.code, "1970-01-01 00:00" in result.said, "fedcloud secret login" in result.said) == (1, True, True)
 
 
 def test_a_locker_cannot_outlive_its_login_and_logout_counts_the_deleted_lockers(user):
@@ -113,9 +115,9 @@ def test_a_locker_cannot_outlive_its_login_and_logout_counts_the_deleted_lockers
     tokens = [*cached_tokens(user).values(), *lockers]
     assert user.look_up(lockers[1])["creation_ttl"] == 600, "a new login ends nothing"
 
-    done = user.tries("logout")
+    result = user.tries("logout")
 
-    assert (done.code, "2 lockers" in done.said, cached_tokens(user)) == (0, True, {}), done.said
+    assert (result.code, "2 lockers" in result.said, cached_tokens(user)) == (0, True, {}), result.said
     for token in tokens:
         with pytest.raises(RefusedError, match="403"):
             user.service.server.client(token).read("auth/token/lookup-self")
@@ -124,8 +126,8 @@ def test_a_locker_cannot_outlive_its_login_and_logout_counts_the_deleted_lockers
 
 def test_a_token_stays_cached_if_it_cannot_be_revoked(user):
     file = user.caches_login(service="https://localhost:1")
-    done = user.tries("logout", VAULT_ADDR="https://localhost:1")
-    assert (done.code, "is still cached" in done.said, file.exists()) == (1, True, True)
+    result = user.tries("logout", VAULT_ADDR="https://localhost:1")
+    assert (result.code, "is still cached" in result.said, file.exists()) == (1, True, True)
 
 
 def test_an_access_token_can_create_a_long_lived_locker(user):
@@ -165,7 +167,7 @@ def test_the_file_of_settings_overrides_variables_and_options_override_both(user
 
 
 @pytest.mark.parametrize(
-    ("vo", "variables", "words"),
+    ("vo", "variables", "expected"),
     [
         (VO, {}, f"fedcloud secret login --vo {VO}"),
         (VO, {"FEDCLOUD_LOCKER_TOKEN": "a-locker"}, "Unset FEDCLOUD_LOCKER_TOKEN"),
@@ -173,49 +175,49 @@ def test_the_file_of_settings_overrides_variables_and_options_override_both(user
         ("..", {"VAULT_TOKEN": "a-token"}, "Give the name of a VO"),
     ],
 )
-def test_the_option_for_a_vo_never_uses_another_folder(user, vo, variables, words):
-    done = user.tries("put", "--vo", vo, "db", "k=v", **variables)
-    assert (done.code, words in done.said, user.stored("db")) == (2, True, None), done.said
+def test_the_option_for_a_vo_never_uses_another_folder(user, vo, variables, expected):
+    result = user.tries("put", "--vo", vo, "db", "k=v", **variables)
+    assert (result.code, expected in result.said, user.stored("db")) == (2, True, None), result.said
 
 
 @pytest.mark.parametrize("nodes", ["", "{0}={0}"])
 def test_the_error_for_an_unknown_ca_names_the_variable_to_set(user, nodes):
-    ca, given = user.variables.pop("SSL_CERT_FILE"), {"EGI_SECRETS_NODES": nodes.format(user.variables["VAULT_ADDR"])}
+    ca, environment = user.variables.pop("SSL_CERT_FILE"), {"EGI_SECRETS_NODES": nodes.format(user.variables["VAULT_ADDR"])}
 
-    done = user.tries("list", **given)
+    result = user.tries("list", **environment)
 
-    assert (done.code, done.said.count("\n"), done.said.count("https://"), "Set SSL_CERT_FILE" in done.said) == (
+    assert (result.code, result.said.count("\n"), result.said.count("https://"), "Set SSL_CERT_FILE" in result.said) == (
         1,
         1,
         1,
         True,
     )
     for name in ("SSL_CERT_FILE", "REQUESTS_CA_BUNDLE", "CURL_CA_BUNDLE", "VAULT_CACERT"):
-        user.runs("put", "x", "k=v", **given, **{name: ca})
+        user.runs("put", "x", "k=v", **environment, **{name: ca})
 
 
 @pytest.mark.parametrize(
-    ("words", "revoked"),
+    ("command_line", "revoked"),
     [("get db", 1), ("get none", 1), ("run db -- true", 1), ("locker create --num-uses -1", 1), ("locker create", 0)],
 )
-def test_a_command_revokes_its_own_login_unless_a_locker_needs_it(user, words, revoked):
+def test_a_command_revokes_its_own_login_unless_a_locker_needs_it(user, command_line, revoked):
     user.store("db", {"k": "v"})
     with user.audited() as requests:
-        user.tries(*words.split())
+        user.tries(*command_line.split())
     assert requests.count(("update", "auth/token/revoke-self")) == revoked
 
 
 def test_a_rotated_mytoken_causes_a_warning(user):
     with mytoken_server({"access_token": user.variables["OIDC_ACCESS_TOKEN"], "token_update": {"mytoken": "horse"}}) as url:
-        done = user.tries("put", "x", "k=v", FEDCLOUD_MYTOKEN="my-token", FEDCLOUD_MYTOKEN_SERVER=url)
-    assert (done.code, "rotated" in done.said, "horse" in done.said) == (0, True, False)
+        result = user.tries("put", "x", "k=v", FEDCLOUD_MYTOKEN="my-token", FEDCLOUD_MYTOKEN_SERVER=url)
+    assert (result.code, "rotated" in result.said, "horse" in result.said) == (0, True, False)
 
 
 def for_vm(user, **variables):
     """Run secrets-for-vm with only the standard library, and return its messages. It can reach no other host."""
     command = [sys.executable, "-IS", REPOSITORY / "files/delivery/secrets-for-vm", "db"]
-    given = user.variables | {"https_proxy": "http://127.0.0.1:1", "no_proxy": "localhost"} | variables
-    return subprocess.run(command, env=given, capture_output=True, text=True, check=False).stderr
+    environment = user.variables | {"https_proxy": "http://127.0.0.1:1", "no_proxy": "localhost"} | variables
+    return subprocess.run(command, env=environment, capture_output=True, text=True, check=False).stderr
 
 
 @pytest.mark.parametrize("source", ["variables", "config.yaml"])
@@ -233,8 +235,8 @@ def test_secrets_for_vm_uses_the_settings_of_fedcloud_before_a_cached_login(user
 def test_secrets_for_vm_prefers_its_own_variables_and_sends_no_token_to_another_service(user):
     user.store("db", {"k": "v"})
     other = {"FEDCLOUD_VAULT_ENDPOINT": "https://localhost:1", "FEDCLOUD_VAULT_TOKEN": "s.horse"}
-    said = for_vm(user, **other)
-    assert (said.count("Warning"), "can be opened once" in said, "horse" in said) == (2, True, False), said
+    stderr = for_vm(user, **other)
+    assert (stderr.count("Warning"), "can be opened once" in stderr, "horse" in stderr) == (2, True, False), stderr
     assert "No login found" in for_vm(user, OIDC_ACCESS_TOKEN="", **other)
 
 
@@ -248,7 +250,7 @@ def test_secrets_for_vm_warns_if_the_cached_token_replaces_an_empty_variable(use
 
 
 @pytest.mark.parametrize(
-    ("words", "variable", "warns"),
+    ("command_line", "variable", "warns"),
     [
         ("put x k=v", "FEDCLOUD_VAULT_TOKEN", True),
         ("locker create --ttl 1m", "FEDCLOUD_MYTOKEN", True),
@@ -258,7 +260,7 @@ def test_secrets_for_vm_warns_if_the_cached_token_replaces_an_empty_variable(use
         ("put x k=v", "OIDC_ACCESS_TOKEN", False),
     ],
 )
-def test_fedcloud_warns_if_the_cached_token_replaces_an_empty_variable(user, words, variable, warns):
+def test_fedcloud_warns_if_the_cached_token_replaces_an_empty_variable(user, command_line, variable, warns):
     user.caches_login(VO, [MEMBER])
-    done = user.tries(*words.split(), **{variable: ""})
-    assert (done.code, f"Warning: {variable} is empty" in done.said) == (0, warns), done.said
+    result = user.tries(*command_line.split(), **{variable: ""})
+    assert (result.code, f"Warning: {variable} is empty" in result.said) == (0, warns), result.said

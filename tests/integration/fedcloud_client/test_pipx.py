@@ -23,9 +23,9 @@ def test_laptops_and_vms_get_the_same_packages():
 @pytest.fixture
 def run(user):
     def run(*command, code=0, **options):
-        done = subprocess.run(command, cwd=user.home, capture_output=True, text=True, check=False, **options)
-        assert done.returncode == code, done.stdout + done.stderr
-        return done.stdout + done.stderr
+        result = subprocess.run(command, cwd=user.home, capture_output=True, text=True, check=False, **options)
+        assert result.returncode == code, result.stdout + result.stderr
+        return result.stdout + result.stderr
 
     return run
 
@@ -58,9 +58,9 @@ def test_installation_from_a_git_url_includes_egis_other_subcommands(user, run, 
     site.parent.mkdir(parents=True)
     site.write_text(SITE)
 
-    said = run("BIN_DIR/fedcloud", "openstack", "--site", "LAB", "--vo", "vo.test", "--", "--version", env=variables)
+    output = run("BIN_DIR/fedcloud", "openstack", "--site", "LAB", "--vo", "vo.test", "--", "--version", env=variables)
 
-    assert re.search(r"openstack \d+\.", said), said
+    assert re.search(r"openstack \d+\.", output), output
     (user.home / "fedcloud").write_text("from fedcloudclient.cli import cli\ncli()\n")  # the script of EGI's package
     assert "logout" in run("HOME/venvs/egi-secrets-client/bin/python", "fedcloud", "secret", "--help", env=variables)
 

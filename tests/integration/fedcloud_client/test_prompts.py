@@ -82,7 +82,7 @@ def test_ctrl_c_ends_the_command_by_its_signal_so_that_a_shell_loop_stops(user):
 
 def test_a_prompt_needs_a_terminal(user):
     command = [*COMMAND, "secret", "put", "db", "--ask", "password"]
-    done = subprocess.run(
+    result = subprocess.run(
         command, input=b"a\na\n", env=user.variables, capture_output=True, start_new_session=True, check=False
     )
-    assert (done.returncode, b"need a terminal" in done.stderr, user.stored("db")) == (1, True, DB)
+    assert (result.returncode, b"need a terminal" in result.stderr, user.stored("db")) == (1, True, DB)

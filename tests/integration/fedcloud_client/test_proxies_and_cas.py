@@ -49,8 +49,13 @@ def run(user, command, stdin="", **variables):
 @pytest.mark.parametrize("command", ["get db", "secrets-for-vm db", "get db --mytoken x --oidc-access-token="])
 def test_nothing_is_sent_to_a_proxy_with_an_unsupported_scheme(user, proxy, scheme, command):
     url = f"{scheme}://ada:horse@{proxy.address}"
-    done = user.tries(*command.split(), https_proxy=url, FEDCLOUD_MYTOKEN_SERVER=user.variables["VAULT_ADDR"])
-    assert (done.code, f"scheme {scheme}://" in done.said, "horse" in done.said, proxy.received) == (1, True, False, [])
+    result = user.tries(*command.split(), https_proxy=url, FEDCLOUD_MYTOKEN_SERVER=user.variables["VAULT_ADDR"])
+    assert (result.code, f"scheme {scheme}://" in result.said, "horse" in result.said, proxy.received) == (
+        1,
+        True,
+        False,
+        [],
+    )
 
 
 @pytest.mark.parametrize("scheme", ["https", "socks5"])
@@ -58,31 +63,31 @@ def test_the_programs_that_open_secrets_refuse_such_a_proxy_unless_it_is_bypasse
     vm, tokens = Vm(user.home, user.runs("secrets-for-vm", "db")), user.runs("secrets-for-vm", "--tokens", "db")
     url = f"{scheme}://ada:horse@{proxy.address}"
     for command in (vm.command, [*RUN_WITH_SECRETS, user.home / "run", "true"]):
-        done = run(user, command, tokens, https_proxy=url)
-        assert (done.returncode, "https_proxy" in done.stderr, "horse" in done.stderr) == (1, True, False)
+        result = run(user, command, tokens, https_proxy=url)
+        assert (result.returncode, "https_proxy" in result.stderr, "horse" in result.stderr) == (1, True, False)
         assert run(user, command, tokens, https_proxy=url, no_proxy="localhost").returncode == 0
     assert proxy.received == []
 
 
 def test_a_plain_proxy_that_is_written_with_https_works_with_a_warning(user):
     with network.proxy() as port:
-        done = user.tries("get", "db", "k", https_proxy=f"https://127.0.0.1:{port}")
-    assert (done.out, done.said.count("Warning: https_proxy")) == (b"v", 1)
+        result = user.tries("get", "db", "k", https_proxy=f"https://127.0.0.1:{port}")
+    assert (result.out, result.said.count("Warning: https_proxy")) == (b"v", 1)
 
 
 @pytest.mark.parametrize("nodes", ["", "{0}={0}"])
 def test_a_proxy_that_is_down_or_refuses_is_named_without_its_password(user, proxy, nodes):
     user.variables["EGI_SECRETS_NODES"] = nodes.format(user.variables["VAULT_ADDR"])
     for address in (f"127.0.0.1:{free_ports(1)[0]}", proxy.address):
-        done = user.tries("get", "db", https_proxy=f"http://ada:horse/%40@{address}/")
-        assert (done.code, f"proxy {address}" in done.said, "horse" in done.said) == (1, True, False), done.said
+        result = user.tries("get", "db", https_proxy=f"http://ada:horse/%40@{address}/")
+        assert (result.code, f"proxy {address}" in result.said, "horse" in result.said) == (1, True, False), result.said
     assert set(proxy.received) == {f"Basic {base64.b64encode(b'ada:horse/@').decode()}"}
 
 
 def test_the_delivery_commands_trust_vault_cacert(user):
     user.variables["VAULT_CACERT"] = user.variables.pop("SSL_CERT_FILE")
-    done, tokens = user.tries("secrets-for-vm", "db"), user.runs("secrets-for-vm", "--tokens", "db")
-    assert (done.code, "--ca-file" in done.said) == (0, True)
+    result, tokens = user.tries("secrets-for-vm", "db"), user.runs("secrets-for-vm", "--tokens", "db")
+    assert (result.code, "--ca-file" in result.said) == (0, True)
     assert run(user, [*RUN_WITH_SECRETS, user.home / "run", "cat", user.home / "run/db_k"], tokens).stdout == "v"
 
 

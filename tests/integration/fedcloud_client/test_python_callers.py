@@ -35,11 +35,11 @@ def python(user):
         "REQUESTS_CA_BUNDLE": user.variables["SSL_CERT_FILE"],
     }
 
-    def run(*words, code=0, **more):
-        command = [sys.executable, *words]
-        done = subprocess.run(command, cwd=user.home, env=variables | more, capture_output=True, text=True, check=False)
-        assert done.returncode == code, done.stderr
-        return done.stdout
+    def run(*arguments, code=0, **more):
+        command = [sys.executable, *arguments]
+        result = subprocess.run(command, cwd=user.home, env=variables | more, capture_output=True, text=True, check=False)
+        assert result.returncode == code, result.stderr
+        return result.stdout
 
     return run
 

@@ -186,9 +186,9 @@ RANDOM = r"(?m)^((client_token|accessor|id|entity_id|ttl|\w+_time) +).*|^(-+  )-
 @pytest.fixture(scope="module")
 def clients(tmp_path_factory):
     """A directory with the commands `fedcloud` and `secrets-for-vm` for each client."""
-    made = {name: tmp_path_factory.mktemp("client") for name in (*RELEASES, "checkout")}
+    directories = {name: tmp_path_factory.mktemp("client") for name in (*RELEASES, "checkout")}
     parts = ["files/client", "roles/fedcloud_client/files", "files/delivery"]
-    for name, place in made.items():
+    for name, place in directories.items():
         source = place if name in RELEASES else REPOSITORY
         if name in RELEASES:
             archive = subprocess.check_output(["git", "archive", RELEASES[name], *parts], cwd=REPOSITORY)
@@ -204,12 +204,12 @@ def clients(tmp_path_factory):
         for command, line in commands.items():
             (place / command).write_text(f'#!/bin/sh\n{paths} {line} "$@"')
             (place / command).chmod(0o755)
-    return made
+    return directories
 
 
 def files_in(home):
     """Return mode and content of each file, except for the log and the files with random tokens."""
-    found = [each for each in home.rglob("*") if each.is_file() and each.name not in ("fedcloud.log", "locker")]
+    found = [path for path in home.rglob("*") if path.is_file() and path.name not in ("fedcloud.log", "locker")]
     found = [file for file in found if file.parent.name != "undo"]
     return {str(each.relative_to(home)): (each.stat().st_mode & 0o777, each.read_bytes()) for each in found}
 
@@ -217,13 +217,13 @@ def files_in(home):
 def shell(user, client, line, **variables):
     for name, content in FILES.items():
         (user.home / name).write_bytes(content)
-    given, before = user.variables | variables | {"PATH": f"{client}:{user.variables['PATH']}"}, files_in(user.home)
-    done = subprocess.run(
-        ["sh", "-ec", line], cwd=user.home, env=given, capture_output=True, text=True, check=False, umask=0o022
+    environment, before = user.variables | variables | {"PATH": f"{client}:{user.variables['PATH']}"}, files_in(user.home)
+    result = subprocess.run(
+        ["sh", "-ec", line], cwd=user.home, env=environment, capture_output=True, text=True, check=False, umask=0o022
     )
     after = files_in(user.home)
     changed = {name: after.get(name) for name in before | after if before.get(name) != after.get(name)}
-    return Result(done.returncode, re.sub(RANDOM, r"\1\3", done.stdout), changed)
+    return Result(result.returncode, re.sub(RANDOM, r"\1\3", result.stdout), changed)
 
 
 def test_scripts_give_the_same_results_except_for_the_intended_differences(client_service, clients, tmp_path_factory):

@@ -8,8 +8,8 @@ import signal
 import pytest
 
 
-def environment(user, *words, **variables):
-    lines = user.runs("run", *words, "--", "env", "-0", **variables).rstrip("\0").split("\0")
+def environment(user, *arguments, **variables):
+    lines = user.runs("run", *arguments, "--", "env", "-0", **variables).rstrip("\0").split("\0")
     return dict(line.split("=", 1) for line in lines)
 
 
@@ -35,7 +35,7 @@ def test_the_caller_names_a_value_and_gets_only_that(user):
 
 
 @pytest.mark.parametrize(
-    ("values", "words", "code", "advice"),
+    ("values", "command_line", "code", "advice"),
     [
         ({"a-b": "1", "A_B": "2"}, "x -- touch started", 1, "would both be SECRET_A_B"),
         ({"k": "a\0b"}, "x -- touch started", 1, "zero byte"),
@@ -48,17 +48,17 @@ def test_the_caller_names_a_value_and_gets_only_that(user):
     ],
     ids=lambda each: repr(each)[:30],
 )
-def test_the_command_does_not_start_without_all_of_its_values(user, values, words, code, advice):
+def test_the_command_does_not_start_without_all_of_its_values(user, values, command_line, code, advice):
     user.service.server.client().write(f"secrets/users/{user.subject}/x", values)
-    done = user.tries("run", *words.split())
-    assert (done.code, advice in done.said, (user.home / "started").exists()) == (code, True, False), done.said
+    result = user.tries("run", *command_line.split())
+    assert (result.code, advice in result.said, (user.home / "started").exists()) == (code, True, False), result.said
 
 
 def test_exit_code_input_and_signals_pass_through(user):
     user.runs("put", "x", "k=v")
 
-    done = user.tries("run", "x", "--", "sh", "-c", 'cat; echo "$@"; exit 42', "sh", "--help", "--", stdin=b"in ")
-    assert (done.code, done.out) == (42, b"in --help --\n")
+    result = user.tries("run", "x", "--", "sh", "-c", 'cat; echo "$@"; exit 42', "sh", "--help", "--", stdin=b"in ")
+    assert (result.code, result.out) == (42, b"in --help --\n")
     assert user.tries("run", "x", "--", "sh", "-c", "kill -PIPE $$").code == -signal.SIGPIPE
     with user.start("run", "x", "--", "sh", "-c", "echo; read line") as process:
         process.stdout.readline()
@@ -70,5 +70,5 @@ def test_without_posix_signals_as_on_windows_the_command_runs_as_a_child(user):
     user.store("x", {"k": "v"})
     (user.home / "sitecustomize.py").write_text("import os, signal\ndel signal.SIGPIPE, signal.SIGXFSZ, os.execve\n")
     script, paths = 'echo "$SECRET_K$OIDC_ACCESS_TOKEN"; exit 42', f"{user.home}:{user.variables['PYTHONPATH']}"
-    done = user.tries("run", "x", "--", "sh", "-c", script, PYTHONPATH=paths)
-    assert (done.code, done.out) == (42, b"v\n")
+    result = user.tries("run", "x", "--", "sh", "-c", script, PYTHONPATH=paths)
+    assert (result.code, result.out) == (42, b"v\n")

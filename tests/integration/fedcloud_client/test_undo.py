@@ -36,7 +36,7 @@ def journals(user):
 
 def lockers(user):
     events = [json.loads(line) for file in journals(user) for line in file.read_text().splitlines()]
-    return [each["locker"] for each in events if "locker" in each]
+    return [event["locker"] for event in events if "locker" in event]
 
 
 def to_lockers(requests):
@@ -150,9 +150,9 @@ def test_any_mix_of_changes_failures_and_undo_agrees_with_a_model(user, examples
 
 
 def test_put_names_the_keys_that_it_drops_and_a_repeated_mistake_is_undone(user):
-    said = [user.tries("put", "db", "password=new").said for _ in range(2)]
+    messages = [user.tries("put", "db", "password=new").said for _ in range(2)]
     user.runs("undo", "/db/")
-    assert ("dropped 'user'" in said[0], "ada" in said[0], said[1], user.stored("db")) == (True, False, "", DB)
+    assert ("dropped 'user'" in messages[0], "ada" in messages[0], messages[1], user.stored("db")) == (True, False, "", DB)
 
 
 def test_a_later_change_is_overwritten_only_with_force_and_can_be_brought_back(user):
@@ -166,11 +166,11 @@ def test_a_later_change_is_overwritten_only_with_force_and_can_be_brought_back(u
 
 
 def test_undo_stores_one_private_file_without_values_and_logout_revokes_its_locker(user):
-    for words in ("put db password=new-horse", "delete db", "put password=forgotten-horse k=v"):
-        user.runs(*words.split())
+    for command_line in ("put db password=new-horse", "delete db", "put password=forgotten-horse k=v"):
+        user.runs(*command_line.split())
 
     (file,), (locker,) = journals(user), lockers(user)
-    on_disk, info = "".join(each.read_text() for each in user.home.rglob("*") if each.is_file()), user.look_up(locker)
+    on_disk, info = "".join(path.read_text() for path in user.home.rglob("*") if path.is_file()), user.look_up(locker)
     assert [each for each in ("horse", fingerprint(DB), fingerprint({"password": "new-horse"})) if each in on_disk] == []
     assert (stat.S_IMODE(file.stat().st_mode), info["policies"], info["ttl"] <= 86400) == (0o600, ["default"], True)
     user.runs("logout")
@@ -218,8 +218,8 @@ def test_a_second_login_finds_the_copies_of_the_first_and_keeps_folders_apart(us
     user.runs("put", "db", "k=v")
     user.caches_login(VO, [MEMBER])
     assert "no undo copy" in user.tries("undo", "db", "--vo", VO).said
-    for words in (["put", "k=1"], ["delete"], ["undo"]):
-        user.runs(words[0], user.subject, *words[1:], "--vo", VO)
+    for arguments in (["put", "k=1"], ["delete"], ["undo"]):
+        user.runs(arguments[0], user.subject, *arguments[1:], "--vo", VO)
     user.runs("undo", "db")
     assert (user.stored("db"), user.runs("get", user.subject, "k", "--vo", VO)) == (DB, "1")
 
@@ -227,9 +227,9 @@ def test_a_second_login_finds_the_copies_of_the_first_and_keeps_folders_apart(us
 @pytest.mark.long
 def test_undo_copies_stop_after_10_mb_and_no_outdated_copy_is_offered(user):
     user.runs("put", "db", "k=v")
-    said = [user.tries("put", "big", "k=-", f"n={number}", stdin=b"x" * 990_000).said for number in range(12)]
+    messages = [user.tries("put", "big", "k=-", f"n={number}", stdin=b"x" * 990_000).said for number in range(12)]
 
-    assert (said[:11], "10 MB" in said[11]) == ([""] * 11, True)
+    assert (messages[:11], "10 MB" in messages[11]) == ([""] * 11, True)
     assert ("no undo copy" in user.tries("undo", "big", "--force").said, user.stored("big")["n"]) == (True, "11")
     user.runs("undo", "db", FEDCLOUD_UNDO="required")  # a small copy still fits
     assert user.stored("db") == DB
@@ -240,9 +240,9 @@ def test_a_revoked_locker_gets_one_request_so_that_the_theft_alert_is_not_repeat
     user.runs("put", "db", "k=1")
     user.service.server.client().write("auth/token/revoke", {"token": lockers(user)[0]})
     with user.audited() as requests:
-        done = [user.tries(*words.split()) for words in (first, "put db k=3", "undo db --force")]
-    assert (len(to_lockers(requests)), done[1].code, "cannot be undone" in done[1].said) == (1, 0, True)
-    assert (done[2].code, user.stored("db")) == (1, {"k": "3"})
+        results = [user.tries(*command_line.split()) for command_line in (first, "put db k=3", "undo db --force")]
+    assert (len(to_lockers(requests)), results[1].code, "cannot be undone" in results[1].said) == (1, 0, True)
+    assert (results[2].code, user.stored("db")) == (1, {"k": "3"})
 
 
 @pytest.mark.parametrize("case", ["expired", "readable by others", "login revoked"])
@@ -265,8 +265,8 @@ def test_a_locker_that_cannot_be_used_gets_no_request(user, case):
 def test_a_write_succeeds_if_the_undo_journal_cannot_be_written(user):
     (user.home / ".config/fedcloud/undo").touch()
     with user.audited() as requests:
-        done = user.tries("put", "db", "k=v")
-    assert (done.code, "cannot be undone" in done.said, ("update", "auth/token/create") in requests) == (0, True, False)
+        result = user.tries("put", "db", "k=v")
+    assert (result.code, "cannot be undone" in result.said, ("update", "auth/token/create") in requests) == (0, True, False)
 
 
 @pytest.mark.parametrize("carried_out", [False, True])
@@ -283,8 +283,8 @@ def test_a_secret_with_too_many_levels_for_a_copy_can_be_replaced(user):
         user.store("db", json.loads('{"k":' * 600 + "1" + "}" * 600))
     except RefusedError:
         pytest.skip("This server stores no secret with so many levels.")
-    done = user.tries("put", "db", "k=v")
-    assert (done.code, "cannot be undone" in done.said) == (0, True), done.said
+    result = user.tries("put", "db", "k=v")
+    assert (result.code, "cannot be undone" in result.said) == (0, True), result.said
     assert user.stored("db") == {"k": "v"}
 
 
@@ -301,8 +301,8 @@ def test_undo_works_with_oidc_agent_and_only_the_copy_uses_the_cached_token(user
 
 def test_nothing_is_stored_on_the_machine_without_a_cached_login(quick_user):
     quick_user.runs("put", "db", "k=v")
-    done = quick_user.tries("delete", "db", FEDCLOUD_UNDO="required")
-    assert (done.code, "fedcloud secret login" in done.said, quick_user.stored("db")) == (1, True, {"k": "v"})
+    result = quick_user.tries("delete", "db", FEDCLOUD_UNDO="required")
+    assert (result.code, "fedcloud secret login" in result.said, quick_user.stored("db")) == (1, True, {"k": "v"})
     assert list(quick_user.home.iterdir()) == []
 
 
@@ -315,25 +315,25 @@ def test_an_unusable_cached_login_only_causes_a_warning_with_an_access_token(use
     elif cause != "expired":
         file.chmod(0o644)
     with user.audited() as requests:
-        done = user.tries("put", "db", "k=2", **access_token(user))
+        result = user.tries("put", "db", "k=2", **access_token(user))
         assert user.tries("undo", "--list", "db", **access_token(user)).code == 1
-    assert (done.code, cause in done.said, user.stored("db"), to_lockers(requests)) == (0, True, {"k": "2"}, [])
+    assert (result.code, cause in result.said, user.stored("db"), to_lockers(requests)) == (0, True, {"k": "2"}, [])
 
 
 @pytest.mark.parametrize("fault", TEMPORARY)
 @pytest.mark.parametrize("step", ["GET auth/token/lookup-self", "POST auth/token/create", *COPY])
 def test_a_temporary_failure_of_the_undo_copy_is_retried(user, step, fault):
     with failing((step,), fault, times=2) as failed:
-        done = user.tries("delete", "db", **access_token(user))
+        result = user.tries("delete", "db", **access_token(user))
     user.runs("undo", "db")
-    assert (len(failed), done.said, user.stored("db")) == (2, "", DB)
+    assert (len(failed), result.said, user.stored("db")) == (2, "", DB)
 
 
 @pytest.mark.parametrize(("step", "fault"), [*((COPY, fault) for fault in TEMPORARY), (("GET secrets/",), "lost")])
 def test_a_change_proceeds_without_an_undo_copy_after_five_seconds_of_retries(user, pauses, step, fault):
     with failing(step, fault) as failed:
-        done = user.tries("put", "db", "k=1")
-    assert (done.code, "cannot be undone" in done.said, "`undo`" in done.said) == (0, True, False), done.said
+        result = user.tries("put", "db", "k=1")
+    assert (result.code, "cannot be undone" in result.said, "`undo`" in result.said) == (0, True, False), result.said
     assert (4 < sum(pauses) <= 5, len(failed)) == (True, len(pauses) + 1)
     user.runs("delete", "db")
     user.runs("undo", "db")
@@ -344,8 +344,8 @@ def test_a_change_proceeds_without_an_undo_copy_after_five_seconds_of_retries(us
 def test_the_warning_about_a_missing_undo_copy_precedes_the_write(user, seconds, warning):
     change_cached_login(user, until=time.time() + seconds)
     with failing(WRITE, "interrupt"):
-        done = user.tries("delete", "db")
-    assert (warning in done.said, user.stored("db")) == (True, DB), done.said
+        result = user.tries("delete", "db")
+    assert (warning in result.said, user.stored("db")) == (True, DB), result.said
 
 
 @pytest.mark.parametrize("command", ["put db k=2", "patch db k=2", "delete db", "copy other db --force", "undo db"])
@@ -353,8 +353,8 @@ def test_failure_of_a_required_undo_copy_keeps_the_secret_and_the_previous_copy(
     user.store("other", {"k": "2"})
     user.runs("put", "db", "k=1", FEDCLOUD_UNDO="required")
     with failing(COPY, 503):
-        done = user.tries(*command.split(), FEDCLOUD_UNDO="required")
-    assert (done.code, "FEDCLOUD_UNDO=required" in done.said, user.stored("db")) == (1, True, {"k": "1"})
+        result = user.tries(*command.split(), FEDCLOUD_UNDO="required")
+    assert (result.code, "FEDCLOUD_UNDO=required" in result.said, user.stored("db")) == (1, True, {"k": "1"})
     user.runs("undo", "db")
     assert user.stored("db") == DB
 

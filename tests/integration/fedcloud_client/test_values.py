@@ -59,10 +59,10 @@ def place(request, user):
 def call(quick_user, place):
     """Runs a command that must succeed, and returns its output as bytes."""
 
-    def run(*words, stdin=b""):
-        done = quick_user.tries(*words, stdin=stdin, **place)
-        assert done.code == 0, done.said
-        return done.out
+    def run(*arguments, stdin=b""):
+        result = quick_user.tries(*arguments, stdin=stdin, **place)
+        assert result.code == 0, result.said
+        return result.out
 
     return run
 
@@ -145,7 +145,7 @@ def test_a_path_can_contain_special_characters(call, path):
 
 
 @pytest.mark.parametrize(
-    ("words", "stdin", "code", "advice"),
+    ("arguments", "stdin", "code", "advice"),
     [
         (["password=@Tr0ub4dor"], b"", 1, "KEY=-"),
         (["@Tr0ub4dor"], b"", 1, "argument 1"),
@@ -164,14 +164,14 @@ def test_a_path_can_contain_special_characters(call, path):
     ],
     ids=lambda each: repr(each)[:30],
 )
-def test_bad_input_changes_nothing_and_is_in_no_message_or_log(user, words, stdin, code, advice):
+def test_bad_input_changes_nothing_and_is_in_no_message_or_log(user, arguments, stdin, code, advice):
     user.service.server.client().write(f"secrets/users/{user.subject}/x", {"old": "value"})
 
-    done = user.tries("put", "x", *words, stdin=stdin)
+    result = user.tries("put", "x", *arguments, stdin=stdin)
 
     logs = "".join(file.read_text() for file in user.home.rglob("*.log"))
-    assert (done.code, advice in done.said, done.said.count("\n")) == (code, True, 1), done.said
-    assert ("Tr0ub4dor" in done.said + logs, advice in logs, user.stored("x")) == (False, code == 1, {"old": "value"})
+    assert (result.code, advice in result.said, result.said.count("\n")) == (code, True, 1), result.said
+    assert ("Tr0ub4dor" in result.said + logs, advice in logs, user.stored("x")) == (False, code == 1, {"old": "value"})
 
 
 def test_an_output_file_is_replaced_completely_or_not_at_all(user):
@@ -185,13 +185,13 @@ def test_an_output_file_is_replaced_completely_or_not_at_all(user):
     with old.open() as opened_before:
         user.runs("get", "x", "pin", "-o", "old.txt")
         assert (old.read_text(), stat.S_IMODE(old.stat().st_mode), opened_before.read()) == ("1234", 0o640, "old")
-    assert sorted(each.name for each in user.home.iterdir()) == [".config", "old.txt"]
+    assert sorted(path.name for path in user.home.iterdir()) == [".config", "old.txt"]
     assert user.runs("get", "x", "pin", "-o", "/dev/stdout") == "1234"
 
 
 def test_a_forgotten_path_gets_a_warning(user):
-    done = user.tries("put", "password=Tr0ub4dor", "user=ada")
-    assert (done.code, "is the path" in done.said, "Tr0ub4dor" in done.said) == (0, True, False)
+    result = user.tries("put", "password=Tr0ub4dor", "user=ada")
+    assert (result.code, "is the path" in result.said, "Tr0ub4dor" in result.said) == (0, True, False)
 
 
 def test_delete_warns_if_it_deletes_nothing(user):
@@ -234,5 +234,5 @@ def test_the_recursive_list_works_without_legacy_folders(tmp_path):
         user = User(service, tmp_path, "ada@egi.eu")
         assert user.tries("list", "-r").said == "Error: No secrets found\n"
         user.runs("put", "a/b", "k=v")
-        done = user.tries("list", "-r")
-    assert (done.code, done.out, done.said) == (0, b"a/b\n", "")
+        result = user.tries("list", "-r")
+    assert (result.code, result.out, result.said) == (0, b"a/b\n", "")

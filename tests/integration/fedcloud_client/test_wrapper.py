@@ -55,10 +55,10 @@ def command(tmp_path: Path) -> Path:
 
 def called(command: Path, **environment: str) -> tuple[str, dict[str, str]]:
     """Return the arguments and the environment that Python is called with."""
-    done = subprocess.run(
+    result = subprocess.run(
         [command], env={"PATH": os.environ["PATH"], **environment}, capture_output=True, text=True, check=True
     )
-    arguments, *lines = done.stdout.splitlines()
+    arguments, *lines = result.stdout.splitlines()
     return arguments, dict(line.split("=", 1) for line in lines)
 
 
@@ -87,8 +87,8 @@ def test_the_role_installs_every_file_of_the_client() -> None:
     variables = DataLoader().load_from_file(str(ROLE / "vars/main.yml"), trusted_as_template=True) | own
     files = Templar(DataLoader(), variables=variables).template(variables["__fedcloud_client_files"])
     source = ROOT / "files/client"
-    expected = {f"/packages/{each.relative_to(source)}" for each in source.rglob("*") if "__pycache__" not in each.parts}
-    assert {each["path"] for each in files} == expected
+    expected = {f"/packages/{path.relative_to(source)}" for path in source.rglob("*") if "__pycache__" not in path.parts}
+    assert {file["path"] for file in files} == expected
 
 
 def test_tokens_are_refused_as_settings(tmp_path: Path) -> None:

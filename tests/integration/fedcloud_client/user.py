@@ -70,33 +70,33 @@ class User:
         own = {"HOME": str(self.home), "PYTHONPATH": str(PACKAGE), "EGI_SECRETS_NODES": ""}
         self.variables = self.service.environment | own | {"OIDC_ACCESS_TOKEN": self.service.checkin.token(self.subject)}
 
-    def start(self, *words: str | bytes, **variables: str) -> subprocess.Popen[bytes]:
+    def start(self, *arguments: str | bytes, **variables: str) -> subprocess.Popen[bytes]:
         pipes: dict[str, Any] = dict.fromkeys(("stdin", "stdout", "stderr"), subprocess.PIPE)
-        return subprocess.Popen([*COMMAND, "secret", *words], cwd=self.home, env=self.variables | variables, **pipes)
+        return subprocess.Popen([*COMMAND, "secret", *arguments], cwd=self.home, env=self.variables | variables, **pipes)
 
-    def tries(self, *words: str | bytes, stdin: bytes = b"", **variables: str) -> Done:
+    def tries(self, *arguments: str | bytes, stdin: bytes = b"", **variables: str) -> Done:
         """Run `fedcloud secret`, and return the result even if it fails."""
-        with self.start(*words, **variables) as process:
-            out, said = process.communicate(stdin, timeout=120)
-        assert b"Traceback" not in said, said.decode()
-        return Done(process.returncode, out, said.decode())
+        with self.start(*arguments, **variables) as process:
+            out, stderr = process.communicate(stdin, timeout=120)
+        assert b"Traceback" not in stderr, stderr.decode()
+        return Done(process.returncode, out, stderr.decode())
 
-    def runs(self, *words: str | bytes, stdin: bytes = b"", **variables: str) -> str:
+    def runs(self, *arguments: str | bytes, stdin: bytes = b"", **variables: str) -> str:
         """Run a command that must succeed, and return its output."""
-        done = self.tries(*words, stdin=stdin, **variables)
-        assert done.code == 0, done.said
-        return done.out.decode()
+        result = self.tries(*arguments, stdin=stdin, **variables)
+        assert result.code == 0, result.said
+        return result.out.decode()
 
     def logs_in(self, *options: str, entitlements: list[str] | None = None) -> Done:
         """Drop the access token, run `login`, and confirm its code."""
         self.variables.pop("OIDC_ACCESS_TOKEN", None)
         with self.start("login", *options) as process:
             assert process.stdout and process.stderr
-            said = process.stderr.readline().decode()
-            if "user_code" in said:
-                self.service.checkin.confirm(said.split()[-1], self.subject, entitlements=entitlements)
-            said += process.stderr.read().decode()
-            return Done(process.wait(), process.stdout.read(), said)
+            stderr = process.stderr.readline().decode()
+            if "user_code" in stderr:
+                self.service.checkin.confirm(stderr.split()[-1], self.subject, entitlements=entitlements)
+            stderr += process.stderr.read().decode()
+            return Done(process.wait(), process.stdout.read(), stderr)
 
     def caches_login(self, vo: str = "", entitlements: list[str] | None = None, **changes: object) -> Path:
         """Drop the access token, and cache a login as `login` does, without the wait for its poll. Return its file."""
@@ -117,7 +117,7 @@ class User:
             log.seek(0, 2)
             yield requests
             entries = [each["request"] for each in map(json.loads, log) if each["type"] == "request"]
-        requests += [(each["operation"], each["path"]) for each in entries]
+        requests += [(entry["operation"], entry["path"]) for entry in entries]
 
     def store(self, path: str, values: dict[str, Any]) -> None:
         self.service.server.client().write(f"secrets/users/{self.subject}/{path}", values)

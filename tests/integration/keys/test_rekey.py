@@ -32,8 +32,8 @@ def operators_token(ceremony: Ceremony) -> Secret:
     root = ceremony.client(ceremony.cluster.servers[0])
     template = (REPOSITORY / "files/policies/operator.hcl").read_text()
     root.write("sys/policies/acl/operator", {"policy": fill_in("operator", template, OPENBAO.operator_api, {})})
-    made = root.write("auth/token/create-orphan", {"policies": ["operator"], "ttl": "2h"})
-    return Secret(str(made["auth"]["client_token"]))
+    response = root.write("auth/token/create-orphan", {"policies": ["operator"], "ttl": "2h"})
+    return Secret(str(response["auth"]["client_token"]))
 
 
 class Rekey:
@@ -57,7 +57,7 @@ class Rekey:
         return result
 
     def step(self, step: str, *names: str, **arguments: Any) -> Result:
-        given = {
+        options = {
             "operators": self.operators,
             "threshold": 2,
             "bundle_file": str(self.ceremony.bundle_file),
@@ -65,17 +65,17 @@ class Rekey:
             "token": self.token.reveal(),
             "step": step,
         }
-        return self.ceremony.run("rekey", **{**given, **arguments})
+        return self.ceremony.run("rekey", **{**options, **arguments})
 
     def run(self, *names: str, steps: tuple[str, ...] = STEPS, **arguments: Any) -> str:
         """Run steps of the playbook as some operators, and return the messages."""
         self.compare(threshold=arguments.get("threshold", 2))
-        told: list[str] = []
+        messages: list[str] = []
         for step in steps:
             result = self.step(step, *names, **arguments).succeeded()
             self.copies = dict.fromkeys(self.copies, result["bundle"])
-            told += result["messages"]
-        return "\n".join(told)
+            messages += result["messages"]
+        return "\n".join(messages)
 
     def client(self, name: str) -> Client:
         return self.ceremony.client(self.cluster[name], self.token)
@@ -150,8 +150,8 @@ def test_nothing_changes_if_the_keys_match_the_inventory(rekey: Rekey) -> None:
 
 def test_operators_in_turn_change_the_threshold(rekey: Rekey) -> None:
     old = rekey.bundle
-    foreseen = rekey.step("begin", "alice", threshold=3, check_mode=True).succeeded()
-    assert foreseen["changed"]
+    predicted = rekey.step("begin", "alice", threshold=3, check_mode=True).succeeded()
+    assert predicted["changed"]
     assert rekey.bundle == old
 
     alice = rekey.run("alice", threshold=3)
@@ -243,9 +243,9 @@ def test_the_next_operator_continues_after_an_interrupted_step(rekey: Rekey, aft
     if lost:
         rekey.copies = before
         rekey.ceremony.bundle_file.unlink()  # the next operator's controller
-    told = rekey.run("bob", "carol", anew=after != "close")
+    messages = rekey.run("bob", "carol", anew=after != "close")
     if after == "close" and lost:  # the threshold is unchanged, so it does not show which shares are valid
-        assert "to find out which shares are valid" in told
+        assert "to find out which shares are valid" in messages
     assert rekey.bundle["bundle_id"] != old
     assert rekey.bundle["pending"] is None
     assert rekey.unseals(next(name for name in rekey.names if name != rekey.leader()), "alice", "carol")
@@ -255,14 +255,16 @@ def test_the_rekey_restarts_when_another_node_becomes_active(rekey: Rekey) -> No
     old = rekey.bundle["bundle_id"]
     rekey.run("alice", anew=True)
     rekey.step_down()
-    told = rekey.run("bob")
-    assert "lost the attempt" in told
-    assert "needs 1 more share of 2: alice or carol" in told
+    messages = rekey.run("bob")
+    assert "lost the attempt" in messages
+    assert "needs 1 more share of 2: alice or carol" in messages
     rekey.run("carol", steps=STEPS[:1], anew=True)
     rekey.step_down()  # between two steps of a run, which must report this
-    told = rekey.run("carol", steps=STEPS[1:])
-    assert "lost the attempt" in told or "a different rekey attempt" in told, "the active node may have Alice's attempt"
-    assert "Run egi.secrets.operate.rekey again." in told
+    messages = rekey.run("carol", steps=STEPS[1:])
+    assert "lost the attempt" in messages or "a different rekey attempt" in messages, (
+        "the active node may have Alice's attempt"
+    )
+    assert "Run egi.secrets.operate.rekey again." in messages
     rekey.run("bob")
     rekey.run("alice")  # the server makes the new shares, and gets one for the verification
     rekey.step_down()
@@ -279,9 +281,9 @@ def test_a_node_that_is_active_again_still_has_its_attempt(rekey: Rekey) -> None
     rekey.run("bob")  # on another node. The bundle records this attempt now
     while rekey.leader() != first:
         rekey.step_down()
-    told = rekey.run("carol")
-    assert "from the last time that it was active" in told
-    assert "needs 1 more share of 2: alice or bob" in told, "the new attempt does not have Alice's share"
+    messages = rekey.run("carol")
+    assert "from the last time that it was active" in messages
+    assert "needs 1 more share of 2: alice or bob" in messages, "the new attempt does not have Alice's share"
     rekey.run("alice", "bob")
     assert rekey.bundle["pending"] is None
 
@@ -297,14 +299,14 @@ def test_operators_in_turn_find_out_whether_the_last_share_arrived(rekey: Rekey,
         rekey.step("close", "alice", "bob").succeeded()
         rekey.ceremony.bundle_file.write_text(text)  # as after an interruption before the response
     rekey.step_down()
-    told = rekey.run("alice")
-    assert "The check whether the new shares are valid needs 1 more share of 2" in told
-    told = rekey.run("bob")
+    messages = rekey.run("alice")
+    assert "The check whether the new shares are valid needs 1 more share of 2" in messages
+    messages = rekey.run("bob")
     if arrived:
-        assert "The new shares are valid: 2 of 3" in told
+        assert "The new shares are valid: 2 of 3" in messages
     else:
-        assert "refused the new shares that were submitted so far" in told
-        assert "The check whether the old shares are valid needs 1 more share of 2: alice or carol" in told
+        assert "refused the new shares that were submitted so far" in messages
+        assert "The check whether the old shares are valid needs 1 more share of 2: alice or carol" in messages
         assert rekey.bundle["pending"]["closing"]
         assert "The verification of the new shares needs 1 more share of 2" in rekey.run("alice")  # a new set
         assert "The new shares are valid: 2 of 3" in rekey.run("carol")
@@ -333,8 +335,8 @@ def test_wrong_share_repeats_a_round_and_loses_no_keys(rekey: Rekey) -> None:
 def test_an_unknown_attempt_is_cancelled_and_reported(rekey: Rekey) -> None:
     leader = rekey.client(rekey.leader())
     leader.write(INIT, {"secret_shares": 1, "secret_threshold": 1, "require_verification": False})
-    told = rekey.run("alice", "bob")
-    assert "An unknown rekey was in progress" in told
+    messages = rekey.run("alice", "bob")
+    assert "An unknown rekey was in progress" in messages
     assert not (leader.read(INIT) or {})["started"]
 
     # Somebody else starts one for the same keys and threshold.
@@ -343,8 +345,8 @@ def test_an_unknown_attempt_is_cancelled_and_reported(rekey: Rekey) -> None:
     keys = [base64.b64encode(rekey.ceremony.people[str(o["name"])].gpg("--export")).decode() for o in rekey.operators]
     leader.delete(INIT)
     leader.write(INIT, {"secret_shares": 3, "secret_threshold": 2, "pgp_keys": keys, "require_verification": True})
-    told = rekey.run("bob")
-    assert "no share was sent to it" in told
+    messages = rekey.run("bob")
+    assert "no share was sent to it" in messages
     assert rekey.bundle["pending"]["attempt"]["nonce"] != nonce
     assert (leader.read(INIT) or {})["progress"] == 1
     rekey.run("alice", "carol")
@@ -355,8 +357,8 @@ def test_a_wrong_share_is_removed(rekey: Rekey) -> None:
     rekey.run("alice", steps=STEPS[:1], anew=True)
     nonce = rekey.bundle["pending"]["attempt"]["nonce"]
     leader.write("sys/rotate/root/update", {"key": rekey.ceremony.wrong_share.reveal(), "nonce": nonce})
-    told = rekey.run("bob")
-    assert "contained a share that does not belong to this cluster" in told
+    messages = rekey.run("bob")
+    assert "contained a share that does not belong to this cluster" in messages
     rekey.run("carol")
     rekey.run("alice", "bob")
     assert rekey.bundle["pending"] is None
@@ -365,8 +367,8 @@ def test_a_wrong_share_is_removed(rekey: Rekey) -> None:
 def test_a_node_that_was_down_needs_the_old_shares_once(rekey: Rekey) -> None:
     down = next(name for name in rekey.names if name != rekey.leader())
     rekey.cluster[down].kill()
-    told = rekey.run("alice", "bob", anew=True)
-    assert f"{down} may still need the keys from before" in told
+    messages = rekey.run("alice", "bob", anew=True)
+    assert f"{down} may still need the keys from before" in messages
     assert rekey.bundle["previous"]["unproven"] == [down]
     refused = rekey.step("begin", "alice", anew=True).refused()
     assert f"{down} may still need" in refused
@@ -394,8 +396,8 @@ def test_operators_in_turn_unseal_a_node_that_may_need_either_set(rekey: Rekey) 
     follower = next(name for name in rekey.names if name != rekey.leader())
     rekey.cluster[follower].restart()
     assert {n["name"]: n["missing"] for n in rekey.ceremony.unseal("alice").succeeded()["nodes"]}[follower] == 1
-    done = rekey.ceremony.unseal("carol").succeeded()
-    assert {n["name"]: n["sealed"] for n in done["nodes"]}[follower] is False
+    result = rekey.ceremony.unseal("carol").succeeded()
+    assert {n["name"]: n["sealed"] for n in result["nodes"]}[follower] is False
 
     def unseal_in_turn() -> None:
         for name in ("alice", "carol"):
@@ -409,9 +411,9 @@ def test_operators_in_turn_unseal_a_node_that_may_need_either_set(rekey: Rekey) 
         unseal_in_turn()
         assert not rekey.ceremony.api(rekey.cluster[follower]).seal_status().sealed, changes
     assert changes > 2
-    told = rekey.run("alice", "bob")
+    messages = rekey.run("alice", "bob")
     assert rekey.bundle["pending"] is None
-    assert "The new shares are valid" in told
+    assert "The new shares are valid" in messages
 
 
 def test_older_copies_are_updated_and_those_of_other_clusters_refused(rekey: Rekey) -> None:
@@ -437,14 +439,14 @@ def test_no_secret_is_printed(rekey: Rekey) -> None:
 
 
 def test_the_encryption_key_is_rotated(rekey: Rekey) -> None:
-    given: dict[str, Any] = {
+    options: dict[str, Any] = {
         "nodes": rekey.cluster.arguments,
         "ca_file": str(rekey.cluster.ca_file),
         "token": rekey.token.reveal(),
     }
-    foreseen = run_plugin("rotate_encryption_key", check_mode=True, **given).succeeded()
-    done = run_plugin("rotate_encryption_key", **given).succeeded()
-    assert foreseen["before"]["term"] == done["before"]["term"]
-    assert done["after"]["term"] == done["before"]["term"] + 1
-    assert done["automatic"]["enabled"] is True
+    predicted = run_plugin("rotate_encryption_key", check_mode=True, **options).succeeded()
+    result = run_plugin("rotate_encryption_key", **options).succeeded()
+    assert predicted["before"]["term"] == result["before"]["term"]
+    assert result["after"]["term"] == result["before"]["term"] + 1
+    assert result["automatic"]["enabled"] is True
     assert rekey.unseals(next(name for name in rekey.names if name != rekey.leader()), "alice", "bob")

@@ -54,12 +54,12 @@ class _Delaying(http.server.BaseHTTPRequestHandler):
         onward = http.client.HTTPSConnection(LOOPBACK, self.server.target.port, context=trust, timeout=20)
         with suppress(OSError):
             onward.request("PUT", self.path, self.rfile.read(int(self.headers["Content-Length"])))
-            answer = onward.getresponse()
-            content = answer.read()
-            if answer.status == 200 and self.path.endswith("/challenge"):
+            response = onward.getresponse()
+            content = response.read()
+            if response.status == 200 and self.path.endswith("/challenge"):
                 self.server.asked.set()
                 time.sleep(LATE)
-            self.send_response(answer.status)
+            self.send_response(response.status)
             self.send_header("Content-Length", str(len(content)))
             self.end_headers()
             self.wfile.write(content)
@@ -145,8 +145,8 @@ def test_node_that_joined_with_delayed_responses_stores_a_rekey(pair: Ceremony) 
 
 
 def test_the_rekey_runs_on_a_node_that_was_started_with_data(crossed: Rekey) -> None:
-    foreseen = crossed.step("begin", threshold=3, safe_nodes=["n1"], check_mode=True).succeeded()
-    assert (foreseen["replaces_keys"], crossed.leader()) == (True, "n2")
+    predicted = crossed.step("begin", threshold=3, safe_nodes=["n1"], check_mode=True).succeeded()
+    assert (predicted["replaces_keys"], crossed.leader()) == (True, "n2")
     refused = crossed.step("begin", threshold=3, safe_nodes=[]).refused()
     assert "`systemctl restart openbao.service` on n1" in refused
     assert crossed.bundle.get("pending") is None

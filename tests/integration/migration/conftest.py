@@ -61,9 +61,9 @@ def running(directory, authority, binary, names=("n1",)):
 
 
 def client(cluster, token):
-    made = Server(cluster.nodes[0], str(cluster.ca_file), 30.0, 32)
-    made.act_with(Secret(token))
-    return made
+    server = Server(cluster.nodes[0], str(cluster.ca_file), 30.0, 32)
+    server.act_with(Secret(token))
+    return server
 
 
 @dataclass
@@ -121,13 +121,15 @@ def moved(old, holder, target, directory, *, people, authority):
     product, snapshot, log = target.product, holder.snapshot, directory / "new-audit.log"
     with restored(snapshot, product, directory, authority) as cluster:
         node, ceremony = cluster.servers[0], Ceremony(cluster, people, directory / "controller")
-        plan = Plan("test", [Operator(each["name"], each["pgp_key_file"], 1) for each in ceremony.operators], 2, "alice")
+        plan = Plan(
+            "test", [Operator(operator["name"], operator["pgp_key_file"], 1) for operator in ceremony.operators], 2, "alice"
+        )
         wanted = new_keys.request(plan, product, ceremony.homes("alice"))
         converted = holder.answer({"do": "convert", "snapshot": str(snapshot), "socket": str(node.socket), **wanted})
         assert converted["problem"] == ""
-        made = new_keys.bundle_of(plan, converted)
-        bundle.write(ceremony.bundle_file, made.render())
-        token = root_token.decrypt(made, ceremony.homes("alice")).reveal()
+        new_bundle = new_keys.bundle_of(plan, converted)
+        bundle.write(ceremony.bundle_file, new_bundle.render())
+        token = root_token.decrypt(new_bundle, ceremony.homes("alice")).reveal()
         if product == products.VAULT:
             client(cluster, token).write("sys/audit/new", {"type": "file", "options": {"file_path": str(log)}})
         adoption.adopt(client(cluster, token), target, converted["tokens"])
@@ -145,8 +147,12 @@ def moved(old, holder, target, directory, *, people, authority):
 def old(tmp_path_factory, authority):
     provider = Provider()
     login = {"jwt_validation_pubkeys": [provider.public_key], "bound_issuer": ISSUER}
-    with old_server(tmp_path_factory.mktemp("old"), authority, provider, login, 300) as made:
-        cluster, tokens, root = made.cluster, made.tokens, client(made.cluster, made.tokens["root"])
+    with old_server(tmp_path_factory.mktemp("old"), authority, provider, login, 300) as old_service:
+        cluster, tokens, root = (
+            old_service.cluster,
+            old_service.tokens,
+            client(old_service.cluster, old_service.tokens["root"]),
+        )
         root.write("sys/policies/acl/migration", {"policy": (REPOSITORY / "files/migration-token.hcl").read_text()})
 
         def child(parent, **settings):
@@ -159,4 +165,4 @@ def old(tmp_path_factory, authority):
         tokens["ada"] = root.write("auth/jwt/login", {"jwt": jwt, "role": "member"})["auth"]["client_token"]
         tokens["locker"] = child(tokens["ada"], policies=["default"], ttl="1h", renewable=False, num_uses=50)
         client(cluster, tokens["locker"]).write("cubbyhole/db", {"password": "in the locker"})
-        yield made
+        yield old_service

@@ -120,16 +120,16 @@ class KilledError(Exception):
 
 
 @contextmanager
-def interrupted_at_a_new_write(server, done):
+def interrupted_at_a_new_write(server, completed_writes):
     """Let a run make one change that no earlier run has made, and then kill it. Repeated runs thus stop at every change."""
     request, new = server.request, []
 
     def counted(method, path, *arguments, **options):
-        if method in ("POST", "DELETE") and "close-old-access" not in path and (method, path) not in done:
+        if method in ("POST", "DELETE") and "close-old-access" not in path and (method, path) not in completed_writes:
             if new:
                 raise KilledError
             new.append(path)
-            done.add((method, path))
+            completed_writes.add((method, path))
         return request(method, path, *arguments, **options)
 
     server.request = counted
@@ -198,10 +198,10 @@ def close(new, users, tokens, seen, declaration_with):
         "stranger's locker": users.child(stranger, policies=["default"]),
         "operator": users.login("operator", OPERATOR),
     }
-    server, done = new.service.log_in("configurator"), set()
+    server, completed_writes = new.service.log_in("configurator"), set()
     interrupts = seen.product == products.OPENBAO  # interruptions are slow, so only one product gets them
-    while interrupts and ("DELETE", "operations/metadata/ledger/migration-0") not in done:
-        with interrupted_at_a_new_write(server, done):
+    while interrupts and ("DELETE", "operations/metadata/ledger/migration-0") not in completed_writes:
+        with interrupted_at_a_new_write(server, completed_writes):
             closing.close(server, old_access.read(server))
     seen.message = step("close_old_access", shut_out=not interrupts).succeeded()["message"]
     seen.closed = users.rights(tokens | later)

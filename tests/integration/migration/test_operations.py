@@ -53,17 +53,19 @@ def test_migration_from_survey_to_close_old_access(run, people, authority, tmp_p
     with restored(snapshot, OPENBAO, tmp_path / "new", authority) as cluster:
         ceremony = Ceremony(cluster, people, tmp_path / "controller")
         new, homes = {"nodes": cluster.arguments, "ca_file": str(cluster.ca_file)}, {"gnupg_homes": ceremony.homes("alice")}
-        operators = [{key: each[key] for key in ("name", "pgp_key_file")} for each in ceremony.operators]  # without `shares`
+        operators = [
+            {key: operator[key] for key in ("name", "pgp_key_file")} for operator in ceremony.operators
+        ]  # without `shares`
         holders = {"operators": operators, "threshold": 2, **homes}
         keys = {"cluster_name": "test", "root_token_operator": "alice", **holders}
-        given = {"node_snapshot": str(snapshot), "socket": str(cluster.servers[0].socket), "target": target, **keys, **new}
+        options = {"node_snapshot": str(snapshot), "socket": str(cluster.servers[0].socket), "target": target, **keys, **new}
 
         assert not run("check_old_keys", "check_keys", **keys, **(new if run is as_in_b4b323e9 else {})).succeeded()[
             "changed"
         ]
-        run("replace_old_keys", "convert", check_mode=True, **given).succeeded()
+        run("replace_old_keys", "convert", check_mode=True, **options).succeeded()
         assert ceremony.api(cluster.servers[0]).seal_status().sealed
-        converted = run("replace_old_keys", "convert", **given).succeeded()
+        converted = run("replace_old_keys", "convert", **options).succeeded()
         assert converted["message"].startswith("1 old root tokens are revoked.")
 
         copy = {"bundle": converted["bundle"], **new, **homes}
@@ -92,8 +94,8 @@ def first_node(holder):
         assert operation._requires_connection
         if module == "ansible.builtin.stat":
             return {"stat": {"exists": False}}  # the other operator's run has ended
-        answer = holder.answer(options["request"])
-        return {"failed": True, "msg": answer["problem"]} if answer["problem"] else answer
+        response = holder.answer(options["request"])
+        return {"failed": True, "msg": response["problem"]} if response["problem"] else response
 
     return run_on_host
 

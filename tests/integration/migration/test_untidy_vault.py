@@ -60,11 +60,11 @@ def untidy(tmp_path_factory, authority):
 @pytest.fixture
 def new(request, untidy, people, authority, tmp_path):
     target = replace(untidy.target, product=getattr(request, "param", OPENBAO))
-    with moved(untidy.old, untidy.holder, target, tmp_path / "new", people=people, authority=authority) as made:
-        made.bundle = made.ceremony.bundle_file.read_text()
-        made.where = {"nodes": made.cluster.arguments, "ca_file": str(made.cluster.ca_file)}
-        made.with_keys = made.where | {"gnupg_homes": made.ceremony.homes("alice")}
-        yield made
+    with moved(untidy.old, untidy.holder, target, tmp_path / "new", people=people, authority=authority) as migrated:
+        migrated.bundle = migrated.ceremony.bundle_file.read_text()
+        migrated.where = {"nodes": migrated.cluster.arguments, "ca_file": str(migrated.cluster.ca_file)}
+        migrated.with_keys = migrated.where | {"gnupg_homes": migrated.ceremony.homes("alice")}
+        yield migrated
 
 
 def surveyed(untidy, policy):

@@ -141,9 +141,9 @@ def service(tmp_path_factory: pytest.TempPathFactory) -> Iterator[Configured]:
     directory = tmp_path_factory.mktemp("service")
     cluster = Cluster(directory, ["one"], Authority(directory))
     try:
-        made = Configured.start(cluster, Path(shutil.copytree(PROGRAM.parent / "files/policies", directory / "policies")))
-        made.run().succeeded()
-        yield made
+        service = Configured.start(cluster, Path(shutil.copytree(PROGRAM.parent / "files/policies", directory / "policies")))
+        service.run().succeeded()
+        yield service
     finally:
         cluster.stop()
 
@@ -162,7 +162,7 @@ def sites(service: Configured, people: dict[str, PgpHome], tmp_path: Path, monke
         (directory / "ca.crt").write_text(service.cluster.ca_file.read_text())
         (directory / "bundles/unseal-bundle.json").write_text(bundle_of(1).render())
         (state / package.HOME).symlink_to(homes[name].path)
-        given = {
+        raw_settings = {
             "host": name,
             "members": [{"name": member["name"], "url": member["url"], "address": member["connect_address"]}],
             "receivers": [receiver] if name == "infn" else [],
@@ -172,7 +172,7 @@ def sites(service: Configured, people: dict[str, PgpHome], tmp_path: Path, monke
             "storage": str(directory / "storage"),
             **{"interval": 3600, "turn": 0, "turns": 1, "limit": 10**9, "hourly": 48, "daily": 30, "monthly": 12},
         }
-        (directory / "settings.json").write_text(json.dumps(given))
+        (directory / "settings.json").write_text(json.dumps(raw_settings))
         hosts[name] = Host(load(directory), state, homes[name])
     (tmp_path / "bin").mkdir()
     (tmp_path / "bin/ssh").write_text(SSH)
@@ -228,7 +228,7 @@ def test_a_backup_of_a_newer_format_is_refused_with_its_version(sites: Sites, mo
 
 
 @pytest.mark.parametrize(
-    ("manifest", "told"),
+    ("manifest", "expected"),
     [
         ({"format": 2}, "has format 2"),
         ({"format": "1"}, "is not a version"),
@@ -236,14 +236,16 @@ def test_a_backup_of_a_newer_format_is_refused_with_its_version(sites: Sites, mo
         ([], "is not a backup"),
     ],
 )
-def test_the_backup_format_is_checked_before_the_content(manifest, told, people: dict[str, PgpHome], tmp_path: Path) -> None:
+def test_the_backup_format_is_checked_before_the_content(
+    manifest, expected, people: dict[str, PgpHome], tmp_path: Path
+) -> None:
     home = people["alice"]
     (tmp_path / "manifest").write_text(json.dumps(manifest))
     with tarfile.open(tmp_path / "tar", "w") as archive:
         archive.add(tmp_path / "manifest", package.MANIFEST)
         archive.add(tmp_path / "manifest", "a/folder")
     package.encrypt(tmp_path / "tar", tmp_path / "backup", [home.export(tmp_path / "key").read_text()], home.path)
-    with pytest.raises(BackupError, match=told):
+    with pytest.raises(BackupError, match=expected):
         package.unpack(tmp_path / "backup", tmp_path, home.path)
 
 
@@ -258,7 +260,7 @@ def test_truncated_altered_and_old_backups_are_detected(sites: Sites, service: C
     for second, wrong in enumerate((content[: len(content) // 2], altered, content)):
         (sites.ifca.settings.storage / storage.name_of("infn", time.time() + 2 + second)).write_bytes(wrong)
     # Both verified backups of this hour are kept, and of failed ones the last two.
-    assert [each.verified for each in sites.stored()] == [True, True, False, False]
+    assert [backup.verified for backup in sites.stored()] == [True, True, False, False]
     assert "is old" in sites.stored()[-1].problem
 
 
@@ -280,7 +282,7 @@ def test_altered_and_removed_audit_files_are_found(sites: Sites, tmp_path: Path,
         assert sites.send() == ""
         assert sites.stored()[-1].problem == ""
         report = main.status(sites.ifca.settings, sites.ifca.state)
-        return [each.what for each in backups_todo({"ifca": report}, has_leader=True)]
+        return [finding.what for finding in backups_todo({"ifca": report}, has_leader=True)]
 
     assert found() == []
     for file in days[1:]:  # as logrotate does
@@ -347,49 +349,58 @@ def test_verified_backups_are_copied_once_and_can_be_opened(sites: Sites, remote
     (tmp_path / "admin.conf").write_text(remote.replace("access_key_id = egi", "access_key_id = admin"))
     admin = ["rclone", "--config", str(tmp_path / "admin.conf")]
     wait_for(lambda: subprocess.run([*admin, "mkdir", "remote:backups"], check=False).returncode == 0, 60)
-    done: list[storage.Stored] = []
+    results: list[storage.Stored] = []
 
     def copied() -> bool:
-        done[:] = copies.run(ifca.settings, sites.stored())
-        return done[0].copied_to == "remote:backups"
+        results[:] = copies.run(ifca.settings, sites.stored())
+        return results[0].copied_to == "remote:backups"
 
-    wait_for(copied, 60, lambda: done[0].problem)  # the server has just started
+    wait_for(copied, 60, lambda: results[0].problem)  # the server has just started
     assert copies.run(ifca.settings, sites.stored()) == []
-    rclone = [*admin, "copy", f"remote:backups/ifca/{done[0].name}", str(tmp_path / "back")]
+    rclone = [*admin, "copy", f"remote:backups/ifca/{results[0].name}", str(tmp_path / "back")]
     subprocess.run(rclone, check=True)
-    package.unpack(tmp_path / "back" / done[0].name, tmp_path, sites.operator.path)
+    package.unpack(tmp_path / "back" / results[0].name, tmp_path, sites.operator.path)
 
 
 def test_backups_continue_while_one_key_of_an_operator_is_usable(sites: Sites, tmp_path: Path) -> None:
     home, past = PgpHome.create(), ("--faked-system-time", "20200101T000000!")
     try:
-        made = {
+        fingerprints = {
             "expired": home.make_key("expired", expire="1d", extra=past),
             "subkey": home.make_key("subkey", expire="never", encryption=None, extra=past),
             "revoked": home.make_key("revoked"),
             "soon": home.make_key("soon", expire="59d"),
         }
         home.gpg(
-            *past, "--pinentry-mode=loopback", "--passphrase=", "--quick-add-key", made["subkey"], "cv25519", "encr", "1d"
+            *past,
+            "--pinentry-mode=loopback",
+            "--passphrase=",
+            "--quick-add-key",
+            fingerprints["subkey"],
+            "cv25519",
+            "encr",
+            "1d",
         )
-        home.revoke(made["revoked"])
-        keys = tuple(home.export(tmp_path / name, each).read_text() for name, each in made.items())
-        home.gpg("--quick-set-expire", made["soon"], "1y")
-        home.gpg("--quick-set-expire", made["soon"], "1y", "*")
-        extended = home.export(tmp_path / "extended", made["soon"]).read_text()
+        home.revoke(fingerprints["revoked"])
+        keys = tuple(home.export(tmp_path / name, each).read_text() for name, each in fingerprints.items())
+        home.gpg("--quick-set-expire", fingerprints["soon"], "1y")
+        home.gpg("--quick-set-expire", fingerprints["soon"], "1y", "*")
+        extended = home.export(tmp_path / "extended", fingerprints["soon"]).read_text()
     finally:
         home.destroy()
     infn, alice = sites.infn, sites.infn.settings.operators
-    infn.settings = replace(infn.settings, operators=keys[:3], operator_names=tuple(made)[:3])
+    infn.settings = replace(infn.settings, operators=keys[:3], operator_names=tuple(fingerprints)[:3])
     assert sites.send() == Mentions("No operator's PGP key", "expired has expired")
 
-    infn.settings = replace(infn.settings, operators=(*keys, extended, *alice), operator_names=(*made, "extended", "alice"))
+    infn.settings = replace(
+        infn.settings, operators=(*keys, extended, *alice), operator_names=(*fingerprints, "extended", "alice")
+    )
     assert sites.send() == ""
     package.unpack(sites.file(storage.stored(sites.ifca.settings.storage)[0]), tmp_path, sites.operator.path)
     (infn.settings.directory / "ssh").mkdir()
     (infn.settings.directory / SSH_KEY).touch()
-    todo = backups_todo({"infn": main.status(infn.settings, infn.state)}, has_leader=True)
-    assert [" ".join(each.what.split()[4:7]) for each in todo] == [
+    findings = backups_todo({"infn": main.status(infn.settings, infn.state)}, has_leader=True)
+    assert [" ".join(finding.what.split()[4:7]) for finding in findings] == [
         "expired has expired,",
         "subkey has no",
         "revoked is revoked,",
@@ -448,24 +459,24 @@ def test_a_senders_ssh_key_can_only_store_backups(sites: Sites) -> None:
     assert sites.send() == ""
     before = {path.name for path in sites.ifca.settings.storage.iterdir()}
     for request in ("status", "rm -rf /", "store 5 ../x", f"store 3 {'0' * 64}", "", "check; id"):
-        done = subprocess.run(
+        result = subprocess.run(
             ["ssh", f"secrets-backup@{sites.ifca.settings.directory}", request],
             input=b"abc",
             capture_output=True,
             check=False,
         )
-        assert done.returncode == 1, request
+        assert result.returncode == 1, request
     assert {path.name for path in sites.ifca.settings.storage.iterdir()} == before
 
 
 def test_a_backup_with_the_same_timestamp_is_not_replaced(sites: Sites, monkeypatch: pytest.MonkeyPatch) -> None:
-    known = sites.ifca.settings
+    settings = sites.ifca.settings
     monkeypatch.setattr(storage, "name_of", lambda sender, _: f"20261218T120007Z-{sender}.backup")
     for content, refused in ((b"first", False), (b"second", True)):
         request = f"store {len(content)} {hashlib.sha256(content).hexdigest()}"
         with pytest.raises(BackupError, match="with this timestamp already exists") if refused else nullcontext():
-            receive.serve(known, "infn", request, io.BytesIO(content))
-    assert [path.read_bytes() for path in known.storage.glob("*.backup")] == [b"first"]
+            receive.serve(settings, "infn", request, io.BytesIO(content))
+    assert [path.read_bytes() for path in settings.storage.glob("*.backup")] == [b"first"]
 
 
 def test_a_filtered_snapshot_has_only_the_requested_paths(sites: Sites, tmp_path: Path) -> None:
@@ -511,16 +522,16 @@ def opened_backup(
         wait_for(place.exists, 60, lambda: "the backup is not open")
 
         def ask(**request: Any) -> dict[str, Any]:
-            answer = control_socket.ask(place, request)
-            assert answer is not None
-            return answer
+            response = control_socket.ask(place, request)
+            assert response is not None
+            return response
 
         return ask
 
     yield start
-    for each in running:
-        each.kill()
-        each.wait()
+    for process in running:
+        process.kill()
+        process.wait()
 
 
 def test_the_shares_open_a_backup_without_users_secrets(
@@ -550,8 +561,12 @@ def test_a_rehearsal_is_recorded_when_the_shares_were_tried(
             mock.patch.object(unseal, "OperatorShares", return_value=own),
             mock.patch.object(Operation, "run_on_host", lambda _, __, request, **___: ask(**request)),
         ):
-            given = {"nodes": service.cluster.arguments, "ca_file": str(service.cluster.ca_file), "bundle_file": str(bundle)}
-            return run_plugin("backup_shares", record=str(record), **given)
+            options = {
+                "nodes": service.cluster.arguments,
+                "ca_file": str(service.cluster.ca_file),
+                "bundle_file": str(bundle),
+            }
+            return run_plugin("backup_shares", record=str(record), **options)
 
     assert (submit().succeeded()["done"], record.exists()) == (False, False)
     assert f"recorded in {record}" in submit("00" * 33).refused()
@@ -619,12 +634,12 @@ def test_a_host_cannot_extend_the_permissions_of_a_restore(service: Configured) 
 
 def test_secrets_are_restored_byte_for_byte(service: Configured, opened_backup) -> None:
     folder = "vos/bytes/my c++ $HOME"
-    given = [b'{"v":1.10,"e":1E40,"z":-0}', json.dumps({"v": "я" * 200_000}, ensure_ascii=False).encode()]
-    given += [b'{"data":{"}":"\\"data\\":{\\\\"}}']
-    given += [json.dumps(each).encode() for each in secrets.examples(15)]
-    names = ["a b", "č%2F?#", "x/deep/er", "y//z", '"', "x", *map(str, range(len(given)))]
-    paths = [f"secrets/{folder}/{name}" for name, _ in zip(names, given, strict=False)]
-    stored = {path: secrets.write(service, path, body) for path, body in zip(paths, given, strict=True)}
+    payloads = [b'{"v":1.10,"e":1E40,"z":-0}', json.dumps({"v": "я" * 200_000}, ensure_ascii=False).encode()]
+    payloads += [b'{"data":{"}":"\\"data\\":{\\\\"}}']
+    payloads += [json.dumps(example).encode() for example in secrets.examples(15)]
+    names = ["a b", "č%2F?#", "x/deep/er", "y//z", '"', "x", *map(str, range(len(payloads)))]
+    paths = [f"secrets/{folder}/{name}" for name, _ in zip(names, payloads, strict=False)]
+    stored = {path: secrets.write(service, path, body) for path, body in zip(paths, payloads, strict=True)}
     assert b"1.10" in stored[paths[0]]
     ask = opened_backup(folder)
     for path in paths:
@@ -682,15 +697,15 @@ def test_a_backup_is_restored_to_a_bare_server(sites: Sites, service: Configured
     assert sites.send() == ""
     home = sites.operator.path
     controllers = tmp_path / "unseal-bundle.json"
-    given: dict[str, Any] = {
+    options: dict[str, Any] = {
         "backup": str(sites.file(sites.stored()[0])),
         "directory": str(tmp_path / "opened"),
         "gnupg_homes": [str(home)],
         "bundle_file": str(controllers),
     }
-    assert f"-e bundle_id={bundle_of(1).bundle_id}" in run_plugin("open_backup", **given).refused()
+    assert f"-e bundle_id={bundle_of(1).bundle_id}" in run_plugin("open_backup", **options).refused()
     controllers.write_text(bundle_of(1).render())
-    opened_backup = run_plugin("open_backup", **given).succeeded()
+    opened_backup = run_plugin("open_backup", **options).succeeded()
     assert set(opened_backup["bundles"]) == {"unseal-bundle.json"}
     assert opened_backup["approles"] == service.client().names("auth/approle/role") != []
 
@@ -712,10 +727,10 @@ def test_a_backup_is_restored_to_a_bare_server(sites: Sites, service: Configured
         wait_for(lambda: Configured.is_active(restored.client("none")), 60, server.journal)
         with pytest.raises(RefusedError, match="403"):
             restored.client().read("secrets/users/ada")
-        answer = restored.client("none").write(
+        response = restored.client("none").write(
             "auth/jwt/login", {"jwt": service.provider.token(OPERATOR), "role": "operator"}
         )
-        assert answer["auth"]["client_token"]
+        assert response["auth"]["client_token"]
     finally:
         bare.stop()
 
@@ -731,25 +746,25 @@ def test_a_sender_cannot_remove_or_block_the_backups_of_others(sites: Sites) -> 
     (sites.ifca.settings.storage / "notes.backup").write_bytes(b"")
     time.sleep(1)
     assert sites.send() == ""
-    assert sorted((each.sender, each.verified) for each in sites.stored()) == [("iisas", True), *[("infn", True)] * 2]
+    assert sorted((backup.sender, backup.verified) for backup in sites.stored()) == [("iisas", True), *[("infn", True)] * 2]
 
 
 def test_a_future_dated_backup_is_not_the_newest_and_blocks_no_backup_after_a_restore(sites: Sites) -> None:
-    known = sites.ifca.settings
+    settings = sites.ifca.settings
     assert sites.send() == ""
     (first,) = sites.stored()
     date = first.received + 365 * 86400
     future = replace(first, name=storage.name_of("infn", date), received=date, index=10**12)
     shutil.copy(sites.file(first), sites.file(future))
-    storage.record(known.storage, future)
+    storage.record(settings.storage, future)
     sites.stored()
     time.sleep(1)
     assert sites.send() == ""
     assert "is old" in sites.stored()[-1].problem
-    (known.directory / "ssh").mkdir()
-    (known.directory / SSH_KEY).touch()
-    report = {"ifca": main.status(known, sites.ifca.state)}
-    assert [each.alert for each in backups_todo(report, has_leader=True)] == [
+    (settings.directory / "ssh").mkdir()
+    (settings.directory / SSH_KEY).touch()
+    report = {"ifca": main.status(settings, sites.ifca.state)}
+    assert [finding.alert for finding in backups_todo(report, has_leader=True)] == [
         "SecretsBackupNotStored",
         "SecretsBackupFromFuture",
     ]
@@ -781,7 +796,7 @@ def test_a_host_at_its_limit_prunes_backups_and_records_the_raft_key(sites: Site
 def test_a_receiver_with_a_wrong_ssh_port_is_reported_until_it_is_reachable(sites: Sites, tmp_path: Path) -> None:
     def todo() -> list[str]:
         reports = {each.settings.host: main.status(each.settings, each.state) for each in (sites.infn, sites.ifca)}
-        return [each.what for each in backups_todo(reports, has_leader=True) if "ifca" in each.what]
+        return [finding.what for finding in backups_todo(reports, has_leader=True) if "ifca" in finding.what]
 
     for host in (sites.infn, sites.ifca):
         (host.settings.directory / SSH_KEY).parent.mkdir()
@@ -791,8 +806,8 @@ def test_a_receiver_with_a_wrong_ssh_port_is_reported_until_it_is_reachable(site
     (tmp_path / "bin/ssh").chmod(0o644)  # so the real one runs
 
     assert list(send.reach(replace(sites.infn.settings, receivers=(closed,)), sites.infn.state)) == ["ifca"]
-    (told,) = todo()
-    assert told.startswith(f"infn cannot send backups to ifca: ssh: connect to host {LOOPBACK} port {port}")
+    (message,) = todo()
+    assert message.startswith(f"infn cannot send backups to ifca: ssh: connect to host {LOOPBACK} port {port}")
 
     (tmp_path / "bin/ssh").chmod(0o755)
     with mock.patch("resource.setrlimit"), mock.patch(f"{main.__name__}.metrics"):

@@ -52,13 +52,13 @@ def run(directory: Path, hosts: dict[str, dict[str, Any]], *arguments: str | Pat
     groups = {"vault": {"hosts": hosts}, "user_dns": {"hosts": {"names": {}}}, "all": {"vars": local}}
     (directory / "hosts.yml").write_text(json.dumps(groups))
     paths = json.dumps({"__backup_config_dir": "{{ inventory_dir }}/{{ inventory_hostname }}"})
-    done = subprocess.run(
+    result = subprocess.run(
         [Path(sys.executable).with_name("ansible-playbook"), "-i", directory / "hosts.yml", "-e", paths, *arguments],
         env=os.environ | {"ANSIBLE_STDOUT_CALLBACK": "egi.secrets.brief"},
         cwd=ROOT, stdin=subprocess.DEVNULL, capture_output=True, text=True, check=False,
     )  # fmt: skip
-    print(done.stdout, done.stderr)
-    return done.returncode, " ".join(done.stdout.split())
+    print(result.stdout, result.stderr)
+    return result.returncode, " ".join(result.stdout.split())
 
 
 def after_a_revocation(directory: Path, **hosts: dict[str, Any]) -> str:
@@ -72,10 +72,10 @@ def after_a_revocation(directory: Path, **hosts: dict[str, Any]) -> str:
 
 
 def test_the_cause_of_a_failure_comes_from_the_host_that_attempted_the_backup(tmp_path: Path) -> None:
-    said = after_a_revocation(
+    output = after_a_revocation(
         tmp_path, infn={"report": failed("The active node is new")}, ifca={"report": failed("No login")}
     )
-    assert "would undo it. The active node is new. To try again" in said
+    assert "would undo it. The active node is new. To try again" in output
 
 
 @pytest.mark.long
@@ -85,8 +85,8 @@ def test_without_ssh_sudo_or_backups_the_run_warns(tmp_path: Path) -> None:
 
 @pytest.mark.long
 def test_another_node_takes_the_backup_if_the_first_is_down(tmp_path: Path) -> None:
-    said = after_a_revocation(tmp_path, iisas=NO_SSH, infn={"report": failed("iisas is down")}, ifca={"report": NEW})
-    assert said == Mentions("new.backup has this change", "WARNING", "iisas is down")
+    output = after_a_revocation(tmp_path, iisas=NO_SSH, infn={"report": failed("iisas is down")}, ifca={"report": NEW})
+    assert output == Mentions("new.backup has this change", "WARNING", "iisas is down")
 
 
 @pytest.mark.long

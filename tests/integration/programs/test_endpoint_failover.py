@@ -122,11 +122,11 @@ class Service:
         state_dir.mkdir(mode=0o700, exist_ok=True)
         if not (directory / "secret-id").exists():
             role = self.configured.client().read("auth/approle/role/checker/role-id") or {}
-            made = self.configured.client().write("auth/approle/role/checker/secret-id", {})["data"]
+            credentials = self.configured.client().write("auth/approle/role/checker/secret-id", {})["data"]
             for file, content in (
                 ("role-id", role["role_id"]),
-                ("secret-id", made["secret_id"]),
-                ("accessor", made["secret_id_accessor"]),
+                ("secret-id", credentials["secret_id"]),
+                ("accessor", credentials["secret_id_accessor"]),
                 ("host-secret", "host-secret-of-the-test"),
             ):
                 (directory / file).touch(mode=0o600)
@@ -149,10 +149,10 @@ class Service:
     def checker(self, observer: str = "iisas", clock: Callable[[], float] = time.monotonic) -> ClusterClient:
         """Return a cluster client that is logged in."""
         settings = self.settings(observer, rules=replace(RULES, timeout=PATIENT))
-        made = ClusterClient(settings, tls_context(settings.ca_file), "this boot", clock)
-        made.log_in(list(SITES))
-        assert made.login_error == ""
-        return made
+        client = ClusterClient(settings, tls_context(settings.ca_file), "this boot", clock)
+        client.log_in(list(SITES))
+        assert client.login_error == ""
+        return client
 
     def look(self, checker: ClusterClient, site: str = "infn", timeout: float = PATIENT) -> ProbeResult:
         """Probe a site as a checker."""
@@ -169,9 +169,9 @@ def _pump(source: socket.socket, sink: socket.socket) -> None:
     with suppress(OSError):
         while block := source.recv(65536):
             sink.sendall(block)
-    for each in (source, sink):
+    for sock in (source, sink):
         with suppress(OSError):
-            each.shutdown(socket.SHUT_RDWR)
+            sock.shutdown(socket.SHUT_RDWR)
 
 
 @pytest.fixture(scope="module")
@@ -182,11 +182,11 @@ def service(tmp_path_factory: pytest.TempPathFactory) -> Iterator[Service]:
     with (server.directory / "server.hcl").open("a") as file:
         file.write(f'\naudit "file" "file" {{\n  options {{\n    file_path = "{server.directory / "audit.log"}"\n  }}\n}}\n')
     try:
-        made = Configured.start(cluster, Path(shutil.copytree(POLICIES, directory / "policies")))
-        declaration = declared(made.provider)
+        configured = Configured.start(cluster, Path(shutil.copytree(POLICIES, directory / "policies")))
+        declaration = declared(configured.provider)
         declaration["services"] = [{"name": "checker", "addresses": ["127.0.0.1"]}]
-        made.run(declaration).succeeded()
-        service = Service(made, directory, servers.free_port(list(SITES.values())))
+        configured.run(declaration).succeeded()
+        service = Service(configured, directory, servers.free_port(list(SITES.values())))
         with ExitStack() as stack:
             for site, address in SITES.items():
                 service.sites[site] = stack.enter_context(TcpServer(service.forward, address, service.port))
@@ -432,16 +432,16 @@ class Zone:
 
 @pytest.fixture
 def zone(service: Service, tmp_path: Path) -> Iterator[tuple[Zone, Callable[[str], Settings]]]:
-    made = Zone()
+    dns_zone = Zone()
     last_move(service, days_ago=1)  # so no test update is due
     for file in service.directory.glob("*/state/memory.json"):  # it has the DynDNS account of another test
         file.unlink()
     authority = servers.Authority(tmp_path)
     context: ssl.SSLContext = authority.context("dyndns.test")
     with (
-        servers.DnsServer(made.answer) as first,
-        servers.DnsServer(made.answer) as second,
-        TcpServer(servers.answering(context, made.update)) as dyndns,
+        servers.DnsServer(dns_zone.answer) as first,
+        servers.DnsServer(dns_zone.answer) as second,
+        TcpServer(servers.answering(context, dns_zone.update)) as dyndns,
     ):
 
         def settings(observer: str) -> Settings:
@@ -456,7 +456,7 @@ def zone(service: Service, tmp_path: Path) -> Iterator[tuple[Zone, Callable[[str
             )
             return replace(base, names=(name,))
 
-        yield made, settings
+        yield dns_zone, settings
 
 
 def last_move(service: Service, days_ago: int) -> None:
@@ -490,35 +490,35 @@ def _settled(run: Run) -> bool:
 def test_three_checkers_move_a_name_once_and_only_if_necessary(
     service: Service, zone: tuple[Zone, Callable[[str], Settings]], capsys: pytest.CaptureFixture[str]
 ) -> None:
-    made, settings = zone
+    dns_zone, settings = zone
     with checkers(settings) as runs:
         # Without a fault, nothing is sent.
-        assert made.updates == []
+        assert dns_zone.updates == []
 
         # The site with the name hangs.
         began = time.monotonic()
         service.sites["infn"].behave = servers.silent
-        eventually(lambda: made.at == SITES["ifca"])
-        took = made.updates[0][1] - began
+        eventually(lambda: dns_zone.at == SITES["ifca"])
+        took = dns_zone.updates[0][1] - began
         eventually(lambda: any(run.checker.memory.names[NAME].last for run in runs.values()))
 
         # When it is back, the name stays at the new site.
         service.sites["infn"].behave = service.forward
         eventually(lambda: all(_settled(run) for run in runs.values()))
-        assert [address for address, _ in made.updates] == [SITES["ifca"]]
+        assert [address for address, _ in dns_zone.updates] == [SITES["ifca"]]
 
         # An operator holds the new site.
         hold(service, "ifca", state="held", duration="1h", why="a new disk")
         for run in runs.values():
             run.trigger_check()
-        eventually(lambda: made.at == SITES["infn"])
+        eventually(lambda: dns_zone.at == SITES["infn"])
 
         # Without a target, the name stays and an alarm is raised.
         service.sites["infn"].behave = servers.resetting
         eventually(lambda: all("nowhere" in " ".join(run.checker.memory.alarms) for run in runs.values()))
         service.sites["infn"].behave = service.forward
         eventually(lambda: all(_settled(run) for run in runs.values()))
-        assert [address for address, _ in made.updates] == [SITES["ifca"], SITES["infn"]]
+        assert [address for address, _ in dns_zone.updates] == [SITES["ifca"], SITES["infn"]]
         for run in runs.values():
             run.trigger_check()
         eventually(lambda: len({run.checker.memory.leases[NAME].value for run in runs.values()}) == 1)
@@ -527,12 +527,12 @@ def test_three_checkers_move_a_name_once_and_only_if_necessary(
 
 
 def test_three_checkers_send_one_test_update(service: Service, zone: tuple[Zone, Callable[[str], Settings]]) -> None:
-    made, settings = zone
+    dns_zone, settings = zone
     last_move(service, days_ago=29)
     began = time.time()
     with checkers(settings) as runs:
         eventually(lambda: all(trials.of(run.checker.memory.lease(NAME)).accepted > began - 60 for run in runs.values()))
-    assert [address for address, _ in made.updates] == [SITES["infn"]]
+    assert [address for address, _ in dns_zone.updates] == [SITES["infn"]]
     found = status.report(settings("infn"))["names"][NAME]
     assert (found["last_change"]["why"], found["last_accepted"] > began - 60) == ("ifca is down", True)
 
@@ -540,31 +540,33 @@ def test_three_checkers_send_one_test_update(service: Service, zone: tuple[Zone,
 def test_an_operator_tries_a_wrong_host_secret_and_then_the_right_one(
     zone: tuple[Zone, Callable[[str], Settings]], tmp_path: Path, capsys: pytest.CaptureFixture[str]
 ) -> None:
-    made, settings = zone
+    dns_zone, settings = zone
     given = settings("iisas")
     arguments = ["--settings", str(write(tmp_path, given))]
 
     def problems() -> list[str]:
-        return [each["text"] for each in status.report(given)["alarms"] if each["key"].startswith("dyndns") and each["told"]]
+        return [
+            alarm["text"] for alarm in status.report(given)["alarms"] if alarm["key"].startswith("dyndns") and alarm["told"]
+        ]
 
     command = [sys.executable, "-m", "module_utils.programs.endpoint_failover.main", *arguments, "check"]
     with subprocess.Popen(command, cwd=PROGRAM, stdout=subprocess.DEVNULL) as checker:
         try:
             eventually(lambda: status.report(given)["running"] and status.report(given)["names"][NAME]["last_accepted"])
-            assert (main([*arguments, "try-dyndns"]), made.updates) == (0, [])
+            assert (main([*arguments, "try-dyndns"]), dns_zone.updates) == (0, [])
 
-            made.refuses = True
+            dns_zone.refuses = True
             assert main([*arguments, "try-dyndns", "--update"]) == 1
             assert "the host name or the host secret is wrong" in capsys.readouterr().err
             eventually(lambda: len(problems()) == 1)
 
-            made.refuses = False
+            dns_zone.refuses = False
             assert main([*arguments, "try-dyndns"]) == 0
             assert f"has accepted an update of {NAME}" in capsys.readouterr().out
             eventually(lambda: not problems())
         finally:
             checker.terminate()
-    assert [address for address, _ in made.updates] == [SITES["infn"]] * 2
+    assert [address for address, _ in dns_zone.updates] == [SITES["infn"]] * 2
 
 
 @pytest.mark.long
@@ -572,20 +574,20 @@ def test_an_operator_tries_a_wrong_host_secret_and_then_the_right_one(
 def test_after_a_refusal_each_request_of_an_operator_is_tried_once(
     zone: tuple[Zone, Callable[[str], Settings]], tmp_path: Path, request_: list[str]
 ) -> None:
-    made, settings = zone
-    made.at, made.refuses, given = "192.0.2.99", True, settings("iisas")
+    dns_zone, settings = zone
+    dns_zone.at, dns_zone.refuses, given = "192.0.2.99", True, settings("iisas")
     arguments = ["--settings", str(write(tmp_path, given))]
     command = [sys.executable, "-m", "module_utils.programs.endpoint_failover.main", *arguments, "check"]
     with subprocess.Popen(command, cwd=PROGRAM, stdout=subprocess.DEVNULL) as checker:
         try:
             eventually(lambda: any(each.blocked for each in StateFile(given.state_dir).load()[0].names.values()))
-            assert (main([*arguments, *request_]), len(made.updates)) == (1, 2)
+            assert (main([*arguments, *request_]), len(dns_zone.updates)) == (1, 2)
 
-            made.refuses = False
-            assert (main([*arguments, *request_]), len(made.updates)) == (0, 3)
+            dns_zone.refuses = False
+            assert (main([*arguments, *request_]), len(dns_zone.updates)) == (0, 3)
         finally:
             checker.terminate()
-    assert made.at == SITES["ifca" if "move" in request_ else "infn"]
+    assert dns_zone.at == SITES["ifca" if "move" in request_ else "infn"]
 
 
 def test_the_age_of_a_hold_is_read_from_the_cluster(service: Service) -> None:
@@ -596,17 +598,17 @@ def test_the_age_of_a_hold_is_read_from_the_cluster(service: Service) -> None:
 def test_an_operator_moves_a_name_from_the_command_line(
     service: Service, zone: tuple[Zone, Callable[[str], Settings]], tmp_path: Path, capsys: pytest.CaptureFixture[str]
 ) -> None:
-    made, settings = zone
+    dns_zone, settings = zone
     given = settings("iisas")
     file = write(tmp_path, given)
     with checkers(settings):
         # Signals do not reach the threads, but each check reads the requests.
         assert main(["--settings", str(file), "move", "--to", "ifca", "--timeout", "60"]) == 0
-        said = capsys.readouterr().out
-        assert made.at == SITES["ifca"]
-        assert f"{NAME}: all DNS servers have ifca after" in said
+        output = capsys.readouterr().out
+        assert dns_zone.at == SITES["ifca"]
+        assert f"{NAME}: all DNS servers have ifca after" in output
         assert main(["--settings", str(file), "move", "--to", "ifca", "--timeout", "60"]) == 0  # and again
-    assert [address for address, _ in made.updates] == [SITES["ifca"]]
+    assert [address for address, _ in dns_zone.updates] == [SITES["ifca"]]
     assert StateFile(given.state_dir).load()[0].names[NAME].target == ""
 
 
@@ -697,7 +699,7 @@ def test_a_booking_needs_checkers_that_read_it_and_names_who_unseals(service):
     booked = book(service, start=start, operators=[{"name": "alice"}, {"name": "bob"}]).succeeded()
 
     assert booked["messages"][-1].endswith("who will do that: alice, bob.")
-    assert [asdict(each) for each in service.checker().read_shared([], ["infn"]).bookings] == booked["bookings"]
+    assert [asdict(booking) for booking in service.checker().read_shared([], ["infn"]).bookings] == booked["bookings"]
     assert not book(service, start=start).succeeded()["changed"]
     assert not book(service, state="ended").succeeded()["changed"]
     assert book(service, state="cancelled", start="").succeeded()["bookings"] == []
@@ -720,8 +722,8 @@ def test_removing_a_site_removes_its_bookings(service):
 
     pruned = book(service, "", state="pruned", sites=["ifca"]).succeeded()
 
-    assert [each["site"] for each in pruned["bookings"]] == ["ifca"]
-    assert [each.startswith("Cancelled, because the site has left: infn") for each in pruned["messages"]] == [True] * 2
+    assert [booking["site"] for booking in pruned["bookings"]] == ["ifca"]
+    assert [message.startswith("Cancelled, because the site has left: infn") for message in pruned["messages"]] == [True] * 2
     book(service, "ifca", ahead=3600).succeeded()
     book(service, "", state="pruned", sites=["infn"]).succeeded()
 
@@ -755,11 +757,11 @@ def test_a_checker_of_the_previous_release_ignores_bookings_and_reads_new_report
     content = asdict(service.settings()) | {"sites": {site: {"address": address} for site, address in SITES.items()}}
     content["check"] = content.pop("rules")
 
-    said = subprocess.check_output(
+    output = subprocess.check_output(
         [sys.executable, "-c", OLD_CHECKER], input=json.dumps(content, default=str), cwd=tmp_path, text=True
     )
 
-    assert said == "False {} True\n"
+    assert output == "False {} True\n"
 
 
 def test_with_the_policy_of_the_last_release_a_checker_still_reads_holds(service):

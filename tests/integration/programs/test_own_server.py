@@ -61,13 +61,13 @@ class Nodes:
         connection = HTTPSConnection(LOOPBACK, self[node].port, timeout=60, source_address=(source, 0), context=trusted)
         claims = dict.fromkeys(("X-Forwarded-For", "X-Real-IP"), own_server.SOURCE)
         connection.request(method, f"/v1/{path}", dumps(body or {}), {"X-Vault-Token": token, **claims})
-        with connection.getresponse() as answer:
-            return answer.status, http_client.json_object(answer.read())
+        with connection.getresponse() as response:
+            return response.status, http_client.json_object(response.read())
 
     def backup(self, host: str, address: str = PUBLIC) -> backup_settings.Settings:
         members = tuple(
-            backup_settings.Member(each.name, each.url, address, address, each.name, f"[::]:{each.port}")
-            for each in self.configured.cluster.servers
+            backup_settings.Member(server.name, server.url, address, address, server.name, f"[::]:{server.port}")
+            for server in self.configured.cluster.servers
         )
         unused = self.directory / "unused"
         return backup_settings.Settings(
@@ -75,7 +75,7 @@ class Nodes:
         )
 
     def bind(self, role: str, *addresses: str) -> None:
-        bound = {key: [f"{each}/32" for each in addresses] for key in ("token_bound_cidrs", "secret_id_bound_cidrs")}
+        bound = {key: [f"{address}/32" for address in addresses] for key in ("token_bound_cidrs", "secret_id_bound_cidrs")}
         self.configured.client().write(f"auth/approle/role/{role}", bound)
 
 
@@ -92,11 +92,11 @@ def started(tmp_path_factory: pytest.TempPathFactory) -> Iterator[Nodes]:
                 f' tls_cert_file = "{directory / name}.crt"\n tls_key_file = "{directory / name}.key"\n}}\n'
             )
     try:
-        made = Configured.start(cluster, Path(shutil.copytree(REPOSITORY / "files/policies", directory / "policies")))
-        nodes, root = Nodes(made, directory), made.client()
-        roles = [each for each in declared(made.provider)["roles"] if each["auth"] != "approle"]
+        service = Configured.start(cluster, Path(shutil.copytree(REPOSITORY / "files/policies", directory / "policies")))
+        nodes, root = Nodes(service, directory), service.client()
+        roles = [role for role in declared(service.provider)["roles"] if role["auth"] != "approle"]
         services = [{"name": role, "addresses": [PUBLIC]} for role in ROLES]
-        made.run(declared(made.provider, roles=roles, services=services)).succeeded()
+        service.run(declared(service.provider, roles=roles, services=services)).succeeded()
         for role in ROLES:
             place = directory / role / "approle"
             place.mkdir(parents=True)
@@ -109,10 +109,10 @@ def started(tmp_path_factory: pytest.TempPathFactory) -> Iterator[Nodes]:
             shutil.copy(cluster.ca_file, place)
             shutil.copy(cluster.ca_file, place.parent)
 
-        made.unseal(cluster["standby"])
+        service.unseal(cluster["standby"])
 
         def forwards() -> bool:
-            return nodes.ask("standby", LOOPBACK, "GET", "sys/mounts", token=made.root)[0] == 200
+            return nodes.ask("standby", LOOPBACK, "GET", "sys/mounts", token=service.root)[0] == 200
 
         wait_for(forwards, 90, cluster.journals)
         yield nodes
@@ -169,9 +169,9 @@ def test_the_client_of_the_teams_watch_logs_in(nodes: Nodes, node: str) -> None:
 @pytest.mark.parametrize("source", [LOOPBACK, "127.0.1.1", "127.82.0.2"], ids=["a tunnel", "/etc/hosts", "another host"])
 @pytest.mark.parametrize("role", ROLES)
 def test_a_remote_request_cannot_pose_as_a_local_one(nodes: Nodes, node: str, source: str, role: str) -> None:
-    status, answer = nodes.ask(node, source, "POST", "auth/approle/login", nodes.login(role))
+    status, response = nodes.ask(node, source, "POST", "auth/approle/login", nodes.login(role))
     assert status == 400
-    assert f'"{source}" unauthorized by CIDR restrictions' in http_client.reasons(answer)
+    assert f'"{source}" unauthorized by CIDR restrictions' in http_client.reasons(response)
 
 
 @pytest.mark.parametrize("node", ["active", "standby"])
@@ -212,7 +212,7 @@ def test_an_aaaa_record_does_not_change_the_address_of_a_login(
 
     monkeypatch.setattr(socket, "getaddrinfo", ipv6_first)
     settings = nodes.backup("standby")
-    active, standby = (replace(each, address="", peer_address="") for each in settings.members)
+    active, standby = (replace(member, address="", peer_address="") for member in settings.members)
     with pytest.raises(BackupError, match='"::1" unauthorized'):
         backup.take(replace(settings, members=(active, standby)), tmp_path / "snapshot")
 

@@ -19,8 +19,8 @@ SLOW = {"path": "secrets/users/*", "rate": 0.01}
 
 @pytest.fixture(scope="module")
 def node(tmp_path_factory):
-    with started(tmp_path_factory.mktemp("access")) as made:
-        yield made
+    with started(tmp_path_factory.mktemp("access")) as node:
+        yield node
 
 
 def changes(node):

@@ -63,10 +63,10 @@ class Node:
 
     def critical(self):
         """Return the critical problems that the status derives from the last report."""
-        return [each.check.name for each in self.status().todo if each.check.severity == "critical"]
+        return [finding.check.name for finding in self.status().todo if finding.check.severity == "critical"]
 
     def causes(self):
-        return {each["cause"]: each["paths"] for each in self.check()["logins"]["failures"]}
+        return {failure["cause"]: failure["paths"] for failure in self.check()["logins"]["failures"]}
 
     def configure(self, **options):
         return self.service.server.run(self.service.declared, **options)
@@ -90,8 +90,8 @@ def started(home, product="openbao", **variables):
 
 @pytest.fixture(scope="module")
 def shared_node(tmp_path_factory):
-    with started(tmp_path_factory.mktemp("path")) as made:
-        yield made
+    with started(tmp_path_factory.mktemp("path")) as node:
+        yield node
 
 
 @pytest.fixture

@@ -32,7 +32,9 @@ def merged_entities(service, root):
 
 
 def delete_web_alias(root, entity):
-    (alias,) = (each for each in root.read(f"identity/entity/id/{entity}")["aliases"] if each["mount_path"] == "auth/oidc/")
+    (alias,) = (
+        alias for alias in root.read(f"identity/entity/id/{entity}")["aliases"] if alias["mount_path"] == "auth/oidc/"
+    )
     root.delete(f"identity/entity-alias/id/{alias['id']}")
 
 
@@ -117,10 +119,10 @@ def root(service):
 
 @pytest.mark.parametrize("way", WAYS)
 def test_an_undeclared_permission_is_found_and_can_be_removed(service, root, way):
-    grant, words = WAYS[way]
+    grant, fragment = WAYS[way]
     grant(service, root)
     (found,) = compared(service)["grants"]
-    assert words in found
+    assert fragment in found
     assert compared(service, accepted_grants=[found.split()[0]])["grants"] == []
     follow_advice(service.server.client(service.persona("configurator")), found)
     assert compared(service)["grants"] == []
@@ -168,8 +170,8 @@ def test_permissions_on_unmanaged_mounts_are_not_drift(service, root):
 def test_the_playbook_fails_for_a_policy_of_an_entity(service, root):
     policy_of_an_entity(service, root)
     try:
-        done = play(service, "egi.secrets.operate.show_drift")
-        assert (done.returncode, WRITE in done.stdout, "as in the inventory" in done.stdout) == (2, True, False)
+        result = play(service, "egi.secrets.operate.show_drift")
+        assert (result.returncode, WRITE in result.stdout, "as in the inventory" in result.stdout) == (2, True, False)
         assert "not compared" in compared(service, most_entities=1)["not_compared"][0]
     finally:
         root.delete(f"identity/entity/id/{entity_of(service, service.login('dan'))}")

@@ -19,7 +19,7 @@ def apply(service):
 
 
 def vos(service, **changes):
-    return [each | changes if each["name"] == VO else each for each in service.declared["vos"]]
+    return [vo | changes if vo["name"] == VO else vo for vo in service.declared["vos"]]
 
 
 def writes(service, token):
@@ -80,7 +80,7 @@ def test_the_login_of_a_removed_job_cannot_be_renewed(service, apply):
 def test_the_plan_gives_the_lifetime_of_each_removed_login(service, change, lifetimes):
     subjects = {"vault_config_subjects": [*service.variables["vault_config_subjects"], SERVICE_SUBJECT]}
     result = service.server.run(declared(service, **subjects, **change), check_mode=True).succeeded()
-    assert [each.partition(" for up to ")[2] for each in result["notes"] if each.startswith("Existing")] == lifetimes
+    assert [note.partition(" for up to ")[2] for note in result["notes"] if note.startswith("Existing")] == lifetimes
     assert result["revokes"]
 
 

@@ -40,8 +40,8 @@ def test_a_listing_shows_only_what_the_token_can_access(service, persona, users,
 def test_the_server_ignores_pagination(service, page):
     """If the server paginated before filtering, the responses would reveal hidden names letter by letter."""
     client = service.server.client(service.login("ada"))
-    answer = client._transport.send("LIST", "secrets/users/", params=page, token=client._token)
-    assert answer.json()["data"]["keys"] == ["ada@egi.eu/"]
+    response = client._transport.send("LIST", "secrets/users/", params=page, token=client._token)
+    assert response.json()["data"]["keys"] == ["ada@egi.eu/"]
 
 
 def test_hashicorp_vault_gets_no_filtered_listings(service):

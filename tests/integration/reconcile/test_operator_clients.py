@@ -59,8 +59,8 @@ def test_a_token_from_a_client_for_users_gets_no_operator_role(service):
 
 @pytest.mark.parametrize(("clients", "used"), [([CLIENT], PORTAL), (["fedcloud-cil"], CLIENT)], ids=str)
 def test_a_list_that_would_lock_out_the_operator_is_not_applied(service, clients, used):
-    said = apply(service, clients, jwt=token_of(service, used)).refused()
-    assert "is not in vault_config_operator_client_ids" in said
+    message = apply(service, clients, jwt=token_of(service, used)).refused()
+    assert "is not in vault_config_operator_client_ids" in message
     assert roles_of(service, used) == ["personal", *ROLES]
 
 
@@ -81,7 +81,7 @@ def own_role(policies, **claims):
 
 
 @pytest.mark.parametrize(
-    ("clients", "more", "words"),
+    ("clients", "more", "expected"),
     [
         (["*-cli"], {}, "could match every client"),
         (["a b"], {}, "with a space"),
@@ -93,8 +93,10 @@ def own_role(policies, **claims):
     ],
     ids=["star", "space", "role of a portal", "role of all clients", "role of the list", "no list", "no list, but programs"],
 )
-def test_preflight_refuses_bypasses_of_the_client_list(service, tmp_path, clients, more, words):
+def test_preflight_refuses_bypasses_of_the_client_list(service, tmp_path, clients, more, expected):
     task = {"import_role": {"name": "egi.secrets.vault_config", "tasks_from": "preflight"}}
     (tmp_path / "play.yml").write_text(json.dumps([{"hosts": "vault", "gather_facts": False, "tasks": [task]}]))
-    done = play(service, str(tmp_path / "play.yml"), "-e", json.dumps({"vault_config_operator_client_ids": clients, **more}))
-    assert (done.returncode, words in done.stdout) == (2 if words else 0, True), done.stdout + done.stderr
+    result = play(
+        service, str(tmp_path / "play.yml"), "-e", json.dumps({"vault_config_operator_client_ids": clients, **more})
+    )
+    assert (result.returncode, expected in result.stdout) == (2 if expected else 0, True), result.stdout + result.stderr

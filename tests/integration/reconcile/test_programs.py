@@ -45,26 +45,26 @@ def test_a_portal_gets_the_role_of_a_vo_only_for_members(service: Service) -> No
 
 def test_the_dashboard_works_with_the_documented_settings_but_not_with_its_defaults(service: Service) -> None:
     page = (REPOSITORY / "docs/runbooks/programs.md").read_text()
-    told = dict(re.findall(r"(?m)^\| (Mount point|Path|KV Version) \| `(.*?)`", page))
+    documented = dict(re.findall(r"(?m)^\| (Mount point|Path|KV Version) \| `(.*?)`", page))
     portal = service.server.client(service.persona("ada-portal"))
-    path = f"{told['Mount point']}/{told['Path']}".replace("<subject>", PEOPLE["ada"])
+    path = f"{documented['Mount point']}/{documented['Path']}".replace("<subject>", PEOPLE["ada"])
 
     portal.write(path, {"cloud": "{}"})
 
-    assert (portal.read(path), told["KV Version"]) == ({"cloud": "{}"}, "1")
+    assert (portal.read(path), documented["KV Version"]) == ({"cloud": "{}"}, "1")
     with pytest.raises(RefusedError, match="403"):
         portal.read(f"credentials/{portal.read('auth/token/lookup-self')['entity_id']}")
 
 
 def test_a_locker_of_the_dashboard_cannot_be_renewed(service: Service) -> None:
     owner = service.server.client(service.persona("ada-portal"))
-    made = owner.write("auth/token/create", LOCKER | DASHBOARD | {"explicit_max_ttl": "9999h"})["auth"]
-    locker = service.server.client(made["client_token"])
+    auth = owner.write("auth/token/create", LOCKER | DASHBOARD | {"explicit_max_ttl": "9999h"})["auth"]
+    locker = service.server.client(auth["client_token"])
     locker.write("cubbyhole/mine", {"a": "1"})
     for client, path, body in (
         (locker, "renew-self", {}),
-        (owner, "renew", {"token": made["client_token"]}),
-        (owner, "renew-accessor", {"accessor": made["accessor"]}),
+        (owner, "renew", {"token": auth["client_token"]}),
+        (owner, "renew-accessor", {"accessor": auth["accessor"]}),
     ):
         with pytest.raises(RefusedError, match="403"):
             client.write(f"auth/token/{path}", body)

@@ -47,8 +47,8 @@ class Other:
         return self.server.provider.token(person, **claims[self.name])
 
     def login(self, person, role="", client=CLIENT):
-        answer = self.server.client("none").write("auth/jwt/login", {"jwt": self.token(person, client), "role": role})
-        return self.server.client(answer["auth"]["client_token"])
+        response = self.server.client("none").write("auth/jwt/login", {"jwt": self.token(person, client), "role": role})
+        return self.server.client(response["auth"]["client_token"])
 
     def apply(self, **changes):
         role = Inventory("lab", **self.variables | changes).templar("vault-iisas", "vault_config")
@@ -63,21 +63,21 @@ def other(request, tmp_path_factory):
     cluster = Cluster(directory, ["one"], authority)
     with checkin(authority, *free_ports(1)) as provider:
         try:
-            made = Other(request.param, Configured.start(cluster, REPOSITORY / "files/policies"), {})
-            made.server.provider = provider
-            made.variables = {
+            service = Other(request.param, Configured.start(cluster, REPOSITORY / "files/policies"), {})
+            service.server.provider = provider
+            service.variables = {
                 "vault_config_client_ids": [CLIENT],
                 "vault_config_operator_client_ids": [CLIENT],
                 **yaml.safe_load(SETTINGS[request.param]),
                 "vault_config_issuer": provider.issuer,
                 "vault_config_issuer_ca_file": str(authority.ca_file),
-                "vault_config_operators": [{"name": "alice", "subject": made.subject(ALICE)}],
+                "vault_config_operators": [{"name": "alice", "subject": service.subject(ALICE)}],
                 "vault_config_service_accounts": [],
                 "vault_config_web_client_secret": "correct horse",
                 "vault_peer_addresses": [LOOPBACK],
             }
-            made.apply().succeeded()
-            yield made
+            service.apply().succeeded()
+            yield service
         finally:
             cluster.stop()
 

@@ -61,18 +61,18 @@ class Repository:
             "ANSIBLE_SSH_EXECUTABLE": "false",
         }
         command = ["bash", "-eo", "pipefail", "-c", f"exec 2>&1; {script}"]
-        done = subprocess.run(
+        result = subprocess.run(
             command, cwd=self.folder, env=environment | variables, capture_output=True, text=True, check=False
         )
-        assert done.returncode == code, done.stdout
-        return " ".join(done.stdout.split())
+        assert result.returncode == code, result.stdout
+        return " ".join(result.stdout.split())
 
 
 @pytest.fixture
 def repository(tmp_path, people, authority):
-    made = Repository(tmp_path / "my-secrets", people)
-    shutil.copy(authority.ca_file, made.folder / "tls/ca.crt")
-    return made
+    repository = Repository(tmp_path / "my-secrets", people)
+    shutil.copy(authority.ca_file, repository.folder / "tls/ca.crt")
+    return repository
 
 
 def test_the_inventory_is_validated_without_hosts(repository):
@@ -98,9 +98,9 @@ def test_a_file_that_ansible_ignores_is_named(repository):
     (repository.folder / "inventory/group_vars/vault").mkdir()
     (repository.folder / "inventory/group_vars/vault.yml").write_text("vault_server_ui: false")
 
-    said = repository.run(STEPS["validate"])
+    output = repository.run(STEPS["validate"])
 
-    assert ("group_vars/vault.yml, because" in said, "No mistake" in said) == (True, False)
+    assert ("group_vars/vault.yml, because" in output, "No mistake" in output) == (True, False)
 
 
 def test_without_dyndns_a_wrong_candidate_gives_the_same_warning_as_in_a_deployment(repository):
@@ -110,8 +110,8 @@ def test_without_dyndns_a_wrong_candidate_gives_the_same_warning_as_in_a_deploym
 
     validated, deployed = repository.run(STEPS["validate"]), repository.run("ansible-playbook play.yml")
 
-    for said in (validated, deployed):
-        assert said == Mentions("[WARNING]: candidates of vault.invalid", "['ifac']", "ifca, iisas, infn")
+    for output in (validated, deployed):
+        assert output == Mentions("[WARNING]: candidates of vault.invalid", "['ifac']", "ifca, iisas, infn")
     assert "No mistake" not in validated
 
 

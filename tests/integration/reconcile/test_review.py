@@ -28,8 +28,8 @@ def service(request, tmp_path_factory):
         "vault_config_review_issuer": trust_as_template("{{ vault_config_issuer }}"),
         "vault_config_review_issuer_ca_file": trust_as_template("{{ vault_config_issuer_ca_file }}"),
     }
-    with running(tmp_path_factory.mktemp("review"), request.param, **review) as made:
-        yield made
+    with running(tmp_path_factory.mktemp("review"), request.param, **review) as service:
+        yield service
 
 
 def declared(service, **variables):
@@ -38,8 +38,8 @@ def declared(service, **variables):
 
 
 def as_job(service, declaration, claims=JOB, **options):
-    given = {"check_mode": True, "review": True, "find_grants": True, "login_role": REVIEW}
-    return service.server.run(declaration, jwt=service.checkin.token("job", **claims), **given | options)
+    arguments = {"check_mode": True, "review": True, "find_grants": True, "login_role": REVIEW}
+    return service.server.run(declaration, jwt=service.checkin.token("job", **claims), **arguments | options)
 
 
 def access(service, declaration):
@@ -60,7 +60,7 @@ def test_a_new_vo_is_one_line(service):
 
 
 def test_members_and_a_service_account_lose_a_removed_vo(service):
-    vos = [each for each in service.declared["vos"] if each["name"] != VO]
+    vos = [vo for vo in service.declared["vos"] if vo["name"] != VO]
     assert access(service, service.declared | {"vos": vos, "service_accounts": []}) == [
         f"entitlements = {MEMBER} loses {WRITE} on secrets/vos/{VO}/*",
         f"sub = {SERVICE_SUBJECT} loses list, read on secrets/vos/{VO}/*",
@@ -68,7 +68,7 @@ def test_members_and_a_service_account_lose_a_removed_vo(service):
 
 
 def test_the_objects_of_a_removed_vo_are_named_once(service):
-    declaration = service.declared | {"vos": [each for each in service.declared["vos"] if each["name"] != VO]}
+    declaration = service.declared | {"vos": [vo for vo in service.declared["vos"] if vo["name"] != VO]}
 
     plan = as_job(service, declaration | {"service_accounts": []}).succeeded()
 
@@ -119,7 +119,7 @@ def test_permissions_with_and_without_approval_are_distinguished():
 
 def test_inventory_text_is_not_rendered_as_markdown(service):
     text = "`@all``<!--[x](https://evil.test)|\u202e`"
-    mounts = [each | {"description": f"evil\n\n# evil {'`' * 99}"} for each in service.declared["mounts"]]
+    mounts = [mount | {"description": f"evil\n\n# evil {'`' * 99}"} for mount in service.declared["mounts"]]
     vos = [*service.declared["vos"], {"name": "vo.new", "entitlement": text}]
 
     plan = as_job(service, service.declared | {"vos": vos, "mounts": mounts}).succeeded()["markdown"]
@@ -148,9 +148,13 @@ def test_the_job_reads_the_configuration_and_nothing_else(service):
         "auth/approle/role/backup/role-id",
         "identity/entity/id/",
     ]
-    told = root.write("sys/capabilities", {"token": login["auth"]["client_token"], "paths": [*paths, *hidden]})["data"]
+    capabilities = root.write("sys/capabilities", {"token": login["auth"]["client_token"], "paths": [*paths, *hidden]})[
+        "data"
+    ]
 
-    allowed = {path: set(rights) for path, rights in told.items() if rights != ["deny"] and path != "auth/token/revoke-self"}
+    allowed = {
+        path: set(rights) for path, rights in capabilities.items() if rights != ["deny"] and path != "auth/token/revoke-self"
+    }
     assert set().union(*allowed.values()) <= {"read", "list", "sudo"}
     areas = (
         "sys/mounts",

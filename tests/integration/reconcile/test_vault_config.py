@@ -41,8 +41,8 @@ def started(directory: Path, policy_dir: Path) -> Iterator[Configured]:
 @pytest.fixture
 def service(tmp_path: Path, policy_dir: Path) -> Iterator[Configured]:
     """A server without any configuration."""
-    with started(tmp_path, policy_dir) as made:
-        yield made
+    with started(tmp_path, policy_dir) as service:
+        yield service
 
 
 @pytest.fixture
@@ -55,9 +55,9 @@ def own(service: Configured) -> Configured:
 @pytest.fixture(scope="module")
 def configured(tmp_path_factory: pytest.TempPathFactory, policy_dir: Path) -> Iterator[Configured]:
     """A shared server with the declared configuration. Tests must restore it."""
-    with started(tmp_path_factory.mktemp("configured"), policy_dir) as made:
-        made.run().succeeded()
-        yield made
+    with started(tmp_path_factory.mktemp("configured"), policy_dir) as service:
+        service.run().succeeded()
+        yield service
 
 
 def ids(plan: list[dict[str, str]]) -> set[str]:
@@ -232,17 +232,17 @@ def test_secret_settings_are_compared_and_never_shown(own: Configured) -> None:
 
 def with_role_settings(service: Configured, role: str, **settings: Any) -> dict[str, Any]:
     declaration = copy.deepcopy(declared(service.provider))
-    for each in declaration["roles"]:
-        if each["name"] == role:
-            each["settings"].update(settings)
+    for declared_role in declaration["roles"]:
+        if declared_role["name"] == role:
+            declared_role["settings"].update(settings)
     return declaration
 
 
 @pytest.mark.parametrize("role", ["operator", "configurator"])
 def test_role_that_locks_operators_out_is_not_written(configured: Configured, role: str) -> None:
     wrong = with_role_settings(configured, role, bound_claims={"azp": ["cli"], "sub": ["nobody@egi.eu"]})
-    sentence = configured.run(wrong, jwt=configured.operator_token).refused()
-    assert f"a login with role {role} was refused" in sentence
+    message = configured.run(wrong, jwt=configured.operator_token).refused()
+    assert f"a login with role {role} was refused" in message
     configured.log_in(role)
     assert not configured.run(jwt=configured.operator_token).succeeded()["changed"]
 
@@ -251,8 +251,8 @@ def test_policy_that_prevents_the_next_run_is_not_written(configured: Configured
     policies = tmp_path / "narrow"
     shutil.copytree(configured.policy_dir, policies)
     (policies / "configurator.hcl").write_text('path "sys/mounts" {\n  capabilities = ["read"]\n}\n')
-    sentence = configured.run(jwt=configured.operator_token, policy_dir=str(policies)).refused()
-    assert "role configurator would not have the capability" in sentence
+    message = configured.run(jwt=configured.operator_token, policy_dir=str(policies)).refused()
+    assert "role configurator would not have the capability" in message
     assert not configured.run(jwt=configured.operator_token).succeeded()["changed"]
 
 
@@ -265,16 +265,16 @@ def test_policy_without_a_required_path_is_not_written(configured: Configured, t
     lacking = re.sub(rf'path "{re.escape(path)}" {{[^}}]*}}\n', "", whole)
     assert lacking != whole
     (policies / "configurator.hcl").write_text(lacking)
-    sentence = configured.run(jwt=configured.operator_token, policy_dir=str(policies)).refused()
-    assert "role configurator would not have the capability" in sentence
+    message = configured.run(jwt=configured.operator_token, policy_dir=str(policies)).refused()
+    assert "role configurator would not have the capability" in message
     assert not configured.run(jwt=configured.operator_token).succeeded()["changed"]
 
 
 def test_wrong_login_settings_are_not_written(configured: Configured) -> None:
     wrong = declared(configured.provider)
     wrong["auth"][0]["settings"]["bound_issuer"] = "https://elsewhere.test"
-    sentence = configured.run(wrong, jwt=configured.operator_token).refused()
-    assert "so it was not changed" in sentence
+    message = configured.run(wrong, jwt=configured.operator_token).refused()
+    assert "so it was not changed" in message
     configured.log_in("configurator")
     assert not configured.run(jwt=configured.operator_token).succeeded()["changed"]
 
@@ -403,8 +403,8 @@ def test_policy_default_that_locks_operators_out_is_not_written(configured: Conf
     policies = Path(shutil.copytree(configured.policy_dir, tmp_path / "deny"))
     denial = 'path "sys/policies/acl/*" {\n  capabilities = ["deny"]\n}\n'
     (policies / "default.hcl").write_text((policies / "default.hcl").read_text() + denial)
-    sentence = configured.run(jwt=configured.operator_token, policy_dir=str(policies)).refused()
-    assert "role configurator would not have the capability" in sentence
+    message = configured.run(jwt=configured.operator_token, policy_dir=str(policies)).refused()
+    assert "role configurator would not have the capability" in message
     assert not configured.run(jwt=configured.operator_token).succeeded()["changed"]
 
 
@@ -509,9 +509,9 @@ def test_a_field_that_the_server_would_ignore_is_named(service: Configured) -> N
     first = service.run(wrong).refused()
     assert first == Mentions("intervall,", "Did you mean interval?")
     del wrong["quotas"][0]["settings"]["intervall"]
-    for said in (service.run(wrong).refused(), service.run(wrong, check_mode=True).refused()):
-        assert "role:approle/job has the field token_bound_cidr, which the server would ignore" in said
-        assert "Did you mean token_bound_cidrs?" in said
+    for message in (service.run(wrong).refused(), service.run(wrong, check_mode=True).refused()):
+        assert "role:approle/job has the field token_bound_cidr, which the server would ignore" in message
+        assert "Did you mean token_bound_cidrs?" in message
     assert service.client().read("auth/approle/role/job") is None
 
 

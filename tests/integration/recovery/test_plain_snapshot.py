@@ -33,8 +33,8 @@ def taken(tmp_path_factory, authority, people):
 
 
 def opened(snapshot, bundle_file, directory, **arguments):
-    given = {"backup": str(snapshot), "bundle_file": str(bundle_file), "directory": str(directory / "opened")}
-    return run_plugin("open_backup", **given, **arguments)
+    options = {"backup": str(snapshot), "bundle_file": str(bundle_file), "directory": str(directory / "opened")}
+    return run_plugin("open_backup", **options, **arguments)
 
 
 def test_a_snapshot_is_restored_with_the_controllers_keys(taken, tmp_path):

@@ -94,8 +94,8 @@ class Pebble:
     def _request(self, url: str, body: object = None) -> str:
         https = urllib.request.HTTPSHandler(context=ssl.create_default_context(cafile=self.authority.ca_file))
         opener = urllib.request.build_opener(urllib.request.ProxyHandler({}), https)
-        with opener.open(url, json.dumps(body).encode() if body else None, timeout=30) as answer:
-            return str(answer.read().decode())
+        with opener.open(url, json.dumps(body).encode() if body else None, timeout=30) as response:
+            return str(response.read().decode())
 
 
 def rendered(text: str, variables: Mapping[str, Any]) -> Any:
@@ -170,9 +170,9 @@ class Site(Node):
 
     def renew(self, *arguments: str, **settings: object) -> str:
         """Run a renewal that must succeed, and return its output."""
-        done = self.run("renew", *arguments, **settings)
-        assert done.returncode == 0, done.stderr
-        return done.stdout
+        result = self.run("renew", *arguments, **settings)
+        assert result.returncode == 0, result.stderr
+        return result.stdout
 
     def served(self) -> certificates.Certificate:
         """Return the certificate of all listeners, which clients must accept for all names."""

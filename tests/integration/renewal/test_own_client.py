@@ -18,10 +18,10 @@ from tests.integration.servers import LOOPBACK, Authority, Cluster, free_ports
 def site(tmp_path: Path, authority: Authority) -> Iterator[Site]:
     cluster, (closed,) = Cluster(tmp_path, ["n0"], authority), free_ports(1)
     no_ca = Mock(root="", binding="", url=f"https://{LOOPBACK}:{closed}/dir", http_port=closed)
-    made = Site(cluster.servers[0], authority, no_ca, LOOPBACK)
+    site = Site(cluster.servers[0], authority, no_ca, LOOPBACK)
     try:
         cluster.start()
-        yield made
+        yield site
     finally:
         cluster.stop()
 

@@ -35,8 +35,8 @@ def play(directory: Path, entry_point: str, variables: dict[str, object], *befor
     environment = {name: value for name, value in os.environ.items() if not name.startswith("ANSIBLE_")}
     environment |= {"ANSIBLE_COLLECTIONS_PATH": str(ROOT / "collections"), "HOME": str(directory)}
     command = [*before, str(Path(sys.executable).with_name("ansible-playbook")), "-i", "hosts.yml", "play.yml"]
-    done = subprocess.run(command, env=environment, cwd=directory, capture_output=True, text=True, check=False)
-    return " ".join((done.stdout + done.stderr).split())
+    result = subprocess.run(command, env=environment, cwd=directory, capture_output=True, text=True, check=False)
+    return " ".join((result.stdout + result.stderr).split())
 
 
 def test_the_preflight_needs_no_certificate_in_the_inventory(check: Check) -> None:
@@ -63,14 +63,14 @@ def test_the_preflight_refuses_another_server_on_port_80(tmp_path: Path) -> None
     assert output == Mentions("on here uses port 80,", ": python"), output
 
 
-@pytest.mark.parametrize(("answers", "take", "moved"), [(True, False, False), (True, True, True), (False, False, True)])
+@pytest.mark.parametrize(("responds", "take", "moved"), [(True, False, False), (True, True, True), (False, False, True)])
 def test_a_new_cluster_does_not_take_a_generic_name_from_a_running_host(
-    tmp_path: Path, answers: bool, take: bool, moved: bool
+    tmp_path: Path, responds: bool, take: bool, moved: bool
 ) -> None:
     """There is no DynDNS service, so the task that moves names sends nothing."""
     used, unused = free_ports(2)
     variables: dict[str, object] = {
-        "endpoint_failover_names": [{"name": "localhost", "port": used if answers else unused}],
+        "endpoint_failover_names": [{"name": "localhost", "port": used if responds else unused}],
         "endpoint_address": LOOPBACK,
         "node_certificate_take_names": take,
     }

@@ -39,13 +39,13 @@ def sites(tmp_path: Path, authority: Authority, ca: Pebble) -> Iterator[Sites]:
 
     def start(count: int) -> list[Site]:
         cluster = Cluster(tmp_path, [f"n{number}" for number in range(count)], authority)
-        made = [Site(server, authority, ca, f"127.0.0.{11 + at}") for at, server in enumerate(cluster.servers)]
+        sites = [Site(server, authority, ca, f"127.0.0.{11 + at}") for at, server in enumerate(cluster.servers)]
         stack.callback(cluster.stop)
         cluster.start()
-        for site in made:
-            stack.enter_context(site.answering([other.address for other in made if other is not site]))
-        ca.point(GENERIC, made[0].address)
-        return made
+        for site in sites:
+            stack.enter_context(site.answering([other.address for other in sites if other is not site]))
+        ca.point(GENERIC, sites[0].address)
+        return sites
 
     with ExitStack() as stack:
         yield start
@@ -68,8 +68,8 @@ def last_error(site: Site) -> str:
 def fetch(site: Site, name: str, path: str, method: str = "GET") -> tuple[int, str]:
     with closing(http.client.HTTPConnection(site.address, site.ca.http_port, timeout=10)) as connection:
         connection.request(method, path, headers={"Host": name})
-        answer = connection.getresponse()
-        return answer.status, answer.read().decode()
+        response = connection.getresponse()
+        return response.status, response.read().decode()
 
 
 def challenge(site: Site) -> str:
@@ -126,9 +126,9 @@ def test_the_private_key_and_the_account_binding_are_stored_only_in_their_files(
 def test_a_wrong_account_binding_is_reported_with_the_response_of_the_ca(site: Site) -> None:
     before = site.disk()
     site.binding.write_text(f"eab-kid = nodes\neab-hmac-key = {token_urlsafe(32)}\n")
-    done = site.run("renew")
-    assert (done.returncode, site.disk()) == (1, before)
-    assert "external account binding" in done.stderr
+    result = site.run("renew")
+    assert (result.returncode, site.disk()) == (1, before)
+    assert "external account binding" in result.stderr
 
 
 def test_the_settings_of_a_sites_certbot_have_no_effect_or_are_named(site: Site) -> None:
@@ -141,9 +141,9 @@ def test_the_settings_of_a_sites_certbot_have_no_effect_or_are_named(site: Site)
     assert not (site.home / "hooked").exists()
 
     file.write_text("# ours\nmax-log-backups = 0\nstandalone = true\neab-hmac-key = hidden\n")
-    said = site.run("renew", "--now").stderr
-    assert f"{file}, which sets eab-hmac-key, standalone." in said
-    assert "hidden" not in said
+    stderr = site.run("renew", "--now").stderr
+    assert f"{file}, which sets eab-hmac-key, standalone." in stderr
+    assert "hidden" not in stderr
 
 
 def test_a_stolen_key_is_revoked_and_its_account_deactivated_before_deletion(site: Site, ca: Pebble) -> None:
@@ -154,8 +154,8 @@ def test_a_stolen_key_is_revoked_and_its_account_deactivated_before_deletion(sit
     assert (failed.returncode, site.run("account").stdout, site.renew(), site.disk()) == (1, account, "", stolen)
 
     for _ in range(2):  # as after an interruption
-        done = site.run("revoke")
-        assert done.returncode == 0, done.stderr
+        result = site.run("revoke")
+        assert result.returncode == 0, result.stderr
     assert ca.status(stolen[0]) == ("Revoked", 1)
     assert "deactivated" in site.run("renew", "--now", state=str(copy)).stderr
 
@@ -167,27 +167,31 @@ def test_a_stolen_key_is_revoked_and_its_account_deactivated_before_deletion(sit
 def test_an_earlier_certificate_is_revoked_without_its_key(site: Site, ca: Pebble) -> None:
     site.renew()
     earlier = shutil.copy(site.certificate, site.home / "earlier.crt")
-    for file, said in ((earlier, "current certificate"), (site.binding, "no certificate"), (site.home / "no", "No such")):
-        assert said in site.run("revoke", f"--certificate={file}").stderr
+    for file, expected in (
+        (earlier, "current certificate"),
+        (site.binding, "no certificate"),
+        (site.home / "no", "No such"),
+    ):
+        assert expected in site.run("revoke", f"--certificate={file}").stderr
     assert "where it was ordered" in site.run("revoke", source="node").stderr
     site.renew("--now")
 
-    done = site.run("revoke", f"--certificate={earlier}")
+    result = site.run("revoke", f"--certificate={earlier}")
 
-    assert [ca.status(Path(each).read_bytes())[0] for each in (earlier, site.certificate)] == ["Revoked", "Valid"], done
+    assert [ca.status(Path(each).read_bytes())[0] for each in (earlier, site.certificate)] == ["Revoked", "Valid"], result
 
 
 def test_a_ca_with_an_unknown_tls_certificate_gets_no_order(site: Site, ca: Pebble, tmp_path: Path) -> None:
     issued = ca.issued
-    done = site.run("renew", acme=site.settings["acme"] | {"ca_file": str(Authority(tmp_path, "other").ca_file)})
-    assert "certificate verify failed" in done.stderr
+    result = site.run("renew", acme=site.settings["acme"] | {"ca_file": str(Authority(tmp_path, "other").ca_file)})
+    assert "certificate verify failed" in result.stderr
     assert ca.issued == issued
 
 
 def test_the_old_certificate_stays_while_the_ca_is_down_and_the_next_run_renews(site: Site) -> None:
     before = site.disk()
-    done = site.run("renew", acme=site.settings["acme"] | {"directory": f"https://{LOOPBACK}:{free_ports(1)[0]}/dir"})
-    assert (done.returncode, site.disk()) == (1, before)
+    result = site.run("renew", acme=site.settings["acme"] | {"directory": f"https://{LOOPBACK}:{free_ports(1)[0]}/dir"})
+    assert (result.returncode, site.disk()) == (1, before)
     assert "Connection refused" in last_error(site)
 
     site.renew()
@@ -218,10 +222,10 @@ def test_node_metrics_include_the_certificate_lifetime_and_renewal_failures(site
 def test_a_name_that_points_elsewhere_and_a_missing_certificate_are_reported(site: Site, ca: Pebble) -> None:
     ca.point(GENERIC, "127.0.0.99")
     site.certificate.unlink()
-    done = site.run("renew")
-    assert done.returncode == 3
-    assert GENERIC in done.stderr
-    assert "The ACME account of this node is https://" in done.stderr
+    result = site.run("renew")
+    assert result.returncode == 3
+    assert GENERIC in result.stderr
+    assert "The ACME account of this node is https://" in result.stderr
 
 
 def test_a_certificate_that_the_checker_distrusts_is_not_installed_or_ordered_again(site: Site, ca: Pebble) -> None:
@@ -249,16 +253,16 @@ def test_unusable_certificates_and_keys_never_reach_the_server(site: Site, autho
         "contains no certificate": lambda: (tmp_path / "text", site.key),
         "cannot be read (No such file": lambda: (authority.issue(*names)[0], tmp_path / "missing"),
     }
-    for says, pair in pairs.items():
-        done = site.run("renew", **own(pair()))
-        assert (done.returncode, says in done.stderr, site.disk()) == (1, True, before), done.stderr
+    for expected, pair in pairs.items():
+        result = site.run("renew", **own(pair()))
+        assert (result.returncode, expected in result.stderr, site.disk()) == (1, True, before), result.stderr
 
 
 def test_a_certificate_that_the_server_does_not_load_is_rolled_back(site: Site, authority: Authority) -> None:
     before = site.disk()
-    done = site.run("renew", **own(authority.issue(site.server.fqdn, GENERIC, key=unreadable_key())))
-    assert "The old certificate was restored" in done.stderr
-    assert (done.returncode, site.disk()) == (1, before)
+    result = site.run("renew", **own(authority.issue(site.server.fqdn, GENERIC, key=unreadable_key())))
+    assert "The old certificate was restored" in result.stderr
+    assert (result.returncode, site.disk()) == (1, before)
     assert site.served().sha256 == site.sha256
 
 

@@ -18,10 +18,13 @@ NOWHERE = {"ansible_host": "127.0.0.1", "ansible_port": 1, "vault_connect_addres
 def show(directory: Path, *arguments: str) -> subprocess.CompletedProcess[str]:
     """Run the playbook in a directory."""
     (directory / "ca.crt").touch()
-    given = NOWHERE | {"vault_cluster_ca_file": str(directory / "ca.crt"), "vault_cluster_bundle_file": str(directory / "b")}
+    variables = NOWHERE | {
+        "vault_cluster_ca_file": str(directory / "ca.crt"),
+        "vault_cluster_bundle_file": str(directory / "b"),
+    }
     return subprocess.run(
         [Path(sys.executable).with_name("ansible-playbook"), "-i", ROOT / "inventories/lab",
-         ROOT / "playbooks/operate/show_status.yml", "-e", json.dumps(given), *arguments],
+         ROOT / "playbooks/operate/show_status.yml", "-e", json.dumps(variables), *arguments],
         cwd=directory, capture_output=True, text=True, check=False,
         env={**os.environ, "ANSIBLE_CONFIG": str(ROOT / "ansible.cfg"), "ANSIBLE_SSH_RETRIES": "0", "VAULT_TOKEN": "",
              "OIDC_ACCESS_TOKEN": ""},
@@ -38,7 +41,9 @@ def test_json_is_written_to_the_given_file(tmp_path: Path) -> None:
     found = json.loads((tmp_path / "other.json").read_text())
     states = {"vault-ifca": "unreachable", "vault-infn": "failed", "vault-iisas": "not asked"}
     assert {node["node"]: node["state"] for node in found["nodes"]} == states
-    assert [todo["what"] for todo in found["todo"] if "The state of vault-infn could not be read" in todo["what"]] != []
+    assert [
+        finding["what"] for finding in found["todo"] if "The state of vault-infn could not be read" in finding["what"]
+    ] != []
     assert "Only a part of the service was checked" in found["notes"][0]
     assert found["configuration"] == "Configuration: not compared, no node is active."
     assert stat.S_IMODE((tmp_path / "other.json").stat().st_mode) == 0o600
@@ -56,9 +61,9 @@ def test_unknown_addresses_do_not_prevent_the_rest_of_the_status(tmp_path: Path)
     assert run.returncode == 2, run.stdout + run.stderr
     found = json.loads((tmp_path / "status.json").read_text())
     assert {node["node"]: node["state"] for node in found["nodes"]}["vault-infn"] == "stopped"
-    (todo,) = [todo for todo in found["todo"] if "Firewalls could not be compared" in todo["what"]]
-    assert "/nowhere" in todo["what"]
-    assert todo["runbook"] == "docs/runbooks/stand-up.md"
+    (finding,) = [finding for finding in found["todo"] if "Firewalls could not be compared" in finding["what"]]
+    assert "/nowhere" in finding["what"]
+    assert finding["runbook"] == "docs/runbooks/stand-up.md"
 
 
 @pytest.mark.long

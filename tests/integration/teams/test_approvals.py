@@ -32,9 +32,9 @@ def master(teams):
 
 
 def ask(client, path=MASTER):
-    answer = client.request("GET", path)
-    assert VALUE not in json.dumps(answer)
-    return answer["wrap_info"]
+    response = client.request("GET", path)
+    assert VALUE not in json.dumps(response)
+    return response["wrap_info"]
 
 
 def approve(client, request):
@@ -66,9 +66,9 @@ def test_nothing_can_be_read_without_an_approval(teams, name):
 
 @pytest.mark.parametrize("options", ["-version=1", "-wrap-ttl=24h"])
 def test_other_forms_of_a_read_need_an_approval_too(teams, options):
-    said = teams.ok(teams.token("ben"), f"bao kv get -format=json {options} teams/infra/master/cloud")
-    request = json.loads(said)["wrap_info"]
-    assert (VALUE in said, request["ttl"], released(teams, request)) == (False, 900, None)
+    output = teams.ok(teams.token("ben"), f"bao kv get -format=json {options} teams/infra/master/cloud")
+    request = json.loads(output)["wrap_info"]
+    assert (VALUE in output, request["ttl"], released(teams, request)) == (False, 900, None)
 
 
 def test_nobody_approves_their_own_request_by_any_login(teams):
@@ -180,7 +180,7 @@ def test_changes_are_reported_also_when_the_watch_has_lost_its_login(teams, tmp_
     watch = Watch(teams, tmp_path)
     teams.root.delete("auth/approle/role/team-watch")
     try:
-        assert (watch.run().returncode, [each["alert"] for each in watch.report["problems"]]) == (1, [RIGHTS])
+        assert (watch.run().returncode, [problem["alert"] for problem in watch.report["problems"]]) == (1, [RIGHTS])
     finally:
         teams.apply()
 
@@ -247,7 +247,7 @@ def test_a_blocked_member_is_blocked_in_the_team_and_stays_so(teams):
 
 
 @pytest.mark.parametrize(
-    ("mistake", "words"),
+    ("mistake", "expected"),
     [
         ({}, ""),
         ({"vault_product": "vault"}, "HashiCorp Vault ignores control groups"),
@@ -268,11 +268,13 @@ def test_a_blocked_member_is_blocked_in_the_team_and_stays_so(teams):
     ],
     ids=lambda each: each if isinstance(each, str) else "",
 )
-def test_mistakes_stop_a_run_before_it_begins(teams, tmp_path, mistake, words):
+def test_mistakes_stop_a_run_before_it_begins(teams, tmp_path, mistake, expected):
     task = {"import_role": {"name": "egi.secrets.vault_config", "tasks_from": "preflight"}}
     (tmp_path / "play.yml").write_text(json.dumps([{"hosts": "vault", "gather_facts": False, "tasks": [task]}]))
-    done = play(teams.service, str(tmp_path / "play.yml"), "-e", json.dumps(mistake))
-    assert (done.returncode, words in " ".join(done.stdout.split())) == (2 if words else 0, True), done.stdout + done.stderr
+    result = play(teams.service, str(tmp_path / "play.yml"), "-e", json.dumps(mistake))
+    assert (result.returncode, expected in " ".join(result.stdout.split())) == (2 if expected else 0, True), (
+        result.stdout + result.stderr
+    )
 
 
 def test_hashicorp_vault_ignores_approvals_so_teams_that_need_them_are_refused(teams, tmp_path, monkeypatch):

@@ -54,7 +54,7 @@ def test_a_file_of_200_mb_is_signed_and_only_its_hash_is_sent(teams, keyring, tm
         keyring.gpg(*verify)
     (tmp_path / "release.tar").unlink()
     entries = map(json.loads, teams.audit_file.read_bytes()[logged:].splitlines())
-    signed = [each["request"] for each in entries if "/sign/" in each["request"]["path"] and each["type"] == "response"]
+    signed = [entry["request"] for entry in entries if "/sign/" in entry["request"]["path"] and entry["type"] == "response"]
     assert [sorted(each["data"]) for each in signed] == [["input", "key_version"]]  # the server refuses more than 32 MB
     assert list((teams.directory / "tmp").iterdir()) == []
 
@@ -69,13 +69,15 @@ def test_a_job_signs_commits_and_tags_with_git(teams, keyring, tmp_path):
 
 
 @pytest.mark.usefixtures("certificate")
-@pytest.mark.parametrize(("ended", "words"), [(True, "You have no valid login"), (False, "You may not use team_keys/sign/")])
-def test_the_terminal_shows_why_git_cannot_sign(teams, tmp_path, ended, words):
+@pytest.mark.parametrize(
+    ("ended", "expected"), [(True, "You have no valid login"), (False, "You may not use team_keys/sign/")]
+)
+def test_the_terminal_shows_why_git_cannot_sign(teams, tmp_path, ended, expected):
     token = teams.token("ben")
     if ended:
         teams.root.write("auth/token/revoke", {"token": token})
-    done = teams.run(token, f"git init -q; script -qec '{GIT} commit --allow-empty -S -m one' /dev/null", tmp_path)
-    assert (bool(done.returncode), words in done.stdout, token in done.stdout) == (True, True, False), done.stdout
+    result = teams.run(token, f"git init -q; script -qec '{GIT} commit --allow-empty -S -m one' /dev/null", tmp_path)
+    assert (bool(result.returncode), expected in result.stdout, token in result.stdout) == (True, True, False), result.stdout
 
 
 @pytest.mark.usefixtures("certificate")
@@ -94,7 +96,7 @@ def test_a_new_certificate_has_the_same_fingerprint(teams, keyring, certificate)
 
 @pytest.mark.usefixtures("certificate")
 @pytest.mark.parametrize(
-    ("name", "key", "words"),
+    ("name", "key", "expected"),
     [
         ("ben", "releases", "You may not use team_keys/sign/infra.releases"),
         ("dan", "releases", "You may not use"),
@@ -102,9 +104,11 @@ def test_a_new_certificate_has_the_same_fingerprint(teams, keyring, certificate)
         ("ada", "nothing", "There is no key infra/nothing"),
     ],
 )
-def test_unauthorised_users_cannot_sign(teams, name, key, words):
-    done = teams.run(teams.token(name), f"echo a | team-gpg -u team:infra/{key} --detach-sign --armor")
-    assert (bool(done.returncode), "SIGNATURE" in done.stdout, words in done.stderr) == (True, False, True), done.stderr
+def test_unauthorised_users_cannot_sign(teams, name, key, expected):
+    result = teams.run(teams.token(name), f"echo a | team-gpg -u team:infra/{key} --detach-sign --armor")
+    assert (bool(result.returncode), "SIGNATURE" in result.stdout, expected in result.stderr) == (True, False, True), (
+        result.stderr
+    )
 
 
 @pytest.fixture
@@ -145,14 +149,14 @@ def test_a_backup_of_the_first_format_is_decrypted(teams, samples):
 def test_an_incomplete_backup_is_not_treated_as_empty(teams, samples, tmp_path, kept):
     header, _, message = (samples / "backup").read_bytes().partition(b"\n")
     (tmp_path / "backup").write_bytes(header + b"\n" + message[:kept])
-    done = teams.run(teams.service.server.root, "team-secrets decrypt < backup", tmp_path)
-    assert (done.returncode, "Do not use the output" in done.stderr, "GNUPG" in done.stderr) == (1, True, False)
+    result = teams.run(teams.service.server.root, "team-secrets decrypt < backup", tmp_path)
+    assert (result.returncode, "Do not use the output" in result.stderr, "GNUPG" in result.stderr) == (1, True, False)
 
 
 def test_one_approval_cannot_open_several_files(teams, encrypted):
     batch = {"batch_input": [{"ciphertext": encrypted.open("rb").readline().split()[2].decode()}]}
-    done = teams.run(teams.token("ada"), f"echo '{json.dumps(batch)}' | bao write team_keys/decrypt/infra.backups -")
-    assert "permission denied" in done.stderr
+    result = teams.run(teams.token("ada"), f"echo '{json.dumps(batch)}' | bao write team_keys/decrypt/infra.backups -")
+    assert "permission denied" in result.stderr
 
 
 def test_a_truncated_backup_is_an_error(teams, encrypted, tmp_path):
@@ -162,7 +166,7 @@ def test_a_truncated_backup_is_an_error(teams, encrypted, tmp_path):
 
 
 @pytest.mark.parametrize(
-    ("name", "command", "words"),
+    ("name", "command", "expected"),
     [
         ("cleo", "decrypt < backup", "You may not use team_keys/decrypt/infra.backups"),
         ("ada", "decrypt < plain", "Standard input is not from"),
@@ -173,10 +177,10 @@ def test_a_truncated_backup_is_an_error(teams, encrypted, tmp_path):
         ("ada", "release secrets/users/ada", "is not in the folder of a team"),
     ],
 )
-def test_bad_input_gives_one_error_message(teams, encrypted, name, command, words):
-    done = teams.run(teams.token(name), f"team-secrets {command}", encrypted.parent)
-    assert (bool(done.returncode), done.stdout, words in done.stderr) == (True, "", True), done.stderr
-    assert "Traceback" not in done.stderr
+def test_bad_input_gives_one_error_message(teams, encrypted, name, command, expected):
+    result = teams.run(teams.token(name), f"team-secrets {command}", encrypted.parent)
+    assert (bool(result.returncode), result.stdout, expected in result.stderr) == (True, "", True), result.stderr
+    assert "Traceback" not in result.stderr
 
 
 ENTRIES = {
@@ -228,9 +232,9 @@ def test_a_pass_store_is_imported_and_compared_without_plain_text_on_disk(teams,
 def test_a_secret_that_exists_is_kept_and_its_difference_named(teams, store):
     ada = teams.member("ada")
     ada.write("teams/data/infra/portals/kept/a", {"data": {"password": "newer"}})
-    done = teams.run(teams.token("ada"), store({"a": b"older\n", "b": b"same\n"}, "portals/kept"))
-    assert (done.returncode, re.findall(r"(\S+) differs", done.stderr)) == (1, ["teams/infra/portals/kept/a"])
-    assert (ada.read("teams/data/infra/portals/kept/a")["data"], "older" in done.stderr) == ({"password": "newer"}, False)
+    result = teams.run(teams.token("ada"), store({"a": b"older\n", "b": b"same\n"}, "portals/kept"))
+    assert (result.returncode, re.findall(r"(\S+) differs", result.stderr)) == (1, ["teams/infra/portals/kept/a"])
+    assert (ada.read("teams/data/infra/portals/kept/a")["data"], "older" in result.stderr) == ({"password": "newer"}, False)
 
 
 def test_master_credentials_are_compared_after_an_approval(teams, store):
@@ -250,9 +254,9 @@ def test_possible_keys_of_the_service_backups_are_not_imported(teams, store, key
         "packets": keyring.gpg(*export),
     }
     command = store({"fine": b"fine\n", **risky}, "portals/risky")
-    done = teams.run(teams.token("ada"), command)
-    assert re.findall(r"(\w+) looks like", done.stderr) == sorted(risky)
-    assert (done.returncode, teams.root.names("teams/metadata/infra/portals/risky/")) == (1, [])
+    result = teams.run(teams.token("ada"), command)
+    assert re.findall(r"(\w+) looks like", result.stderr) == sorted(risky)
+    assert (result.returncode, teams.root.names("teams/metadata/infra/portals/risky/")) == (1, [])
     teams.ok(teams.token("ada"), command + "".join(f" --leave-out {name}" for name in risky))
     assert teams.root.names("teams/metadata/infra/portals/risky/") == ["fine"]
 
@@ -260,9 +264,9 @@ def test_possible_keys_of_the_service_backups_are_not_imported(teams, store, key
 def test_a_password_that_looks_like_a_key_share_is_imported_as_the_message_says(teams, store):
     password = base64.b64encode(os.urandom(33)).decode()
     command = store({"my api": f"{password}\n".encode(), "other": password.encode()}, "portals/alike")
-    said = teams.run(teams.token("ada"), command).stderr
-    assert ("line 1 has 44 characters of base64" in said, password in said) == (True, False)
-    first, second = re.findall("add (--allow.*)", said)
+    stderr = teams.run(teams.token("ada"), command).stderr
+    assert ("line 1 has 44 characters of base64" in stderr, password in stderr) == (True, False)
+    first, second = re.findall("add (--allow.*)", stderr)
     assert "other looks like" in teams.run(teams.token("ada"), f"{command} {first}").stderr
     teams.ok(teams.token("ada"), f"{command} {first} {second}")
     assert teams.root.read("teams/data/infra/portals/alike/my api")["data"] == {"password": password}
@@ -272,8 +276,8 @@ def test_a_dead_link_stops_the_import_and_a_loop_makes_no_copies(teams, store, t
     command, folder = store({"a/one": b"1\n", "old/two": b"2\n"}, "portals/links"), "teams/metadata/infra/portals/links/"
     (tmp_path / "store/shared").symlink_to("unmounted")
     (tmp_path / "store/a/all").symlink_to("..")
-    done = teams.run(teams.token("ada"), command)
-    assert (done.returncode, "shared, a link" in done.stderr, teams.root.names(folder)) == (1, True, [])
+    result = teams.run(teams.token("ada"), command)
+    assert (result.returncode, "shared, a link" in result.stderr, teams.root.names(folder)) == (1, True, [])
     teams.ok(teams.token("ada"), f"{command} --leave-out shared --leave-out old")
     assert (teams.root.names(folder), teams.root.names(f"{folder}a/")) == (["a/"], ["one"])
 
@@ -282,8 +286,11 @@ def test_a_dead_link_stops_the_import_and_a_loop_makes_no_copies(teams, store, t
 def test_nothing_is_imported_if_one_entry_cannot_be_decrypted(teams, store, tmp_path, damage):
     command = store({"a": b"one\n"}, "portals/damaged")
     (tmp_path / "store/z.gpg").write_bytes(damage((tmp_path / "store/a.gpg").read_bytes()))
-    done = teams.run(teams.token("ada"), command)
-    assert ("z cannot be decrypted" in done.stderr, teams.root.names("teams/metadata/infra/portals/damaged/")) == (True, [])
+    result = teams.run(teams.token("ada"), command)
+    assert ("z cannot be decrypted" in result.stderr, teams.root.names("teams/metadata/infra/portals/damaged/")) == (
+        True,
+        [],
+    )
 
 
 def test_a_mistake_is_undone_with_bao(teams):

@@ -61,25 +61,25 @@ class Host:
         (directory / "shadow").write_text("installed -\n")
         (directory / "reloads").touch()
 
-    def run(self, *words, killed_at=None):
+    def run(self, *arguments, killed_at=None):
         start = (
             ["-m", "secrets_node.programs.teams"]
             if killed_at is None
             else [REPOSITORY / "molecule/shared/kill_rotation.py", str(killed_at)]
         )
         environment = {"PYTHONPATH": str(self.directory), "PATH": str(self.directory / "bin"), "HOME": str(self.directory)}
-        command = [sys.executable, "-P", *start, *self.arguments, *words]
-        done = subprocess.run(command, env=environment, capture_output=True, text=True, check=False)
-        self.printed = done.stdout + done.stderr
+        command = [sys.executable, "-P", *start, *self.arguments, *arguments]
+        result = subprocess.run(command, env=environment, capture_output=True, text=True, check=False)
+        self.printed = result.stdout + result.stderr
         assert "Traceback" not in self.printed
-        return done.returncode
+        return result.returncode
 
     def version_in_use(self):
         """Return the version of the password that works, searching from the newest back to `in_use`. None if none works."""
         metadata, shadow = self.teams.root.read(METADATA), (self.directory / "shadow").read_text()
         for version in range(metadata["current_version"], int(metadata["custom_metadata"]["in_use"]) - 1, -1):
-            answer = self.teams.root._transport.send("GET", DATA, self.teams.root._token, params={"version": version})
-            if hashlib.sha256(answer.json()["data"]["data"]["password"].encode()).hexdigest() in shadow:
+            response = self.teams.root._transport.send("GET", DATA, self.teams.root._token, params={"version": version})
+            if hashlib.sha256(response.json()["data"]["data"]["password"].encode()).hexdigest() in shadow:
                 return version
         return None
 
@@ -95,17 +95,17 @@ def host(teams, tmp_path):
     """A host after its first rotation."""
     for path in (METADATA, TLS.replace("data", "metadata")):
         teams.root.delete(path)
-    made = Host(teams, tmp_path / "host")
-    assert made.run("run") == 0, made.printed
-    return made
+    host = Host(teams, tmp_path / "host")
+    assert host.run("run") == 0, host.printed
+    return host
 
 
 def test_a_password_is_stored_and_changed_once_and_is_nowhere_else(teams, host, tmp_path):
-    said, password = host.printed, teams.member("ben").read(DATA)["data"]["password"]
+    output, password = host.printed, teams.member("ben").read(DATA)["data"]["password"]
     assert (host.run("root-password"), host.printed, host.version_in_use()) == (0, "", 1)
     files = [file for folder in (tmp_path, teams.directory) for file in folder.rglob("*") if file.is_file()]
     assert [file for file in files if not file.is_symlink() and password.encode() in file.read_bytes()] == []
-    assert ("Rotated the root password" in said, password in said) == (True, False)
+    assert ("Rotated the root password" in output, password in output) == (True, False)
 
 
 def test_the_password_is_known_after_a_kill_at_each_step_and_the_next_run_finishes(teams, host):
@@ -177,8 +177,8 @@ def test_a_locked_root_stays_locked_and_is_reported_until_it_is_unlocked(teams, 
     watch, alert, shadow = Watch(teams, tmp_path / "watch"), "SecretsTeamRootPasswordOld", host.directory / "shadow"
     before = shadow.read_text()
     shadow.write_text(locked := locked.format(before))
-    for words, code in ((["run"], 0), (["root-password", "--now"], 1)):
-        assert (host.run(*words), shadow.read_text(), "passwd -u root" in host.printed) == (code, locked, True)
+    for arguments, code in ((["run"], 0), (["root-password", "--now"], 1)):
+        assert (host.run(*arguments), shadow.read_text(), "passwd -u root" in host.printed) == (code, locked, True)
     assert "Root is locked since" in watch.problems(alert)[0]
     shadow.write_text(before)
     assert (host.run("run"), host.version_in_use(), watch.problems(alert)) == (0, 1, [])
@@ -316,9 +316,9 @@ def test_status_and_metrics_report_rotation_dates_without_reading_secrets(teams,
 
     watch = Watch(teams, tmp_path)
 
-    todo = status_with("teams", "vault", dict.fromkeys("ab", watch.report), now=watch.report["surveyed"]).todo
+    findings = status_with("teams", "vault", dict.fromkeys("ab", watch.report), now=watch.report["surveyed"]).todo
     fields = ("`owner`", "`rotate_by`")
-    assert [each.what.replace("teams/infra/master/dates/", "") for each in todo if "/dates/" in each.what] == [
+    assert [finding.what.replace("teams/infra/master/dates/", "") for finding in findings if "/dates/" in finding.what] == [
         Mentions(f'b"e\\n must rotate late by {dates["late"]}', "next date"),
         Mentions("none needs", *fields),
         Mentions("odd needs", *fields),

@@ -26,10 +26,10 @@ def token_of(teams, persona):
 def differences(teams, token, rows, persona):
     rows = [row for row in rows if not (row.refused_body or row.unauthenticated)]
     places = [place for row in rows for place in (row.place(SUBJECTS), row.list_place(SUBJECTS))]
-    told = teams.root.write("sys/capabilities", {"token": token, "paths": places})["data"]
+    capabilities = teams.root.write("sys/capabilities", {"token": token, "paths": places})["data"]
     wrong = []
     for row in rows:
-        here, listed = told[row.place(SUBJECTS)], told[row.list_place(SUBJECTS)]
+        here, listed = capabilities[row.place(SUBJECTS)], capabilities[row.list_place(SUBJECTS)]
         has = {WORDS[one] for one in here if one in WORDS and one != "list"} | ({"l"} if "list" in listed else set())
         if has & set(row.tries) != set(row.told(persona)):
             wrong.append(f"{row.what} ({row.path}): {row.may(persona) or 'nothing'}, and the server says {here} {listed}")

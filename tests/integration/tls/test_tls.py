@@ -68,9 +68,9 @@ class Node:
             assert time.monotonic() < deadline
             time.sleep(0.05)
 
-    def await_journal(self, words: str) -> None:
+    def await_journal(self, fragment: str) -> None:
         deadline = time.monotonic() + 60
-        while words not in self.server.journal():
+        while fragment not in self.server.journal():
             assert time.monotonic() < deadline, self.server.journal()
             time.sleep(0.05)
 
@@ -92,17 +92,17 @@ class Node:
 def node(tmp_path: Path, authority: Authority) -> Iterator[Node]:
     """An initialised and unsealed server."""
     cluster = Cluster(tmp_path / "servers", ["n1"], authority)
-    made = Node(cluster.servers[0], authority)
+    node = Node(cluster.servers[0], authority)
     try:
         Configured.start(cluster, tmp_path)
-        yield made
+        yield node
     finally:
         cluster.stop()
 
 
 def both(directory: Path, *files: Path) -> Path:
     bundle = directory / "both.crt"
-    bundle.write_text("".join(each.read_text() for each in files))
+    bundle.write_text("".join(file.read_text() for file in files))
     return bundle
 
 
@@ -115,7 +115,7 @@ def new(tmp_path: Path) -> Authority:
 def test_reload_changes_the_certificate_of_all_listeners(node: Node, authority: Authority, tmp_path: Path) -> None:
     before = node.check(authority.ca_file, wanted={"n1": node.sha256})
     assert before["problems"] == []
-    assert [each["status"] for each in before["listeners"]] == [200, 200]
+    assert [listener["status"] for listener in before["listeners"]] == [200, 200]
 
     node.write(*authority.issue(node.server.fqdn, GENERIC))
     node.write_certificate(both(tmp_path, node.certificate, authority.ca_file))
@@ -127,7 +127,9 @@ def test_reload_changes_the_certificate_of_all_listeners(node: Node, authority: 
     node.reload()
     after = node.check(authority.ca_file, wanted={"n1": node.sha256}, patience=5)
     assert after["problems"] == []
-    assert [each["chain"] for each in after["listeners"]] == [certificates.fingerprints(node.certificate.read_text())] * 2
+    assert [listener["chain"] for listener in after["listeners"]] == [
+        certificates.fingerprints(node.certificate.read_text())
+    ] * 2
     assert process is not None
     assert process.poll() is None
 
@@ -150,8 +152,8 @@ def test_certificate_without_its_key_is_not_loaded(node: Node, authority: Author
 
 def test_interrupted_rollback_of_an_unusable_key(node: Node, authority: Authority, tmp_path: Path) -> None:
     before = node.sha256
-    mine = {"owner": pwd.getpwuid(os.geteuid()).pw_name, "group": grp.getgrgid(os.getegid()).gr_name}
-    where: dict[str, Any] = {"certificate": str(node.certificate), "directory": str(tmp_path / "kept"), **mine}
+    ownership = {"owner": pwd.getpwuid(os.geteuid()).pw_name, "group": grp.getgrgid(os.getegid()).gr_name}
+    where: dict[str, Any] = {"certificate": str(node.certificate), "directory": str(tmp_path / "kept"), **ownership}
     old_key = node.key.read_bytes()
     assert run_plugin("tls_rollback", state="saved", served=before, **where).succeeded()["changed"]
     node.write(*authority.issue(node.server.fqdn, GENERIC, key=unreadable_key()))
@@ -162,9 +164,9 @@ def test_interrupted_rollback_of_an_unusable_key(node: Node, authority: Authorit
     node.key.write_bytes(old_key)  # state after an interrupted rollback
     node.key.chmod(0o600)
     assert not run_plugin("tls_rollback", state="saved", served=before, **where).succeeded()["changed"]
-    returned = run_plugin("tls_rollback", state="restored", key_group=mine["group"], **where).succeeded()
+    returned = run_plugin("tls_rollback", state="restored", key_group=ownership["group"], **where).succeeded()
     assert returned["changed_paths"] == [str(node.key), str(node.certificate)]
-    assert not run_plugin("tls_rollback", state="restored", key_group=mine["group"], **where).succeeded()["changed"]
+    assert not run_plugin("tls_rollback", state="restored", key_group=ownership["group"], **where).succeeded()["changed"]
     node.reload()
     assert node.check(authority.ca_file, wanted={"n1": before})["problems"] == []
     node.server.restart()
@@ -178,7 +180,7 @@ def test_the_cas_of_the_served_certificate_are_found(
     assert node.state(bundle).authorities == (old_root,)
 
     alone = node.check(new.ca_file)
-    assert {tuple(each["authorities"]) for each in alone["listeners"]} == {()}
+    assert {tuple(listener["authorities"]) for listener in alone["listeners"]} == {()}
     assert "is not accepted as n1.bao.test" in alone["problems"][0]
 
     node.write(*new.issue(node.server.fqdn, GENERIC))
@@ -192,17 +194,17 @@ def test_expired_certificate_still_has_its_ca(node: Node, authority: Authority) 
     node.reload()
     checked = node.check(authority.ca_file)
     assert "certificate has expired" in checked["problems"][0]
-    for each in checked["listeners"]:
-        assert each["authorities"] == certificates.fingerprints(authority.ca_file.read_text())
-        assert each["serves"], "the server itself works"
-        assert each["certificate"]["days_left"] < 0
+    for listener in checked["listeners"]:
+        assert listener["authorities"] == certificates.fingerprints(authority.ca_file.read_text())
+        assert listener["serves"], "the server itself works"
+        assert listener["certificate"]["days_left"] < 0
 
 
 def test_a_name_missing_from_the_certificate_is_reported(node: Node, authority: Authority) -> None:
     node.write(*authority.issue(node.server.fqdn))
     node.reload()
     checked = node.check(authority.ca_file)
-    assert [list(each["errors"]) for each in checked["listeners"]] == [[GENERIC], [GENERIC]]
+    assert [list(listener["errors"]) for listener in checked["listeners"]] == [[GENERIC], [GENERIC]]
     assert f"is not accepted as {GENERIC}" in checked["problems"][0]
 
 
@@ -211,7 +213,7 @@ def test_certificate_that_strict_clients_refuse(node: Node, authority: Authority
     node.reload()
     checked = node.check(authority.ca_file)
     assert "Missing Authority Key Identifier" in checked["problems"][0]
-    assert all(each["serves"] for each in checked["listeners"]), "other clients still accept it"
+    assert all(listener["serves"] for listener in checked["listeners"]), "other clients still accept it"
 
 
 def test_tls_check_of_sealed_and_stopped_nodes(node: Node, authority: Authority) -> None:

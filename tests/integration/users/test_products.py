@@ -46,7 +46,7 @@ def test_an_abusive_user_is_found_blocked_and_removed(service):
     )
     root.write(f"identity/entity/id/{ada.read('auth/token/lookup-self')['entity_id']}", {"policies": ["operator"]})
     assert f"gives the policy operator to {ADA}" in compared()["grants"][0]
-    assert [each["folder"] for each in run("usage")["folders"][:2]] == ["lockers and wrapped answers", f"users/{ADA}"]
+    assert [folder["folder"] for folder in run("usage")["folders"][:2]] == ["lockers and wrapped answers", f"users/{ADA}"]
 
     assert "Logins: 1, lockers: 1, wrapped responses: 1" in run("person", person=ADA, state="blocked")["messages"][1]
     with pytest.raises(RefusedError):

@@ -49,8 +49,8 @@ class Dns:
         )
         self.command.write_text(f'#!/bin/sh\nexport USER_DNS_HOME={home} PYTHONPATH={FILES}\nexec {program} "$@"\n')
         (home / "ssh").write_text("#!/bin/sh\necho 'ssh: No route to host' >&2\nexit 255\n")
-        for each in (self.command, home / "ssh"):
-            each.chmod(0o755)
+        for script in (self.command, home / "ssh"):
+            script.chmod(0o755)
         self.call("migrate")
 
     def configure(self, **changes):
@@ -65,14 +65,14 @@ class Dns:
         (self.home / "settings.json").write_text(json.dumps(settings | changes))
 
     def call(self, *arguments):
-        done = subprocess.run([self.command, *arguments], capture_output=True, text=True, check=False)
-        assert done.returncode == 0, done.stderr
-        return done.stdout
+        result = subprocess.run([self.command, *arguments], capture_output=True, text=True, check=False)
+        assert result.returncode == 0, result.stderr
+        return result.stdout
 
     def ask(self, path, method="GET", headers=None, **more):
-        given = {"Host": NAME, "X-Real-IP": "192.0.2.1", **(headers or {})}
+        all_headers = {"Host": NAME, "X-Real-IP": "192.0.2.1", **(headers or {})}
         url = f"http://127.0.0.1:{self.port}{path}"
-        return requests.request(method, url, headers=given, allow_redirects=False, timeout=120, **more)
+        return requests.request(method, url, headers=all_headers, allow_redirects=False, timeout=120, **more)
 
     @contextmanager
     def serving(self):
@@ -106,13 +106,13 @@ class Dns:
         name = self.home / "play.yml" if isinstance(playbook, list) else f"egi.secrets.operate.{playbook}"
         ansible = [Path(sys.executable).with_name("ansible-playbook"), "-i", self.home / "hosts.yml"]
         token = {"OIDC_ACCESS_TOKEN": self.service.checkin.token(OPERATOR) if login else "", "VAULT_TOKEN": ""}
-        done = subprocess.run(
+        result = subprocess.run(
             [*ansible, "-e", f"@{self.home}/paths.yml", *options, name],
             env={**os.environ, "ANSIBLE_CONFIG": str(REPOSITORY / "ansible.cfg"), **token},
             cwd=REPOSITORY, stdout=subprocess.PIPE, stderr=subprocess.STDOUT, text=True, check=False,
         )  # fmt: skip
-        assert done.returncode == code, done.stdout
-        return " ".join(done.stdout.split())
+        assert result.returncode == code, result.stdout
+        return " ".join(result.stdout.split())
 
     def copy_blocks(self, **more):
         """Copy the blocks from the cluster to the app, as a deployment and a restore do."""
@@ -177,15 +177,15 @@ def python():
 
 @pytest.fixture(scope="module")
 def dns(service, python, tmp_path_factory):
-    with Dns(service, python, tmp_path_factory.mktemp("dns")).serving() as made:
-        yield made
+    with Dns(service, python, tmp_path_factory.mktemp("dns")).serving() as app:
+        yield app
 
 
 @pytest.fixture
 def user(dns):
-    made = User(dns)
-    yield made
-    made.change_in_cluster("unblocked")
+    user = User(dns)
+    yield user
+    user.change_in_cluster("unblocked")
 
 
 def test_a_block_removes_all_access_and_unblocking_restores_no_credentials(dns, user):
@@ -210,10 +210,10 @@ def test_an_interrupted_block_in_other_letter_case_still_revokes_credentials(dns
 
 def test_an_unreachable_host_fails_the_run_and_the_cluster_has_the_block(dns, user):
     away = {"ansible_connection": "ssh", "ansible_ssh_executable": str(dns.home / "ssh"), "ansible_ssh_retries": 0}
-    said = dns.play("block_user", user.option, host=away, code=2)
-    assert f"{user.subject} is NOT blocked in the Dynamic DNS on names" in said
-    assert "No route to host" in said
-    assert "no verified backup has it yet" in said, "the run still tries to take a backup"
+    output = dns.play("block_user", user.option, host=away, code=2)
+    assert f"{user.subject} is NOT blocked in the Dynamic DNS on names" in output
+    assert "No route to host" in output
+    assert "no verified backup has it yet" in output, "the run still tries to take a backup"
     assert user.subject in run(dns.service, "blocked_people")["subjects"]
 
 
@@ -227,8 +227,8 @@ def test_a_limit_that_leaves_out_the_host_is_named(dns, user):
 
 
 def test_dynamic_dns_is_not_mentioned_without_its_group(dns, user):
-    said = dns.play("block_user", user.option, group=False)
-    assert ("[WARNING]" in said, "DNS" in said) == (False, False), said
+    output = dns.play("block_user", user.option, group=False)
+    assert ("[WARNING]" in output, "DNS" in output) == (False, False), output
 
 
 def test_check_mode_changes_nothing_and_predicts_the_result(dns, user):

@@ -15,8 +15,8 @@ def test_a_user_has_full_access_until_the_command_blocks_them(dns):
     assert user.open_doors() == DOORS
 
     dns.call("block", user.subject)
-    said = dns.call("repair")
+    output = dns.call("repair")
 
     assert user.open_doors() == []
-    assert f"The records of {user.fqdn} are removed." in said
-    assert "written again" not in said
+    assert f"The records of {user.fqdn} are removed." in output
+    assert "written again" not in output

@@ -37,9 +37,9 @@ def dns(authority, python, tmp_path_factory):
             patch.setenv("PEBBLE_VA_ALWAYS_VALID", "1")  # the zones are only a file
             ca = Pebble(home, authority, stack)
         provider = stack.enter_context(checkin(authority, *free_ports(1)))
-        made = Dns(SimpleNamespace(checkin=provider), python, home, authority.ca_file)
+        app = Dns(SimpleNamespace(checkin=provider), python, home, authority.ca_file)
         subprocess.run(["openssl", "genrsa", "-out", home / "acme-account.key", "2048"], check=True)
-        made.configure(
+        app.configure(
             domains=[{"name": name, "primary": "127.0.0.1", "secondaries": [], **more} for name, more in ZONES.items()],
             update_keys=dict.fromkeys(ZONES, "a2V5"),
             acme_directory=ca.url,
@@ -48,7 +48,7 @@ def dns(authority, python, tmp_path_factory):
             certificates_per_week=20,
             certificates_per_domain=50,
         )
-        yield stack.enter_context(made.serving())
+        yield stack.enter_context(app.serving())
 
 
 @pytest.fixture
@@ -137,13 +137,13 @@ def test_an_update_changes_the_records_that_it_names_and_no_other(dns, neighbour
 def test_a_registration_accepts_the_parameters_of_an_update(user):
     route = f"/nic/register?fqdn=words.{DOMAIN}"
     assert "multicast" in user.ask(f"{route}&ip=224.0.0.1").json()["detail"]
-    made = user.ask(f"{route}&myip=10.0.0.1&myipv6=fd00::1").json()["host"]
-    assert (made["ipv4"], made["ipv6"]) == ("10.0.0.1", "fd00::1")
+    host = user.ask(f"{route}&myip=10.0.0.1&myipv6=fd00::1").json()["host"]
+    assert (host["ipv4"], host["ipv6"]) == ("10.0.0.1", "fd00::1")
 
 
 def test_the_cause_of_a_refusal_is_in_the_response_and_on_the_page_until_the_next_update(dns, user):
-    answer, cause = update(user, params={"myip": "<ipaddr>"}), "Invalid IP address: <ipaddr>"
-    assert (answer.status_code, answer.text, answer.headers["X-Reason"]) == (200, "dnserr", cause)
+    response, cause = update(user, params={"myip": "<ipaddr>"}), "Invalid IP address: <ipaddr>"
+    assert (response.status_code, response.text, response.headers["X-Reason"]) == (200, "dnserr", cause)
     assert cause in page(user, f"/hosts/{user.fqdn}")
     assert user.ask(f"/nic/update?hostname={user.fqdn}&myip=none").status_code == 400
     update(user)
@@ -157,16 +157,16 @@ def test_the_api_responds_in_its_format_and_accepts_no_session(dns, neighbours, 
     in_json = ["/nic/register", "/nic/unregister", "/nic/hosts", "/nic/none", "/nic/hosts/%00", "/api/none", "/api/hosts"]
     in_json += ["/api/domains", f"/api/hosts/{user.fqdn}", f"/api/hosts/{user.fqdn}/certificate"]
     for path in ["/nic/update", "/nic/delete", *in_json]:
-        answer = dns.ask(f"{path}?hostname={user.fqdn}&fqdn={user.fqdn}", method, cookies=user.session)
-        assert answer.status_code in (400, 401, 404, 405), path
-        assert answer.json()["detail"] if path in in_json else answer.text in ("badauth", "badagent")
+        response = dns.ask(f"{path}?hostname={user.fqdn}&fqdn={user.fqdn}", method, cookies=user.session)
+        assert response.status_code in (400, 401, 404, 405), path
+        assert response.json()["detail"] if path in in_json else response.text in ("badauth", "badagent")
     assert records(dns) == before
 
 
 def test_an_address_in_an_unsupported_body_is_refused_and_not_replaced_by_the_callers(user):
     body = {"myip": "10.0.0.1"}
-    answers = [update(user, "POST", json=body), update(user, "POST", data=json.dumps(body)), update(user, data=body)]
-    assert [each.text for each in answers] == ["dnserr"] * 3
+    responses = [update(user, "POST", json=body), update(user, "POST", data=json.dumps(body)), update(user, data=body)]
+    assert [response.text for response in responses] == ["dnserr"] * 3
 
 
 def test_a_database_error_is_returned_in_the_format_of_the_route(dns, user):
@@ -210,15 +210,15 @@ def test_the_pages_show_the_user_the_last_update_and_form_errors(dns, user):
         assert "Last update: 2020-02-03 04:05 UTC" in shown
         form = dict(re.findall(r'name="(csrfmiddlewaretoken)" value="(\w+)"', shown))
         form |= {"name": "typed", "domain": DOMAIN, "address": "224.0.0.1", "ipv4": "224.0.0.1"}
-        answer = dns.ask(path, "POST", data=form, cookies=user.session)
-        assert re.search(rf"{heading}</h2>\s*<p[^>]*>224.0.0.1 is a multicast", answer.text)
+        response = dns.ask(path, "POST", data=form, cookies=user.session)
+        assert re.search(rf"{heading}</h2>\s*<p[^>]*>224.0.0.1 is a multicast", response.text)
 
 
 def test_a_common_name_that_the_ca_refuses_gets_an_option_that_works(dns, user, tmp_path):
     assert order(user, user.fqdn, f"*.{user.fqdn}").status_code == 400
-    answer = order(user, user.fqdn)
-    assert answer.status_code == 400, answer.text
-    option = answer.json()["detail"].rpartition("`: ")[2]
+    response = order(user, user.fqdn)
+    assert response.status_code == 400, response.text
+    option = response.json()["detail"].rpartition("`: ")[2]
     command = f"openssl req -new -newkey rsa:2048 -nodes -keyout key -subj /CN={user.fqdn} {option}"
     request = subprocess.check_output(["sh", "-c", command], cwd=tmp_path)
     issued = dns.ask(f"/api/hosts/{user.fqdn}/certificate", "POST", headers=user.bearer, files={"file": request})

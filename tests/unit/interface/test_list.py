@@ -41,9 +41,9 @@ def report(tmp_path_factory):
     for file, old, new in LOSSES.values():
         (copy / file).write_text((copy / file).read_text().replace(old, new))
     command = [sys.executable, ROOT / ".ci/interface.py", "--root", copy]
-    done = subprocess.run(command, capture_output=True, text=True, check=False)
-    assert done.returncode == 1
-    gone, _, new = done.stderr.partition("These names are new")
+    result = subprocess.run(command, capture_output=True, text=True, check=False)
+    assert result.returncode == 1
+    gone, _, new = result.stderr.partition("These names are new")
     return {"gone": gone, "new": new}
 
 

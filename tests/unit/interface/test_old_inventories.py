@@ -40,7 +40,7 @@ def test_each_role_gets_valid_values_for_all_its_variables(file, tmp_path):
             for role in roles.split():
                 templar, spec = inventory.templar(host, role), options(role)
                 variables = templar.available_variables
-                given = templar.template({name: variables[name] for name in spec if name in variables})
-                problems[role] = ArgumentSpecValidator(spec).validate(given).error_messages
+                values = templar.template({name: variables[name] for name in spec if name in variables})
+                problems[role] = ArgumentSpecValidator(spec).validate(values).error_messages
 
     assert {role: found for role, found in problems.items() if found} == {}

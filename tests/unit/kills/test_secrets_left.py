@@ -150,8 +150,8 @@ def test_other_labs_are_skipped_if_the_checkout_is_in_a_temporary_directory(
         (tmp_path / folder).mkdir(parents=True)
         (tmp_path / folder / "log").write_text(SHARE.value)
     lab: Any = SimpleNamespace(state=tmp_path / "checkout/.lab/own")
-    said = [each for each in secrets_left.left(lab, SECRETS, since, ()) if f"{tmp_path}/" in each]
-    assert said == [f"controller:{tmp_path}/{folder}/log holds share 0" for folder in ("checkout/.lab/own", "elsewhere")]
+    messages = [each for each in secrets_left.left(lab, SECRETS, since, ()) if f"{tmp_path}/" in each]
+    assert messages == [f"controller:{tmp_path}/{folder}/log holds share 0" for folder in ("checkout/.lab/own", "elsewhere")]
 
 
 def test_an_unknown_token_counts_only_in_the_lab(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
@@ -162,8 +162,8 @@ def test_an_unknown_token_counts_only_in_the_lab(tmp_path: Path, monkeypatch: py
         (tmp_path / folder).mkdir(parents=True)
         (tmp_path / folder / "log").write_text("s." + "a1" * 12)
     lab: Any = SimpleNamespace(state=tmp_path / "lab")
-    said = [each for each in secrets_left.left(lab, SECRETS, since, ()) if f"{tmp_path}/" in each]
-    assert said == [f"controller:{tmp_path}/lab/tmp/log holds a token"]
+    messages = [each for each in secrets_left.left(lab, SECRETS, since, ()) if f"{tmp_path}/" in each]
+    assert messages == [f"controller:{tmp_path}/lab/tmp/log holds a token"]
 
 
 def test_a_file_truncated_while_it_is_read_does_not_stop_the_search(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
@@ -194,26 +194,26 @@ def test_the_scanner_runs_standalone_and_prints_no_secret(tmp_path: Path) -> Non
         "since": 0,
         "journal": False,
     }
-    done = subprocess.run(
+    result = subprocess.run(
         [sys.executable, "-I", "-c", PROGRAM.read_text()],
         input=json.dumps(asked),
         capture_output=True,
         text=True,
         check=True,
     )
-    assert json.loads(done.stdout) == [[0, str(tmp_path / "log")]]
-    assert SHARE.value not in done.stdout + done.stderr
+    assert json.loads(result.stdout) == [[0, str(tmp_path / "log")]]
+    assert SHARE.value not in result.stdout + result.stderr
 
 
 def test_a_secret_is_allowed_only_in_its_own_file() -> None:
     both = [(1, "/etc/openbao/tls/server.key"), (1, "/srv/server.key"), (0, "/etc/openbao/tls/server.key"), (-1, "/root/x")]
-    said = misplaced(both, SECRETS, "vault-infn")
-    assert said == [
+    messages = misplaced(both, SECRETS, "vault-infn")
+    assert messages == [
         "vault-infn:/srv/server.key holds server.key, line 1",
         "vault-infn:/etc/openbao/tls/server.key holds share 0",
         "vault-infn:/root/x holds a token",
     ]
-    assert not any(each.value in "".join(said) for each in SECRETS)
+    assert not any(secret.value in "".join(messages) for secret in SECRETS)
 
 
 def test_the_checkers_own_token_is_allowed() -> None:

@@ -223,7 +223,7 @@ def test_the_final_search_for_secrets_covers_all_runs_and_replaced_secrets(
     asked: list[tuple[list[str], float]] = []
 
     def left(_: object, secrets: list[Secret], since: float, __: object) -> list[str]:
-        asked.append(([each.value for each in secrets], since))
+        asked.append(([secret.value for secret in secrets], since))
         return []
 
     monkeypatch.setattr(walker, "known", lambda *_: [Secret("share 0", next(shares))])

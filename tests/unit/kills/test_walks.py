@@ -26,17 +26,17 @@ def lab(monkeypatch: pytest.MonkeyPatch, tmp_path: Path) -> Any:
         "older": "",
     }
     says = {node: dict(output) for node in ("n1", "n2")}
-    answers = {"sys/seal-status": Answer(200, {"t": 2, "n": 3}), "auth/token/lookup-self": Answer(403)}
+    responses = {"sys/seal-status": Answer(200, {"t": 2, "n": 3}), "auth/token/lookup-self": Answer(403)}
     return SimpleNamespace(
         nodes=tuple(says),
         addresses={"n1": "10.0.0.11", "n2": "10.0.0.12", "vm": "10.0.0.40"},
         state=tmp_path,
         says=says,
-        answers=answers,
+        answers=responses,
         active=lambda: "n1",
         root_token=lambda: "root",
         bundle=lambda: {"threshold": 2, "shares": [1, 2, 3]},
-        api=lambda _, __, path, **___: answers[path],
+        api=lambda _, __, path, **___: responses[path],
         ssh=lambda node, command, **_: next(text for part, text in says[node].items() if part in command),
     )
 

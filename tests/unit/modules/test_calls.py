@@ -52,7 +52,9 @@ def test_each_call_has_the_options_of_its_module():
     found = [(file, *call) for file, text in texts.items() for call in calls(yaml.load(text, yaml.CSafeLoader))]
 
     assert len(found) > 200
-    assert [f"{file.name}, {module}: {each}" for file, module, given in found for each in problems(module, given)] == []
+    assert [
+        f"{file.name}, {module}: {problem}" for file, module, options in found for problem in problems(module, options)
+    ] == []
 
 
 def test_a_wrong_call_is_found():

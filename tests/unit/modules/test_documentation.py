@@ -27,7 +27,7 @@ class StopError(Exception):
 
 @functools.cache
 def documented() -> dict[str, Any]:
-    done = subprocess.run(
+    result = subprocess.run(
         [
             str(Path(sys.executable).with_name("ansible-doc")),
             "--type",
@@ -41,7 +41,7 @@ def documented() -> dict[str, Any]:
         text=True,
         check=True,
     )
-    found: dict[str, Any] = json.loads(done.stdout)
+    found: dict[str, Any] = json.loads(result.stdout)
     return found
 
 

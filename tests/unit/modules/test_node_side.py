@@ -26,8 +26,8 @@ for module in sys.argv[2:]:
 
 
 def test_modules_for_nodes_need_only_the_standard_library() -> None:
-    done = subprocess.run(
+    result = subprocess.run(
         [sys.executable, "-c", BARE, ROOT / "collections", *ON_NODES], env={"PYTHONPATH": ":".join(sys.path)},
         capture_output=True, text=True, check=False,
     )  # fmt: skip
-    assert done.returncode == 0, done.stderr[-2000:]
+    assert result.returncode == 0, result.stderr[-2000:]

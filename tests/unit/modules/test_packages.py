@@ -41,8 +41,8 @@ class Host:
 
     def shell(self, command: str, **_: object) -> dict[str, Any]:
         environment = {"PATH": self.path, "DPKG_ADMINDIR": str(self.database)}
-        done = subprocess.run(["/bin/sh", "-c", command], env=environment, capture_output=True, text=True, check=False)
-        return {"rc": done.returncode, "stdout": done.stdout, "stderr": done.stderr}
+        result = subprocess.run(["/bin/sh", "-c", command], env=environment, capture_output=True, text=True, check=False)
+        return {"rc": result.returncode, "stdout": result.stdout, "stderr": result.stderr}
 
     def packages(self, *names: str, check_mode: bool = False, **options: object) -> dict[str, Any]:
         task = mock.Mock(args={"names": list(names), **options}, check_mode=check_mode, async_val=0)

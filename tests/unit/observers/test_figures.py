@@ -27,9 +27,9 @@ def test_failure_times_are_independent_of_the_kind_of_failure() -> None:
 def test_a_plot_has_a_dot_for_each_value_and_says_median_and_worst() -> None:
     drawn = ElementTree.fromstring(strips("T < U", {"ours": [2.0, 3.0, 9.0], "plain": [40.0], "nothing": []}, "s"))  # noqa: S314  # our own
     assert len(list(drawn.iter(f"{SVG}circle"))) == 4
-    said = [text.text for text in drawn.iter(f"{SVG}text")]
-    assert "ours: median 3.0 s, worst 9.0 s (3 times)" in said
-    assert not any("nothing" in str(each) for each in said)
+    labels = [text.text for text in drawn.iter(f"{SVG}text")]
+    assert "ours: median 3.0 s, worst 9.0 s (3 times)" in labels
+    assert not any("nothing" in str(each) for each in labels)
 
 
 def test_dots_stay_within_the_plot() -> None:

@@ -23,7 +23,7 @@ def write(lane: str, begin: float, outcome: str = "done") -> Request:
 
 
 def with_last_reads(work: Sequence[Request]) -> list[Request]:
-    there = {each.key: each.value for each in work if each.done}
+    there = {request.key: request.value for request in work if request.done}
     return [
         *work,
         *(
@@ -56,44 +56,51 @@ def test_crashed_programs_are_reported() -> None:
 
 
 def test_a_lane_that_stopped_early_is_reported() -> None:
-    work = [each for each in WORK if each.lane != "vault-b-at-once" or each.end < END - 15]
+    work = [request for request in WORK if request.lane != "vault-b-at-once" or request.end < END - 15]
     with pytest.raises(AssertionError, match="stopped before the end: vault-b-at-once"):
         load(with_last_reads(work)).assert_sound()
 
 
 def test_a_lane_that_only_reads_at_the_end_has_stopped_early() -> None:
-    work = [each for each in WORK if each.lane != "vault-b" or each.end < END - 15]
+    work = [request for request in WORK if request.lane != "vault-b" or request.end < END - 15]
     with pytest.raises(AssertionError, match=r"stopped before the end: vault-b\."):
         load(with_last_reads(work)).assert_sound()
 
 
 def test_a_target_without_writes_is_reported() -> None:
-    refused = [replace(each, outcome="refused") if each.place == "vault-b" else each for each in WORK]
+    refused = [replace(request, outcome="refused") if request.place == "vault-b" else request for request in WORK]
     with pytest.raises(AssertionError, match="No write was acknowledged at: vault-b"):
         load(with_last_reads(refused)).assert_sound()
 
 
 def test_a_target_that_is_down_at_the_end_does_not_count_as_stopped_early() -> None:
-    down = [replace(each, outcome="refused") if each.place == "vault-b" and each.end > END - 20 else each for each in WORK]
+    down = [
+        replace(request, outcome="refused") if request.place == "vault-b" and request.end > END - 20 else request
+        for request in WORK
+    ]
     assert load(with_last_reads(down)).assert_sound().failed == 21
 
 
 def test_a_key_that_a_lane_did_not_read_at_the_end_is_named() -> None:
-    missing = [each for each in WHOLE if (each.lane, each.key, each.last) != ("vault-b", "vault-a-at-once-2", True)]
+    missing = [
+        request for request in WHOLE if (request.lane, request.key, request.last) != ("vault-b", "vault-a-at-once-2", True)
+    ]
     with pytest.raises(AssertionError, match="Not read at the end, 1 in all: vault-a-at-once-2 by vault-b"):
         load(missing).assert_sound()
 
 
 def test_a_read_during_the_load_does_not_count_as_a_final_read() -> None:
-    early = [replace(each, last=False) if each.key == "vault-a-2" else each for each in WHOLE]
+    early = [replace(request, last=False) if request.key == "vault-a-2" else request for request in WHOLE]
     with pytest.raises(AssertionError, match="vault-a-2 by vault-a, vault-a-2 by vault-b"):
         load(early).assert_sound()
 
 
 def test_a_target_that_was_down_for_too_long_is_reported() -> None:
     early = [
-        replace(each, outcome="refused") if each.place == "vault-b" and BEGIN + 2 < each.begin < END - 5 else each
-        for each in WORK
+        replace(request, outcome="refused")
+        if request.place == "vault-b" and BEGIN + 2 < request.begin < END - 5
+        else request
+        for request in WORK
     ]
     one = load(with_last_reads(early))
     with pytest.raises(AssertionError, match=r"longer than 20 s at: vault-b for 23\.0 s from 2\.0 s on\."):
@@ -102,10 +109,15 @@ def test_a_target_that_was_down_for_too_long_is_reported() -> None:
 
 
 def test_a_target_that_responded_only_once_is_reported() -> None:
-    once = [replace(each, outcome="refused") if each.place == "vault-b" and each.begin > BEGIN else each for each in WORK]
+    once = [
+        replace(request, outcome="refused") if request.place == "vault-b" and request.begin > BEGIN else request
+        for request in WORK
+    ]
     one = load(with_last_reads([*once, *(write(lane, END + 70) for lane in LANES if "vault-a" in lane)]))
     one.marks = [("begin", BEGIN), ("end", END + 71)]
-    one.requests = [replace(each, begin=END + 75, end=END + 75.1) if each.last else each for each in one.requests]
+    one.requests = [
+        replace(request, begin=END + 75, end=END + 75.1) if request.last else request for request in one.requests
+    ]
     one.requests += [write(lane, END + 70.5, "refused") for lane in LANES if "vault-b" in lane]
     with pytest.raises(AssertionError, match=r"longer than 90 s at: vault-b for 101\.0 s"):
         one.assert_sound()
@@ -126,12 +138,12 @@ def test_an_outage_of_all_nodes_or_of_the_name_is_reported() -> None:
 
 
 @pytest.mark.parametrize(
-    ("error", "other", "told"),
+    ("error", "other", "expected"),
     [("HTTP 503", "done", True), ("HTTP 503", "refused", False), ("TimeoutError: timed out", "done", False)],
     ids=["one node is sealed", "an election", "a busy machine"],
 )
-def test_a_request_counts_as_rejected_only_while_the_cluster_is_available(error: str, other: str, told: bool) -> None:
+def test_a_request_counts_as_rejected_only_while_the_cluster_is_available(error: str, other: str, expected: bool) -> None:
     first = replace(write("vault-a", BEGIN + 1, "refused"), error=error)
     second = replace(write("vault-a", BEGIN + 2, "refused"), error=error, retry=True)
     others = [write("vault-b", BEGIN), write("vault-b", BEGIN + 1.5, other), write("vault-b", BEGIN + 3)]
-    assert load([first, second, *others]).turned_away() == [second] * told
+    assert load([first, second, *others]).turned_away() == [second] * expected

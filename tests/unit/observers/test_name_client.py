@@ -82,34 +82,34 @@ def client(service: Service, ca: Path, *, timeout: float = 60.0) -> Client:
 
 def operate(one: Client, capsys: pytest.CaptureFixture[str]) -> dict[str, Any]:
     one.operate(7, time.monotonic())
-    told: dict[str, Any] = json.loads(capsys.readouterr().out)
-    return told
+    result: dict[str, Any] = json.loads(capsys.readouterr().out)
+    return result
 
 
 def test_what_was_written_and_read_back_is_a_success(
     service: Service, authority: Authority, capsys: pytest.CaptureFixture[str]
 ) -> None:
-    told = operate(client(service, authority.ca_file), capsys)
-    assert (told["error"], told["address"], told["retried"]) == ("", "127.0.0.1", 0.0)
+    result = operate(client(service, authority.ca_file), capsys)
+    assert (result["error"], result["address"], result["retried"]) == ("", "127.0.0.1", 0.0)
     assert list(service.kept) == ["/v1/secrets/mine-7"]
 
 
 @pytest.mark.parametrize(
-    ("mood", "says"),
+    ("mood", "expected"),
     [("broken", "write: HTTP 500"), ("lossy", "read: not what was written"), ("slow", "TimeoutError")],
 )
 def test_a_failure_says_why_and_is_tried_once_more(
-    mood: str, says: str, service: Service, authority: Authority, capsys: pytest.CaptureFixture[str]
+    mood: str, expected: str, service: Service, authority: Authority, capsys: pytest.CaptureFixture[str]
 ) -> None:
     service.mood = mood
-    told = operate(client(service, authority.ca_file, timeout=0.3 if mood == "slow" else 60.0), capsys)
-    assert told["error"].startswith(says)
-    assert told["retry_error"].startswith(says)
+    result = operate(client(service, authority.ca_file, timeout=0.3 if mood == "slow" else 60.0), capsys)
+    assert result["error"].startswith(expected)
+    assert result["retry_error"].startswith(expected)
 
 
 def test_a_certificate_of_an_unknown_ca_is_refused(
     service: Service, tmp_path: Path, capsys: pytest.CaptureFixture[str]
 ) -> None:
-    told = operate(client(service, Authority(tmp_path).ca_file), capsys)
-    assert told["error"].startswith("SSLCertVerificationError")
+    result = operate(client(service, Authority(tmp_path).ca_file), capsys)
+    assert result["error"].startswith("SSLCertVerificationError")
     assert service.kept == {}

@@ -79,7 +79,7 @@ def test_a_user_without_failures_had_no_outage() -> None:
 
 
 def test_a_users_outage_ends_with_the_first_success_after_a_failure() -> None:
-    told = [
+    operations = [
         operation(9),
         operation(10.5, error="refused"),
         operation(11, error="refused", retry_error="refused"),
@@ -87,7 +87,7 @@ def test_a_users_outage_ends_with_the_first_success_after_a_failure() -> None:
         operation(13, error="reset"),
         operation(14, address=NEW),
     ]
-    found = experience(told, since=10)
+    found = experience(operations, since=10)
     assert found.first_failure == 0.5
     assert found.back_after == pytest.approx(2.1)
     assert found.settled_after == pytest.approx(4.1)
@@ -103,8 +103,8 @@ def test_an_outage_without_an_end_is_reported() -> None:
 
 
 def test_only_operations_begun_in_the_window_count() -> None:
-    told = [operation(at, error="refused") for at in (1, 2, 3, 4)]
-    assert experience(told, since=2, until=3).failed == 2
+    operations = [operation(at, error="refused") for at in (1, 2, 3, 4)]
+    assert experience(operations, since=2, until=3).failed == 2
 
 
 # --- updates and checkers ----------------------------------------------------------------------------------------------

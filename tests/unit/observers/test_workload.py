@@ -22,7 +22,7 @@ def read(value: str | None, begin: float, end: float) -> Request:
 
 
 def kinds(*requests: Request) -> list[str]:
-    return [each.kind for each in violations(requests)]
+    return [violation.kind for violation in violations(requests)]
 
 
 ONE, TWO = write("1", 0, 1), write("2", 2, 3)
@@ -105,26 +105,26 @@ def register(seed: int, writes: int, readers: int = 3) -> list[Request]:
 
     A write with an unknown outcome can take effect during its request, or at any later time.
     """
-    chance = random.Random(seed)  # noqa: S311 - a history, not a secret
+    rng = random.Random(seed)  # noqa: S311 - a history, not a secret
     history: list[Request] = []
     effects: list[tuple[float, str]] = [(0.0, "second")]
     now = 0.0
     for number in range(writes):
-        begin = now + chance.random()
-        now = begin + chance.random()
-        outcome, _, when = chance.choice(FATES).partition(", ")
+        begin = now + rng.random()
+        now = begin + rng.random()
+        outcome, _, when = rng.choice(FATES).partition(", ")
         history.append(write(str(number), begin, now, outcome))
         if outcome == "done" or when == "at once":
-            effects.append((chance.uniform(begin, now), str(number)))
+            effects.append((rng.uniform(begin, now), str(number)))
         elif when == "late":
-            effects.append((begin + chance.choice([1, 3, writes]) * chance.random(), str(number)))
+            effects.append((begin + rng.choice([1, 3, writes]) * rng.random(), str(number)))
     effects.sort()
     for _ in range(readers):
         moment = 0.0
         while moment < now:
-            begin = moment + chance.random()
-            moment = begin + chance.choice([0.1, 1, 4]) * chance.random()
-            looked = chance.uniform(begin, moment)
+            begin = moment + rng.random()
+            moment = begin + rng.choice([0.1, 1, 4]) * rng.random()
+            looked = rng.uniform(begin, moment)
             history.append(read([value for at, value in effects if at <= looked][-1], begin, moment))
     return [write("first", -4, -3), write("second", -2, -1), *history]
 
@@ -185,11 +185,11 @@ def test_lanes_without_retries_measure_short_gaps() -> None:
     at_once = [write("1", 0, 0.1), write("2", 0.5, 0.6, "refused"), write("3", 1.0, 1.1), write("4", 1.5, 1.6)]
     hers = [replace(each, lane="a-at-once", key="h", place="a", patient=False) for each in at_once]
 
-    told = figures([*patient, *hers])
+    summary = figures([*patient, *hers])
 
-    assert (told.failed, told.failed_with_retry, list(told.gaps)) == (1, {}, ["a"])
-    assert sum(told.errors.values()) == 1
-    assert told.gap.length == told.gaps["a"].length == pytest.approx(1.0)
+    assert (summary.failed, summary.failed_with_retry, list(summary.gaps)) == (1, {}, ["a"])
+    assert sum(summary.errors.values()) == 1
+    assert summary.gap.length == summary.gaps["a"].length == pytest.approx(1.0)
     assert violations([*patient, *hers]) == []
 
 
@@ -204,12 +204,12 @@ def test_figures_show_gaps_and_failures() -> None:
         read("2", 4, 4.1),
     ]
 
-    told = figures(history)
+    summary = figures(history)
 
-    assert (told.writes, told.reads, told.failed, told.failed_with_retry) == (3, 1, 2, {"other": 1})
-    assert json.loads(json.dumps(asdict(told)))["failed_with_retry"] == {"other": 1}, "it is kept as JSON"
-    assert told.gap.length == pytest.approx(2.4)
-    assert told.gaps["a"].length == pytest.approx(3.5)
+    assert (summary.writes, summary.reads, summary.failed, summary.failed_with_retry) == (3, 1, 2, {"other": 1})
+    assert json.loads(json.dumps(asdict(summary)))["failed_with_retry"] == {"other": 1}, "it is kept as JSON"
+    assert summary.gap.length == pytest.approx(2.4)
+    assert summary.gaps["a"].length == pytest.approx(3.5)
     assert longest_gap([1.0]).length == NEVER
     assert figures(history, 3, 4.5).failed == 0
 

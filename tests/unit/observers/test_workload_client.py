@@ -133,7 +133,7 @@ def test_retrying_lanes_read_every_key_and_their_own_right_after_writing(
     for turn in range(2 * len(common.keys)):
         common.lanes[0].work(turn)
 
-    everything = set(keys(each.label for each in common.lanes))
+    everything = set(keys(lane.label for lane in common.lanes))
     assert len(everything) == lanes * KEYS
     assert {key for kind, key in asked if kind == "read"} == everything
     right_after = {key for (kind, key), other in pairwise(asked) if kind == "write" and other == ("read", key)}
@@ -189,7 +189,7 @@ class Register:
         for lane in common.lanes:
             if lane.patient:
                 lane.read_all(0.0)
-        return [each.kind for each in violations(self.history)]
+        return [violation.kind for violation in violations(self.history)]
 
 
 LANES = [(True,), (True, False), (True, True, False, False)]
@@ -273,7 +273,7 @@ def test_a_response_without_a_value_is_reported_as_invented(
     lane.work(0)
     history = told()
     assert [each.outcome for each in history] == ["done"] * 3
-    assert [each.kind for each in violations(history)] == ["invented"]
+    assert [violation.kind for violation in violations(history)] == ["invented"]
 
 
 def test_a_failed_lane_is_named_and_the_others_continue(

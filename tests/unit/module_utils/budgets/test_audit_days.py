@@ -19,8 +19,8 @@ class Node:
 
     def __init__(self, home, monkeypatch):
         self.logs, self.clock, self.uptime = home / "logs", BEGIN, 100
-        for each in (self.logs, home / audit_log.JOB):
-            each.mkdir()
+        for directory in (self.logs, home / audit_log.JOB):
+            directory.mkdir()
         known = {"audit": 10 * MB, "audit_days": 2, "audit_file": self.logs / "audit.log", "reserve": 1}
         unused = {"node": "a", "interval": 15, "person": 1, "vo": 1, "exceptions": {}, "hourly": 1, "largest": 1}
         self.limits = settings.Limits(**known, **unused, data_dir=home, socket=home / "none", state=home, metrics=home)

@@ -151,7 +151,7 @@ class World:
         """Return whether a user exceeds a limit of docs/budgets.md, counting all requests that were ever accepted."""
 
         def sent(to, seconds=None):
-            own = [each for each in self.requests if (each.person, each.place) == (person, to)]
+            own = [request for request in self.requests if (request.person, request.place) == (person, to)]
             return sum(each.counts + 500 for each in own if self.now - each.when <= (seconds or each.ttl))
 
         if place in ("lockers", "wrapped"):
@@ -164,7 +164,11 @@ class World:
 
         The node may forget a request one minute early for the hourly limit, and ten minutes early for the daily limit.
         """
-        own = [each for each in self.requests if (each.person, each.place, each.seen) == (person, place, self.term)]
+        own = [
+            request
+            for request in self.requests
+            if (request.person, request.place, request.seen) == (person, place, self.term)
+        ]
         hour, day = (sum(each.counts for each in own if self.now - each.when < most) for most in (HOUR - 61, DAY - 601))
         if place == "lockers":
             return day > PERSON
@@ -274,7 +278,7 @@ def test_storage_per_user_stays_bounded_although_the_active_node_changes_each_da
         for _ in range(3):
             world.check()
             world.fill_locker("ada", BIG, 32 * DAY) if place == "lockers" else world.wrap("ada", "", "x", 32 * DAY)
-        most = max(most, sum(each.counts for each in world.requests if each.when + each.ttl > world.now))
+        most = max(most, sum(request.counts for request in world.requests if request.when + request.ttl > world.now))
         for _ in range(2):
             world.wait(DAY / 2 + HOUR)
         world.check()

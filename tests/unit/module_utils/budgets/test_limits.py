@@ -31,7 +31,7 @@ def test_a_long_flood_does_not_make_backups_fail(tmp_path):
 
 
 @pytest.mark.parametrize(
-    ("wrong", "words"),
+    ("wrong", "expected"),
     [
         ({"person": "1G"}, "without a unit"),
         ({"reserve": 0}, "above 0"),
@@ -44,12 +44,12 @@ def test_a_long_flood_does_not_make_backups_fail(tmp_path):
         ),
     ],
 )
-def test_a_wrong_setting_gives_one_message(wrong, words):
+def test_a_wrong_setting_gives_one_message(wrong, expected):
     (message,) = budgets.problems(SETTINGS | wrong)
-    assert words in message
+    assert expected in message
 
 
 def test_a_failed_job_is_reported_but_a_node_without_the_job_is_not():
     jobs = {"budgets": {"checked": 1e9 - 1000, "problem": "a refused sys/mounts"}, "audit-limit": {"checked": 1e9}}
-    (todo,) = limits_todo({"a": {"now": 1e9, "limits": jobs}, "b": {"now": 1e9}, "c": None}, has_leader=True)
-    assert (todo.alert, "a refused sys/mounts" in todo.what) == ("SecretsLimitsFail", True)
+    (finding,) = limits_todo({"a": {"now": 1e9, "limits": jobs}, "b": {"now": 1e9}, "c": None}, has_leader=True)
+    assert (finding.alert, "a refused sys/mounts" in finding.what) == ("SecretsLimitsFail", True)

@@ -62,64 +62,64 @@ def answers(authority, paths, monkeypatch: pytest.MonkeyPatch) -> Iterator[tuple
     monkeypatch.setattr(subject, "_PAUSE", 0.0)
     service = http.server.ThreadingHTTPServer(("127.0.0.1", 0), Handler)
     service.socket = context_of(authority, "localhost").wrap_socket(service.socket, server_side=True)
-    given: list[object] = []
-    service.answers = given  # type: ignore[attr-defined]
+    queued: list[object] = []
+    service.answers = queued  # type: ignore[attr-defined]
     service.paths = paths
     node = Node("n1", f"https://localhost:{service.server_address[1]}", "127.0.0.1")
     with serving(service), subject.Server(node, str(authority.ca_file), 60.0, 1) as server:
-        yield server, given
+        yield server, queued
 
 
 def test_requests_wait_for_an_election(answers: tuple[subject.Server, list[object]]) -> None:
-    server, given = answers
-    given += [NO_LEADER, NOT_CONNECTED, DONE]
+    server, queued = answers
+    queued += [NO_LEADER, NOT_CONNECTED, DONE]
     assert server.read("x") == {"a": 1}
 
 
 def test_requests_wait_for_the_rate_limit(answers: tuple[subject.Server, list[object]]) -> None:
-    server, given = answers
-    given += [TOO_MANY, TOO_MANY, DONE]
+    server, queued = answers
+    queued += [TOO_MANY, TOO_MANY, DONE]
     assert server.read("x") == {"a": 1}
 
 
 def test_other_errors_are_raised_at_once(answers: tuple[subject.Server, list[object]]) -> None:
-    server, given = answers
-    given += [FAULT, DONE]
+    server, queued = answers
+    queued += [FAULT, DONE]
     with pytest.raises(RefusedError, match="no audit device"):
         server.read("x")
-    assert given == [DONE]
+    assert queued == [DONE]
 
 
 def test_a_read_is_repeated_once_after_a_broken_connection(answers):
-    server, given = answers
-    given += [BROKEN, DONE, BROKEN, BROKEN]
+    server, queued = answers
+    queued += [BROKEN, DONE, BROKEN, BROKEN]
     assert server.read("x") == {"a": 1}
     with pytest.raises(UnreachableError, match=r"did not respond to GET x \(TLS: \[SSL"):
         server.read("x")
 
 
 def test_a_change_is_not_repeated_after_a_broken_connection(answers):
-    server, given = answers
-    given += [BROKEN, DONE]
+    server, queued = answers
+    queued += [BROKEN, DONE]
     with pytest.raises(UnreachableError):
         server.delete("x")
-    assert given == [DONE]
+    assert queued == [DONE]
 
 
 def test_a_path_arrives_quoted_and_with_its_last_slash(answers, paths):
-    server, given = answers
-    given += [DONE]
+    server, queued = answers
+    queued += [DONE]
     server.read("secrets/a b?/")
     assert paths == ["/v1/secrets/a%20b%3F/"]
 
 
 @pytest.mark.parametrize("refusal", [NO_LEADER, NOT_CONNECTED, TOO_MANY])
 def test_the_calls_of_the_ceremony_are_not_repeated(answers, authority, refusal):
-    server, given = answers
-    given += [refusal, DONE]
+    server, queued = answers
+    queued += [refusal, DONE]
     with pytest.raises(RefusedError):
         Api(server.node, str(authority.ca_file), 60.0).seal_status()
-    assert given == [DONE]
+    assert queued == [DONE]
 
 
 def test_the_calls_of_the_ceremony_do_not_show_an_invalid_token(answers, authority):

@@ -64,11 +64,11 @@ def test_second_run_is_refused_with_the_lock_holders_name() -> None:
     take(kv, ALICE)
     before = copy.deepcopy(kv.content)
 
-    told = refused(kv, BOB, NOW + 125)
+    message = refused(kv, BOB, NOW + 125)
 
-    assert "alice has held the lock since 2027-01-15 08:00:00 UTC (2 min)" in told
-    assert "egi.secrets.operate.upgrade_cluster, process 4711 of ann on laptop" in told
-    assert "expires at 2027-01-15 08:10:00 UTC" in told
+    assert "alice has held the lock since 2027-01-15 08:00:00 UTC (2 min)" in message
+    assert "egi.secrets.operate.upgrade_cluster, process 4711 of ann on laptop" in message
+    assert "expires at 2027-01-15 08:10:00 UTC" in message
     assert (kv.content, kv.version) == (before, 1)
 
 
@@ -96,17 +96,17 @@ def test_an_expired_lock_is_taken_over_with_a_message() -> None:
     take(kv, ALICE)
     assert "alice" in refused(kv, BOB, NOW + LEASE - 1)
 
-    (told,) = take(kv, BOB, NOW + LEASE).messages
-    assert "alice has held the lock since" in told
-    assert "expired at 2027-01-15 08:10:00 UTC" in told
+    (message,) = take(kv, BOB, NOW + LEASE).messages
+    assert "alice has held the lock since" in message
+    assert "expired at 2027-01-15 08:10:00 UTC" in message
 
 
 def test_the_lock_of_an_ended_process_is_taken_over_at_once() -> None:
     kv = Kv()
     take(kv, ALICE)
 
-    (told,) = take(kv, BOB, ended=lambda process: process.pid == 4711).messages
-    assert "process 4711 on this controller has ended" in told
+    (message,) = take(kv, BOB, ended=lambda process: process.pid == 4711).messages
+    assert "process 4711 on this controller has ended" in message
 
 
 def test_a_label_takes_over_only_the_lock_that_it_names() -> None:

@@ -33,9 +33,9 @@ def test_the_highest_version_counts_and_not_a_later_back_port():
         assert newest_release.newest(f"http://127.0.0.1:{server.server_port}/") == "2.10.0"
 
 
-@pytest.mark.parametrize("answer", ["[]", "[1]", '{"message": "rate limit"}', '{"tag_name": null}'])
-def test_response_without_a_release_is_an_error(tmp_path, answer):
-    (tmp_path / "list").write_text(answer)
+@pytest.mark.parametrize("response", ["[]", "[1]", '{"message": "rate limit"}', '{"tag_name": null}'])
+def test_response_without_a_release_is_an_error(tmp_path, response):
+    (tmp_path / "list").write_text(response)
     with pytest.raises(newest_release.UnknownError):
         newest_release.newest((tmp_path / "list").as_uri())
 
@@ -50,8 +50,8 @@ def test_the_pattern_of_the_alert_finds_exactly_the_higher_versions():
     versions = list(itertools.product((1, 2, 10), (0, 7, 9, 19, 20), (0, 9, 10, 28, 100)))
     for ours in versions:
         pattern = re.compile(newest_release.newer_pattern(".".join(map(str, ours))))
-        found = [each for each in versions if pattern.search('"tag_name":"v{}.{}.{}"'.format(*each))]
-        assert found == [each for each in versions if each > ours]
+        found = [version for version in versions if pattern.search('"tag_name":"v{}.{}.{}"'.format(*version))]
+        assert found == [version for version in versions if version > ours]
 
 
 @pytest.mark.parametrize(("version", "is_behind"), [("2.9.3", True), ("2.10.0", False)])

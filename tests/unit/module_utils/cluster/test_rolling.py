@@ -48,7 +48,7 @@ def test_a_newer_release_of_the_same_major_version_is_an_upgrade(running: str | 
 
 
 @pytest.mark.parametrize(
-    ("running", "wanted", "words"),
+    ("running", "wanted", "expected"),
     [
         ("2.7.2", "2.7.1", "which is older"),
         ("2.10.0", "2.9.9", "which is older"),
@@ -57,10 +57,10 @@ def test_a_newer_release_of_the_same_major_version_is_an_upgrade(running: str | 
         ("/opt/mine/bao", "2.7.2", "/opt/mine/bao is not a version"),
     ],
 )
-def test_version_changes_that_upstream_does_not_support_are_refused(running: str, wanted: str, words: str) -> None:
+def test_version_changes_that_upstream_does_not_support_are_refused(running: str, wanted: str, expected: str) -> None:
     (problem,) = versions(running, wanted)
 
-    assert words in problem
+    assert expected in problem
     assert "vault_version" in problem
 
 

@@ -16,9 +16,9 @@ def obtain(tmp_path):
     (tmp_path / "bao").write_text("the server")
     (tmp_path / "bao").chmod(0o755)
     url, key_url, fingerprint = mirror.publish(tmp_path / "mirror", "2.7.2", tmp_path / "bao").values()
-    given = {"product": "openbao", "version": "2.7.2", "binary": "bao", "source": "upstream", "checksum": ""}
-    given |= {"location": url, "key_url": key_url, "fingerprint": fingerprint, "cache_dir": str(tmp_path / "cache")}
-    return lambda **changes: run_plugin("release", **given | changes)
+    options = {"product": "openbao", "version": "2.7.2", "binary": "bao", "source": "upstream", "checksum": ""}
+    options |= {"location": url, "key_url": key_url, "fingerprint": fingerprint, "cache_dir": str(tmp_path / "cache")}
+    return lambda **changes: run_plugin("release", **options | changes)
 
 
 def test_a_version_is_enough_and_later_runs_need_no_mirror(obtain, tmp_path):
@@ -32,8 +32,8 @@ def test_a_version_is_enough_and_later_runs_need_no_mirror(obtain, tmp_path):
 @pytest.mark.parametrize(("tag", "warns"), [("v2.7.3", True), ("v2.7.2", False), ("v2.6.6", False)])
 def test_a_newer_release_is_named_with_the_line_to_change(obtain, tmp_path, tag, warns):
     (tmp_path / "latest").write_text(f'{{"tag_name": "{tag}"}}')
-    said = obtain(newest_url=(tmp_path / "latest").as_uri()).succeeded()["warnings"]
-    assert ["`vault_version: 2.7.3`" in each for each in said] == [True] * warns
+    warnings = obtain(newest_url=(tmp_path / "latest").as_uri()).succeeded()["warnings"]
+    assert ["`vault_version: 2.7.3`" in each for each in warnings] == [True] * warns
 
 
 def test_a_signature_of_another_key_is_refused_also_beside_the_right_key(obtain, tmp_path):

@@ -10,8 +10,8 @@ from ansible_collections.egi.secrets.plugins.module_utils.common import commands
 
 
 def test_a_failure_and_output_that_is_not_utf8_are_returned():
-    done = commands.run(["sh", "-c", r"cat; printf '\377' >&2; exit 3"], 60, stdin="ž")
-    assert (done.returncode, done.stdout, done.stderr) == (3, "ž", "\ufffd")
+    result = commands.run(["sh", "-c", r"cat; printf '\377' >&2; exit 3"], 60, stdin="ž")
+    assert (result.returncode, result.stdout, result.stderr) == (3, "ž", "\ufffd")
 
 
 def test_input_is_empty_or_a_file(tmp_path):

@@ -59,7 +59,7 @@ def test_a_full_disk_leaves_only_the_old_file(file, monkeypatch):
     monkeypatch.setattr(os, "fsync", full)
     with pytest.raises(OSError, match="full"):
         files.write(file, "new")
-    assert [each.read_text() for each in file.parent.iterdir()] == ["old"]
+    assert [path.read_text() for path in file.parent.iterdir()] == ["old"]
 
 
 def test_two_writers_do_not_mix(file, monkeypatch):

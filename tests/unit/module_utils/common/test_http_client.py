@@ -55,8 +55,8 @@ def tls(tmp_path):
 
 
 def echo(connection, method="PUT", path="a", body=None, **more):
-    with http_client.request(connection, method, http_client.api_path(path), body, **more) as answer:
-        return http_client.json_object(answer.read())
+    with http_client.request(connection, method, http_client.api_path(path), body, **more) as response:
+        return http_client.json_object(response.read())
 
 
 def test_a_unix_connection_reports_the_server_pid_and_is_closed(local):

@@ -84,7 +84,7 @@ def test_each_example_in_the_advice_is_accepted(start, zone):
 
     examples = re.findall(r"20\d\d-[\w:+-]+", str(refused.value).replace(repr(start), ""))
 
-    assert {shown(bookings.period(each, "", "1h", zone)[0]) for each in examples} == {"2027-03-01 08:00:00 UTC"}
+    assert {shown(bookings.period(example, "", "1h", zone)[0]) for example in examples} == {"2027-03-01 08:00:00 UTC"}
 
 
 @pytest.mark.parametrize(

@@ -105,8 +105,8 @@ def test_names_are_not_moved_to_unsuitable_sites() -> None:
 
 
 @pytest.mark.parametrize(
-    ("site", "names", "words"), [("mars", [], "to is 'mars'"), ("", [], "to is ''"), ("infn", ["x"], "name is 'x'")]
+    ("site", "names", "expected"), [("mars", [], "to is 'mars'"), ("", [], "to is ''"), ("infn", ["x"], "name is 'x'")]
 )
-def test_an_unknown_site_or_name_is_refused(site: str, names: list[str], words: str) -> None:
+def test_an_unknown_site_or_name_is_refused(site: str, names: list[str], expected: str) -> None:
     (problem,) = moves.move_problems(report({"a": ["infn", "ifca"]}, {"a": "infn"}), site, names)
-    assert words in problem
+    assert expected in problem

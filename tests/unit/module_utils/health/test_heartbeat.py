@@ -137,11 +137,11 @@ class Recorder(BaseHTTPRequestHandler):
 
 @pytest.fixture
 def server():
-    with HTTPServer(("127.0.0.1", 0), Recorder) as made:
-        made.asked, made.status, made.url = [], 200, f"http://127.0.0.1:{made.server_port}"
-        threading.Thread(target=made.serve_forever, args=[0.01], daemon=True).start()
-        yield made
-        made.shutdown()
+    with HTTPServer(("127.0.0.1", 0), Recorder) as server:
+        server.asked, server.status, server.url = [], 200, f"http://127.0.0.1:{server.server_port}"
+        threading.Thread(target=server.serve_forever, args=[0.01], daemon=True).start()
+        yield server
+        server.shutdown()
 
 
 KUMA = "/api/push/secret?status=up&msg=OK&ping="

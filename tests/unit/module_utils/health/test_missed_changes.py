@@ -85,8 +85,8 @@ def test_a_change_that_no_node_has_is_one_finding(status, installed, message):
 
 
 def test_the_newest_revision_counts_and_not_the_majority(status):
-    todo = status(deploy(), deploy(WEEK, KEYS, "old"), deploy(WEEK, KEYS, "old")).todo
-    assert [finding.host for finding in todo] == [SECOND, LAST]
+    findings = status(deploy(), deploy(WEEK, KEYS, "old"), deploy(WEEK, KEYS, "old")).todo
+    assert [finding.host for finding in findings] == [SECOND, LAST]
 
 
 def test_a_node_that_was_updated_later_does_not_make_the_others_outdated(status):

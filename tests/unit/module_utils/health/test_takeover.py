@@ -36,7 +36,7 @@ def audit(path):
 def test_standby_that_cannot_take_over_gives_no_redundancy(changes, check):
     found = status(changes)
 
-    assert [each.check.name for each in found.todo] == [check]
+    assert [finding.check.name for finding in found.todo] == [check]
     assert found.cluster.endswith(f"{LAST} cannot take over. The cluster cannot lose another member.")
     assert bool(found.nodes[-1].restart_pending) is (check == "KeyRotationMissed")
 
@@ -56,4 +56,4 @@ def test_unknown_or_outdated_entry_is_ignored(changes):
 def test_standby_that_reports_a_missing_key_needs_no_record():
     found = status({LAST: server(leader=None, missing_key=2)})
 
-    assert [each.check.name for each in found.todo] == ["NodeCutOff", "KeyRotationMissed"]
+    assert [finding.check.name for finding in found.todo] == ["NodeCutOff", "KeyRotationMissed"]

@@ -59,7 +59,7 @@ def test_an_initialised_cluster_keeps_its_bundle() -> None:
 
 
 @pytest.mark.parametrize(
-    ("states", "copies", "sentence"),
+    ("states", "copies", "expected"),
     [
         (NEW, {"n2": MADE}, "No node is initialised, but there is an unseal bundle on n2"),
         (OLD, {}, "n1 is initialised, but neither the controller"),
@@ -69,9 +69,9 @@ def test_an_initialised_cluster_keeps_its_bundle() -> None:
     ],
 )
 def test_an_initialisation_that_would_lose_or_mix_up_keys_is_refused(
-    states: list[NodeState], copies: dict[str, Bundle], sentence: str
+    states: list[NodeState], copies: dict[str, Bundle], expected: str
 ) -> None:
-    with pytest.raises(CeremonyError, match=sentence):
+    with pytest.raises(CeremonyError, match=expected):
         decide(states, copies, "/b")
 
 

@@ -38,10 +38,10 @@ def test_a_node_holds_a_threshold_only_if_the_risk_is_accepted():
 
 
 @pytest.mark.parametrize(
-    ("holder", "says"), [(Operator("dan", "", 2), "alone could"), (Operator("node:a", "", 1), "only the")]
+    ("holder", "expected"), [(Operator("dan", "", 2), "alone could"), (Operator("node:a", "", 1), "only the")]
 )
-def test_operator_cannot_hold_a_threshold_or_pose_as_a_node(holder, says):
-    assert says in " ".join(preflight.check_shares([*PEOPLE, holder], 2))
+def test_operator_cannot_hold_a_threshold_or_pose_as_a_node(holder, expected):
+    assert expected in " ".join(preflight.check_shares([*PEOPLE, holder], 2))
 
 
 def test_invalid_or_duplicate_node_key_is_refused():
@@ -77,11 +77,13 @@ def test_messages_never_ask_for_a_nodes_share():
     ],
 )
 def test_the_status_reports_auto_unseal_problems(report, alerts):
-    assert [each.alert for each in status_with("auto_unseal", "vault", {"a": report, "down": None}, now=1000).todo] == alerts
+    assert [
+        finding.alert for finding in status_with("auto_unseal", "vault", {"a": report, "down": None}, now=1000).todo
+    ] == alerts
 
 
 @pytest.mark.parametrize(
-    ("variables", "says"),
+    ("variables", "expected"),
     [
         ({}, ""),
         ({"auto_unseal_port": "8201"}, "auto_unseal_port is 8201"),
@@ -95,12 +97,14 @@ def test_the_status_reports_auto_unseal_problems(report, alerts):
         ({"vault_server_listen_address": "192.0.2.1:8200"}, "needs an IP address"),
     ],
 )
-def test_the_preflight_validates_auto_unseal_settings(variables, says):
+def test_the_preflight_validates_auto_unseal_settings(variables, expected):
     (task,) = safe_load((ROOT / "roles/auto_unseal/tasks/preflight.yml").read_text())
-    given = {"auto_unseal_enabled": True, "vault_node_ipv4": "{{ ['192.0.2.' ~ lab_address] }}"} | variables | task["vars"]
-    trusted = {name: trust_as_template(value) if isinstance(value, str) else value for name, value in given.items()}
+    all_variables = (
+        {"auto_unseal_enabled": True, "vault_node_ipv4": "{{ ['192.0.2.' ~ lab_address] }}"} | variables | task["vars"]
+    )
+    trusted = {name: trust_as_template(value) if isinstance(value, str) else value for name, value in all_variables.items()}
     templar = Inventory("lab", **trusted).templar("vault-infn", "auto_unseal")
 
     problems = templar.evaluate_expression(trust_as_template("__auto_unseal_problems"))
 
-    assert [says in each for each in problems] == ([True] if says else [])
+    assert [expected in problem for problem in problems] == ([True] if expected else [])

@@ -20,11 +20,11 @@ NOW = datetime.datetime.now(datetime.UTC)
 
 @pytest.fixture
 def home() -> Iterator[PgpHome]:
-    made = PgpHome.create()
+    home = PgpHome.create()
     try:
-        yield made
+        yield home
     finally:
-        made.destroy()
+        home.destroy()
 
 
 def refusal(file: Path) -> str:
@@ -131,13 +131,13 @@ def test_a_key_without_its_secret_part_is_not_available(home: PgpHome) -> None:
     assert not Keyrings.open([str(home.path)]).holds(fingerprint)
 
 
-def pinentry(home: PgpHome, answer: str) -> None:
+def pinentry(home: PgpHome, response: str) -> None:
     """Install a pinentry that gives one response, and records its terminal."""
     program = home.path / "pinentry"
     program.write_text(
         "#!/bin/sh\necho OK\nwhile read -r line; do\n"
         f'case "$line" in OPTION\\ ttyname*) echo "$line" > {home.path}/tty; echo OK;;\n'
-        f"GETPIN) {answer};;\nBYE) echo OK; exit 0;;\n*) echo OK;; esac\ndone\n"
+        f"GETPIN) {response};;\nBYE) echo OK; exit 0;;\n*) echo OK;; esac\ndone\n"
     )
     program.chmod(0o700)
     (home.path / "gpg-agent.conf").write_text(f"pinentry-program {program}\n")

@@ -69,7 +69,7 @@ class Rotation:
             "nonce": self.nonce,
             "t": self.threshold,
             "n": len(self.fingerprints),
-            "pgp_fingerprints": [each.lower() for each in self.fingerprints],
+            "pgp_fingerprints": [fingerprint.lower() for fingerprint in self.fingerprints],
             "progress": len(self.given),
             "required": required,
             "verification_required": True,
@@ -98,11 +98,11 @@ class Model:
         """Respond as the active node. The controller may be killed before a request, or before its response arrives."""
         if self.fuse == 0:
             raise CutError
-        answer = self._answer(method, path.rpartition("/")[2], body or {})
+        response = self._answer(method, path.rpartition("/")[2], body or {})
         self.fuse -= 1
         if self.fuse == 0:
             raise CutError
-        return {"data": answer}
+        return {"data": response}
 
     def _answer(self, method: str, what: str, body: Mapping[str, Any]) -> dict[str, Any]:
         rotation = self.attempts.get(self.leader)
@@ -131,8 +131,8 @@ class Model:
         rotation.given.add(body["key"])
         if len(rotation.given) < self.numbers[0]:
             return rotation.answer(self.numbers[0])
-        given, rotation.given = rotation.given, set()
-        if {each.partition(":")[0] for each in given} != {self.truth}:
+        submitted, rotation.given = rotation.given, set()
+        if {each.partition(":")[0] for each in submitted} != {self.truth}:
             raise RefusedError("n", 400, ["cipher: message authentication failed"], "no")
         rotation.new_key, rotation.verifying = self.name("k"), self.name("v")
         messages = [message(rotation.new_key, index) for index, _ in enumerate(rotation.fingerprints, start=1)]
@@ -143,8 +143,8 @@ class Model:
         rotation.verified.append(body["key"])  # a duplicate share counts too
         if len(rotation.verified) < rotation.threshold:
             return {"progress": len(rotation.verified), "nonce": rotation.verifying}
-        given, rotation.verified = rotation.verified, []
-        if {each.partition(":")[0] for each in given} != {rotation.new_key} or len(set(given)) < len(given):
+        submitted, rotation.verified = rotation.verified, []
+        if {each.partition(":")[0] for each in submitted} != {rotation.new_key} or len(set(submitted)) < len(submitted):
             rotation.verifying = self.name("v")
             raise RefusedError("n", 400, ["rotation verification failed; incorrect key shares supplied"], "no")
         self.truth, self.numbers = rotation.new_key, (rotation.threshold, len(rotation.fingerprints))
@@ -188,14 +188,14 @@ class Model:
         self.keep("", bundle.render(), -1)
         operators = [Operator(name, "", 1) for name in PEOPLE]
         request = rekey.Request(operators, threshold, 90, str(path), list(people), anew)
-        told = []
+        messages = []
         self.fuse = fuse
         for step in steps:
             with using(self):
                 outcome = rekey.run({}, OPENBAO, self.apis(), request, step, check_mode=False)
-            told += outcome.messages
+            messages += outcome.messages
             self.keep(outcome.retired.render() if outcome.retired else "", path.read_text(), reached)
-        return told
+        return messages
 
     def keep(self, retired: str, text: str, reached: int) -> None:
         """Write files as rekey-step.yml does: the replaced keys on every node, then the bundle."""
@@ -314,13 +314,13 @@ def assert_safe(model: Model) -> None:
 
 def assert_converges(model: Model, threshold: int = 3, *, in_turn: bool = False) -> None:
     """Assert that operators on another controller can finish the rekey, together or in turn."""
-    told: list[str] = []
+    messages: list[str] = []
     for people in [(person,) for person in PEOPLE] * 6 if in_turn else [PEOPLE] * 6:
-        told = model.run("c", people, threshold)
-        if any("The keys match the inventory" in each for each in told):
+        messages = model.run("c", people, threshold)
+        if any("The keys match the inventory" in each for each in messages):
             break
     else:
-        raise AssertionError(told)
+        raise AssertionError(messages)
     final = model.newest()
     assert (key_of(final.keys), final.threshold, model.numbers) == (model.truth, threshold, (threshold, 3))
     assert (final.pending, final.previous) == (None, None)
@@ -382,8 +382,8 @@ def test_replaced_keys_are_returned_by_controllers_that_have_them(tmp_path: Path
     (place,) = model.controllers["a"].parent.glob("*.retired-*")
     place.write_text("{")
     model.retired = {node: {} for node in NODES}
-    told = model.run("a", ("alice",), 3)
-    assert any(f"{place} contains the shares for older snapshots" in each for each in told)
+    messages = model.run("a", ("alice",), 3)
+    assert any(f"{place} contains the shares for older snapshots" in each for each in messages)
     previous = Previous(2, OLD.shares, "2026-11-23T00:00:00Z", 10**6, ("n3",))
     model.copies = dict.fromkeys(NODES, replace(revoked, serial=revoked.serial + 1, previous=previous).render())
     with pytest.MonkeyPatch.context() as patch:
@@ -437,19 +437,19 @@ def test_operators_in_turn_find_out_which_shares_are_valid(
 ) -> None:
     """A wrong share costs at most one round for each set: the set that it disturbs, and the other one."""
     model = model_in_doubt(tmp_path, threshold, arrived=arrived)
-    old, told, runs = model.newest().bundle_id, list[str](), 0
+    old, messages, runs = model.newest().bundle_id, list[str](), 0
     model.run("a", (), threshold)
     while (pending := model.newest().pending) and pending.closing:
-        assert runs < (2 if wrong_share_after is None else 4) * threshold, told
+        assert runs < (2 if wrong_share_after is None else 4) * threshold, messages
         if runs == wrong_share_after and pending.proof:
             with suppress(RefusedError):
                 model.request("POST", "sys/rotate/root/update", {"key": "wrong:1", "nonce": pending.proof.nonce})
-        told += model.run("abc"[runs % 3], (PEOPLE[runs % 3],), threshold)
+        messages += model.run("abc"[runs % 3], (PEOPLE[runs % 3],), threshold)
         runs += 1
         assert_safe(model)
     assert (model.newest().bundle_id != old) == arrived
-    assert not any("must run it again" in each for each in told)
-    assert any("refused the new shares" in each for each in told) == (
+    assert not any("must run it again" in each for each in messages)
+    assert any("refused the new shares" in each for each in messages) == (
         not arrived or wrong_share_after in range(threshold - 1)
     )
     assert_converges(model, threshold)
@@ -463,9 +463,9 @@ def test_a_threshold_on_one_controller_decides_despite_a_wrong_share(tmp_path: P
     assert pending
     assert pending.proof
     model.request("POST", "sys/rotate/root/update", {"key": "wrong:1", "nonce": pending.proof.nonce})
-    told = model.run("b", ("alice", "bob"), 2)
-    assert ("The new shares are not valid. The old ones are tried." in told) != arrived
-    assert any("contained a share that does not belong to this cluster" in each for each in told) == arrived
+    messages = model.run("b", ("alice", "bob"), 2)
+    assert ("The new shares are not valid. The old ones are tried." in messages) != arrived
+    assert any("contained a share that does not belong to this cluster" in each for each in messages) == arrived
     assert_converges(model, 2)
 
 
@@ -531,8 +531,8 @@ def test_cancelling_an_unclear_rekey_keeps_the_valid_keys(tmp_path: Path) -> Non
     model.run("a", PEOPLE, 3, steps=STEPS[:3])
     abandoned = model.newest().pending
     model.leader = "n2"
-    told = model.run("b", PEOPLE, 2)
-    assert "The old shares are valid. The keys match the inventory." in told
+    messages = model.run("b", PEOPLE, 2)
+    assert "The old shares are valid. The keys match the inventory." in messages
     final = model.newest()
     assert (final.bundle_id, final.pending) == (OLD.bundle_id, None)
     assert not model.attempts.get("n2")

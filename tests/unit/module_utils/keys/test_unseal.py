@@ -221,9 +221,9 @@ def test_an_operator_without_old_shares_does_not_reset_an_attempt_with_them(monk
     members = [Member("n3", OLD)]
     unsealed_by(monkeypatch, members, Keyring("alice1"))
     assert members[0].received == ["old FPR-alice1"]
-    told = unsealed_by(monkeypatch, members, Keyring("bob2")).messages
+    messages = unsealed_by(monkeypatch, members, Keyring("bob2")).messages
     assert members[0].received == ["old FPR-alice1"]
-    assert "bob1 or carol can supply it" in told[-1] or "alice1 or bob1 or carol can supply it" in told[-1]
+    assert "bob1 or carol can supply it" in messages[-1] or "alice1 or bob1 or carol can supply it" in messages[-1]
     unsealed_by(monkeypatch, members, Keyring("carol"))
     assert not members[0].sealed
 

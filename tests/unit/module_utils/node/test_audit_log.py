@@ -101,17 +101,17 @@ def test_the_options_for_the_next_page_keep_the_number_of_lines() -> None:
 
 def test_the_newest_lines_are_shown_with_the_number_of_others() -> None:
     log = (line(f"secrets/{number}", f"2026-12-02T10:00:0{number}Z") for number in range(5))
-    answer = answered(*log, path="secrets", lines=2)
-    assert [row.split()[-1] for row in answer.splitlines()[3:5]] == ["secrets/3", "secrets/4"]
-    assert answer == Mentions("3 older lines", "-e before=")
+    output = answered(*log, path="secrets", lines=2)
+    assert [row.split()[-1] for row in output.splitlines()[3:5]] == ["secrets/3", "secrets/4"]
+    assert output == Mentions("3 older lines", "-e before=")
 
 
 def test_result_names_operators_and_missing_nodes() -> None:
-    answer = answered(line(f"secrets/users/{JO}/\x1b[2Jx"), person="jo")
-    assert "jo      read" in answer
-    assert "secrets/users/4b960000…/?[2Jx" in answer
-    assert f"jo is {JO}" in answer
-    assert "b is missing from this result: timed out." in answer
+    output = answered(line(f"secrets/users/{JO}/\x1b[2Jx"), person="jo")
+    assert "jo      read" in output
+    assert "secrets/users/4b960000…/?[2Jx" in output
+    assert f"jo is {JO}" in output
+    assert "b is missing from this result: timed out." in output
 
 
 def test_normally_used_and_nonexistent_tokens_are_not_reported() -> None:
@@ -127,7 +127,7 @@ def test_normally_used_and_nonexistent_tokens_are_not_reported() -> None:
 
 
 @pytest.mark.parametrize(
-    ("options", "words"),
+    ("options", "expected"),
     [
         ({}, "-e path="),
         ({"path": "x", "since": "yesterday"}, "since is 'yesterday'"),
@@ -135,8 +135,8 @@ def test_normally_used_and_nonexistent_tokens_are_not_reported() -> None:
         ({"path": "x", "tokens": True}, "cannot be combined"),
     ],
 )
-def test_invalid_query_is_refused(options: dict[str, Any], words: str) -> None:
-    assert words in audit_answer.question(defaultdict(str, options), OPERATORS, NOW)["problem"]
+def test_invalid_query_is_refused(options: dict[str, Any], expected: str) -> None:
+    assert expected in audit_answer.question(defaultdict(str, options), OPERATORS, NOW)["problem"]
 
 
 @pytest.mark.parametrize("field", [b'"auth":1', b'"auth":{"metadata":1}', b'"response":[1]'])

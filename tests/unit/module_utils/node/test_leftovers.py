@@ -38,7 +38,7 @@ def test_files_that_remain_after_a_wipe_are_listed(host: FormerMember) -> None:
     _, server, backups, audit = describe("ifca", host, wiped=True)
 
     assert "/srv/bao. Delete them there" in server
-    assert all(words in backups for words in ("/srv/shared", "/var/lib/secrets-backup/gnupg", "-e wipe_backups=true"))
+    assert all(fragment in backups for fragment in ("/srv/shared", "/var/lib/secrets-backup/gnupg", "-e wipe_backups=true"))
     assert "/srv/log" in audit
 
 

@@ -104,10 +104,10 @@ def test_private_key_variants_are_accepted(two: tuple[str, str], key: str) -> No
 
 def test_format_of_a_private_key_is_kept(two: tuple[str, str]) -> None:
     form = serialization.PrivateFormat.TraditionalOpenSSL
-    made = rsa.generate_private_key(65537, 2048).private_bytes(
+    key_pem = rsa.generate_private_key(65537, 2048).private_bytes(
         serialization.Encoding.PEM, form, serialization.NoEncryption()
     )
-    assert pem.private_key(made) == made.decode()
+    assert pem.private_key(key_pem) == key_pem.decode()
 
 
 @pytest.mark.parametrize("options", [["-aes256"], ["-aes256", "-traditional"]])

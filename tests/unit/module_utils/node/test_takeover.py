@@ -21,7 +21,7 @@ CAUSES = [{"missed_rotation": True}, {"missing_key": 2}, {"changed_audit": "file
 
 
 def named(obstacles):
-    return [each.node for each in obstacles]
+    return [obstacle.node for obstacle in obstacles]
 
 
 def test_unknown_facts_and_a_small_lag_are_no_obstacle():

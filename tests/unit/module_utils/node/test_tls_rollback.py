@@ -54,7 +54,7 @@ def write(entries: Sequence[Entry], steps: int | None = None) -> None:
     """Write the first `steps` entries, like an interrupted run. The diffs must not show a key."""
     for entry in entries[:steps]:
         changes = host_files.plan([entry])
-        assert "PRIVATE KEY" not in str([each.diff for each in changes])
+        assert "PRIVATE KEY" not in str([change.diff for change in changes])
         host_files.apply(changes)
 
 

@@ -16,7 +16,7 @@ EARLIER, LATER = "2026-01-31 23:59:59 UTC", "2026-02-01 00:00:00 UTC"
 
 
 @pytest.mark.parametrize(
-    ("answer", "recovered", "kind"),
+    ("response", "recovered", "kind"),
     [
         (None, "", "silent"),
         (Answer(ids=("k",)), "", "helpers"),
@@ -28,8 +28,8 @@ EARLIER, LATER = "2026-01-31 23:59:59 UTC", "2026-02-01 00:00:00 UTC"
         (Answer(recovered=LATER, ids=("k",)), LATER, "helpers"),
     ],
 )
-def test_the_response_of_a_member_is_classified(answer, recovered, kind):
-    found = judge({"b": answer}, recovered, {"b": "k"})
+def test_the_response_of_a_member_is_classified(response, recovered, kind):
+    found = judge({"b": response}, recovered, {"b": "k"})
 
     assert [name for name, members in vars(found).items() if members] == [kind]
 
@@ -67,7 +67,7 @@ def test_a_pause_keeps_its_first_reason_and_needs_no_new_file(tmp_path):
     hold.place(tmp_path, "sealed")
 
     assert hold.reason(tmp_path) == "fenced"
-    assert [each.stat().st_ino for each in tmp_path.iterdir()] == [inode]
+    assert [path.stat().st_ino for path in tmp_path.iterdir()] == [inode]
 
 
 @pytest.mark.parametrize(

@@ -64,7 +64,7 @@ def test_the_teams_watch_reports_a_damaged_file_and_reads_the_rest(tmp_path: Pat
     damaged = logs(tmp_path, damage)
     report = watched(tmp_path)
     assert {"infra/root/later", "infra/root/now"} <= set(report["reads"])
-    assert [each["what"].split()[0] for each in report["problems"]] == [str(damaged)]
+    assert [problem["what"].split()[0] for problem in report["problems"]] == [str(damaged)]
     assert str(damaged) in (tmp_path / "prom").read_text()
 
 

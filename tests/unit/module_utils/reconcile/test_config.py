@@ -50,8 +50,8 @@ def test_orchestrators_get_secrets_of_named_vos_only(path: str) -> None:
 def test_lifetimes_have_bounds() -> None:
     sound = [["vault_config_configurator_ttl", "20m", "5m", "1h"]]
     assert settings.lifetime_problems(sound) == []
-    for given, words in (("0", "from 5m to 1h"), ("8760h", "from 5m to 1h"), ("soon", "Set it to a duration")):
-        assert words in " ".join(settings.lifetime_problems([["vault_config_configurator_ttl", given, "5m", "1h"]]))
+    for lifetime, fragment in (("0", "from 5m to 1h"), ("8760h", "from 5m to 1h"), ("soon", "Set it to a duration")):
+        assert fragment in " ".join(settings.lifetime_problems([["vault_config_configurator_ttl", lifetime, "5m", "1h"]]))
 
 
 def test_redirect_uris_for_every_name_and_port() -> None:
@@ -87,7 +87,7 @@ def test_valid_login_has_no_problems() -> None:
 
 
 @pytest.mark.parametrize(
-    ("operators", "issuer", "clients", "subjects", "words"),
+    ("operators", "issuer", "clients", "subjects", "expected"),
     [
         ([], ISSUER, ["cli"], "*@egi.eu", "vault_config_operators is empty"),
         ([{"subject": "*"}], ISSUER, ["cli"], "*@egi.eu", "could match everybody"),
@@ -103,9 +103,9 @@ def test_valid_login_has_no_problems() -> None:
     ],
 )
 def test_login_for_nobody_or_everybody_is_refused(
-    operators: list[dict[str, str]], issuer: str, clients: list[str], subjects: str | list[str], words: str
+    operators: list[dict[str, str]], issuer: str, clients: list[str], subjects: str | list[str], expected: str
 ) -> None:
-    assert words in " ".join(settings.login_problems(operators, issuer, clients, subjects))
+    assert expected in " ".join(settings.login_problems(operators, issuer, clients, subjects))
 
 
 PLAN = Plan(

@@ -98,7 +98,7 @@ def change(path: str, value: object) -> Callable[[Declared], None]:
 
 
 @pytest.mark.parametrize(
-    ("damage", "words"),
+    ("damage", "expected"),
     [
         (change("auth.0.path", "sites/one"), "contains a /, but the operators' policies"),
         (change("vos.0.name", "../operations"), "is not a valid name of a VO"),
@@ -141,12 +141,12 @@ def change(path: str, value: object) -> Callable[[Declared], None]:
         (change("quotas.0.settings", {"rate": "many"}), "has the rate 'many'"),
     ],
 )
-def test_invalid_declaration_is_refused(damage: Callable[[Declared], None], words: str) -> None:
+def test_invalid_declaration_is_refused(damage: Callable[[Declared], None], expected: str) -> None:
     declared = copy.deepcopy(valid())
     damage(declared)
     with pytest.raises(DeclarationError) as error:
         read(declared)
-    assert words in str(error.value)
+    assert expected in str(error.value)
 
 
 @pytest.mark.parametrize("remove", ["mount:secrets", "vo:vo.one", "secrets", "policy:personal", "mount:sys", "vo:"])
@@ -156,7 +156,7 @@ def test_invalid_removal_is_refused(remove: str) -> None:
 
 
 @pytest.mark.parametrize(
-    ("text", "words"),
+    ("text", "expected"),
     [
         ('path "a" {', "is not valid HCL"),
         ('path "a" {\n  capabilities = ["raed"]\n}\n', "unknown capability 'raed'"),
@@ -166,8 +166,8 @@ def test_invalid_removal_is_refused(remove: str) -> None:
         ('rule "a" {\n}\n', "only path blocks are allowed"),
     ],
 )
-def test_invalid_policy_is_found(text: str, words: str) -> None:
-    assert words in " ".join(policies.problems("test", text))
+def test_invalid_policy_is_found(text: str, expected: str) -> None:
+    assert expected in " ".join(policies.problems("test", text))
 
 
 @pytest.mark.parametrize("file", sorted(POLICIES.glob("*.hcl")), ids=lambda file: file.stem)

@@ -127,8 +127,8 @@ def test_temporary_objects_of_an_interrupted_run_are_removed() -> None:
 def test_missing_objects_are_no_longer_managed() -> None:
     managed = ledger_of([Ident("policy", "gone"), Ident("policy", "there"), Ident("policy", "declared")]).managed
     existing: dict[Ident, dict[str, object]] = {Ident("policy", "there"): {}}
-    known = plans.without_missing(managed, [DeclaredObject(Ident("policy", "declared"), {})], live_of(existing))
-    assert known["policy"] == {"there", "declared"}
+    pruned_ledger = plans.without_missing(managed, [DeclaredObject(Ident("policy", "declared"), {})], live_of(existing))
+    assert pruned_ledger["policy"] == {"there", "declared"}
 
 
 def test_policy_default_is_never_removed() -> None:

@@ -20,7 +20,7 @@ def test_a_name_and_a_client_are_enough_and_one_client_can_be_both():
 
 
 @pytest.mark.parametrize(
-    ("change", "words"),
+    ("change", "expected"),
     [
         ({"name": "a.b"}, "not a valid name"),
         *(({"client_id": each}, "Write the complete value") for each in ("", None, "ci*", "a b", "ci\u200b")),
@@ -33,9 +33,9 @@ def test_a_name_and_a_client_are_enough_and_one_client_can_be_both():
     ],
     ids=str,
 )
-def test_a_mistake_gives_one_message(change, words):
+def test_a_mistake_gives_one_message(change, expected):
     (found,) = problems([], [ACCOUNT | change])
-    assert words in found
+    assert expected in found
 
 
 def test_two_accounts_cannot_have_one_subject():

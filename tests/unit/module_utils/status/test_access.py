@@ -24,7 +24,7 @@ ADA = [{"subject": "Ada@egi.eu", "why": "stolen laptop"}]
 )
 def test_missing_block_is_a_problem_and_unverified_blocks_are_a_note(printed, blocked, problems, notes):
     found = status_with("user_dns", "user_dns", {"names": {"hosts": 1, "problems": []} | printed}, blocked=blocked)
-    assert (len(found.todo), sum("never received the list of blocked users" in each for each in found.notes)) == (
+    assert (len(found.todo), sum("never received the list of blocked users" in note for note in found.notes)) == (
         problems,
         notes,
     )

@@ -28,7 +28,7 @@ def report(*ages: float, installed: float = 100, failed: str = "", **problems: s
 
 
 def todo(*, has_leader: bool = True, **reports: dict[str, Any] | None) -> list[str]:
-    return [each.what for each in backups_todo(reports, has_leader=has_leader)]
+    return [finding.what for finding in backups_todo(reports, has_leader=has_leader)]
 
 
 def test_recent_backups_are_no_problem() -> None:
@@ -134,7 +134,7 @@ def test_a_backup_that_another_operator_opened_is_used() -> None:
 def test_a_date_in_the_future_is_reported_and_is_not_the_newest() -> None:
     wrong = report(9, failed="gpg failed")
     wrong["backups"].append(report(-8760)["backups"][0] | {"taken": NOW - 10 * HOUR})
-    assert [each[:44] for each in todo(ifca=wrong)] == [
+    assert [finding[:44] for finding in todo(ifca=wrong)] == [
         "The newest backup from infn at ifca cannot b",
         "Backups at ifca have a date in the future: 1",
     ]
@@ -150,7 +150,7 @@ def test_a_rehearsal_in_the_future_does_not_count() -> None:
 @pytest.mark.parametrize(("hours", "alerts"), [(24, []), (27, ["SecretsRaftKeyNotReplaced"])])
 def test_outdated_raft_key_is_reported_once(hours: int, alerts: list[str]) -> None:
     reports = dict.fromkeys("ab", report(0.5) | {"raft_key_unchanged": hours * HOUR})
-    assert [each.alert for each in backups_todo(reports, has_leader=True)] == alerts
+    assert [finding.alert for finding in backups_todo(reports, has_leader=True)] == alerts
 
 
 def test_the_same_reason_from_an_older_and_a_current_node_is_listed_once() -> None:

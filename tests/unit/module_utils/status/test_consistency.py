@@ -21,12 +21,12 @@ UNREACHABLE = {"state": None, "missing": "unreachable", "why": "No route to host
 
 
 def with_ifca(host=None, state=None, held_by=""):
-    those, reports = hosts(), copy.deepcopy(REPORTS)
-    those[2]["state"] |= state or {}
-    those[2] |= host or {}
+    host_reports, reports = hosts(), copy.deepcopy(REPORTS)
+    host_reports[2]["state"] |= state or {}
+    host_reports[2] |= host or {}
     for report in reports if held_by else ():
         report["sites"]["ifca"]["hold"] = {"by": held_by, "until": 0, "why": "new disks"}
-    return status_of(those, REVOKED, (), replace(HEALTHY, checkers=reports, drift=[]))
+    return status_of(host_reports, REVOKED, (), replace(HEALTHY, checkers=reports, drift=[]))
 
 
 @pytest.mark.parametrize("down", [{"host": UNREACHABLE}, {"state": STOPPED}, {"state": {"server": SEALED}}])
@@ -36,9 +36,9 @@ def test_failed_node_is_unhealthy_before_autopilot_notices(down):
 
 def test_users_are_served_unless_a_name_is_at_a_node_that_is_down():
     assert "Users are served." in screen(with_ifca(UNREACHABLE))
-    those = hosts()
-    those[1] |= UNREACHABLE  # its checkers have not noticed yet
-    assert status_of(those, REVOKED, (), HEALTHY).served is False
+    host_reports = hosts()
+    host_reports[1] |= UNREACHABLE  # its checkers have not noticed yet
+    assert status_of(host_reports, REVOKED, (), HEALTHY).served is False
 
 
 def test_a_node_without_ssh_is_healthy_if_its_api_says_so():
@@ -74,7 +74,7 @@ def test_unchecked_configuration_is_not_reported_as_healthy(facts, left_out):
 def test_permission_outside_the_inventory_is_drift():
     status = beside(drift=[], grants=["entity:1 is not in the inventory."])
     assert status.configuration == "Configuration: differs from the inventory."
-    assert [each.what for each in status.todo] == ["entity:1 is not in the inventory."]
+    assert [finding.what for finding in status.todo] == ["entity:1 is not in the inventory."]
 
 
 def test_blocked_users_are_listed_but_are_not_a_problem():

@@ -16,14 +16,14 @@ from tests.unit.module_utils.status.test_report import HEALTHY, REPORTS, REVOKED
     ("key", "alert"), [("dyndns server dyndns.test", "SecretsDynDnsFails"), ("hold ifca", "SecretsHoldTooLong")]
 )
 def test_the_alarm_is_one_problem_also_during_maintenance(key: str, alert: str) -> None:
-    those, reports = hosts(), copy.deepcopy(REPORTS)
-    those[2]["state"] |= STOPPED
+    host_reports, reports = hosts(), copy.deepcopy(REPORTS)
+    host_reports[2]["state"] |= STOPPED
     for report in reports:
         report["sites"]["ifca"]["hold"] = {"by": "alice", "until": 0, "why": "new disks"}
         report["alarms"] = [{"key": key, "text": "It is wrong.", "told": True}]
-    *others, todo = status_of(those, REVOKED, (), replace(HEALTHY, checkers=reports)).todo
+    *others, finding = status_of(host_reports, REVOKED, (), replace(HEALTHY, checkers=reports)).todo
     assert [each.check.name for each in others] == ["ServerStopped"] * (key == "hold ifca"), "an old hold excuses nothing"
-    assert (todo.alert, todo.what.partition(": ")[2]) == (alert, "It is wrong.")
+    assert (finding.alert, finding.what.partition(": ")[2]) == (alert, "It is wrong.")
 
 
 def test_the_status_has_the_newest_date_of_an_accepted_update() -> None:

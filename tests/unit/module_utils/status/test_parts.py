@@ -51,7 +51,7 @@ def test_a_component_is_queried_only_on_hosts_that_declare_it(group, variables, 
     ],
 )
 def test_a_missing_or_damaged_report_is_one_problem(part, group, expected, printed):
-    assert [each.alert for each in status_with(part, group, {"a": printed}, now=10_000).todo] == [expected]
+    assert [finding.alert for finding in status_with(part, group, {"a": printed}, now=10_000).todo] == [expected]
 
 
 @pytest.mark.parametrize("group", ["monitoring", "user_dns"])
@@ -69,7 +69,7 @@ def test_an_alert_about_a_problem_that_is_listed_is_not_repeated():
     sent = {"a": {"alerts": [alert("SecretsNodeSealed"), alert("SecretsOldLoginsOpen")]}}
     sealed, old = SEALED.found("Sealed."), {"todo": ["Open."]}
     status = status_with("monitoring", "monitoring", sent, found=[sealed], migration_old_access=old)
-    assert [each.what for each in status.todo] == ["Sealed.", "Open."]
+    assert [finding.what for finding in status.todo] == ["Sealed.", "Open."]
     assert "still fires" in status_with("monitoring", "monitoring", sent).todo[0].what
 
 
@@ -85,8 +85,8 @@ def test_an_alert_is_a_problem_and_so_is_a_silent_alertmanager(tmp_path):
 
     def problem():
         result = report.read([], {}, {}, {"it": command.replace("/etc/default", str(tmp_path))})["it"]
-        (todo,) = status_with("monitoring", "monitoring", {"a": result["stdout"]}).todo
-        return todo.what
+        (finding,) = status_with("monitoring", "monitoring", {"a": result["stdout"]}).todo
+        return finding.what
 
     assert "Alertmanager is not installed. Alerts may not be delivered" in problem()
     with HTTPServer(("127.0.0.1", 0), Alertmanager) as server:

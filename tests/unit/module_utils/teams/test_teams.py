@@ -25,7 +25,7 @@ TEAM = {
 
 
 @pytest.mark.parametrize(
-    ("change", "words"),
+    ("change", "expected"),
     [
         ({"name": "In.fra"}, "Use lower-case letters"),
         ({"folder": []}, "Did you mean folders?"),
@@ -51,18 +51,18 @@ TEAM = {
         ({"approval_ttl": "1d"}, "Set it to a value from 1s to 4h"),
     ],
 )
-def test_a_mistake_is_named(change, words):
+def test_a_mistake_is_named(change, expected):
     with pytest.raises(DeclarationError) as error:
         declaration.read([TEAM | change])
-    assert words in str(error.value)
+    assert expected in str(error.value)
 
 
 @pytest.mark.parametrize(
-    ("other", "words"),
+    ("other", "expected"),
     [({"members": [ADA | {"subject": "x@egi.eu"}]}, "two subjects"), ({"members": [ADA], "hosts": [HOST]}, "in two teams")],
 )
-def test_conflicting_team_declarations_are_refused(other, words):
-    with pytest.raises(DeclarationError, match=words):
+def test_conflicting_team_declarations_are_refused(other, expected):
+    with pytest.raises(DeclarationError, match=expected):
         declaration.read([TEAM, {"name": "other", **other}])
 
 
@@ -205,5 +205,7 @@ def test_when_a_root_password_is_due_and_when_it_is_late(noted, hours, why, aler
 
 def test_the_status_names_a_node_without_a_report():
     compared = {"bypasses": ["A policy."]}
-    todo = status_with("teams", "vault", {"a": "", "b": None}, now=STORED.timestamp(), team_secrets_compared=compared).todo
-    assert [each.what[:16] for each in todo] == ["A policy.", "a does not watch"]
+    findings = status_with(
+        "teams", "vault", {"a": "", "b": None}, now=STORED.timestamp(), team_secrets_compared=compared
+    ).todo
+    assert [finding.what[:16] for finding in findings] == ["A policy.", "a does not watch"]

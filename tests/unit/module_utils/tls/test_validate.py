@@ -30,13 +30,17 @@ class Issuer:
         self.key = ec.generate_private_key(ec.SECP256R1())
         self.name = x509.Name([x509.NameAttribute(NameOID.COMMON_NAME, name)])
         above = issuer or self
-        made = builder(self.name, above.name, self.key.public_key(), days=days)
-        made = made.add_extension(x509.BasicConstraints(ca=True, path_length=None), critical=without != "critical")
+        certificate = builder(self.name, above.name, self.key.public_key(), days=days)
+        certificate = certificate.add_extension(
+            x509.BasicConstraints(ca=True, path_length=None), critical=without != "critical"
+        )
         if without != "identifier":
-            made = made.add_extension(x509.SubjectKeyIdentifier.from_public_key(self.key.public_key()), critical=False)
+            certificate = certificate.add_extension(
+                x509.SubjectKeyIdentifier.from_public_key(self.key.public_key()), critical=False
+            )
         if without != "usage":
-            made = made.add_extension(SIGNS, critical=True)
-        self.certificate = made.add_extension(above.identifier, critical=False).sign(above.key, hashes.SHA256())
+            certificate = certificate.add_extension(SIGNS, critical=True)
+        self.certificate = certificate.add_extension(above.identifier, critical=False).sign(above.key, hashes.SHA256())
 
     @property
     def identifier(self) -> x509.AuthorityKeyIdentifier:
@@ -168,7 +172,7 @@ def test_an_earlier_warning_is_given_as_the_inventory_says() -> None:
 def test_certificate_that_is_not_valid_yet_is_refused() -> None:
     problems = check(*ROOT.issue(), now=NOW - dt.timedelta(days=200)).problems
 
-    assert any("is not valid before" in sentence for sentence in problems)
+    assert any("is not valid before" in message for message in problems)
 
 
 def test_client_certificate_is_refused() -> None:

@@ -47,22 +47,25 @@ class Host:
 
     @property
     def spare(self):
-        return self.disk - sum(each.size for each in self.backups)
+        return self.disk - sum(backup.size for backup in self.backups)
 
     def of(self, sender):
-        return [each for each in self.backups if each.sender == sender]
+        return [backup for backup in self.backups if backup.sender == sender]
 
     def run(self):
         """Run the steps of the backup job that follow the verification."""
-        received = {each.name: each.received for each in self.backups}
+        received = {backup.name: backup.received for backup in self.backups}
         self.history.advance(received, self.clock, self.time - self.booted, self.restored)
         decision = retention.decide(self.settings, self.history, self.backups, self.spare)
         self.thinned += [(self.time, each) for each in decision.thinned]
-        gone, emptied = {each.name for each in decision.expired + decision.thinned}, {each.name for each in decision.emptied}
+        gone, emptied = (
+            {each.name for each in decision.expired + decision.thinned},
+            {backup.name for backup in decision.emptied},
+        )
         self.backups = [
-            storage.Stored(**asdict(each) | {"size": 0}) if each.name in emptied else each
-            for each in self.backups
-            if each.name not in gone
+            storage.Stored(**asdict(backup) | {"size": 0}) if backup.name in emptied else backup
+            for backup in self.backups
+            if backup.name not in gone
         ]
 
     def receive(self, sender, size, *, verified=True):
@@ -84,16 +87,16 @@ class Host:
                 refusals.append(self.receive(sender, size))
             else:
                 self.run()
-        return [each for each in refusals if each]
+        return [refusal for refusal in refusals if refusal]
 
     def report(self):
         """Return what `secrets-backup status` prints, with a rehearsal of today."""
         return {
             **{"now": self.clock, "installed": BEGIN, "interval": self.settings.interval, "sent": {}},
             "rehearsed": {"time": self.clock, "seal": ""},
-            "backups": [vars(each) for each in self.backups],
+            "backups": [vars(backup) for backup in self.backups],
             "low_room": {name: vars(each) for name, each in history.low_rooms(self.history, MEMBERS).items()},
         }
 
     def alerts(self):
-        return {each.alert for each in backups_todo({"a": self.report()}, has_leader=True)}
+        return {finding.alert for finding in backups_todo({"a": self.report()}, has_leader=True)}

@@ -80,7 +80,7 @@ class Years:
         for _ in range(12 * (day in FLOOD)):
             host.time += 240
             host.receive("b", 1500 * MB)
-            self.most_used = max(self.most_used, sum(each.size for each in host.of("b")))
+            self.most_used = max(self.most_used, sum(backup.size for backup in host.of("b")))
         if self.warned is None:
             self.unannounced += host.thinned[thinned:]
             self.warned = host.time if low_rooms(host.history, MEMBERS) and "SecretsBackupRoomLow" in host.alerts() else None
@@ -89,7 +89,7 @@ class Years:
         if self.hour % 24 == 23:
             report = host.report()
             chosen = to_open({"a": report}, "", "")["name"]
-            taken = next(each.taken for each in host.backups if each.name == chosen)
+            taken = next(backup.taken for backup in host.backups if backup.name == chosen)
             self.days[day] = host.alerts(), host.time - taken, host.time - host.of("b")[0].taken
 
     def send_backups(self, on, size):
@@ -101,7 +101,7 @@ class Years:
                     continue
                 if receiver.name == "a":
                     arrived, refused = True, host.receive(sender, size)
-                    self.most_used = max(self.most_used, sum(each.size for each in host.of(sender)))
+                    self.most_used = max(self.most_used, sum(backup.size for backup in host.of(sender)))
                     (self.refused if refused else self.honest).append(host.time)
                 self.sent[sender][receiver.name] = send.Sent(host.time - 300)  # in the first run of the hour
                 self.last_sent[sender] = Stored("", sender, host.time - 300, size)
@@ -120,10 +120,10 @@ class Years:
         if flood or self.hour % 24 == 0:
             used = sum(size for _, _, size in self.files.values())
             rotated = [Rotated(*each, Path(name), self.ages.seen[name]) for name, each in self.files.items() if flood]
-            for each in to_delete(rotated, used - AUDIT_LIMIT, used - AUDIT_LIMIT):
-                del self.files[each.path.name]
-                self.deleted.append((host.time, each))
-                used -= each.size
+            for audit_file in to_delete(rotated, used - AUDIT_LIMIT, used - AUDIT_LIMIT):
+                del self.files[audit_file.path.name]
+                self.deleted.append((host.time, audit_file))
+                used -= audit_file.size
             self.most_audit = max(self.most_audit, used)
             jobs = {
                 "budgets": {"checked": host.clock},
@@ -177,8 +177,8 @@ def test_older_backups_are_pruned_at_a_bounded_rate_even_in_a_flood(years):
 
 def test_monthly_backups_and_the_last_backup_before_a_restore_are_kept(years):
     assert min(oldest for day, (*_, oldest) in years.days.items() if day > 365) > 90 * DAY
-    assert all(each in years.host.backups for each in years.before_restore)
-    others = [each for each in years.host.backups if each not in years.before_restore]
+    assert all(backup in years.host.backups for backup in years.before_restore)
+    others = [backup for backup in years.host.backups if backup not in years.before_restore]
     assert years.host.time - others[0].taken < YEAR + DAY
 
 
@@ -236,7 +236,7 @@ def test_very_large_backups_continue_and_only_what_blocks_the_next_one_is_pruned
     for _ in range(4 * 365 * 24):
         host.thinned.clear()
         assert host.live(1, size, "b") == []
-        free = host.settings.limit - sum(each.size for each in host.backups)
+        free = host.settings.limit - sum(backup.size for backup in host.backups)
         assert free >= 0
         assert all(free - each.size < 1.1 * size for _, each in host.thinned), "it would have fitted, also 10 % larger"
         assert all(each.size == size for _, each in host.thinned)

@@ -16,15 +16,15 @@ from tests.unit.module_utils.programs.backup.receiver import GB, MB, YEAR, Host
 @pytest.fixture
 def host():
     """A host with 40 days of small backups."""
-    made = Host()
-    made.live(40 * 24, MB)
-    return made
+    host = Host()
+    host.live(40 * 24, MB)
+    return host
 
 
 def test_with_enough_disk_space_nothing_is_pruned_early(host):
-    ages = [(host.time - each.received) / HOUR for each in host.of("b")]
+    ages = [(host.time - backup.received) / HOUR for backup in host.of("b")]
     assert len([age for age in ages if age < 48]) == 16
-    assert len({each.received // DAY for each in host.of("b")}) >= 30
+    assert len({backup.received // DAY for backup in host.of("b")}) >= 30
     assert (host.thinned, host.alerts()) == ([], set())
 
 
@@ -70,7 +70,7 @@ def test_a_host_that_an_earlier_release_has_filled_accepts_backups_again():
     host.live(60, 500 * MB)
     host.settings, host.time = replace(host.settings, limit=10 * GB), host.time + 90 * DAY
     host.backups = host.of("b")[:20]
-    host.history = history.History.begin({each.name: each.received for each in host.backups}, host.clock, 0, 0)
+    host.history = history.History.begin({backup.name: backup.received for backup in host.backups}, host.clock, 0, 0)
     host.booted = host.time
     host.run()
     assert host.receive("b", 500 * MB) == ""
@@ -82,7 +82,7 @@ def test_a_flood_removes_older_backups_slowly():
     host.live(20 * 24, 100 * MB)
     host.restored, protected = host.clock + 1, [host.of("b")[0], host.of("b")[-1]]
     host.live(5 * 24, 100 * MB)
-    older, began = [each for each in host.of("b") if each.received < host.time - DAY], host.time
+    older, began = [backup for backup in host.of("b") if backup.received < host.time - DAY], host.time
     for _ in range(5 * 24 * 4):
         host.time += HOUR // 4
         host.receive("b", 4400 * MB)
@@ -147,7 +147,7 @@ def test_a_wrong_clock_does_not_affect_retention(host, ahead):
     for host.ahead in (ahead, 0):
         host.live(72, MB)
         right.live(72, MB)
-        assert [each.taken for each in host.backups] == [each.taken for each in right.backups]
+        assert [backup.taken for backup in host.backups] == [backup.taken for backup in right.backups]
 
 
 def test_elapsed_time_continues_across_a_reboot_and_ignores_an_uptime_jump():

@@ -18,16 +18,16 @@ BEGIN, HOUR, TIMER = 1_800_000_000, 3600, 300
 
 def play(members, off, seconds):
     """Run the timers for a day; some hosts are off from noon. Return what each has received, and its longest wait."""
-    chance = random.Random(1)  # noqa: S311 - not a secret
+    rng = random.Random(1)  # noqa: S311 - not a secret
     sent, received = {host: {} for host in members}, {host: [] for host in members}
     longest = dict.fromkeys(members, 0)
     for tick in range(BEGIN, BEGIN + 24 * HOUR, TIMER):
         on = [host for host in members if host not in off or tick < BEGIN + 12 * HOUR]
-        for now, host in sorted((tick + chance.randrange(20), host) for host in on):
+        for now, host in sorted((tick + rng.randrange(20), host) for host in on):
             arrived = [each for each in received[host] if each.received <= now]
             if tick > BEGIN + 6 * HOUR:  # measure the age of the newest verified backup before this run verifies more
-                longest[host] = max(longest[host], now - max(each.received for each in arrived if each.verified))
-            received[host][: len(arrived)] = [Stored("", each.sender, each.received, 1, True) for each in arrived]
+                longest[host] = max(longest[host], now - max(backup.received for backup in arrived if backup.verified))
+            received[host][: len(arrived)] = [Stored("", backup.sender, backup.received, 1, True) for backup in arrived]
             for receiver in send.due(settings_of(host, members), sent[host], arrived, now):
                 if receiver.name in on:
                     sent[host][receiver.name] = send.Sent(now + seconds)

@@ -27,11 +27,11 @@ def certified(authority: Authority) -> ssl.SSLContext:
 def sites(tmp_path: Path, authority: Authority, certified: ssl.SSLContext) -> Iterator[Sites]:
     port = servers.free_port(list(SITES.values()))
     settings = settings_of(tmp_path, port=port, ca_file=authority.ca_file)
-    made = Sites(settings, {})
-    made.answers["auth/approle/login"] = (200, auth("s.first"))
-    made.answers["auth/token/renew-self"] = (200, auth("s.first"))
+    sites = Sites(settings, {})
+    sites.answers["auth/approle/login"] = (200, auth("s.first"))
+    sites.answers["auth/token/renew-self"] = (200, auth("s.first"))
     with ExitStack() as stack:
         for site, address in SITES.items():
-            server = TcpServer(servers.answering(certified, made.handle), address, port)
-            made.servers[site] = stack.enter_context(server)
-        yield made
+            server = TcpServer(servers.answering(certified, sites.handle), address, port)
+            sites.servers[site] = stack.enter_context(server)
+        yield sites

@@ -87,9 +87,9 @@ class Authority:
             serialization.Encoding.PEM, serialization.PrivateFormat.PKCS8, serialization.NoEncryption()
         )
         file.write_bytes(private + certificate.public_bytes(serialization.Encoding.PEM))
-        made = ssl.SSLContext(ssl.PROTOCOL_TLS_SERVER)
-        made.load_cert_chain(file)
-        return made
+        context = ssl.SSLContext(ssl.PROTOCOL_TLS_SERVER)
+        context.load_cert_chain(file)
+        return context
 
 
 def _general(name: str) -> x509.GeneralName:
@@ -158,10 +158,10 @@ class TcpServer:
         with suppress(OSError):
             self._socket.shutdown(socket.SHUT_RDWR)  # wakes the accept
         self._socket.close()
-        for each in list(self._open):
+        for sock in list(self._open):
             with suppress(OSError):
-                each.shutdown(socket.SHUT_RDWR)
-            each.close()
+                sock.shutdown(socket.SHUT_RDWR)
+            sock.close()
 
     def _accept(self) -> None:
         while True:
@@ -381,8 +381,8 @@ class DnsServer:
 
     def __exit__(self, *_: object) -> None:
         self.ended.set()
-        for each in self._sockets:
-            each.close()
+        for sock in self._sockets:
+            sock.close()
 
     def _serve(self, udp: socket.socket, tcp: socket.socket) -> None:
         kept = []
@@ -394,31 +394,31 @@ class DnsServer:
                     with suppress(OSError):
                         if key.fileobj is udp:
                             wire, sender = udp.recvfrom(65535)
-                            if (said := self._said("udp", wire)) is not None:
-                                udp.sendto(said, sender)
+                            if (response := self._said("udp", wire)) is not None:
+                                udp.sendto(response, sender)
                         else:
                             connection, _ = tcp.accept()
                             kept.append(connection)
                             length = int.from_bytes(connection.recv(2), "big")
-                            if (said := self._said("tcp", connection.recv(length))) is not None:
-                                connection.sendall(len(said).to_bytes(2, "big") + said)
+                            if (response := self._said("tcp", connection.recv(length))) is not None:
+                                connection.sendall(len(response).to_bytes(2, "big") + response)
 
     def _said(self, how: str, wire: bytes) -> bytes | None:
         question = dns.message.from_wire(wire)
         self.questions.append((how, question))
-        said = (self.by_tcp or self.answer)(question) if how == "tcp" else self.answer(question)
-        return said.to_wire() if isinstance(said, dns.message.Message) else said
+        response = (self.by_tcp or self.answer)(question) if how == "tcp" else self.answer(question)
+        return response.to_wire() if isinstance(response, dns.message.Message) else response
 
 
 def saying(*addresses: str, ttl: int = 60) -> Answerer:
     """Send an authoritative answer with these addresses."""
 
     def answer(question: dns.message.Message) -> dns.message.Message:
-        said = dns.message.make_response(question)
-        said.flags |= dns.flags.AA
+        response = dns.message.make_response(question)
+        response.flags |= dns.flags.AA
         if addresses:
-            said.answer.append(dns.rrset.from_text_list(question.question[0].name, ttl, "IN", "A", list(addresses)))
-        return said
+            response.answer.append(dns.rrset.from_text_list(question.question[0].name, ttl, "IN", "A", list(addresses)))
+        return response
 
     return answer
 
@@ -427,18 +427,18 @@ def refusing(code: dns.rcode.Rcode) -> Answerer:
     """Answer with an error code."""
 
     def answer(question: dns.message.Message) -> dns.message.Message:
-        said = dns.message.make_response(question)
-        said.set_rcode(code)
-        return said
+        response = dns.message.make_response(question)
+        response.set_rcode(code)
+        return response
 
     return answer
 
 
 def truncated(question: dns.message.Message) -> dns.message.Message:
     """Answer with the flag for a truncated answer."""
-    said = dns.message.make_response(question)
-    said.flags |= dns.flags.AA | dns.flags.TC
-    return said
+    response = dns.message.make_response(question)
+    response.flags |= dns.flags.AA | dns.flags.TC
+    return response
 
 
 def mute(_: dns.message.Message) -> None:
@@ -485,16 +485,16 @@ def free_port(addresses: Sequence[str]) -> int:
         sockets = [socket.socket() for _ in addresses]
         try:
             port = 0
-            for each, address in zip(sockets, addresses, strict=True):
-                each.bind((address, port))
-                port = each.getsockname()[1]
+            for sock, address in zip(sockets, addresses, strict=True):
+                sock.bind((address, port))
+                port = sock.getsockname()[1]
         except OSError:
             continue
         else:
             return port
         finally:
-            for each in sockets:
-                each.close()
+            for sock in sockets:
+                sock.close()
 
 
 @contextmanager

@@ -169,8 +169,8 @@ def test_repeated_logins_become_rare(sites: Sites, login: tuple[int, Any]) -> No
 def test_an_unreachable_cluster_is_no_login_error_and_logins_are_not_repeated_in_each_check(
     sites: Sites,
 ) -> None:
-    for answer in (500, 503, 429):
-        sites.answers["auth/approle/login"] = (answer, {})
+    for status_code in (500, 503, 429):
+        sites.answers["auth/approle/login"] = (status_code, {})
         cluster = sites.cluster()
         before = len(sites.asked("login"))
         for _ in range(14):
@@ -270,9 +270,11 @@ def test_a_lease_is_written_through_one_site(sites: Sites) -> None:
     assert (sent["data"]["holder"], sent["data"]["phase"], sent["data"]["target"]) == ("iisas", "moving", "ifca")
 
 
-@pytest.mark.parametrize("answer", [(400, {"errors": ["check-and-set"]}), (403, {}), (200, {}), (200, "no JSON"), (404, {})])
-def test_a_lease_without_a_confirmed_write_is_not_taken(sites: Sites, answer: tuple[int, Any]) -> None:
-    sites.answers[f"operations/data/failover/lease/{NAME}"] = answer
+@pytest.mark.parametrize(
+    "response", [(400, {"errors": ["check-and-set"]}), (403, {}), (200, {}), (200, "no JSON"), (404, {})]
+)
+def test_a_lease_without_a_confirmed_write_is_not_taken(sites: Sites, response: tuple[int, Any]) -> None:
+    sites.answers[f"operations/data/failover/lease/{NAME}"] = response
     assert sites.cluster().write_lease(NAME, LEASE, 4, "ifca") == 0
 
 

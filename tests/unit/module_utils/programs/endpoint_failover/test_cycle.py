@@ -190,9 +190,9 @@ def env() -> FakeEnvironment:
 @pytest.fixture
 def checker(env: FakeEnvironment) -> Checker:
     """A checker after 20 checks without faults."""
-    made = env.checker()
-    env.pass_checks(made, 20)
-    return made
+    checker = env.checker()
+    env.pass_checks(checker, 20)
+    return checker
 
 
 def kill(env: FakeEnvironment, site: str = "infn") -> None:
@@ -534,13 +534,13 @@ def test_the_check_polls_dns_for_an_update_and_then_ends(env: FakeEnvironment, c
 def test_a_late_update_is_reported_as_a_move(env: FakeEnvironment, checker: Checker) -> None:
     kill(env)
     env.arrives = False
-    while Phase.FAILED not in [each.lease.phase for each in only(WriteLease, env.effects)]:
+    while Phase.FAILED not in [effect.lease.phase for effect in only(WriteLease, env.effects)]:
         env.pass_checks(checker, 1)
     env.place = dict.fromkeys(env.place, "ifca")
 
     effects = env.pass_checks(checker, 3)
 
-    assert [each.lease.phase for each in only(WriteLease, effects)] == [Phase.DONE]
+    assert [effect.lease.phase for effect in only(WriteLease, effects)] == [Phase.DONE]
     assert reported(effects, "moved") == [Mentions(NAME, "from infn to ifca", "infn is down: refused")]
 
 

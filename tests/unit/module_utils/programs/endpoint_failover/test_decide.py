@@ -74,11 +74,11 @@ DOWN = Score(fails=3, serving=False, since=990.0, why="refused")
 def at(primary: str | None, secondary: str | None = None) -> Place:
     """Return a name's location according to both DNS servers. None: no response. By default, both servers agree."""
     secondary = primary if secondary is None else secondary
-    said = {"primary": primary, "secondary": secondary}
+    locations = {"primary": primary, "secondary": secondary}
     return Place(
         primary=primary,
-        places=tuple(place for place in said.values() if place is not None),
-        silent=tuple(server for server, place in said.items() if place is None),
+        places=tuple(place for place in locations.values() if place is not None),
+        silent=tuple(server for server, place in locations.items() if place is None),
     )
 
 
@@ -111,7 +111,7 @@ def lease(phase: Phase = Phase.DONE, holder: str = "ifca", version: int = 4, age
 NO_LEASE: WatchedKey[Lease] = WatchedKey(None, 0, changed_after=NEVER, seen_since=NOW, read_at=NOW)
 
 
-def situation(down: Iterable[str] = (), **given: Any) -> Situation:
+def situation(down: Iterable[str] = (), **overrides: Any) -> Situation:
     """Return a situation of the checker at iisas: the name is at infn, and all sites are up except `down`."""
     down = set(down)
     standings = {site: SiteStatus.DOWN if site in down else SiteStatus.UP for site in SITES}
@@ -129,7 +129,7 @@ def situation(down: Iterable[str] = (), **given: Any) -> Situation:
         "views": {"infn": fresh(**standings), "ifca": fresh(**standings)},
         "lease": NO_LEASE,
     }
-    return Situation(**{**common, **given})
+    return Situation(**{**common, **overrides})
 
 
 def decided(s: Situation) -> tuple[Action, str]:
@@ -137,7 +137,7 @@ def decided(s: Situation) -> tuple[Action, str]:
     return decision.action, decision.target
 
 
-def moving(**given: Any) -> NameMemory:
+def moving(**overrides: Any) -> NameMemory:
     """Return the memory of a checker that has the lease (version 5) to move the name to ifca."""
     common: dict[str, Any] = {
         "trouble": "down",
@@ -148,7 +148,7 @@ def moving(**given: Any) -> NameMemory:
         "source": "infn",
         "why": "infn is down",
     }
-    return NameMemory(**{**common, **given})
+    return NameMemory(**{**common, **overrides})
 
 
 OURS = lease(Phase.MOVING, "iisas", version=5, age=1.0)
@@ -293,9 +293,11 @@ ADDRESSES = {"192.0.2.2": "infn", "192.0.2.3": "ifca"}
 def test_the_location_of_a_name_comes_from_the_dns_answers(
     answers: list[tuple[str, list[str] | None]], place: Place
 ) -> None:
-    said = tuple(DnsAnswer(server, tuple(each or ()), "" if each is not None else "no answer") for server, each in answers)
+    dns_answers = tuple(
+        DnsAnswer(server, tuple(each or ()), "" if each is not None else "no answer") for server, each in answers
+    )
 
-    assert decide.place_of(said, ADDRESSES, "primary") == place
+    assert decide.place_of(dns_answers, ADDRESSES, "primary") == place
 
 
 @pytest.mark.parametrize(
@@ -307,9 +309,9 @@ def test_servers_that_do_not_answer_do_not_count_as_different(place: Place, agre
 
 
 def test_a_hidden_primary_reports_no_location() -> None:
-    said = (DnsAnswer("secondary", ("192.0.2.2",)),)
+    dns_answers = (DnsAnswer("secondary", ("192.0.2.2",)),)
 
-    assert decide.place_of(said, ADDRESSES, "").primary is None
+    assert decide.place_of(dns_answers, ADDRESSES, "").primary is None
 
 
 # --- age of keys in the cluster
@@ -403,7 +405,7 @@ def test_reports_about_another_name_do_not_count() -> None:
 
 
 @pytest.mark.parametrize(
-    ("given", "eligible"),
+    ("overrides", "eligible"),
     [
         ({}, True),
         ({"outcomes": {"ifca": ProbeResult(ProbeStatus.FORBIDDEN)}}, True),
@@ -419,15 +421,15 @@ def test_reports_about_another_name_do_not_count() -> None:
         ({"views": {"infn": fresh(ifca=SiteStatus.DOWN), "ifca": fresh(ifca=SiteStatus.UP)}}, True),
     ],
 )
-def test_a_target_serves_now_and_is_not_held(given: dict[str, Any], eligible: bool) -> None:
-    assert is_eligible(situation(**given), "ifca") is eligible
+def test_a_target_serves_now_and_is_not_held(overrides: dict[str, Any], eligible: bool) -> None:
+    assert is_eligible(situation(**overrides), "ifca") is eligible
 
 
 # --- staying
 
 
 @pytest.mark.parametrize(
-    "given",
+    "overrides",
     [
         {},
         {"down": ["ifca"]},
@@ -459,8 +461,8 @@ def test_a_target_serves_now_and_is_not_held(given: dict[str, Any], eligible: bo
         "not asked",
     ],
 )
-def test_a_name_stays_at_a_site_without_problems(given: dict[str, Any]) -> None:
-    assert decided(situation(**given)) == (Action.STAY, "")
+def test_a_name_stays_at_a_site_without_problems(overrides: dict[str, Any]) -> None:
+    assert decided(situation(**overrides)) == (Action.STAY, "")
 
 
 def test_a_failure_that_only_one_checker_sees_moves_nothing() -> None:
@@ -548,7 +550,7 @@ def test_the_cluster_must_be_read_before_an_update() -> None:
 
 
 @pytest.mark.parametrize(
-    ("given", "trouble"),
+    ("overrides", "trouble"),
     [
         ({"down": ["infn"]}, "down"),
         ({"holds": {"infn": Hold(0, "alice", "new disk")}}, "held"),
@@ -561,16 +563,16 @@ def test_the_cluster_must_be_read_before_an_update() -> None:
         ({"place": at(NO_RECORD, "infn")}, "uneven"),
     ],
 )
-def test_each_reason_moves_the_name_once_it_has_lasted(given: dict[str, Any], trouble: str) -> None:
+def test_each_reason_moves_the_name_once_it_has_lasted(overrides: dict[str, Any], trouble: str) -> None:
     memory = NameMemory(trouble=trouble, trouble_since=NOW - RULES.settle)
 
-    decision = decide.decide(situation(**given, memory=memory))
+    decision = decide.decide(situation(**overrides, memory=memory))
 
     assert (decision.memory.trouble, decision.action) == (trouble, Action.TAKE_LEASE)
 
 
 @pytest.mark.parametrize(
-    ("given", "patience"),
+    ("overrides", "patience"),
     [
         ({"down": ["infn"]}, 0.0),
         ({"holds": {"infn": Hold()}}, 0.0),
@@ -581,10 +583,10 @@ def test_each_reason_moves_the_name_once_it_has_lasted(given: dict[str, Any], tr
         ({"down": ["infn"], "place": at("infn", "ifca")}, RULES.settle),
     ],
 )
-def test_a_reason_must_have_lasted_before_the_name_moves(given: dict[str, Any], patience: float) -> None:
-    first = decide.decide(situation(**given))
+def test_a_reason_must_have_lasted_before_the_name_moves(overrides: dict[str, Any], patience: float) -> None:
+    first = decide.decide(situation(**overrides))
     acts = [
-        decide.decide(situation(**given, memory=replace(first.memory, trouble_since=NOW - lasted))).action
+        decide.decide(situation(**overrides, memory=replace(first.memory, trouble_since=NOW - lasted))).action
         for lasted in (max(0.0, patience - 0.1), patience)
     ]
 
@@ -593,11 +595,11 @@ def test_a_reason_must_have_lasted_before_the_name_moves(given: dict[str, Any], 
 
 
 @pytest.mark.parametrize(
-    "given",
+    "overrides",
     [{"down": ["ifca"], "place": at("infn", "ifca")}, {"place": at("infn", "ifca")}, {"place": at("ifca", NO_RECORD)}],
 )
-def test_no_update_is_sent_if_only_the_secondary_is_wrong(given: dict[str, Any]) -> None:
-    assert decided(situation(**given)) == (Action.STAY, "")
+def test_no_update_is_sent_if_only_the_secondary_is_wrong(overrides: dict[str, Any]) -> None:
+    assert decided(situation(**overrides)) == (Action.STAY, "")
 
 
 def test_dns_servers_that_differ_for_long_raise_an_alarm() -> None:
@@ -608,7 +610,7 @@ def test_dns_servers_that_differ_for_long_raise_an_alarm() -> None:
 
 
 @pytest.mark.parametrize(
-    ("given", "target"),
+    ("overrides", "target"),
     [
         ({"down": ["infn"]}, "ifca"),
         ({"down": ["ifca"], "place": at("ifca")}, "infn"),
@@ -618,12 +620,12 @@ def test_dns_servers_that_differ_for_long_raise_an_alarm() -> None:
     ],
     ids=["the next in order", "back to the first", "the first in order", "where a server has it already", "as requested"],
 )
-def test_the_target_is_the_first_candidate_that_serves(given: dict[str, Any], target: str) -> None:
-    assert decided(situation(**given)) == (Action.TAKE_LEASE, target)
+def test_the_target_is_the_first_candidate_that_serves(overrides: dict[str, Any], target: str) -> None:
+    assert decided(situation(**overrides)) == (Action.TAKE_LEASE, target)
 
 
 @pytest.mark.parametrize(
-    "given",
+    "overrides",
     [
         {"down": ["infn", "ifca"]},
         {"down": ["infn"], "holds": {"ifca": Hold()}},
@@ -633,8 +635,8 @@ def test_the_target_is_the_first_candidate_that_serves(given: dict[str, Any], ta
         {"requested_site": "ifca", "holds": {"ifca": Hold()}},
     ],
 )
-def test_without_a_target_the_name_stays_and_an_alarm_is_raised(given: dict[str, Any]) -> None:
-    decision = decide.decide(situation(**given))
+def test_without_a_target_the_name_stays_and_an_alarm_is_raised(overrides: dict[str, Any]) -> None:
+    decision = decide.decide(situation(**overrides))
 
     assert (decision.action, [alarm.key for alarm in decision.alarms]) == (Action.WAIT, ["nowhere vault.test"])
 
@@ -651,7 +653,7 @@ def test_the_lease_is_released_if_the_move_is_no_longer_needed() -> None:
 
 
 @pytest.mark.parametrize(
-    ("given", "why"),
+    ("overrides", "why"),
     [
         ({"memory": moving(not_before=NOW + 1, wait="dnserr")}, "dnserr"),
         ({"memory": moving(sends=tuple(NOW - n for n in range(10)))}, "10 updates were sent within 10 minutes"),
@@ -662,16 +664,16 @@ def test_the_lease_is_released_if_the_move_is_no_longer_needed() -> None:
         ),
     ],
 )
-def test_an_obstacle_delays_an_update_and_raises_an_alarm(given: dict[str, Any], why: str) -> None:
-    memory = replace(given.get("memory", NameMemory()), lease=0, trouble="down", trouble_since=NOW)
-    decision = decide.decide(situation(["infn"], **{**given, "memory": memory}))
+def test_an_obstacle_delays_an_update_and_raises_an_alarm(overrides: dict[str, Any], why: str) -> None:
+    memory = replace(overrides.get("memory", NameMemory()), lease=0, trouble="down", trouble_since=NOW)
+    decision = decide.decide(situation(["infn"], **{**overrides, "memory": memory}))
 
     assert (decision.action, decision.why) == (Action.WAIT, why)
     assert [alarm.key for alarm in decision.alarms][-1] == "stuck vault.test"
 
 
 @pytest.mark.parametrize(
-    "given",
+    "overrides",
     [
         {"memory": moving(lease=0, not_before=NOW)},
         {"memory": moving(lease=0, sends=tuple(NOW - decide.RATE_WINDOW - n for n in range(10)))},
@@ -681,8 +683,8 @@ def test_an_obstacle_delays_an_update_and_raises_an_alarm(given: dict[str, Any],
     ],
     ids=["waited out", "sent long ago", "another account", "the primary was waited for", "the lock is over"],
 )
-def test_an_obstacle_that_has_ended_delays_nothing(given: dict[str, Any]) -> None:
-    assert decided(situation(["infn"], **given))[0] is Action.TAKE_LEASE
+def test_an_obstacle_that_has_ended_delays_nothing(overrides: dict[str, Any]) -> None:
+    assert decided(situation(["infn"], **overrides))[0] is Action.TAKE_LEASE
 
 
 def test_an_account_that_was_refused_stays_blocked() -> None:

@@ -43,10 +43,10 @@ def test_queries_do_not_ask_for_recursion() -> None:
 @pytest.mark.parametrize("answer", [saying(), servers.refusing(dns.rcode.NXDOMAIN)])
 def test_no_record_is_an_answer_and_not_an_error(answer: Answerer) -> None:
     def with_authority(question: dns.message.Message) -> dns.message.Message:
-        said = answer(question)
-        assert isinstance(said, dns.message.Message)
-        said.flags |= dns.flags.AA
-        return said
+        response = answer(question)
+        assert isinstance(response, dns.message.Message)
+        response.flags |= dns.flags.AA
+        return response
 
     assert ask(with_authority) == DnsAnswer("ns1")
 
@@ -58,10 +58,10 @@ def test_a_refused_query_is_an_error(code: dns.rcode.Rcode) -> None:
 
 def test_an_answer_without_authority_is_an_error() -> None:
     def cached(question: dns.message.Message) -> dns.message.Message:
-        said = saying("127.0.0.12")(question)
-        assert isinstance(said, dns.message.Message)
-        said.flags &= ~dns.flags.AA
-        return said
+        response = saying("127.0.0.12")(question)
+        assert isinstance(response, dns.message.Message)
+        response.flags &= ~dns.flags.AA
+        return response
 
     assert ask(cached) == DnsAnswer("ns1", error="not authoritative for the zone")
 
@@ -95,16 +95,16 @@ def test_a_server_that_does_not_answer_takes_one_timeout(by_tcp: Answerer | None
 def _to_another_question(question: dns.message.Message) -> dns.message.Message:
     other = dns.message.make_query("other.test", "A")
     other.id = question.id
-    said = saying("127.0.0.66")(other)
-    assert isinstance(said, dns.message.Message)
-    return said
+    response = saying("127.0.0.66")(other)
+    assert isinstance(response, dns.message.Message)
+    return response
 
 
 def _with_another_id(question: dns.message.Message) -> dns.message.Message:
-    said = saying("127.0.0.66")(question)
-    assert isinstance(said, dns.message.Message)
-    said.id = question.id ^ 1
-    return said
+    response = saying("127.0.0.66")(question)
+    assert isinstance(response, dns.message.Message)
+    response.id = question.id ^ 1
+    return response
 
 
 @pytest.mark.parametrize(
@@ -126,12 +126,12 @@ def test_an_invalid_answer_is_an_error(answer: Callable[[dns.message.Message], d
 
 def test_other_records_are_ignored() -> None:
     def more(question: dns.message.Message) -> dns.message.Message:
-        said = saying("127.0.0.12")(question)
-        assert isinstance(said, dns.message.Message)
-        said.answer.append(dns.rrset.from_text(question.question[0].name, 5, "IN", "TXT", "x"))
-        said.answer.append(dns.rrset.from_text("other.test.", 5, "IN", "A", "127.0.0.66"))
-        said.additional.append(dns.rrset.from_text(question.question[0].name, 5, "IN", "A", "127.0.0.67"))
-        return said
+        response = saying("127.0.0.12")(question)
+        assert isinstance(response, dns.message.Message)
+        response.answer.append(dns.rrset.from_text(question.question[0].name, 5, "IN", "TXT", "x"))
+        response.answer.append(dns.rrset.from_text("other.test.", 5, "IN", "A", "127.0.0.66"))
+        response.additional.append(dns.rrset.from_text(question.question[0].name, 5, "IN", "A", "127.0.0.67"))
+        return response
 
     assert ask(more) == DnsAnswer("ns1", ("127.0.0.12",), ttl=60)
 
@@ -139,13 +139,13 @@ def test_other_records_are_ignored() -> None:
 @pytest.mark.parametrize("same_zone", [True, False])
 def test_a_cname_is_only_followed_to_the_host_that_updates_change(same_zone: bool) -> None:
     def alias(question: dns.message.Message) -> dns.message.Message:
-        said, asked = dns.message.make_response(question), str(question.question[0].name)
-        said.flags |= dns.flags.AA
+        response, asked = dns.message.make_response(question), str(question.question[0].name)
+        response.flags |= dns.flags.AA
         if asked != "where.test.":
-            said.answer.append(dns.rrset.from_text(asked, 60, "IN", "CNAME", "where.test."))
+            response.answer.append(dns.rrset.from_text(asked, 60, "IN", "CNAME", "where.test."))
         if same_zone or asked == "where.test.":
-            said.answer.append(dns.rrset.from_text("where.test.", 60, "IN", "A", "127.0.0.12"))
-        return said
+            response.answer.append(dns.rrset.from_text("where.test.", 60, "IN", "A", "127.0.0.12"))
+        return response
 
     assert ask(alias) == DnsAnswer("ns1", cname="where.test")
     with servers.DnsServer(alias) as server:

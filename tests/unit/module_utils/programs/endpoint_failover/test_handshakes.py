@@ -32,8 +32,8 @@ def with_certificate(authority: Authority, hours: float) -> servers.Behaviour:
 @pytest.fixture
 def server(authority: Authority, monkeypatch: pytest.MonkeyPatch) -> Iterator[TcpServer]:
     monkeypatch.setattr(handshakes, "SECOND_TRY", 0.0)
-    with TcpServer(with_certificate(authority, 24)) as made:
-        yield made
+    with TcpServer(with_certificate(authority, 24)) as server:
+        yield server
 
 
 @pytest.fixture
@@ -45,10 +45,10 @@ def settings(tmp_path: Path, server: TcpServer, authority: Authority) -> Setting
 
 
 def after_a_run(settings: Settings) -> Handshakes:
-    made = Handshakes(settings)
-    made.refresh()
-    eventually(lambda: made._thread is None or not made._thread.is_alive())
-    return made
+    tracker = Handshakes(settings)
+    tracker.refresh()
+    eventually(lambda: tracker._thread is None or not tracker._thread.is_alive())
+    return tracker
 
 
 def let_pass(settings: Settings, seconds: float) -> None:
@@ -60,20 +60,20 @@ def test_one_handshake_a_day_for_all_names_and_no_request(settings: Settings, se
     counted = []
     for seconds in (0, DAY - 600, 600, -365 * DAY):
         let_pass(settings, seconds)
-        made = after_a_run(settings)
+        tracker = after_a_run(settings)
         counted.append(server.accepted)
     assert counted == [1, 1, 2, 3]
-    assert (made.alarms(), made.reached(), server.requests) == ([], {NAME, SECOND}, [])
+    assert (tracker.alarms(), tracker.reached(), server.requests) == ([], {NAME, SECOND}, [])
 
 
 def test_an_expired_certificate_is_an_alarm_until_a_minute_after_its_renewal(
     settings: Settings, server: TcpServer, authority: Authority
 ) -> None:
     server.behave = with_certificate(authority, -1)
-    made = after_a_run(settings)
-    [alarm] = made.alarms()
+    tracker = after_a_run(settings)
+    [alarm] = tracker.alarms()
     assert f"DynDNS server dyndns.test:{server.port}: certificate: certificate has expired" in alarm.text
-    assert made.reached() == set()
+    assert tracker.reached() == set()
 
     server.behave = with_certificate(authority, 24)
     let_pass(settings, AFTER_FAILURE)
@@ -100,12 +100,12 @@ def test_a_certificate_that_expires_soon_is_reported(left: int, lifetime: int, w
 
 def test_a_server_that_hangs_does_not_delay_a_check(settings: Settings, server: TcpServer) -> None:
     server.behave = servers.silent
-    made = Handshakes(settings)
+    tracker = Handshakes(settings)
     with in_time():
-        made.refresh()
+        tracker.refresh()
         eventually(lambda: server.accepted == 1)
-        made.refresh()
-    assert (made.results, server.accepted) == ({}, 1)
+        tracker.refresh()
+    assert (tracker.results, server.accepted) == ({}, 1)
 
 
 @pytest.mark.parametrize("content", ["", "[]", '{"a": 1}', json.dumps({"a": {"at": "today"}})])

@@ -111,8 +111,8 @@ def test_a_stopped_process_accepts_connections_and_times_out(authority: Authorit
             ask(port, authority, timeout=timeout)
         return caught.value.stage, caught.value.why
 
-    said = ("tls", "no answer in time")
-    assert given_time(came_to, said) == said
+    expected = ("tls", "no answer in time")
+    assert given_time(came_to, expected) == expected
 
 
 def test_a_host_that_drops_packets_takes_one_timeout() -> None:
@@ -121,14 +121,14 @@ def test_a_host_that_drops_packets_takes_one_timeout() -> None:
         full.listen(0)
         # With a full queue, the kernel drops new connections.
         waiting = [socket.socket() for _ in range(3)]
-        for each in waiting:
-            each.setblocking(False)
-            each.connect_ex(full.getsockname())
+        for sock in waiting:
+            sock.setblocking(False)
+            sock.connect_ex(full.getsockname())
         try:
             Connection("127.0.0.1", full.getsockname()[1], NAME, ssl.create_default_context(), TIMEOUT)
         finally:
-            for each in waiting:
-                each.close()
+            for sock in waiting:
+                sock.close()
     assert (caught.value.stage, caught.value.why) == ("connect", "no answer in time")
 
 

@@ -33,8 +33,8 @@ def test_a_full_log_socket_does_not_block(log: socket.socket, capsys: pytest.Cap
     with in_time():
         for number in range(3000):
             journal.log_event(syslog.LOG_NOTICE, "x", {"number": str(number)})
-    said = capsys.readouterr().err.splitlines()
-    assert said[-1] == "event=x number=2999"
+    lines = capsys.readouterr().err.splitlines()
+    assert lines[-1] == "event=x number=2999"
     assert log.recv(1000).decode().endswith("number=0")
 
 

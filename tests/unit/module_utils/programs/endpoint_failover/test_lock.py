@@ -63,14 +63,14 @@ def journal(directory: Path) -> list[str]:
 
 
 def is_in(directory: Path) -> bool:
-    said = journal(directory)
-    return bool(said) and said[-1] == "in"
+    events = journal(directory)
+    return bool(events) and events[-1] == "in"
 
 
 def test_a_free_lock_is_taken_and_shows_its_holder(tmp_path: Path) -> None:
     assert Lock(tmp_path).holder() is None
-    with Lock(tmp_path) as mine:
-        assert mine.take()
+    with Lock(tmp_path) as own_lock:
+        assert own_lock.take()
         assert Lock(tmp_path).holder() == Holder(os.getpid(), start_time(os.getpid()))
     assert Lock(tmp_path).holder() is None
 
@@ -78,16 +78,16 @@ def test_a_free_lock_is_taken_and_shows_its_holder(tmp_path: Path) -> None:
 def test_a_new_run_takes_over_without_a_gap(tmp_path: Path) -> None:
     with started(tmp_path) as first:
         eventually(lambda: is_in(tmp_path))
-        with Lock(tmp_path) as mine, in_time():
-            assert mine.take()
+        with Lock(tmp_path) as own_lock, in_time():
+            assert own_lock.take()
         assert (first.wait(PATIENT), journal(tmp_path)) == (0, ["in", "out"])
 
 
 def test_a_hanging_run_is_killed_after_the_timeout(tmp_path: Path) -> None:
     with started(tmp_path, DEAF) as deaf:
         eventually(lambda: is_in(tmp_path))
-        with Lock(tmp_path) as mine, in_time():
-            assert mine.take(timeout=0.3)
+        with Lock(tmp_path) as own_lock, in_time():
+            assert own_lock.take(timeout=0.3)
         assert deaf.wait(PATIENT) == -signal.SIGKILL
 
 
@@ -95,8 +95,8 @@ def test_a_stopped_run_is_killed_too(tmp_path: Path) -> None:
     with started(tmp_path) as stopped:
         eventually(lambda: is_in(tmp_path))
         stopped.send_signal(signal.SIGSTOP)
-        with Lock(tmp_path) as mine, in_time():
-            assert mine.take(timeout=0.3)
+        with Lock(tmp_path) as own_lock, in_time():
+            assert own_lock.take(timeout=0.3)
         assert stopped.wait(PATIENT) == -signal.SIGKILL
 
 
@@ -114,15 +114,15 @@ def test_a_third_run_ends_at_once(tmp_path: Path) -> None:
 def test_of_many_runs_that_start_together_one_stays(tmp_path: Path) -> None:
     with ExitStack() as stack:
         runs = [stack.enter_context(started(tmp_path)) for _ in range(8)]
-        eventually(lambda: sum(each.poll() is None for each in runs) == 1 and is_in(tmp_path))
-        (left,) = (each for each in runs if each.poll() is None)
+        eventually(lambda: sum(run.poll() is None for run in runs) == 1 and is_in(tmp_path))
+        (left,) = (run for run in runs if run.poll() is None)
         holder = Lock(tmp_path).holder()
         left.send_signal(signal.SIGTERM)
         assert left.wait(PATIENT) == 0
     assert holder is not None and holder.pid == left.pid
-    assert {each.returncode for each in runs} <= {0, -signal.SIGTERM}  # SIGTERM before its handler was installed
-    said = [word for word in journal(tmp_path) if word != "not needed"]
-    assert said == ["in", "out"] * (len(said) // 2)
+    assert {run.returncode for run in runs} <= {0, -signal.SIGTERM}  # SIGTERM before its handler was installed
+    events = [word for word in journal(tmp_path) if word != "not needed"]
+    assert events == ["in", "out"] * (len(events) // 2)
 
 
 def test_the_lock_holder_is_found_even_if_the_lock_file_is_empty(tmp_path: Path) -> None:
@@ -138,8 +138,8 @@ def test_the_lock_holder_is_found_even_if_the_lock_file_is_empty(tmp_path: Path)
     """
     with started(tmp_path, late) as other:
         eventually(lambda: is_in(tmp_path))
-        with Lock(tmp_path) as mine, in_time():
-            assert mine.take(timeout=10.0)
+        with Lock(tmp_path) as own_lock, in_time():
+            assert own_lock.take(timeout=10.0)
         assert other.wait(PATIENT) == 0
 
 
@@ -151,8 +151,8 @@ def test_the_content_of_the_lock_file_is_ignored(tmp_path: Path) -> None:
             assert Lock(tmp_path).holder() is None
             with started(tmp_path) as run:
                 eventually(lambda: is_in(tmp_path))
-                with Lock(tmp_path) as mine:
-                    assert mine.take(timeout=2.0)
+                with Lock(tmp_path) as own_lock:
+                    assert own_lock.take(timeout=2.0)
                 run.wait(PATIENT)
             assert unrelated.poll() is None
         finally:
@@ -187,16 +187,16 @@ def test_a_process_name_may_contain_brackets() -> None:
 def test_the_lock_works_with_a_full_disk(tmp_path: Path) -> None:
     with started(tmp_path) as first:
         eventually(lambda: is_in(tmp_path))
-        with Lock(tmp_path) as mine:
+        with Lock(tmp_path) as own_lock:
             with full_disk():
-                assert mine.take()
+                assert own_lock.take()
             assert first.wait(PATIENT) == 0
             assert Lock(tmp_path).holder() == Holder(os.getpid(), start_time(os.getpid()))
 
 
 def test_the_lock_works_on_a_read_only_disk(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
-    with Lock(tmp_path) as mine:
-        assert mine.take()
+    with Lock(tmp_path) as own_lock:
+        assert own_lock.take()
     opened = os.open
 
     def read_only(path: str, flags: int, *rest: int) -> int:
@@ -205,8 +205,8 @@ def test_the_lock_works_on_a_read_only_disk(tmp_path: Path, monkeypatch: pytest.
         return opened(path, flags, *rest)
 
     monkeypatch.setattr(os, "open", read_only)
-    with Lock(tmp_path) as mine:
-        assert mine.take()
+    with Lock(tmp_path) as own_lock:
+        assert own_lock.take()
         assert Lock(tmp_path).holder() is not None
 
 
@@ -228,5 +228,5 @@ def test_a_run_that_does_not_end_gives_a_message(tmp_path: Path, monkeypatch: py
     with started(tmp_path, DEAF):
         eventually(lambda: is_in(tmp_path))
         monkeypatch.setattr(Holder, "signal", lambda *_: None)
-        with Lock(tmp_path) as mine, pytest.raises(FailoverError, match=r"Another run \(process \d+\) holds"):
-            mine.take(timeout=0.1)
+        with Lock(tmp_path) as own_lock, pytest.raises(FailoverError, match=r"Another run \(process \d+\) holds"):
+            own_lock.take(timeout=0.1)

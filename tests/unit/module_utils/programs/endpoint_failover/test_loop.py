@@ -88,13 +88,13 @@ def env(
         )
     with ExitStack() as stack:
         dns = [stack.enter_context(DnsServer(saying("127.0.0.12"))) for _ in range(2)]
-        behave = servers.answering(certified, lambda _: made.answer)
+        behave = servers.answering(certified, lambda _: environment.answer)
         dyndns = stack.enter_context(TcpServer(behave))
         log = stack.enter_context(socket.socket(socket.AF_UNIX, socket.SOCK_DGRAM))
         log.bind(str(tmp_path / "log"))
         log.setblocking(False)
         monkeypatch.setattr(journal, "SOCKET", str(tmp_path / "log"))
-        made = Environment(sites, dns, dyndns, log)
+        environment = Environment(sites, dns, dyndns, log)
         name = name_of(
             tmp_path,
             port=sites.settings.names[0].port,
@@ -105,7 +105,7 @@ def env(
         sites.settings = replace(
             sites.settings, names=(name,), fence_file=str(tmp_path / "fence"), textfile=str(tmp_path / "failover.prom")
         )
-        yield made
+        yield environment
 
 
 def test_a_check_observes_everything_and_stores_it(env: Environment, capsys: pytest.CaptureFixture[str]) -> None:
@@ -120,8 +120,8 @@ def test_a_check_observes_everything_and_stores_it(env: Environment, capsys: pyt
     assert memory.cluster_offset is not None
     assert wait == env.settings.rules.interval
     assert 'site="infn"} 1' in Path(env.settings.textfile).read_text()
-    said, complaints = capsys.readouterr()  # cron mails the output
-    assert {line.partition(" at ")[0] for line in said.splitlines()} <= {"The checker"}  # there are no other checkers
+    output, complaints = capsys.readouterr()  # cron mails the output
+    assert {line.partition(" at ")[0] for line in output.splitlines()} <= {"The checker"}  # there are no other checkers
     assert complaints == ""
     assert env.dyndns.requests == []
 
@@ -129,8 +129,8 @@ def test_a_check_observes_everything_and_stores_it(env: Environment, capsys: pyt
 def test_a_check_ends_in_time_if_all_servers_hang(env: Environment) -> None:
     for server in env.sites.servers.values():
         server.behave = servers.silent
-    for each in env.dns:
-        each.answer = servers.mute
+    for dns_server in env.dns:
+        dns_server.answer = servers.mute
     run = Run(env.settings)
     with in_time():
         run.check()  # with the first attempt to log in
@@ -167,8 +167,8 @@ def test_a_refused_checker_logs_in_again_and_raises_an_alarm(env: Environment, c
     for _ in range(5):
         run.check()
 
-    said = capsys.readouterr().out
-    assert "invalid secret id" in said and "refuses this checker" in said
+    output = capsys.readouterr().out
+    assert "invalid secret id" in output and "refuses this checker" in output
     assert {each.kind for each in run.checker.memory.outcomes[NAME].values()} == {ProbeStatus.FORBIDDEN}
     assert len(env.sites.asked("login")) == 1
     assert env.dyndns.requests == []
@@ -223,8 +223,8 @@ def test_a_completed_request_is_removed(env: Environment) -> None:
     move_requests.add(env.settings.state_dir, {NAME: "ifca"}, 60)
     run.check()
     assert (run.checker.requested_sites, move_requests.read(env.settings.state_dir)) == ({NAME: "ifca"}, {NAME: "ifca"})
-    for each in env.dns:
-        each.answer = saying("127.0.0.13")
+    for dns_server in env.dns:
+        dns_server.answer = saying("127.0.0.13")
     run.check()
     assert move_requests.read(env.settings.state_dir) == {}
 
@@ -282,10 +282,10 @@ def test_a_run_continues_with_a_full_disk_and_raises_alarms(env: Environment, ca
             run.check()
     memory = run.checker.memory
     assert all(score.serving for score in memory.scores[NAME].values())
-    said = capsys.readouterr().out.splitlines()
+    lines = capsys.readouterr().out.splitlines()
     for what in ("state file", "metrics file"):
-        assert sum(line.startswith(f"The {what} ") and "cannot be written (File too large)" in line for line in said) == 1
-    assert sorted(each.name for each in env.settings.state_dir.iterdir()) == []
+        assert sum(line.startswith(f"The {what} ") and "cannot be written (File too large)" in line for line in lines) == 1
+    assert sorted(path.name for path in env.settings.state_dir.iterdir()) == []
 
 
 def test_an_invalid_state_file_is_reported_once(env: Environment, capsys: pytest.CaptureFixture[str]) -> None:
@@ -312,8 +312,8 @@ def test_setting_the_clock_has_no_effect(env: Environment, monkeypatch: pytest.M
 
 
 def test_a_dry_run_sends_no_updates_and_writes_no_files(env: Environment) -> None:
-    for each in env.dns:
-        each.answer = saying()
+    for dns_server in env.dns:
+        dns_server.answer = saying()
     Run(env.settings, dry_run=True).run(once=True)
     assert not (env.settings.state_dir / FILE).exists()
     assert not Path(env.settings.textfile).exists()

@@ -78,8 +78,8 @@ def test_wrong_usage_ends_with_status_2(arguments: list[str], capsys: pytest.Cap
 def test_help_names_each_command(capsys: pytest.CaptureFixture[str]) -> None:
     with pytest.raises(SystemExit):
         main(["--help"])
-    said = capsys.readouterr().out
-    assert all(each in said for each in ("check", "status", "move", "nudge", "reach", "validate", "docs/failover.md"))
+    output = capsys.readouterr().out
+    assert all(each in output for each in ("check", "status", "move", "nudge", "reach", "validate", "docs/failover.md"))
 
 
 @pytest.mark.parametrize("command", ["check", "status", "nudge", "reach", "validate", "move --to infn"])
@@ -87,8 +87,8 @@ def test_without_settings_each_command_says_what_to_do(
     tmp_path: Path, capsys: pytest.CaptureFixture[str], command: str
 ) -> None:
     assert run(tmp_path / "gone.json", *command.split()) == 1
-    said = capsys.readouterr()
-    assert said.out == "" and "gone.json cannot be read" in said.err and "Traceback" not in said.err
+    captured = capsys.readouterr()
+    assert captured.out == "" and "gone.json cannot be read" in captured.err and "Traceback" not in captured.err
 
 
 def test_all_errors_in_the_settings_are_reported_together(file: Path, capsys: pytest.CaptureFixture[str]) -> None:
@@ -99,9 +99,9 @@ def test_all_errors_in_the_settings_are_reported_together(file: Path, capsys: py
     content["names"][1]["dyndns"]["url"] = "https://dyndns.test:99999/nic/update"
     file.write_text(json.dumps(content))
     assert run(file, "validate") == 1
-    said = capsys.readouterr().err
-    for each in ("check.fall is 1", "check.lease_time is 1", "port of", "ns1.test", "70000", "99999"):
-        assert each in said
+    stderr = capsys.readouterr().err
+    for fragment in ("check.fall is 1", "check.lease_time is 1", "port of", "ns1.test", "70000", "99999"):
+        assert fragment in stderr
 
 
 def test_valid_settings_give_no_output(file: Path, capsys: pytest.CaptureFixture[str]) -> None:
@@ -139,7 +139,7 @@ def test_nagios_gets_unknown_if_the_settings_cannot_be_read(tmp_path: Path, caps
 
 
 @pytest.mark.parametrize(
-    ("arguments", "said"),
+    ("arguments", "expected"),
     [
         ("--to iisas", "iisas is not a candidate of"),
         ("--to nowhere", "nowhere is not a candidate of"),
@@ -147,10 +147,10 @@ def test_nagios_gets_unknown_if_the_settings_cannot_be_read(tmp_path: Path, caps
     ],
 )
 def test_an_impossible_move_is_refused(
-    file: Path, tmp_path: Path, capsys: pytest.CaptureFixture[str], arguments: str, said: str
+    file: Path, tmp_path: Path, capsys: pytest.CaptureFixture[str], arguments: str, expected: str
 ) -> None:
     assert run(file, "move", *arguments.split()) == 1
-    assert said in capsys.readouterr().err
+    assert expected in capsys.readouterr().err
     assert not (tmp_path / "state" / move_requests.FILE).exists()
 
 
@@ -162,8 +162,8 @@ def test_a_move_without_a_running_checker_ends_with_a_reason(
     for site in ("ifca", "infn"):
         with in_time():
             assert run(file, "move", "--to", site, "--timeout", "0.5") == 1
-        said = capsys.readouterr().err
-        assert f"Not moved to {site} within 0.5 s" in said and "The checker made no check" in said
+        stderr = capsys.readouterr().err
+        assert f"Not moved to {site} within 0.5 s" in stderr and "The checker made no check" in stderr
         assert move_requests.read(tmp_path / "state") == {}
 
 
@@ -197,8 +197,8 @@ def test_root_becomes_the_checkers_user(file: Path, tmp_path: Path, monkeypatch:
     stat = Path.stat
     monkeypatch.setattr(Path, "stat", lambda self, **how: owner if self.name == "state" else stat(self, **how))
     monkeypatch.setattr(os, "geteuid", lambda: 0)
-    for each in ("setgroups", "setgid", "setuid"):
-        monkeypatch.setattr(os, each, lambda value, each=each: became.append((each, value)))
+    for function in ("setgroups", "setgid", "setuid"):
+        monkeypatch.setattr(os, function, lambda value, function=function: became.append((function, value)))
     run(file, "status")
     assert became == [("setgroups", []), ("setgid", 4712), ("setuid", 4711)]
 
@@ -347,7 +347,7 @@ def an_error_that_quotes_a_secret(file: Path) -> None:
 
 
 @pytest.mark.parametrize(
-    ("damage", "says"),
+    ("damage", "expected"),
     [
         (an_error_that_quotes_a_secret, "ValueError. Run egi.secrets.deploy.failover"),
         (damaged_ca, "cannot be read"),
@@ -357,7 +357,7 @@ def an_error_that_quotes_a_secret(file: Path) -> None:
     ],
 )
 def test_an_error_at_the_start_is_in_the_journal(
-    tmp_path: Path, authority: servers.Authority, damage: Callable[[Path], None], says: str
+    tmp_path: Path, authority: servers.Authority, damage: Callable[[Path], None], expected: str
 ) -> None:
     ca_file = tmp_path / "ca.crt"
     ca_file.write_bytes(Path(authority.ca_file).read_bytes())
@@ -372,15 +372,15 @@ sys.exit(main(["--settings", sys.argv[1], "check", "--once"]))
 """
     with socket.socket(socket.AF_UNIX, socket.SOCK_DGRAM) as log:
         log.bind(str(tmp_path / "log"))
-        done = subprocess.run(
+        result = subprocess.run(
             [sys.executable, "-c", text, str(file), str(tmp_path / "log")],
             env={"PYTHONPATH": f"{tmp_path}:{PROGRAM}"}, capture_output=True, text=True, check=False,
         )  # fmt: skip
         log.setblocking(False)
         line = log.recv(10_000).decode()
-    assert done.returncode == 1
+    assert result.returncode == 1
     assert "event=failed" in line
-    assert says in line
+    assert expected in line
     assert "s.secret" not in line
 
 
@@ -398,10 +398,10 @@ loop.Run.__init__ = nudged
 loop.Run.trigger_check = lambda self, *given: (print("handled"), nudge(self, *given))
 sys.exit(main(["--settings", sys.argv[1], "check", "--once"]))
 """
-    done = subprocess.run(
+    result = subprocess.run(
         [sys.executable, "-c", text, str(file)], env={"PYTHONPATH": PROGRAM}, capture_output=True, text=True, check=False
     )
-    assert (done.returncode, done.stdout) == (0, "handled\n")
+    assert (result.returncode, result.stdout) == (0, "handled\n")
 
 
 def test_expected_errors_give_no_traceback(tmp_path: Path, authority: servers.Authority) -> None:
@@ -411,8 +411,8 @@ def test_expected_errors_give_no_traceback(tmp_path: Path, authority: servers.Au
     with started(file, "--once") as alone:
         out, err = alone.communicate(timeout=PATIENT)
     assert (alone.returncode, "Traceback" in out + err) == (0, False)
-    for each in settings.state_dir.iterdir():
-        each.unlink()
+    for state_file in settings.state_dir.iterdir():
+        state_file.unlink()
     settings.state_dir.rmdir()
     with started(file, "--once") as homeless:
         out, err = homeless.communicate(timeout=PATIENT)

@@ -103,4 +103,4 @@ def test_requests_use_the_monotonic_clock(tmp_path: Path) -> None:
     move_requests.add(tmp_path, {NAME: "ifca"}, 60)
     content: dict[str, Any] = json.loads((tmp_path / move_requests.FILE).read_text())
     assert 0 <= content[NAME]["until"] - 60 - before < 5
-    assert [each.name for each in tmp_path.iterdir()] == [move_requests.FILE]
+    assert [path.name for path in tmp_path.iterdir()] == [move_requests.FILE]

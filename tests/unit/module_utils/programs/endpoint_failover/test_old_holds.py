@@ -18,7 +18,7 @@ NOW, HOUR, DAY = 1_800_000_000, 3600, 86400
 
 def alarms(**remembered) -> dict[str, str]:
     memory = Memory(cluster_offset=NOW, reads_bookings=True, **remembered)
-    return {each.key: each.text for each in downtimes.alarms([], SETTINGS, memory, 0.0)}
+    return {alarm.key: alarm.text for alarm in downtimes.alarms([], SETTINGS, memory, 0.0)}
 
 
 @pytest.mark.parametrize(

@@ -63,8 +63,8 @@ def patient(monkeypatch: pytest.MonkeyPatch) -> None:
 def site(*behaviours: Behaviour) -> Iterator[tuple[list[TcpServer], list[int]]]:
     """Start a site with a server for each generic name."""
     with ExitStack() as stack:
-        made = [stack.enter_context(TcpServer(each)) for each in behaviours]
-        yield made, [each.port for each in made]
+        site_servers = [stack.enter_context(TcpServer(behaviour)) for behaviour in behaviours]
+        yield site_servers, [each.port for each in site_servers]
 
 
 def look(directory: Path, authority: Authority, *ports: int, timeout: float = PATIENT) -> SiteProbe:
@@ -139,14 +139,14 @@ def test_a_standby_without_an_active_node_does_not_respond_to_the_write(
     tmp_path: Path, authority: Authority, certified: ssl.SSLContext
 ) -> None:
     cut_off = hanging(certified, vault(certified, health=STANDBY))
-    said = (ProbeStatus.WRITE_FAILED, "standby", "a write was not answered")
-    assert given_time(lambda timeout: outcome_of(tmp_path, authority, cut_off, timeout), said) == said
+    expected = (ProbeStatus.WRITE_FAILED, "standby", "a write was not answered")
+    assert given_time(lambda timeout: outcome_of(tmp_path, authority, cut_off, timeout), expected) == expected
 
 
 def test_a_hanging_site_is_a_site_fault(tmp_path: Path, authority: Authority, certified: ssl.SSLContext) -> None:
     hung = hanging(certified, servers.silent)
-    said = (ProbeStatus.SITE_FAULT, "", "no answer in time")
-    assert given_time(lambda timeout: outcome_of(tmp_path, authority, hung, timeout), said) == said
+    expected = (ProbeStatus.SITE_FAULT, "", "no answer in time")
+    assert given_time(lambda timeout: outcome_of(tmp_path, authority, hung, timeout), expected) == expected
 
 
 def test_a_response_that_is_too_slow_is_a_site_fault(
@@ -164,8 +164,8 @@ def test_a_stopped_process_and_a_closed_port_are_site_faults(tmp_path: Path, aut
 
     closed = look(tmp_path, authority, servers.free_port(["127.0.0.1"])).outcomes[NAME]
 
-    said = (ProbeStatus.SITE_FAULT, "TLS: no answer in time")
-    assert given_time(stopped, said) == said
+    expected = (ProbeStatus.SITE_FAULT, "TLS: no answer in time")
+    assert given_time(stopped, expected) == expected
     assert (closed.kind, closed.why) == (ProbeStatus.SITE_FAULT, "connection refused")
 
 
@@ -178,11 +178,11 @@ def test_one_write_is_enough_but_each_name_needs_its_certificate(
     only_first = authority.context(NAME)
     expired = authority.context(SECOND, left=datetime.timedelta(hours=-1))
     for second, why in ((only_first, SECOND), (expired, "certificate has expired")):
-        with site(vault(certified), vault(second)) as (made, ports):
+        with site(vault(certified), vault(second)) as (site_servers, ports):
             found = look(tmp_path, authority, *ports).outcomes
         assert (found[NAME].kind, found[SECOND].kind) == (ProbeStatus.OK, ProbeStatus.SITE_FAULT)
         assert why in found[SECOND].why
-        assert [request.method for server in made for request in server.requests] == ["PUT"]
+        assert [request.method for server in site_servers for request in server.requests] == ["PUT"]
 
 
 def test_the_second_name_serves_if_only_the_first_has_no_valid_certificate(

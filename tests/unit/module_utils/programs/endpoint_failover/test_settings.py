@@ -121,7 +121,7 @@ def test_an_invalid_settings_file_is_refused(tmp_path: Path, content: str | byte
 
 
 @pytest.mark.parametrize(
-    ("path", "value", "sentence"),
+    ("path", "value", "expected"),
     [
         ("observer", "cesnet", "observer is 'cesnet', and must be one of the sites ifca, iisas, infn."),
         ("observer", None, "observer is missing or empty."),
@@ -177,8 +177,8 @@ def test_an_invalid_settings_file_is_refused(tmp_path: Path, content: str | byte
         ("ca_file", "", "ca_file is missing or empty."),
     ],
 )
-def test_an_invalid_setting_is_refused(path: str, value: Any, sentence: str) -> None:
-    assert sentence in refused(changed(path, value))
+def test_an_invalid_setting_is_refused(path: str, value: Any, expected: str) -> None:
+    assert expected in refused(changed(path, value))
 
 
 def test_duplicate_names_are_refused() -> None:
@@ -206,7 +206,7 @@ def test_the_default_rules_are_valid() -> None:
     assert Rules().problems() == []
 
 
-@pytest.mark.parametrize("rule", [each.name for each in dataclasses.fields(Rules)])
+@pytest.mark.parametrize("rule", [field.name for field in dataclasses.fields(Rules)])
 @pytest.mark.parametrize("value", [0, -1, float("nan"), float("inf")])
 def test_a_rule_must_be_greater_than_zero(rule: str, value: float) -> None:
     found = with_rule(rule, value).problems()
@@ -259,4 +259,4 @@ def test_the_documentation_lists_all_rules_with_their_defaults() -> None:
         if rule.strip(" `") in Rules.__slots__ and value[0].isdigit()
     }
 
-    assert documented == {each.name: each.default for each in dataclasses.fields(Rules)}
+    assert documented == {field.name: field.default for field in dataclasses.fields(Rules)}

@@ -89,7 +89,7 @@ def stored(directory: Path) -> Path:
 
 
 def test_the_example_sets_all_fields() -> None:
-    same = {each.name for each in fields(Memory) if getattr(MEMORY, each.name) == getattr(Memory(), each.name)}
+    same = {field.name for field in fields(Memory) if getattr(MEMORY, field.name) == getattr(Memory(), field.name)}
     assert same == {"served_at", "fenced_at"}
 
 

@@ -52,7 +52,7 @@ def stopped_clock(monkeypatch: pytest.MonkeyPatch) -> None:
 def well(**changes: Any) -> Memory:
     """Return the memory of a checker without alarms. Both names are at infn."""
     now = time.monotonic()
-    made = Memory(
+    memory = Memory(
         scores={name: {site: Score(oks=9, serving=True, since=now - 7200) for site in SITES} for name in (NAME, SECOND)},
         places={name: Place("infn", ("infn",)) for name in (NAME, SECOND)},
         views={site: WatchedKey(View(), 7, now - 1, now - 1, now - 1) for site in ("infn", "ifca")},
@@ -61,7 +61,7 @@ def well(**changes: Any) -> Memory:
         checked_at=now - 1,
         cluster_offset=EPOCH - now,
     )
-    return replace(made, **changes)
+    return replace(memory, **changes)
 
 
 def answers(first: str = "127.0.0.12", second: str = "") -> dict[str, tuple[DnsAnswer, ...]]:
@@ -256,7 +256,7 @@ def test_metrics_are_complete_and_readable(settings: Settings, tmp_path: Path) -
     assert values[f'{prefix}dns_server_answers{{name="{NAME}",server="ns2"}}'] == "0"
     assert (values[f'{prefix}site_held{{site="ifca"}}'], values[f"{prefix}alarms"]) == ("1", "1")
     assert abs(float(values[f"{prefix}last_check_timestamp_seconds"]) - time.time()) < 60
-    assert (file.stat().st_mode & 0o777, [each.name for each in file.parent.iterdir()]) == (0o644, [file.name])
+    assert (file.stat().st_mode & 0o777, [path.name for path in file.parent.iterdir()]) == (0o644, [file.name])
 
 
 def test_each_metric_has_one_help_line(settings: Settings) -> None:

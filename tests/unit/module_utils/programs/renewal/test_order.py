@@ -17,11 +17,11 @@ DAY = 86_400
 def pair(directory: Path, *, days_left: int, days_old: int = 0) -> tls_rollback.Pair:
     """Write a certificate that has been valid for 100 days."""
     directory.mkdir()
-    made = tls_rollback.pair(directory / "server.crt")
-    for file, text in zip((made.certificate, made.key), ROOT.issue(days=days_left), strict=True):
+    pair = tls_rollback.pair(directory / "server.crt")
+    for file, text in zip((pair.certificate, pair.key), ROOT.issue(days=days_left), strict=True):
         file.write_text(text)
         os.utime(file, (0, NOW.timestamp() - days_old * DAY))
-    return made
+    return pair
 
 
 @pytest.mark.parametrize(("days_left", "due"), [(51, False), (49, True), (-1, True)])

@@ -162,7 +162,7 @@ class Invariants:
         state = (
             *(truth.now for truth in (*self._sees.values(), *self._alive.values())),
             *((site, hold, service.is_held(site)) for site, hold in service.holds.items()),  # a hold can expire
-            *((each, self._is_booked(service, each.site)) for each in service.bookings),
+            *((booking, self._is_booked(service, booking.site)) for booking in service.bookings),
             service.primary.state,
             service.secondary.state,
             service.dyndns,

@@ -128,8 +128,12 @@ def _no_lease(s: decide.Situation, target: str, why: str, lease: Any, alarms: An
 def _believes(s: decide.Situation) -> Decision:
     """Trust the DynDNS server: assume that the last update took effect, and ignore DNS."""
     lease = s.lease.value if s.lease is not None else None
-    said = s.memory.target if s.memory.sent_at is not None else lease.target if lease and lease.phase is Phase.DONE else ""
-    return _decide(replace(s, place=replace(s.place, primary=said, places=(said,))) if said else s)
+    assumed_target = (
+        s.memory.target if s.memory.sent_at is not None else lease.target if lease and lease.phase is Phase.DONE else ""
+    )
+    return _decide(
+        replace(s, place=replace(s.place, primary=assumed_target, places=(assumed_target,))) if assumed_target else s
+    )
 
 
 def _impatient(memory: Any, reply: Any, now: float, account: str) -> Any:

@@ -110,9 +110,9 @@ def test_each_mutant_breaks_its_invariant(mutant: mutants.Mutant) -> None:
 
 
 def test_each_invariant_has_a_mutant() -> None:
-    known = {value for name, value in vars(invariants).items() if name.isupper() and isinstance(value, str)}
+    invariant_names = {value for name, value in vars(invariants).items() if name.isupper() and isinstance(value, str)}
 
-    assert known == {mutant.breaks for mutant in mutants.MUTANTS}
+    assert invariant_names == {mutant.breaks for mutant in mutants.MUTANTS}
 
 
 # --- faults that the simulation has found --------------------------------------------------------------------------------

@@ -26,9 +26,9 @@ from ansible_collections.egi.secrets.plugins.module_utils.programs.endpoint_fail
 
 @pytest.fixture
 def service() -> SimulatedService:
-    made = SimulatedService.make(default_settings(), random.Random(1), mock.Mock(), "infn")  # noqa: S311
-    made.leader = "iisas"
-    return made
+    service = SimulatedService.make(default_settings(), random.Random(1), mock.Mock(), "infn")  # noqa: S311
+    service.leader = "iisas"
+    return service
 
 
 @pytest.mark.parametrize("names", [1, 2])
@@ -119,7 +119,7 @@ def test_the_command_prints_what_happens_and_draws_it(tmp_path, capsys):
 
 
 @pytest.mark.parametrize(
-    ("options", "fault", "words"),
+    ("options", "fault", "expected"),
     [
         (["--set", "fal=2"], {}, "RULE=VALUE"),
         (["--set", "interval=nan"], {}, "RULE=VALUE"),
@@ -130,8 +130,8 @@ def test_the_command_prints_what_happens_and_draws_it(tmp_path, capsys):
         ([], {"at": -1}, "must be 0 or more seconds"),
     ],
 )
-def test_the_command_names_wrong_input(options, fault, words, tmp_path, capsys):
+def test_the_command_names_wrong_input(options, fault, expected, tmp_path, capsys):
     (tmp_path / "faults.json").write_text(json.dumps([{"at": 1, "what": "server", "who": "infn", "to": "dead"} | fault]))
 
     assert main(["simulate", "--default-rules", "--history", str(tmp_path / "faults.json"), *options]) == 1
-    assert words in capsys.readouterr().err
+    assert expected in capsys.readouterr().err

@@ -109,7 +109,7 @@ def test_a_wrong_secret_is_an_alarm_of_all_checkers_until_it_is_corrected():
     service.dyndns = "refuses"
     service.run(1500)
     assert len(service.monitor.trials) == 1
-    assert ["A test update failed: badauth" in each for each in alarms(service)] == [True] * 3
+    assert ["A test update failed: badauth" in alarm for alarm in alarms(service)] == [True] * 3
     checker = service.processes["infn"].checker
     lines = set(metrics.lines(checker.settings, checker.memory, {}))
     assert {f'endpoint_failover_dyndns_problem{{name="{NAME}"}} 1', "endpoint_failover_alarms 0"} <= lines
