@@ -548,13 +548,13 @@
 - fault: A kept login is sent to another service
   promise: docs/client.md, "only to the service that issued it"
   file: files/client/egi_secrets_client/base/cached_logins.py
-  old: each.service == url.lower() and
+  old: login.service == url.lower() and
   new: ""
   test: tests/integration/fedcloud_client/test_logins.py::test_a_cached_token_is_sent_to_no_other_service
 - fault: A locker outlives the kept login that created it, and ends early
   promise: docs/client.md, Lockers
   file: files/client/egi_secrets_client/commands/lockers.py
-  old: if wanted <= left or
+  old: if wanted <= remaining or
   new: if wanted or
   test: tests/integration/fedcloud_client/test_logins.py::test_a_locker_cannot_outlive_its_login_and_logout_counts_the_deleted_lockers
 - fault: A secret sets PATH for the command of `run`

@@ -62,12 +62,12 @@ def _fail(text: str) -> NoReturn:
 
     os.umask(0o077)
     with suppress(Exception):  # a log that cannot be written must not hide the error
-        where = {name: setting(name) for name in ("log_file", "log_level")}
-        Path(where["log_file"]).parent.mkdir(parents=True, exist_ok=True)
+        log_settings = {name: setting(name) for name in ("log_file", "log_level")}
+        Path(log_settings["log_file"]).parent.mkdir(parents=True, exist_ok=True)
         if Path(setting("log_config_file")).is_file():
-            logging.config.fileConfig(setting("log_config_file"), defaults=where)
+            logging.config.fileConfig(setting("log_config_file"), defaults=log_settings)
         else:
-            logging.basicConfig(filename=where["log_file"], level=where["log_level"].upper())
+            logging.basicConfig(filename=log_settings["log_file"], level=log_settings["log_level"].upper())
         logging.raiseExceptions = False
         logging.getLogger("fedcloudclient").error(text)
     sys.exit(f"Error: {text}")

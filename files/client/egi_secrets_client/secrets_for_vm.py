@@ -107,8 +107,8 @@ def content(path: str) -> str:
 def certificates(path: str) -> str:
     """Return the certificates in a file of PEM or DER as PEM, without the text around them."""
     data = read(path)
-    found = CERTIFICATE.findall(decoded(data, "replace")) or [ssl.DER_cert_to_PEM_cert(data)]
-    pem = "".join(re.sub(r"\s*\n\s*", "\n", each.strip()) + "\n" for each in found)
+    blocks = CERTIFICATE.findall(decoded(data, "replace")) or [ssl.DER_cert_to_PEM_cert(data)]
+    pem = "".join(re.sub(r"\s*\n\s*", "\n", block.strip()) + "\n" for block in blocks)
     try:
         ssl.create_default_context(cadata=pem)
     except (ssl.SSLError, TypeError) as error:
@@ -166,7 +166,7 @@ def run(service: Service, options: argparse.Namespace) -> None:
         print(log_in_with_code(service, options.login))
         return
     if options.wait:
-        opened = [wait_until_opened(service, *found) for found in TOKEN.findall(options.wait)]
+        opened = [wait_until_opened(service, *match) for match in TOKEN.findall(options.wait)]
         sys.exit(not all(opened))
     # All checks come before the first token, because the operators get an alert for one that nobody opens.
     check_size(service, options)

@@ -35,8 +35,8 @@ def fix_user_id(auth: ModuleType) -> None:
 
     @wraps(original)
     def get_user_id(self: object) -> str | None:
-        found: str | None = original(self)
-        return getattr(self, "user_id", None) if found is None else found
+        user_id: str | None = original(self)
+        return getattr(self, "user_id", None) if user_id is None else user_id
 
     auth.OIDCToken.get_user_id = get_user_id
 
@@ -168,10 +168,10 @@ def add_vo_option(secret: ModuleType) -> None:
         return command
 
     for name in ("get", "list", "put", "delete"):
-        found = secret.secret.commands[name]
-        if all(parameter.name != "vo" for parameter in found.params):
-            found.params.append(click.Option(["--vo"], help="Use the folder of this VO, with the login in VAULT_TOKEN"))
-            found.callback = with_vo(found.callback)
+        subcommand = secret.secret.commands[name]
+        if all(parameter.name != "vo" for parameter in subcommand.params):
+            subcommand.params.append(click.Option(["--vo"], help="Use the folder of this VO, with the login in VAULT_TOKEN"))
+            subcommand.callback = with_vo(subcommand.callback)
 
 
 def add_nodes(vault_auth: ModuleType) -> None:

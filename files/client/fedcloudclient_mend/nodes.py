@@ -19,9 +19,9 @@ import requests
 from requests.adapters import BaseAdapter, HTTPAdapter
 from urllib3.exceptions import MaxRetryError
 
-HEAD_START = 0.5  # s in which only the last working address is tried
-PATIENCE = 15  # s to find a working address; longer than an election
-TIMEOUT = 30  # s for a request that has no limit of its own, as those for lockers
+HEAD_START = 0.5  # seconds in which only the last working address is tried
+PATIENCE = 15  # seconds to find a working address; longer than an election
+TIMEOUT = 30  # seconds, for requests without a timeout of their own, such as those for lockers
 
 
 class Nodes(HTTPAdapter):
@@ -60,7 +60,7 @@ class Nodes(HTTPAdapter):
                 return response
             problem = "the active node did not respond"
         except requests.RequestException as error:
-            if error.args and isinstance(error.args[0], MaxRetryError):  # while it connected
+            if error.args and isinstance(error.args[0], MaxRetryError):  # the connection failed, so nothing was sent
                 raise self.error(f"{self.addresses[0]}: {error}") from None
             problem = str(error)
         raise self.error(f"{self.addresses[0]}: {problem}. The request may have been carried out, and was not sent again")
@@ -79,20 +79,20 @@ class Nodes(HTTPAdapter):
         """Move a working address to the front. Ping the last working one first, then all each second."""
         responses: queue.Queue[tuple[str, int | Exception]] = queue.Queue()
         results: dict[str, int | Exception] = {}
-        for asked, seconds in [(self.addresses[:1], HEAD_START), *[(self.addresses, 1.0)] * PATIENCE]:
-            for address in asked:  # no ping waits for another: a resolver, a host or a forwarded request can hang
+        for targets, seconds in [(self.addresses[:1], HEAD_START), *[(self.addresses, 1.0)] * PATIENCE]:
+            for address in targets:  # no ping waits for another: a resolver, a host or a forwarded request can hang
                 threading.Thread(target=self.ping, args=(address, options, responses), daemon=True).start()
-            end = time.monotonic() + seconds
+            deadline = time.monotonic() + seconds
             with suppress(queue.Empty):
                 while True:
-                    found, result = responses.get(timeout=max(0, end - time.monotonic()))
+                    responder, result = responses.get(timeout=max(0, deadline - time.monotonic()))
                     if isinstance(result, int) and HTTPStatus.BAD_REQUEST <= result < HTTPStatus.INTERNAL_SERVER_ERROR:
-                        self.addresses.sort(key=found.__ne__)
+                        self.addresses.sort(key=responder.__ne__)
                         return
-                    results[found] = result
-            if results.keys() == set(self.addresses) and not any(isinstance(each, int) for each in results.values()):
-                break  # no server is there, so no election can help
-        details = "; ".join(f"{each}: {results.get(each, 'no response')}" for each in self.addresses)
+                    results[responder] = result
+            if results.keys() == set(self.addresses) and not any(isinstance(outcome, int) for outcome in results.values()):
+                break  # no server is reachable, so waiting for an election is pointless
+        details = "; ".join(f"{url}: {results.get(url, 'no response')}" for url in self.addresses)
         raise self.error(f"{self.url}: no node is available ({details})")
 
 
@@ -103,11 +103,11 @@ def use(endpoint: str, error: type[Exception]) -> None:
         endpoint: address of the service in the client's settings.
         error: class of the client's errors.
     """
-    given, url = os.environ.get("EGI_SECRETS_NODES", "").strip().lower(), endpoint.rstrip("/").lower()
-    one = "https://[a-z0-9.-]+(:[0-9]{1,5})?"
-    valid = not given or re.fullmatch(f"{one}={one}(,{one})*", given)
-    service, _, nodes = given.partition("=")
-    if not re.fullmatch(one, url):
+    value, url = os.environ.get("EGI_SECRETS_NODES", "").strip().lower(), endpoint.rstrip("/").lower()
+    url_pattern = "https://[a-z0-9.-]+(:[0-9]{1,5})?"
+    valid = not value or re.fullmatch(f"{url_pattern}={url_pattern}(,{url_pattern})*", value)
+    service, _, nodes = value.partition("=")
+    if not re.fullmatch(url_pattern, url):
         return
     adapter = Nodes(url, nodes.split(",") if service == url else [], error)
     original, prefix = requests.Session.get_adapter, f"{url}/"

@@ -36,12 +36,12 @@ def is_service_of_fedcloud(url: str) -> bool:
     return False
 
 
-def _as_url(given: str, source: str) -> str:
+def _as_url(address: str, source: str) -> str:
     """Return the URL of the service. The setting `source` may lack https://, or be the URL of the web UI."""
-    given = given or DEFAULT_SERVICE
+    address = address or DEFAULT_SERVICE
     with suppress(ValueError):
-        parts = urlsplit(given if "://" in given else f"https://{given}")
-        if parts.scheme in ("https", "http") and parts.hostname and parts.port != 0 and re.fullmatch("[!-?A-~]+", given):
+        parts = urlsplit(address if "://" in address else f"https://{address}")
+        if parts.scheme in ("https", "http") and parts.hostname and parts.port != 0 and re.fullmatch("[!-?A-~]+", address):
             parts.hostname.encode("idna")
             return f"{parts.scheme}://{parts.netloc}{re.sub('/(ui|v1)(/.*)?$', '', parts.path).rstrip('/')}"
     raise ProblemError(f"{source} is not a valid URL. Example: {DEFAULT_SERVICE}")
@@ -49,9 +49,9 @@ def _as_url(given: str, source: str) -> str:
 
 def nodes_of(url: str) -> list[str]:
     """Return the addresses of the nodes of a service. Nodes that are listed for another URL are ignored."""
-    given = os.environ.get("EGI_SECRETS_NODES", DEFAULT_NODES).strip().lower()
-    one = "https://[a-z0-9.-]+(:[0-9]{1,5})?"
-    if given and not re.fullmatch(f"{one}={one}(,{one})*", given):
+    value = os.environ.get("EGI_SECRETS_NODES", DEFAULT_NODES).strip().lower()
+    url_pattern = "https://[a-z0-9.-]+(:[0-9]{1,5})?"
+    if value and not re.fullmatch(f"{url_pattern}={url_pattern}(,{url_pattern})*", value):
         raise ProblemError("EGI_SECRETS_NODES is not valid. Use the form https://NAME:8200=https://NODE:8200,https://…")
-    service, _, nodes = given.partition("=")
+    service, _, nodes = value.partition("=")
     return nodes.split(",") if service == url.lower() else []

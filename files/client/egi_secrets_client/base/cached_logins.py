@@ -34,32 +34,34 @@ class CachedLogin(NamedTuple):
 
 def cached_logins() -> list[CachedLogin]:
     """Return the logins that `fedcloud secret login` has cached, including expired ones. The newest is first."""
-    found = []
+    logins = []
     for file in sorted(LOGINS.glob("*.jsonl") if os.access(LOGINS, os.R_OK) else (), reverse=True):
         with suppress(OSError, ValueError, KeyError, TypeError):  # ignore a damaged file
             first, *lockers = file.read_text(encoding="ascii").splitlines()
             login = json.loads(first)
             texts = [str(login[name]) for name in ("service", "vo", "subject", "token")]
             if re.fullmatch("[!-~]+", texts[3]):
-                found.append(
+                logins.append(
                     CachedLogin(file, texts[0], texts[1], texts[2], texts[3], float(login["until"]), [*map(float, lockers)])
                 )
-    return found
+    return logins
 
 
 def cached_login(url: str, vo: str) -> CachedLogin | None:
     """Return the newest login that the service at `url` has issued for a VO. Without a VO, any of its logins matches."""
-    found = [
-        each for each in cached_logins() if each.service == url.lower() and vo in ("", each.vo.removesuffix(".writers"))
+    matching = [
+        login for login in cached_logins() if login.service == url.lower() and vo in ("", login.vo.removesuffix(".writers"))
     ]
-    if not found:
+    if not matching:
         return None
-    cached = next((each for each in found if each.until > time.time()), found[0])
-    again = f"fedcloud secret login --vo {cached.vo}" if vo else "fedcloud secret login"
+    cached = next((login for login in matching if login.until > time.time()), matching[0])
+    login_command = f"fedcloud secret login --vo {cached.vo}" if vo else "fedcloud secret login"
     if cached.until <= time.time():
-        raise ProblemError(f"Your cached token expired at {format_time(cached.until)}. Run: {again}")
+        raise ProblemError(f"Your cached token expired at {format_time(cached.until)}. Run: {login_command}")
     if not is_private(cached.file):
-        raise ProblemError(f"Another user can read your cached token in {cached.file}. Run: fedcloud secret logout; {again}")
+        raise ProblemError(
+            f"Another user can read your cached token in {cached.file}. Run: fedcloud secret logout; {login_command}"
+        )
     return cached
 
 

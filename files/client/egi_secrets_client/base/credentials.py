@@ -40,16 +40,16 @@ def credential(variable: str) -> str:
 
 def _option_or_setting(options: Options, name: str) -> str:
     """Return the value of an option, or else of the setting with its name. An empty option turns the setting off."""
-    given = options.get(name)
-    return setting(name) if given is None else given
+    value = options.get(name)
+    return setting(name) if value is None else value
 
 
 def given_token(options: Options, name: str) -> str:
     """Return the token in an option or a setting. Empty if there is none."""
-    given = _option_or_setting(options, name)
-    if given and not clean(given):  # falling back to other credentials could select another folder
+    value = _option_or_setting(options, name)
+    if value and not clean(value):  # falling back to other credentials could select another folder
         raise ProblemError(f"The {name.replace('_', ' ')} is blank. Set it again, or unset it")
-    return clean(given)
+    return clean(value)
 
 
 def find_access_token(options: Options) -> str:

@@ -12,8 +12,8 @@ DURATION_HELP = "is not a duration between 1s and 1y. Examples: 90s, 2h30m, 1d"
 
 def seconds_in(text: str) -> int | None:
     """Return the seconds of a duration such as 90s, 2h30m or 1d, or None. A number alone counts seconds."""
-    given = text.strip() + "s" * text.strip().isdecimal()
-    seconds = sum(float(amount) * UNITS[name] for amount, name in DURATION.findall(given))
-    if DURATION.sub("", given) or not 1 <= seconds <= UNITS["y"]:
+    with_unit = text.strip() + "s" * text.strip().isdecimal()
+    seconds = sum(float(amount) * UNITS[name] for amount, name in DURATION.findall(with_unit))
+    if DURATION.sub("", with_unit) or not 1 <= seconds <= UNITS["y"]:
         return None
     return math.ceil(round(seconds, 3))

@@ -27,7 +27,7 @@ class Login(NamedTuple):
     """A token of the service.
 
     Attributes:
-        service: where it is valid.
+        service: the service at which the token is valid.
         token: the token.
         subject: the name of its user's folder, if it is known without a request.
         is_locker: it is a locker. Each request is one of its uses.
@@ -61,7 +61,7 @@ def login_for_folder(service: Service, options: Options) -> Login:
 
 
 def writers_advice(vo: str) -> str:
-    """Return what to do if the user has given the role of a VO's writers in place of the VO. Otherwise return nothing."""
+    """Return advice if --vo names a VO's writers role instead of the VO; otherwise an empty string."""
     name = vo.removesuffix(".writers")
     return "" if name == vo else f"Only `login` takes --vo {vo}. For the folder, write: --vo {name}"
 
@@ -89,23 +89,23 @@ def login_for_vm(service: Service, vo: str) -> Login:
     login = _from_settings(service, options, vo) if is_service_of_fedcloud(service.url) else None
     if login := login or _from_cache(service, options, vo, ("FEDCLOUD_LOCKER_TOKEN", "VAULT_TOKEN", "VAULT_ROLE_ID")):
         return login
-    member = f". For the VO, run: {LOG_IN.format(role=vo)}" if vo else ", or run: fedcloud secret login"
-    raise ProblemError(f"No login found. Set OIDC_ACCESS_TOKEN, VAULT_TOKEN or FEDCLOUD_LOCKER_TOKEN{member}")
+    advice = f". For the VO, run: {LOG_IN.format(role=vo)}" if vo else ", or run: fedcloud secret login"
+    raise ProblemError(f"No login found. Set OIDC_ACCESS_TOKEN, VAULT_TOKEN or FEDCLOUD_LOCKER_TOKEN{advice}")
 
 
 def _from_vm_variable(service: Service, variable: str, vo: str) -> Login:
-    given = credential(variable)
+    value = credential(variable)
     for name in TOKEN_SETTINGS:
-        if clean(setting(name)) not in ("", given, clean(os.environ.get("OIDC_ACCESS_TOKEN", ""))):
+        if clean(setting(name)) not in ("", value, clean(os.environ.get("OIDC_ACCESS_TOKEN", ""))):
             warn(f"This command uses {variable}. It ignores the token in FEDCLOUD_{name.upper()} or config.yaml")
     if variable == "VAULT_TOKEN":
-        return Login(service, given)
+        return Login(service, value)
     if variable == "VAULT_ROLE_ID":
-        body = {"role_id": given, "secret_id": credential("VAULT_SECRET_ID")}
+        body = {"role_id": value, "secret_id": credential("VAULT_SECRET_ID")}
         login = _log_in(service, "approle", body, {"": "Ask the operators of the service for a new secret ID"})
         return login._replace(is_orchestrator=True)
     missing = f"Access tokens of EGI Check-in do not list your VOs. Run: {LOG_IN}"
-    return _log_in(service, "jwt", {"jwt": given, "role": vo}, {**CAUSES, "is missing": missing})
+    return _log_in(service, "jwt", {"jwt": value, "role": vo}, {**CAUSES, "is missing": missing})
 
 
 def _from_settings(service: Service, options: Options, vo: str) -> Login | None:
@@ -128,7 +128,7 @@ def _from_cache(service: Service, options: Options, vo: str, own_variables: tupl
     for variable in sorted({*own_variables, "FEDCLOUD_VAULT_TOKEN", "VAULT_TOKEN" if vo else "FEDCLOUD_MYTOKEN"}):
         if os.environ.get(variable) == "" and options.get(variable.removeprefix("FEDCLOUD_").lower()) is None:
             warn(f"{variable} is empty, so this command uses the cached token of {cached.subject}")
-    service.unlimited.add(cached.token)  # the roles of auth/vo set no limit
+    service.unlimited.add(cached.token)  # tokens from auth/vo have unlimited uses
     return Login(service, cached.token, cached.subject, cached=cached)
 
 
@@ -167,6 +167,6 @@ def subject_of(login: Login) -> str:
         if login.service.is_suspended(login.token):
             raise ProblemError(SUSPENDED) from None
         raise ProblemError("The token is not valid, has expired or was revoked. Log in again") from None
-    if subject := str(info.get("display_name")).partition("-")[2]:  # after the name of the auth method
+    if subject := str(info.get("display_name")).partition("-")[2]:  # the display name is <auth method>-<subject>
         return subject
     raise ProblemError("The token belongs to no user, so it has no folder. For a locker, set FEDCLOUD_LOCKER_TOKEN")

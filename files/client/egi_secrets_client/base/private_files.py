@@ -11,7 +11,7 @@ from typing import IO
 
 @contextmanager
 def private_file(name: str) -> Iterator[IO[bytes]]:
-    """Open a new file of mode 0600. It replaces the file `name` when all is written; after an error, that is unchanged."""
+    """Write a file atomically, with mode 0600. After an error, an existing file `name` is unchanged."""
     import tempfile
 
     target = Path(name).resolve()

@@ -21,7 +21,7 @@ from .values import as_json, from_json
 CA_VARIABLES = ("VAULT_CACERT", "VAULT_CAPATH", "REQUESTS_CA_BUNDLE", "CURL_CA_BUNDLE")  # the first that is set counts
 MAX_REQUEST = 1 << 20  # bytes
 TOO_LARGE = "The secret is too large. The limit is 1 MiB, or 750 kB for a binary file"
-REVOKE_WAIT = 5  # s that a finished command waits for the revocation of its logins
+REVOKE_WAIT = 5  # seconds that a finished command waits for the revocation of its tokens
 RATE_LIMITED = "Too many requests come from your IP address. Start fewer commands at once, or try again later"
 LOCKER_QUOTA = "Its owner may also have exceeded their quota for lockers"  # checking would spend a use
 SUSPENDED = (
@@ -98,7 +98,7 @@ class Service:
 
     Args:
         url: its address.
-        context: has the trusted CAs. Default: those of `tls_context`.
+        context: the TLS context with the trusted CAs. Default: the result of `tls_context`.
         ca_advice: what the user should do if the CA is not in `context`.
 
     Attributes:

@@ -28,10 +28,10 @@ DEFAULT_SETTINGS = {
 
 
 def from_environment() -> dict[str, str]:
-    """Return the settings that variables give."""
-    found = {"oidc_access_token": os.environ["OIDC_ACCESS_TOKEN"]} if "OIDC_ACCESS_TOKEN" in os.environ else {}
-    ours = {name: value for name, value in os.environ.items() if name.startswith("FEDCLOUD_")}
-    return found | {name.removeprefix("FEDCLOUD_").lower(): value for name, value in ours.items()}
+    """Return the settings from the environment variables."""
+    fallback = {"oidc_access_token": os.environ["OIDC_ACCESS_TOKEN"]} if "OIDC_ACCESS_TOKEN" in os.environ else {}
+    prefixed = {name: value for name, value in os.environ.items() if name.startswith("FEDCLOUD_")}
+    return fallback | {name.removeprefix("FEDCLOUD_").lower(): value for name, value in prefixed.items()}
 
 
 def _config_file() -> Path:

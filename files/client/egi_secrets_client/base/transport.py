@@ -17,10 +17,10 @@ from urllib.parse import quote, urlsplit
 from .proxies import Proxy, ProxyError, proxy_for
 from .version import VERSION
 
-HEAD_START = 0.5  # s in which only the last working address is tried
-PATIENCE = 15  # s to find a working address; longer than an election
-TIMEOUT = 30  # s of silence that end a request
-RATE_LIMIT_PAUSES = (0.5, 1, 1, 2, 2, 4, 4, 4)  # s; each is multiplied by a random factor between 0.5 and 1.5
+HEAD_START = 0.5  # seconds in which only the last working address is tried
+PATIENCE = 15  # seconds to find a working address; longer than an election
+TIMEOUT = 30  # seconds without data after which a request fails
+RATE_LIMIT_PAUSES = (0.5, 1, 1, 2, 2, 4, 4, 4)  # seconds; each is multiplied by a random factor of 0.5 to 1.5
 UNKNOWN_CA = (2, 18, 19, 20, 21)  # OpenSSL's codes for a certificate without a trusted issuer
 
 
@@ -114,7 +114,7 @@ class Route:
     Args:
         url: address of the service.
         nodes: addresses of its nodes. They must have a certificate for the name in `url`.
-        context: has the trusted CAs. It cannot be used for other hosts afterwards.
+        context: the TLS context with the trusted CAs. It cannot be used for other hosts afterwards.
     """
 
     def __init__(self, url: str, nodes: list[str], context: ssl.SSLContext) -> None:
@@ -185,21 +185,21 @@ class Route:
 
         attempts, seconds = [(current, first)], HEAD_START
         for _ in range(1 + PATIENCE):
-            for arguments in attempts:  # none waits for another: a resolver, a host or a forwarded request can hang
+            for arguments in attempts:  # in parallel, because a resolver, a host or a forwarded request can hang
                 threading.Thread(target=attempt, args=arguments, daemon=True).start()
             with suppress(queue.Empty):
-                found = served.get(timeout=seconds)
-                self._addresses.sort(key=found.connection.url.__ne__)
-                return found
-            seen = [problems.get(url) for url in self._addresses]
-            if seconds != HEAD_START and all(isinstance(each, Exception) for each in seen):
-                break  # no server is there, so no election can help
+                winner = served.get(timeout=seconds)
+                self._addresses.sort(key=winner.connection.url.__ne__)
+                return winner
+            failures = [problems.get(url) for url in self._addresses]
+            if seconds != HEAD_START and all(isinstance(failure, Exception) for failure in failures):
+                break  # no server is reachable, so waiting for an election is pointless
             attempts, seconds = [(Connection(url, self._context), PING) for url in self._addresses], 1.0
-        untrusted = next(filter(has_unknown_ca, seen), None)
-        if isinstance(untrusted, Exception) and not any(isinstance(each, str) for each in seen):
+        untrusted = next(filter(has_unknown_ca, failures), None)
+        if isinstance(untrusted, Exception) and not any(isinstance(failure, str) for failure in failures):
             raise untrusted  # one cause for all nodes
-        if all(isinstance(each, ProxyError) for each in seen):
-            raise ProxyError(str(seen[0]))
+        if all(isinstance(failure, ProxyError) for failure in failures):
+            raise ProxyError(str(failures[0]))
         through = f" through the proxy {current.proxy.address}" if current.proxy else ""
-        details = "; ".join(f"{url}: {problem or 'no response'}" for url, problem in zip(self._addresses, seen))
+        details = "; ".join(f"{url}: {problem or 'no response'}" for url, problem in zip(self._addresses, failures))
         raise OSError(f"no node is available{through} ({details})")

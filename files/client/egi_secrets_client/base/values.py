@@ -34,7 +34,7 @@ def as_json(value: object) -> str:
     if isinstance(value, list):
         return f"[{', '.join(map(as_json, value))}]"
     if isinstance(value, dict):
-        return "{" + ", ".join(f"{json.dumps(key)}: {as_json(each)}" for key, each in value.items()) + "}"
+        return "{" + ", ".join(f"{json.dumps(key)}: {as_json(item)}" for key, item in value.items()) + "}"
     return value.decode() if isinstance(value, bytes) else json.dumps(value)
 
 
@@ -49,10 +49,10 @@ def indented(value: object, margin: str = "\n") -> str:
     if isinstance(value, dict) and value:
         return (
             "{"
-            + ",".join(f"{inner}{json.dumps(key)}: {indented(each, inner)}" for key, each in value.items())
+            + ",".join(f"{inner}{json.dumps(key)}: {indented(item, inner)}" for key, item in value.items())
             + margin
             + "}"
         )
     if isinstance(value, list) and value:
-        return "[" + ",".join(inner + indented(each, inner) for each in value) + margin + "]"
+        return "[" + ",".join(inner + indented(item, inner) for item in value) + margin + "]"
     return as_json(value)

@@ -62,26 +62,26 @@ def _why_missing() -> str:
 
 
 def _prepare() -> None:
-    given = os.environ
-    address = given.get("VAULT_ADDR", "").strip() or DEFAULT_SERVICE
+    environment = os.environ
+    address = environment.get("VAULT_ADDR", "").strip() or DEFAULT_SERVICE
     defaults = {
         "FEDCLOUD_VAULT_ENDPOINT": address if "://" in address else f"https://{address}",
-        "FEDCLOUD_OIDC_ACCESS_TOKEN": given.get("OIDC_ACCESS_TOKEN"),
+        "FEDCLOUD_OIDC_ACCESS_TOKEN": environment.get("OIDC_ACCESS_TOKEN"),
         "FEDCLOUD_LOG_LEVEL": DEFAULT_SETTINGS["log_level"],
-        "REQUESTS_CA_BUNDLE": given.get("CURL_CA_BUNDLE") or ssl.get_default_verify_paths().cafile,
+        "REQUESTS_CA_BUNDLE": environment.get("CURL_CA_BUNDLE") or ssl.get_default_verify_paths().cafile,
     }
-    given.update({name: value for name, value in defaults.items() if value and name not in given})
+    environment.update({name: value for name, value in defaults.items() if value and name not in environment})
     # With a line end from its file, the client would print the token in an error message.
     tokens = [f"FEDCLOUD_{name.upper()}" for name in TOKEN_SETTINGS]
-    given.update({name: re.sub("[^!-~]", "", given[name]) for name in tokens if name in given})
-    # `openstack` is installed beside this package, where no shell looks. The user's own one comes first.
-    given["PATH"] = os.pathsep.join([given.get("PATH") or os.defpath, sysconfig.get_path("scripts")])
-    if sys.flags.isolated:  # then `openstack` must ignore it too
-        given.pop("PYTHONPATH", None)
+    environment.update({name: re.sub("[^!-~]", "", environment[name]) for name in tokens if name in environment})
+    # `openstack` is installed beside this package, which is not on the PATH. A copy on the user's PATH takes precedence.
+    environment["PATH"] = os.pathsep.join([environment.get("PATH") or os.defpath, sysconfig.get_path("scripts")])
+    if sys.flags.isolated:  # Python ignores PYTHONPATH here, so `openstack` must ignore it too
+        environment.pop("PYTHONPATH", None)
     os.umask(0o077)  # for the client's log and settings
     try:
         log = Path(setting("log_file"))
         log.parent.mkdir(parents=True, exist_ok=True)
         log.open("a").close()
     except OSError:  # the client would end with a traceback, for example in a read-only home
-        import_module("fedcloudclient.conf").CONF["log_file"] = given["FEDCLOUD_LOG_FILE"] = os.devnull
+        import_module("fedcloudclient.conf").CONF["log_file"] = environment["FEDCLOUD_LOG_FILE"] = os.devnull

@@ -22,7 +22,7 @@ from ..store import refusals
 from ..store.lockers import DAY, new_locker
 from .options import access_token_options, connect, format_option
 
-MARGIN = 5  # s that may pass between looking up the login's TTL and creating the locker
+MARGIN = 5  # seconds that may pass between looking up the login's TTL and creating the locker
 
 
 @click.group(no_args_is_help=False)
@@ -63,13 +63,13 @@ def _ttl_within_login(login: Login, ttl: str | None) -> str:
     if wanted is None:
         raise ProblemError(f"--ttl {DURATION_HELP}")
     info = login.service.look_up(login.token)
-    left = int(info["ttl"]) - MARGIN
-    if wanted <= left or not info.get("expire_time"):
+    remaining = int(info["ttl"]) - MARGIN
+    if wanted <= remaining or not info.get("expire_time"):
         return f"{wanted}s"
-    if ttl is None and left > 0:
-        inform(f"The locker expires with your login, in {_format_duration(left)}")
-        return f"{left}s"
-    shorter = f"Omit --ttl to use the remaining {_format_duration(left)}. " if left > 0 else ""
+    if ttl is None and remaining > 0:
+        inform(f"The locker expires with your login, in {_format_duration(remaining)}")
+        return f"{remaining}s"
+    shorter = f"Omit --ttl to use the remaining {_format_duration(remaining)}. " if remaining > 0 else ""
     raise ProblemError(
         f"A locker expires with the login that creates it, and yours expires in less than {_format_duration(wanted)}. "
         f"{shorter}For a longer lifetime, set OIDC_ACCESS_TOKEN"
@@ -101,10 +101,10 @@ def revoke(token: str | None) -> None:
         login.service.request("POST", "auth/token/revoke-self", login.token, {})
 
 
-def _login_of(given: str | None) -> Login:
-    if given is None and not os.environ.get("FEDCLOUD_LOCKER_TOKEN"):
+def _login_of(argument: str | None) -> Login:
+    if argument is None and not os.environ.get("FEDCLOUD_LOCKER_TOKEN"):
         raise UsageError("The token of the locker is missing. Set FEDCLOUD_LOCKER_TOKEN")
-    if token := clean(os.environ["FEDCLOUD_LOCKER_TOKEN"] if given is None else given):
+    if token := clean(os.environ["FEDCLOUD_LOCKER_TOKEN"] if argument is None else argument):
         return Login(connect(), token, is_locker=True)
     raise ProblemError("The token of the locker is empty")
 
@@ -116,5 +116,5 @@ def _refusal_explained(login: Login, *, creating: bool = False) -> Iterator[None
     except RefusedError as error:
         if error.status != HTTPStatus.FORBIDDEN:
             raise
-        why = refusals.explain_write(login, "", new_locker=True) if creating else refusals.explain_other(login)
-        raise ProblemError(f"permission denied. {why}") from None
+        reason = refusals.explain_write(login, "", new_locker=True) if creating else refusals.explain_other(login)
+        raise ProblemError(f"permission denied. {reason}") from None

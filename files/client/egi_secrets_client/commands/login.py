@@ -23,7 +23,7 @@ from ..store.folder import check_vo
 from ..store.undo_journal import remove_unused_journals
 from .options import connect
 
-OWN_ROLE = "personal"  # of the auth method `vo`, for users with or without a VO
+OWN_ROLE = "personal"  # the role of the auth method `vo` that any user can use, with or without a VO
 LIFETIME = "24h"
 NO_OWN_LOGIN = "This service does not support `fedcloud secret login`. Set OIDC_ACCESS_TOKEN, or ask its operators"
 BLOCKED_OR_NO_LOGIN = "Your account is blocked, or this service needs OIDC_ACCESS_TOKEN instead. Ask its operators"
@@ -67,15 +67,15 @@ def login(vo: str | None) -> None:
 def logout() -> None:
     """Revoke your cached tokens, with their lockers and undo copies."""
     service = connect()
-    url, found = service.url.lower(), cached_logins()
-    here = [each for each in found if each.service == url]
-    if not here:
+    url, logins = service.url.lower(), cached_logins()
+    for_service = [entry for entry in logins if entry.service == url]
+    if not for_service:
         inform(f"No token is cached for {url}. Nothing was revoked")
-    for cached in here:
+    for cached in for_service:
         inform(_revoke(service, cached))
         cached.file.unlink(missing_ok=True)
     remove_unused_journals()
-    for other in sorted({each.service for each in found if each.service != url and each.until > time.time()}):
+    for other in sorted({entry.service for entry in logins if entry.service != url and entry.until > time.time()}):
         inform(
             f"You are still logged in to {other}. To log out, run: FEDCLOUD_VAULT_ENDPOINT={other} fedcloud secret logout"
         )

@@ -50,23 +50,23 @@ def get(
     with destination(output_file) as file:
         folder = Folder(connect(), options)
         folder.warn_of_full_path(path)
-        found: values.Values = folder.read(path)
+        secret: values.Values = folder.read(path)
         if output_format == "env":
-            found = encryption.in_clear(found, passphrase, path)
+            secret = encryption.in_clear(secret, passphrase, path)
         elif passphrase:
-            found = encryption.decrypted(found, passphrase, path)
-        elif encryption.is_encrypted(found):
+            secret = encryption.decrypted(secret, passphrase, path)
+        elif encryption.is_encrypted(secret):
             warn(f"{redacted(path)} is encrypted, so this is its ciphertext. To decrypt it, add -d or --ask-passphrase")
-        if key and key not in found:
+        if key and key not in secret:
             raise ProblemError(f"{redacted(key)} not found in {redacted(path)}")
         if output_format == "env":
-            file.write(assignments(path, {key: found[key]} if key else found).encode())
+            file.write(assignments(path, {key: secret[key]} if key else secret).encode())
         elif not key:
-            file.write(output.formatter(output_format)(found).encode())
+            file.write(output.formatter(output_format)(secret).encode())
         elif binary_file:
-            file.write(_binary(found[key], f"{key} in {redacted(path)}"))
+            file.write(_binary(secret[key], f"{key} in {redacted(path)}"))
         else:
-            file.write(values.as_text(found[key]).encode())
+            file.write(values.as_text(secret[key]).encode())
 
 
 def _binary(value: object, name: str) -> bytes:

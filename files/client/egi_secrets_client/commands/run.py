@@ -30,10 +30,10 @@ class RunCommand(click.Command):
 
     def parse_args(self, ctx: click.Context, args: list[str]) -> list[str]:
         """Parse the arguments before the first `--` that is not the value of an option."""
-        options = [each for each in self.params if isinstance(each, click.Option) and not each.is_flag]
+        options = [option for option in self.params if isinstance(option, click.Option) and not option.is_flag]
         end = 0
         while end < len(args) and args[end] != "--":
-            end += 2 if any(args[end] in each.opts for each in options) else 1
+            end += 2 if any(args[end] in option.opts for option in options) else 1
         rest = super().parse_args(ctx, args[:end])
         ctx.params["command"] = args[end + 1 :]
         return rest
@@ -56,7 +56,7 @@ def run(
     """
     import shutil
 
-    wanted = [_wanted(argument) for argument in arguments]
+    wanted = [_parse_argument(argument) for argument in arguments]
     if not wanted or not command:
         raise UsageError("The path or the command is missing. Usage: fedcloud secret run [OPTIONS] PATH... -- COMMAND...")
     program = shutil.which(command[0])  # with the caller's PATH, and before a locker loses a use
@@ -65,7 +65,7 @@ def run(
         _cannot_start(command[0], "it is not executable" if exists else "not found", NOT_STARTED if exists else NOT_FOUND)
     passphrase = passphrase_of(decrypt_key, ask=ask_passphrase)
     folder, secrets = Folder(connect(), options), {}
-    for path in dict.fromkeys(each.path for each in wanted):
+    for path in dict.fromkeys(request.path for request in wanted):
         folder.warn_of_full_path(path)
         secrets[path] = encryption.in_clear(folder.read(path), passphrase, path)
     folder.login.service.close()  # this process becomes the command, so nothing runs afterwards
@@ -93,12 +93,12 @@ def _execute(program: str, command: list[str], inherited: dict[str, str], secret
     os.execve(program, command, environment)  # noqa: S606
 
 
-def _cannot_start(program: str, why: str, code: int) -> NoReturn:
-    inform(f"Error: The command {program.partition('=')[0]!r} cannot be started: {why}")
+def _cannot_start(program: str, reason: str, code: int) -> NoReturn:
+    inform(f"Error: The command {program.partition('=')[0]!r} cannot be started: {reason}")
     sys.exit(code)
 
 
-def _wanted(argument: str) -> Wanted:
+def _parse_argument(argument: str) -> Wanted:
     wanted = Wanted(argument)
     if re.match("[^/]*=", argument):
         if not (named := re.fullmatch(r"([A-Za-z_][A-Za-z0-9_]*)=(.+):([^:]+)", argument)):

@@ -60,8 +60,8 @@ def undo(*, path: str, only_list: bool, copy_id: str | None, force: bool, **opti
     if current == saved.before:
         inform(f"{name} is already as it was before {when}")
         return
-    known = copies.existing(full_path) if copy_id else [saved]
-    if not force and not any(copy.after == fingerprint(current) or copy.before == current for copy in known):
+    candidates = copies.existing(full_path) if copy_id else [saved]
+    if not force and not any(copy.after == fingerprint(current) or copy.before == current for copy in candidates):
         raise ProblemError(f"{name} was changed again after {when}. To overwrite that later change, add --force")
     if not copy_id:
         copies.settle(saved)

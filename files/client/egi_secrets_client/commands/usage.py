@@ -17,8 +17,8 @@ from ..formats.destination import destination
 from ..store.folder import DeniedError, Folder
 from .options import connect, folder_options
 
-SHOWN = 10  # secrets
-_RECORD = 170  # bytes that the server adds to each secret: the path of its folder, and the encryption
+SHOWN = 10  # the number of largest secrets to list
+_RECORD_OVERHEAD = 170  # bytes that the server adds to each secret: the path of its folder, and the encryption
 _ESCAPED = re.compile("[<>&\u2028\u2029]")  # the server stores each in six bytes
 
 
@@ -37,7 +37,7 @@ def usage(**options: str | None) -> None:
         if folder.older:
             with suppress(DeniedError):  # the service has no older folders
                 older = list(folder.walk(folder.older))
-        sizes = {path: _size(path, found) for path in paths + older if (found := folder.find(path)) is not None}
+        sizes = {path: _size(path, secret) for path in paths + older if (secret := folder.find(path)) is not None}
         name = f"The folder of {folder.vo}" if folder.vo else "Your folder"
         text = f"{name} stores about {_format_size(sum(sizes.values()))} in {len(sizes)} secret{'s' * (len(sizes) != 1)}.\n"
         if older:
@@ -52,7 +52,7 @@ def usage(**options: str | None) -> None:
 def _size(path: str, content: Mapping[str, Any]) -> int:
     """Return the bytes that a secret counts towards the storage quota."""
     stored = json.dumps(json.loads(values.as_json(content)), ensure_ascii=False, separators=(",", ":"))
-    return _RECORD + len((path + _ESCAPED.sub("x" * 6, stored)).encode(errors="replace"))
+    return _RECORD_OVERHEAD + len((path + _ESCAPED.sub("x" * 6, stored)).encode(errors="replace"))
 
 
 def _format_size(size: int) -> str:

@@ -25,7 +25,7 @@ def destination(name: str | None = None) -> Iterator[IO[bytes]]:
     if not name:
         if not sys.stdout:
             raise ProblemError("Standard output is closed")
-        # Buffered also with PYTHONUNBUFFERED, where one call can write only a part.
+        # Always buffer: with PYTHONUNBUFFERED, a single write could be incomplete.
         with open(sys.stdout.fileno(), "wb", closefd=False) as file:
             yield file
         return

@@ -11,8 +11,8 @@ from contextlib import ExitStack
 from ..base.messages import ProblemError
 
 MAX_LINE = 4095  # bytes; a Linux terminal drops the rest of a line
-PASTE_GAP = 0.25  # s after a line in which further input counts as part of the same paste
-PASTE_END = 1.0  # s without input after which a paste of several lines is complete, also over a slow connection
+PASTE_GAP = 0.25  # seconds after a line in which further input counts as part of the same paste
+PASTE_END = 1.0  # seconds without input after which a multi-line paste is complete, even over a slow connection
 PEM_HEADER = "-----BEGIN "
 
 

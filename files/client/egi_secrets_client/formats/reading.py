@@ -17,7 +17,7 @@ from ..base.messages import ProblemError, UsageError, warn
 from ..base.settings import setting
 from .prompts import MAX_LINE, ask_hidden
 
-MAX_FILE = 16 << 20  # bytes; far more than the service takes. /dev/zero has no end
+MAX_FILE = 16 << 20  # bytes; far more than the service accepts, but it stops an endless file such as /dev/zero
 LEADING_AT = (
     "To store a value that begins with @, give it on standard input: printf %s '@…' | fedcloud secret put PATH KEY=-"
 )
@@ -54,40 +54,40 @@ def read(arguments: Sequence[str], asked: Sequence[str] = (), *, binary: bool) -
         > 1
     ):
         raise ProblemError("Standard input can be read only once. Write - once, and use files for the other values")
-    found: dict[str, Any] = {}
+    secret: dict[str, Any] = {}
     for number, argument in enumerate(arguments, 1):
         key, equals, value = argument.partition("=")
         if argument == "-" or argument.startswith("@"):
             more, salt = _file_of_values(argument[1:], number), setting("vault_salt")
-            if salt in found and more.get(salt, found[salt]) != found[salt] and found.keys() - more.keys():
+            if salt in secret and more.get(salt, secret[salt]) != secret[salt] and secret.keys() - more.keys():
                 raise ProblemError("Two encrypted secrets cannot be merged. Get them with -d, and store them with -e")
-            found |= more
+            secret |= more
         elif not equals:
             raise ProblemError(
                 f"Argument {number} after the path is not KEY=VALUE or @FILE. Put a value with spaces in quotes"
             )
         elif value == "-" or value.startswith("@"):
-            found[key] = _file_as_value(key, value, binary=binary)
+            secret[key] = _file_as_value(key, value, binary=binary)
         else:
-            found[key] = value
-    found |= {
+            secret[key] = value
+    secret |= {
         key: ask_hidden(f"Value of {key}", twice=True, advice=f"Read the value from a file: {key}=@FILE") for key in asked
     }
-    if not found:
+    if not secret:
         raise ProblemError("The input has no values, and the service cannot store an empty secret")
     # The server would store U+FFFD for each half of a surrogate pair, which is also how Python reads wrong bytes.
-    if not all(map(_is_unicode, found)):
+    if not all(map(_is_unicode, secret)):
         raise ProblemError("A key is not valid UTF-8. Rename it")
-    if wrong := [key for key, value in found.items() if not _is_unicode(value)]:
+    if wrong := [key for key, value in secret.items() if not _is_unicode(value)]:
         raise ProblemError(f"The value of {wrong[0]!r} is not valid UTF-8. Store it from a file, with -b")
-    return found
+    return secret
 
 
-def has_empty_input(arguments: Sequence[str], found: values.Values, *, binary: bool) -> bool:
+def has_empty_input(arguments: Sequence[str], secret: values.Values, *, binary: bool) -> bool:
     """Return whether a pipe gave nothing, as after a failed command, or only a line break, as after `echo "$UNSET"`."""
     sources = dict(argument.split("=", 1) for argument in arguments if "=" in argument and not argument.startswith("@"))
     empty = [(base64.b64encode(data) if binary else data).decode() for data in (b"", b"\n", b"\r\n")]
-    return any(found[key] in empty and re.fullmatch(PIPE, source) for key, source in sources.items())
+    return any(secret[key] in empty and re.fullmatch(PIPE, source) for key, source in sources.items())
 
 
 def _is_unicode(value: object) -> bool:
@@ -127,7 +127,7 @@ def _read_all(file: IO[bytes]) -> bytes:
 def _file_as_value(key: str, value: str, *, binary: bool) -> str:
     try:
         data = _content(value[1:])
-    except OSError as error:  # the name of the file can be a password
+    except OSError as error:  # do not print the file name: it may be a password that begins with @
         raise ProblemError(f"The file for the key {key!r} cannot be read: {error.strerror}. {LEADING_AT}") from None
     if value == "@" and not data:
         raise ProblemError(f"The key {key!r} has no file name after its @. {LEADING_AT}")
@@ -173,16 +173,16 @@ def _file_of_values(name: str, number: int) -> dict[str, Any]:
 
 
 def _mapping(pairs: Iterable[tuple[str, Any]]) -> dict[str, Any]:
-    found: dict[str, Any] = {}
+    secret: dict[str, Any] = {}
     for key, value in pairs:
-        if key in found:
+        if key in secret:
             warn(f"The key {key!r} appears twice. Its last value is stored")
-        found[key] = value
-    return found
+        secret[key] = value
+    return secret
 
 
 def _keys_with_values(content: object) -> dict[str, Any]:
-    if isinstance(content, list) and all(isinstance(each, list) and len(each) == len(("key", "value")) for each in content):
+    if isinstance(content, list) and all(isinstance(pair, list) and len(pair) == len(("key", "value")) for pair in content):
         content = _mapping((values.as_text(key), value) for key, value in content)  # EGI's client takes pairs too
     if not isinstance(content, dict):
         raise FormatError("it has no key-value pairs. To store a whole file as one value, write KEY=@FILE")
@@ -200,14 +200,14 @@ def _from_yaml(text: str) -> dict[str, Any]:
     from . import yaml_values
 
     try:
-        found = _keys_with_values(yaml_values.load(text))
+        secret = _keys_with_values(yaml_values.load(text))
     except yaml_values.YamlError as error:
         raise FormatError(str(error)) from None
-    if any("=" in key for key in found):
+    if any("=" in key for key in secret):
         warn(
             "A key contains `=`, because the input was read as YAML. For lines of KEY=VALUE, use a file that ends with .env"
         )
-    return found
+    return secret
 
 
 def _from_env(text: str) -> dict[str, Any]:
@@ -218,7 +218,9 @@ def _from_env(text: str) -> dict[str, Any]:
             raise FormatError(f"line {line} is not KEY=VALUE, or its quotes do not enclose the whole value")
         position = entry.end()
         if entry["double"] is not None:
-            pairs.append((entry["key"], re.sub(r"\\(.)", lambda each: ENV_ESCAPES.get(each[1], each[0]), entry["double"])))
+            pairs.append(
+                (entry["key"], re.sub(r"\\(.)", lambda match: ENV_ESCAPES.get(match[1], match[0]), entry["double"]))
+            )
         elif entry["single"] is not None:
             pairs.append((entry["key"], re.sub(APOSTROPHE, "'", entry["single"])))
         elif entry["key"]:

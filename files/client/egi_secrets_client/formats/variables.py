@@ -22,7 +22,7 @@ class Wanted(NamedTuple):
 
 def variables(wanted: list[Wanted], secrets: Mapping[str, Mapping[str, object]]) -> dict[str, str]:
     """Return the variables for the wanted values. `secrets` has the values of each path."""
-    found: dict[str, str] = {}
+    environment: dict[str, str] = {}
     sources: dict[str, str] = {}
     for path, own_name, only in wanted:
         if own_name and only not in secrets[path]:
@@ -38,8 +38,8 @@ def variables(wanted: list[Wanted], secrets: Mapping[str, Mapping[str, object]])
                 raise ProblemError(
                     f"{source} has a zero byte, which a variable cannot hold. Select other keys: run NAME=PATH:KEY"
                 )
-            found[name] = value
-    return found
+            environment[name] = value
+    return environment
 
 
 def assignments(path: str, secret: Mapping[str, object]) -> str:
@@ -48,5 +48,5 @@ def assignments(path: str, secret: Mapping[str, object]) -> str:
     Neither expands anything in single quotes. An apostrophe is put in double quotes, because systemd stops
     recognising quotes after an unquoted backslash.
     """
-    found = variables([Wanted(path)], {path: secret})
-    return "".join(name + "='" + value.replace("'", "'\"'\"'") + "'\n" for name, value in found.items())
+    environment = variables([Wanted(path)], {path: secret})
+    return "".join(name + "='" + value.replace("'", "'\"'\"'") + "'\n" for name, value in environment.items())

@@ -1,4 +1,4 @@
-"""YAML without guesses. PyYAML alone reads 012345 as 5349, NO as false, and 12:30:45 as 45045."""
+"""Reads and writes YAML without guessing types. Plain PyYAML reads 012345 as 5349, NO as false, and 12:30:45 as 45045."""
 
 from __future__ import annotations
 

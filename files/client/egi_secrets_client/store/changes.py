@@ -14,8 +14,8 @@ from .folder import DeniedError, Folder, looks_like_value
 from .undo_copies import LOG_IN_AGAIN, UndoCopies, may_have_succeeded
 from .undo_journal import JOURNALS, Journal, record
 
-ATTEMPTS = 8  # of a patch, while others change the same secret
-SHORT_LIFE = 600  # s; a copy that expires sooner causes a warning
+ATTEMPTS = 8  # how often `patch` tries while others change the same secret
+SHORT_LIFE = 600  # seconds; a copy that expires sooner causes a warning
 
 
 class ChangedError(ProblemError):
@@ -76,7 +76,7 @@ class Writer:
                 window = 0.0
                 with suppress(ChangedError):
                     window = self.exchange(current, wanted)
-                # A writer that read before our write needs about as long for its own. The read-back must come after it.
+                # Wait before the read-back, so that a concurrent writer that read the old values has finished its write.
                 time.sleep(min(2 * window, 2) + random.uniform(0.05, 0.1 * (1 + attempt)))  # noqa: S311 - jitter
                 current = self._folder.read(self._path)
         raise ProblemError(f"Other writers keep overwriting your change to {redacted(self._path)}. Try again")
@@ -104,7 +104,7 @@ class Writer:
                 problem = _reason(error)
         self.has_copy = not problem
         self._announce(problem, journal)
-        if problem:  # plain `undo` must not take an older copy for that of this change
+        if problem:  # record that this change has no copy, so that plain `undo` does not restore an older one
             journal = next((older for older, change in history if change.copy and not older.has_expired), None)
             record(journal, **entry, copy="")
         try:

@@ -56,7 +56,7 @@ def decrypted(stored: Mapping[str, object], passphrase: str, path: str) -> dict[
         raise ProblemError(f"{redacted(path)} is not encrypted. Omit -d")
     try:
         fernet = _fernet(passphrase, base64.b64decode(values.as_text(stored[name])))
-        return {key: fernet.decrypt(values.as_text(each).encode()).decode() for key, each in stored.items() if key != name}
+        return {key: fernet.decrypt(values.as_text(token).encode()).decode() for key, token in stored.items() if key != name}
     except (InvalidToken, ValueError):
         raise ProblemError(
             f"{redacted(path)} cannot be decrypted: the passphrase is wrong, or a value was stored without it"

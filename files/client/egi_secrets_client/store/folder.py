@@ -67,19 +67,19 @@ class Folder:
 
     def full_path(self, path: str) -> str:
         """Return a path of the API, without empty parts and dots."""
-        place = posixpath.normpath(f"./{self._home}/{path}")
-        if place.split("/")[0] == "..":
+        normalised = posixpath.normpath(f"./{self._home}/{path}")
+        if normalised.split("/")[0] == "..":
             raise ProblemError(f"{redacted(path)} leads outside the secrets engine. Remove `..` from it")
-        if (excess := len(place.encode()) - MAX_PATH) > 0:
+        if (excess := len(normalised.encode()) - MAX_PATH) > 0:
             raise ProblemError(f"The path is too long for the service. Shorten it by at least {excess} bytes")
-        return f"{self._mount}/{'' if place == '.' else place}"
+        return f"{self._mount}/{'' if normalised == '.' else normalised}"
 
     def warn_of_full_path(self, path: str) -> None:
         """Warn of a path in the form that `secrets-for-vm` and `bao` take. Here it means a place inside this folder."""
-        if not self.login.is_locker and (found := re.match("/*secrets/(vos|users)/([^/]+)/?(.*)", path)):
+        if not self.login.is_locker and (match := re.match("/*secrets/(vos|users)/([^/]+)/?(.*)", path)):
             inside = f"the folder of {self.vo}" if self.vo else "your own folder"
-            meant = f"For the VO's folder, write: --vo {found[2]}" if found[1] == "vos" else "You may have meant:"
-            warn(f"{redacted(path)} is taken as a path inside {inside}. {redacted(meant)} {redacted(found[3])}")
+            meant = f"For the VO's folder, write: --vo {match[2]}" if match[1] == "vos" else "You may have meant:"
+            warn(f"{redacted(path)} is taken as a path inside {inside}. {redacted(meant)} {redacted(match[3])}")
 
     def check_target(self, path: str) -> None:
         """Refuse a path that the service cannot store, and warn of a new path that is very long."""
@@ -104,9 +104,9 @@ class Folder:
             if error.status == HTTPStatus.NOT_FOUND and reads:
                 return None
             if error.status == HTTPStatus.FORBIDDEN:
-                why = refusals.explain_write(login, self.vo) if method == "POST" else refusals.explain_other(login)
+                reason = refusals.explain_write(login, self.vo) if method == "POST" else refusals.explain_other(login)
                 raise DeniedError(
-                    f"{redacted(path) or 'The folder'}: permission denied. {writers_advice(self.vo) or why}"
+                    f"{redacted(path) or 'The folder'}: permission denied. {writers_advice(self.vo) or reason}"
                 ) from None
             raise
 
@@ -120,9 +120,9 @@ class Folder:
         If there is none, `advice` ends the error message. With `may_list`, a use of the token may be spent to find out
         whether the path is a folder.
         """
-        found = self.find(path)
-        if found is not None:
-            return found
+        secret = self.find(path)
+        if secret is not None:
+            return secret
         if (may_list or self._has_unlimited_uses()) and self._is_listed_as(path, "folder"):
             raise ProblemError(f"{redacted(path)} is a folder. Give one of its secrets, which `list --recursive` shows")
         raise ProblemError(f"{redacted(path)}: there is no such secret{advice}")

@@ -6,7 +6,7 @@ from typing import Any
 
 from ..base.logins import Login
 
-DAY = 86400  # s
+DAY = 86400  # seconds
 
 
 def new_locker(login: Login, ttl: str, uses: int) -> dict[str, Any]:

@@ -11,7 +11,7 @@ from ..base.service import SUSPENDED, RefusedError
 _WRITE_AGAIN = "You can write again about a minute later"
 _STOP_WRITING = "Stop the program that writes. Writes are usually allowed again after an hour, and at the latest after a day"
 _NO_LOCKERS = "egi-secrets-paused-lockers"
-# By the policy that the service adds to a user's tokens.
+# The messages, keyed by the policy that the service adds to a blocked user's tokens.
 _OWN_FOLDER = {
     "egi-secrets-stopped": "Your folder exceeds its storage quota. Run `fedcloud secret usage`, and delete secrets. "
     f"{_WRITE_AGAIN}",

@@ -20,9 +20,9 @@ from .lockers import DAY, new_locker
 from .undo_journal import Change, Journal, record
 
 LIMIT = 10_000_000  # bytes of copies for each login: a tenth of the default daily quota for lockers
-SMALL, RESERVE = 20_000, 1_000_000  # bytes of a small copy, and those beyond LIMIT that only small copies may use
+SMALL, RESERVE = 20_000, 1_000_000  # bytes; copies up to SMALL may exceed LIMIT by RESERVE
 OVERHEAD = 1000  # bytes that the quota counts for each request
-RETRY_TIME, RETRY_PAUSE = 5.0, 0.7  # s from a command's first temporary failure to its last attempt; s between attempts
+RETRY_TIME, RETRY_PAUSE = 5.0, 0.7  # seconds: how long to retry after the first failure, and the pause between attempts
 LOG_IN_AGAIN = "Run: fedcloud secret login"
 
 Result = TypeVar("Result")
@@ -75,7 +75,7 @@ class UndoCopies:
         # A locker or a token from the settings has no subject here. It may have few uses, which undo must not spend.
         owner = (login.service.url.lower(), login.subject)
         self._journals = [Journal(cached) for cached in cached_logins() if (cached.service, cached.subject) == owner]
-        # The command has used its own token for the secret, before it needs a locker.
+        # The command's own token needs no check, because it has already been used to read the secret.
         self._accepted = {login.token: True}
         self._retry_until = 0.0
         self.is_required, self.why_off = mode == "required", ""
@@ -171,8 +171,8 @@ class UndoCopies:
 
     def history(self, path: str) -> list[tuple[Journal, Change]]:
         """Return the recorded changes of a full path, the newest first."""
-        found = [(journal, change) for journal in self._journals for change in journal.changes if change.path == path]
-        return sorted(found, key=lambda entry: -entry[1].time)
+        changes = [(journal, change) for journal in self._journals for change in journal.changes if change.path == path]
+        return sorted(changes, key=lambda entry: -entry[1].time)
 
     def existing(self, path: str, prefix: str = "") -> Iterator[Copy]:
         """Yield the copies of a full path that still exist and whose name has a prefix, the newest first."""

@@ -18,7 +18,7 @@ from ..base.private_files import is_private
 from ..base.settings import CONFIG
 
 JOURNALS = CONFIG / "undo"
-MARGIN = 60  # s before its end in which a locker is no longer used. A request to an expired locker raises a theft alert
+MARGIN = 60  # stop using a locker this many seconds before it expires, because a later request raises a theft alert
 
 
 class Change(NamedTuple):
@@ -109,5 +109,5 @@ def record(journal: Journal | None, **event: object) -> None:
 def remove_unused_journals() -> None:
     """Delete the journals of logins that are no longer cached."""
     with suppress(OSError):
-        for name in {file.name for file in JOURNALS.glob("*.jsonl")} - {each.file.name for each in cached_logins()}:
+        for name in {file.name for file in JOURNALS.glob("*.jsonl")} - {login.file.name for login in cached_logins()}:
             (JOURNALS / name).unlink(missing_ok=True)

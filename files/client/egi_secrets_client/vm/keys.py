@@ -16,7 +16,7 @@ def check_keys(sizes: dict[str, dict[str, int]], *, for_systemd: bool, only_toke
 
     Args:
         sizes: for the name of each secret, the size of each value in bytes.
-        for_systemd: refuse the latter too.
+        for_systemd: also refuse the keys that systemd cannot pass on.
         only_tokens: the tokens may be for run-with-secrets, which writes the secret's name in front of each key.
     """
     lost, unsupported, total = [], [], 0
@@ -24,20 +24,20 @@ def check_keys(sizes: dict[str, dict[str, int]], *, for_systemd: bool, only_toke
     for name, keys in sizes.items():
         files: dict[str, str] = {}
         for key, size in keys.items():
-            file, this = key.replace("/", "_"), f"the key {key!r} of {name}"
+            file, label = key.replace("/", "_"), f"the key {key!r} of {name}"
             joined = f"{name}_{file}"
             total += len(joined) + size
             if (file in ("", ".", "..") and not only_tokens) or "\0" in file or len(file.encode()) > MAX_FILE_NAME:
-                lost.append(f"{this} cannot be the name of a file. Rename it")
+                lost.append(f"{label} cannot be the name of a file. Rename it")
             elif file in files:
-                lost.append(f"{this} and the key {files[file]!r} would be the same file, {file}. Rename one")
+                lost.append(f"{label} and the key {files[file]!r} would be the same file, {file}. Rename one")
             elif joined in credentials:
-                unsupported.append(f"{this} and {credentials[joined]} would both be called {joined}. Choose another NAME=")
+                unsupported.append(f"{label} and {credentials[joined]} would both be called {joined}. Choose another NAME=")
             elif not re.fullmatch("[ -9;-~]{1,255}", joined):
-                unsupported.append(f"systemd refuses {this}: the limit is 255 ASCII characters, without ':'. Rename it")
+                unsupported.append(f"systemd refuses {label}: the limit is 255 ASCII characters, without ':'. Rename it")
             if file in ("", ".", "..") and only_tokens:
-                print(f"Warning: open-secrets cannot write {this}. Only run-with-secrets can", file=sys.stderr)
-            files[file], credentials[joined] = key, this
+                print(f"Warning: open-secrets cannot write {label}. Only run-with-secrets can", file=sys.stderr)
+            files[file], credentials[joined] = key, label
     if total > MAX_CREDENTIALS:
         size, name, key = max((size, name, key) for name, keys in sizes.items() for key, size in keys.items())
         unsupported.append(f"systemd allows 1 MiB, but the secrets have {total} bytes. The key {key!r} of {name} has {size}")

@@ -11,9 +11,9 @@ def _program() -> str:
     """Return the program without what only ruff and mypy need: user data has a size limit, and a VM may have Python 3.6."""
     source = Path(__file__).with_name("open_secrets.py").read_text(encoding="ascii")
     lines = source.splitlines(keepends=True)
-    found = (getattr(node, field, None) for node in ast.walk(ast.parse(source)) for field in ("annotation", "returns"))
+    hints = (getattr(node, field, None) for node in ast.walk(ast.parse(source)) for field in ("annotation", "returns"))
     # From right to left, so that the other columns stay valid. Each annotation must be on one line.
-    for annotation in sorted(filter(None, found), key=lambda annotation: -annotation.col_offset):
+    for annotation in sorted(filter(None, hints), key=lambda annotation: -annotation.col_offset):
         line = lines[annotation.lineno - 1]
         lines[annotation.lineno - 1] = (
             re.sub(r"(:| ->) $", "", line[: annotation.col_offset]) + line[annotation.end_col_offset :]

@@ -40,15 +40,15 @@ exit 1
 
 def tokens(secrets: list[Secret]) -> str:
     """Return the tokens as open-secrets reads them."""
-    created = {one.name: {"token": one.token, "until": f"{one.until:%Y-%m-%dT%H:%M:%SZ}"} for one in secrets}
+    created = {secret.name: {"token": secret.token, "until": f"{secret.until:%Y-%m-%dT%H:%M:%SZ}"} for secret in secrets}
     return json.dumps(created, indent=2)
 
 
 def vm_files(service: Service, ca: str | None, secrets: list[Secret], units: list[str]) -> list[tuple[str, str, str]]:
     """Return path, mode and content of the files that bring the secrets to a VM, and to the systemd units there."""
-    paths = {one.name: one.path for one in secrets}
+    paths = {secret.name: secret.path for secret in secrets}
     settings = {"service": service.url, "nodes": service.nodes, "ca": ca, "secrets": paths, "services": units}
-    credentials = "\n".join(f"LoadCredential={one.name}:/etc/egi-secrets/{one.name}" for one in secrets)
+    credentials = "\n".join(f"LoadCredential={secret.name}:/etc/egi-secrets/{secret.name}" for secret in secrets)
     needs = f"[Unit]\nRequires=egi-secrets.service\nAfter=egi-secrets.service\n\n[Service]\n{credentials}\n"
     return [
         ("/etc/egi-secrets.json", "0600", json.dumps(settings, indent=2)),

@@ -35,7 +35,7 @@ class Wrapper:
 
     def _locate(self, path: str) -> tuple[str, Login]:
         """Return the full path of a secret, and the login that can read it."""
-        vo = found[1] if (found := re.match("secrets/vos/([^/]+)/", path)) else ""
+        vo = match[1] if (match := re.match("secrets/vos/([^/]+)/", path)) else ""
         if vo not in self._logins:
             self._logins[vo] = login_for_vm(self._service, vo)
         login = self._logins[vo]
@@ -54,12 +54,12 @@ class Wrapper:
         full_path, login = self._locate(path)
         label = _label(name, path)
         if login.is_locker or login.is_orchestrator:
-            return {}  # a read would be one use of the locker, and an orchestrator is refused it
+            return {}  # a read would spend one of the locker's uses, and an orchestrator may not read
         try:
             values = self._service.request("GET", full_path, login.token, part="data")
             return {key: len(as_text(value).encode()) for key, value in values.items()}
         except RefusedError as error:
-            if error.status == HTTPStatus.FORBIDDEN:  # `wrap` reports it, if that is refused too
+            if error.status == HTTPStatus.FORBIDDEN:  # `wrap` reports the error if wrapping is refused too
                 return {}
             raise _unreadable(label, error) from None
         except RecursionError:
