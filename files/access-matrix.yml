@@ -1,11 +1,11 @@
-# Access rights. molecule/access/tests/test_matrix.py tries every cell on a running server. docs/make_access_matrix.py writes
+# Permissions. molecule/access/tests/test_matrix.py tries every cell on a running server. docs/make_access_matrix.py writes
 # docs/access.md from it.
 #
-# A row is a path with the personas that have rights there. All others have none. Capabilities: c(reate), r(ead), u(pdate),
+# A row is a path with the personas that have permissions there. All others have none. Capabilities: c(reate), r(ead), u(pdate),
 # d(elete), l(ist). Rows of kind `kv` are tried with all five, on keys that exist and on keys that do not. Rows of kind `api` are
-# tried with GET, POST (update), DELETE and LIST; `body` is what is posted. Every cell is also compared with the server's answer to
+# tried with GET, POST (update), DELETE and LIST; `body` is what is posted. Every cell is also compared with the response of
 # sys/capabilities. `untried` capabilities would do harm: they are used only by personas who must be refused. `stopped` ones are in
-# that answer, but their requests are refused because of a budget.
+# that response, but their requests are refused because of a quota.
 personas:
   anonymous: a client without a token
   ada: a user who logged in at the command line (role `personal`)
@@ -52,7 +52,7 @@ groups:
   ben: [ben, ben-reader, ben-device]
 
 rows:
-  # --- people's and VOs' secrets
+  # --- users' and VOs' secrets
   - { what: ada's own secrets, kind: kv, path: "secrets/users/{ada}/", may: { ada*: crudl } }
   - { what: ben's own secrets, kind: kv, path: "secrets/users/{ben}/", may: { ben*: crudl } }
   - { what: eve's own secrets, kind: kv, path: "secrets/users/{eve}/", may: { stopped: rdl }, stopped: { stopped: cu } }
@@ -106,7 +106,7 @@ rows:
   - { what: token roles, kind: api, path: auth/token/roles/matrix, may: { operator: rl, configurator: d } }
   - { what: the marker of a token that a storage quota has suspended, kind: api, path: egi-secrets-suspended, only: r, may: {} }
 
-  # --- who people are
+  # --- identities
   - { what: list entities, kind: api, path: identity/entity/id/, only: l, may: { operator: l, configurator: l } }
   - { what: look up an entity, kind: api, path: identity/lookup/entity, body: { name: matrix }, may: { configurator: u, backup: u } }
   - what: block a user

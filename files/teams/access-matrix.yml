@@ -1,5 +1,5 @@
-# Access rights of teams, in the form of ../access-matrix.yml. tests/integration/teams/test_matrix.py compares every cell with a running
-# server. It also checks that the personas of that file have no right here, and that these have none there but those of every token.
+# Permissions of teams, in the form of ../access-matrix.yml. tests/integration/teams/test_matrix.py compares every cell with a running
+# server. It also checks that the personas of that file have no permission here, and that these have none there but those of every token.
 personas:
   ada-team: ada of the team infra, who may write, sign and request approvals
   ben-team: ben of the team infra, who may read, request approvals and approve
