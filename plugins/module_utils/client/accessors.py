@@ -14,7 +14,7 @@ from ..errors import RefusedError
 from .server import Server
 from .transport import Secret
 
-_ENDED = ("invalid accessor", "not found", "bad token")
+_INVALID_TOKEN_ERRORS = ("invalid accessor", "not found", "bad token")
 _SHOWN = 3
 
 
@@ -42,37 +42,39 @@ def look_up_all(server: Server, token: Secret | None = None) -> Listing:
 
     Args:
         server: the API.
-        token: the login for these requests, if it is not that of `server`.
+        token: the token for these requests. The default is the token of `server`.
 
     Raises:
         RefusedError: the login may not look up tokens, or is no longer valid.
     """
-    responses, refused = server.try_each(_listed(server, token), lambda each: _ask(server, "lookup", each, token))
-    if refused and not any(responses):  # not even the login's own token
+    responses, refused = server.try_each(
+        _list_accessors(server, token), lambda each: _accessor_request(server, "lookup", each, token)
+    )
+    if refused and not any(responses):  # even the lookup of our own token failed
         raise next(iter(refused.values()))
     # The second list fails if the login token has become invalid, which also gives `permission denied`.
-    unreadable = {each: refused[each] for each in _listed(server, token) if each in refused} if refused else {}
+    unreadable = {each: refused[each] for each in _list_accessors(server, token) if each in refused} if refused else {}
     return Listing(list(filter(None, responses)), unreadable)
 
 
 def revoke(server: Server, accessors: Sequence[str], token: Secret | None = None) -> list[str]:
     """Revoke tokens, and verify it. Return the accessors of those that may still be valid. See `look_up_all`."""
-    _, refused = server.try_each(accessors, lambda each: _ask(server, "revoke", each, token))
-    responses, _ = server.try_each(accessors, lambda each: _ask(server, "lookup", each, token))
+    _, refused = server.try_each(accessors, lambda each: _accessor_request(server, "revoke", each, token))
+    responses, _ = server.try_each(accessors, lambda each: _accessor_request(server, "lookup", each, token))
     return sorted({*refused, *(each["accessor"] for each in responses if each)})
 
 
-def _listed(server: Server, token: Secret | None) -> list[str]:
+def _list_accessors(server: Server, token: Secret | None) -> list[str]:
     response = server.request("LIST", "auth/token/accessors", token=token, missing_ok=True) or {}
     return list((response.get("data") or {}).get("keys") or ())
 
 
-def _ask(server: Server, what: str, accessor: str, token: Secret | None) -> dict[str, Any]:
+def _accessor_request(server: Server, operation: str, accessor: str, token: Secret | None) -> dict[str, Any]:
     """Return the data of the response; empty if the token has expired or was revoked."""
     try:
-        response = server.request("POST", f"auth/token/{what}-accessor", {"accessor": accessor}, token=token)
+        response = server.request("POST", f"auth/token/{operation}-accessor", {"accessor": accessor}, token=token)
     except RefusedError as error:
-        if not any(words in " ".join(error.reasons) for words in _ENDED):
+        if not any(words in " ".join(error.reasons) for words in _INVALID_TOKEN_ERRORS):
             raise
         return {}
     return (response or {}).get("data") or {}

@@ -235,7 +235,7 @@ class Api:
         try:
             return call()
         except HandshakeError as error:
-            raise TlsError(name, _tls_sentence(self.node, self.ca_file, error)) from None
+            raise TlsError(name, _tls_message(self.node, self.ca_file, error)) from None
         except TimedOutError:
             raise UnreachableError(
                 name,
@@ -324,7 +324,7 @@ def _seal_status(body: Mapping[str, Any]) -> SealStatus:
     )
 
 
-def _tls_sentence(node: Node, ca_file: str, error: BaseException) -> str:
+def _tls_message(node: Node, ca_file: str, error: BaseException) -> str:
     cause = original_error(error)
     reason = cause.verify_message if isinstance(cause, ssl.SSLCertVerificationError) else _cause(error)
     return (

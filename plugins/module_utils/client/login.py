@@ -18,9 +18,9 @@ OPERATORS_AUTH = "jwt"  # path of the auth method that operators log in at
 REVIEW = "egi_secrets_review"  # the auth method and the role of the job that reviews changes
 _RUNBOOK = "docs/runbooks/logins-fail.md"
 _PROVIDER_ERRORS = ("error configuring token validator", "fetching keys")  # the server's errors; the status is always 400
-_NOT_CONFIGURED = ('" could not be found', "could not load configuration")  # the same, for a role and for the settings
+_NOT_CONFIGURED = ('" could not be found', "could not load configuration")  # errors for a missing role or configuration
 _PAUSE = 0.2
-_TEMPORARY = "30m"
+_TEMPORARY_TTL = "30m"
 
 
 @dataclass(frozen=True)
@@ -90,15 +90,15 @@ def temporary_approle(server: Server, name: str, policy: str) -> Iterator[dict[s
 
     Args:
         server: the API, with the login of a configurator.
-        name: of the AppRole and its policy.
+        name: name of the AppRole and its policy.
         policy: text of the policy.
 
     Yields:
         `role_id` and `secret_id`, for one login.
     """
     role = f"auth/approle/role/{name}"
-    role_settings = {"token_policies": [name], "token_no_default_policy": True, "token_ttl": _TEMPORARY}
-    role_settings |= {"secret_id_num_uses": 1, "secret_id_ttl": _TEMPORARY}
+    role_settings = {"token_policies": [name], "token_no_default_policy": True, "token_ttl": _TEMPORARY_TTL}
+    role_settings |= {"secret_id_num_uses": 1, "secret_id_ttl": _TEMPORARY_TTL}
     server.write(f"sys/policies/acl/{name}", {"policy": policy})
     try:
         server.write(role, role_settings)
@@ -128,7 +128,7 @@ def is_about_the_client(error: RefusedError) -> bool:
     return any(f'"{claim}"' in reason for claim in CLIENT_CLAIMS for reason in error.reasons)
 
 
-def _blame_provider(error: RefusedError) -> None:
+def _raise_if_provider_failed(error: RefusedError) -> None:
     """Raise ReconcileError if the server could not check a token at all."""
     reasons = "; ".join(error.reasons)
     if any(words in reasons for words in _PROVIDER_ERRORS):
@@ -144,14 +144,14 @@ def _log_in(server: Server, credentials: Credentials) -> Secret:
     except RefusedError as error:
         if error.redirected:
             raise
-        _blame_provider(error)
+        _raise_if_provider_failed(error)
         if any(words in reason for words in _NOT_CONFIGURED for reason in error.reasons):
             raise NoLoginYetError(
                 f"The role {credentials.login_role} at auth/{OPERATORS_AUTH} is not configured. After a migration, the "
                 "operator with the first root token creates it with egi.secrets.site. If it was deleted, see "
                 "docs/runbooks/generate-root.md."
             ) from None
-        if error.status == HTTPStatus.FORBIDDEN and _login_is_missing(server):
+        if error.status == HTTPStatus.FORBIDDEN and _auth_method_is_missing(server):
             raise NoLoginYetError(
                 f"The operators' auth method auth/{OPERATORS_AUTH} does not exist. The operator with the first root token "
                 "creates it with egi.secrets.site. If it was deleted, see docs/runbooks/generate-root.md."
@@ -174,14 +174,14 @@ def _log_in_job(server: Server, id_token: Secret) -> Secret:
     try:
         return log_in(server, id_token, REVIEW, REVIEW)[0]
     except RefusedError as error:
-        _blame_provider(error)
+        _raise_if_provider_failed(error)
         raise ReconcileError(
             f"The job's login was refused: HTTP {error.status}, {'; '.join(error.reasons) or 'without a reason'}. An "
             "operator must set vault_config_review_repository_id, and apply that: docs/runbooks/pull-request.md."
         ) from None
 
 
-def _login_is_missing(server: Server) -> bool:
+def _auth_method_is_missing(server: Server) -> bool:
     """A blocked user also gets 403, but an existing auth method returns 400 for an empty request."""
     try:
         server.request("POST", f"auth/{OPERATORS_AUTH}/login", {"jwt": ""})

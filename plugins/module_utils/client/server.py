@@ -112,10 +112,10 @@ class Server:
             response = self._send(method, path, token or self._token, json=body)
             status, text = response.status_code, response.content
             if status == TOO_MANY:
-                over = limit.is_over(f"{self.node.name} limits the rate of requests.")
+                finished = limit.is_over(f"{self.node.name} limits the rate of requests.")
             else:
-                over = not _no_leader(status, text) or election.is_over("no node is active. An election is in progress.")
-            if over:
+                finished = not _no_leader(status, text) or election.is_over("no node is active. An election is in progress.")
+            if finished:
                 break
             time.sleep(_PAUSE)
         if status in _OK:
@@ -125,7 +125,7 @@ class Server:
         raise self._refusal(method, path, status, text)
 
     def _send(self, method: str, path: str, token: Secret | None, **options: object) -> Response:
-        """Send a request. If its connection breaks, send a read once more. A write may have been carried out."""
+        """Send a request. If the connection breaks, retry a read once, but no write: it may have succeeded."""
         may_repeat = method in ("GET", "LIST")
         while True:
             try:

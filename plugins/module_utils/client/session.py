@@ -14,9 +14,9 @@ from .server import Server
 from .transport import Secret
 
 _CONCURRENCY = 4  # parallel requests
-_MANY = 16  # the same, for operations on all tokens or all secrets of a folder
+_BULK_CONCURRENCY = 16  # parallel requests for operations on all tokens or all secrets of a folder
 
-Answer = TypeVar("Answer")
+Result = TypeVar("Result")
 
 
 @contextmanager
@@ -45,18 +45,18 @@ def with_rights(params: Mapping[str, Any], api: Api, name: str, policy: str) -> 
     Args:
         params: the operation's options, with the login of a configurator.
         api: API of the active node.
-        name: of the temporary AppRole and its policy. The next run removes those that a killed run has left.
+        name: name of the temporary AppRole and its policy. If a run is killed, the next run removes them.
         policy: text of the policy.
     """
     rules = f'{policy}\npath "auth/token/revoke-self" {{ capabilities = ["update"] }}\n'
     with as_operator(params, api) as operator, temporary_approle(operator, name, rules) as login:
         token = Secret(operator.write("auth/approle/login", login)["auth"]["client_token"])
-        with Server(api.node, api.ca_file, api.timeout, _MANY) as server:
+        with Server(api.node, api.ca_file, api.timeout, _BULK_CONCURRENCY) as server:
             server.act_with(token)
             try:
                 yield server
             finally:
-                with suppress(SecretsError):  # without its policy, it can do nothing
+                with suppress(SecretsError):  # the token is harmless once its policy is deleted
                     server.write("auth/token/revoke-self", {})
 
 
@@ -65,7 +65,7 @@ class ActiveNode:
 
     Attributes:
         name: Raft node id; empty if there is none.
-        refusal: why the last login failed. A node that has just become active refuses some.
+        refusal: why the last login failed. A node that has just become active can refuse logins briefly.
         read_error: why the last failed request of `read` failed; empty if none has.
     """
 
@@ -88,7 +88,7 @@ class ActiveNode:
         """Whether the operator's access token has expired, so that waiting cannot help."""
         return "token is expired" in str(self.refusal)
 
-    def read(self, apis: list[Api], states: Sequence[NodeState], reader: Callable[[Server], Answer]) -> Answer | None:
+    def read(self, apis: list[Api], states: Sequence[NodeState], reader: Callable[[Server], Result]) -> Result | None:
         """Return what a function reads from the active node; None if there is none, or if it does not respond.
 
         Args:
@@ -123,6 +123,6 @@ class ActiveNode:
     def _log_out(self) -> None:
         self.name = ""
         self._server = None
-        with suppress(SecretsError):  # a login at a node that does not respond expires
+        with suppress(SecretsError):  # if the node does not respond, the token expires by itself
             self._stack.close()
         self._stack = ExitStack()
