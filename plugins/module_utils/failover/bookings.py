@@ -11,16 +11,16 @@ from ..programs.endpoint_failover.bookings import KEY, Booking, parse, shown, st
 from . import holds
 
 PATH = f"{holds.MOUNT}/data/{KEY}"
-# s, in addition to the TTL. It is enough for a second update after the DynDNS server has locked the domain.
+# A drain starts this many seconds plus the TTL before a downtime. That allows a retry if the DynDNS domain is locked.
 DRAIN_AHEAD = 300
-OPEN_HOLD = 2 * 3600  # s. For a new booking, a hold without an end is assumed to last this long.
-ONE_RESTART = 600  # s. A rolling restart checks its total duration first, and then this duration before each node.
+OPEN_HOLD = 2 * 3600  # seconds. For a new booking, a hold without an end is assumed to last this long.
+ONE_RESTART = 600  # seconds. A rolling restart checks for bookings in its total time, then in this time before each node.
 UNREADABLE = f"{PATH} is damaged, or a later release wrote it: docs/runbooks/book-downtime.md."
-_FARTHEST = 366 * 86400  # s
+_MAX_ADVANCE = 366 * 86400  # seconds
 
 
 def moment(name: str, text: str, zone: str) -> int:
-    """Return a time that an operator has typed, s since the epoch. Raise HoldError if it is not valid."""
+    """Return a time that an operator has typed, in seconds since the epoch. Raise HoldError if it is not valid."""
     try:
         return int(values.zoned_time(text, zone).timestamp())
     except ValueError as error:
@@ -28,7 +28,7 @@ def moment(name: str, text: str, zone: str) -> int:
 
 
 def period(start: str, end: str, duration: str, zone: str) -> tuple[int, int]:
-    """Return start and end of a downtime, s since the epoch. Raise HoldError if they are not valid."""
+    """Return start and end of a downtime, in seconds since the epoch. Raise HoldError if they are not valid."""
     since = moment("start", start, zone)
     if bool(end) == bool(duration):
         raise HoldError("A downtime needs exactly one end time. Give either -e for=2h, or -e end=<time>.")
@@ -43,54 +43,54 @@ def added(booked: Sequence[Booking], new: Booking, now: float, notice: float) ->
 
     Args:
         booked: the bookings that have not ended.
-        new: the new one.
-        now: the cluster's clock, s since the epoch.
-        notice: shortest time in which the checkers can drain a site, s.
+        new: the booking to add.
+        now: the cluster's clock, in seconds since the epoch.
+        notice: shortest time in which the checkers can drain a site, in seconds.
 
     Raises:
         HoldError: it overlaps another booking, or its times are not possible.
     """
-    others = [each for each in booked if (each.site, each.start) != (new.site, new.start)]
+    others = [other for other in booked if (other.site, other.start) != (new.site, new.start)]
     if (len(others) == len(booked) and new.start < now + notice) or new.end <= now:
         raise HoldError(
             f"It is {shown(now)}, and the checkers need {notice:.0f} s to drain a site. That is too late for a downtime "
             f"from {shown(new.start)}. To drain the site now, run this without -e start and -e end."
         )
-    if new.end > now + _FARTHEST:
+    if new.end > now + _MAX_ADVANCE:
         raise HoldError("The downtime ends more than a year from now. Check the dates.")
     if not (new.by + new.why).isprintable():
         raise HoldError("The options why and by must each be one line of text.")
-    for each in others:
-        if each.overlaps(new.start if each.site == new.site else new.drain, new.end):
+    for other in others:
+        if other.overlaps(new.start if other.site == new.site else new.drain, new.end):
             why = (
                 "Give the same start to change it."
-                if each.site == new.site
+                if other.site == new.site
                 else "Two sites must not be down at the same time."
             )
             raise HoldError(
-                f"{each}. It overlaps the new booking, including the time for the drain. {why} {cancel_advice(each)}"
+                f"{other}. It overlaps the new booking, including the time for the drain. {why} {cancel_advice(other)}"
             )
     return [*others, new]
 
 
 def cancelled(booked: Sequence[Booking], site: str, start: int | None) -> list[Booking]:
     """Return the bookings with the given one removed. Raise HoldError if there are bookings but no unique match."""
-    found = [each for each in booked if each.site == site and start in (None, each.start)]
-    if booked and len(found) != 1:
-        problem = f"{site} has several bookings. Name one with -e start." if found else f"'{site}' has no such booking."
+    matching = [each for each in booked if each.site == site and start in (None, each.start)]
+    if booked and len(matching) != 1:
+        problem = f"{site} has several bookings. Name one with -e start." if matching else f"'{site}' has no such booking."
         raise HoldError("\n".join([f"{problem} Nothing was changed.", *(f"{each}." for each in booked)]))
-    return [each for each in booked if each not in found]
+    return [each for each in booked if each not in matching]
 
 
 def require_free(booked: Sequence[Booking] | None, site: str, now: float, seconds: float) -> None:
     """Raise HoldError if work on a site for some seconds would overlap the downtime of another site."""
     if booked is None:
         raise HoldError(UNREADABLE)
-    for each in booked:
-        if each.site != site and each.overlaps(now, now + seconds):
+    for booking in booked:
+        if booking.site != site and booking.overlaps(now, now + seconds):
             raise HoldError(
-                f"{each}. This work can last until {shown(now + seconds)}, and two sites must not be down at the same "
-                f"time. Do it afterwards, or shorten the hold. {cancel_advice(each)}"
+                f"{booking}. This work can last until {shown(now + seconds)}, and two sites must not be down at the same "
+                f"time. Do it afterwards, or shorten the hold. {cancel_advice(booking)}"
             )
 
 

@@ -25,9 +25,9 @@ class Site:
 
     Attributes:
         node: Raft node id.
-        role: of its node: active, standby, sealed, uninitialised or unreachable.
-        held: whether it is held.
-        report: of its checker: generic name → site → up, down or doubt. None if there is no recent one.
+        role: its node's role: active, standby, sealed, uninitialised or unreachable.
+        held: whether the site is in maintenance.
+        report: its checker's report: generic name → site → up, down or doubt. None if there is no recent one.
         reads_bookings: whether that report says that the checker carries out bookings.
     """
 
@@ -44,8 +44,8 @@ class Name:
 
     Attributes:
         candidates: sites that it can point to.
-        answers: DNS server → sites, or addresses of no site, that it has for the name; None if it does not answer.
-        ttl: of its record, s.
+        answers: DNS server → the sites (or unknown addresses) that the name points to; None without a response.
+        ttl: TTL of its DNS record, in seconds.
         last_move: its lease, with `source`, `phase` and `at`; empty if it was never moved.
         aliases: its CNAMEs.
     """
@@ -62,10 +62,10 @@ class Service:
     """The state of the service.
 
     Attributes:
-        sites: by name.
-        names: by name.
+        sites: the sites, by name.
+        names: the generic names, by DNS name.
         raft: the members, as the active node reports them.
-        now: the cluster's clock, s since the epoch.
+        now: the cluster's clock, in seconds since the epoch.
         standbys: the unsealed standbys.
     """
 
@@ -83,7 +83,7 @@ class Service:
         return "" if peer and peer.healthy else "it has lost contact with the active node"
 
     def verdicts(self, name: str, site: str) -> dict[str, bool]:
-        """Return for each checker that reports whether it sees a site serve a name."""
+        """Return checker → whether it reports the site as up for this name. Checkers without a report are omitted."""
         return {at: each.report.get(name, {}).get(site) == "up" for at, each in self.sites.items() if each.report}
 
 
@@ -91,23 +91,23 @@ def drain_problems(service: Service, site: str) -> list[str]:
     """Return why a site cannot be drained, as messages."""
     own = service.sites[site]
     voters = replace(service, raft=service.raft.for_repair(service.standbys, own.node))
-    found = _quorum_problems(voters, site) + _dns_problems(service, site)
+    problems = _quorum_problems(voters, site) + _dns_problems(service, site)
     if own.role == "active":
-        found += map(str, takeover.against_step_down(service.standbys))
+        problems += map(str, takeover.against_step_down(service.standbys))
     if service.names and not any(each.report for each in service.sites.values()):
-        return [*found, NO_REPORT]
-    for name, each in service.names.items():
-        places = {place for answer in each.answers.values() for place in answer or ()}
-        found += [cname_problem(name, place.removeprefix(CNAME_TO)) for place in places if place.startswith(CNAME_TO)]
+        return [*problems, NO_REPORT]
+    for name, generic_name in service.names.items():
+        places = {place for answer in generic_name.answers.values() for place in answer or ()}
+        problems += [cname_problem(name, place.removeprefix(CNAME_TO)) for place in places if place.startswith(CNAME_TO)]
         obstacles = {
             other: _obstacle(service, name, other) or _lost_alias(service, name, site, other)
-            for other in each.candidates
+            for other in generic_name.candidates
             if other != site
         }
-        if site in each.candidates and all(obstacles.values()):
+        if site in generic_name.candidates and all(obstacles.values()):
             reasons = "; ".join(f"{other}: {why}" for other, why in obstacles.items()) or "there is no other candidate"
-            found.append(f"No other site could take {name} ({reasons}). Repair or release another candidate first.")
-    return found
+            problems.append(f"No other site could take {name} ({reasons}). Repair or release another candidate first.")
+    return problems
 
 
 def takeover_warnings(service: Service, site: str) -> list[str]:
@@ -190,13 +190,13 @@ def silent_dns_servers(service: Service, site: str) -> list[str]:
 
 
 def ttl_left(service: Service, site: str) -> int:
-    """Return how long resolvers may still send users to a site that all names have left, s."""
+    """Return for how many seconds cached DNS records may still send users to a drained site."""
     left = 0.0
-    for each in service.names.values():
-        if each.last_move.get("source") == site:
+    for name in service.names.values():
+        if name.last_move.get("source") == site:
             # Before the lease says "done", or after a failed move, the time of the change in DNS is unknown: assume now.
-            since = each.last_move["at"] if each.last_move["phase"] == "done" else service.now
-            left = max(left, since + each.ttl + 1 - service.now)
+            since = name.last_move["at"] if name.last_move["phase"] == "done" else service.now
+            left = max(left, since + name.ttl + 1 - service.now)
     return math.ceil(left)
 
 
@@ -216,6 +216,6 @@ def release_problems(service: Service, site: str) -> list[str]:
 
 
 def doubting_checkers(service: Service, site: str) -> list[str]:
-    """Return a message for each checker that does not see a site serve all names."""
+    """Return a message for each checker that does not report the site as up for all names."""
     doubting = {checker for name in service.names for checker, up in service.verdicts(name, site).items() if not up}
     return [f"{site} fails the tests of the checker at {checker}." for checker in sorted(doubting)]

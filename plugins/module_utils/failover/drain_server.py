@@ -28,8 +28,8 @@ try:
 except ImportError as missing:
     raise ImportError(f"{missing}. {install_advice()}") from missing
 
-FRESH = 20.0  # s. Older reports are ignored, unless the checkers have a longer `view_ttl`.
-DNS_TIMEOUT = 2.0  # s
+FRESH = 20.0  # seconds. Older reports are ignored, unless the checkers have a longer `view_ttl`.
+DNS_TIMEOUT = 2.0  # seconds
 
 
 def read_service(
@@ -52,12 +52,12 @@ def read_service(
     Raises:
         RefusedError, UnreachableError: the active node did not answer a request.
     """
-    names = {each["name"]: _name(options, server, each) for each in options["generic_names"]}
+    names = {each["name"]: _read_name(options, server, each) for each in options["generic_names"]}
     now = next(api for api in apis if api.node == server.node).health().second
     oldest = now - max(FRESH, float(options["checker_settings"].get("view_ttl", 0)))
     roles, held = {state.name: state.role for state in states}, holds.active(server, now)
     sites = {
-        site: Site(each["node"], roles[each["node"]], site in held, *_report(server, site, oldest))
+        site: Site(each["node"], roles[each["node"]], site in held, *_read_report(server, site, oldest))
         for site, each in options["sites"].items()
     }
     found = standbys.read(server, apis, states, hosts)
@@ -65,10 +65,10 @@ def read_service(
     return Service(sites, names, raft, now, found.unsealed)
 
 
-def _report(server: Server, site: str, oldest: float) -> tuple[dict[str, dict[str, str]] | None, bool]:
+def _read_report(server: Server, site: str, oldest: float) -> tuple[dict[str, dict[str, str]] | None, bool]:
     """Return a checker's report, and whether it reads bookings.
 
-    The report is None if it is missing, unreadable, or from before `oldest` (s since the epoch).
+    The report is None if it is missing, unreadable, or from before `oldest` (seconds since the epoch).
     """
     key = server.read(f"{holds.MOUNT}/data/failover/views/{site}") or {}
     with suppress(KeyError, TypeError, ValueError):
@@ -77,7 +77,7 @@ def _report(server: Server, site: str, oldest: float) -> tuple[dict[str, dict[st
     return None, False
 
 
-def _name(options: Mapping[str, Any], server: Server, declared: Mapping[str, Any]) -> Name:
+def _read_name(options: Mapping[str, Any], server: Server, declared: Mapping[str, Any]) -> Name:
     servers, host = declared.get("dns_servers") or options["dns_servers"], declared.get("dyndns_host") or ""
     records = {each["name"]: _lookup(declared["name"], each, host) for each in servers}
     site_of = {each["address"]: site for site, each in options["sites"].items()}
@@ -86,7 +86,7 @@ def _name(options: Mapping[str, Any], server: Server, declared: Mapping[str, Any
         for dns_server, found in records.items()
     }
     ttl = max((ttl for found in records.values() if found for ttl in found.values()), default=0)
-    # After DNS: a checker writes the lease first, so it belongs to the move that DNS shows.
+    # Read the lease after DNS. A checker writes the lease before it updates DNS, so the lease is never the older one.
     lease = server.read(f"{holds.MOUNT}/data/failover/lease/{declared['name']}") or {}
     aliases = [alias for alias, name in options["aliases"].items() if name == declared["name"]]
     return Name(declared.get("candidates") or list(options["sites"]), answers, ttl, lease.get("data") or {}, aliases)
@@ -100,13 +100,13 @@ def _lookup(name: str, dns_server: Mapping[str, Any], host: str = "") -> dict[st
     query = dns.message.make_query(name, "A", flags=0)
     for send in (dns.query.udp, dns.query.tcp):
         with suppress(OSError, EOFError, ValueError, dns.exception.DNSException):
-            answer = send(query, dns_server["address"], DNS_TIMEOUT, int(dns_server.get("port", 53)))
-            complete = answer.flags & (dns.flags.AA | dns.flags.TC) == dns.flags.AA
-            if complete and answer.rcode() in (dns.rcode.NOERROR, dns.rcode.NXDOMAIN):
-                cnames = [each for each in answer.answer if each.rdtype == dns.rdatatype.CNAME]
+            response = send(query, dns_server["address"], DNS_TIMEOUT, int(dns_server.get("port", 53)))
+            complete = response.flags & (dns.flags.AA | dns.flags.TC) == dns.flags.AA
+            if complete and response.rcode() in (dns.rcode.NOERROR, dns.rcode.NXDOMAIN):
+                cnames = [rrset for rrset in response.answer if rrset.rdtype == dns.rdatatype.CNAME]
                 if cnames:
                     target = str(cnames[-1][0]).rstrip(".").lower()
                     return _lookup(host, dns_server) if target == host else {CNAME_TO + target: 0}
-                addresses = [each for each in answer.answer if each.rdtype == dns.rdatatype.A]
-                return {str(record): each.ttl for each in addresses for record in each}
+                addresses = [rrset for rrset in response.answer if rrset.rdtype == dns.rdatatype.A]
+                return {str(record): rrset.ttl for rrset in addresses for record in rrset}
     return None

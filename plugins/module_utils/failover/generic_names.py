@@ -19,49 +19,49 @@ def movable(names: Iterable[Entry] | None, dyndns_url: str | None) -> list[Entry
         names: entries of endpoint_names.
         dyndns_url: endpoint_failover_dyndns_url. A name can have its own.
     """
-    own = [each for each in names or () if not each.get("alias_of")]
-    return own if dyndns_url or any(each.get("dyndns_url") for each in own) else []
+    own = [entry for entry in names or () if not entry.get("alias_of")]
+    return own if dyndns_url or any(entry.get("dyndns_url") for entry in own) else []
 
 
 def aliases(names: Iterable[Entry] | None) -> dict[str, str]:
     """Return alias → its generic name."""
-    return {each["name"]: each["alias_of"] for each in names or () if each.get("alias_of")}
+    return {entry["name"]: entry["alias_of"] for entry in names or () if entry.get("alias_of")}
 
 
 def problems(names: Sequence[Entry]) -> list[str]:
     """Return what is wrong with the entries, with or without a DynDNS service, as messages."""
-    spelled = [str(each.get("name") or "") for each in names]
-    found = [
+    host_names = [str(entry.get("name") or "") for entry in names]
+    messages = [
         f"endpoint_names has the name '{name}'. Write a host name, such as vault.example.org."
-        for name in spelled
+        for name in host_names
         if not _HOST_NAME.fullmatch(name)
     ]
-    found += [
+    messages += [
         f"endpoint_names has {name} more than once. Declare each name once."
-        for name in sorted(set(spelled))
-        if spelled.count(name) > 1
+        for name in sorted(set(host_names))
+        if host_names.count(name) > 1
     ]
-    targets = [name for name, each in zip(spelled, names, strict=True) if not each.get("alias_of")]
-    for name, each in zip(spelled, names, strict=True):
-        if not each.get("alias_of"):
+    targets = [name for name, entry in zip(host_names, names, strict=True) if not entry.get("alias_of")]
+    for name, entry in zip(host_names, names, strict=True):
+        if not entry.get("alias_of"):
             continue
-        if each["alias_of"] not in targets:
-            found.append(
-                f"alias_of of {name} is '{each['alias_of']}'. Set it to a name in endpoint_names that is not an alias "
+        if entry["alias_of"] not in targets:
+            messages.append(
+                f"alias_of of {name} is '{entry['alias_of']}'. Set it to a name in endpoint_names that is not an alias "
                 f"({', '.join(targets) or 'there is none'})."
             )
-        if unused := [key for key in _ONLY_FOR_MOVES if each.get(key)]:
-            found.append(f"{name} is an alias, which is never moved. Remove its {', '.join(unused)} in endpoint_names.")
-    return found
+        if unused := [key for key in _ONLY_FOR_MOVES if entry.get(key)]:
+            messages.append(f"{name} is an alias, which is never moved. Remove its {', '.join(unused)} in endpoint_names.")
+    return messages
 
 
 def candidate_problems(names: Iterable[Entry], sites: Sequence[str]) -> list[str]:
-    """Return a message for each name whose candidates are not some of the sites."""
+    """Return a message for each name whose candidates are not a subset of the sites."""
     return [
-        f"candidates of {each.get('name')} are {listed}, and must be some of the sites {', '.join(sorted(sites))}, without "
+        f"candidates of {entry.get('name')} are {listed}, and must be some of the sites {', '.join(sorted(sites))}, without "
         "duplicates. Correct them in endpoint_names, or set site_name for each host."
-        for each in names
-        if isinstance(each, Mapping) and "candidates" in each and not each.get("alias_of")
-        for listed in [[str(site) for site in each["candidates"] or ()]]
+        for entry in names
+        if isinstance(entry, Mapping) and "candidates" in entry and not entry.get("alias_of")
+        for listed in [[str(site) for site in entry["candidates"] or ()]]
         if not listed or len(set(listed) & set(sites)) < len(listed)
     ]

@@ -30,18 +30,18 @@ def seconds(text: str) -> int:
         HoldError: it is not valid.
     """
     try:
-        found = math.ceil(values.duration(text, needs_unit=True))
+        duration = math.ceil(values.duration(text, needs_unit=True))
     except ValueError as error:
         raise HoldError(f"The duration of the hold {error}") from None
-    if not 0 < found <= _LONGEST:
+    if not 0 < duration <= _LONGEST:
         raise HoldError(f"'{text}' is not a duration of 1s to 10y. To hold a site until it is released, omit it.")
-    return found
+    return duration
 
 
 def read(server: Server, site: str, now: float = math.inf) -> tuple[Hold | None, int]:
     """Return a site's hold, expired or not, and the version of its key; None and 0 if there is none.
 
-    With `now`, the cluster's clock, a hold that has a date in the future is None too.
+    If `now` (the cluster's clock) is given, a hold whose creation time is in the future is ignored.
     """
     version = int((server.read(f"{MOUNT}/metadata/holds/{site}") or {}).get("current_version") or 0)
     stored = server.read(f"{MOUNT}/data/holds/{site}") or {}
@@ -67,7 +67,7 @@ def place(server: Server, site: str, hold: Hold, now: int, *, check_mode: bool =
         server: the API, with an operator's login.
         site: the site.
         hold: the new hold. It can add an end time to the same operator's open-ended hold, but never makes one earlier.
-        now: the cluster's clock, s since the epoch.
+        now: the cluster's clock, in seconds since the epoch.
         check_mode: change nothing.
 
     Returns:

@@ -35,7 +35,7 @@ def _lost_aliases(report: Report, site: str, name: str) -> list[str]:
 
 
 def at_site(report: Report, site: str) -> list[str]:
-    """Return the names that any DNS server has at a site, and names without any answer that may be there."""
+    """Return the names that point to a site on any DNS server, or that may do so because no DNS server responds."""
     return [
         name
         for name, each in report["names"].items()
@@ -82,24 +82,24 @@ def move_problems(report: Report | None, site: str, names: Sequence[str]) -> lis
             f"{site} is not a candidate of {', '.join(refused) or 'any name'} ({candidates}). See endpoint_names in the "
             "inventory."
         ]
-    found = []
+    problems = []
     hold = report["sites"][site]["hold"]
     if hold:
-        found.append(
+        problems.append(
             f"{site} is held by {hold['by'] or 'an unknown operator'} ({hold['why'] or 'no reason given'}). Release it "
             f"first: egi.secrets.operate.restore_site -e site={site}."
         )
     for name in names or movable:
         if not serves(report, site, name):
             why = report["sites"][site]["names"][name]["why"] or "it has not been up for long enough"
-            found.append(f"{site} does not serve {name} ({why}). See egi.secrets.operate.show_status.")
+            problems.append(f"{site} does not serve {name} ({why}). See egi.secrets.operate.show_status.")
         elif lost := _lost_aliases(report, site, name):
-            found.append(
+            problems.append(
                 f"{site} does not serve {', '.join(lost)}, an alias of {name}. See egi.secrets.operate.show_status."
             )
         if target := report["names"][name].get("cname"):
-            found.append(cname_problem(name, target))
-    return found
+            problems.append(cname_problem(name, target))
+    return problems
 
 
 def destinations(report: Report | None, site: str, excluded: Collection[str]) -> dict[str, list[str]]:
@@ -115,11 +115,11 @@ def destinations(report: Report | None, site: str, excluded: Collection[str]) ->
     """
     if not report:
         return {}
-    found: dict[str, list[str]] = {}
+    names_by_site: dict[str, list[str]] = {}
     for name in at_site(report, site):
         targets = [
             other for other in report["names"][name]["candidates"] if other not in excluded and can_take(report, other, name)
         ]
         if targets:
-            found.setdefault(targets[0], []).append(name)
-    return found
+            names_by_site.setdefault(targets[0], []).append(name)
+    return names_by_site

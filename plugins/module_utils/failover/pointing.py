@@ -1,4 +1,4 @@
-"""Points the generic names at an address, while no checker does."""
+"""Points the generic names at an address from the controller, when no failover checker is running."""
 
 from __future__ import annotations
 
@@ -11,7 +11,7 @@ from ..programs.endpoint_failover.settings import Name
 from ..waiting import Wait
 
 _DNS_TIMEOUT = 2.0
-_TRANSFER = 60.0  # seconds until all DNS servers have an update
+_PROPAGATION_TIMEOUT = 60.0  # seconds until all DNS servers have an update
 
 
 def _answers(name: Name) -> list[tuple[str, ...]]:
@@ -59,7 +59,7 @@ def point(
         return [name.name for name in wrong]
     for name in wrong:
         update(name, wanted[name.name][0])
-    wait = Wait(_TRANSFER)
+    wait = Wait(_PROPAGATION_TIMEOUT)
     while behind := [name.name for name in wrong if is_wrong(name)]:
         if wait.is_over(f"not all DNS servers have the new address of {', '.join(behind)}."):
             raise DnsError(f"Not all DNS servers have the new address of {', '.join(behind)}. Run this again.")
