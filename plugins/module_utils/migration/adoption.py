@@ -15,38 +15,38 @@ from .rights import as_hcl
 from .succession import read_role
 from .target import Facts, Target
 
-_MARK = "# The policy default of the old service, for tokens that have this policy too."
+_OLD_DEFAULT_HEADING = "# The policy default of the old service, for tokens that have this policy too."
 _OLD_DEFAULT = "default.old"
 
 
 def adopt(server: Server, target: Target, tokens: Sequence[Mapping[str, Any]]) -> None:
-    """Prepare a restored copy for the first site.yml, and record what is old.
+    """Prepare a restored copy for the first site.yml, and record its legacy access.
 
     Args:
         server: the API, with a root token.
         target: the new service.
-        tokens: `accessor`, `policies` and `ends` of each old token.
+        tokens: the old tokens, each with `accessor`, `policies` and `ends` (its expiry time).
     """
     facts = read_facts.configuration(server)
     old, adopted = target.old_objects(facts), target.adopted_groups(facts)
-    # A locker inherits the policies of its owner's groups, so those get no further permissions.
+    # A locker inherits the policies of its owner's groups, so the old `default` rules are not added to these.
     inherited = {name for group in facts["groups"].values() for name in group["policies"]}
     inherited -= {name for each in (*tokens, *facts["roles"].values()) for name in _policies_of(each)}
     for name, text in facts["policies"].items():
         if f"policy:{name}" in old and name not in inherited:
-            both = f"{as_hcl(text).rstrip()}\n\n{_MARK}\n{as_hcl(facts['policies']['default'])}"
-            server.write(f"sys/policies/acl/{name}", {"policy": both})
+            merged_policy = f"{as_hcl(text).rstrip()}\n\n{_OLD_DEFAULT_HEADING}\n{as_hcl(facts['policies']['default'])}"
+            server.write(f"sys/policies/acl/{name}", {"policy": merged_policy})
     old += _prepare_roles(server, facts, old)
     if "control-group" in server.names("sys/policies/acl"):  # built into HashiCorp Vault, and a leftover in OpenBao
         server.delete("sys/policies/acl/control-group")
     for name, declared in adopted.items():
         server.write(f"identity/group/id/{facts['groups'][name]['id']}", {"name": declared})
 
-    ends = [token["ends"] for token in tokens if token["ends"]]
+    expiry_times = [token["ends"] for token in tokens if token["ends"]]
     record = old_access.Record(
         objects={name: facts["groups"][name[6:]]["policies"] if name.startswith("group:") else [] for name in old},
-        lockers=len(ends),
-        lockers_end=max(ends, default=0),
+        lockers=len(expiry_times),
+        lockers_end=max(expiry_times, default=0),
         moved=int(time.time()),
         default_roles=target.default_roles(facts),
         groups={

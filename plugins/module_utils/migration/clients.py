@@ -41,15 +41,15 @@ class Client:
 
 def seen(uses: Iterable[Mapping[str, Any]]) -> list[Client]:
     """Return the clients that the nodes have recorded, the most frequent first."""
-    found: dict[str, Client] = {}
-    for key, noted in (each for node in uses for each in node.get(LOGINS, {}).items()):
+    clients: dict[str, Client] = {}
+    for key, logins in (each for node in uses for each in node.get(LOGINS, {}).items()):
         role, _, name = key.partition(" ")
-        client = found.setdefault(key, Client(role, name))
-        client.count += noted["count"]
-        client.last = max(client.last, noted["last"])
-        client.subjects.update(noted["subjects"])
-        client.for_itself &= noted["for_itself"] and len(client.subjects) == 1
-    return sorted(found.values(), key=lambda each: (-each.count, each.name, each.role))
+        client = clients.setdefault(key, Client(role, name))
+        client.count += logins["count"]
+        client.last = max(client.last, logins["last"])
+        client.subjects.update(logins["subjects"])
+        client.for_itself &= logins["for_itself"] and len(client.subjects) == 1
+    return sorted(clients.values(), key=lambda each: (-each.count, each.name, each.role))
 
 
 @dataclass(frozen=True)
@@ -57,9 +57,9 @@ class Successor:
     """The role that replaces an old role when legacy access is closed.
 
     Attributes:
-        role: the declared role of the same name, or else the default role of that login; empty if there is none.
-        reached: whether they get it without a change of their request.
-        audiences: those that the old role accepts.
+        role: the declared role of the same name, or else the default role of the auth method; empty if there is none.
+        reached: whether clients get this role without changing their login request.
+        audiences: the audiences that the old role accepts.
     """
 
     role: Role
@@ -102,10 +102,10 @@ class Successor:
         return any(fnmatchcase(value, str(each)) for each in (bound if isinstance(bound, list) else [bound]))
 
 
-def proposal(found: Iterable[Client], successors: Mapping[str, Successor]) -> list[str]:
-    """Return lines of YAML that let these clients log in. `successors` has their roles."""
+def proposal(clients: Iterable[Client], successors: Mapping[str, Successor]) -> list[str]:
+    """Return the inventory lines that would let these clients log in. `successors` is keyed by the old role."""
     lists: dict[str, dict[str, object]] = {name: {} for name in ("portals", "service_accounts", "subjects", "audiences")}
-    for client in found:
+    for client in clients:
         successor = successors[client.role]
         subjects = successor.refused_subjects(client)
         if client.name and not successor.accepts_client(client.name):
@@ -129,7 +129,7 @@ def program(client: str) -> dict[str, str]:
 
 
 def pattern_of(subject: str) -> str:
-    """Return the entry of vault_config_subjects for a subject and those like it."""
+    """Return the entry of vault_config_subjects that matches all subjects of this form."""
     if "@" in subject:
         return f"*@{subject.rpartition('@')[2]}"
     return "*-*-*-*-*" if re.fullmatch(r"[0-9a-f]+(-[0-9a-f]+){4}", subject) else subject

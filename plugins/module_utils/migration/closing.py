@@ -24,7 +24,7 @@ BATCH_TOKENS = (
     "Still valid until they expire: batch tokens without a parent, which no server can list or revoke. They keep only "
     "those of their policies that the inventory declares."
 )
-_RIGHTS = f"""{tokens.RIGHTS}
+_TEMPORARY_POLICY = f"""{tokens.RIGHTS}
 path "auth/token/revoke-self" {{ capabilities = ["update"] }}
 """
 _NO_PLUGIN = "cannot write to storage during setup"  # the server's error for a mount whose plugin has not started
@@ -75,22 +75,22 @@ def require_declared_logins(server: Server) -> None:
     """Fail if the service has only the old auth methods.
 
     Raises:
-        MigrationError: it has.
+        MigrationError: egi.secrets.site has not created the declared auth methods yet.
     """
     if not succession.declared_role(server, ledger.read(server), "jwt/personal"):
         raise MigrationError("The declared auth methods do not exist yet. Run egi.secrets.site first. Nothing was changed.")
 
 
 def losses(server: Server, record: Record, uses: Iterable[Mapping[str, Any]]) -> list[str]:
-    """Return lines that list who would be locked out, and what to add to the inventory; none if nobody is known."""
-    found = [each for each in clients.seen(uses) if f"role:{each.role}" in record.objects]
-    successors = old_access.successors(server, record, {each.role for each in found})
+    """Return lines that list who would be locked out, and what to add to the inventory; empty if nobody."""
+    old_clients = [client for client in clients.seen(uses) if f"role:{client.role}" in record.objects]
+    successors = old_access.successors(server, record, {client.role for client in old_clients})
     lines = [
-        f"  {each}, last {old_access.shown_time(each.last)}: {reasons}."
-        for each in found
-        if (reasons := "; ".join(successors[each.role].refusals(each)))
+        f"  {client}, last {old_access.shown_time(client.last)}: {reasons}."
+        for client in old_clients
+        if (reasons := "; ".join(successors[client.role].refusals(client)))
     ]
-    proposed = clients.proposal(found, successors)
+    proposed = clients.proposal(old_clients, successors)
     if record.older_folders and not ledger.read(server).has(Ident("policy", older_folders.POLICY)):
         lines.append(f"  The owners of folders secrets/<subject>/, of which the cutover found {record.older_folders}.")
         proposed.append(f"{older_folders.VARIABLE}: true")
@@ -105,15 +105,15 @@ def close(server: Server, record: Record) -> Outcome:
 
     Args:
         server: the API, with the login of a configurator.
-        record: what is open.
+        record: the legacy access that is still enabled.
 
     Raises:
-        MigrationError: the declared logins do not exist yet.
+        MigrationError: the declared auth methods do not exist yet.
     """
     require_declared_logins(server)
     stored, outcome = old_access.as_stored(server), Outcome()  # `stored` also has what an earlier run has deleted
 
-    # Logins come first, so that nobody gets a new token.
+    # Auth methods and roles come first, so that nobody gets a new token.
     with outcome.attempt("Replace the old roles with the declared ones (until this succeeds, users' logins may fail)"):
         outcome.next_steps = [
             f"Run egi.secrets.site: the default role of auth/{path} still has its old name."
@@ -121,7 +121,7 @@ def close(server: Server, record: Record) -> Outcome:
         ]
     _delete(server, record, ("auth", "role", "token-role"), outcome)
 
-    with outcome.attempt("Revoke the old tokens"), temporary_approle(server, "close-old-access", _RIGHTS) as login:
+    with outcome.attempt("Revoke the old tokens"), temporary_approle(server, "close-old-access", _TEMPORARY_POLICY) as login:
         token = Secret(server.write("auth/approle/login", login)["auth"]["client_token"])
         earlier_failures = len(outcome.failures)
         with outcome.attempt("Revoke the tokens from before the cutover"):

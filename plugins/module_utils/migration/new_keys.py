@@ -26,13 +26,13 @@ from ..waiting import Wait
 
 SUBMIT = "egi.secrets.migrate.submit_shares"
 _POLL = 0.5
-_AGAIN = 8.0  # seconds after which a sealed node without shares gets them again: another operator's run has reset it
-_ATTENDANCE, _ASK_HOST = 3600.0, 10.0  # seconds that another operator waits in all, and between two logins over SSH
+_RESUBMIT_INTERVAL = 8.0  # seconds. Another operator's run can reset a node's unseal attempt, so shares are sent again
+_MAX_WAIT, _SSH_POLL = 3600.0, 10.0  # seconds: the time limit of submit_shares, and its interval of SSH checks
 _TIMEOUTS = unseal.Timeouts(join=300.0, unseal=120.0, leader=120.0)
 
 
 def request(plan: Plan, product: Product, homes: list[str]) -> dict[str, Any]:
-    """Return the new keys, as programs/migration/convert.py needs them.
+    """Return the rekey request for programs/migration/convert.py: the operators' public PGP keys and the threshold.
 
     Raises:
         MigrationError: this operator cannot decrypt the first root token.
@@ -56,10 +56,10 @@ def bundle_of(plan: Plan, converted: Mapping[str, Any]) -> Bundle:
     """Build the unseal bundle from the first node's response."""
     keys = initialise.load_keys(plan.operators, plan.threshold)
     created = f"{dt.datetime.now(dt.UTC):%Y-%m-%dT%H:%M:%SZ}"
-    made = initialise.make_bundle(converted["shares"], converted["root_token"], plan, keys, created)
-    # Until it restarts, the first node can report the numbers of the old keys.
+    bundle = initialise.make_bundle(converted["shares"], converted["root_token"], plan, keys, created)
+    # Until it restarts, the first node can report the old threshold and number of shares.
     old = Retired(hashlib.sha256(b"plain keys").hexdigest(), converted["threshold"], converted["old_shares"])
-    return replace(made, replaces=(old,))
+    return replace(bundle, replaces=(old,))
 
 
 def unseal_all(apis: list[Api], bundle: Bundle, homes: list[str], seconds: float) -> None:
@@ -68,7 +68,7 @@ def unseal_all(apis: list[Api], bundle: Bundle, homes: list[str], seconds: float
     Raises:
         MigrationError: the nodes were not unsealed in time, or the cutover was stopped.
     """
-    wait, again = Wait(seconds), 0.0
+    wait, resubmit_at = Wait(seconds), 0.0
     while True:
         states = observe_nodes(apis)
         sealed = [state for state in states if state.role not in ("active", "standby")]
@@ -77,10 +77,12 @@ def unseal_all(apis: list[Api], bundle: Bundle, homes: list[str], seconds: float
             return
         if len(sealed) == len(states):
             raise MigrationError("No new node is unsealed any more.")
-        if time.monotonic() > again and (not again or any(each.status and not each.status.progress for each in sealed)):
+        if time.monotonic() > resubmit_at and (
+            not resubmit_at or any(each.status and not each.status.progress for each in sealed)
+        ):
             if failures := unseal.run(apis, bundle, homes, timeouts=_TIMEOUTS, check_mode=False).failures:
                 raise MigrationError(" ".join(failures))
-            again = time.monotonic() + _AGAIN
+            resubmit_at = time.monotonic() + _RESUBMIT_INTERVAL
         missing = f"{', '.join(each.name for each in sealed)} need {bundle.threshold} shares. Other operators run {SUBMIT}."
         if wait.is_over(missing):
             raise MigrationError(f"After {seconds:.0f} s, {missing}")
@@ -108,22 +110,24 @@ def check_holder(operators: list[Operator], threshold: int, homes: list[str]) ->
         raise MigrationError(unseal.MISSING_KEY_HINT)
 
 
-def attend(apis: list[Api], homes: list[str], read_bundle: Callable[[], Bundle | None], goes_on: Callable[[], bool]) -> None:
+def attend(
+    apis: list[Api], homes: list[str], read_bundle: Callable[[], Bundle | None], is_running: Callable[[], bool]
+) -> None:
     """Submit this operator's shares whenever nodes are joining, even if the other operator restarts the playbook.
 
     Args:
         apis: the new nodes.
         homes: GnuPG homes.
         read_bundle: returns the bundle of the first node, if it has one.
-        goes_on: returns whether the rehearsal or the cutover is unfinished.
+        is_running: returns whether the rehearsal or the cutover is unfinished.
 
     Raises:
-        MigrationError: it has not ended within an hour.
+        MigrationError: the other operator's run has not ended within an hour.
         PgpError: a share cannot be decrypted.
     """
-    wait = Wait(_ATTENDANCE)
-    while goes_on():
-        until = time.monotonic() + _ASK_HOST
+    wait = Wait(_MAX_WAIT)
+    while is_running():
+        until = time.monotonic() + _SSH_POLL
         while time.monotonic() < until:
             roles = {state.role for state in observe_nodes(apis)}
             if "active" in roles and roles & {"sealed", "uninitialised"} and (bundle := read_bundle()):
@@ -142,7 +146,7 @@ def wait_for_voters(server: Server, members: int) -> None:
     """Wait until all members vote, so that a write is acknowledged only when it is on several disks.
 
     Raises:
-        MigrationError: they do not in time.
+        MigrationError: not all members became voters in time.
     """
     wait = Wait(_TIMEOUTS.join)
     while True:

@@ -12,9 +12,9 @@ from . import rights
 from .target import Facts, Target, access_objects
 
 REMOVE_PEER = "If a member no longer exists, remove it: `vault operator raft remove-peer <node ID>`."
-# Each user has these. Old ones other than `default` keep their rules until the closing.
+# Every user has these policies. Except for `default`, the old ones keep their rules until legacy access is closed.
 _HARMLESS = ("policy:default", "policy:personal", "policy:web", "policy:personal-vo")
-# `bao plugin list` of OpenBao 2.7.2. The others are external plugins there.
+# The plugins that are built into OpenBao 2.7.2 (`bao plugin list`). Any other type needs an external plugin.
 _IN_OPENBAO = {
     *("approle", "cert", "jwt", "kubernetes", "oidc", "userpass"),
     *("database", "kv", "pki", "rabbitmq", "ssh", "totp", "transit"),
@@ -31,11 +31,11 @@ def blockers(facts: Facts, target: Target) -> list[str]:
     """Return the problems that prevent the cutover, each with its remedy."""
     return [
         *facts.get("host_problems", ()),
-        *_of_server(facts, target),
-        *_of_members(facts),
-        *_of_mounts(facts, target),
-        *_of_policies(facts, target),
-        *_of_names(facts, target),
+        *_server_problems(facts, target),
+        *_member_problems(facts),
+        *_mount_problems(facts, target),
+        *_policy_problems(facts, target),
+        *_name_conflicts(facts, target),
     ]
 
 
@@ -59,7 +59,7 @@ def dead_mounts(facts: Facts, target: Target) -> Iterator[str]:
                 )
 
 
-def _of_server(facts: Facts, target: Target) -> Iterator[str]:
+def _server_problems(facts: Facts, target: Target) -> Iterator[str]:
     product, seal = old_product(facts), facts["seal"]
     version = facts["version"].partition("+")[0].partition("-")[0]
     if seal["type"] != "shamir":
@@ -76,7 +76,7 @@ def _of_server(facts: Facts, target: Target) -> Iterator[str]:
         yield f"vault_version is {target.version}, which cannot read the data of {version}. Set {version} or later."
 
 
-def _of_members(facts: Facts) -> Iterator[str]:
+def _member_problems(facts: Facts) -> Iterator[str]:
     """The cutover can close only the hosts in the inventory. Another member could accept writes after the snapshot."""
     members = facts.get("members", ())
     if len(members) > len(facts.get("addresses", members)):
@@ -86,7 +86,7 @@ def _of_members(facts: Facts) -> Iterator[str]:
         )
 
 
-def _of_policies(facts: Facts, target: Target) -> Iterator[str]:
+def _policy_problems(facts: Facts, target: Target) -> Iterator[str]:
     for name, text in sorted(facts["policies"].items()):
         if target.product == OPENBAO and (unknown := rights.only_in_vault(text)):
             yield (
@@ -95,7 +95,7 @@ def _of_policies(facts: Facts, target: Target) -> Iterator[str]:
             )
 
 
-def _of_mounts(facts: Facts, target: Target) -> Iterator[str]:
+def _mount_problems(facts: Facts, target: Target) -> Iterator[str]:
     secrets = facts["mounts"].get("secrets")
     if secrets and secrets["version"] != "1":
         yield "secrets/ is KV version 2, and EGI's clients need version 1. Move it first: `secrets move`."
@@ -108,15 +108,15 @@ def _of_mounts(facts: Facts, target: Target) -> Iterator[str]:
                 yield f"{kind}:{path} has the type {found['type']}, and {declared} is declared. Move it: `{command} move`."
 
 
-def _of_names(facts: Facts, target: Target) -> Iterator[str]:
+def _name_conflicts(facts: Facts, target: Target) -> Iterator[str]:
     adopted = target.adopted_groups(facts)
     for name in access_objects(facts):
         kind, _, short = name.partition(":")
         # The holders of its tokens or secret IDs, or its members, would get the permissions of the declared object.
-        gives_rights = (
+        grants_access = (
             kind == "policy" or name.startswith("role:approle/") or (kind == "group" and adopted.get(short) != short)
         )
-        if gives_rights and name in target.objects and name not in _HARMLESS:
+        if grants_access and name in target.objects and name not in _HARMLESS:
             yield (
                 f"{name} is also declared, so its old users would get the new permissions. In the old service, give them "
                 "one with another name, revoke the tokens that have this one, and delete it."

@@ -1,6 +1,6 @@
 """The migration record (old auth methods, roles, policies, groups and tokens), and its status messages.
 
-The move stores it beside the ledger. What the ledger lists later is no longer old.
+The cutover stores it beside the ledger. An object that is later added to the ledger no longer counts as legacy access.
 """
 
 from __future__ import annotations
@@ -22,20 +22,20 @@ from . import clients, succession
 CLOSE = "egi.secrets.migrate.close_old_access"
 FORMAT = 2
 _RECORD = "ledger/migration"
-_TOKENS_A_DOCUMENT = 10_000  # a request may have 1 MiB
+_TOKENS_PER_DOCUMENT = 10_000  # a request may have 1 MiB
 
 
 @dataclass(frozen=True)
 class Record:
-    """What the old service had.
+    """The legacy access that was migrated from the old service.
 
     Attributes:
         objects: id of each object that was not declared → the policies of a group, otherwise nothing.
         lockers: number of lockers.
-        lockers_end: when the last one ends, in seconds since the epoch.
+        lockers_end: when the last locker expires, in seconds since the epoch.
         documents: number of documents with the accessors of all tokens.
-        moved: when the service moved, in seconds since the epoch. Format 1 lacks this and the following fields.
-        default_roles: path of an adopted login → its old default role, and the declared one.
+        moved: time of the cutover, in seconds since the epoch. Format 1 lacks this and the following fields.
+        default_roles: path of an adopted auth method → its old default role, and the declared one.
         groups: declared name of an adopted group → its old policies.
         older_folders: number of folders `secrets/<subject>/`.
     """
@@ -53,7 +53,7 @@ class Record:
 def create(server: Server, record: Record, tokens: Sequence[str]) -> None:
     """Store the record, and the accessors of all old tokens."""
     server.write(f"sys/mounts/{ledger.MOUNT}", {"type": "kv", "options": {"version": "2"}})
-    parts = [tokens[start : start + _TOKENS_A_DOCUMENT] for start in range(0, len(tokens), _TOKENS_A_DOCUMENT)]
+    parts = [tokens[start : start + _TOKENS_PER_DOCUMENT] for start in range(0, len(tokens), _TOKENS_PER_DOCUMENT)]
     for number, part in enumerate(parts):
         _store(server, f"{_RECORD}-{number}", {"accessors": "\n".join(part)})
     store(server, replace(record, documents=len(parts)))
@@ -61,7 +61,7 @@ def create(server: Server, record: Record, tokens: Sequence[str]) -> None:
 
 def store(server: Server, record: Record) -> None:
     """Write the record. The accessors stay as they are."""
-    # As one text, because OpenBao limits the number of strings in a request.
+    # The record is one JSON string, because OpenBao limits the number of strings in a request.
     _store(server, _RECORD, {"format": FORMAT, "record": json.dumps(asdict(record))})
 
 
@@ -82,7 +82,7 @@ def as_stored(server: Server) -> Record:
     """Return the record as the cutover stored it. It is empty after legacy access is closed.
 
     Raises:
-        MigrationError: the record is of a later release.
+        MigrationError: the record was written by a later release.
     """
     stored = (server.read(f"{ledger.MOUNT}/data/{_RECORD}") or {}).get("data")
     if not stored:
@@ -97,11 +97,11 @@ def read(server: Server) -> Record:
     record, managed = as_stored(server), ledger.read(server)
     present = set(map(str, live.read(server, [], managed.managed["auth"]).present)) - declared(managed)
 
-    def is_open(name: str) -> bool:
-        in_old_login = name.startswith("role:") and f"auth:{name[5:].rpartition('/')[0]}" in present
-        return name in present or in_old_login or name.startswith("token-role:")
+    def is_enabled(name: str) -> bool:
+        in_old_method = name.startswith("role:") and f"auth:{name[5:].rpartition('/')[0]}" in present
+        return name in present or in_old_method or name.startswith("token-role:")
 
-    return replace(record, objects={name: of for name, of in record.objects.items() if is_open(name)})
+    return replace(record, objects={name: policies for name, policies in record.objects.items() if is_enabled(name)})
 
 
 def declared(managed: ledger.Ledger) -> set[str]:
@@ -136,12 +136,12 @@ def successors(server: Server, record: Record, roles: Iterable[str]) -> dict[str
 
 def logins(server: Server, record: Record, uses: Iterable[Mapping[str, Any]]) -> list[str]:
     """Return a message for each client that logs in with an old role."""
-    found = [each for each in clients.seen(uses) if f"role:{each.role}" in record.objects]
-    after = successors(server, record, {each.role for each in found})
+    old_clients = [client for client in clients.seen(uses) if f"role:{client.role}" in record.objects]
+    new_roles = successors(server, record, {client.role for client in old_clients})
     return [
-        f"{each} since the cutover, last {shown_time(each.last)}."
-        + (" close_old_access would lock it out." if any(after[each.role].refusals(each)) else "")
-        for each in found
+        f"{client} since the cutover, last {shown_time(client.last)}."
+        + (" close_old_access would lock it out." if any(new_roles[client.role].refusals(client)) else "")
+        for client in old_clients
     ]
 
 
@@ -149,7 +149,7 @@ def doors(record: Record, uses: Iterable[Mapping[str, float]], now: float) -> li
     """Return a message for each old object that still gives access.
 
     Args:
-        record: what is open.
+        record: the legacy access that is still enabled.
         uses: for each node, name → time of the last use: see programs/migration/uses.py.
         now: seconds since the epoch.
     """
@@ -159,16 +159,16 @@ def doors(record: Record, uses: Iterable[Mapping[str, float]], now: float) -> li
         last = max((node.get(name, 0) for node in nodes for name in names), default=0)
         return f"last used {shown_time(last)}" if last else "not used since the cutover"
 
-    found = [
+    messages = [
         f"Legacy access is still enabled: {name}, {last_use(name, *(f'group-policy:{each}' for each in policies))}."
         for name, policies in record.objects.items()
     ]
     if record.lockers_end > now:
-        found.append(
+        messages.append(
             f"Legacy access is still enabled: up to {record.lockers} lockers, which inherit their owners' groups, "
             f"{last_use(LOCKERS)}. The last one expires {shown_time(record.lockers_end)}."
         )
-    return found
+    return messages
 
 
 def shown_time(seconds: float) -> str:

@@ -20,7 +20,7 @@ from ..recovery.snapshot import draft
 
 TOKEN_VARIABLE = "OLD_VAULT_TOKEN"  # noqa: S105 - its name
 _DOWN = "migration_old_hosts_down"
-_CONCURRENCY = 4  # the service has users
+_CONCURRENCY = 4  # low, because the old service is still in production
 
 
 def active(apis: list[Api]) -> Api:
@@ -29,13 +29,13 @@ def active(apis: list[Api]) -> Api:
     Raises:
         MigrationError: none is active.
     """
-    answers = in_parallel(apis, lambda api: api.health())
-    for api, health in zip(apis, answers, strict=True):
+    responses = in_parallel(apis, lambda api: api.health())
+    for api, health in zip(apis, responses, strict=True):
         if not isinstance(health, SecretsError) and health.role == "active":
             return api
     states = " ".join(
-        str(each) if isinstance(each, SecretsError) else f"{api.node.name} is {each.role}."
-        for api, each in zip(apis, answers, strict=True)
+        str(response) if isinstance(response, SecretsError) else f"{api.node.name} is {response.role}."
+        for api, response in zip(apis, responses, strict=True)
     )
     raise MigrationError(
         f"No node of the group old_vault is active. {states} The old CA must be in migration_old_ca_file, and this "
@@ -47,25 +47,25 @@ def host_problems(apis: Mapping[str, Api], down: Collection[str]) -> list[str]:
     """Return a message for each old host that does not respond, unless it is expected to be down.
 
     Args:
-        apis: by the name of each old host in the inventory.
+        apis: the API of each old host, by its inventory name.
         down: the hosts that the cutover skips.
 
     Raises:
-        MigrationError: one of these is no old host, or serves users.
+        MigrationError: a host in `down` is not an old host, or still serves users.
     """
     if unknown := sorted(set(down) - apis.keys()):
         raise MigrationError(f"{_DOWN} has {', '.join(unknown)}, which is not in the group old_vault. Remove it there.")
-    found = []
+    problems = []
     for name, health in zip(apis, in_parallel(list(apis.values()), lambda api: api.health()), strict=True):
         if not isinstance(health, SecretsError):
             if name in down and health.role in ("active", "standby"):
                 raise MigrationError(f"{name} serves users, so the cutover must block access to it. Remove it from {_DOWN}.")
         elif name not in down:
-            found.append(
+            problems.append(
                 f"The old host {name} does not respond at {apis[name].node.url}. Repair it. Or make sure that it stays off, "
                 f"and add it to {_DOWN}."
             )
-    return found
+    return problems
 
 
 @contextmanager
@@ -73,7 +73,7 @@ def logged_in(apis: list[Api], token: str) -> Iterator[Server]:
     """Yield the API of the active node.
 
     Raises:
-        MigrationError: there is no token or no active node, or the token may not do what is asked.
+        MigrationError: there is no token or no active node, or the token lacks a permission.
     """
     if not token:
         raise MigrationError(f"No token of the old service found. Set {TOKEN_VARIABLE}: see docs/migration.md#the-token.")
@@ -129,8 +129,8 @@ def take_snapshot(server: Server, target: Path) -> None:
         MigrationError: the snapshot lacks writes that the node had committed.
     """
     committed = int((server.request("GET", "sys/leader") or {}).get("raft_applied_index") or 0)
-    with draft(target.parent, "migration") as whole:
-        whole.download(server)
-        if not (server.request("GET", "sys/leader") or {}).get("is_self") or snapshots.check(whole.path) < committed:
+    with draft(target.parent, "migration") as unfiltered:
+        unfiltered.download(server)
+        if not (server.request("GET", "sys/leader") or {}).get("is_self") or snapshots.check(unfiltered.path) < committed:
             raise MigrationError(f"{server.node.name} is no longer the active node. Run this again.")
-        snapshots.copy_filtered(whole.path, target, lambda path: not path.startswith(LEFT_OUT))
+        snapshots.copy_filtered(unfiltered.path, target, lambda path: not path.startswith(LEFT_OUT))

@@ -17,25 +17,27 @@ def sort_out(
 ) -> tuple[list[Token], list[Token]]:
     """Return the old tokens to revoke, and those to spare. Pure function.
 
-    Until the closing, all who send no role get an old one, and a locker ends with the login that made it. So a login is
-    spared if its user has a locker, and could log in again with the same client. It loses its old policies.
+    Until legacy access is closed, a login without a role gets an old role. Revoking such a token would also revoke its
+    lockers. So a token is kept, without its old policies, if its user has a locker and its client is still accepted.
 
     Args:
         tokens: all tokens, as the server describes them.
         old: ids of the old objects.
-        successors: by the name of each old role.
+        successors: the replacement of each old role, by the old role's name.
     """
     with_lockers = {each.get("entity_id") for each in tokens if is_locker(each)}
     revoked, spared = [], []
     for token in tokens:
         details, role = token.get("meta") or {}, uses.role_of(token["path"], token.get("meta") or {})
-        marked = role and uses.SUBJECT in details
+        from_old_role = role and uses.SUBJECT in details
         sources = {f"role:{role}", f"token-role:{token.get('role')}", *(f"policy:{name}" for name in token["policies"])}
         sources.add(f"auth:{role.rpartition('/')[0]}")  # an auth method that could not be deleted
-        if not marked and sources.isdisjoint(old):
+        if not from_old_role and sources.isdisjoint(old):
             continue
-        welcome = marked and role in successors and successors[role].accepts(uses.client_of(details), details[uses.SUBJECT])
-        if welcome and token.get("entity_id") in with_lockers:
+        accepted = (
+            from_old_role and role in successors and successors[role].accepts(uses.client_of(details), details[uses.SUBJECT])
+        )
+        if accepted and token.get("entity_id") in with_lockers:
             spared.append(token)
         else:
             revoked.append(token)

@@ -6,7 +6,7 @@ from collections.abc import Iterator
 
 from .target import Facts
 
-# Name in programs/migration/settings.py → its title, and what happens with the remedy.
+# Name in programs/migration/settings.py → its title, and a text with the consequence and the remedy.
 _TOPICS = {
     "plugins": (
         "External plugins",

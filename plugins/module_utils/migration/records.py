@@ -20,18 +20,18 @@ from ..programs.migration import facts
 from ..reconcile.ledger import MOUNT
 from ..recovery.snapshot import draft
 
-_SAMPLE = 20  # secrets of each mount that are also read while users wait
-_SHOWN = 10  # secrets that cannot be read
+_SAMPLE = 20  # number of secrets per mount that are read back during the downtime
+_SHOWN = 10  # maximum number of unreadable secrets in a message
 
 
 @dataclass(frozen=True)
 class Difference:
-    """Numbers of records, by the path of their mount.
+    """The differences between two snapshots, as numbers of storage records per mount.
 
     Attributes:
         same: those in both snapshots.
         written: new or changed ones.
-        missing: those that only the earlier snapshot has. Lockers that have ended are not counted.
+        missing: those that only the earlier snapshot has. Lockers that have expired are not counted.
     """
 
     same: Counter[str]
@@ -40,7 +40,7 @@ class Difference:
 
     @property
     def changes(self) -> str:
-        """What differs, as a part of a sentence; empty if nothing does."""
+        """What differs, as a part of a message; empty if nothing does."""
         kinds = (("written", self.written), ("missing", self.missing))
         return ", ".join(f"{count} {kind} in {path}/" for kind, counts in kinds for path, count in sorted(counts.items()))
 
@@ -88,16 +88,16 @@ def prove(server: Server, snapshot: Path, *, read_all: bool = False) -> str:
         read_all: read each secret of KV version 1, not only a sample.
 
     Raises:
-        MigrationError: it has not.
+        MigrationError: a secret is missing, differs, or cannot be read.
     """
-    found = compare(server, snapshot)
-    if found.changes:
-        raise MigrationError(f"The new cluster differs from the snapshot: {found.changes}. Users must not use it.")
+    difference = compare(server, snapshot)
+    if difference.changes:
+        raise MigrationError(f"The new cluster differs from the snapshot: {difference.changes}. Users must not use it.")
     mounts = facts.mounts(server)
-    plain = {each["uuid"]: path for path, each in mounts.items() if (each["type"], each["version"]) == ("kv", "1")}
-    stored = sorted(_digests(snapshot, plain))
+    kv1_mounts = {each["uuid"]: path for path, each in mounts.items() if (each["type"], each["version"]) == ("kv", "1")}
+    stored = sorted(_digests(snapshot, kv1_mounts))
     sample = []
-    for mount in plain.values():
+    for mount in kv1_mounts.values():
         paths = [f"{mount}/{path}" for each, path in stored if each == mount]
         sample += paths if read_all else paths[:: len(paths) // _SAMPLE + 1]
     if failures := list(filter(None, server.each(sample, lambda path: _failure(server, path)))):
@@ -107,8 +107,8 @@ def prove(server: Server, snapshot: Path, *, read_all: bool = False) -> str:
         advice = "A known cause of HTTP 500 is a number beyond 1.8e308. Let the owner store it as text in the old service."
         raise MigrationError("\n".join([heading, *failures[:_SHOWN], advice]))
     counts = [
-        f"{count} {'secrets' if mount in plain.values() else 'records'} in {mount}/"
-        for mount, count in sorted(found.same.items())
+        f"{count} {'secrets' if mount in kv1_mounts.values() else 'records'} in {mount}/"
+        for mount, count in sorted(difference.same.items())
     ]
     return (
         f"Every secret is there: {', '.join(counts) or 'the old service has none'}. All have the same ciphertext. Of the "

@@ -30,7 +30,7 @@ def unwritable_secrets(server: Server, snapshot: Path) -> list[str]:
 
     def count(path: str) -> tuple[str, int]:
         content = server.read(path) or {}
-        return path, _strings(content if versions[path] == "1" else {"data": content.get("data")})
+        return path, _count_strings(content if versions[path] == "1" else {"data": content.get("data")})
 
     counts, _ = server.try_each(sorted(versions), count)
     found = [f"  {path}: {strings} strings" for path, strings in counts if strings > _MAX_STRINGS]
@@ -41,7 +41,7 @@ def unwritable_secrets(server: Server, snapshot: Path) -> list[str]:
     return [heading, *found[:_SHOWN], *(["  …"] if found[_SHOWN:] else [])] if found else []
 
 
-def _strings(content: object) -> int:
+def _count_strings(content: object) -> int:
     count, pending = 0, [content]
     while pending:  # no recursion, because users choose the depth
         value = pending.pop()
@@ -68,7 +68,7 @@ def remaining_credentials(server: Server) -> list[str]:
 
 
 def _credentials(server: Server) -> Iterator[str]:
-    """Yield their API paths. The closing keeps a declared auth method with its users, and a declared role with its IDs."""
+    """Yield the API paths of old credentials. Declared auth methods keep their users, and AppRoles their secret IDs."""
     managed = ledger.read(server)
     for path, method in sorted((server.read("sys/auth") or {}).items()):
         for kind in LOGIN_LISTS if method["type"] != "token" else ():

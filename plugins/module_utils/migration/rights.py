@@ -26,12 +26,12 @@ _LEVEL = re.compile(r'\bpolicy"?\s*=\s*"(\w+)"')  # the older way to write capab
 _WRITE = {"create", "read", "update", "delete", "list"}
 _LEVELS = {"read": {"read", "list"}, "write": _WRITE, "sudo": {*_WRITE, "sudo"}}
 # Paths in the policy `default` of a new server.
-_STOCK = re.compile(r"auth/token/\w+-self|cubbyhole/|sys/|identity/(entity|oidc)/|agent-registry/")
-_OF_OPERATORS = ("policy:operator", "policy:configurator")
+_BUILT_IN_PATHS = re.compile(r"auth/token/\w+-self|cubbyhole/|sys/|identity/(entity|oidc)/|agent-registry/")
+_OPERATOR_POLICIES = ("policy:operator", "policy:configurator")
 
 
 def as_hcl(policy: str) -> str:
-    """Return a policy as HCL. The server also accepts JSON, which cannot be joined with it."""
+    """Return a policy as HCL. The server also accepts JSON, but JSON cannot be concatenated with HCL."""
     if not policy.lstrip().startswith("{"):
         return policy
 
@@ -54,10 +54,10 @@ def rules(*policies: str) -> Rules:
     for policy in policies:
         _, *parts = _RULE.split(_TEXT_OR_COMMENT.sub(lambda each: each[1] or "", as_hcl(policy)))
         for path, body in zip(parts[::2], parts[1::2], strict=True):
-            given = found.setdefault(_ALIAS.sub(SUBJECT, path), set())
-            given.update(re.findall(r"\w+", " ".join(_CAPABILITIES.findall(body))))
-            given.update(*(_LEVELS.get(level, {"deny"}) for level in _LEVEL.findall(body)))
-    return {path: given for path, given in found.items() if "deny" not in given}
+            allowed = found.setdefault(_ALIAS.sub(SUBJECT, path), set())
+            allowed.update(re.findall(r"\w+", " ".join(_CAPABILITIES.findall(body))))
+            allowed.update(*(_LEVELS.get(level, {"deny"}) for level in _LEVEL.findall(body)))
+    return {path: allowed for path, allowed in found.items() if "deny" not in allowed}
 
 
 def only_in_vault(policy: str) -> list[str]:
@@ -69,7 +69,11 @@ def only_in_vault(policy: str) -> list[str]:
 
 def added_to_default(facts: Facts) -> Rules:
     """Return the rules that the old operators have added to the policy `default`."""
-    return {path: given for path, given in rules(facts["policies"].get("default", "")).items() if not _STOCK.match(path)}
+    return {
+        path: allowed
+        for path, allowed in rules(facts["policies"].get("default", "")).items()
+        if not _BUILT_IN_PATHS.match(path)
+    }
 
 
 def comparison(facts: Facts, target: Target) -> Iterator[str]:
@@ -79,15 +83,15 @@ def comparison(facts: Facts, target: Target) -> Iterator[str]:
         before = added_to_default(facts) if name == "default" else rules(text)
         if before or name != "default":
             lost = _without(before, declared)
-            after = f"no declared policy allows {_shown(lost)}" if lost else "declared policies allow all of it"
+            after = f"no declared policy allows {_format_rules(lost)}" if lost else "declared policies allow all of it"
             after = "no declared policy allows that" if lost == before else after
-            yield f"policy:{name} allows {_shown(before)}. Afterwards, {after}."
+            yield f"policy:{name} allows {_format_rules(before)}. Afterwards, {after}."
     for name, role in sorted(facts["roles"].items()):
         before = {} if role.get("token_no_default_policy") else added_to_default(facts)
-        for path, given in rules(*(facts["policies"].get(each, "") for each in _policies(role))).items():
-            before.setdefault(path, set()).update(given)
+        for path, allowed in rules(*(facts["policies"].get(each, "") for each in _policies(role))).items():
+            before.setdefault(path, set()).update(allowed)
         groups = ", and what the user's groups allow" if role.get("groups_claim") else ""
-        yield f"role:{name} allows {_shown(before)}{groups}. Afterwards, {_after_role(name, before, facts, target)}."
+        yield f"role:{name} allows {_format_rules(before)}{groups}. Afterwards, {_after_role(name, before, facts, target)}."
 
 
 def _after_role(name: str, before: Rules, facts: Facts, target: Target) -> str:
@@ -98,15 +102,19 @@ def _after_role(name: str, before: Rules, facts: Facts, target: Target) -> str:
         return "a login with this role is refused"
     names = _policies(target.objects[successor])
     after = rules(*(target.objects.get(f"policy:{each}", {}).get("policy", "") for each in names))
-    gained = {path: given for path, given in _without(after, before).items() if not _STOCK.match(path) and "{{" not in path}
+    gained = {
+        path: allowed
+        for path, allowed in _without(after, before).items()
+        if not _BUILT_IN_PATHS.match(path) and "{{" not in path
+    }
     who = "its users get the declared" if successor == f"role:{name}" else "its name is refused. Logins without a role get"
-    return f"{who} {successor}. They lose {_shown(_without(before, after))}. They gain {_shown(gained)}"
+    return f"{who} {successor}. They lose {_format_rules(_without(before, after))}. They gain {_format_rules(gained)}"
 
 
 def unopened(facts: Facts, target: Target) -> Counter[str]:
     """Return the number of secrets that no declared policy lets anybody read, by their folder."""
     subject = "|".join(re.escape(each).replace(r"\*", "[^/]*") for each in target.subjects) or "[^/]+"
-    readable = [_pattern(path) for path, given in _declared(target).items() if "read" in given]
+    readable = [_pattern(path) for path, allowed in _declared(target).items() if "read" in allowed]
     opened = re.compile("|".join(readable).replace(SUBJECT, f"(?:{subject})"))
     return Counter(_folder(path, target) for path in facts.get("paths", ()) if not opened.fullmatch(path))
 
@@ -125,7 +133,7 @@ def _policies(role: Mapping[str, Any]) -> list[str]:
 
 
 def _declared(target: Target) -> Rules:
-    others = {*_OF_OPERATORS, *(f"policy:{name}" for name in budgets.POLICIES)}
+    others = {*_OPERATOR_POLICIES, *(f"policy:{name}" for name in budgets.POLICIES)}
     return rules(*(each.get("policy", "") for name, each in target.objects.items() if name not in others))
 
 
@@ -134,16 +142,16 @@ def _pattern(path: str) -> str:
 
 
 def _without(these: Rules, others: Rules) -> Rules:
-    patterns = [(re.compile(_pattern(path)), given) for path, given in others.items()]
+    patterns = [(re.compile(_pattern(path)), allowed) for path, allowed in others.items()]
     left = {
-        path: given.difference(*(theirs for pattern, theirs in patterns if pattern.fullmatch(path)))
-        for path, given in these.items()
+        path: allowed.difference(*(theirs for pattern, theirs in patterns if pattern.fullmatch(path)))
+        for path, allowed in these.items()
     }
-    return {path: given for path, given in left.items() if given}
+    return {path: allowed for path, allowed in left.items() if allowed}
 
 
-def _shown(found: Rules) -> str:
-    def words(given: Iterable[str]) -> str:
-        return "read and write" if given == _WRITE else ", ".join(sorted(given))
+def _format_rules(found: Rules) -> str:
+    def words(allowed: Iterable[str]) -> str:
+        return "read and write" if allowed == _WRITE else ", ".join(sorted(allowed))
 
-    return ", ".join(f"{path} ({words(given)})" for path, given in sorted(found.items()) if given) or "nothing"
+    return ", ".join(f"{path} ({words(allowed)})" for path, allowed in sorted(found.items()) if allowed) or "nothing"

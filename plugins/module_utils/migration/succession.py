@@ -1,6 +1,6 @@
 """Replaces old roles and policies with the declared ones. This applies what reconcile/postponed.py has postponed.
 
-It copies what egi.secrets.site has written to the server, and keeps the ledger. Each function can be repeated.
+It copies what egi.secrets.site has written to the server, and updates the ledger. Each function is idempotent.
 """
 
 from __future__ import annotations
@@ -26,7 +26,7 @@ def read_role(server: Server, name: str) -> dict[str, Any]:
 
 
 def declared_role(server: Server, managed: ledger.Ledger, name: str) -> dict[str, Any]:
-    """Return the role that will have a name after the closing; empty if there is none."""
+    """Return the role that will have this name after legacy access is closed; empty if there is none."""
     names = [each for each in (name + NEW, name) if managed.has(Ident("role", each))]
     return next(filter(None, (read_role(server, each) for each in names)), {})
 
@@ -37,12 +37,12 @@ def replace_roles(server: Server, old: Collection[str], default_roles: Mapping[s
     Args:
         server: the API, with the login of a configurator.
         old: ids of the old objects.
-        default_roles: path of a login → its old default role, and the declared one.
+        default_roles: path of an auth method → its old default role, and the declared one.
 
     Returns:
-        The logins whose settings egi.secrets.site must still write.
+        The auth methods whose settings egi.secrets.site must still write.
     """
-    waiting = _waiting(server, "role", old)
+    waiting = _postponed_names(server, "role", old)
     for name in waiting:
         _copy_role(server, name + NEW, name)
     unfinished = {}
@@ -74,37 +74,37 @@ def remove_group_policies(server: Server, name: str, policies: Sequence[str]) ->
 
 def replace_policies(server: Server, old: Collection[str]) -> None:
     """Give the declared policies their final names."""
-    for name in _waiting(server, "policy", old):
+    for name in _postponed_names(server, "policy", old):
         if new := server.read(api_path(Ident("policy", name + NEW))):
             server.write(api_path(Ident("policy", name)), {"policy": new["policy"]})
-        _manage(server, Ident("policy", name))
-        for each in sorted(ledger.read(server).managed["role"]):
-            role = read_role(server, each)
+        _add_to_ledger(server, Ident("policy", name))
+        for role_name in sorted(ledger.read(server).managed["role"]):
+            role = read_role(server, role_name)
             if name + NEW in role.get("token_policies", ()):
                 role["token_policies"] = sorted({*role["token_policies"], name} - {name + NEW})
-                server.write(api_path(Ident("role", each)), role)
+                server.write(api_path(Ident("role", role_name)), role)
         _remove(server, Ident("policy", name + NEW))
 
 
-def _waiting(server: Server, kind: str, old: Collection[str]) -> list[str]:
+def _postponed_names(server: Server, kind: str, old: Collection[str]) -> list[str]:
     names = (name.removesuffix(NEW) for name in ledger.read(server).managed[kind] if name.endswith(NEW))
     return sorted(name for name in names if f"{kind}:{name}" in old)
 
 
 def _copy_role(server: Server, source: str, target: str) -> None:
     if role := read_role(server, source):
-        server.delete(api_path(Ident("role", target)))  # or fields of the old role would stay
+        server.delete(api_path(Ident("role", target)))  # otherwise fields of the old role would stay
         server.write(api_path(Ident("role", target)), role)
-        _manage(server, Ident("role", target))
+        _add_to_ledger(server, Ident("role", target))
 
 
-def _manage(server: Server, ident: Ident) -> None:
-    now = ledger.read(server)
-    ledger.write(server, now, now.managed | {ident.kind: now.managed[ident.kind] | {ident.name}}, now.hashes)
+def _add_to_ledger(server: Server, ident: Ident) -> None:
+    stored = ledger.read(server)
+    ledger.write(server, stored, stored.managed | {ident.kind: stored.managed[ident.kind] | {ident.name}}, stored.hashes)
 
 
 def _remove(server: Server, ident: Ident) -> None:
     users_path.use_declared_name(server, ident)
     server.delete(api_path(ident))
-    now = ledger.read(server)
-    ledger.write(server, now, now.managed | {ident.kind: now.managed[ident.kind] - {ident.name}}, now.hashes)
+    stored = ledger.read(server)
+    ledger.write(server, stored, stored.managed | {ident.kind: stored.managed[ident.kind] - {ident.name}}, stored.hashes)

@@ -25,7 +25,7 @@ _SUPPORTED = "1.14.1"  # https://openbao.org/docs/migration-guide
 def report(facts: Facts, target: Target) -> str:
     """Return the survey as text."""
     sections = {
-        "The old service": [*_found(facts), *_support(facts, target)],
+        "The old service": [*_overview(facts), *_support_warning(facts, target)],
         "Adopted: their data and users stay, and the inventory manages them": _adopted(facts, target),
         "Replaced": _replaced(facts, target),
         "Kept": _kept(facts, target),
@@ -34,14 +34,14 @@ def report(facts: Facts, target: Target) -> str:
             *(f"STOPS THE MOVE: {each}" for each in obstacles.blockers(facts, target)),
             *obstacles.dead_mounts(facts, target),
             *_broken_roles(facts, target),
-            *_unopened(facts, target),
+            *_inaccessible_secrets(facts, target),
         ],
         "Settings outside the inventory. Make any change in the old service, before the cutover": other_settings.findings(
             facts
         ),
         "Not checked": other_settings.not_checked(facts),
-        "What users will notice": _noticed(facts, target),
-        "Who cannot log in after close_old_access": _refused(facts, target),
+        "What users will notice": _user_impact(facts, target),
+        "Who cannot log in after close_old_access": _refused_logins(facts, target),
     }
     lines = []
     for heading, messages in sections.items():
@@ -62,7 +62,10 @@ def proposal(facts: Facts, target: Target) -> dict[str, object]:
     """Return the inventory variables that can be derived from the old service."""
     texts = [group["alias"] for group in facts["groups"].values()]
     texts += [
-        value for role in facts["roles"].values() for claim in role["bound_claims"] or {} for value in _bound(role, claim)
+        value
+        for role in facts["roles"].values()
+        for claim in role["bound_claims"] or {}
+        for value in _bound_values(role, claim)
     ]
     vos = {name: f"urn:mace:egi.eu:group:{name}:role=member#aai.egi.eu" for name in facts["vo_folders"]}
     vos |= {found[1]: found[0] for found in map(_ENTITLEMENT.fullmatch, texts) if found}
@@ -79,7 +82,7 @@ def proposal(facts: Facts, target: Target) -> dict[str, object]:
     return {name: value for name, value in proposed.items() if value}
 
 
-def _found(facts: Facts) -> Iterator[str]:
+def _overview(facts: Facts) -> Iterator[str]:
     seal, tokens = facts["seal"], facts["tokens"]
     members = f", members {_listed(facts['members'])}" if "members" in facts else ""
     yield f"{obstacles.old_product(facts).title} {facts['version']}, storage {seal.get('storage_type')}{members}"
@@ -128,7 +131,7 @@ def _kept(facts: Facts, target: Target) -> Iterator[str]:
     yield "Until they expire, or until close_old_access: all tokens and lockers."
 
 
-def _support(facts: Facts, target: Target) -> Iterator[str]:
+def _support_warning(facts: Facts, target: Target) -> Iterator[str]:
     if (obstacles.old_product(facts), target.product) == (VAULT, OPENBAO) and facts["version"] != _SUPPORTED:
         yield (
             f"OpenBao supports a migration only from Vault {_SUPPORTED}. These playbooks also accept {facts['version']}, so "
@@ -148,7 +151,7 @@ def _broken_roles(facts: Facts, target: Target) -> Iterator[str]:
                 yield f"role:{name}, after egi.secrets.site: the declared auth method lacks this role's OIDC client."
 
 
-def _unopened(facts: Facts, target: Target) -> Iterator[str]:
+def _inaccessible_secrets(facts: Facts, target: Target) -> Iterator[str]:
     found = rights.unopened(facts, target)
     if older := found.pop(f"secrets/{rights.SUBJECT}/", 0):
         yield (
@@ -168,7 +171,7 @@ def _older_folders(facts: Facts, target: Target) -> set[str]:
     return {name for name in names if target.is_older_folder(f"{name}/")}
 
 
-def _noticed(facts: Facts, target: Target) -> Iterator[str]:
+def _user_impact(facts: Facts, target: Target) -> Iterator[str]:
     tokens = facts["tokens"]
     yield "All users: connections are refused during the cutover, and then until the DNS TTL has passed."
     yield (
@@ -215,13 +218,13 @@ def _noticed(facts: Facts, target: Target) -> Iterator[str]:
         yield f"Users of leases in {_listed(facts['leases'])}: until stopped, the old servers also revoke them at expiry."
 
 
-def _refused(facts: Facts, target: Target) -> Iterator[str]:
+def _refused_logins(facts: Facts, target: Target) -> Iterator[str]:
     refused = [each for each in facts["subjects"] if not any(fnmatchcase(each, pattern) for pattern in target.subjects)]
     more = ", …" if len(refused) > _SHOWN else ""
     yield f"Subjects that vault_config_subjects refuses, of {len(facts['subjects'])}: {_listed(refused[:_SHOWN])}{more}."
     yield f"Clients of the old roles that are not declared: {_listed(_other_clients(facts, target))}."
     roles = {name: role for name, role in facts["roles"].items() if role["role_type"] == "jwt"}
-    unbound = [name for name, role in roles.items() if not _bound(role, target.client_claim)]
+    unbound = [name for name, role in roles.items() if not _bound_values(role, target.client_claim)]
     if unbound:
         yield (
             f"Other clients may be in use: {_listed(unbound)} accept tokens of any client, and the server "
@@ -234,11 +237,11 @@ def _mounts(facts: Facts) -> dict[str, Facts]:
 
 
 def _other_clients(facts: Facts, target: Target) -> list[str]:
-    bound = {client for role in facts["roles"].values() for client in _bound(role, target.client_claim)}
+    bound = {client for role in facts["roles"].values() for client in _bound_values(role, target.client_claim)}
     return sorted(client for client in bound - set(target.client_ids) if "*" not in client)
 
 
-def _bound(role: Facts, claim: str) -> list[str]:
+def _bound_values(role: Facts, claim: str) -> list[str]:
     value = (role["bound_claims"] or {}).get(claim) or []
     return [str(each) for each in (value if isinstance(value, list) else [value])]
 

@@ -24,7 +24,7 @@ class Target:
         objects: id, such as `policy:personal` → some of its fields: see the result of the operation `configure`.
         subjects: patterns of the subjects that may log in.
         client_ids: clients whose access tokens are accepted.
-        issuer: of access tokens.
+        issuer: the issuer of access tokens.
         client_claim: the claim with the client.
         user_claim: the claim with the subject.
     """
