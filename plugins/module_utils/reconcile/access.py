@@ -28,8 +28,8 @@ _USERS = Ident("role", "jwt/personal")
 _OWN_ID = re.compile(r"\{\{identity\.entity\.aliases\.[^}]*\.name\}\}")
 _FOR_ONE_GROUP = re.compile(r"\{\{identity\.groups\.names\.([^.}]+)\.metadata\.folder\}\}")  # see programs.py
 _SERVER_TTL = 768 * 3600  # seconds; the lifetime of a token if its role sets none
-_NAMED = 4  # roles or policies in a message
-_END_LOGINS = (
+_MAX_LISTED = 4  # maximum number of roles or policies in a message
+_REVOKE_ADVICE = (
     "To revoke a user's tokens now, run egi.secrets.operate.block_user, and then egi.secrets.operate.unblock_user. For a "
     "program or a whole VO, see docs/security.md#when-a-permission-is-removed."
 )
@@ -37,7 +37,7 @@ _END_LOGINS = (
 
 @dataclass(frozen=True)
 class Change:
-    """Somebody gains or loses some capabilities on some paths, which these policies name."""
+    """Capabilities that a user or group gains or loses on some paths, and the policies that grant them."""
 
     who: str
     gains: bool
@@ -49,12 +49,12 @@ class Change:
 def changes(declared: Iterable[DeclaredObject], plan: Plan) -> list[Change]:
     """Return the changes of access, gains first."""
     before, after = _states(declared, plan)
-    (old, old_known), (new, new_known) = _holders(before), _holders(after)
+    (old, old_baseline), (new, new_baseline) = _holders(before), _holders(after)
     found = []
     for who in sorted(who for who in {*old, *new} if old[who] != new[who]):
-        had, has = _rights(old[who], old_known[who]), _rights(new[who], new_known[who])
-        found += _grouped(who, {right: has[right] for right in has.keys() - had.keys()}, gains=True)
-        found += _grouped(who, {right: had[right] for right in had.keys() - has.keys()}, gains=False)
+        had, has = _permissions(old[who], old_baseline[who]), _permissions(new[who], new_baseline[who])
+        found += _grouped(who, {permission: has[permission] for permission in has.keys() - had.keys()}, gains=True)
+        found += _grouped(who, {permission: had[permission] for permission in had.keys() - has.keys()}, gains=False)
     return sorted(found, key=lambda change: not change.gains)
 
 
@@ -85,11 +85,11 @@ def lasting_rights(declared: Iterable[DeclaredObject], plan: Plan) -> list[str]:
         if kept := {name for name in lost if Ident("policy", name) not in removed}:
             found[max(_lifetime(each, before) for each in (old, new) if each)][role.name] = kept
     notes = [
-        f"Existing logins with the role {_some(roles)} keep the policy {_some(set().union(*roles.values()))} "
-        f"{_span(seconds)}."
+        f"Existing logins with the role {_short_list(roles)} keep the policy {_short_list(set().union(*roles.values()))} "
+        f"{_duration_text(seconds)}."
         for seconds, roles in sorted(found.items())
     ]
-    return [*notes, _END_LOGINS] if notes else []
+    return [*notes, _REVOKE_ADVICE] if notes else []
 
 
 def _states(declared: Iterable[DeclaredObject], plan: Plan) -> tuple[Objects, Objects]:
@@ -111,7 +111,7 @@ def _lifetime(role: Mapping[str, Any], objects: Objects) -> float:
         compare.seconds(str(role.get(f"token_{name}") or 0)) for name in ("ttl", "max_ttl", "explicit_max_ttl", "period")
     )
     texts = {name: objects.get(Ident("policy", name), {}).get("policy", "") for name in {"default", *_policies(role)}}
-    paths = [path.partition(" (")[0].replace("+", "*") for each in texts.items() for path, _ in _read(*each)]
+    paths = [path.partition(" (")[0].replace("+", "*") for each in texts.items() for path, _ in _parse_policy(*each)]
     if any(fnmatchcase("auth/token/renew-self", path) for path in paths):
         seconds = math.inf if period else longest or _SERVER_TTL
     else:
@@ -119,15 +119,15 @@ def _lifetime(role: Mapping[str, Any], objects: Objects) -> float:
     return min(seconds, limit or math.inf)
 
 
-def _span(seconds: float) -> str:
+def _duration_text(seconds: float) -> str:
     if math.isinf(seconds):
         return "for as long as they are renewed"
     return f"for up to {math.ceil(seconds / 60)} min" if seconds % 3600 else f"for up to {seconds / 3600:.0f} h"
 
 
-def _some(names: Iterable[str]) -> str:
+def _short_list(names: Iterable[str]) -> str:
     ordered = sorted(names)
-    return ", ".join(ordered[:_NAMED]) + (f" and {len(ordered) - _NAMED} more" if ordered[_NAMED:] else "")
+    return ", ".join(ordered[:_MAX_LISTED]) + (f" and {len(ordered) - _MAX_LISTED} more" if ordered[_MAX_LISTED:] else "")
 
 
 def _accepts_fewer(step: Step) -> bool:
@@ -144,7 +144,7 @@ def _holders(objects: Objects) -> tuple[dict[str, Texts], dict[str, Texts]]:
         return {(name, objects.get(Ident("policy", name), {}).get("policy", "")) for name in _policies(content)}
 
     held: dict[str, Texts] = defaultdict(set, {EVERY_TOKEN: texts({"policies": "default"})})
-    anyway: dict[str, Texts] = defaultdict(set)
+    baseline: dict[str, Texts] = defaultdict(set)
     claims = {
         ident.name.partition("/")[0]: each["groups_claim"] for ident, each in objects.items() if each.get("groups_claim")
     }
@@ -154,18 +154,18 @@ def _holders(objects: Objects) -> tuple[dict[str, Texts], dict[str, Texts]]:
     for ident, content in objects.items():
         for who, is_user in _logins(ident.name, content) if ident.kind == "role" else ():
             if is_user:
-                anyway[who] = texts(objects.get(_USERS, {}))
+                baseline[who] = texts(objects.get(_USERS, {}))
             for name, text in texts(content):
                 groups = _FOR_ONE_GROUP.findall(text)
                 if (
                     len(set(groups)) == 1
                     and groups[0] in members
-                    and all(_FOR_ONE_GROUP.search(path) for path, _ in _read(name, text))
+                    and all(_FOR_ONE_GROUP.search(path) for path, _ in _parse_policy(name, text))
                 ):
                     held[members[groups[0]]].add((name, _FOR_ONE_GROUP.sub("vos", text)))
                 else:
                     held[who].add((name, text))
-    return held, anyway
+    return held, baseline
 
 
 def _member(group: Mapping[str, Any], claims: Mapping[str, str]) -> str:
@@ -176,7 +176,7 @@ def _member(group: Mapping[str, Any], claims: Mapping[str, str]) -> str:
 
 
 def _logins(name: str, role: Mapping[str, Any]) -> Iterator[tuple[str, bool]]:
-    """Yield who can log in with a role, and whether these are some of all users."""
+    """Yield who can log in with a role, and whether they are a subset of the ordinary users, such as a VO."""
     auth = name.partition("/")[0]
     claims = {
         claim: listed(bound) for claim, bound in (role.get("bound_claims") or {}).items() if claim not in CLIENT_CLAIMS
@@ -195,14 +195,14 @@ def _at(auth: str, who: str) -> str:
     return who if auth in _CHECK_IN else f"{who} at auth/{auth}"
 
 
-def _rights(texts: Texts, anyway: Texts) -> dict[tuple[str, str], str]:
+def _permissions(texts: Texts, baseline: Texts) -> dict[tuple[str, str], str]:
     """Return (path, capability) → a policy that gives it."""
-    known = {right for each in anyway for right in _read(*each)}
-    return {right: name for name, text in sorted(texts) for right in _read(name, text) - known}
+    already_granted = {permission for each in baseline for permission in _parse_policy(*each)}
+    return {permission: name for name, text in sorted(texts) for permission in _parse_policy(name, text) - already_granted}
 
 
 @cache
-def _read(name: str, text: str) -> set[tuple[str, str]]:
+def _parse_policy(name: str, text: str) -> set[tuple[str, str]]:
     try:
         found = policies.capabilities(name, _OWN_ID.sub("<own ID>", text))
     except (DeclarationError, AttributeError):  # written on the server, in another syntax
@@ -210,12 +210,18 @@ def _read(name: str, text: str) -> set[tuple[str, str]]:
     return found or {(f"the paths of the policy {name}", "unknown permissions")}
 
 
-def _grouped(who: str, rights: Mapping[tuple[str, str], str], *, gains: bool) -> list[Change]:
+def _grouped(who: str, permissions: Mapping[tuple[str, str], str], *, gains: bool) -> list[Change]:
     """Return one change for all paths with the same capabilities."""
     paths: dict[tuple[str, ...], list[str]] = defaultdict(list)
-    for path in sorted({path for path, _ in rights}):
-        paths[tuple(sorted(capability for at, capability in rights if at == path))].append(path)
+    for path in sorted({path for path, _ in permissions}):
+        paths[tuple(sorted(capability for at, capability in permissions if at == path))].append(path)
     return [
-        Change(who, gains, capabilities, those, sorted({name for (path, _), name in rights.items() if path in those}))
-        for capabilities, those in paths.items()
+        Change(
+            who,
+            gains,
+            capabilities,
+            group_paths,
+            sorted({name for (path, _), name in permissions.items() if path in group_paths}),
+        )
+        for capabilities, group_paths in paths.items()
     ]

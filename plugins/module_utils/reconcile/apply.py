@@ -142,17 +142,17 @@ class Run:
 
     def _validate(self, plan: Plan, *, check_mode: bool) -> list[str]:
         """Refuse a plan that cannot be applied. In check mode, return notes for what only the real run refuses."""
-        found: list[str] = []
+        problems: list[str] = []
         for step in plan.steps:
             if step.ident.kind == "policy" and step.declared:
-                found += policies.problems(step.ident.name, step.declared.content["policy"])
+                problems += policies.problems(step.ident.name, step.declared.content["policy"])
             if step.action == "update" and step.ident.kind in MOUNTED and "type" in step.after:
-                found.append(
+                problems.append(
                     f"{step.ident} has the type {step.before['type']}, but {step.after['type']} is declared. The type "
                     "cannot be changed without losing the content. Declare another path."
                 )
-        if found:
-            raise DeclarationError("\n".join(found))
+        if problems:
+            raise DeclarationError("\n".join(problems))
         critical = self._login_changes(plan)
         if not critical or self.jwt.reveal():
             return []

@@ -34,9 +34,11 @@ _LOGIN = Ident("role", "approle/backup")
 
 def added_to(declaration: Declaration) -> Declaration:
     """Return a declaration with these groups and policies added. It must have the policy `default`."""
-    tops = ["secrets/users", "secrets"]  # after a take-over, an old policy can open the older layout
+    parents = ["secrets/users", "secrets"]  # after a migration, an old policy can allow the older folder layout
     accessors = [policies.accessor_variable(path) for path in LOGINS if path in declaration.auth_paths]
-    own = [top + "/{{identity.entity.aliases.${" + accessor + "}.name}}/*" for top in tops for accessor in accessors]
+    own = [
+        parent + "/{{identity.entity.aliases.${" + accessor + "}.name}}/*" for parent in parents for accessor in accessors
+    ]
     lockers = ["cubbyhole/*", "auth/token/create"]
     texts = {
         STOPPED: _rules(STOPPED, own),
@@ -49,7 +51,7 @@ def added_to(declaration: Declaration) -> Declaration:
     }
     groups = [DeclaredObject(Ident("group", name), {"type": "internal", "policies": [name]}) for name in texts]
     default = next(declaration.templates[each.file] for each in declaration.policies if each.name == "default").strip()
-    # The job of release 1.1.0 writes the second.
+    # The texts that the quota job may write as the policy `default`. The job of release 1.1.0 writes the second one.
     allowed = [default, joined(default, texts[STOPPED]), joined(default, *(texts[name] for name in BRAKE))]
     texts[JOB] = _template(JOB).replace("${default_texts}", json.dumps(allowed, ensure_ascii=False))
     objects = [
@@ -76,12 +78,12 @@ def ignore_brake(live: Live, declared: Iterable[DeclaredObject]) -> None:
 
 
 def _vos(group: str) -> list[str]:
-    """Return a path for each VO that a group can name. The server ignores the rule of a slot that its metadata lacks."""
+    """Return a templated VO path for each metadata slot of a group. The server ignores the rules of unused slots."""
     return ["secrets/vos/{{" + f"identity.groups.names.{group}.metadata.{slot}" + "}}/*" for slot in range(VO_SLOTS)]
 
 
 def _rules(name: str, paths: Iterable[str]) -> str:
-    """Return the text of a file, with its last rule once for each path."""
+    """Return a policy template with its last rule repeated for each path."""
     head, rule = re.split(r'(?m)^(?=path "\$\{path\}")', _template(name))
     return head + "\n".join(rule.replace("${path}", path) for path in paths)
 

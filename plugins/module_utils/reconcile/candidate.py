@@ -52,7 +52,7 @@ class Candidate:
         jwt: an operator's access token.
         declared: all declared objects.
         changed: objects that the login depends on and that will change.
-        required: capabilities by path that the last of the operators' roles needs.
+        required: capabilities by path that the configurator role needs.
     """
 
     server: Server
@@ -133,9 +133,9 @@ class Candidate:
             response = {}  # it has no access to this path either
         found = response.get("data") or {}
         for path, capabilities in self.required.items():
-            has = set(found.get(path) or [])
-            missing = capabilities - has
-            if missing and "root" not in has:
+            granted = set(found.get(path) or [])
+            missing = capabilities - granted
+            if missing and "root" not in granted:
                 raise ReconcileError(
                     f"role {name} would not have the capability {'/'.join(sorted(missing))} on {path}, which the next run "
                     "needs."
@@ -150,18 +150,18 @@ def required_capabilities(declared: Sequence[DeclaredObject]) -> Iterator[tuple[
     # The server checks a LIST with a slash at the end of the path.
     lists = ("sys/policies/acl/", "sys/policies/detailed/acl/", "identity/group/name/", "sys/quotas/rate-limit/")
     yield from ((path, {"list"}) for path in lists)
-    for each in declared:
-        path = api_path(each.ident)
-        match each.ident.kind:
+    for item in declared:
+        path = api_path(item.ident)
+        match item.ident.kind:
             case "mount":
                 yield f"{path}/tune", {"update"}
             case "auth":
                 yield path, {"update", "delete", "sudo"}
                 yield path + CANDIDATE_AUTH, {"update", "delete", "sudo"}
                 yield f"{path}/tune", {"update"}
-                yield f"auth/{each.ident.name}/role/", {"list"}
-                yield f"auth/{each.ident.name}/role/x", {"update", "read"}
-                yield f"auth/{each.ident.name}{CANDIDATE_AUTH}/role/x", {"update"}
+                yield f"auth/{item.ident.name}/role/", {"list"}
+                yield f"auth/{item.ident.name}/role/x", {"update", "read"}
+                yield f"auth/{item.ident.name}{CANDIDATE_AUTH}/role/x", {"update"}
             case "config":
                 yield path, {"update", "read"}
     yield "sys/policies/acl/x", {"update", "read", "delete"}

@@ -73,7 +73,7 @@ class Declaration:
         templates: text of each policy file by its name.
         program_clients: clients that only portals and service accounts use.
         of_vos: the roles and groups that are generated for the VOs.
-        incomplete: objects with a secret that cannot be decrypted. To write one would delete that secret.
+        incomplete: objects with a secret that cannot be decrypted. Writing such an object would delete that secret.
     """
 
     objects: list[DeclaredObject]
@@ -103,16 +103,16 @@ class Declaration:
         Args:
             accessors: accessor of each auth method by path. Methods that do not exist yet are missing.
         """
-        known = {
+        accessor_variables = {
             policies.accessor_variable(path): accessors.get(path, policies.UNKNOWN_ACCESSOR) for path in self.auth_paths
         }
         texts = [
             DeclaredObject(
-                Ident("policy", each.name),
-                {"policy": policies.fill_in(each.name, self.templates[each.file], each.variables, known)},
-                access=each.access,
+                Ident("policy", policy.name),
+                {"policy": policies.fill_in(policy.name, self.templates[policy.file], policy.variables, accessor_variables)},
+                access=policy.access,
             )
-            for each in self.policies
+            for policy in self.policies
         ]
         return self.objects + texts
 
@@ -130,33 +130,35 @@ def read(declared: Mapping[str, Any], policy_dir: Path, remove: Iterable[str]) -
     """
     vos = [Vo(each["name"], each["entitlement"], each["members"], tuple(each["writers"])) for each in declared["vos"]]
     template = declared["vo_template"]
-    found = [*_name_problems(declared), *_vo_problems(vos)]
-    if found:
-        raise DeclarationError("\n".join(found))
+    problems = [*_name_problems(declared), *_vo_problems(vos)]
+    if problems:
+        raise DeclarationError("\n".join(problems))
 
     texts = [Policy(each["name"], each["file"], each["variables"], each["access"]) for each in declared["policies"]]
     texts += _vo_policies(vos, template)
     objects = [*_listed_objects(declared), *_vo_objects(vos, template)]
     objects = [replace(each, content=_for_server("", each.content)) for each in objects]
     removals = frozenset(remove)
-    found = [
+    problems = [
         *_duplicates([each.ident for each in objects] + [Ident("policy", each.name) for each in texts]),
         *_unknown_policies(objects, {each.name for each in texts}),
         *_unknown_auth(objects),
-        *_open_claims(objects),
+        *_wildcard_claims(objects),
         *_invalid_durations(objects),
         *_invalid_removals(removals, objects, {vo.name for vo in vos}),
     ]
     templates: dict[str, str] = {}
-    for each in texts:
+    for policy in texts:
         try:
-            templates[each.file] = templates.get(each.file) or policies.read_template(policy_dir, each.name, each.file)
+            templates[policy.file] = templates.get(policy.file) or policies.read_template(
+                policy_dir, policy.name, policy.file
+            )
         except DeclarationError as error:
-            found.append(str(error))
+            problems.append(str(error))
     if Ident("mount", MOUNT) not in {each.ident for each in objects}:
-        found.append(f"The mount {MOUNT!r} of the ledger is not declared. Add it to `mounts`.")
-    if found:
-        raise DeclarationError("\n".join(dict.fromkeys(found)))
+        problems.append(f"The mount {MOUNT!r} of the ledger is not declared. Add it to `mounts`.")
+    if problems:
+        raise DeclarationError("\n".join(dict.fromkeys(problems)))
     clients = tuple(declared.get("program_clients", ()))
     declaration = Declaration(objects, texts, [vo.name for vo in vos], template["folder"], removals, templates, clients)
     declaration.all_objects({})  # validates the policies' variables
@@ -164,24 +166,24 @@ def read(declared: Mapping[str, Any], policy_dir: Path, remove: Iterable[str]) -
 
 
 def _listed_objects(declared: Mapping[str, Any]) -> Iterator[DeclaredObject]:
-    known = {each["path"] for each in declared["auth"] if each["type"] in KNOWN_TYPES}
-    for each in declared["mounts"]:
-        content = {key: each[key] for key in ("type", "description", "options", "tune")}
-        yield DeclaredObject(Ident("mount", each["path"]), content, access=each["access"])
-    for each in declared["auth"]:
-        content = {key: each[key] for key in ("type", "description", "tune")}
-        yield DeclaredObject(Ident("auth", each["path"]), content, access=each["access"])
-        if each["settings"] or each["secret_settings"]:
-            ident, exact = Ident("config", each["path"]), each["path"] in known
-            yield DeclaredObject(ident, each["settings"], each["secret_settings"], each["access"], exact)
-    for each in declared["roles"]:
-        ident, exact = Ident("role", f"{each['auth']}/{each['name']}"), each["auth"] in known
-        yield DeclaredObject(ident, each["settings"], access=each["access"], exact=exact)
-    for each in declared.get("groups", ()):
-        content = {key: each[key] for key in ("policies", "auth", "alias", "metadata") if key in each}
-        yield DeclaredObject(Ident("group", each["name"]), content)
-    for each in declared["quotas"]:
-        yield DeclaredObject(Ident("quota", each["name"]), each["settings"], exact=True)
+    exact_paths = {each["path"] for each in declared["auth"] if each["type"] in KNOWN_TYPES}
+    for mount in declared["mounts"]:
+        content = {key: mount[key] for key in ("type", "description", "options", "tune")}
+        yield DeclaredObject(Ident("mount", mount["path"]), content, access=mount["access"])
+    for method in declared["auth"]:
+        content = {key: method[key] for key in ("type", "description", "tune")}
+        yield DeclaredObject(Ident("auth", method["path"]), content, access=method["access"])
+        if method["settings"] or method["secret_settings"]:
+            ident, exact = Ident("config", method["path"]), method["path"] in exact_paths
+            yield DeclaredObject(ident, method["settings"], method["secret_settings"], method["access"], exact)
+    for role in declared["roles"]:
+        ident, exact = Ident("role", f"{role['auth']}/{role['name']}"), role["auth"] in exact_paths
+        yield DeclaredObject(ident, role["settings"], access=role["access"], exact=exact)
+    for group in declared.get("groups", ()):
+        content = {key: group[key] for key in ("policies", "auth", "alias", "metadata") if key in group}
+        yield DeclaredObject(Ident("group", group["name"]), content)
+    for quota in declared["quotas"]:
+        yield DeclaredObject(Ident("quota", quota["name"]), quota["settings"], exact=True)
 
 
 def _for_server(key: str, value: Any) -> Any:  # noqa: ANN401
@@ -195,60 +197,60 @@ def _for_server(key: str, value: Any) -> Any:  # noqa: ANN401
     return values.duration_text(value) if key.endswith(_DURATIONS) and seconds(value) is not None else value.strip()
 
 
-def _vo_policy(vo: str, may: str) -> str:
-    return f"vo-{vo}-{may}"
+def _vo_policy(vo: str, permission: str) -> str:
+    return f"vo-{vo}-{permission}"
 
 
 def _vo_policies(vos: Iterable[Vo], template: Mapping[str, Any]) -> list[Policy]:
     return [
-        Policy(_vo_policy(vo.name, may), template[f"{may}_policy"], {"vo": vo.name}, access=False)
+        Policy(_vo_policy(vo.name, permission), template[f"{permission}_policy"], {"vo": vo.name}, access=False)
         for vo in vos
-        for may in sorted({may for _, may in vo.entitlements})
+        for permission in sorted({permission for _, permission in vo.entitlements})
     ]
 
 
 def _vo_objects(vos: Iterable[Vo], template: Mapping[str, Any]) -> Iterator[DeclaredObject]:
-    """Return each VO's roles for the command line, and its groups for the web page, one for each entitlement."""
+    """Return each VO's roles for the command line, and its groups for the web UI, one for each entitlement."""
     logins = [template, *template.get("more_logins", [])]
     for vo in vos:
         roles = [(vo.name, [vo.entitlement], vo.members)]
         if vo.writers:
             roles.append((f"{vo.name}.writers", list(vo.writers), "write"))
-        for name, entitlements, may in roles:
+        for name, entitlements, permission in roles:
             for login in logins:
                 common = login["role_settings"]
                 settings = {
                     **common,
                     "bound_claims": {**common.get("bound_claims", {}), template["claim"]: entitlements},
-                    "token_policies": [*login["role_policies"], _vo_policy(vo.name, may)],
+                    "token_policies": [*login["role_policies"], _vo_policy(vo.name, permission)],
                 }
                 yield DeclaredObject(Ident("role", f"{login['cli_auth']}/{name}"), settings, exact=True)
         if not template["web_auth"]:
             continue
-        for number, (entitlement, may) in enumerate(vo.entitlements):
+        for number, (entitlement, permission) in enumerate(vo.entitlements):
             # `read` or `write` is not part of the name, so a change of it updates the group.
             suffix = "" if number == 0 else f"-writers-{number}"
-            content = {"policies": [_vo_policy(vo.name, may)], "auth": template["web_auth"], "alias": entitlement}
+            content = {"policies": [_vo_policy(vo.name, permission)], "auth": template["web_auth"], "alias": entitlement}
             yield DeclaredObject(Ident("group", f"vo-{vo.name}{suffix}"), content)
 
 
 def _name_problems(declared: Mapping[str, Any]) -> Iterator[str]:
     for kind in ("mounts", "auth"):
-        for each in declared[kind]:
-            yield from _path_problems(kind, each["path"])
+        for mount in declared[kind]:
+            yield from _path_problems(kind, mount["path"])
     yield from _nested_paths(declared)
     for kind in ("policies", "roles", "quotas"):
-        for each in declared[kind]:
-            name = each["name"]
+        for entry in declared[kind]:
+            name = entry["name"]
             if not _NAME.fullmatch(name) or ".." in name:
                 yield f"{kind}: {name!r} is not a valid name. Use up to 200 lower-case letters, digits, dots, dashes and _."
             elif name.endswith(CANDIDATE_POLICY):
                 yield f"{kind}: {name!r} ends in {CANDIDATE_POLICY}, which is reserved for tests of the login. Rename it."
-    for each in declared["policies"]:
-        if each["name"] in BUILT_IN_POLICIES and each["name"] != "default":
-            yield f"policies: {each['name']!r} is built in and cannot be changed here. Remove it from the list."
-    for each in declared["quotas"]:
-        yield from _quota_problems(each["name"], each["settings"])
+    for policy in declared["policies"]:
+        if policy["name"] in BUILT_IN_POLICIES and policy["name"] != "default":
+            yield f"policies: {policy['name']!r} is built in and cannot be changed here. Remove it from the list."
+    for quota in declared["quotas"]:
+        yield from _quota_problems(quota["name"], quota["settings"])
 
 
 def _path_problems(kind: str, path: str) -> Iterator[str]:
@@ -316,47 +318,47 @@ def _duplicates(idents: Iterable[Ident]) -> Iterator[str]:
             yield f"{ident} is declared {times} times. Rename one. VOs have roles, policies and groups too."
 
 
-def _unknown_policies(objects: Iterable[DeclaredObject], known: set[str]) -> Iterator[str]:
-    for each in objects:
+def _unknown_policies(objects: Iterable[DeclaredObject], policy_names: set[str]) -> Iterator[str]:
+    for item in objects:
         for key in ("policies", "token_policies"):
-            names = each.content.get(key) or []
+            names = item.content.get(key) or []
             for name in [names] if isinstance(names, str) else names:
                 if name == "root":
-                    yield f"{each.ident} has the policy root, which no login may have. Remove it."
-                elif name not in known and name != "default":
-                    yield f"{each.ident} has the policy {name!r}, which is not declared. Add it to `policies`."
+                    yield f"{item.ident} has the policy root, which no login may have. Remove it."
+                elif name not in policy_names and name != "default":
+                    yield f"{item.ident} has the policy {name!r}, which is not declared. Add it to `policies`."
 
 
 def _unknown_auth(objects: list[DeclaredObject]) -> Iterator[str]:
-    paths = {each.ident.name for each in objects if each.ident.kind == "auth"}
-    for each in objects:
-        auth = each.ident.name.rpartition("/")[0] if each.ident.kind == "role" else each.content.get("auth")
-        if each.ident.kind in ("role", "group") and auth not in paths:
-            yield f"{each.ident} uses the auth method {auth!r}, which is not declared. Add it to `auth`."
+    paths = {item.ident.name for item in objects if item.ident.kind == "auth"}
+    for item in objects:
+        auth = item.ident.name.rpartition("/")[0] if item.ident.kind == "role" else item.content.get("auth")
+        if item.ident.kind in ("role", "group") and auth not in paths:
+            yield f"{item.ident} uses the auth method {auth!r}, which is not declared. Add it to `auth`."
 
 
-def _open_claims(objects: Iterable[DeclaredObject]) -> Iterator[str]:
-    for each in objects:
-        claims = each.content.get("bound_claims") if each.ident.kind == "role" else None
+def _wildcard_claims(objects: Iterable[DeclaredObject]) -> Iterator[str]:
+    for item in objects:
+        claims = item.content.get("bound_claims") if item.ident.kind == "role" else None
         for claim, bound in (claims or {}).items():
             if "*" in (bound if isinstance(bound, list) else [bound]):
-                yield f"{each.ident} binds {claim} to '*', which every token matches. Write the required value."
+                yield f"{item.ident} binds {claim} to '*', which every token matches. Write the required value."
 
 
 def _invalid_durations(objects: Iterable[DeclaredObject]) -> Iterator[str]:
-    for each in objects:
-        for key, value in each.content.items():
+    for item in objects:
+        for key, value in item.content.items():
             if key.endswith(_DURATIONS) and isinstance(value, str) and seconds(value) is None:
-                yield f"{each.ident}: {key} is {value!r}. Write a duration such as 90s, 1h or 30d."
+                yield f"{item.ident}: {key} is {value!r}. Write a duration such as 90s, 1h or 30d."
 
 
 def _invalid_removals(removals: Iterable[str], objects: Iterable[DeclaredObject], vos: set[str]) -> Iterator[str]:
     declared = {str(each.ident) for each in objects} | {f"vo:{name}" for name in vos}
-    for each in sorted(removals):
-        kind, _, name = each.partition(":")
+    for removal in sorted(removals):
+        kind, _, name = removal.partition(":")
         if kind not in REMOVABLE or not name:
-            yield f"vault_config_remove: {each!r} is not valid. Write mount:<path>, auth:<path> or vo:<name>."
-        elif each in declared:
-            yield f"vault_config_remove: {each} is also declared. Remove it from one of the two lists."
+            yield f"vault_config_remove: {removal!r} is not valid. Write mount:<path>, auth:<path> or vo:<name>."
+        elif removal in declared:
+            yield f"vault_config_remove: {removal} is also declared. Remove it from one of the two lists."
         elif kind != "vo" and name.split("/")[0] in BUILT_IN_MOUNTS:
-            yield f"vault_config_remove: {each} is built in and cannot be removed."
+            yield f"vault_config_remove: {removal} is built in and cannot be removed."

@@ -1,7 +1,7 @@
 """Finds permissions that were granted outside the inventory.
 
 A token gets policies from the role that it logged in with, from its entity, and from the entity's groups. Others may keep
-such objects for their own mounts. One counts here only if it gives a policy that opens something of this service.
+such objects for their own mounts. One counts here only if it gives access to a path of this service.
 """
 
 from __future__ import annotations
@@ -34,7 +34,7 @@ class Grant:
         ident: such as `entity:<id>`, for vault_config_accepted_grants.
         what: a description of the permission.
         path: the object in the API.
-        remedy: how to remove the right, if deleting the object is not the whole advice.
+        remedy: how to remove the permission. The default advice is to delete the object.
     """
 
     ident: str
@@ -56,13 +56,13 @@ def find(
         server: the API, with an operator's login.
         declared: the declared objects.
         entities: id → entity, of those to look at.
-        removed: objects that the plan removes. It names them already.
+        removed: objects that the plan removes. They are skipped, because the plan already reports them.
     """
     objects = {each.ident: each for each in declared}
     mounts = {ident.name for ident in objects if ident.kind == "mount"}
 
     @cache
-    def opens(policy: str) -> bool:
+    def gives_access(policy: str) -> bool:
         if policy == "root" or Ident("policy", policy) in objects:
             return policy != "default"
         return opens_service(str((server.read(f"sys/policies/acl/{policy}") or {}).get("policy", "")), mounts)
@@ -71,19 +71,21 @@ def find(
     def declared_group(group_id: str) -> DeclaredObject | None:
         return objects.get(Ident("group", (server.read(f"identity/group/id/{group_id}") or {}).get("name", "")))
 
-    # A login at these methods gets the groups of the entity that it names, whatever its role gives.
+    # With these auth methods, a token inherits the groups of its entity, regardless of the role's policies.
     with_groups = {
         each.content.get("auth") for ident, each in objects.items() if ident.kind == "group" and each.content["policies"]
     }
-    found = []
+    grants = []
     for ident, path, content in _undeclared(server, objects):
-        given = {name for field in ("policies", "token_policies", "allowed_policies") for name in content.get(field) or ()}
-        if policies := sorted(filter(opens, given)):
-            found.append(Grant(ident, f"gives the policy {', '.join(policies)}", path))
+        assigned = {
+            name for field in ("policies", "token_policies", "allowed_policies") for name in content.get(field) or ()
+        }
+        if policies := sorted(filter(gives_access, assigned)):
+            grants.append(Grant(ident, f"gives the policy {', '.join(policies)}", path))
         elif content.get("allowed_policies_glob") or content.get("allowed_entity_aliases"):
-            found.append(Grant(ident, "makes tokens with other policies or entities", path))
+            grants.append(Grant(ident, "makes tokens with other policies or entities", path))
         elif ident.startswith("role:") and ident[5:].rpartition("/")[0] in with_groups:
-            found.append(Grant(ident, "logs users in with the groups of their VOs", path))
+            grants.append(Grant(ident, "logs users in with the groups of their VOs", path))
     for entity_id, entity in entities.items():
         ident, path, aliases = f"entity:{entity_id}", f"identity/entity/id/{entity_id}", entity.get("aliases") or []
         names = (
@@ -93,18 +95,18 @@ def find(
         if entity.get("disabled"):
             continue
         delete = f"To remove it, together with the user's tokens and lockers: bao delete {path}"
-        if policies := sorted(filter(opens, entity.get("policies") or ())):
+        if policies := sorted(filter(gives_access, entity.get("policies") or ())):
             remedy = _policy_removal(path, set(entity["policies"]) - set(policies))
-            found.append(Grant(ident, f"gives the policy {', '.join(policies)} to {names}", path, remedy))
+            grants.append(Grant(ident, f"gives the policy {', '.join(policies)} to {names}", path, remedy))
         elif aliases[1:] and any(Ident("auth", each.get("mount_path", "")[5:-1]) in objects for each in aliases):
-            found.append(Grant(ident, f"gives each of these logins the permissions of the others: {names}", path, delete))
+            grants.append(Grant(ident, f"gives each of these logins the permissions of the others: {names}", path, delete))
         elif groups := _unearned_groups(entity, filter(None, map(declared_group, entity.get("group_ids") or ()))):
-            found.append(
+            grants.append(
                 Grant(ident, f"keeps the group {', '.join(groups)} of another auth method for {names}", path, delete)
             )
     old = _old_objects(server) | set(map(str, removed))
-    old_logins = tuple(f"auth/{each.removeprefix('auth:')}/" for each in old if each.startswith("auth:"))
-    return sorted(each for each in found if each.ident not in old and not each.path.startswith(old_logins))
+    old_methods = tuple(f"auth/{each.removeprefix('auth:')}/" for each in old if each.startswith("auth:"))
+    return sorted(each for each in grants if each.ident not in old and not each.path.startswith(old_methods))
 
 
 def _policy_removal(path: str, kept: Collection[str]) -> str:
@@ -143,10 +145,10 @@ def _undeclared(server: Server, declared: Collection[Ident]) -> Iterator[tuple[s
         if isinstance(method, dict) and method["type"] != "token":
             kinds = ("role",) if method["type"] in ("jwt", "oidc", "approle") else LOGIN_LISTS
             lists |= {f"auth/{path}{kind}": f"role:{path}" if kind == "role" else f"{kind}:{path}" for kind in kinds}
-    known = set(map(str, declared))
+    declared_ids = set(map(str, declared))
     listed = zip(lists.items(), server.each(list(lists), server.names), strict=True)
     found = [(prefix + name, f"{path}/{name}") for (path, prefix), names in listed for name in names]
-    found = [each for each in found if each[0] not in known]
+    found = [each for each in found if each[0] not in declared_ids]
     for (ident, path), content in zip(found, server.each(found, lambda each: server.read(each[1]) or {}), strict=True):
         yield ident, path, content
 

@@ -23,13 +23,13 @@ def refuse_unknown_fields(server: Server, steps: Iterable[Step], methods: Collec
     Args:
         server: the API.
         steps: the planned changes.
-        methods: the auth methods that exist. Only these can tell their fields.
+        methods: the auth methods that exist. The server lists the valid fields only for these.
 
     Raises:
         DeclarationError: an object has such a field.
     """
     fields: dict[tuple[str, str], set[str]] = {}
-    found = []
+    problems = []
     for step in steps:
         kind, declared, path = step.ident.kind, step.declared, api_path(step.ident)
         method = step.ident.name.partition("/")[0] if kind in ("role", "config") else ""
@@ -40,19 +40,19 @@ def refuse_unknown_fields(server: Server, steps: Iterable[Step], methods: Collec
             given, path = set(declared.content["tune"]), f"{path}/tune"
         if given and (kind, method) not in fields:
             fields[kind, method] = server.fields(path)
-        known = fields.get((kind, method))
-        for name in sorted(given - known) if known else ():
-            nearest = spelling.nearest(name, known or ())
+        valid_fields = fields.get((kind, method))
+        for name in sorted(given - valid_fields) if valid_fields else ():
+            nearest = spelling.nearest(name, valid_fields or ())
             advice = f"Did you mean {nearest}?" if nearest else "Remove it."
-            found.append(f"{step.ident} has the field {name}, which the server would ignore. {advice}")
-    if found:
-        raise DeclarationError("\n".join([*found, "No role, policy or quota was written."]))
+            problems.append(f"{step.ident} has the field {name}, which the server would ignore. {advice}")
+    if problems:
+        raise DeclarationError("\n".join([*problems, "No role, policy or quota was written."]))
 
 
 def change_of_the_user_claim(plan: Plan, ledger: Ledger) -> str:
     """Return an error message if a plan changes the claim that names users' folders; otherwise an empty string.
 
-    One role that differs was changed by hand, and is repaired. The inventory's setting changes those of operators too.
+    A changed inventory setting affects both operator roles. If only one role differs, it was changed by hand and is reset.
     """
     roles = {Ident("role", f"{OPERATORS_AUTH}/{name}") for name in OPERATORS_ROLES}
     steps = [step for step in plan.steps if step.ident in roles and ledger.has(step.ident) and "user_claim" in step.before]

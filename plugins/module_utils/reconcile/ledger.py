@@ -121,10 +121,10 @@ def hash_of(secret: str) -> str:
 def matches(secret: str, hashed: str) -> bool:
     """Return whether a secret has this hash."""
     try:
-        salt, kept = (base64.b64decode(part, validate=True) for part in hashed.split(":"))
+        salt, digest = (base64.b64decode(part, validate=True) for part in hashed.split(":"))
     except ValueError:
         return False
-    return hmac.compare_digest(_scrypt(secret, salt), kept)
+    return hmac.compare_digest(_scrypt(secret, salt), digest)
 
 
 def _scrypt(secret: str, salt: bytes) -> bytes:

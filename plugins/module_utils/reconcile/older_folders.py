@@ -14,7 +14,7 @@ Json = Mapping[str, Any]
 VARIABLE = "vault_config_older_folders"
 POLICY = "older-folder"
 SHARED = ("users", "vos")  # the other folders in secrets/
-_BESIDE = {"personal": POLICY, "web": f"{POLICY}-web", "personal-vo": f"{POLICY}-web"}
+_EXTRA_POLICIES = {"personal": POLICY, "web": f"{POLICY}-web", "personal-vo": f"{POLICY}-web"}
 
 
 def added_to(declared: Json) -> dict[str, Any]:
@@ -28,7 +28,7 @@ def added_to(declared: Json) -> dict[str, Any]:
     declared = deepcopy(declared)
 
     def extended(names: list[str]) -> list[str]:
-        return [*names, *sorted({_BESIDE[name] for name in names if name in _BESIDE})]
+        return [*names, *sorted({_EXTRA_POLICIES[name] for name in names if name in _EXTRA_POLICIES})]
 
     roles = {(each["auth"], each["name"]): each for each in declared["roles"]}
     for key in roles.keys() & {("jwt", "personal"), ("oidc", "personal"), ("oidc", "web"), ("vo", "personal")}:
@@ -41,7 +41,7 @@ def added_to(declared: Json) -> dict[str, Any]:
         settings["token_policies"] = extended(settings["token_policies"])
     for login in (declared["vo_template"], *declared["vo_template"]["more_logins"]):
         login["role_policies"] = extended(login["role_policies"])
-    names = sorted({_BESIDE[each["name"]] for each in declared["policies"] if each["name"] in _BESIDE})
+    names = sorted({_EXTRA_POLICIES[each["name"]] for each in declared["policies"] if each["name"] in _EXTRA_POLICIES})
     policies = [{"name": name, "file": f"{name}.hcl", "variables": {}, "access": False} for name in names]
     demo = [] if ("jwt", "demo") in roles else [{**roles["jwt", "personal"], "name": "demo"}]
     return {**declared, "policies": [*declared["policies"], *policies], "roles": [*declared["roles"], *demo]}

@@ -23,11 +23,11 @@ def problems(declared: Json, client_ids: Sequence[str]) -> Iterator[str]:
         declared: the option of the operation `configure`.
         client_ids: the operators' clients. Without any, the inventory has no such list.
     """
-    for each in client_ids:
-        if "*" in each or not each.strip():
-            yield f"{VARIABLE} contains {each!r}, which could match every client. Write the complete value."
-        elif " " in each.strip() or not each.strip().isprintable():
-            yield f"{VARIABLE} contains {each!a}, with a space or an invisible character. Remove that."
+    for client_id in client_ids:
+        if "*" in client_id or not client_id.strip():
+            yield f"{VARIABLE} contains {client_id!r}, which could match every client. Write the complete value."
+        elif " " in client_id.strip() or not client_id.strip().isprintable():
+            yield f"{VARIABLE} contains {client_id!a}, with a space or an invisible character. Remove that."
     issuers = {each["path"]: _issuers(each["settings"]) for each in declared["auth"]}
     for role in declared["roles"] if client_ids else ():
         settings = role["settings"]

@@ -122,63 +122,64 @@ def without_missing(managed: Mapping[str, set[str]], declared: Iterable[Declared
         declared: the declared objects.
         live: the server's configuration.
     """
-    known = live.present | {each.ident for each in declared}
+    existing_or_declared = live.present | {each.ident for each in declared}
     return {
-        kind: {name for name in names if kind not in LISTED or Ident(kind, name) in known} for kind, names in managed.items()
+        kind: {name for name in names if kind not in LISTED or Ident(kind, name) in existing_or_declared}
+        for kind, names in managed.items()
     }
 
 
 def with_names(managed: Mapping[str, set[str]], idents: Iterable[Ident], vos: Iterable[str] = ()) -> dict[str, set[str]]:
-    """Return the managed names by kind, with those of more objects and VOs."""
-    found = {kind: set(names) for kind, names in managed.items()}
+    """Return the managed names by kind, with the given objects and VOs added."""
+    by_kind = {kind: set(names) for kind, names in managed.items()}
     for ident in idents:
-        found[ident.kind].add(ident.name)
-    found[VOS] |= set(vos)
-    return found
+        by_kind[ident.kind].add(ident.name)
+    by_kind[VOS] |= set(vos)
+    return by_kind
 
 
 def without_removed(managed: Mapping[str, set[str]], plan: Plan) -> dict[str, set[str]]:
     """Return the managed names by kind, without those that the plan removes."""
-    found = {kind: set(names) for kind, names in managed.items()}
+    by_kind = {kind: set(names) for kind, names in managed.items()}
     for step in plan.steps:
         if step.action == "remove":
-            found[step.ident.kind].discard(step.ident.name)
-    found[VOS] -= set(plan.removed_vos)
-    return found
+            by_kind[step.ident.kind].discard(step.ident.name)
+    by_kind[VOS] -= set(plan.removed_vos)
+    return by_kind
 
 
-def _step(each: DeclaredObject, live: Live, ledger: Ledger) -> Step | None:
+def _step(desired: DeclaredObject, live: Live, ledger: Ledger) -> Step | None:
     secret = {
         key: HIDDEN
-        for key, value in each.secrets.items()
-        if not matches(value, ledger.hashes.get(f"{each.ident}:{key}", ""))
+        for key, value in desired.secrets.items()
+        if not matches(value, ledger.hashes.get(f"{desired.ident}:{key}", ""))
     }
-    current = live.content.get(each.ident)
+    current = live.content.get(desired.ident)
     if current is None:
-        return Step("create", each.ident, each, {}, {**each.content, **secret})
-    comparable = _comparable(each, current)
-    after = differences(each.content, comparable, exact=each.exact) | secret
-    if each.ident.kind == "group" and "type" not in each.content and current.get("type") not in (None, "external"):
+        return Step("create", desired.ident, desired, {}, {**desired.content, **secret})
+    comparable = _comparable(desired, current)
+    after = differences(desired.content, comparable, exact=desired.exact) | secret
+    if desired.ident.kind == "group" and "type" not in desired.content and current.get("type") not in (None, "external"):
         after["type"] = "external"
     if not after:
         return None
     if "tune" in after:
-        declared = each.content.get("tune") or {}
+        declared = desired.content.get("tune") or {}
         tuned = declared_or_set(current.get("tune") or {}, declared)
         after["tune"] = {**{key: reset_value(value) for key, value in tuned.items() if key not in declared}, **declared}
     before = {key: HIDDEN if key in secret else as_declared(after[key], comparable.get(key)) for key in after}
-    return Step("update", each.ident, each, before, after)
+    return Step("update", desired.ident, desired, before, after)
 
 
-def _comparable(each: DeclaredObject, current: Mapping[str, Any]) -> dict[str, Any]:
+def _comparable(desired: DeclaredObject, current: Mapping[str, Any]) -> dict[str, Any]:
     """Return the current fields without read-only and secret ones, and without default values in a mount's tuning."""
-    kind, fields = each.ident.kind, dict(current)
-    for key in (*_READ_ONLY.get(kind, ()), *each.secrets):
-        if key not in each.content:
+    kind, fields = desired.ident.kind, dict(current)
+    for key in (*_READ_ONLY.get(kind, ()), *desired.secrets):
+        if key not in desired.content:
             fields.pop(key, None)
     if kind in ("mount", "auth"):
-        fields["tune"] = declared_or_set(current.get("tune") or {}, each.content.get("tune") or {})
-        if not each.content.get("options"):
+        fields["tune"] = declared_or_set(current.get("tune") or {}, desired.content.get("tune") or {})
+        if not desired.content.get("options"):
             fields.pop("options", None)
     return fields
 

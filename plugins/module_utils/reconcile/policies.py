@@ -63,7 +63,7 @@ def read_template(directory: Path, name: str, file: str) -> str:
     path = directory / file
     if path.resolve().parent != directory.resolve():
         raise DeclarationError(f"Policy {name} has the file {file!r}. Write the name of a file in {directory}.")
-    if not directory.is_dir():  # or a typing mistake would replace the operator's policies by the built-in ones
+    if not directory.is_dir():  # otherwise a mistyped path would silently select the built-in policies
         raise DeclarationError(f"vault_config_policy_dir is {directory.absolute()}, which is not a directory. Correct it.")
     try:
         if not (path.exists() or path.is_symlink()) and (BUILT_IN / path.name).is_file():
@@ -82,21 +82,21 @@ def hiding_copies(directory: Path, templates: Mapping[str, str]) -> list[str]:
         templates: text of each used file by its name.
     """
     earlier = (BUILT_IN / "earlier.txt").read_text(encoding="ascii").splitlines()
-    found = []
+    messages = []
     for file, text in sorted(templates.items()):
         if not (BUILT_IN / file).is_file() or digest(text) == digest(read_template(BUILT_IN, file, Path(file).name)):
             continue
         if f"{digest(text)} {Path(file).name}" in earlier:
-            found.append(
+            messages.append(
                 f"{directory / file} is an unchanged copy from an earlier release. It hides the policy of this release, so "
                 "corrections and new permissions are missing. Delete it, and run egi.secrets.site."
             )
         else:
-            found.append(
+            messages.append(
                 f"{directory / file} hides the policy of this release, which has other rules. Compare it with "
                 f"{BUILT_IN / file}. Delete your copy unless you need the difference."
             )
-    return found
+    return messages
 
 
 def digest(text: str) -> str:
@@ -166,7 +166,7 @@ def _block_problems(name: str, content: Mapping[str, Any]) -> Iterator[str]:
 
 def _path_problems(name: str, path: str, rules: Mapping[str, Any]) -> Iterator[str]:
     fields = {key.strip('"'): value for key, value in rules.items() if not key.startswith("__")}
-    # Not in other policies: only for those of teams is it checked that the server enforces it.
+    # Only team policies may have `control_group`, because we check only for teams that the server enforces it.
     unknown = sorted(fields.keys() - FIELDS - ({"control_group"} if name.startswith("team.") else set()))
     if unknown:
         yield f"Policy {name}, path {path!r}: unknown field {unknown[0]!r}. Valid fields are {', '.join(sorted(FIELDS))}."

@@ -1,7 +1,7 @@
 """Configuration changes that are postponed after a migration, until legacy access is closed.
 
-A login keeps its default role, and a group its policies. A role or policy of users keeps its name and content: a declared
-one of that name is written as `<name>.new`. So old users lose no right, and new ones get no old right.
+An auth method keeps its default role, and a group keeps its policies. An old role or policy for users stays unchanged, and
+a declared one with the same name is written as `<name>.new`. So old users lose no permission, and new users get no old one.
 migration/old_access.py writes the record, and migration/succession.py ends this state.
 """
 
@@ -32,12 +32,12 @@ def keeps_its_name(ident: str) -> bool:
 
 @dataclass(frozen=True)
 class Postponed:
-    """The parts of the old service that are in the place of declared ones.
+    """The parts of the old service that stay in use instead of the declared ones.
 
     Attributes:
-        moved: when the service moved, in seconds since the epoch; 0 if nothing is postponed.
+        moved: time of the cutover, in seconds since the epoch; 0 if nothing is postponed.
         taken: ids of old objects that keep their names.
-        default_roles: path of a login → its old default role.
+        default_roles: path of an auth method → its old default role.
         groups: name of an adopted group → its old policies.
     """
 
@@ -74,7 +74,7 @@ def read(server: Server) -> Postponed:
     """Return what is postponed. An old object that an operator has deleted does not count."""
     stored = (server.read(f"{ledger.MOUNT}/data/ledger/migration") or {}).get("data") or {}
     record = json.loads(stored.get("record") or "{}")
-    if "moved" not in record:  # no move, or one of format 1
+    if "moved" not in record:  # no migration, or its record has format 1
         return Postponed()
     managed = ledger.read(server)
     present = live.read(server, [], {*USERS_LOGINS, *record["default_roles"]}).present

@@ -66,14 +66,14 @@ def problems(
 
     Args:
         portals: `name` and `client_id` of each portal.
-        accounts: the same of each service account, and optionally `subject` and `vos`.
+        accounts: `name` and `client_id` of each service account, and optionally `subject` and `vos`.
         operators: `subject` of each operator.
         clients: the clients whose access tokens give operator permissions.
         vos: `name` of each declared VO.
     """
     for variable, programs in ((PORTALS, portals), (ACCOUNTS, accounts)):
-        for each in programs:
-            name, client = str(each["name"]), _text(each["client_id"])
+        for program in programs:
+            name, client = str(program["name"]), _text(program["client_id"])
             if not _NAME.fullmatch(name):
                 yield f"{variable}: {name!r} is not a valid name. Use up to 64 lower-case letters, digits, dashes and _."
             if not _CLIENT.fullmatch(client):
@@ -87,8 +87,8 @@ def problems(
             for value, times in Counter(_text(each.get(field)) for each in programs).items():
                 if value and times > 1:
                     yield f"{variable} has the {field} {value} {times} times. Write one entry for each program."
-    for each in accounts:
-        yield from (f"{ACCOUNTS}: {each['name']} {problem}" for problem in _account_problems(each, operators, vos))
+    for account in accounts:
+        yield from (f"{ACCOUNTS}: {account['name']} {problem}" for problem in _account_problems(account, operators, vos))
 
 
 def _account_problems(account: Json, operators: Sequence[Json], vos: Sequence[Json]) -> Iterator[str]:

@@ -20,11 +20,11 @@ from .plan import HIDDEN, Plan
 LONGEST = 60_000  # bytes. GitHub refuses a comment with more than 65,536 characters.
 _BACKTICKS = 8
 _WITH_CONTENT = ("mount", "auth")
-_NAMED = 8  # objects with the same change
+_MAX_LISTED = 8  # maximum number of objects that are listed for one change
 
 
 def markdown(declaration: Declaration, plan: Plan, problems: Sequence[str], notes: Sequence[str]) -> str:
-    """Return the text.
+    """Return the plan as Markdown, shortened to fit into a GitHub comment.
 
     Args:
         declaration: the declared configuration.
@@ -35,7 +35,7 @@ def markdown(declaration: Declaration, plan: Plan, problems: Sequence[str], note
     lost = sorted(str(ident) for ident in plan.removed if ident.kind in _WITH_CONTENT)
     sections = {
         "Deleted permanently, with all content": [_code(each) for each in [*lost, *(f"vo:{vo}" for vo in plan.removed_vos)]],
-        "Access": [_sentence(each) for each in access.changes(declaration.all_objects({}), plan)],
+        "Access": [_describe_change(each) for each in access.changes(declaration.all_objects({}), plan)],
         "Objects": _objects(plan, declaration.of_vos),
         "Permissions outside the inventory": list(map(_code, problems)),
         "Notes": list(map(_code, notes)),
@@ -50,7 +50,7 @@ def markdown(declaration: Declaration, plan: Plan, problems: Sequence[str], note
     return f"**This plan is too long, and its end is missing.** `egi.secrets.operate.show_drift` shows all.\n\n{kept}\n"
 
 
-def _sentence(change: access.Change) -> str:
+def _describe_change(change: access.Change) -> str:
     verb = "gains" if change.gains else "loses"
     return (
         f"{_code(change.who)} **{verb}** {_code(', '.join(change.capabilities))} on {_codes(change.paths)} "
@@ -76,7 +76,7 @@ def _objects(plan: Plan, generated: Collection[Ident]) -> list[str]:
             for line in _fields("", step.before, step.after):
                 found[line].append(str(step.ident))
     return [
-        f"{what}: {_codes(ids[:_NAMED])}" + (f" and {len(ids) - _NAMED} more" if ids[_NAMED:] else "")
+        f"{what}: {_codes(ids[:_MAX_LISTED])}" + (f" and {len(ids) - _MAX_LISTED} more" if ids[_MAX_LISTED:] else "")
         for what, ids in found.items()
     ]
 
@@ -106,6 +106,6 @@ def _code(value: object) -> str:
     text = value if isinstance(value, str) else json.dumps(value, ensure_ascii=False)
     text = "".join(each if each.isprintable() else ascii(each)[1:-1] for each in text)
     inner = max(re.findall("`+", text), key=len, default="")
-    if len(inner) > _BACKTICKS:  # GitHub's parser knows no code span between very long runs of them
+    if len(inner) > _BACKTICKS:  # GitHub's parser does not accept very long runs of backticks as delimiters
         text, inner = text.replace("`", r"\x60"), ""
     return f"`{inner} {text} {inner}`" if inner else f"`{text}`"

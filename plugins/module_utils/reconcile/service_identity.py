@@ -66,9 +66,9 @@ def issue(server: Server, service: str, held: Mapping[str, str], *, complete: bo
             f"The cluster has no AppRole {service}. Declare it in vault_config_services, or the host in its team. Then run "
             "egi.secrets.site without --limit."
         )
-    known = set(server.names(f"{role}/secret-id"))
-    missing = tuple(host for host, accessor in held.items() if accessor not in known)
-    unused = tuple(sorted(known - set(held.values()))) if complete else ()
+    valid_accessors = set(server.names(f"{role}/secret-id"))
+    missing = tuple(host for host, accessor in held.items() if accessor not in valid_accessors)
+    unused = tuple(sorted(valid_accessors - set(held.values()))) if complete else ()
     issued: dict[str, Identity] = {}
     if not check_mode:
         for accessor in unused:

@@ -12,7 +12,7 @@ from ..errors import DeclarationError
 from ..products import Product
 from .compare import seconds
 
-_SUBJECTS = re.compile(r"\*@[A-Za-z0-9.-]+|\*(-\*){4}")  # the server knows only *, so the second one stands for a UUID
+_SUBJECTS = re.compile(r"\*@[A-Za-z0-9.-]+|\*(-\*){4}")  # *@domain, or *-*-*-*-* for UUIDs: the only wildcard is *
 SERVICE_TTL = "20m"  # enough for one job; a longer one renews its token
 SERVICE_MAX_TTL = "24h"
 _ON_NODES = ("backup", "checker")  # their programs log in to the server of their own node
@@ -44,8 +44,8 @@ def service_roles(services: Iterable[Mapping[str, Any]]) -> list[dict[str, Any]]
                 "token_no_default_policy": True,
                 "token_ttl": SERVICE_TTL,
                 "token_max_ttl": SERVICE_MAX_TTL,
-                "token_bound_cidrs": _blocks(service["name"], service["addresses"]),
-                "secret_id_bound_cidrs": _blocks(service["name"], service["addresses"]),
+                "token_bound_cidrs": _cidr_blocks(service["name"], service["addresses"]),
+                "secret_id_bound_cidrs": _cidr_blocks(service["name"], service["addresses"]),
             },
         }
         for service in services
@@ -63,40 +63,40 @@ def login_problems(
         client_ids: clients whose access tokens are accepted.
         subjects: one or several patterns of the subjects.
     """
-    found, everyone = [], [str(operator["subject"] or "") for operator in operators]
+    problems, operator_subjects = [], [str(operator["subject"] or "") for operator in operators]
     if not str(issuer).startswith("https://"):
-        found.append(f"vault_config_issuer is {issuer!r}. Set it to an https URL.")
-    if not everyone:
-        found.append("vault_config_operators is empty, so nobody could change the configuration. Add an operator.")
+        problems.append(f"vault_config_issuer is {issuer!r}. Set it to an https URL.")
+    if not operator_subjects:
+        problems.append("vault_config_operators is empty, so nobody could change the configuration. Add an operator.")
     for name, values in (
-        ("vault_config_operators", everyone),
+        ("vault_config_operators", operator_subjects),
         ("vault_config_client_ids", [str(each) for each in client_ids]),
     ):
-        wild = [value for value in values if "*" in value or not value.strip()]
-        if wild:
-            found.append(f"{name} contains {wild[0]!r}, which could match everybody. Write the complete value.")
+        wildcards = [value for value in values if "*" in value or not value.strip()]
+        if wildcards:
+            problems.append(f"{name} contains {wildcards[0]!r}, which could match everybody. Write the complete value.")
         for value in (each.strip() for each in values):
             if " " in value or not value.isprintable():
-                found.append(f"{name} contains {value!a}, with a space or an invisible character. Remove that.")
+                problems.append(f"{name} contains {value!a}, with a space or an invisible character. Remove that.")
     if not client_ids:
-        found.append(
+        problems.append(
             "vault_config_client_ids is empty, so any service that receives a user's access token could log in as that "
             "user. Add the clients whose tokens are accepted."
         )
     patterns = subjects if isinstance(subjects, Sequence) and not isinstance(subjects, str) else [subjects]
     if not patterns or not all(_SUBJECTS.fullmatch(str(pattern)) for pattern in patterns):
-        found.append(
+        problems.append(
             f"vault_config_subjects is {subjects!r}. Set it to a star and the end of all subjects, such as *@egi.eu, "
             "to *-*-*-*-* for UUIDs, or to a list of such patterns. Subjects are the names of users' folders."
         )
-    return found
+    return problems
 
 
 def folder_problems(product: Product, version: str, subjects: str | Sequence[str], *, older_folders: bool) -> list[str]:
     """Return a message for each setting with which a subject that has a slash would open the folder of another user.
 
     Args:
-        product: of the servers.
+        product: the servers' product.
         version: their release.
         subjects: one or several patterns of the subjects.
         older_folders: whether users also have `secrets/<subject>/`.
@@ -118,14 +118,14 @@ def lifetime_problems(lifetimes: Iterable[Sequence[str]]) -> list[str]:
     Args:
         lifetimes: variable, value, minimum and maximum of each lifetime.
     """
-    found = []
+    problems = []
     for variable, *texts in lifetimes:
         value, minimum, maximum = (seconds(str(text)) for text in texts)
         if value is None:
-            found.append(f"{variable} is {texts[0]!r}. Set it to a duration such as 90s, 1h or 12h.")
+            problems.append(f"{variable} is {texts[0]!r}. Set it to a duration such as 90s, 1h or 12h.")
         elif minimum is not None and maximum is not None and not minimum <= value <= maximum:
-            found.append(f"{variable} is {texts[0]!r}. Set it to a value from {texts[1]} to {texts[2]}.")
-    return found
+            problems.append(f"{variable} is {texts[0]!r}. Set it to a value from {texts[1]} to {texts[2]}.")
+    return problems
 
 
 def _policies(service: Mapping[str, Any]) -> list[dict[str, Any]]:
@@ -145,7 +145,7 @@ def _policies(service: Mapping[str, Any]) -> list[dict[str, Any]]:
     ]
 
 
-def _blocks(name: str, addresses: Sequence[str]) -> list[str]:
+def _cidr_blocks(name: str, addresses: Sequence[str]) -> list[str]:
     """Return addresses as CIDR blocks, the format that the server returns."""
     listed = [addresses] if isinstance(addresses, str) else addresses
     if not listed:

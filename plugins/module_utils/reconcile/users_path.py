@@ -29,14 +29,14 @@ def known_mounts(server: Server) -> dict[str, str]:
 
 
 def record(
-    server: Server, declaration: Declaration, known: Mapping[str, str], accepted: str, *, check_mode: bool
+    server: Server, declaration: Declaration, recorded: Mapping[str, str], accepted: str, *, check_mode: bool
 ) -> tuple[dict[str, str], list[str]]:
-    """Store what to check, after a run.
+    """Store the configuration that the health check of user access should expect. Call it after a run.
 
     Args:
         server: the API, with a token that may write the ledger.
         declaration: the declared configuration.
-        known: result of `known_mounts`.
+        recorded: result of `known_mounts`.
         accepted: accessor of a mount that may take the place of a lost one; or empty.
         check_mode: store nothing.
 
@@ -46,10 +46,10 @@ def record(
     accessors = _accessors(server)
     paths = [each.ident.name for each in declaration.objects if each.ident.kind == "mount"]
     present = {path: accessors.get(path, "") for path in paths if path != ledger.MOUNT}
-    changed = {path: accessor for path, accessor in present.items() if known.get(path, accessor) != accessor}
+    changed = {path: accessor for path, accessor in present.items() if recorded.get(path, accessor) != accessor}
     lost = {path: accessor for path, accessor in changed.items() if not accessor or accessor != accepted}
     expected: Expected = {
-        "mounts": present | {path: known[path] for path in lost},
+        "mounts": present | {path: recorded[path] for path in lost},
         "policies": [
             each.name for each in declaration.policies if f"policy:{each.name.removesuffix(NEW)}" in USERS_POLICIES
         ],
@@ -64,7 +64,7 @@ def record(
 
 
 def use_declared_name(server: Server, ident: Ident) -> None:
-    """Check `<name>` in place of the role or policy `<name>.new`. Call it before the end of a migration deletes that."""
+    """Make the health check expect the role or policy `<name>`. Call it before `<name>.new` is deleted."""
     if not (expected := _stored(server)):
         return
     expected["policies"] = [
@@ -106,7 +106,7 @@ def _accessors(server: Server) -> dict[str, str]:
 
 
 def _logins(declaration: Declaration) -> Iterator[Login]:
-    """Yield how to probe each login method of users: with its role `personal`, or else with its first role."""
+    """Yield how to probe each auth method of users: with its role `personal`, or else with its first role."""
     objects = {each.ident: each.content for each in declaration.objects}
     for path in USERS_LOGINS:
         config = objects.get(Ident("config", path), {})
