@@ -15,7 +15,7 @@ from .declaration import Team
 
 # In HCL and in JSON, the path of a rule is a quoted text before a block. Comments can stand between them.
 _RULE = re.compile(r'"((?:[^"\\\n]|\\.)*)"(?=(?:[\s:=\[]|(?:#|//).*\n|(?>/\*[\s\S]*?\*/))*\{)')
-_UNKNOWN = re.compile(r"\{\{|\$\{|\\")  # a template or an escape: anything may stand from here on
+_UNKNOWN = re.compile(r"\{\{|\$\{|\\")  # a template or an escape: the rest of the path could match anything
 
 
 def in_policies(teams: Sequence[Team], texts: Mapping[str, str]) -> list[str]:
@@ -26,14 +26,14 @@ def in_policies(teams: Sequence[Team], texts: Mapping[str, str]) -> list[str]:
         texts: name → text of the policies.
     """
     own, guarded = {each.name for each in objects.policies(teams)}, objects.approved_paths(teams)
-    found = []
+    problems = []
     for name in sorted(texts.keys() - own):
         hits = ((rule, path) for rule in _RULE.findall(texts[name]) for path in guarded if reaches(rule, path))
         if hit := next(hits, None):
-            found.append(
+            problems.append(
                 f'The policy {name} can bypass an approval: its rule "{hit[0]}" reaches {hit[1]}. Remove that rule.'
             )
-    return found
+    return problems
 
 
 def in_roles(teams: Sequence[Team], roles: Iterable[Mapping[str, Any]]) -> Iterator[str]:
@@ -54,15 +54,15 @@ def in_roles(teams: Sequence[Team], roles: Iterable[Mapping[str, Any]]) -> Itera
 
 def reaches(rule: str, path: str) -> bool:
     """Return whether the path of a rule matches `path`, or something below a `path` that ends in a slash."""
-    known, *unknown = _UNKNOWN.split(rule.lstrip("/"), maxsplit=1)
-    is_open = bool(unknown) or known.endswith("*")
-    parts, wanted = known.removesuffix("*").split("/"), path.split("/")
+    literal, *unknown = _UNKNOWN.split(rule.lstrip("/"), maxsplit=1)
+    is_prefix = bool(unknown) or literal.endswith("*")
+    parts, wanted = literal.removesuffix("*").split("/"), path.split("/")
     for number, part in enumerate(parts):
         if number == len(wanted):
             return False
         if number == len(wanted) - 1 and not wanted[number]:  # the rule has entered the folder
             return True
-        if is_open and number == len(parts) - 1:
+        if is_prefix and number == len(parts) - 1:
             return part == "+" or wanted[number].startswith(part)
         if part not in ("+", wanted[number]):
             return False

@@ -15,7 +15,7 @@ from ..errors import DeclarationError
 RESERVED = {"root": "root passwords", "tls": "TLS keys", "keys": "the certificates of signing keys"}  # folders
 APPROVAL_TTL = "15m"
 _APPROVAL_SECONDS = range(1, 4 * 3600 + 1)
-_NAME = re.compile(r"[a-z0-9]([a-z0-9-]{0,38}[a-z0-9])?")  # without dots, which separate them in the names of policies
+_NAME = re.compile(r"[a-z0-9]([a-z0-9-]{0,38}[a-z0-9])?")  # no dots, because they are separators in policy names
 _HOST = re.compile(r"[a-z0-9]+([.-]+[a-z0-9]+)*")
 _SUBJECT = re.compile(r"\w[\w.@:=|~-]*")
 _TEAM_FIELDS = ("members", "folders", "signing_keys", "backup_keys", "hosts", "root_readers", "tls_writers", "approval_ttl")
@@ -25,7 +25,7 @@ Names = tuple[str, ...]
 
 @dataclass(frozen=True)
 class Folder:
-    """A folder of secrets, and the members who `read`, `write` and `approve`. Without approvers, reading needs none."""
+    """A folder of secrets, and the members who `read`, `write` and `approve`. Approvers are optional."""
 
     name: str
     read: Names
@@ -110,60 +110,76 @@ def refuse_server_without_approvals(teams: Sequence[Team], product: str, version
 
 def _items(listed: object, place: str, fields: Sequence[str], pattern: re.Pattern[str] = _NAME) -> list[Mapping[str, Any]]:
     """Validate and return a list of dictionaries, each with a unique name and only known fields."""
-    if not isinstance(listed, list) or not all(isinstance(each, Mapping) for each in listed):
+    if not isinstance(listed, list) or not all(isinstance(item, Mapping) for item in listed):
         raise ValueError(f"{place} must be a list, in which each item has a `name`.")
-    for each in listed:
-        name = each.get("name")
+    for item in listed:
+        name = item.get("name")
         if not isinstance(name, str) or not pattern.fullmatch(name) or ".." in name:
             more = "dots and dashes" if pattern is _HOST else "and dashes, at most 40"
             raise ValueError(f"{place} has the name {name!r}. Use lower-case letters, digits, {more}.")
-        for field in sorted(map(str, each.keys() - {"name", *fields})):
+        for field in sorted(map(str, item.keys() - {"name", *fields})):
             nearest = spelling.nearest(field, fields)
             advice = f"Did you mean {nearest}?" if nearest else f"The fields are name, {', '.join(fields)}."
             raise ValueError(f"{name} in {place} has the unknown field {field}. {advice}")
-    for name in _repeated([each["name"] for each in listed]):
+    for name in _repeated([item["name"] for item in listed]):
         raise ValueError(f"{place} has {name} twice. Rename or remove one.")
     return listed
 
 
-def _team(given: Mapping[str, Any]) -> Team:
-    name = given["name"]
+def _team(entry: Mapping[str, Any]) -> Team:
+    name = entry["name"]
 
     def items(field: str, *fields: str, pattern: re.Pattern[str] = _NAME) -> list[Mapping[str, Any]]:
-        return _items(given.get(field, []), f"`{field}` of {name}", fields, pattern)
+        return _items(entry.get(field, []), f"`{field}` of {name}", fields, pattern)
 
     members = {each["name"]: _subject(each) for each in items("members", "subject")}
     if not members:
         raise ValueError(f"{name} has no members. Add one, or remove the team.")
 
-    def who(item: Mapping[str, Any], field: str) -> Names:
-        listed, place = item.get(field, list(members)), name if item is given else f"{name}/{item['name']}"
+    def members_in(item: Mapping[str, Any], field: str) -> Names:
+        listed, place = item.get(field, list(members)), name if item is entry else f"{name}/{item['name']}"
         if not isinstance(listed, list):
             raise ValueError(f"`{field}` of {place} must be a list of members. Without this field, it means all of them.")
-        for stranger in (each for each in listed if not isinstance(each, str) or each not in members):
-            raise ValueError(f"`{field}` of {place} has {stranger!r}, who is not a member of {name}. Remove or add them.")
+        for non_member in (each for each in listed if not isinstance(each, str) or each not in members):
+            raise ValueError(f"`{field}` of {place} has {non_member!r}, who is not a member of {name}. Remove or add them.")
         return tuple(sorted(set(listed)))
 
     folders = [
-        Folder(each["name"], who(each, "read"), who(each, "write"), who(each, "approve") if "approve" in each else ())
+        Folder(
+            each["name"],
+            members_in(each, "read"),
+            members_in(each, "write"),
+            members_in(each, "approve") if "approve" in each else (),
+        )
         for each in items("folders", "read", "write", "approve")
     ]
-    for each in given.get("folders", []):
-        if each["name"] in RESERVED:
-            raise ValueError(f"the folder {name}/{each['name']} is reserved for {RESERVED[each['name']]}. Rename it.")
-        if "approve" in each:
-            _require_second_person(f"{name}/{each['name']}", who(each, "read"), who(each, "approve"))
-    signing = [Key(each["name"], who(each, "sign")) for each in items("signing_keys", "sign")]
+    for folder in entry.get("folders", []):
+        if folder["name"] in RESERVED:
+            raise ValueError(f"the folder {name}/{folder['name']} is reserved for {RESERVED[folder['name']]}. Rename it.")
+        if "approve" in folder:
+            _require_second_person(f"{name}/{folder['name']}", members_in(folder, "read"), members_in(folder, "approve"))
+    signing = [Key(each["name"], members_in(each, "sign")) for each in items("signing_keys", "sign")]
     backup = [
-        Key(each["name"], who(each, "decrypt"), who(each, "approve")) for each in items("backup_keys", "decrypt", "approve")
+        Key(each["name"], members_in(each, "decrypt"), members_in(each, "approve"))
+        for each in items("backup_keys", "decrypt", "approve")
     ]
     for key in backup:
         _require_second_person(f"{name}/{key.name}", key.use, key.approve)
     for repeated in _repeated([key.name for key in (*signing, *backup)]):
         raise ValueError(f"{name}/{repeated} is a signing key and a backup key. Rename one.")
     hosts = {each["name"]: _networks(each) for each in items("hosts", "addresses", pattern=_HOST)}
-    ttl = _approval_ttl(name, given.get("approval_ttl", APPROVAL_TTL))
-    return Team(name, members, folders, signing, backup, hosts, who(given, "root_readers"), who(given, "tls_writers"), ttl)
+    ttl = _approval_ttl(name, entry.get("approval_ttl", APPROVAL_TTL))
+    return Team(
+        name,
+        members,
+        folders,
+        signing,
+        backup,
+        hosts,
+        members_in(entry, "root_readers"),
+        members_in(entry, "tls_writers"),
+        ttl,
+    )
 
 
 def _subject(member: Mapping[str, Any]) -> str:
@@ -173,11 +189,11 @@ def _subject(member: Mapping[str, Any]) -> str:
     return subject.strip()
 
 
-def _require_second_person(place: str, asking: Names, approving: Names) -> None:
-    if not approving:
+def _require_second_person(place: str, requesters: Names, approvers: Names) -> None:
+    if not approvers:
         raise ValueError(f"`approve` of {place} is empty. Name the members who approve.")
-    if len(approving) == 1 and approving[0] in asking:
-        raise ValueError(f"only {approving[0]} approves {place}, and nobody approves their own request. Add an approver.")
+    if len(approvers) == 1 and approvers[0] in requesters:
+        raise ValueError(f"only {approvers[0]} approves {place}, and nobody approves their own request. Add an approver.")
 
 
 def _networks(host: Mapping[str, Any]) -> list[str]:
@@ -202,11 +218,11 @@ def _approval_ttl(team: str, value: object) -> str:
 
 def _conflicts(teams: Sequence[Team]) -> Iterator[str]:
     # The server finds a subject in any letter case.
-    people = {(name, subject) for team in teams for name, subject in team.members.items()}
-    for name in _repeated([name for name, _ in people]):
+    members = {(name, subject) for team in teams for name, subject in team.members.items()}
+    for name in _repeated([name for name, _ in members]):
         yield f"{name} has two subjects. A name must mean the same person in all teams."
-    for subject in _repeated([subject.casefold() for _, subject in people]):
-        names = " and ".join(sorted(name for name, each in people if each.casefold() == subject))
+    for subject in _repeated([subject.casefold() for _, subject in members]):
+        names = " and ".join(sorted(name for name, each in members if each.casefold() == subject))
         yield f"{names} have the same subject. Give each person one name."
     for host in _repeated([host for team in teams for host in team.hosts]):
         yield f"the host {host} is in two teams. Remove it from one."

@@ -1,6 +1,6 @@
 """Turns teams into the mounts, auth methods, policies and groups that the operation `configure` applies.
 
-Members log in at an auth method of their own. So they have another entity there than their lockers have, and only one.
+Members log in through a separate auth method. So each member has exactly one entity for teams, which no locker shares.
 Each member is a group, whose alias is their subject. The group has the policies, so a change also applies to existing
 tokens. Control groups name these groups as approvers.
 """
@@ -58,9 +58,9 @@ def approved_paths(teams: Sequence[Team]) -> list[str]:
     """Return the API paths that need an approval. A path that ends in a slash includes everything below it."""
     folders = [f"{SECRETS}/data/{team.name}/{each.name}/" for team in teams for each in team.folders if each.approve]
     keys = [f"{team.name}.{key.name}" for team in teams for key in team.backup_keys]
-    # Who changes a key's settings can make it exportable.
-    ways = ("decrypt/{}", "keys/{}/config", "export/encryption-key/{}", "export/encryption-key/{}/", "backup/{}")
-    return folders + [f"{KEYS}/{way.format(key)}" for key in keys for way in ways]
+    # Anybody who can change a key's settings can make it exportable.
+    endpoints = ("decrypt/{}", "keys/{}/config", "export/encryption-key/{}", "export/encryption-key/{}/", "backup/{}")
+    return folders + [f"{KEYS}/{endpoint.format(key)}" for key in keys for endpoint in endpoints]
 
 
 def open_folders(teams: Sequence[Team]) -> list[str]:
@@ -96,12 +96,12 @@ def _team_policies(team: Team) -> Iterator[Policy]:
     yield Policy(f"{prefix}.tls.write", "team-write.hcl", {"folder": f"{team.name}/tls"}, team.tls_writers)
     for folder in team.folders:
         variables = {"folder": f"{team.name}/{folder.name}"} | (approval(folder.approve) if folder.approve else {})
-        for right, holders in (("read", folder.read), ("write", folder.write)):
-            file = f"team-{right}-approved.hcl" if folder.approve else f"team-{right}.hcl"
-            yield Policy(f"{prefix}.{folder.name}.{right}", file, variables, holders)
+        for permission, holders in (("read", folder.read), ("write", folder.write)):
+            file = f"team-{permission}-approved.hcl" if folder.approve else f"team-{permission}.hcl"
+            yield Policy(f"{prefix}.{folder.name}.{permission}", file, variables, holders)
     for key in team.signing_keys:
-        for right in ("sign", "certify"):
-            yield Policy(f"{prefix}.{key.name}.{right}", f"team-{right}.hcl", own | {"key": key.name}, key.use)
+        for permission in ("sign", "certify"):
+            yield Policy(f"{prefix}.{key.name}.{permission}", f"team-{permission}.hcl", own | {"key": key.name}, key.use)
     for key in team.backup_keys:
         variables = {"key": f"{team.name}.{key.name}"} | approval(key.approve)
         yield Policy(f"{prefix}.{key.name}.decrypt", "team-decrypt.hcl", variables, key.use)
@@ -113,11 +113,11 @@ def declared(teams: Sequence[Team], service: Mapping[str, Any]) -> dict[str, lis
     """Return what the teams add to the option `declared` of the operation `configure`.
 
     Args:
-        teams: at least one.
+        teams: the declared teams; must not be empty.
         service: `auth` and `role`, the settings of the login with access tokens; `node_addresses`; `login_rate` and
             `request_rate`, in requests a second; `operators`, the bound claims of their logins.
     """
-    texts, people, held = policies(teams), members(teams), rights(teams)
+    texts, subjects, member_policies = policies(teams), members(teams), rights(teams)
     rates = {f"auth/{AUTH}/login": "login_rate", f"{SECRETS}/": "request_rate", f"{KEYS}/": "request_rate"}
     return {
         "mounts": [
@@ -134,14 +134,14 @@ def declared(teams: Sequence[Team], service: Mapping[str, Any]) -> dict[str, lis
         ],
         "policies": [{"name": each.name, "file": each.file, "variables": dict(each.variables)} for each in texts],
         "roles": [
-            *(_member_role(name, subject, service) for name, subject in people.items()),
+            *(_member_role(name, subject, service) for name, subject in subjects.items()),
             *(_service_role(host_role(host), addresses) for team in teams for host, addresses in team.hosts.items()),
             _service_role(WATCH_ROLE, [*service["node_addresses"], own_server.SOURCE]),
             _service_role(KEYS_ROLE, [], secret_id_num_uses=1, secret_id_ttl=60),
         ],
         "groups": [
-            {"name": _group(name), "auth": AUTH, "alias": subject, "policies": held[subject]}
-            for name, subject in people.items()
+            {"name": _group(name), "auth": AUTH, "alias": subject, "policies": member_policies[subject]}
+            for name, subject in subjects.items()
         ],
         "quotas": [
             {"name": f"team-{name}", "settings": {"path": path, "rate": service[rate]}}
