@@ -111,7 +111,7 @@ def decide(
         phase,
         problems,
         _description(phase, clients, served, renewals, names),
-        f"Run this again with {_and(absent)}." if absent else _next(phase, clients, served, renewals, names),
+        f"Run this again with {_and(absent)}." if absent else _next_step(phase, clients, served, renewals, names),
     )
 
 
@@ -163,23 +163,23 @@ def _from_another_ca(served: Sequence[Served], renewals: Sequence[Renewal]) -> l
 
 def _removed_cas(clients: Sequence[Client], served: Sequence[Served], names: Mapping[str, str]) -> list[str]:
     """Refuse to remove a CA from a file while a listener still needs it, or could need it."""
-    found = []
+    problems = []
     for variable, group in _by_variable(clients).items():
         needed = [each for each in served if each.authorities and any(not each.authorities & c.declared for c in group)]
         if needed:
             cas = _ca_names(names, _cas_of(needed))
-            found.append(
+            problems.append(
                 f"{variable} does not contain {cas}, which {_and(each.listener for each in needed)} still need. Add it "
                 "again, beside the new CA, until every listener has a certificate of the new one."
             )
         removed = {sha for each in group for sha in each.removed}
         unknown = [each.listener for each in served if not each.authorities]
         if removed and unknown:
-            found.append(
+            problems.append(
                 f"The CA of {_and(unknown)} is unknown, and {variable} does not contain {_ca_names(names, removed)}, which "
                 "is still trusted. Add it again until every listener has a certificate of a CA in the file."
             )
-    return found
+    return problems
 
 
 def _untrusted_renewals(
@@ -190,24 +190,24 @@ def _untrusted_renewals(
     phase: Phase,
 ) -> list[str]:
     """Refuse certificates of a CA that a client would not trust when they are served."""
-    found = []
+    problems = []
     for variable, group in _by_variable(clients).items():
         untrusted = [each for each in renewals if any(not each.authorities & c.declared for c in group)]
         if untrusted:
             cas = _ca_names(names, _cas_of(untrusted))
-            found.append(
+            problems.append(
                 f"{variable} does not contain {cas}, which the new certificates of {_and(each.node for each in untrusted)} "
                 "need. Add it, and run this again."
             )
     if phase == "certificates":
         other_ca = _from_another_ca(served, renewals)
-        found += [
+        problems += [
             f"{client.name} did not respond, so its CAs are unknown, but {_and(each.node for each in other_ca)} would get "
             "certificates of another CA. Start it, and run this again."
             for client in clients
             if client.trusts is None and other_ca
         ]
-    return found
+    return problems
 
 
 def _description(
@@ -217,8 +217,8 @@ def _description(
     renewals: Sequence[Renewal],
     names: Mapping[str, str],
 ) -> str:
-    silent = [client.name for client in clients if client.trusts is None]
-    later = f" No response from {_and(silent)}: run this again later." if silent else ""
+    unreachable = [client.name for client in clients if client.trusts is None]
+    later = f" No response from {_and(unreachable)}: run this again later." if unreachable else ""
     if phase == "trust":
         new = _new_cas(clients)
         step = "Step 1 of 3, trust" if new - _cas_of(served) else "Trust"
@@ -242,7 +242,7 @@ def _description(
     return f"No node needs a certificate from the inventory, and all clients trust the inventory's CAs.{later}"
 
 
-def _next(
+def _next_step(
     phase: Phase,
     clients: Sequence[Client],
     served: Sequence[Served],

@@ -133,12 +133,12 @@ def _browser_warnings(leaf: x509.Certificate, key: Pem) -> Iterator[str]:
 
 def _certificates(pem: Pem, *, whole: bool = True) -> list[x509.Certificate]:
     try:
-        found = x509.load_pem_x509_certificates(pem.text.encode())
-        for cert in found if whole else ():  # the library parses these parts only when they are used
+        parsed = x509.load_pem_x509_certificates(pem.text.encode())
+        for cert in parsed if whole else ():  # the library parses these parts only when they are used
             _ = cert.subject, cert.issuer, cert.extensions, cert.public_key(), _identity(cert)
-    except Exception as error:  # it has many classes of errors
+    except Exception as error:  # the library raises many different exception types
         raise PemError(f"{pem} contains an invalid certificate: {error}. Have it issued again.") from error
-    return found
+    return parsed
 
 
 def _private_key(pem: Pem) -> PrivateKeyTypes:
@@ -190,12 +190,12 @@ def _leads_to(chain: Sequence[x509.Certificate], root: x509.Certificate, now: dt
     for _ in range(MAX_CHAIN):
         if _issued_by(current, root):
             return True
-        above = next(
+        issuer = next(
             (cert for cert in chain[1:] if cert != current and _issued_by(current, cert) and _valid(cert, now)), None
         )
-        if above is None:
+        if issuer is None:
             break
-        current = above
+        current = issuer
     return False
 
 
@@ -220,13 +220,13 @@ def _ca_problems(roots: Sequence[x509.Certificate], ca: Pem) -> Iterator[str]:
     OpenSSL finds an issuer by its name. Among several, it uses the one whose key identifier is in the certificate (RFC 5280,
     section 4.2.1.1). Without identifiers it uses the first one, and refuses certificates of the other.
     """
-    for place, cert in enumerate(roots):
+    for index, cert in enumerate(roots):
         if not _is_root(cert):
             yield (
                 f"{ca} contains {cert.subject.rfc4514_string()!r}, which is not self-signed. Move intermediate certificates "
                 "to the certificate file, after the server's certificate. Keep only root CAs here."
             )
-        if any(_is_ambiguous(cert, other) for other in roots[:place]):
+        if any(_is_ambiguous(cert, other) for other in roots[:index]):
             yield (
                 f"{ca} contains two certificates of {cert.subject.rfc4514_string()!r} that clients cannot distinguish. The "
                 "new CA needs another name, or both need subject key identifiers."
@@ -244,7 +244,7 @@ def _strict_problems(
             "Have it issued again with this extension."
         )
     intermediates = [cert for cert in chain[1:] if not _is_root(cert)]
-    # One complete CA is enough for clients.
+    # Clients need only one CA that has all required extensions.
     incomplete = valid_with if all(_missing_extensions(cert) for cert in valid_with) else ()
     for source, certs in ((certificate, intermediates), (ca, incomplete)):
         if refused := [cert for cert in certs if _missing_extensions(cert)]:
