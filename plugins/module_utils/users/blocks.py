@@ -1,9 +1,9 @@
 """Blocks a user: prevents logins through every auth method, and permanently invalidates their tokens.
 
-A person has an entity for each login method that they have used. The tokens of a disabled entity work again when it is
-enabled, but not after it was deleted. So a block moves the user's alias of every login to one disabled entity, and deletes
-the others. That entity is the only record of the block. Its metadata says who, when and why, and lists the entities to
-delete, so that an interrupted run can be repeated. No login is open at any moment in between.
+A user has an entity for each auth method that they have used. The tokens of a disabled entity work again when it is
+enabled, but not after it was deleted. So a block moves the user's aliases to one disabled entity, and deletes
+the other entities. That entity is the only record of the block. Its metadata says who, when and why, and lists what to
+delete, so that an interrupted run can be repeated. No step re-enables an auth method for the user.
 
 Source of the API: https://openbao.org/api-docs/secret/identity/
 """
@@ -21,8 +21,8 @@ from ..client.server import Server
 from ..errors import UserError
 
 PLAYBOOK = "egi.secrets.operate.block_user"
-PREFIX = "blocked-"  # of the name of the disabled entity; the subject follows
-REMOVAL = "the folder is being removed"  # the reason of a block that only lasts until then
+PREFIX = "blocked-"  # the disabled entity is named PREFIX + subject
+REMOVAL = "the folder is being removed"  # the reason of the temporary block during a user's removal
 RIGHTS = """
 path "sys/auth" { capabilities = ["read"] }
 path "identity/entity" { capabilities = ["update"] }
@@ -34,7 +34,7 @@ path "identity/lookup/entity" { capabilities = ["update"] }
 _LOGIN_TYPES = ("jwt", "oidc")
 _ENTITY_ID = re.compile("(?:entity )?([0-9a-f]{8}(?:-[0-9a-f]{4}){3}-[0-9a-f]{12})")
 _SUBJECT = re.compile(r"\w[\w.@:=|~-]*")  # no character that has a meaning in a path or a policy
-_REMEMBERED = 12  # ids of entities; a value of metadata can have 512 characters
+_MAX_STORED_IDS = 12  # maximum number of stored entity ids, because a metadata value is limited to 512 characters
 
 Entity = Mapping[str, Any]
 
@@ -44,9 +44,9 @@ class Block:
     """The result of `block`.
 
     Attributes:
-        changed: whether a login was open.
+        changed: whether anything was changed.
         known: whether the user has ever logged in.
-        logins: paths of the closed login methods.
+        logins: paths of the blocked auth methods.
         entities: ids of all entities that the user has had.
     """
 
@@ -66,35 +66,35 @@ def logins(server: Server) -> dict[str, str]:
     }
 
 
-def subject_of(server: Server, person: str, patterns: Sequence[str]) -> str:
+def subject_of(server: Server, user: str, patterns: Sequence[str]) -> str:
     """Return the full subject of a user.
 
     Args:
         server: the API.
-        person: a subject, one that a table has shortened, or the id of an entity.
+        user: a subject, one that a table has shortened, or the id of an entity.
         patterns: the subjects that can log in.
 
     Raises:
-        UserError: `person` does not identify exactly one user.
+        UserError: `user` does not identify exactly one user.
     """
-    text = values.subject(person)
+    text = values.subject(user)
     if entity_id := _ENTITY_ID.fullmatch(text):
-        found = _subjects([server.read(f"identity/entity/id/{entity_id[1]}") or {}], logins(server))
-        if not found and text == entity_id[1] and any(fnmatch.fnmatchcase(text, each) for each in patterns):
-            found = {text}  # subjects can be UUIDs too
+        matches = _subjects([server.read(f"identity/entity/id/{entity_id[1]}") or {}], logins(server))
+        if not matches and text == entity_id[1] and any(fnmatch.fnmatchcase(text, each) for each in patterns):
+            matches = {text}  # subjects can be UUIDs too
     elif text.endswith(values.SHORTENED):
-        found = {each for each in _subjects(all_entities(server).values(), logins(server)) if each.startswith(text[:-1])}
+        matches = {each for each in _subjects(all_entities(server).values(), logins(server)) if each.startswith(text[:-1])}
     else:
-        found = {text}
-    if len(found) != 1:
-        listed = f"several users: {', '.join(sorted(found))}" if found else "nobody who has logged in"
+        matches = {text}
+    if len(matches) != 1:
+        listed = f"several users: {', '.join(sorted(matches))}" if matches else "nobody who has logged in"
         raise UserError(f"person is {text!r}, which is {listed}. Write the whole subject. Nothing was changed.")
-    subject = found.pop()
-    # The server finds an alias in any letter case, but the name of a folder has one.
+    subject = matches.pop()
+    # The server matches aliases case-insensitively, but folder names are case-sensitive.
     names = _subjects(entities_of(server, subject).values(), logins(server))
-    known = sorted(each for each in names if each.lower() == subject.lower())
-    subject = known[0] if known and subject not in known else subject
-    if not _SUBJECT.fullmatch(subject) or not (known or any(fnmatch.fnmatchcase(subject, each) for each in patterns)):
+    spellings = sorted(each for each in names if each.lower() == subject.lower())
+    subject = spellings[0] if spellings and subject not in spellings else subject
+    if not _SUBJECT.fullmatch(subject) or not (spellings or any(fnmatch.fnmatchcase(subject, each) for each in patterns)):
         raise UserError(
             f"person is {subject!r}, which is not a subject like {' or '.join(patterns)}. Copy it from "
             "egi.secrets.operate.ask_audit or egi.secrets.operate.show_usage. Nothing was changed."
@@ -129,7 +129,7 @@ def _look_up(server: Server, **criteria: str) -> Entity:
     return server.write("identity/lookup/entity", criteria).get("data") or {}
 
 
-def _former(record: Entity) -> list[str]:
+def _former_entity_ids(record: Entity) -> list[str]:
     return str((record.get("metadata") or {}).get("entities", "")).split()
 
 
@@ -139,8 +139,8 @@ def block(server: Server, subject: str, reason: Mapping[str, str], replaces: str
     Args:
         server: the API, with `RIGHTS`.
         subject: the user.
-        reason: `by`, `since` and `why`. Those of an earlier block stay.
-        replaces: the `why` of an earlier block that does not stay.
+        reason: `by`, `since` and `why`. If the user is already blocked, the earlier values are kept.
+        replaces: overwrite the earlier values if their `why` is this text.
 
     Raises:
         UserError: the server does not show the block afterwards.
@@ -149,13 +149,13 @@ def block(server: Server, subject: str, reason: Mapping[str, str], replaces: str
     for accessor in methods.keys() - before.keys():  # from now on, no login of the user creates an entity
         server.write("identity/entity-alias", {"name": subject, "mount_accessor": accessor})
     moving = {key: each for key, each in entities_of(server, subject).items() if each["id"] != record.get("id")}
-    former = list(dict.fromkeys([*_former(record), *(each["id"] for each in moving.values())]))
+    former = list(dict.fromkeys([*_former_entity_ids(record), *(each["id"] for each in moving.values())]))
     metadata = {**reason, "known": "yes" if before else "no", **(record.get("metadata") or {})}
     if metadata.get("why") == replaces:
         metadata |= reason
     changed = bool(moving) or not record.get("disabled") or metadata != record.get("metadata")
     if changed:
-        metadata["entities"] = " ".join(former[-_REMEMBERED:])
+        metadata["entities"] = " ".join(former[-_MAX_STORED_IDS:])
         server.write("identity/entity", {"name": PREFIX + subject, "disabled": True, "metadata": metadata})
     disabled = record_of(server, subject)["id"]
     for accessor, entity in moving.items():
@@ -173,12 +173,12 @@ def block(server: Server, subject: str, reason: Mapping[str, str], replaces: str
 
 def unblock(server: Server, subject: str) -> bool:
     """Delete a user's disabled entities, so that the next login creates new ones. Return whether there were any."""
-    return _delete(server, _of_block(server, subject))
+    return _delete(server, _blocked_entity_ids(server, subject))
 
 
 def is_blocked(server: Server, subject: str) -> bool:
     """Return whether `unblock` would change anything."""
-    return bool(_of_block(server, subject))
+    return bool(_blocked_entity_ids(server, subject))
 
 
 def is_complete(server: Server, subject: str) -> bool:
@@ -187,7 +187,7 @@ def is_complete(server: Server, subject: str) -> bool:
     if not record.get("disabled") or not stays_blocked(server, subject):
         return False
     moved = all(entities.get(accessor, {}).get("id") == record["id"] for accessor in logins(server))
-    return moved and not any(server.read(f"identity/entity/id/{each}") for each in _former(record))
+    return moved and not any(server.read(f"identity/entity/id/{each}") for each in _former_entity_ids(record))
 
 
 def stays_blocked(server: Server, subject: str) -> bool:
@@ -205,13 +205,13 @@ def blocked_subjects(server: Server) -> list[str]:
     return [each["subject"] for each in blocked if each["why"] != REMOVAL]
 
 
-def _of_block(server: Server, subject: str) -> list[str]:
+def _blocked_entity_ids(server: Server, subject: str) -> list[str]:
     """Return the ids of the entities that `unblock` deletes."""
     record = record_of(server, subject)
     disabled = [
         each["id"] for each in entities_of(server, subject).values() if each["disabled"] and each["id"] != record.get("id")
     ]
-    return [*_former(record), *disabled, *([record["id"]] if record else [])]
+    return [*_former_entity_ids(record), *disabled, *([record["id"]] if record else [])]
 
 
 def _delete(server: Server, ids: Iterable[str]) -> bool:
@@ -231,20 +231,20 @@ def describe(
         existing: ids of all entities.
         methods: as `logins` returns them.
     """
-    people: dict[str, list[Entity]] = {}
+    by_subject: dict[str, list[Entity]] = {}
     for entity in entities.values():
         named = {entity["name"].removeprefix(PREFIX)} if entity["name"].startswith(PREFIX) else set()
         for subject in named or (_subjects([entity], methods) if entity["disabled"] else ()):
-            people.setdefault(subject, []).append(entity)
+            by_subject.setdefault(subject, []).append(entity)
     blocked, problems, ids = [], [], set(existing)
-    for subject, those in sorted(people.items()):
-        metadata = {key: value for each in those for key, value in (each.get("metadata") or {}).items()}
+    for subject, user_entities in sorted(by_subject.items()):
+        metadata = {key: value for each in user_entities for key, value in (each.get("metadata") or {}).items()}
         blocked.append({"subject": subject, **{key: metadata.get(key, "") for key in ("by", "since", "why")}})
-        closed = {alias["mount_accessor"] for each in those if each["disabled"] for alias in each["aliases"] or ()}
+        closed = {alias["mount_accessor"] for each in user_entities if each["disabled"] for alias in each["aliases"] or ()}
         missing = [
             f"the user can still log in through auth/{path}" for accessor, path in methods.items() if accessor not in closed
         ]
-        missing += ["old tokens still work"] if ids.intersection(_former({"metadata": metadata})) else []
+        missing += ["old tokens still work"] if ids.intersection(_former_entity_ids({"metadata": metadata})) else []
         if missing:
             problems.append(
                 f"The block of {subject} is not complete: {'; '.join(missing)}. Run {PLAYBOOK} -e person={subject}."

@@ -43,14 +43,14 @@ def usage(records: Iterable[tuple[str, int]]) -> list[Usage]:
     return [Usage(folder, counts[folder], size) for folder, size in sizes.most_common()]
 
 
-def table(found: list[Usage], shown: int) -> list[str]:
+def table(folders: list[Usage], shown: int) -> list[str]:
     """Return the total and the largest folders, as lines."""
-    total = sum(each.size for each in found)
-    users, vos = (sum(each.folder.startswith(kind) for each in found) for kind in ("users/", "vos/"))
+    total = sum(each.size for each in folders)
+    users, vos = (sum(each.folder.startswith(kind) for each in folders) for kind in ("users/", "vos/"))
     return [
         f"Each node stores {size_text(total)}. Folders of users: {users}, of VOs: {vos}. The largest:",
         f"{'SIZE':>9}  {'SHARE':>5}  {'RECORDS':>8}  FOLDER",
-        *(f"{size_text(one.size):>9}  {one.size / total:>5.0%}  {one.records:>8}  {one.folder}" for one in found[:shown]),
+        *(f"{size_text(one.size):>9}  {one.size / total:>5.0%}  {one.records:>8}  {one.folder}" for one in folders[:shown]),
     ]
 
 

@@ -1,7 +1,7 @@
 """Revokes the tokens of a blocked user, and finds wrapped responses that they may have created.
 
-The server has no list of a user's tokens, so all tokens are looked up. A wrapping token belongs to no entity: it opens its
-answer also after a block, and only its path tells whose it can be.
+The server has no list of a user's tokens, so all tokens are looked up. A wrapping token belongs to no entity: it still
+works after a block, and only its path shows who may have created it.
 """
 
 from __future__ import annotations
@@ -60,14 +60,14 @@ def end(server: Server, subject: str, entities: Collection[str], *, all_wrapped:
     """
     listing = accessors.look_up_all(server)
     tokens, own, doubtful = [], [], []
-    for each in listing.tokens:
-        if each["policies"] != ["response-wrapping"]:
-            if each.get("entity_id") in entities:
-                tokens.append(each)
-        elif each["path"].startswith(folders_of(subject)) or each.get("entity_id") in entities:
-            own.append(each)
-        elif not (each["path"].startswith(USERS) or each.get("entity_id")):
-            doubtful.append(each)
+    for token in listing.tokens:
+        if token["policies"] != ["response-wrapping"]:
+            if token.get("entity_id") in entities:
+                tokens.append(token)
+        elif token["path"].startswith(folders_of(subject)) or token.get("entity_id") in entities:
+            own.append(token)
+        elif not (token["path"].startswith(USERS) or token.get("entity_id")):
+            doubtful.append(token)
     if all_wrapped:
         own, doubtful = [*own, *doubtful], []
     if left := len(accessors.revoke(server, [each["accessor"] for each in (*tokens, *own)])):
