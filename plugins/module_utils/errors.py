@@ -22,7 +22,7 @@ def shortened(path: str) -> str:
 
 
 def install_advice() -> str:
-    """Return the sentence that says how to install the controller's Python packages."""
+    """Return the message that says how to install the controller's Python packages."""
     requirements = Path(__file__).resolve().parents[2] / "meta/requirements.txt"
     return f"Install the Python packages of the controller: {sys.executable} -m pip install -r {requirements}"
 
@@ -34,8 +34,8 @@ class SecretsError(Exception):
 class NodeError(SecretsError):
     """A request to a node failed."""
 
-    def __init__(self, node: str, sentence: str) -> None:
-        super().__init__(sentence)
+    def __init__(self, node: str, message: str) -> None:
+        super().__init__(message)
         self.node = node
 
 
@@ -50,8 +50,8 @@ class TlsError(NodeError):
 class RefusedError(NodeError):
     """The node responded with an HTTP error: `status` is its code, `reasons` are the server's error messages."""
 
-    def __init__(self, node: str, status: int, reasons: list[str], sentence: str) -> None:
-        super().__init__(node, sentence)
+    def __init__(self, node: str, status: int, reasons: list[str], message: str) -> None:
+        super().__init__(node, message)
         self.status = status
         self.reasons = reasons
 
@@ -92,8 +92,8 @@ class BundleNotWrittenError(CeremonyError):
     The content is PGP ciphertext and may be shown.
     """
 
-    def __init__(self, content: str, sentence: str) -> None:
-        super().__init__(sentence)
+    def __init__(self, content: str, message: str) -> None:
+        super().__init__(message)
         self.content = content
 
 

@@ -36,7 +36,7 @@ class Product:
         paths: absolute paths on a node.
         oldest: first supported release, or empty.
         control_groups_since: first release that enforces `control_group` in a policy; empty: none does.
-        plain_names_since: first release that is known to put no name with /, * or + into a policy; empty: none is.
+        plain_names_since: first release known to reject names with /, * or + in policy templates; empty if there is none.
         api: paths of endpoints, below /v1/.
     """
 
@@ -158,8 +158,8 @@ def product_named(name: str) -> Product:
     try:
         return PRODUCTS[name]
     except KeyError:
-        known = " or ".join(PRODUCTS)
-        raise UnknownProductError(f"vault_product is {name!r}, but must be {known}.") from None
+        choices = " or ".join(PRODUCTS)
+        raise UnknownProductError(f"vault_product is {name!r}, but must be {choices}.") from None
 
 
 def product_of(version: str, *, has_vault_field: bool) -> Product:
@@ -167,7 +167,7 @@ def product_of(version: str, *, has_vault_field: bool) -> Product:
 
     Args:
         version: as the server reports it.
-        has_vault_field: whether it has shown something that only HashiCorp Vault 2 has.
+        has_vault_field: whether a response had a field or mount that only HashiCorp Vault 2 has.
     """
     return VAULT if version.startswith("1.") or has_vault_field else OPENBAO
 

@@ -6,16 +6,16 @@ import difflib
 from collections.abc import Collection
 
 _SHORT = 5  # letters; a longer word may have two mistakes
-_TOO_SHORT = 2  # letters; each such word is close to many others
+_TOO_SHORT = 2  # letters. A name this short must match exactly, because it resembles many others
 
 
-def meant(name: str, known: Collection[str]) -> list[str]:
+def meant(name: str, valid_names: Collection[str]) -> list[str]:
     """Return the known names of which `name` is a misspelling, the closest first.
 
     Only the words that differ count, because many names begin alike: vault_config_foo is not vault_config_vos.
     """
     found, letters = [], set(name.lower())
-    for other in known:
+    for other in valid_names:
         # Each mistake adds one letter at most. This test is much faster than counting them.
         if abs(len(name) - len(other)) > _TOO_SHORT or len(letters.difference(other)) > _TOO_SHORT:
             continue
@@ -23,18 +23,18 @@ def meant(name: str, known: Collection[str]) -> list[str]:
         for end in (0, -1):
             while typed and right and typed[end] == right[end]:
                 del typed[end], right[end]
-        mistakes, length = _mistakes("_".join(typed), "_".join(right)), len("_".join(right))
+        mistakes, length = _edit_distance("_".join(typed), "_".join(right)), len("_".join(right))
         if mistakes <= (0 if len(other) <= _TOO_SHORT else 1 if length <= _SHORT else 2):
             found.append((mistakes, other))
     return [other for _, other in sorted(found)]
 
 
-def nearest(name: str, known: Collection[str]) -> str:
+def nearest(name: str, valid_names: Collection[str]) -> str:
     """Return the known name that is most like `name`, also if it is no misspelling; empty if none is similar."""
-    return next(iter(meant(name, known) or difflib.get_close_matches(name, known, n=1)), "")
+    return next(iter(meant(name, valid_names) or difflib.get_close_matches(name, valid_names, n=1)), "")
 
 
-def _mistakes(one: str, other: str) -> int:
+def _edit_distance(one: str, other: str) -> int:
     """Return how many letters are missing, extra, wrong or swapped (optimal string alignment distance)."""
     rows = [list(range(len(other) + 1))]
     for i, letter in enumerate(one, 1):

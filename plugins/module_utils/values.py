@@ -20,13 +20,13 @@ _BOOLEANS |= dict.fromkeys(("false", "no", "off", "n", "f", "0"), False)
 _INTEGER = r"-?(?:0|[1-9][0-9]{0,17})"  # YAML and several programs read 010 as 8
 _UNITS = {"ms": 0.001, "s": 1, "min": 60, "m": 60, "h": 3600, "d": 86400, "w": 604800, "y": 31536000}
 _DURATION = re.compile(rf"([0-9]{{1,12}}(?:\.[0-9]+)?) ?({'|'.join(_UNITS)}) ?")
-_FAR_WEST = "-09"  # from this offset on, the end of a range is likelier than a zone
+_FAR_WEST = "-09"  # a suffix such as -09:00 or -12:00 is more likely the end of a time range than a UTC offset
 _TIME = re.compile(
     r"([0-9]{4}-[0-9]{2}-[0-9]{2}|[0-9]{8})"
     r"(?:[T ]([0-9]{2}(?::[0-9]{2}(?::[0-9]{2}(?:\.[0-9]+)?)?|[0-9]{2}|[0-9]{4})?) ?([+-][0-9]{2}(?::?[0-5][0-9])?)?)?"
     r"(?(3)| ?(?:Z|UTC)?)"
 )
-_A_TIME = "2027-03-01T08:00Z"  # for messages: every option accepts this form
+_EXAMPLE = "2027-03-01T08:00Z"  # for messages: every option accepts this form
 _SHORT_SUBJECT = re.compile(r"([0-9a-f]{8,63})(?:…|\.\.\.)(?:@[\w.-]+)?")
 
 
@@ -34,7 +34,7 @@ def boolean(value: object) -> bool:
     """Return true for true, yes, on, y, t or 1, and false for their opposites, in any case."""
     found = _BOOLEANS.get(str(value).strip().lower())
     if found is None:
-        raise ValueError(f"is {_shown(value)}. Write true or false.")
+        raise ValueError(f"is {_quoted(value)}. Write true or false.")
     return found
 
 
@@ -42,7 +42,7 @@ def integer(value: object) -> int:
     """Return a whole number."""
     text = str(int(value) if isinstance(value, float) and value.is_integer() else value).strip()
     if not re.fullmatch(_INTEGER, text):
-        raise ValueError(f"is {_shown(value)}. Write a whole number, with digits only and no leading zero.")
+        raise ValueError(f"is {_quoted(value)}. Write a whole number, with digits only and no leading zero.")
     return int(text)
 
 
@@ -50,7 +50,7 @@ def number(value: object) -> float:
     """Return a number, which may have a decimal point."""
     text = str(value).strip()
     if not re.fullmatch(rf"(?:{_INTEGER}(?:\.[0-9]*)?|\.[0-9]+)(?:e[+-]?[0-9]{{1,2}})?", text):
-        raise ValueError(f"is {_shown(value)}. Write a number, such as 5 or 0.5.")
+        raise ValueError(f"is {_quoted(value)}. Write a number, such as 5 or 0.5.")
     return float(text)
 
 
@@ -65,7 +65,9 @@ def duration(value: object, *, needs_unit: bool = False) -> float:
     if re.fullmatch("[0-9]{1,12}", text) and not needs_unit:
         return float(text)
     if not text or _DURATION.sub("", text):
-        raise ValueError(f"is {_shown(value)}, which is not a duration. Write numbers with units, such as 90s, 2h30m or 1d.")
+        raise ValueError(
+            f"is {_quoted(value)}, which is not a duration. Write numbers with units, such as 90s, 2h30m or 1d."
+        )
     return round(sum(float(amount) * _UNITS[unit] for amount, unit in _DURATION.findall(text)), 3)
 
 
@@ -79,33 +81,33 @@ def duration_text(value: object) -> str:
 
 def time(value: object) -> dt.datetime:
     """Return a time in UTC. Without a zone it is in UTC; a date alone is the start of that day."""
-    found = _TIME.fullmatch(str(value).strip().upper())
-    if found and _may_be_range(found):
+    match = _TIME.fullmatch(str(value).strip().upper())
+    if match and _may_be_range(match):
         raise ValueError(
-            f"is {_shown(value)}, which can be a range or a time with an offset. Write one time, like {_A_TIME}. For a "
+            f"is {_quoted(value)}, which can be a range or a time with an offset. Write one time, like {_EXAMPLE}. For a "
             "zone west of UTC, add the seconds: 2027-03-01T03:00:00-05:00."
         )
     try:
-        if not found:
+        if not match:
             raise ValueError
-        date, clock, offset = found.groups()
+        date, clock, offset = match.groups()
         return dt.datetime.fromisoformat(f"{date}T{clock or '00'}{offset or 'Z'}").astimezone(dt.UTC)
     except (ValueError, OverflowError):
         raise ValueError(
-            f"is {_shown(value)}, which is not a time. Write it like {_A_TIME}, which is UTC, or with an offset, like "
+            f"is {_quoted(value)}, which is not a time. Write it like {_EXAMPLE}, which is UTC, or with an offset, like "
             "2027-03-01T09:00+01:00."
         ) from None
 
 
-def _may_be_range(found: re.Match[str]) -> bool:
+def _may_be_range(match: re.Match[str]) -> bool:
     """Return whether the end of a time, as in 08:00-12:00, can be a second time of day."""
-    _, clock, offset = found.groups("")
+    _, clock, offset = match.groups("")
     if not offset.startswith("-") or clock.count(":") > 1 or (":" in clock and offset[1:].isdigit() and offset[3:]):
-        return False  # as programs print it
+        return False  # no negative offset, or a timestamp in a format that programs print
     later = offset[1:].replace(":", "").ljust(6, "0") > clock.replace(":", "").ljust(6, "0")
-    if "T" in found[0]:  # ISO 8601, as `date -Iminutes` prints it
+    if "T" in match[0]:  # ISO 8601, as `date -Iminutes` prints it
         return later and offset >= _FAR_WEST
-    return later or f" {clock}-" in found[0]  # also a night: 22:00-02:00
+    return later or f" {clock}-" in match[0]  # a range can also cross midnight: 22:00-02:00
 
 
 def zoned_time(value: object, zone: str = "") -> dt.datetime:
@@ -116,29 +118,29 @@ def zoned_time(value: object, zone: str = "") -> dt.datetime:
         zone: such as Europe/Rome, for a time without a zone of its own.
     """
     text, as_utc = str(value).strip().upper(), time(value)
-    found = _TIME.fullmatch(text)
-    if not (found and found[2]):
-        raise ValueError(f"is {_shown(value)}, which has no time of day. Write it like {_A_TIME}.")
+    match = _TIME.fullmatch(text)
+    if not (match and match[2]):
+        raise ValueError(f"is {_quoted(value)}, which has no time of day. Write it like {_EXAMPLE}.")
     is_zone = zone in zoneinfo.available_timezones() - {"localtime"}
-    if is_zone and (found[3] or "").startswith("-") and (found[2].count(":") <= 1 or found[3] >= _FAR_WEST):
+    if is_zone and (match[3] or "").startswith("-") and (match[2].count(":") <= 1 or match[3] >= _FAR_WEST):
         local = as_utc.astimezone(zoneinfo.ZoneInfo(zone))
-        if local.utcoffset() != dt.datetime.fromisoformat(f"{found[1]}T00{found[3]}").utcoffset():
+        if local.utcoffset() != dt.datetime.fromisoformat(f"{match[1]}T00{match[3]}").utcoffset():
             raise ValueError(
-                f"is {_shown(value)}, but {found[3]} is not the offset of {zone}. Write one time, not a range, like "
-                f"{_A_TIME}."
+                f"is {_quoted(value)}, but {match[3]} is not the offset of {zone}. Write one time, not a range, like "
+                f"{_EXAMPLE}."
             )
-    if found[3] or text.endswith(("Z", "UTC")):
+    if match[3] or text.endswith(("Z", "UTC")):
         return as_utc
     if not is_zone:
-        known = f", and time_zone '{zone}' is unknown" if zone else ""
+        detail = f", and time_zone '{zone}' is unknown" if zone else ""
         raise ValueError(
-            f"is {_shown(value)}, which has no zone{known}. Add Z for UTC, or an offset such as +01:00, or give a zone "
+            f"is {_quoted(value)}, which has no zone{detail}. Add Z for UTC, or an offset such as +01:00, or give a zone "
             "like -e time_zone=Europe/Rome."
         )
     first, second = (as_utc.replace(tzinfo=zoneinfo.ZoneInfo(zone), fold=fold).astimezone(dt.UTC) for fold in (0, 1))
     if first != second:
         how = "exists twice" if first < second else "does not exist"
-        raise ValueError(f"is {_shown(value)}, which {how} in {zone}, because the clocks change. Write it in UTC, with Z.")
+        raise ValueError(f"is {_quoted(value)}, which {how} in {zone}, because the clocks change. Write it in UTC, with Z.")
     return first
 
 
@@ -147,7 +149,7 @@ def path(value: object) -> str:
     text = re.sub(r"(/+\*?)\Z", "", str(value).strip()).lstrip("/").removeprefix("v1/")
     parts = text.split("/")
     if {"", ".", ".."} & set(parts) or not text.isprintable():
-        raise ValueError(f"is {_shown(value)}, which is not a path. Write it like secrets/vos/<name>/<secret>.")
+        raise ValueError(f"is {_quoted(value)}, which is not a path. Write it like secrets/vos/<name>/<secret>.")
     if parts[0] in ("users", "vos"):
         parts.insert(0, "secrets")
     if parts[:2] == ["secrets", "users"] and parts[2:]:
@@ -198,7 +200,7 @@ def option(name: str, value: object) -> str:
     return f"-e {shlex.quote(json.dumps({name: text}, ensure_ascii=False))}"
 
 
-def _shown(value: object) -> str:
+def _quoted(value: object) -> str:
     return "empty" if value in (None, "") else repr(str(value))
 
 

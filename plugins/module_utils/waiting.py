@@ -8,8 +8,8 @@ from __future__ import annotations
 import sys
 import time
 
-FIRST_REPORT, REPORT_INTERVAL = 5.0, 15.0  # s
-STUCK_TIMEOUT = 60.0  # s to wait for a node that is sealed or does not respond
+FIRST_REPORT, REPORT_INTERVAL = 5.0, 15.0  # seconds
+STUCK_TIMEOUT = 60.0  # seconds to wait for a node that is sealed or does not respond
 
 
 class Wait:
@@ -17,7 +17,7 @@ class Wait:
 
     Args:
         seconds: time limit.
-        stuck_timeout: time limit in s while waiting alone cannot help.
+        stuck_timeout: shorter time limit in seconds, for a state that is unlikely to change without an operator.
     """
 
     def __init__(self, seconds: float, stuck_timeout: float = STUCK_TIMEOUT) -> None:
@@ -31,7 +31,7 @@ class Wait:
 
         Args:
             missing: the progress message.
-            possible: whether it can still happen by itself. If not, `stuck_timeout` applies.
+            possible: whether the awaited event can still happen without an operator. If not, `stuck_timeout` applies.
         """
         now = time.monotonic()
         passed = now - self._started
