@@ -318,7 +318,7 @@
 - fault: The token of a service works from anywhere
   promise: docs/access.md, "from declared addresses only"
   file: plugins/module_utils/reconcile/settings.py
-  old: '"token_bound_cidrs": _blocks(service["name"], service["addresses"])'
+  old: '"token_bound_cidrs": _cidr_blocks(service["name"], service["addresses"])'
   new: '"token_bound_cidrs": []'
   test: tests/unit/module_utils/reconcile/test_config.py::test_service_logs_in_from_its_addresses_only
 - fault: A service with an empty list of addresses logs in from anywhere
@@ -350,20 +350,20 @@
 - fault: What is declared can be named for removal at the same time, and is emptied
   promise: docs/variables.md, vault_config_remove
   file: plugins/module_utils/reconcile/declare.py
-  old: elif each in declared
-  new: elif each in ()
+  old: elif removal in declared
+  new: elif removal in ()
   test: tests/unit/module_utils/reconcile/test_declare.py::test_invalid_removal_is_refused
 - fault: A policy that somebody made by a name that was ours once is removed
   promise: docs/runbooks/show-drift.md, "Objects that this project did not create"
   file: plugins/module_utils/reconcile/plan.py
-  old: if kind not in LISTED or Ident(kind, name) in known
+  old: if kind not in LISTED or Ident(kind, name) in existing_or_declared
   new: if name
   test: tests/integration/reconcile/test_vault_config.py::test_deleted_object_is_no_longer_managed
 - fault: A role that was given more by hand is no drift
   promise: docs/runbooks/show-drift.md
   file: plugins/module_utils/reconcile/declare.py
-  old: access=each["access"], exact=exact)
-  new: access=each["access"])
+  old: access=role["access"], exact=exact)
+  new: access=role["access"])
   test: tests/integration/reconcile/test_vault_config.py::test_drift_of_each_kind_is_shown_and_corrected
 - fault: A service that was made to log in without a secret is no drift
   promise: An AppRole that logs in without a secret id is drift
@@ -380,8 +380,8 @@
 - fault: A new secret of the web client is not written
   promise: docs/runbooks/show-drift.md, "compared with a salted hash"
   file: plugins/module_utils/reconcile/plan.py
-  old: if not matches(value, ledger.hashes.get(f"{each.ident}:{key}", ""))
-  new: if f"{each.ident}:{key}" not in ledger.hashes
+  old: if not matches(value, ledger.hashes.get(f"{desired.ident}:{key}", ""))
+  new: if f"{desired.ident}:{key}" not in ledger.hashes
   test: tests/integration/reconcile/test_vault_config.py::test_secret_settings_are_compared_and_never_shown
 - fault: The diff shows the web client's secret
   promise: docs/security.md, Secrets and Ansible

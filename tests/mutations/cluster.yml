@@ -91,7 +91,7 @@
 - fault: Two CAs that clients cannot tell apart are accepted.
   promise: docs/runbooks/rotate-tls.md, what it refuses
   file: plugins/module_utils/tls/validate.py
-  old: for other in roots[:place]
+  old: for other in roots[:index]
   new: for other in roots[:0]
   test: tests/unit/module_utils/tls/test_validate.py::test_two_cas_that_clients_cannot_distinguish_are_refused
 

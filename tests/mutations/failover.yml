@@ -590,7 +590,7 @@
 - fault: drain_site.yml says that a site may be stopped while resolvers still send users there.
   promise: docs/runbooks/drain-site.md, What it does
   file: plugins/module_utils/failover/drain.py
-  old: 'each.last_move["phase"] == "done"'
+  old: 'name.last_move["phase"] == "done"'
   new: 'True'
   test: tests/unit/module_utils/failover/test_drain.py::test_the_ttl_starts_when_the_name_leaves_the_site
 - fault: Planned work waits for a fixed time and not for the TTL that DNS tells.

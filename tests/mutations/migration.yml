@@ -17,7 +17,7 @@
 - fault: The move goes on although the new cluster differs from the snapshot.
   promise: docs/migration.md, Rehearse
   file: plugins/module_utils/migration/records.py
-  old: "    if found.changes:"
+  old: "    if difference.changes:"
   new: "    if False:"
   test: tests/integration/migration/test_migration.py::test_all_secrets_are_migrated_and_verification_detects_a_missing_one[openbao]
 

@@ -1,7 +1,7 @@
 - fault: An empty mount in the place of a deleted one ends the alarm.
   promise: docs/runbooks/lost-mount.md
   file: plugins/module_utils/reconcile/users_path.py
-  old: "present | {path: known[path] for path in lost}"
+  old: "present | {path: recorded[path] for path in lost}"
   new: "present"
   test: tests/integration/programs/test_users_path.py::test_a_deleted_mount_is_reported_until_it_is_restored
 
