@@ -126,11 +126,11 @@ class AutopilotState:
             {
                 name: Peer(
                     name,
-                    healthy=bool(each["healthy"]),
-                    voter=each["status"] in ("leader", "voter"),
-                    index=int(each["last_index"]),
+                    healthy=bool(server["healthy"]),
+                    voter=server["status"] in ("leader", "voter"),
+                    index=int(server["last_index"]),
                 )
-                for name, each in servers.items()
+                for name, server in servers.items()
             },
         )
 
@@ -177,7 +177,7 @@ def gate_problems(
         absent: nodes whose problems are ignored.
 
     Returns:
-        Messages; empty if it may.
+        Messages; empty if the next node may be restarted.
     """
     nodes = {node.name: node for node in states if node.name not in absent}
     problems = [f"{name} is {node.role}." for name, node in nodes.items() if node.role not in ("active", "standby")]

@@ -29,9 +29,14 @@ def problems(members: Mapping[str, Mapping[str, object]], *, with_addresses: boo
         (str(each.get("vault_product") or ""), str(each.get("vault_version", ""))) for each in members.values()
     )
     return [
-        *(message for host, variables in members.items() for message in _of_one(host, variables)),
-        *(each for host in members if with_addresses for each in _of_peers(host, members[host].get("vault_peer_addresses"))),
-        *(message for release in releases for message in _of_release(*release)),
+        *(message for host, variables in members.items() for message in _host_problems(host, variables)),
+        *(
+            each
+            for host in members
+            if with_addresses
+            for each in _peer_problems(host, members[host].get("vault_peer_addresses"))
+        ),
+        *(message for release in releases for message in _release_problems(*release)),
         *_not_unique(members),
         *_not_shared(members),
     ]
@@ -63,7 +68,7 @@ def audit_problems(members: Mapping[str, Mapping[str, object]], default: object)
     return []
 
 
-def _of_one(host: str, variables: Mapping[str, object]) -> Iterator[str]:
+def _host_problems(host: str, variables: Mapping[str, object]) -> Iterator[str]:
     for name in _TEXTS:
         if not isinstance(variables.get(name), str) or not variables[name]:
             yield f"{host} has no {name}. Set it in host_vars/{host}.yml or group_vars."
@@ -71,7 +76,7 @@ def _of_one(host: str, variables: Mapping[str, object]) -> Iterator[str]:
     if isinstance(fqdn, str) and fqdn and not _FQDN.fullmatch(fqdn):
         yield f"{host}: vault_node_fqdn {fqdn!r} is not a fully qualified DNS name."
     for name, port in (("vault_api_address", "vault_api_port"), ("vault_cluster_address", "vault_cluster_port")):
-        yield from _of_address(host, name, variables.get(name), variables.get(port))
+        yield from _address_problems(host, name, variables.get(name), variables.get(port))
     extra, cluster = variables.get("vault_server_extra_ports"), variables.get("vault_cluster_port")
     # Each extra listener also opens the next port on loopback, as an unused cluster port.
     if isinstance(extra, list) and isinstance(cluster, int) and cluster - 1 in extra:
@@ -81,11 +86,11 @@ def _of_one(host: str, variables: Mapping[str, object]) -> Iterator[str]:
         )
 
 
-def _of_release(name: str, version: str) -> Iterator[str]:
+def _release_problems(name: str, version: str) -> Iterator[str]:
     complete = bool(_VERSION.fullmatch(version))
     if not complete:
         yield f"vault_version {version!r} is not a full version, such as 2.7.2."
-    if not name:  # reported by _of_one
+    if not name:  # reported by _host_problems
         return
     try:
         product = product_named(name)
@@ -97,7 +102,7 @@ def _of_release(name: str, version: str) -> Iterator[str]:
         yield f"vault_version {version!r} is too old. Use {product.title} {oldest} or later."
 
 
-def _of_address(host: str, name: str, address: object, port: object) -> Iterator[str]:
+def _address_problems(host: str, name: str, address: object, port: object) -> Iterator[str]:
     if not isinstance(address, str) or not address:
         return
     try:
@@ -109,7 +114,7 @@ def _of_address(host: str, name: str, address: object, port: object) -> Iterator
         yield f"{host}: {name} is {address!r}, but must be https://<name>:{port}."
 
 
-def _of_peers(host: str, addresses: object) -> Iterator[str]:
+def _peer_problems(host: str, addresses: object) -> Iterator[str]:
     if not isinstance(addresses, Sequence) or isinstance(addresses, str) or not addresses:
         yield f"{host}: vault_peer_addresses is empty. List the IP addresses of its Raft traffic."
         return

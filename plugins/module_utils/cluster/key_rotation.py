@@ -16,9 +16,9 @@ from ..waiting import Wait
 from . import standbys
 from .health import AUTOPILOT, AutopilotState
 
-_REPLICATION = 20.0  # seconds for a healthy standby to apply an entry; much less than the server's two minutes
+_REPLICATION_TIMEOUT = 20.0  # seconds for a healthy standby to apply an entry; much less than the server's two minutes
 # By this index, Raft has removed the start of its log: it takes a snapshot every 8192 entries, and keeps about 10,000.
-_COMPACTED = 20_000
+_COMPACTED_INDEX = 20_000
 _PAUSE = 0.2
 
 
@@ -54,23 +54,23 @@ def rotate(server: Server, apis: list[Api], path: str, term: int, *, check_mode:
 
 
 def record_new_member(server: Server, leader: Api, name: str, *, check_mode: bool) -> bool:
-    """Record a new member if it can lack the current key, and return whether it can.
+    """Return whether a new member may lack the current encryption key. If so, record that it needs a restart.
 
     While the log is complete, a new member replays it, and is unsealed with the first keyring that it sees. Later it gets a
     snapshot, which has the current keyring.
     """
     now = Position(leader.raft_index(), standbys.read_record(server).rotated)
-    at_risk = now.term > 0 and now.index < _COMPACTED
+    at_risk = now.term > 0 and now.index < _COMPACTED_INDEX
     if at_risk and not check_mode:
         _record(server, [name], now)
     return at_risk
 
 
 def _absent_members(server: Server, apis: list[Api]) -> tuple[int, list[str]]:
-    """Return the current Raft index, and the members that do not follow the active node up to it."""
+    """Return the current Raft index, and the members that have not replicated up to that index."""
     index = next(api for api in apis if api.node == server.node).raft_index()
     members = [each["node_id"] for each in (server.read("sys/storage/raft/configuration") or {})["config"]["servers"]]
-    wait = Wait(_REPLICATION)
+    wait = Wait(_REPLICATION_TIMEOUT)
     while True:
         states, raft = observe_nodes(apis), AutopilotState(0, {})
         with suppress(KeyError, TypeError):  # autopilot has no state directly after an election

@@ -19,7 +19,7 @@ from ..waiting import Wait
 from . import standbys
 
 ATTEMPTS = 5  # a node that has stepped down may win the next election
-_STEPPED_DOWN = 10.0  # seconds for which a node cannot become active after a step-down; the API does not show their end
+_COOLDOWN = 10.0  # seconds for which a node cannot become active after a step-down; the API does not report this
 _PAUSE = 0.1
 
 
@@ -74,7 +74,7 @@ def _require_successors(server: Server, apis: list[Api], hosts: Sequence[standby
 
 
 def move_to(options: Mapping[str, Any], apis: list[Api], names: Collection[str]) -> list[str]:
-    """Make active nodes step down until one of some nodes is active.
+    """Make active nodes step down until one of the given nodes is active.
 
     This can fail, because Raft chooses the voter with the longest log. The server writes just before it steps down, so that
     is usually the nearest standby, and the leadership can alternate between two sites without ever reaching the third.
@@ -96,14 +96,14 @@ def move_to(options: Mapping[str, Any], apis: list[Api], names: Collection[str])
         if leaders[-1] in names:
             break
         if attempt:
-            time.sleep(_STEPPED_DOWN)  # if Raft elected the previous node earlier, no node would be active until then
+            time.sleep(_COOLDOWN)  # if Raft elected the previous node earlier, no node would be active until then
         with session.as_operator(options, next(api for api in apis if api.node.name == leaders[-1])) as server:
             leaders.append(step_down(server, apis, leaders[-1]).leader)
     return leaders
 
 
 def successor(server: Server) -> str:
-    """Guess which voter follows the active node. If all have caught up, Raft takes the first one."""
+    """Guess which voter will become active next. If all have caught up, Raft takes the first one."""
     peers = (server.read("sys/storage/raft/configuration") or {})["config"]["servers"]
     return next((str(peer["node_id"]) for peer in peers if peer["voter"] and not peer["leader"]), server.node.name)
 

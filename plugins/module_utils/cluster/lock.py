@@ -4,8 +4,8 @@ The lock is a lease in `operations/data/lock/run`, because a killed run cannot r
 it replaces (check-and-set), so only one of two simultaneous runs gets it. The clock of the active node decides when it
 expires. A run renews it between its steps, and stops if another run has taken it.
 
-A released lock is an empty document. Any other content that is not a lease may be the lock of another release. Its end is
-unknown, so it counts as held until an operator takes it over.
+A released lock is an empty document. Content that cannot be parsed may be a lock that another version of this collection
+wrote. Its expiry time is unknown, so it counts as held until an operator takes it over.
 
 Source of the calls: https://openbao.org/api-docs/secret/kv/kv-v2/
 """
@@ -31,7 +31,7 @@ State = Literal["free", "own", "lost", "held", "unreadable", "expired", "ended",
 
 @dataclass(frozen=True)
 class Run:
-    """A run of a playbook. The field names are the names in the lock.
+    """A run of a playbook. The field names are the keys in the lock's JSON.
 
     Attributes:
         operator: name of the operator.
@@ -46,7 +46,7 @@ class Run:
 
 @dataclass(frozen=True)
 class Lease:
-    """The content of the lock. The field names are the names in it.
+    """The content of the lock. The field names are the keys in its JSON.
 
     Attributes:
         run: the run that holds it.

@@ -21,7 +21,7 @@ _PROGRAM = "ansible-playbook"
 
 @dataclass(frozen=True)
 class Process:
-    """A process. The field names are the names in the lock.
+    """A process. The field names are the keys in the lock's JSON.
 
     Attributes:
         host: name of its host.

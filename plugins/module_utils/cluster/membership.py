@@ -83,7 +83,7 @@ class Host:
 
     @property
     def broken(self) -> str:
-        """Why it cannot serve with the files that it has; empty if it can. Without files, the installation may repair it."""
+        """Why its server cannot run, or empty. A failed start without data is ignored: the installation may fix it."""
         if not self.damage or not still_applies(self.damage, self.role):
             return ""
         return sentence(self.name, self.damage) if self.has_data or self.damage["kind"] == DAMAGED else ""
@@ -124,13 +124,13 @@ def peers_of(configuration: Mapping[str, object], autopilot: Mapping[str, object
         raise TypeError("Raft's configuration or autopilot's server list is not a JSON object")
     return [
         Peer(
-            name=str(each["node_id"]),
-            voter=bool(each["voter"]),
-            healthy=bool(states.get(each["node_id"], {}).get("healthy")),
-            leader=bool(each["leader"]),
-            index=int(states.get(each["node_id"], {}).get("last_index") or 0),
+            name=str(server["node_id"]),
+            voter=bool(server["voter"]),
+            healthy=bool(states.get(server["node_id"], {}).get("healthy")),
+            leader=bool(server["leader"]),
+            index=int(states.get(server["node_id"], {}).get("last_index") or 0),
         )
-        for each in config["servers"]
+        for server in config["servers"]
     ]
 
 

@@ -20,7 +20,7 @@ from .health import AUTOPILOT
 from .membership import DEAD, Host, Kind, Request, Step, next_step, notes, peers_of, plan
 
 _PAUSE = 0.3
-_SETTLE = 15.0  # seconds for Raft to commit a removal
+_COMMIT_WAIT = 15.0  # seconds for Raft to commit a removal
 # Seconds after which a dead member must still seem dead: a new active node reports the others as unhealthy at first.
 _STEADY = 10.0
 _CONFIGURATION = "sys/storage/raft/configuration"
@@ -101,7 +101,7 @@ def remove_member(inputs: Inputs, name: str) -> None:
                     raise
                 advice = f"A restart needs all members, so first put {name} back into the group vault: {pages.ROTATE_KEY}."
                 raise LeadershipError(f"{error} {advice}") from None
-        step = _next_step(inputs, patience=_SETTLE)  # the new active node reports the others as unhealthy at first
+        step = _next_step(inputs, patience=_COMMIT_WAIT)  # the new active node reports the others as unhealthy at first
     if step == Step(Kind.REMOVE, name, DEAD):
         time.sleep(_STEADY)
         step = _next_step(inputs, patience=0)
@@ -133,7 +133,8 @@ def _read(inputs: Inputs, active: session.ActiveNode) -> tuple[list[Host], list[
         indexes = applied_indexes(inputs.apis, states)
         serving = {state.name for state in states if state.role in ("active", "standby")}
         peers = [replace(peer, index=indexes.get(peer.name, peer.index), answers=peer.name in serving) for peer in peers]
-        # Such a standby sends no heartbeats, but it still votes. Its restart must wait until a lost member is replaced.
+        # A standby without the encryption key sends no heartbeats, but still votes. Count it as healthy, because it
+        # cannot be restarted until the lost member is replaced.
         lacking = standbys.without_key(inputs.apis, [name for name in serving if name not in indexes])
         newest = max((peer.index for peer in peers), default=0)
         peers = [replace(peer, healthy=True, index=newest) if peer.name in lacking else peer for peer in peers]
@@ -150,14 +151,14 @@ def _peers(server: Server) -> list[Peer]:
 
 
 def _wait_until_removed(server: Server, name: str) -> None:
-    deadline = time.monotonic() + _SETTLE
+    deadline = time.monotonic() + _COMMIT_WAIT
     while True:
         config = (server.read(_CONFIGURATION) or {}).get("config") or {}
         if name not in [each["node_id"] for each in config.get("servers") or []]:
             return
         if time.monotonic() > deadline:
             raise MembershipError(
-                f"{server.node.name} accepted the removal of {name}, but {name} is still a member after {_SETTLE:g} s. "
+                f"{server.node.name} accepted the removal of {name}, but {name} is still a member after {_COMMIT_WAIT:g} s. "
                 f"Check the journal of {server.node.name}, then run this again."
             )
         time.sleep(_PAUSE)

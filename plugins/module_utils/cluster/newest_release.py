@@ -17,7 +17,7 @@ import zlib
 from ..common.http_client import FAILURES
 from ..node.version import numbers
 
-_TIMEOUT = 3  # s. The status is also read during an incident.
+_TIMEOUT = 3  # seconds. Short, because operators wait for the status during an incident.
 _LATEST = re.compile(r"(https://api\.github\.com/repos/[^/]+/[^/]+/releases)/latest/?")
 
 
@@ -54,7 +54,7 @@ def newest(url: str) -> str:
 
 
 def newer_pattern(version: str) -> str:
-    """Return a regular expression that finds a higher version in such a response. A blackbox exporter cannot compare."""
+    """Return a regular expression that matches newer release tags, because the blackbox exporter cannot compare versions."""
     parts = [str(each) for each in numbers(version)]
     forms = [[*parts[:at], f"({_greater(parts[at])})", *[r"\d+"] * (2 - at)] for at in range(len(parts))]
     return '"tag_name": *"v?(' + "|".join(r"\.".join(form) for form in forms) + ')"'

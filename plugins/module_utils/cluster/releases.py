@@ -28,7 +28,7 @@ from typing import IO
 from ..common import files
 
 MANYLINUX = ("manylinux2014_x86_64", "manylinux_2_17_x86_64")
-DOWNLOAD_TIMEOUT = 600  # s
+DOWNLOAD_TIMEOUT = 600  # seconds
 _CHUNK = 1 << 20  # bytes
 _MACHINES = {3: "i686", 21: "ppc64le", 22: "s390x", 40: "armv7l", 62: "x86_64", 183: "aarch64", 243: "riscv64"}
 
@@ -103,9 +103,11 @@ def obtain(release: Release, cache: Path) -> CachedBinary:
     binary, checksum_file = directory / release.binary, directory / f"{release.binary}.sha256"
     signers_file = directory / "signers"
     with contextlib.suppress(OSError):
-        known = checksum_file.read_text(encoding="ascii").strip()
-        if known == digest_of(binary):
-            return CachedBinary(binary, known, fetched=False, warning=_check_signers(release.signature, signers_file))
+        cached_digest = checksum_file.read_text(encoding="ascii").strip()
+        if cached_digest == digest_of(binary):
+            return CachedBinary(
+                binary, cached_digest, fetched=False, warning=_check_signers(release.signature, signers_file)
+            )
     directory.mkdir(mode=0o700, parents=True, exist_ok=True)
     with tempfile.TemporaryDirectory(prefix=".fetch.", dir=directory) as scratch:
         artefact = _fetch(release, Path(scratch))

@@ -1,6 +1,6 @@
 """Decides whether a node can change to the settings of the inventory while it is a member of a cluster.
 
-The changes that are refused here would pass a restart: the server starts and is unsealed, and fails only later.
+The changes that are refused here would not make a restart fail: the server starts and is unsealed, and fails only later.
 """
 
 from __future__ import annotations
@@ -113,22 +113,22 @@ def _normalised(addresses: Iterable[str]) -> set[str]:
 
 
 def _node_problems(wanted: Wanted, state: Mapping[str, Any]) -> Iterator[str]:
-    now, name = state["settings"], wanted.name
-    if state["running"] and now["other_data_dir"]:
+    current, name = state["settings"], wanted.name
+    if state["running"] and current["other_data_dir"]:
         yield (
             f"vault_server_data_dir is {wanted.data_dir}, but the server on {name} is running with its data in "
-            f"{now['other_data_dir']}. Set it back, or stop the server and move its data first. See "
+            f"{current['other_data_dir']}. Set it back, or stop the server and move its data first. See "
             f"{RUNBOOK}#data-directory."
         )
     if not state["has_raft_data"]:
         return
-    stored, port = (address.rpartition(":")[2] for address in (now["raft_address"], wanted.raft_address))
+    stored, port = (address.rpartition(":")[2] for address in (current["raft_address"], wanted.raft_address))
     if stored not in ("", port):
         yield (
             f"vault_cluster_port is {port}, but Raft has stored port {stored} for {name}, which would receive no more data. "
             f"Set it back, or let the node join again as a new member. See {RUNBOOK}#cluster-port-name-or-node-id."
         )
-    if state["running"] and now["api_ports"] and wanted.api_port not in now["api_ports"]:
+    if state["running"] and current["api_ports"] and wanted.api_port not in current["api_ports"]:
         yield (
             f"vault_api_port is {wanted.api_port}, but the server on {name} does not listen on that port yet, so playbooks "
             f"cannot reach it. Set it back, and add the port to vault_server_extra_ports first. See {RUNBOOK}#api-port."
@@ -136,7 +136,7 @@ def _node_problems(wanted: Wanted, state: Mapping[str, Any]) -> Iterator[str]:
 
 
 def _audit_problem(wanted: Wanted, writable: Sequence[str], active: Mapping[str, Any]) -> str:
-    """Return why the node could not use its audit devices after a node with the settings `active`; empty if it could."""
+    """Return why the node's audit devices would fail when it takes over from the active node; empty if they would work."""
     before = [*active["writable"], *active["writable_by_drop_ins"]]
     if not wanted.audit_in_configuration:
         if set(unwritable_devices(wanted.audit, before)) - set(unwritable_devices(wanted.audit, writable)):

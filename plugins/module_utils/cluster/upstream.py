@@ -44,16 +44,16 @@ def archive(release: Release, publisher: Publisher, architecture: str, cache: Pa
     folder = f"{release.location.rstrip('/')}/v{release.version}"
     name = f"openbao_{release.version}_linux_{architecture}.tar.gz"
     private_directory(cache)
-    known = cache / f"{name}.signed-by-{fingerprint}"
-    if not known.exists():
+    checksum_file = cache / f"{name}.signed-by-{fingerprint}"
+    if not checksum_file.exists():
         # The name has the version, so a mirror cannot give an older release with its valid signature.
         line = re.search(
             rf"(?m)^([0-9a-f]{{64}}) [ *]{re.escape(name)}$", _signed_list(folder, publisher.key_url, fingerprint)
         )
         if not line:
             raise ReleaseError(f"{folder}/checksums.txt does not list {name}. Nothing was installed.")
-        files.write(known, line[1])
-    sha256 = known.read_text(encoding="ascii")
+        files.write(checksum_file, line[1])
+    sha256 = checksum_file.read_text(encoding="ascii")
     if release.sha256 not in ("", sha256):
         raise ReleaseError(f"vault_server_checksum is not {sha256}, which is signed for {name}. Correct or remove it.")
     return replace(release, source="archive", location=f"{folder}/{name}", sha256=sha256)
