@@ -120,7 +120,7 @@ class Bundle:
         return [self.keys]
 
     def fitting(self, node: str, numbers: Numbers) -> list[KeySet]:
-        """Return the candidates that may unseal a node that reports these numbers, each with the node's threshold.
+        """Return the key sets that fit the threshold and share count that a node reports, each with that threshold.
 
         Exact matches come first. Others are included if the node reports outdated numbers: see stored_numbers.py.
         """
@@ -230,7 +230,7 @@ def reconcile(copies: Mapping[str, Bundle]) -> Bundle:
     Raises:
         BundleError: they belong to different clusters or have unrelated keys. The message lists them.
     """
-    newest = max(copies.values(), key=_age)
+    newest = max(copies.values(), key=_recency)
     older = newest.known_ids
     kinds: dict[str, list[str]] = {}
     for place, bundle in copies.items():
@@ -251,7 +251,7 @@ def reconcile(copies: Mapping[str, Bundle]) -> Bundle:
     return mark_revoked(newest, min(revocations)) if revocations else newest
 
 
-def _age(bundle: Bundle) -> tuple[int, int, bool, str]:
+def _recency(bundle: Bundle) -> tuple[int, int, bool, str]:
     """Return a sort key: the newest copy is the greatest. Interrupted runs can leave two copies with the same serial."""
     pending = bundle.pending
     return len(bundle.replaces), bundle.serial, pending is not None and pending.closing, bundle.render()
@@ -332,7 +332,7 @@ def restored(backup: Bundle, current: Bundle | None, accepted: str) -> Bundle:
             "operator's copy, or in your off-site copy. If it is correct, run this again with -e "
             f"bundle_id={backup.bundle_id}. Nothing was changed."
         )
-    if backup.bundle_id == current.bundle_id:  # also when this is repeated
+    if backup.bundle_id == current.bundle_id:  # the keys are unchanged, or the restore is being repeated
         return replace(current, pending=backup.pending, previous=None)
     # The keys were replaced after the backup, and are valid again. This copy must count as newer than those with later keys.
     replaced = Retired(current.bundle_id, current.threshold, len(current.shares))
@@ -380,7 +380,7 @@ def prepare_directory(path: Path) -> None:
     try:
         path.parent.mkdir(mode=DIRECTORY_MODE, parents=True, exist_ok=True)
         check_directory(path)
-        _write_beside(path, "x" * 65536).unlink()
+        _write_temporary(path, "x" * 65536).unlink()
     except OSError as error:
         raise _not_writable(path.parent, error.strerror) from None
 
@@ -399,7 +399,7 @@ def write(path: Path, text: str) -> None:
         OSError: the disk is full, or the directory is not writable.
     """
     path.parent.mkdir(mode=DIRECTORY_MODE, parents=True, exist_ok=True)
-    temporary = _write_beside(path, text)
+    temporary = _write_temporary(path, text)
     try:
         temporary.replace(path)
     except OSError:
@@ -415,7 +415,7 @@ def write(path: Path, text: str) -> None:
             stale.unlink(missing_ok=True)
 
 
-def _write_beside(path: Path, text: str) -> Path:
+def _write_temporary(path: Path, text: str) -> Path:
     descriptor, name = tempfile.mkstemp(prefix=f".{path.name}.", suffix=".new", dir=path.parent)  # mode 0600
     temporary = Path(name)
     try:
@@ -463,10 +463,10 @@ def archive_abandoned(path: Path, old: Bundle, new: Bundle) -> None:
     if old.pending is None or not old.pending.closing:
         return
     keys = old.pending.keys
-    known = new.known_ids
+    kept_ids = new.known_ids
     if new.pending is not None and new.pending.shares:
-        known.add(new.pending.keys.key_id)
-    if keys.key_id not in known:
+        kept_ids.add(new.pending.keys.key_id)
+    if keys.key_id not in kept_ids:
         write(path.with_name(f"{path.stem}.abandoned-{keys.key_id[:12]}{path.suffix}"), _with_keys(old, keys).render())
 
 

@@ -21,19 +21,19 @@ Verdict = Literal["within", "beyond", "undecided"]
 
 @dataclass(frozen=True)
 class Offset:
-    """Bounds in s of the server's clock minus the controller's monotonic clock."""
+    """Bounds, in seconds, of the server's clock minus the controller's monotonic clock."""
 
     low: float
     high: float
 
     @property
     def middle(self) -> float:
-        """Best estimate of the offset in s."""
+        """Best estimate of the offset in seconds."""
         return (self.low + self.high) / 2
 
     @property
     def uncertainty(self) -> float:
-        """Largest possible error of the estimate in s."""
+        """Largest possible error of the estimate in seconds."""
         return (self.high - self.low) / 2
 
 
@@ -58,12 +58,12 @@ def observe(sent: float, received: float, second: int) -> Offset:
     return Offset(low=second - received, high=second + 1 - sent)
 
 
-def narrow(known: Offset | None, new: Offset) -> Offset:
-    """Return the intersection of both, or `new` if there is none, because a clock was set between them."""
-    if known is None:
+def narrow(previous: Offset | None, new: Offset) -> Offset:
+    """Return the intersection of two offset ranges. If they do not overlap, a clock was adjusted: return `new`."""
+    if previous is None:
         return new
-    both = Offset(low=max(known.low, new.low), high=min(known.high, new.high))
-    return both if both.low <= both.high else new
+    overlap = Offset(low=max(previous.low, new.low), high=min(previous.high, new.high))
+    return overlap if overlap.low <= overlap.high else new
 
 
 def judge(offsets: Mapping[str, Offset], limit: float) -> Judgement:
@@ -71,7 +71,7 @@ def judge(offsets: Mapping[str, Offset], limit: float) -> Judgement:
 
     Args:
         offsets: bounds of the offset of each node.
-        limit: largest allowed difference in s.
+        limit: largest allowed difference in seconds.
 
     Returns:
         `beyond` if two clocks certainly differ by more than the limit, `within` if none can, and `undecided` if this takes

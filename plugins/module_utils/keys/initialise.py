@@ -93,9 +93,9 @@ def decide(
     if failures:
         raise CeremonyError(" ".join(failures))
     if initialised and copies:
-        kept = bundles.reconcile(copies)
-        _check_numbers(states, kept, bundle_file)
-        return kept
+        current = bundles.reconcile(copies)
+        _check_numbers(states, current, bundle_file)
+        return current
     if initialised:
         if unread:
             raise CeremonyError(
@@ -125,42 +125,42 @@ def decide(
     return None
 
 
-def _check_numbers(states: list[NodeState], kept: Bundle, bundle_file: str) -> None:
+def _check_numbers(states: list[NodeState], current: Bundle, bundle_file: str) -> None:
     """Refuse a bundle whose threshold or number of shares is not the one that the nodes report."""
     for state in states:
         if state.status and state.initialized and state.status.threshold:
             reported = (state.status.threshold, state.status.shares)
             # An unsealed node reports the values that it read at startup. A sealed node reports the stored values.
-            if kept.fitting(state.name, reported) if state.sealed else reported in kept.known_numbers():
+            if current.fitting(state.name, reported) if state.sealed else reported in current.known_numbers():
                 continue
-            if old := stored_numbers.problems(kept, {state.name: reported}):
+            if old := stored_numbers.problems(current, {state.name: reported}):
                 raise CeremonyError(f"{state.name} cannot be unsealed. {old[0]} See {stored_numbers.RUNBOOK}.")
             raise CeremonyError(
                 f"{state.name} is unsealed by {reported[0]} of {reported[1]} shares, but the unseal bundle has "
-                f"{kept.threshold} of {len(kept.shares)}. The bundle belongs to another cluster, or is from before a "
+                f"{current.threshold} of {len(current.shares)}. The bundle belongs to another cluster, or is from before a "
                 f"rekey. Find this cluster's bundle on another node or controller, and copy it to {bundle_file}."
             )
 
 
-def compare_with_inventory(kept: Bundle, plan: Plan) -> list[str]:
+def compare_with_inventory(current: Bundle, plan: Plan) -> list[str]:
     """Return a message for each difference between the bundle and the inventory."""
-    present = {name: sum(share.operator == name for share in kept.shares) for name in kept.keys.operators}
+    present = {name: sum(share.operator == name for share in current.shares) for name in current.keys.operators}
     declared = {operator.name: operator.shares for operator in plan.operators}
-    if kept.pending is not None:
-        return rekey_progress.todo(kept)
-    if (present, kept.threshold) == (declared, plan.threshold):
-        return [*_replaced_keys(kept, plan), *node_holders.differences(kept.keys, plan.nodes)]
+    if current.pending is not None:
+        return rekey_progress.todo(current)
+    if (present, current.threshold) == (declared, plan.threshold):
+        return [*_replaced_keys(current, plan), *node_holders.differences(current.keys, plan.nodes)]
     return [
-        f"The inventory declares {plan.threshold} of {_shares_text(declared)}, but the cluster has {kept.threshold} of "
+        f"The inventory declares {plan.threshold} of {_shares_text(declared)}, but the cluster has {current.threshold} of "
         f"{_shares_text(present)}. Run egi.secrets.operate.rekey, or correct vault_cluster_operators and "
         "vault_cluster_threshold."
     ]
 
 
-def _replaced_keys(kept: Bundle, plan: Plan) -> Iterator[str]:
+def _replaced_keys(current: Bundle, plan: Plan) -> Iterator[str]:
     """Yield a message for each operator who has a new PGP key. The preflight checks report files without a key."""
     for operator in plan.operators:
-        old, declared = kept.keys.operator_keys[operator.name], fingerprints_in(operator.pgp_key_file)
+        old, declared = current.keys.operator_keys[operator.name], fingerprints_in(operator.pgp_key_file)
         if declared and old not in declared:
             yield (
                 f"The pgp_key_file of {operator.name} has a new key, but their shares are encrypted for the key {old}. "
@@ -169,15 +169,15 @@ def _replaced_keys(kept: Bundle, plan: Plan) -> Iterator[str]:
 
 
 def make_bundle(
-    answer_shares: list[str], answer_root: str, plan: Plan, keys: Mapping[str, PublicKey], created: str
+    encrypted_shares: list[str], encrypted_token: str, plan: Plan, keys: Mapping[str, PublicKey], created: str
 ) -> Bundle:
     """Return the bundle for a response of sys/init. Its shares are in the order of `holders`."""
     shares = tuple(
         Share(index, holder, keys[holder].fingerprint, message)
-        for index, (holder, message) in enumerate(zip(holders(plan.operators), answer_shares, strict=True), start=1)
+        for index, (holder, message) in enumerate(zip(holders(plan.operators), encrypted_shares, strict=True), start=1)
     )
     root_operator = plan.root_token_operator
-    root_token = RootToken(root_operator, keys[root_operator].fingerprint, answer_root, revoked_at=None)
+    root_token = RootToken(root_operator, keys[root_operator].fingerprint, encrypted_token, revoked_at=None)
     return Bundle(plan.cluster_name, created, plan.threshold, shares, root_token)
 
 
@@ -219,25 +219,25 @@ def run(
         messages.append(f"The unseal bundle was restored from an interrupted write, {file}.")
     # Hosts without SSH, or excluded by --limit, are missing in `node_bundles`.
     unread = [state.name for state in states if state.name not in node_bundles] if node_bundles else []
-    kept = decide(states, copies, str(path), unread)
+    current = decide(states, copies, str(path), unread)
     before = own.bundle.summary() if own else None
-    if kept is not None:
-        kept, done, warned = rekey_progress.check(kept, apis)
-        text = kept.render()
+    if current is not None:
+        current, done, warned = rekey_progress.check(current, apis)
+        text = current.render()
         changed = own is None or own.text != text or not own.private
         if changed and not check_mode:
             bundles.prepare_directory(path)
             if own is not None:
-                _archive_replaced(path, own.bundle, kept)
+                _archive_replaced(path, own.bundle, current)
             _write(path, text)
         reported = {
             state.name: (state.status.threshold, state.status.shares)
             for state in states
             if state.status and state.role in ("active", "sealed")
         }
-        warnings = [*warned, *stored_numbers.problems(kept, reported)]
-        differences = compare_with_inventory(kept, plan)
-        return InitialiseResult(changed, kept, before, kept.summary(), [*messages, *done], warnings, differences)
+        warnings = [*warned, *stored_numbers.problems(current, reported)]
+        differences = compare_with_inventory(current, plan)
+        return InitialiseResult(changed, current, before, current.summary(), [*messages, *done], warnings, differences)
     keys = load_keys(plan.operators, plan.threshold)
     if plan.root_token_operator not in keys:
         raise CeremonyError(
@@ -251,9 +251,9 @@ def run(
             "root_token": f"{plan.root_token_operator} {keys[plan.root_token_operator].fingerprint}",
         }
         return InitialiseResult(True, None, None, after, [f"{apis[0].node.name} would be initialised."])
-    made = _initialise(apis[0], plan, keys, path)
+    new_bundle = _initialise(apis[0], plan, keys, path)
     first = apis[0].node.name
-    return InitialiseResult(True, made, None, made.summary(), [f"{first} was initialised."], initialised=first)
+    return InitialiseResult(True, new_bundle, None, new_bundle.summary(), [f"{first} was initialised."], initialised=first)
 
 
 def _initialise(api: Api, plan: Plan, keys: Mapping[str, PublicKey], path: Path) -> Bundle:
@@ -275,9 +275,9 @@ def _initialise(api: Api, plan: Plan, keys: Mapping[str, PublicKey], path: Path)
                 "has ended: the bundle is then copied from the nodes.",
             ) from None
         created = f"{datetime.datetime.now(datetime.UTC):%Y-%m-%dT%H:%M:%SZ}"
-        made = make_bundle(response.shares, response.root_token, plan, keys, created)
-        _write(path, made.render())
-    return made
+        new_bundle = make_bundle(response.shares, response.root_token, plan, keys, created)
+        _write(path, new_bundle.render())
+    return new_bundle
 
 
 def _write(path: Path, text: str) -> None:

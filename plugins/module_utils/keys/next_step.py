@@ -1,4 +1,4 @@
-"""Who does what next in the first key ceremony."""
+"""Determines the next step of the first key ceremony, and which operator must run it."""
 
 from __future__ import annotations
 

@@ -42,10 +42,10 @@ def load(public_keys: Mapping[str, str], threshold: int, *, risk_accepted: bool)
     Args:
         public_keys: Raft node id → its armoured public key; empty if it was not read.
         threshold: number of shares that unseal.
-        risk_accepted: the inventory says that a node may hold so many.
+        risk_accepted: the value of auto_unseal_risk_accepted.
 
     Raises:
-        CeremonyError: that is not accepted, or a key is missing or cannot be used.
+        CeremonyError: the risk is not accepted, or a key is missing or cannot be used.
     """
     if public_keys and (failures := check(threshold, risk_accepted=risk_accepted)):
         raise CeremonyError(" ".join(failures))

@@ -23,7 +23,7 @@ PINENTRY_TIMEOUT = 180.0
 
 _DAY = datetime.timedelta(days=1)
 EXTEND_KEY = "docs/backup.md#when-an-operators-pgp-key-expires"
-_HOME_PREFIX = "egi-pgp-"  # of temporary GnuPG homes
+_HOME_PREFIX = "egi-pgp-"  # name prefix of temporary GnuPG homes
 _TTY_HINT = "`export GPG_TTY=$(tty)` lets pinentry use this terminal."
 
 

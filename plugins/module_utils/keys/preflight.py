@@ -18,7 +18,7 @@ from .clock import Judgement, Offset, judge, narrow, observe
 from .pgp import EXTEND_KEY, PublicKey, load_public_key
 from .shares import NODE_PREFIX
 
-# Seconds between two requests for the time, and their number. The precision of the result is about one pause.
+# Clock measurement: seconds between requests, and the maximum number of requests. Its precision is about one pause.
 _CLOCK_PAUSE = 0.11
 _CLOCK_REQUESTS = 14
 

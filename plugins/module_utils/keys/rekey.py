@@ -8,7 +8,7 @@
 Each run submits the shares that its keyrings can decrypt, and the next operator's run continues. The old shares are valid
 until the last share of `close` is submitted. If a run was interrupted then, the next one finds out which shares are valid.
 
-A node that has joined since its start must not do this: see stored_numbers.py.
+The active node must have been restarted since it joined the cluster: see stored_numbers.py.
 """
 
 from __future__ import annotations
@@ -163,7 +163,7 @@ def _needs_repair(bundle: Bundle, server: RekeyServer) -> bool:
 
 
 def _check_leader(name: str, safe_nodes: Collection[str] | None, result: RekeyResult, *, check_mode: bool) -> None:
-    """Refuse an active node that may have joined since its start."""
+    """Refuse an active node that may not have been restarted since it joined the cluster."""
     if safe_nodes is None or name in safe_nodes:
         return
     why = f"The active node {name} is not known to have been started with the cluster's data"
@@ -174,7 +174,10 @@ def _check_leader(name: str, safe_nodes: Collection[str] | None, result: RekeyRe
 
 
 def _check_start(request: Request, bundle: Bundle) -> None:
-    """Refuse a rekey with a wrong PGP key, which the server notices only after the last share, or too soon after another."""
+    """Refuse a rekey if a PGP key is unusable, or if a node may still need the previous shares.
+
+    The server itself notices an unusable PGP key only after the last share.
+    """
     _, unusable, wrong = check_keys(request.operators, request.key_min_days, datetime.datetime.now(datetime.UTC))
     if unusable or wrong:
         raise CeremonyError(" ".join([*wrong, *unusable, "No rekey was started. The old shares are still valid."]))
@@ -320,7 +323,7 @@ class _Run:
         accepted. Only a complete set of our own shares shows that a set is not valid.
         """
         refused: set[str] = set()
-        while True:  # ends: shares of others can only be in the first attempt
+        while True:  # this terminates, because only the first attempt can contain other operators' shares
             proving_set = self.pending.proving
             keys = self.pending.keys if proving_set == "new" else self.bundle.keys
             own = OperatorShares(keys, self.request.gnupg_homes)

@@ -104,11 +104,11 @@ def _start(bundle: Bundle, declared: DeclaredKeys, attempt: Attempt | None, why:
 
 def _find_valid_keys(bundle: Bundle, pending: Pending, attempt: Attempt | None, numbers: tuple[int, int]) -> Decision:
     """Return how to find out which shares are valid, after the last share of the verification may have been sent."""
-    # The numbers of earlier keys prove nothing, because the cluster may have kept them: see stored_numbers.py.
+    # A threshold and share count that earlier keys also had prove nothing: they may be stale. See stored_numbers.py.
     earlier = {(each.threshold, each.shares) for each in bundle.replaces}
     if numbers == pending.keys.numbers != bundle.keys.numbers and numbers not in earlier:
         return Decision("switch", cancel=attempt is not None)
-    # The server updates its numbers last. So the old numbers do not show that the old shares are valid.
+    # The server updates the threshold and share count last. So old values do not prove that the old shares are valid.
     why = (
         "A run was interrupted while it sent the last new share, and the server has no attempt any more. A threshold of "
         "shares is needed again, to find out which shares are valid."

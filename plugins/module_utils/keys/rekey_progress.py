@@ -11,13 +11,13 @@ from ..errors import SecretsError
 from ..health.checks.keys import bundle_in, open_rekey
 from .bundle import Bundle
 
-TIMEOUT = 5.0  # s; standbys follow within moments, and each later run checks the others again
+TIMEOUT = 5.0  # seconds. Standbys catch up quickly, and later runs check the remaining nodes again
 SEALED = -1  # instead of the Raft index of a sealed node
-_POLL = 0.2  # s
+_POLL = 0.2  # seconds
 
 
 def without_updated(bundle: Bundle, applied: dict[str, int], members: list[str]) -> Bundle:
-    """Return the bundle without the old keys of nodes that have the new ones. Pure function.
+    """Record which nodes have the new keys, and drop the old keys from the bundle when all have them. Pure function.
 
     Args:
         bundle: the cluster's unseal bundle.
@@ -47,8 +47,8 @@ def check(
     Args:
         bundle: the cluster's unseal bundle.
         apis: all members of the inventory. No login is needed.
-        clock: returns a monotonic time in s.
-        sleep: waits for a time in s.
+        clock: returns a monotonic time in seconds.
+        sleep: waits for a time in seconds.
 
     Returns:
         The updated bundle, messages, and warnings.

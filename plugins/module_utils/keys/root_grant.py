@@ -60,12 +60,12 @@ def grant(apis: list[Api], record: Record, key: PublicKey, homes: list[str], *, 
         NoLeaderError: no active node.
         CeremonyError: no keyring has the operator's key, or the token is not a root token.
     """
-    first = _decrypt(base64.b64decode(record.message), record, homes, _FROM_SHARES)
+    generated = _decrypt(base64.b64decode(record.message), record, homes, _FROM_SHARES)
     bundles.prepare_directory(path)
     api, _ = active_node(apis)
     with Server(api.node, api.ca_file, api.timeout, _CONCURRENCY) as server:
-        server.act_with(first)
-        policies = api.token_policies(first)
+        server.act_with(generated)
+        policies = api.token_policies(generated)
         if policies is None:
             return _resume(api, record, homes, path)
         if policies != ["root"]:
@@ -75,8 +75,8 @@ def grant(apis: list[Api], record: Record, key: PublicKey, homes: list[str], *, 
         bundles.write(path, encrypt(Secret(str(created["client_token"])), key))
         accessor = str(created["accessor"])
         messages, searched = _revoke_leftovers(server, record, {own, accessor})
-        api.revoke_token(first)
-        if api.token_policies(first) is not None:
+        api.revoke_token(generated)
+        if api.token_policies(generated) is not None:
             raise CeremonyError(
                 f"{api.node.name} still accepts {_FROM_SHARES} after its revocation. Run this again. If the error persists, "
                 "read that server's journal."
@@ -125,11 +125,11 @@ def discard(apis: list[Api], record: Record | None, homes: list[str], path: Path
     messages: list[str] = []
     valid = record is not None and record.has_valid_token(health.second)
     if record is not None and record.message:
-        first = _decrypt(base64.b64decode(record.message), record, homes, _FROM_SHARES)
-        found, searched = _search_leftovers(api, first, record)
+        generated = _decrypt(base64.b64decode(record.message), record, homes, _FROM_SHARES)
+        found, searched = _search_leftovers(api, generated, record)
         messages += found
         record = replace(record, unswept=not searched)
-        messages.append(_revoke(api, first, "The root token from the shares"))
+        messages.append(_revoke(api, generated, "The root token from the shares"))
     expired = record is not None and bool(record.accessor) and not valid
     content = path.read_bytes() if path.is_file() else None
     if record is not None and valid and (content is None or record.digest not in ("", _digest(content))):
@@ -168,12 +168,12 @@ def remaining_record(record: Record | None, now: float) -> Record | None:
     return record if left == record else replace(left, written=now)
 
 
-def _search_leftovers(api: Api, first: Secret, record: Record) -> tuple[list[str], bool]:
+def _search_leftovers(api: Api, generated: Secret, record: Record) -> tuple[list[str], bool]:
     """Revoke what a killed run created with the token from the shares, if that token is still valid."""
-    if api.token_policies(first) != ["root"]:  # the run that revoked it has searched
+    if api.token_policies(generated) != ["root"]:  # the run that revoked this token has already searched for leftovers
         return [], not record.unswept
     with Server(api.node, api.ca_file, api.timeout, _CONCURRENCY) as server:
-        server.act_with(first)
+        server.act_with(generated)
         own = str((server.read("auth/token/lookup-self") or {}).get("accessor"))
         return _revoke_leftovers(server, record, {own})
 

@@ -21,7 +21,7 @@ from .shares import Share
 
 
 def continue_attempt(
-    given: Mapping[str, Any],
+    options: Mapping[str, Any],
     bundle: Bundle,
     operators: Sequence[Operator],
     run_on_node: Callable[[dict[str, Any]], dict[str, Any]],
@@ -31,7 +31,7 @@ def continue_attempt(
     """Start or continue the operators' attempt, and submit the available shares.
 
     Args:
-        given: options of the operation generate_root.
+        options: options of the operation generate_root.
         bundle: the cluster's unseal bundle.
         operators: the operators in the inventory.
         run_on_node: runs the module root_attempt on the active node with more options, and returns its result.
@@ -44,14 +44,14 @@ def continue_attempt(
         CeremonyError: refused.
         PgpError, BundleError: a step failed.
     """
-    operator, now = given["operator"], given["now"]
+    operator, now = options["operator"], options["now"]
     key = recipient_key(operator, operators, bundle)
-    previous = newest(given["records"])
+    previous = newest(options["records"])
     record = next_record(previous, Record(operator, key.fingerprint, bundle.bundle_id, since=now, written=now))
     messages = [unused_token_message(previous)] if previous is not None and previous.message and not record.message else []
     if record.message or check_mode:
         return task_result(record, bundle, changed=check_mode, messages=messages)
-    keyrings = Keyrings.open(given["gnupg_homes"])
+    keyrings = Keyrings.open(options["gnupg_homes"])
     response = run_on_node(
         {
             "fingerprint": record.fingerprint,
@@ -179,16 +179,16 @@ def decrypt_shares(shares: Sequence[Share], record: Record, keyrings: Keyrings) 
     ]
 
 
-def updated_record(record: Record, answer: Mapping[str, Any]) -> Record:
+def updated_record(record: Record, response: Mapping[str, Any]) -> Record:
     """Return the record with the result of the module root_attempt."""
-    nonce = str(answer["nonce"])
+    nonce = str(response["nonce"])
     return replace(
         record,
         nonce=nonce,
         earlier=(*record.earlier, record.nonce) if record.nonce not in ("", nonce) else record.earlier,
-        given=tuple(int(index) for index in answer["given"]),
-        message=str(answer["message"]),
-        written=float(answer["now"]),
+        given=tuple(int(index) for index in response["given"]),
+        message=str(response["message"]),
+        written=float(response["now"]),
     )
 
 

@@ -185,7 +185,7 @@ def require_fields(content: Mapping[str, Any], fields: set[str], what: str) -> N
     """Check that an object has exactly these fields.
 
     Raises:
-        ValueError: it has not. The message names the fields.
+        ValueError: fields are missing or unknown. The message names them.
     """
     if set(content) != fields:
         wrong = sorted(set(content) ^ fields)

@@ -48,7 +48,7 @@ _POLL = 0.15  # seconds between requests
 _SUBMIT_TIMEOUT = 15.0
 # A joining node that does not respond for this many seconds has received a wrong key.
 _BLOCKED_AFTER = 30.0
-# Attempts to get a nonce with the right last bit. Each has an even chance.
+# Attempts to get a nonce with the right last bit. Each succeeds with a probability of 50 %.
 _NONCE_ATTEMPTS = 40
 # Responses to a last share while the node is joining with the shares of an earlier run. It looks like any sealed node then.
 # The second one means that the node has joined, but the cluster's encrypted root key has not arrived yet.
@@ -506,11 +506,11 @@ class _Run:
         if not matching:
             _refuse_old_numbers(bundle, name, numbers)
             possible = sorted({keys.numbers for keys in bundle.candidates(name)})
-            known = " or ".join(f"{threshold} of {number}" for threshold, number in possible)
+            expected = " or ".join(f"{threshold} of {number}" for threshold, number in possible)
             raise NodeError(
                 name,
                 f"{name} is unsealed by {status.threshold} of {status.shares} shares, but the unseal bundle has "
-                f"{known}. {WRONG_BUNDLE}",
+                f"{expected}. {WRONG_BUNDLE}",
             )
         if joining and len(matching) > 1:
             raise NodeError(
@@ -531,7 +531,7 @@ class _Run:
         node = self.results[api.node.name]
         try:
             self._try_key_sets(api)
-        except _StillSealedError:  # not earlier: shares that arrive during the server's own attempt would unseal it twice
+        except _StillSealedError:  # retry only now: shares sent during the server's own attempt would unseal it twice
             if not node.joining or self._ask(api, api.is_joining):
                 raise
             node.attempt_reset = True
