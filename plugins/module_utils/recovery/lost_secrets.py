@@ -18,7 +18,7 @@ from ..errors import CeremonyError
 from ..keys.shares import KeySet
 from ..programs.backup import places
 
-NAME = "restore-secrets"  # of the policy and the AppRole, which exist only during the restore
+NAME = "restore-secrets"  # name of the policy and the AppRole, which exist only during the restore
 _PLAIN = re.compile(r"[\w .@:…-]+")  # path segments without special characters of policies
 _BESIDE = "If a kept secret was overwritten, run this again with -e beside=true, which restores it under another name."
 
@@ -27,7 +27,7 @@ def folder_of(text: str) -> str:
     """Return the folder or secret of a user, VO or team that an operator has typed, without `secrets/` in front.
 
     Raises:
-        CeremonyError: it is something else.
+        CeremonyError: the text is not such a path.
     """
     try:
         mount, *parts = values.path(text).split("/")
@@ -46,7 +46,7 @@ def folder_of(text: str) -> str:
 
 
 def _policy(folder: str, suffix: str) -> str:
-    """Return a policy that creates what does not exist in a folder, and can neither read nor change a secret that does."""
+    """Return a policy that allows creating missing secrets in a folder, but not reading or changing existing ones."""
     parts = folder_of(folder).split("/")
     plain = list(takewhile(_PLAIN.fullmatch, parts))
     created = [f"{'/'.join(plain)}/*"]
@@ -57,7 +57,7 @@ def _policy(folder: str, suffix: str) -> str:
     rules = defaultdict(list)
     for path in created:
         rules[places.data(path)].append("create")
-        if places.has_versions(path):  # for the owner and the date
+        if places.has_versions(path):  # the metadata has the secret's owner and date
             rules[places.metadata(path)].append("update")
     for path in listed:
         rules[places.metadata(path)].append("list")

@@ -53,11 +53,11 @@ def _keys(bundle_file: Path, bundle_id: str) -> bundles.Bundle:
     if current is None:
         raise BackupError(f"a snapshot has no key shares. Copy the unseal bundle to {bundle_file}. Nothing was changed.")
     retired = [bundles.read(bundles.retired_file(bundle_file, each.bundle_id)) for each in current.bundle.replaces]
-    known = [*(each.bundle for each in retired if each), current.bundle]
-    chosen = [each for each in known if each.bundle_id.startswith(bundle_id)]
+    available = [*(each.bundle for each in retired if each), current.bundle]
+    chosen = [each for each in available if each.bundle_id.startswith(bundle_id)]
     if len(chosen) != 1:
         raise BackupError(
             "the keys that were valid when it was taken are not known. This controller has these, oldest first: "
-            f"{', '.join(each.bundle_id[:12] for each in known)}. Add -e bundle_id=<id>. Nothing was changed."
+            f"{', '.join(each.bundle_id[:12] for each in available)}. Add -e bundle_id=<id>. Nothing was changed."
         )
     return chosen[0]

@@ -50,7 +50,7 @@ class Proof:
     """The result of a test restore.
 
     Attributes:
-        opened: it was unsealed, and is the cluster that the snapshot is of.
+        opened: whether the restored server was unsealed, and has the expected cluster id.
         missing: shares that were missing to unseal it.
         seconds: duration.
     """
@@ -137,26 +137,26 @@ def draft(directory: Path, label: str) -> Iterator[Draft]:
     with _writing(directory):
         directory.mkdir(mode=0o700, parents=True, exist_ok=True)
         sweep(directory.glob(f".{label}.*.new"))
-        begun = Draft(directory, label)
+        pending = Draft(directory, label)
     try:
-        yield begun
+        yield pending
     except SecretsError as error:
-        if not begun.downloaded:
+        if not pending.downloaded:
             raise
         raise SnapshotError(f"{error} The snapshot was removed from {directory}.") from None
     finally:
-        begun.close()
+        pending.close()
 
 
 def prove(binary: Path, snapshot: Path, bundle: Bundle, operator: OperatorShares, cluster_id: str) -> Proof:
     """Restore a snapshot to a temporary server on the controller, and unseal that with the operator's shares.
 
     Args:
-        binary: of the release that will run from now on, to verify that it can read the data.
+        binary: server binary of the release that will run from now on, to verify that it can read the data.
         snapshot: file on the controller.
         bundle: the cluster's unseal bundle.
         operator: the shares that can be decrypted here.
-        cluster_id: of the cluster that the snapshot is of.
+        cluster_id: id of the cluster from which the snapshot was taken.
 
     Raises:
         SnapshotError: it cannot be restored, has other keys than the bundle, or is of another cluster.
